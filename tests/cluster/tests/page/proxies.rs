@@ -102,18 +102,24 @@ async fn survives_behind(kind: Kind) {
         browser.wait_for_text("[data-testid=cluster-status]", text).await;
         assert_eq!(browser.count("[data-testid=connection-lost]").await, 0, "{text}");
     };
+    // A node that answers again is observed for a random time of up to half a minute, which a reset ends.
+    let is_back = async || {
+        cluster.wait_until_serving(2).await.unwrap();
+        browser
+            .wait_for_element("[data-node-index='2']:is([data-node-state=recovering], [data-node-state=healthy])")
+            .await;
+        browser.click("[data-node-index='2'] [data-testid=node-reset]").await;
+        status("3/3").await;
+    };
     status("3/3").await;
     cluster.kill(2).unwrap();
     status("2/3").await;
     cluster.restart(2).await.unwrap();
-    status("3/3").await;
+    is_back().await;
     cluster.pause(2).unwrap();
     status("2/3").await;
     cluster.resume(2).unwrap();
-    cluster.wait_until_serving(2).await.unwrap();
-    // Otherwise the node is observed for longer than the first time.
-    browser.click("[data-testid=nodes-reset]").await;
-    status("3/3").await;
+    is_back().await;
 
     server.kill();
     browser.wait_for_element("[data-testid=connection-lost]").await;
