@@ -73,8 +73,8 @@ where
 
 fn assert_names(error: Option<&ApiError>, path: &str, names: &str, body: &str) {
     match error {
-        Some(ApiError::Decode { path: told, detail }) => {
-            assert_eq!(told, path, "{body}");
+        Some(ApiError::Decode { path: reported, detail }) => {
+            assert_eq!(reported, path, "{body}");
             assert!(detail.contains(names), "{names:?} is not in {detail:?}, of {body}");
         }
         other => panic!("{body} gave {other:?}"),

@@ -29,7 +29,7 @@ const UNREADABLE: &str = r#"[{"id":[1]}]"#;
 /// Returns the result of `call` when the backend answers `said` to a removal and `lists`, in order, to the
 /// verification.
 fn removed<Fut>(
-    said: Reaction,
+    answer: Reaction,
     lists: &[&'static str],
     call: impl FnOnce(ApiService) -> Fut,
 ) -> Result<Removal, ApiError>
@@ -43,7 +43,7 @@ where
             return json(200, HEALTH);
         }
         if request.method != Method::Get {
-            return said.clone();
+            return answer.clone();
         }
         let look = looks.replace(looks.get() + 1);
         json(200, lists[look.min(lists.len() - 1)])
@@ -55,16 +55,16 @@ where
 }
 
 /// Performs all kinds of deletions in the application.
-fn deletions(said: &Reaction, lists: &[&'static str]) -> [Result<Removal, ApiError>; 3] {
+fn deletions(answer: &Reaction, lists: &[&'static str]) -> [Result<Removal, ApiError>; 3] {
     [
-        removed(said.clone(), lists, |api| async move { api.delete_reservation("1", Some("9")).await }),
-        removed(said.clone(), lists, |api| async move { api.delete_reservation("1", None).await }),
-        removed(said.clone(), lists, |api| async move { api.delete_vehicle("1", "3").await }),
+        removed(answer.clone(), lists, |api| async move { api.delete_reservation("1", Some("9")).await }),
+        removed(answer.clone(), lists, |api| async move { api.delete_reservation("1", None).await }),
+        removed(answer.clone(), lists, |api| async move { api.delete_vehicle("1", "3").await }),
     ]
 }
 
-fn cancellation(said: &Reaction, list: &'static str) -> Result<Removal, ApiError> {
-    removed(said.clone(), &[list], |api| async move { api.cancel_reservation("1", Some("9")).await })
+fn cancellation(answer: &Reaction, list: &'static str) -> Result<Removal, ApiError> {
+    removed(answer.clone(), &[list], |api| async move { api.cancel_reservation("1", Some("9")).await })
 }
 
 #[test]
@@ -87,8 +87,8 @@ fn a_404_of_a_framework_is_no_removal_unless_the_list_says_so() {
     }
     let message = Some("Method not supported".to_owned());
     let refused = Err(ApiError::Refused { status: 405, code: None, message });
-    let said = r#"{"status":405,"error":"Method Not Allowed","message":"Method not supported"}"#;
-    assert_eq!(deletions(&json(405, said), &["[]"])[0], refused);
+    let answer = r#"{"status":405,"error":"Method Not Allowed","message":"Method not supported"}"#;
+    assert_eq!(deletions(&json(405, answer), &["[]"])[0], refused);
 }
 
 #[test]

@@ -81,7 +81,7 @@ texts! {
         no_quorum_each_alone: Template<2> =
             t("Quorum perdu\u{a0}: il faut {0} nœuds sur {1}, mais aucun n’en atteint un autre. Les écritures sont bloquées."),
             t("Quorum lost: {0} of {1} nodes are required, but none can reach another one. Writes are blocked.");
-        no_quorum_said =
+        no_quorum_reported =
             "Quorum perdu\u{a0}: aucun nœud ne voit de majorité depuis quelques secondes. Les écritures sont bloquées.",
             "Quorum lost: no node has seen a majority for a few seconds. Writes are blocked.";
 

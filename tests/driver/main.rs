@@ -264,7 +264,7 @@ fn a_web_page_in_place_of_a_health_report_is_a_failed_check() {
 
 #[test]
 fn a_backend_that_gave_no_token_is_told_who_asks_with_every_call_but_health_checks_and_logins() {
-    for (legacy, told) in [(None, true), (Some(true), true), (Some(false), false)] {
+    for (legacy, is_sent) in [(None, true), (Some(true), true), (Some(false), false)] {
         let mut stage = Stage::with(1, |options| options.legacy_identity_headers = legacy);
         let api = stage.api;
         api.identify(Some(Identity { user_id: "7".into(), role: "ADMIN".into(), token: None }));
@@ -275,8 +275,8 @@ fn a_backend_that_gave_no_token_is_told_who_asks_with_every_call_but_health_chec
         stage.advance(60_000);
         let requests = stage.requests();
         for read in &requests[..2] {
-            assert_eq!(header(read, "X-User-Id"), told.then_some("7"), "{legacy:?}");
-            assert_eq!(header(read, "X-User-Role"), told.then_some("ADMIN"), "{legacy:?}");
+            assert_eq!(header(read, "X-User-Id"), is_sent.then_some("7"), "{legacy:?}");
+            assert_eq!(header(read, "X-User-Role"), is_sent.then_some("ADMIN"), "{legacy:?}");
         }
         assert_eq!(header(&requests[2], "X-User-Id"), None, "a login has no identity yet");
         let checks = stage.log.requests.borrow();
@@ -426,8 +426,8 @@ fn what_of_a_list_could_not_be_read_is_said_once_and_stands_in_the_export_while_
         let listed = stage.run(async move { api.top_providers().await });
         assert_eq!(listed.map(|listed| listed.entries.len()), Ok(1));
     }
-    let said = "/api/admin/charts/top-providers: 1 of 2: field `[0]`: missing field `reservationCount`";
-    assert_eq!(*heard.borrow(), [said]);
+    let expected = "/api/admin/charts/top-providers: 1 of 2: field `[0]`: missing field `reservationCount`";
+    assert_eq!(*heard.borrow(), [expected]);
     let export = || serde_json::from_str::<serde_json::Value>(&api.export_journal()).expect("JSON");
     assert_eq!(export()["unreadable"][0]["path"], "/api/admin/charts/top-providers");
     stage.script(0, healthy_with(json(200, "[]")));

@@ -35,7 +35,7 @@ pub fn sentence(finding: &Finding, nodes: usize) -> String {
         }
         Finding::Foreign { nodes } => text.foreign.of(nodes.len()).fill([&with_article(nodes)]),
         Finding::SameNode { first, again } => text.same_node.fill([&the(*first), &the(*again)]),
-        Finding::NoQuorum { together, needed, .. } if together >= needed => text.no_quorum_said.to_owned(),
+        Finding::NoQuorum { together, needed, .. } if together >= needed => text.no_quorum_reported.to_owned(),
         Finding::NoQuorum { together: 0 | 1, needed, size } => {
             text.no_quorum_each_alone.fill([&needed.to_string(), &size.to_string()])
         }

@@ -255,33 +255,33 @@ fn searched() -> RwSignal<Search> {
     // Links of earlier versions have one field for every place.
     let (from, place, to) = (use_query_value("from"), use_query_value("place"), use_query_value("to"));
     let (day, sort) = (use_query_value("day"), use_query_value("sort"));
-    let said = Memo::new(move |_| Search {
+    let in_url = Memo::new(move |_| Search {
         from: from.get().or_else(|| place.get()).unwrap_or_default(),
         to: to.get().unwrap_or_default(),
         // A date field would display anything else as empty.
         day: day.get().and_then(|day| Day::parse(&day)).map(|day| day.to_string()).unwrap_or_default(),
         sort: Sort::parse(&sort.get().unwrap_or_default()),
     });
-    let search = RwSignal::new(said.get_untracked());
-    Effect::watch(move || said.get(), move |said, _, _| search.set(said.clone()), false);
+    let search = RwSignal::new(in_url.get_untracked());
+    Effect::watch(move || in_url.get(), move |in_url, _, _| search.set(in_url.clone()), false);
     search
 }
 
 /// Reads the selected seats from the URL without duplicates, and follows changes that do not come from a selection.
 fn chosen_seats() -> RwSignal<Vec<String>> {
-    let said = use_query_values("seat");
-    let said = Memo::new(move |_| unique_by(said.get(), String::clone));
-    let chosen = RwSignal::new(said.get_untracked());
-    Effect::watch(move || said.get(), move |said, _, _| chosen.set(said.clone()), false);
+    let in_url = use_query_values("seat");
+    let in_url = Memo::new(move |_| unique_by(in_url.get(), String::clone));
+    let chosen = RwSignal::new(in_url.get_untracked());
+    Effect::watch(move || in_url.get(), move |in_url, _, _| chosen.set(in_url.clone()), false);
     chosen
 }
 
 /// Formats the search criteria as the end of a query. Empty criteria are omitted.
 fn in_query(search: &Search) -> String {
     let (from, to) = (search.from.trim(), search.to.trim());
-    let said = [("from", from), ("to", to), ("day", search.day.as_str()), ("sort", search.sort.as_str())];
-    let said = said.into_iter().filter(|(_, value)| !value.is_empty());
-    said.map(|(name, value)| format!("&{name}={}", encoded(value))).collect()
+    let criteria = [("from", from), ("to", to), ("day", search.day.as_str()), ("sort", search.sort.as_str())];
+    let given = criteria.into_iter().filter(|(_, value)| !value.is_empty());
+    given.map(|(name, value)| format!("&{name}={}", encoded(value))).collect()
 }
 
 /// Returns the URL of the page with a query whose values each follow an `&`.

@@ -51,8 +51,8 @@ fn a_home_that_names_another_cluster_serves_no_read_and_no_write_and_the_read_in
     assert_eq!(snapshot.cluster.as_deref(), Some("ours"));
     let why = world.core.explain(Target::AnyNode, world.now);
     assert!(why.iter().any(|candidate| candidate.index == 0 && candidate.status == CandidateStatus::Foreign));
-    let said = world.events("foreign-node");
-    assert!(matches!(&said[..], [JournalEvent::ForeignNode { cluster, .. }] if &**cluster == "theirs"), "{said:?}");
+    let events = world.events("foreign-node");
+    assert!(matches!(&events[..], [JournalEvent::ForeignNode { cluster, .. }] if &**cluster == "theirs"), "{events:?}");
 }
 
 #[test]

@@ -22,9 +22,9 @@ fn after_a_restore_from_a_backup_the_first_read_is_answered_at_once_and_the_othe
             assert!(world.last_path().len() <= 2, "read {number}: {:?}", world.last_path());
         }
     }
-    let said = world.events("read-index-given-up");
-    assert!(matches!(&said[0], JournalEvent::ReadIndexGivenUp { node, freshest: 50 } if &**node == "http://node-2"));
-    assert!(said.len() <= 2, "{said:?}");
+    let events = world.events("read-index-given-up");
+    assert!(matches!(&events[0], JournalEvent::ReadIndexGivenUp { node, freshest: 50 } if &**node == "http://node-2"));
+    assert!(events.len() <= 2, "{events:?}");
 }
 
 #[test]

@@ -91,8 +91,8 @@ fn a_node_chosen_by_hand_is_neither_left_nor_sampled_and_what_it_costs_is_said()
     assert!(elsewhere <= 12, "{elsewhere} reads reached other nodes; only hedges may");
     assert_eq!(world.current(), 2);
     assert!(world.snapshot().nodes[2].slower.is_some());
-    let said = world.events("found-slow");
-    assert!(matches!(said[..], [JournalEvent::FoundSlow { kept: true, .. }]), "{said:?}");
+    let events = world.events("found-slow");
+    assert!(matches!(events[..], [JournalEvent::FoundSlow { kept: true, .. }]), "{events:?}");
     world.command(|core, now| core.clear_preference(now));
     assert_ne!(world.current(), 2);
 }

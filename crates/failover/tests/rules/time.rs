@@ -24,8 +24,8 @@ fn a_step_of_the_wall_clock_fails_no_call_moves_no_deadline_and_blames_no_node()
         assert_eq!((world.snapshot().healthy(), world.probes.len() - probes), (3, 3), "one round");
         world.end(attempt, Reply::NetworkError);
         assert_eq!(world.snapshot().healthy(), 3, "attempts from before the jump are no evidence against a node");
-        let said = world.events("wall-clock-moved");
-        assert!(matches!(said[..], [JournalEvent::WallClockMoved { forward, .. }] if forward == (step > 0)));
+        let events = world.events("wall-clock-moved");
+        assert!(matches!(events[..], [JournalEvent::WallClockMoved { forward, .. }] if forward == (step > 0)));
     }
 }
 

@@ -64,10 +64,10 @@ fn burst() -> World {
 }
 
 /// Creates a retry budget of this size, and this number of failing nodes before the healthy one.
-fn with_quota(retry_tokens: u32, ill: usize) -> World {
-    let mut world = World::with(ill + 1, 7, Policy { retry_tokens, ..Policy::default() });
+fn with_quota(retry_tokens: u32, faulty: usize) -> World {
+    let mut world = World::with(faulty + 1, 7, Policy { retry_tokens, ..Policy::default() });
     world.advance(100);
-    world.nodes[..ill].fill(status(502));
+    world.nodes[..faulty].fill(status(502));
     world
 }
 
@@ -129,8 +129,8 @@ pub const CASES: [Case; 28] = [
     Case {
         asks: "a write with a key is tried again, whatever becomes of it",
         check: || {
-            for ill in [status(500), status(502), status(503), Behaviour::Refuses, Behaviour::Hangs] {
-                assert_eq!(write_past(ill, Replay::Keyed), [0, 1]);
+            for faulty in [status(500), status(502), status(503), Behaviour::Refuses, Behaviour::Hangs] {
+                assert_eq!(write_past(faulty, Replay::Keyed), [0, 1]);
             }
         },
     },
@@ -314,9 +314,9 @@ pub const DIFFERENCES: [Difference; 8] = [
         asks: "writes are retried like reads",
         because: "a write without a key is sent once, and its outcome is reported as unknown",
         check: || {
-            for ill in [status(502), Behaviour::Refuses, Behaviour::Hangs] {
+            for faulty in [status(502), Behaviour::Refuses, Behaviour::Hangs] {
                 let mut world = World::healthy(3);
-                world.nodes[0] = ill;
+                world.nodes[0] = faulty;
                 let write = world.run(CallSpec::write(Replay::Once));
                 assert!(matches!(failure(&write), Some(CallFailure::OutcomeUnknown { .. })), "{write:?}");
                 assert_eq!(world.last_path(), [0]);

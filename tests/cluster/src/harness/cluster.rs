@@ -27,8 +27,8 @@ use crate::wire::{Health, Role};
 
 /// How long the cluster may take to start, to elect a leader or to catch up before a wait fails, and the additional
 /// time per node.
-const PATIENCE: Duration = Duration::from_secs(15);
-const PATIENCE_A_NODE: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(15);
+const TIMEOUT_PER_NODE: Duration = Duration::from_secs(2);
 /// How long a node may take to end after SIGTERM.
 const STOP_GRACE: Duration = Duration::from_secs(4);
 /// The interval between two checks of a condition.
@@ -394,8 +394,8 @@ impl Cluster {
     where
         Fut: Future<Output = Result<Option<T>, ClusterError>>,
     {
-        let (started, patience) = (Instant::now(), PATIENCE + PATIENCE_A_NODE * self.len() as u32);
-        while started.elapsed() < patience {
+        let (started, timeout) = (Instant::now(), TIMEOUT + TIMEOUT_PER_NODE * self.len() as u32);
+        while started.elapsed() < timeout {
             if let Some(value) = look().await? {
                 return Ok(value);
             }

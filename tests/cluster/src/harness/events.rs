@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use super::client::{Client, ClientError};
 
 /// The maximum time without data. Heartbeats are more frequent, so a longer silence means that the stream is broken.
-const PATIENCE: Duration = Duration::from_secs(15);
+const TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Why a stream cannot be opened or has failed.
 #[derive(Debug, thiserror::Error)]
@@ -54,7 +54,7 @@ impl EventStream {
     /// # Errors
     /// Returns an error when the node does not answer with status 200.
     pub async fn open(client: &Client, path: &str, last_id: Option<u64>) -> Result<Self, StreamError> {
-        let http = reqwest::Client::builder().no_proxy().read_timeout(PATIENCE).build()?;
+        let http = reqwest::Client::builder().no_proxy().read_timeout(TIMEOUT).build()?;
         let mut request = client.identify(http.get(format!("{}{path}", client.base())));
         if let Some(id) = last_id {
             request = request.header("Last-Event-ID", id);
@@ -81,8 +81,8 @@ impl EventStream {
                 let block: Vec<u8> = self.unread.drain(..end + 2).collect();
                 return Ok(Some(parsed(std::str::from_utf8(&block)?)));
             }
-            let chunk = tokio::time::timeout(PATIENCE, self.response.chunk()).await;
-            match chunk.map_err(|_| StreamError::Silent(PATIENCE))?? {
+            let chunk = tokio::time::timeout(TIMEOUT, self.response.chunk()).await;
+            match chunk.map_err(|_| StreamError::Silent(TIMEOUT))?? {
                 Some(bytes) => self.unread.extend_from_slice(&bytes),
                 None => return Ok(None),
             }

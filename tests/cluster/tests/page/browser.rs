@@ -12,7 +12,7 @@ use crate::engine::Engine;
 
 /// Maximum time to wait for a condition. This is far more than necessary, because two cores run a browser, three
 /// nodes and the test.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The interval between two checks of a condition.
 const PAUSE: Duration = Duration::from_millis(50);
@@ -116,14 +116,14 @@ impl Browser {
 
     /// Waits until `script` (the body of a function) returns a truthy value, and returns it.
     pub async fn wait_for(&self, what: &str, script: &str) -> Value {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let found = self.client.execute(script, vec![]).await;
             match found {
                 Ok(value) if truthy(&value) => return value,
                 _ if Instant::now() > deadline => {
                     let text = self.text_of_page().await;
-                    panic!("waited {PATIENCE:?} for: {what}\nlast: {found:?}\nthe page says:\n{text}");
+                    panic!("waited {TIMEOUT:?} for: {what}\nlast: {found:?}\nthe page says:\n{text}");
                 }
                 _ => tokio::time::sleep(PAUSE).await,
             }
@@ -145,7 +145,7 @@ impl Browser {
     /// Clicks the first element matching `css` like a user, so that it has to be visible and not covered.
     pub async fn click(&self, css: &str) {
         self.wait_for_element(css).await;
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let element = self.client.find(Locator::Css(css)).await;
             let clicked = match element {
@@ -327,16 +327,16 @@ fn truthy(value: &Value) -> bool {
 
 /// Connects to the driver, which needs a moment before it listens.
 async fn connect(port: u16, capabilities: &serde_json::Map<String, Value>) -> Client {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     let address = format!("http://127.0.0.1:{port}");
     loop {
         let mut builder = ClientBuilder::new(HttpConnector::new());
         // WebKitWebDriver never answers if the browser exits immediately.
-        match tokio::time::timeout(PATIENCE, builder.capabilities(capabilities.clone()).connect(&address)).await {
+        match tokio::time::timeout(TIMEOUT, builder.capabilities(capabilities.clone()).connect(&address)).await {
             Ok(Ok(client)) => return client,
-            Ok(Err(error)) if Instant::now() > deadline => panic!("no browser within {PATIENCE:?}: {error}"),
+            Ok(Err(error)) if Instant::now() > deadline => panic!("no browser within {TIMEOUT:?}: {error}"),
             Ok(Err(_)) => tokio::time::sleep(PAUSE).await,
-            Err(_) => panic!("the browser did not start within {PATIENCE:?}"),
+            Err(_) => panic!("the browser did not start within {TIMEOUT:?}"),
         }
     }
 }

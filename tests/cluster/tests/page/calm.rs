@@ -152,12 +152,12 @@ async fn a_poll_in_which_one_node_failed_leaves_the_rows_of_the_others_alone() {
 
 /// Records everything that is written to live regions, including those that are created later.
 const LISTEN: &str = "
-    window.said = [];
+    window.announced = [];
     const live = '[role=status], [role=alert], [role=log], [aria-live=polite], [aria-live=assertive]';
     new MutationObserver(records => { for (const {target} of records) {
         const element = target.nodeType === Node.ELEMENT_NODE ? target : target.parentElement;
         const region = element?.closest(live);
-        if (region) said.push(region.textContent.trim());
+        if (region) announced.push(region.textContent.trim());
     } }).observe(document.body, {subtree: true, childList: true, characterData: true});";
 
 const CALM: Duration = Duration::from_secs(600);
@@ -183,9 +183,9 @@ async fn ten_minutes_of_three_healthy_nodes_are_not_spoken_of() {
         checks.push(requests_to(&world, index).await);
     }
     println!("ten minutes: {checks:?} requests to the nodes, the heap grew by {grown:.2} MiB");
-    assert_eq!(world.browser.run("return said").await, json!([]), "nothing is announced");
+    assert_eq!(world.browser.run("return announced").await, json!([]), "nothing is announced");
     assert!(checks.iter().all(|checks| *checks >= 50), "a check every ten seconds: {checks:?}");
     // Verifies the recording itself: an announcement is detected.
     world.cluster.kill(2).unwrap();
-    world.browser.wait_for("the failure is announced", "return said.length > 0").await;
+    world.browser.wait_for("the failure is announced", "return announced.length > 0").await;
 }

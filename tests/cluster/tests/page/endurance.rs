@@ -39,7 +39,7 @@ const KNOWN_MS: f64 = 1_000.0;
 /// from each list of reservations, who has the latest reserved seats and the next free ones.
 pub const LOAD: &str = "
     window.beginLoad = (name, lanes, seats, readPause, bookPause, slowMs) => {
-        const load = window.load = {hidden: 0, reads: [], slow: [], booked: [], taken: [], told: [], failed: [], stop: false};
+        const load = window.load = {hidden: 0, reads: [], slow: [], booked: [], taken: [], operations: [], failed: [], stop: false};
         const now = () => performance.timeOrigin + performance.now();
         const rest = ms => new Promise(done => setTimeout(done, ms));
         const user = JSON.parse(sessionStorage.getItem('vcube.session')).user;
@@ -47,7 +47,7 @@ pub const LOAD: &str = "
             load.failed.push(`${what} from ${Math.round(began)} for ${Math.round(now() - began)} ms: ${why}`);
             load.story ??= apiService.journal();
         };
-        const tell = (seat, began, act, answer) => load.told.push({session: name, seat, ...act,
+        const tell = (seat, began, act, answer) => load.operations.push({session: name, seat, ...act,
             began_us: Math.round(began * 1000), ended_us: answer && Math.round(now() * 1000), index: answer?.index ?? undefined});
         const tellHolders = (began, answer) => {
             const holders = new Map(answer.body.filter(one => one.status === 'COMMITTED').map(one => [one.seatId, one.id]));
@@ -79,22 +79,22 @@ pub const LOAD: &str = "
                 if (load.stop) return;
                 const began = now();
                 const body = {userId: user, providerId: 'provider', vehicleId: seat.vehicleId, seatId: seat.id};
-                const told = (booking, result, answer) => tell(seat.id, began, {act: 'book', booking, result}, answer);
+                const ended = (booking, result, answer) => tell(seat.id, began, {act: 'book', booking, result}, answer);
                 try {
                     const answer = await apiService.fetchWithFailover('/reservations/', {method: 'POST', body, idempotent: true});
                     if (answer.status === 201) {
                         load.booked.push({id: answer.body.id, seat: seat.id, began, took: now() - began});
-                        told(answer.body.id, 'done', answer);
+                        ended(answer.body.id, 'done', answer);
                     } else if (answer.status === 409) {
                         load.taken.push(seat.id);
-                        told(`${name}: ${seat.id}`, 'refused', answer);
+                        ended(`${name}: ${seat.id}`, 'refused', answer);
                     } else {
                         say('booking', began, answer.status);
-                        told(`${name}: ${seat.id}`, 'unknown');
+                        ended(`${name}: ${seat.id}`, 'unknown');
                     }
                 } catch (error) {
                     say('booking', began, error);
-                    told(`${name}: ${seat.id}`, 'unknown');
+                    ended(`${name}: ${seat.id}`, 'unknown');
                 }
                 await rest(bookPause);
             }
@@ -161,7 +161,7 @@ pub struct Load {
     /// Seats that another user had reserved.
     pub taken: Vec<String>,
     /// What the tab was told about seats.
-    pub told: Vec<Operation>,
+    pub operations: Vec<Operation>,
     failed: Vec<String>,
     /// The last entries of the journal at the first of these failures.
     story: Vec<String>,

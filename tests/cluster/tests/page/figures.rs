@@ -204,8 +204,8 @@ async fn an_hour_of_polls() {
     world.wait_until_all_healthy().await;
     let browser = &world.browser;
     browser.run_async(&format!("{POLL} for (let n = 0; n < 60; n++) await poll();")).await;
-    let listen = "window.said = 0; for (const region of document.querySelectorAll('[role=status], [role=alert]')) \
-                  new MutationObserver(list => { window.said += list.length; }).observe(region, {subtree: true, childList: true, characterData: true})";
+    let listen = "window.announced = 0; for (const region of document.querySelectorAll('[role=status], [role=alert]')) \
+                  new MutationObserver(list => { window.announced += list.length; }).observe(region, {subtree: true, childList: true, characterData: true})";
     browser.run(listen).await;
     let before = browser.heap_in_use().await;
     for _ in 0..6 {
@@ -213,7 +213,12 @@ async fn an_hour_of_polls() {
     }
     let grown = (browser.heap_in_use().await - before) / 1_048_576.0;
     print("heap grown by an hour of polls (goal: under 1 MiB)", grown, "MiB", None);
-    print("announcements in an hour of calm (goal: none)", number(&browser.run("return window.said").await), "", None);
+    print(
+        "announcements in an hour of calm (goal: none)",
+        number(&browser.run("return window.announced").await),
+        "",
+        None,
+    );
 }
 
 #[tokio::test]

@@ -16,15 +16,15 @@ const CLOCKS_DIFFER_US: u64 = 2_000;
 
 /// Checks everything that the tabs of a run were told about seats. A violation is written to files with a picture.
 pub fn check_told(name: &str, loads: &[Load]) -> Vec<Operation> {
-    let told = loads.iter().flat_map(|load| load.told.iter().cloned());
-    let mut history: Vec<Operation> = told.map(|operation| operation.widened(CLOCKS_DIFFER_US)).collect();
+    let operations = loads.iter().flat_map(|load| load.operations.iter().cloned());
+    let mut history: Vec<Operation> = operations.map(|operation| operation.widened(CLOCKS_DIFFER_US)).collect();
     name_unanswered(&mut history);
     match check_and_write(Path::new(env!("CARGO_TARGET_TMPDIR")), name, &history) {
         Ok(checked) => println!(
             "  {} operations on {} seats are linearizable, at most {} of a seat, {} at once",
             checked.operations, checked.seats, checked.most_a_seat, checked.most_at_once
         ),
-        Err(told) => panic!("{told}"),
+        Err(violation) => panic!("{violation}"),
     }
     history
 }
@@ -73,6 +73,6 @@ async fn what_two_tabs_are_told_while_the_node_in_use_dies_is_linearizable() {
     check(&world, &loads).await;
     let spoilt = with_a_seat_sold_twice(history);
     assert!(matches!(::histories::check(&spoilt), Err(Violation::NotLinearizable { .. })), "a double booking");
-    assert!(loads.iter().all(|load| load.told.len() > 100), "every tab receives events");
+    assert!(loads.iter().all(|load| load.operations.len() > 100), "every tab receives events");
     assert!(loads.iter().any(|load| !load.taken.is_empty()), "the tabs competed for seats");
 }

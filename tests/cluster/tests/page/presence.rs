@@ -20,10 +20,10 @@ const COUNT_STREAMS: &str = "
     };
     window.openStreams = () => window.streams.filter(one => !one.over && !one.signal.aborted).map(one => one.origin);
     const tabs = new BroadcastChannel('test.streams');
-    let told = null;
-    tabs.onmessage = ({data}) => data === 'ask' ? tabs.postMessage(window.openStreams()) : told?.(data);
+    let onAnswer = null;
+    tabs.onmessage = ({data}) => data === 'ask' ? tabs.postMessage(window.openStreams()) : onAnswer?.(data);
     window.openStreamsOfAllTabs = () => new Promise(resolve => {
-        told = others => resolve([...window.openStreams(), ...others].sort());
+        onAnswer = others => resolve([...window.openStreams(), ...others].sort());
         tabs.postMessage('ask');
     });";
 

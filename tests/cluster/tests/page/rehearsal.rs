@@ -35,7 +35,7 @@ const RECORD: &str = "
             };
             for (const [what, is] of Object.entries(found)) {
                 if (is && !contradictions.some(one => one.what === what)) {
-                    contradictions.push({what, kind, said: text(document.querySelector('.situation')), title: document.title,
+                    contradictions.push({what, kind, headline: text(document.querySelector('.situation')), title: document.title,
                         nodes: nodes.map(node => node.dataset.nodeState)});
                 }
             }
@@ -49,7 +49,7 @@ fn situation(kind: &str) -> String {
 
 impl World {
     /// Waits for a situation, and checks that the page has never contradicted itself on the way.
-    async fn is_told(&self, kind: &str) {
+    async fn displays(&self, kind: &str) {
         self.browser.wait_for_element(&situation(kind)).await;
         assert_eq!(self.browser.run("return window.contradictions").await, json!([]), "until {kind}");
     }
@@ -60,7 +60,7 @@ async fn recovery(world: &World) {
     let is_well = format!("return !!document.querySelector('{}')", situation("ok"));
     for _ in 0..600 {
         if world.browser.run(&is_well).await == json!(true) {
-            return world.is_told("ok").await;
+            return world.displays("ok").await;
         }
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
@@ -72,7 +72,7 @@ async fn begin(look: Look) -> World {
     let world = World::with(options, look).await;
     world.browser.before_every_page(RECORD).await;
     world.log_in("admin").await;
-    world.is_told("ok").await;
+    world.displays("ok").await;
     world
 }
 
@@ -82,19 +82,19 @@ async fn whatever_happens_to_the_nodes_the_page_says_one_thing() {
     let leader = world.cluster.wait_for_leader().await.unwrap();
     let others: Vec<usize> = (0..3).filter(|node| *node != leader).collect();
     world.cluster.kill(leader).unwrap();
-    world.is_told("degraded").await;
+    world.displays("degraded").await;
     world.cluster.kill(others[0]).unwrap();
-    world.is_told("stopped").await;
+    world.displays("stopped").await;
     world.browser.wait_for_text(".situation", "Réservations interrompues depuis").await;
     world.cluster.kill(others[1]).unwrap();
-    world.is_told("unreachable").await;
+    world.displays("unreachable").await;
     world.cluster.restart(others[0]).await.unwrap();
-    world.is_told("stopped").await;
+    world.displays("stopped").await;
     // The former leader is the second to return, with its old term.
     world.cluster.restart(leader).await.unwrap();
-    world.is_told("degraded").await;
+    world.displays("degraded").await;
     world.cluster.restart(others[1]).await.unwrap();
-    world.is_told("recovering").await;
+    world.displays("recovering").await;
     world.browser.wait_for_element("[data-testid=incident][data-kind=stopped][data-open=false]").await;
 }
 
@@ -132,7 +132,7 @@ async fn the_whole_rehearsal_in_both_languages_on_a_wide_and_a_narrow_screen() {
         let world = begin(Look { width, height, dark, language, ..Look::default() }).await;
         let step = async |name: &str, kind: &str| {
             pictures(&world, &format!("{language}-{width}-{name}")).await;
-            world.is_told(kind).await;
+            world.displays(kind).await;
         };
         step("healthy", "ok").await;
         world.cluster.kill(0).unwrap();

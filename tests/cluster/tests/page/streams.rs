@@ -155,10 +155,10 @@ async fn a_stream_goes_on(how: How) {
     while booker.booked.len() < BOOKINGS {
         booker.book(None).await;
     }
-    let told = format!(
+    let all_received = format!(
         "return new Set(window.heard.map(event => event.data?.reservation?.id).filter(Boolean)).size >= {BOOKINGS}"
     );
-    world.browser.wait_for("an event for every booking", &told).await;
+    world.browser.wait_for("an event for every booking", &all_received).await;
     // When the recovered node has answered another request, everything that it had to send has arrived.
     world.read("/api/integrated/vehicles").await;
     let heard = heard(&world).await;

@@ -27,7 +27,7 @@ const LATER: u32 = 5;
 const LATER_MS: u64 = 5_000;
 /// A client that took this long in a scenario is not measured again there, because the result is determined by a
 /// constant timeout.
-const PATIENCE: Duration = Duration::from_secs(15);
+const TIME_BUDGET: Duration = Duration::from_secs(15);
 /// How long no node answers in the scenario in which all hang and then recover.
 const OUTAGE: Duration = Duration::from_secs(3);
 const AT_ONCE: u32 = 50;
@@ -217,7 +217,7 @@ async fn what_faults_cost_each_client() {
         let mut measured: Vec<Measured> = SUBJECTS.iter().map(|_| Measured::default()).collect();
         for _ in 0..rounds() {
             for (subject, so_far) in SUBJECTS.iter().zip(&mut measured) {
-                if so_far.spent > PATIENCE {
+                if so_far.spent > TIME_BUDGET {
                     continue;
                 }
                 let began = std::time::Instant::now();

@@ -14,7 +14,7 @@ use crate::browser::js;
 use crate::world::World;
 
 /// Longer than the maximum duration of a measurement.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 /// The interval at which a page is asked for its result.
 const LOOK_AGAIN: Duration = Duration::from_millis(50);
 
@@ -91,14 +91,14 @@ impl<'a> Runner<'a> {
     }
 
     pub async fn taken(&mut self) -> Value {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         let result = match self {
             Self::Page(world) => loop {
                 let result = world.browser.run("return measuring.taken()").await;
                 if !result.is_null() {
                     break result;
                 }
-                assert!(Instant::now() < deadline, "no result within {PATIENCE:?}");
+                assert!(Instant::now() < deadline, "no result within {TIMEOUT:?}");
                 tokio::time::sleep(LOOK_AGAIN).await;
             },
             Self::Node(node) => {

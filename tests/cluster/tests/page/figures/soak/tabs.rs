@@ -95,8 +95,8 @@ const TRAVEL: &str = "
                 await rest(1000);
                 await clearUp();
             } catch (error) {
-                const said = [...document.querySelectorAll('[data-testid=notice]')].map(one => one.textContent.trim());
-                trips.failed.push(`${new Date().toISOString()} waited for: ${error.message}; the page says: ${said.join(' | ')}`);
+                const notices = [...document.querySelectorAll('[data-testid=notice]')].map(one => one.textContent.trim());
+                trips.failed.push(`${new Date().toISOString()} waited for: ${error.message}; the page says: ${notices.join(' | ')}`);
             }
             for (const notice of document.querySelectorAll('[data-testid=dismiss]')) notice.click();
             trips.travels = false;
