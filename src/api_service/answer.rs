@@ -105,7 +105,8 @@ fn bounded(text: String) -> String {
 /// Parses a body in which every field is optional. A body that is not a JSON object yields the default, which is not
 /// an error, because the status is decisive.
 fn parsed<T: DeserializeOwned + Default>(body: &Body) -> T {
-    body.json().and_then(|value| decode::from_value(value).ok()).unwrap_or_default()
+    let Body::Json(value) = body else { return T::default() };
+    decode::from_value(value).unwrap_or_default()
 }
 
 /// Converts a response into the form that the core evaluates.
@@ -165,7 +166,7 @@ fn names_no_leader(body: &Body) -> bool {
     match body {
         Body::Json(value) => within(value),
         Body::Other(text) => text.contains(OLDER_NOT_LEADER),
-        Body::TooLong => false,
+        Body::LongList(_) | Body::TooLong => false,
     }
 }
 
@@ -188,6 +189,15 @@ pub(super) fn refusal(response: &Response) -> Option<ApiError> {
     }
 }
 
+/// Returns the JSON that a node has answered at `path`.
+///
+/// # Errors
+/// Returns why the body is not JSON.
+pub(super) fn json<'a>(body: &'a Body, path: &str) -> Result<&'a Value, ApiError> {
+    body.json()
+        .ok_or_else(|| if matches!(body, Body::TooLong) { ApiError::too_long(path) } else { ApiError::not_json(path) })
+}
+
 /// Returns the health report of a healthy node. The older backend sends only `{"status":"UP"}` or an unreadable body.
 /// That yields an empty report and is not a failure.
 pub(super) fn health_report(response: &Response) -> Option<HealthReport> {
@@ -198,7 +208,7 @@ pub(super) fn health_report(response: &Response) -> Option<HealthReport> {
         Body::Json(_) => {}
         // The page of a proxy, or of a site that answers every path.
         Body::Other(text) if text.trim_start().starts_with('<') => return None,
-        Body::TooLong => return None,
+        Body::LongList(_) | Body::TooLong => return None,
         Body::Other(_) => return Some(HealthReport::default()),
     }
     let body: HealthBody = parsed(&response.body);

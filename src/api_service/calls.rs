@@ -10,7 +10,8 @@ use serde_json::Value;
 
 use super::driver::{Caller, Failed, is_for};
 use super::endpoints::listed::{Listed, Unreadable};
-use super::failover::{Author, CallFailure, NodeId};
+use super::failover::{Author, CallFailure, Duration, NodeId};
+use super::long_list::LongList;
 use super::pending::{PendingWrite, WriteStore};
 use super::request::{Access, ApiRequest, Repeat};
 use super::transport::{Body, Method};
@@ -19,9 +20,14 @@ use super::{ApiError, ApiService, Delivered, Service, answer, decode, second_opi
 /// The future of a call.
 pub type Call<T> = LocalBoxFuture<'static, Result<T, ApiError>>;
 
-/// An answer that contains JSON.
+/// How long the entries of a long list are parsed before the browser may handle input and draw: half a frame.
+const TIME_SLICE: Duration = Duration::from_millis(8);
+/// The number of entries between two readings of the clock.
+const ENTRIES_PER_READING: usize = 64;
+
+/// A successful answer.
 pub(super) struct Answer {
-    pub value: Arc<Value>,
+    body: Body,
     pub node: NodeId,
     /// The requested path.
     pub path: Rc<str>,
@@ -30,8 +36,12 @@ pub(super) struct Answer {
 }
 
 impl Answer {
+    pub fn json(&self) -> Result<&Value, ApiError> {
+        answer::json(&self.body, &self.path)
+    }
+
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, ApiError> {
-        decode::from_value(&self.value).map_err(|error| ApiError::unreadable(&self.path, &error))
+        decode::from_value(self.json()?).map_err(|error| ApiError::unreadable(&self.path, &error))
     }
 }
 
@@ -80,10 +90,36 @@ impl ApiService {
     pub fn fetch_list<T: DeserializeOwned + 'static>(self, request: ApiRequest) -> Call<Listed<T>> {
         Box::pin(async move {
             let answer = self.answer(request).await?;
-            let listed: Listed<T> = answer.read()?;
+            let listed: Listed<T> = match &answer.body {
+                Body::LongList(list) => self.read_in_slices(list).await?,
+                _ => answer.read()?,
+            };
             self.note_unreadable(&answer.path, listed.unreadable.as_ref());
             Ok(Listed { outdated: answer.outdated, ..listed })
         })
+    }
+
+    /// Parses the entries without blocking the page. If the user signs out meanwhile, the call counts as cancelled.
+    async fn read_in_slices<T: DeserializeOwned>(self, list: &LongList) -> Result<Listed<T>, ApiError> {
+        let caller = self.service().driver.caller();
+        let total = list.entries().len();
+        let mut listed = Listed::with_capacity(total);
+        let mut slice_ends = self.now();
+        for (index, entry) in list.entries().enumerate() {
+            if index % ENTRIES_PER_READING == 0 && self.now() >= slice_ends {
+                self.yield_now().await;
+                slice_ends = self.now() + TIME_SLICE;
+            }
+            listed.push(decode::from_text(entry), index, total);
+        }
+        // What the caller does with so many entries takes time too.
+        self.yield_now().await;
+        if is_for(&self.service().driver.caller(), &caller, false) { Ok(listed) } else { Err(ApiError::Cancelled) }
+    }
+
+    /// Lets the browser handle input and draw, between two steps of a long computation.
+    pub async fn yield_now(self) {
+        self.service().driver.sleep(Duration::from_millis(1)).await;
     }
 
     /// Records which part of the last answer for the list at `path` could not be parsed.
@@ -104,15 +140,11 @@ impl ApiService {
         self.service().unreadable_listeners.borrow_mut().push(Rc::new(listener));
     }
 
-    /// Sends `request` and returns the answer as untyped JSON. Every 4xx is an error here.
+    /// Sends `request` and returns the answer without parsing it. Every 4xx is an error here.
     pub(super) async fn answer(self, request: ApiRequest) -> Result<Answer, ApiError> {
         let path = Rc::clone(&request.path);
         let Delivered { response, node, stale: outdated, .. } = self.accepted(request).await?;
-        match response.body {
-            Body::Json(value) => Ok(Answer { value, node, path, outdated }),
-            Body::Other(_) => Err(ApiError::not_json(&path)),
-            Body::TooLong => Err(ApiError::too_long(&path)),
-        }
+        Ok(Answer { body: response.body, node, path, outdated })
     }
 
     /// Sends `request` and turns a 4xx into an error.

@@ -24,6 +24,7 @@ pub mod extra_headers;
 pub mod incident;
 pub mod lenient;
 pub mod listening;
+pub mod long_list;
 pub mod operator;
 pub mod pending;
 pub mod request;

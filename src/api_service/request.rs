@@ -44,7 +44,7 @@ impl Expected {
     pub(super) fn admits(self, body: &Body) -> bool {
         match (self, body) {
             // No other node would give a shorter answer.
-            (_, Body::Json(_) | Body::TooLong) | (Self::Anything, Body::Other(_)) => true,
+            (_, Body::Json(_) | Body::LongList(_) | Body::TooLong) | (Self::Anything, Body::Other(_)) => true,
             (Self::NoPage, Body::Other(text)) => !text.trim_start().starts_with('<'),
             (Self::Json, Body::Other(_)) => false,
         }

@@ -9,6 +9,7 @@ use futures_util::future::LocalBoxFuture;
 use serde_json::Value;
 
 use super::failover::{Duration, Timestamp, Unsendable};
+use super::long_list::LongList;
 use super::{address, lenient};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,6 +97,8 @@ impl Request {
 pub enum Body {
     /// Shared by all callers that wait for the same response.
     Json(Arc<Value>),
+    /// JSON that is parsed later.
+    LongList(Arc<LongList>),
     /// Anything else, such as a web page, truncated JSON or an empty body.
     Other(Arc<str>),
     /// The body exceeded [`Request::body_at_most`], and was not read to its end.
@@ -107,6 +110,7 @@ impl Body {
     pub fn json(&self) -> Option<&Value> {
         match self {
             Self::Json(value) => Some(value),
+            Self::LongList(list) => Some(list.whole()),
             Self::Other(_) | Self::TooLong => None,
         }
     }
@@ -120,6 +124,9 @@ impl Default for Body {
 
 impl From<&str> for Body {
     fn from(text: &str) -> Self {
+        if let Some(list) = LongList::of(text) {
+            return Self::LongList(Arc::new(list));
+        }
         lenient::parse(text).map_or_else(|_| Self::Other(text.into()), |value| Self::Json(Arc::new(value)))
     }
 }
@@ -135,6 +142,7 @@ impl fmt::Display for Body {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Json(value) => value.fmt(f),
+            Self::LongList(list) => list.whole().fmt(f),
             Self::Other(text) => f.write_str(text),
             Self::TooLong => f.write_str("(too long)"),
         }

@@ -4,6 +4,7 @@
 
 mod credentials;
 mod drill;
+mod lists;
 mod scripted;
 mod sessions;
 mod sharing;

@@ -99,9 +99,9 @@ enum BodyError {
 /// Returns the errors of [`bytes_of`].
 async fn text_of(answer: &http::Response, most: usize) -> Result<String, BodyError> {
     let bytes = bytes_of(answer, most).await?;
-    let text = String::from_utf8_lossy(&bytes);
+    let text = String::from_utf8(bytes).unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned());
     // Removes the byte order mark, like `Response.text()`, which cannot limit the length.
-    Ok(text.strip_prefix('\u{feff}').unwrap_or(&text).to_owned())
+    Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
 }
 
 /// Reads the whole body.

@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 use super::super::failover::Duration;
 use super::super::lenient::{or_default, or_none};
 use super::super::request::{Access, Repeat};
-use super::super::transport::{Body, Method, Response};
+use super::super::transport::{Method, Response};
 use super::super::{ApiError, ApiRequest, ApiService, answer, decode};
 use super::metrics::RaftMetrics;
 use crate::time::Moment;
@@ -223,14 +223,11 @@ fn read<T: DeserializeOwned>(response: Option<Response>, path: &str) -> Result<N
     if matches!(response.status, 404 | 405) {
         return Ok(NodeAnswer::Unsupported);
     }
-    match (answer::refusal(&response), response.body) {
-        (Some(refusal), _) => Err(refusal),
-        (None, Body::Json(value)) => {
-            decode::from_value(&value).map(NodeAnswer::Yes).map_err(|error| ApiError::unreadable(path, &error))
-        }
-        (None, Body::Other(_)) => Err(ApiError::not_json(path)),
-        (None, Body::TooLong) => Err(ApiError::too_long(path)),
+    if let Some(refusal) = answer::refusal(&response) {
+        return Err(refusal);
     }
+    let value = answer::json(&response.body, path)?;
+    decode::from_value(value).map(NodeAnswer::Yes).map_err(|error| ApiError::unreadable(path, &error))
 }
 
 #[cfg(test)]

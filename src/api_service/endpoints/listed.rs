@@ -33,18 +33,26 @@ pub struct Unreadable {
 impl<T> Listed<T> {
     /// Parses each of `values` separately. `read` receives the index, but does not include it in its errors.
     pub(super) fn read(values: &[Value], read: impl Fn(usize, &Value) -> Result<T, DecodeError>) -> Self {
-        let mut listed = Self { entries: Vec::with_capacity(values.len()), unreadable: None, outdated: false };
+        let mut listed = Self::with_capacity(values.len());
         for (index, value) in values.iter().enumerate() {
-            match read(index, value) {
-                Ok(entry) => listed.entries.push(entry),
-                Err(error) => {
-                    let first =
-                        || Unreadable { count: 0, total: values.len(), first: error.within(&format!("[{index}]")) };
-                    listed.unreadable.get_or_insert_with(first).count += 1;
-                }
-            }
+            listed.push(read(index, value), index, values.len());
         }
         listed
+    }
+
+    pub(crate) fn with_capacity(capacity: usize) -> Self {
+        Self { entries: Vec::with_capacity(capacity), unreadable: None, outdated: false }
+    }
+
+    /// Adds the entry at `index` of a list with `total` entries, or counts it as unreadable.
+    pub(crate) fn push(&mut self, entry: Result<T, DecodeError>, index: usize, total: usize) {
+        match entry {
+            Ok(entry) => self.entries.push(entry),
+            Err(error) => {
+                let first = || Unreadable { count: 0, total, first: error.within(&format!("[{index}]")) };
+                self.unreadable.get_or_insert_with(first).count += 1;
+            }
+        }
     }
 }
 

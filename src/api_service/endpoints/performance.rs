@@ -141,10 +141,10 @@ impl ApiService {
             Err(ApiError::Refused { status: 404, .. }) => return Ok(None),
             answer => answer?,
         };
-        if answer.value.is_null() {
+        if answer.json()?.is_null() {
             return Ok(None);
         }
-        let results = TestResults::read(Value::clone(&answer.value));
+        let results = TestResults::read(Value::clone(answer.json()?));
         let results = results.map_err(|error| ApiError::unreadable(&answer.path, &error))?;
         Ok(Some(results).filter(|results| results.test_id.is_some() || !results.is_empty()))
     }
@@ -160,7 +160,7 @@ impl ApiService {
 
     /// Returns whether subscriptions are being created; `None` for a backend without this feature.
     pub async fn subscriptions_active(self) -> Option<bool> {
-        self.ask("subscriptions/metrics").await.ok()?.value["active"].as_bool()
+        self.ask("subscriptions/metrics").await.ok()?.json().ok()?["active"].as_bool()
     }
 
     async fn ask(self, what: &str) -> Result<Answer, ApiError> {

@@ -130,7 +130,7 @@ impl ApiService {
     pub async fn series(self, series: Series) -> Result<Listed<Sample>, ApiError> {
         let request = ApiRequest::read(series.path(), series.access());
         let answer = self.answer(ApiRequest { target: series.target(), ..request }).await?;
-        let listed = read_series(&answer.value).map_err(|error| ApiError::unreadable(series.path(), &error))?;
+        let listed = read_series(answer.json()?).map_err(|error| ApiError::unreadable(series.path(), &error))?;
         self.note_unreadable(series.path(), listed.unreadable.as_ref());
         Ok(listed)
     }

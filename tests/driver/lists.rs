@@ -1,0 +1,45 @@
+//! Tests lists that are long, or requested before a page needs them.
+
+use serde_json::Value;
+use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity};
+
+use crate::BOOKED;
+use crate::scripted::{Stage, healthy_with, json};
+
+/// Starts a node that answers a signed-in user with 2,000 reservations, followed by `end`.
+fn with_long_list(end: &str) -> Stage {
+    let body = format!("[{}{end}", vec![BOOKED; 2_000].join(","));
+    let stage = Stage::with_scripts(1, [(0, healthy_with(json(200, &body)))], |_| {});
+    stage.api.identify(Some(Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) }));
+    stage
+}
+
+#[test]
+fn a_long_list_is_read_as_tolerantly_as_a_short_one() {
+    let half_an_emoji = BOOKED.replace("r1", r"r\ud83d");
+    let mut stage = with_long_list(&format!(r#", {{"id":true}}, 1e999, {half_an_emoji}]"#));
+    let listed = stage.run(stage.api.reservations()).expect("a list");
+    assert_eq!((listed.entries.len(), listed.entries[2_000].id.as_str()), (2_001, "r\u{fffd}"));
+    let unreadable = listed.unreadable.expect("two entries are unreadable");
+    assert_eq!((unreadable.count, unreadable.total, unreadable.first.path.as_str()), (2, 2_003, "[2000].id"));
+    let whole: Vec<Value> = stage.run(stage.api.fetch(ApiRequest::read("/x", Access::Public))).expect("JSON");
+    assert_eq!(whole.len(), 2_003);
+}
+
+#[test]
+fn a_long_list_that_breaks_off_is_an_error() {
+    let mut stage = with_long_list(",");
+    assert!(stage.run(stage.api.reservations()).is_err());
+}
+
+#[test]
+fn a_long_list_leaves_time_for_other_work_and_does_not_reach_the_next_user() {
+    let mut stage = with_long_list("]");
+    let result = stage.start(stage.api.reservations());
+    stage.advance(5);
+    assert_eq!(stage.api.in_flight(), (0, 0), "the node has answered");
+    assert!(result.borrow().is_none());
+    stage.api.identify(None);
+    stage.advance(100);
+    assert_eq!(result.take(), Some(Err(ApiError::Cancelled)));
+}
