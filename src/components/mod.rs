@@ -18,6 +18,7 @@ pub mod print;
 pub mod reconnect;
 pub mod recovery;
 pub mod reservations;
+pub mod seat_labels;
 pub mod seats;
 pub mod section;
 pub mod show_more;

@@ -1,7 +1,10 @@
-//! Lists of reservations: in order, without duplicates, and counted.
+//! Lists of reservations: in order, without duplicates, counted, and with their status.
+
+use leptos::prelude::*;
 
 use crate::api_service::endpoints::reservations::{Reservation, ReservationStatus};
 use crate::components::unique::unique_by;
+use crate::i18n::booking::booking;
 
 /// Sorts `reservations`, newest first, and removes duplicates, which a node may send.
 pub fn newest_first(reservations: Vec<Reservation>) -> Vec<Reservation> {
@@ -23,6 +26,18 @@ pub fn by_status<'a>(reservations: impl Iterator<Item = &'a Reservation>) -> Vec
         }
     }
     counts
+}
+
+/// Renders the status of a reservation.
+pub fn status_badge(status: &ReservationStatus) -> impl IntoView + use<> {
+    let class = match status {
+        _ if status.is_confirmed() => "badge badge-ok",
+        ReservationStatus::Pending => "badge badge-warn",
+        ReservationStatus::Rejected => "badge badge-down",
+        ReservationStatus::Committed | ReservationStatus::Cancelled | ReservationStatus::Other(_) => "badge",
+    };
+    let status = status.clone();
+    view! { <span class=class>{move || (booking().status)(&status).to_owned()}</span> }
 }
 
 #[cfg(test)]

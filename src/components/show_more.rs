@@ -18,8 +18,8 @@ impl Excerpt {
     }
 
     /// Returns the displayed ones of all entries.
-    pub fn of<T: Clone>(self, all: &[T]) -> Vec<T> {
-        all.iter().take(self.limit.get()).cloned().collect()
+    pub fn of<'a, T: Clone + 'a>(self, all: impl IntoIterator<Item = &'a T>) -> Vec<T> {
+        all.into_iter().take(self.limit.get()).cloned().collect()
     }
 
     /// Returns the highest number of displayed entries. It is read without tracking and exists after the list has gone.

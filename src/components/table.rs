@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use crate::hooks::keep_focus;
+use crate::hooks::{keep_focus, use_batches};
+
+/// The number of rows that are rendered in one task.
+const ROWS_AT_ONCE: usize = 16;
 
 /// A column of a table whose rows are of type `R`.
 pub struct Column<R: Send + Sync + 'static> {
@@ -111,12 +114,16 @@ where
     K: Eq + Hash + Send + Sync + 'static,
     W: Fn(Signal<R>, AnyView) -> AnyView + Clone + Send + 'static,
 {
+    // Every row reads these, so that they are computed only once.
+    let rows = Memo::new(move |_| rows.get());
+    let keys = Memo::new(move |_| rows.with(|rows| rows.iter().map(key).collect::<Vec<_>>()));
     let empty = Memo::new(move |_| rows.with(Vec::is_empty));
     let (titles, cells): (Vec<_>, Vec<_>) = columns.into_iter().map(|column| (column.title, column.cell)).unzip();
     let line = move |entry: R| {
         let own = key(&entry);
         let present = Memo::new(move |before: Option<&R>| {
-            let found = rows.with(|rows| rows.iter().find(|row| key(row) == own).cloned());
+            let place = keys.with(|keys| keys.iter().position(|key| *key == own));
+            let found = rows.with(|rows| rows.get(place?).cloned());
             // A row that is about to disappear stays as it was.
             found.or_else(|| before.cloned()).unwrap_or_else(|| entry.clone())
         });
@@ -137,7 +144,7 @@ where
                     <tr>{titles.collect_view()}</tr>
                 </thead>
                 <tbody>
-                    <For each=keep_focus(move || rows.get()) key=key let:entry>
+                    <For each=keep_focus(use_batches(ROWS_AT_ONCE, move || rows.get())) key=key let:entry>
                         {line(entry)}
                     </For>
                 </tbody>

@@ -1,6 +1,7 @@
 //! Reusable reactive behaviour for time, streams, remote data and the page itself. Every hook is cleaned up with the
 //! owner that called it.
 
+mod batches;
 mod focus;
 mod in_progress;
 mod input_events;
@@ -17,6 +18,7 @@ mod stream;
 mod visibility;
 mod wake;
 
+pub use batches::use_batches;
 pub use focus::{focus_in_place, focused, keep_focus};
 pub use in_progress::InProgress;
 pub use input_events::{is_repeated_click, is_shortcut};

@@ -20,15 +20,14 @@ pub fn TripsPage() -> impl IntoView {
         |next, earlier, limit| next.iter().take(limit).chain(earlier.iter().take(limit)).copied().collect(),
     );
     Effect::watch(move || orders.settled(), move |_, _, _| state.all.refresh(), false);
-    let next = Memo::new(move |_| state.chosen(|next, _| next.to_vec()));
-    let has_none = Memo::new(move |_| next.with(Vec::is_empty));
-    let shown = Memo::new(move |_| next.with(|next| state.excerpt.of(next)));
+    let count = Memo::new(move |_| state.with(|next, _| next.len()));
+    let shown = Memo::new(move |_| state.with(|next, _| state.excerpt.of(next.iter().copied())));
     let content = view! {
-        <p hidden=move || !has_none.get()>
+        <p hidden=move || count.get() != 0>
             {move || trips().none} " " <A href=AppRoute::User.path()>{move || trips().search}</A>
         </p>
         {trip_cards(state, shown)}
-        {more(state, next)}
+        {more(state, count)}
         {state.cancel_dialog()}
         {earlier(state)}
     };
@@ -42,23 +41,23 @@ pub fn TripsPage() -> impl IntoView {
 
 /// Renders the trips of the past as lines, the last one first.
 fn earlier(state: MyTrips) -> impl IntoView {
-    let all = Memo::new(move |_| state.chosen(|_, earlier| earlier.to_vec()));
-    let shown = move || all.with(|all| state.excerpt.of(all));
+    let count = Memo::new(move |_| state.with(|_, earlier| earlier.len()));
+    let shown = move || state.with(|_, earlier| state.excerpt.of(earlier.iter().copied()));
     view! {
-        <div hidden=move || all.with(Vec::is_empty)>
+        <div hidden=move || count.get() == 0>
             <h3>{move || trips().earlier}</h3>
             <ul class="earlier-trips">
                 <For each=shown key=|trip: &Trip| (trip.vehicle_id.clone(), earlier_line(trip)) let:trip>
                     <li data-testid="earlier-trip">{move || earlier_line(&trip)}</li>
                 </For>
             </ul>
-            {more(state, all)}
+            {more(state, count)}
         </div>
     }
 }
 
-/// Renders the button that displays more of `all`, if there are more.
-fn more(state: MyTrips, all: Memo<Vec<Trip>>) -> impl IntoView {
+/// Renders the button that displays more of `count` trips, if there are more.
+fn more(state: MyTrips, count: Memo<usize>) -> impl IntoView {
     // The labels of the added trips' seats are requested only after the click.
-    state.excerpt.button_then("show-more", move || all.with(Vec::len), move || state.all.refresh())
+    state.excerpt.button_then("show-more", move || count.get(), move || state.all.refresh())
 }

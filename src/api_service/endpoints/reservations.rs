@@ -77,6 +77,11 @@ pub struct Reservation {
 }
 
 impl Reservation {
+    /// Returns the name of the passenger, or the id of the account where the backend has no names.
+    pub fn passenger(&self) -> &str {
+        self.passenger_name.as_deref().map(str::trim).filter(|name| !name.is_empty()).unwrap_or(&self.user_id)
+    }
+
     /// Returns whether the reservation occupies its seat or may come to do so. This includes an unknown status,
     /// because a seat that may be taken must not be offered to another user.
     pub fn holds(&self) -> bool {

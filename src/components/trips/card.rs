@@ -4,10 +4,10 @@ use leptos::prelude::*;
 
 use super::seen::Change;
 use super::{BookedSeat, MyTrips, Trip, ticket};
-use crate::api_service::endpoints::reservations::ReservationStatus;
 use crate::components::print::print_around;
+use crate::components::reservations::status_badge;
 use crate::components::seats::description;
-use crate::hooks::keep_focus;
+use crate::hooks::{keep_focus, use_batches};
 use crate::i18n::booking::booking;
 use crate::i18n::format::{self, Currency};
 use crate::i18n::times;
@@ -16,12 +16,15 @@ use crate::i18n::trips::trips;
 /// The number of seats that a card displays at first. Whoever books a whole bus has more.
 const SEATS_AT_FIRST: usize = 10;
 
+/// The number of cards that are rendered in one task.
+const CARDS_AT_ONCE: usize = 4;
+
 /// Renders a card for each trip.
 pub fn trip_cards(state: MyTrips, shown: Memo<Vec<Trip>>) -> impl IntoView {
     let ids = move || shown.with(|shown| shown.iter().map(|trip| trip.vehicle_id.clone()).collect::<Vec<_>>());
     view! {
         <ul class="trips">
-            <For each=keep_focus(ids) key=|id| id.clone() let:id>
+            <For each=keep_focus(use_batches(CARDS_AT_ONCE, ids)) key=|id| id.clone() let:id>
                 {card(state, shown, &id)}
             </For>
         </ul>
@@ -47,7 +50,9 @@ fn card(state: MyTrips, shown: Memo<Vec<Trip>>, id: &str) -> Option<AnyView> {
 }
 
 fn heading(trip: Memo<Trip>) -> impl IntoView {
-    let day = move || trip.with(|trip| trip.leaves_at().map(|at| times::day(at.day())));
+    let day = move || {
+        trip.with(|trip| trip.leaves_at().map(|at| format!("{} · {}", times::day(at.day()), times::zone_name())))
+    };
     let time = move || {
         trip.with(|trip| match trip.leaves_at() {
             Some(at) => times::time(at),
@@ -149,6 +154,10 @@ fn seats(state: MyTrips, trip: Memo<Trip>) -> impl IntoView {
                 {seat_row(state, trip, seat)}
             </For>
         </ul>
+        // On paper nobody can ask for the other seats.
+        <p class="trip-printed-seats">
+            {move || trip.with(|trip| trips().seats.of(trip.held().count()).sentence([&ticket::seats(trip)]))}
+        </p>
         <button
             type="button"
             class="btn btn-small btn-quiet"
@@ -178,16 +187,6 @@ fn seat_row(state: MyTrips, trip: Memo<Trip>, seat: BookedSeat) -> impl IntoView
         let seat_words = seat_words.clone();
         move || format!("{} – {}, {}", words(), seat_words(), trip.with(Trip::name))
     };
-    let state_words = {
-        let status = status.clone();
-        // That a seat is booked needs no word on a ticket.
-        move || (!status.is_confirmed()).then(|| (booking().status)(&status).to_owned())
-    };
-    let class = match status {
-        ReservationStatus::Pending => "badge badge-warn",
-        ReservationStatus::Rejected => "badge badge-down",
-        _ => "badge",
-    };
     let booked_on = {
         let (number, at) = (seat.reservation.id.clone(), seat.reservation.created_at);
         move || {
@@ -197,7 +196,8 @@ fn seat_row(state: MyTrips, trip: Memo<Trip>, seat: BookedSeat) -> impl IntoView
         }
     };
     let data_status = status.as_str().to_owned();
-    let has_badge = !status.is_confirmed();
+    // That a seat is booked needs no word on a ticket.
+    let badge = (!status.is_confirmed()).then(|| status_badge(&status));
     let act = move |_| {
         if holds {
             trip.with_untracked(|trip| state.ask_to_cancel(trip, vec![seat.clone()]));
@@ -208,7 +208,7 @@ fn seat_row(state: MyTrips, trip: Memo<Trip>, seat: BookedSeat) -> impl IntoView
     view! {
         <li data-testid="reservation" data-status=data_status title=booked_on>
             <strong class="trip-seat">{seat_words}</strong>
-            {has_badge.then(|| view! { <span class=class>{state_words}</span> })}
+            {badge}
             <button
                 type="button"
                 class="btn btn-small btn-quiet"

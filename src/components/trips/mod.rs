@@ -13,13 +13,12 @@ pub mod trip;
 use futures_util::future::join3;
 use leptos::prelude::*;
 
-pub use known::AT_A_TIME;
 pub use trip::{BookedSeat, Trip};
 
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Partial;
-use crate::api_service::endpoints::reservations::Reservation;
 use crate::api_service::{ApiError, ApiService};
+use crate::components::seat_labels::SeatLabels;
 use crate::components::show_more::Excerpt;
 use crate::hooks::{InProgress, Remote, use_clock, use_partial};
 use crate::store::notice::NoticeStore;
@@ -28,7 +27,7 @@ use crate::time::Moment;
 use cancel::Asked;
 use known::Known;
 use seen::{Change, SeenTrips};
-use trip::divided;
+use trip::{divided, grouped};
 
 /// The refresh interval in milliseconds.
 const PAUSE_MS: u32 = 15_000;
@@ -66,6 +65,7 @@ impl MyTrips {
         let (session, now) = (expect_context::<Session>(), use_clock());
         let excerpt = Excerpt::new(STEP);
         let known = StoredValue::new_local(Known::default());
+        let labels = SeatLabels::default();
         let companies = RwSignal::new(None::<Vec<_>>);
         let all = use_partial(PAUSE_MS, move |api| async move {
             let Some(user) = session.user_id() else { return Ok(Partial::whole(Vec::new())) };
@@ -88,12 +88,15 @@ impl MyTrips {
             if let Some(offered) = offered {
                 present.set_offers(offered);
             }
-            let trips = looked_up(api, &mut present, &reservations, |trips| {
-                let (next, earlier) = divided(trips, Moment::now());
-                chosen(&next, &earlier, excerpt.limit_untracked())
-            });
-            let trips = trips.await;
+            let mut trips = grouped(reservations);
+            api.yield_now().await;
+            present.look_up(api, &mut trips).await;
             known.try_set_value(present);
+            let (next, earlier) = divided(&trips, Moment::now());
+            let displayed = chosen(&next, &earlier, excerpt.limit_untracked());
+            let seats = displayed.iter().flat_map(|trip| &trip.seats);
+            labels.look_up(api, seats.map(|seat| &seat.reservation).collect()).await;
+            trips.iter_mut().for_each(|trip| trip.set_labels(|reservation| labels.of(reservation)));
             Ok(list.map(|()| trips))
         });
         let trips = Self {
@@ -112,12 +115,12 @@ impl MyTrips {
         trips
     }
 
-    /// Returns those of the trips to come, or of the earlier ones, that `choose` selects.
-    pub fn chosen(self, choose: impl for<'a> Fn(&[&'a Trip], &[&'a Trip]) -> Vec<&'a Trip>) -> Vec<Trip> {
+    /// Reads the trips to come and the earlier ones, both in their order.
+    pub fn with<T>(self, read: impl FnOnce(&[&Trip], &[&Trip]) -> T) -> T {
         let now = self.now.get();
         self.all.value().with(|all| {
             let (next, earlier) = divided(all.as_deref().unwrap_or_default(), now);
-            choose(&next, &earlier).into_iter().cloned().collect()
+            read(&next, &earlier)
         })
     }
 
@@ -131,17 +134,16 @@ impl MyTrips {
         self.companies.with(Option::is_some)
     }
 
-    /// Returns whether the traveller holds this seat.
-    pub fn holds(self, seat_id: &str) -> bool {
+    /// Returns whether the traveller holds this seat of this vehicle.
+    pub fn holds(self, vehicle_id: &str, seat_id: &str) -> bool {
         let is_it = |trip: &Trip| trip.held().any(|held| held.reservation.seat_id == seat_id);
-        self.all.value().with(|all| all.iter().flatten().any(is_it))
+        self.all.value().with(|all| all.iter().flatten().filter(|trip| trip.vehicle_id == vehicle_id).any(is_it))
     }
 
     /// Remembers the trips to come that are displayed for the first time.
     fn note_next(self) {
-        let next = self.chosen(|next, _| next.to_vec());
         let mut seen = self.seen.get_untracked();
-        let new = next.iter().filter(|trip| seen.note(trip)).count();
+        let new = self.with(|next, _| next.iter().take(seen::KEPT).filter(|trip| seen.note(trip)).count());
         if new > 0 {
             seen.store();
             self.seen.set(seen);
@@ -158,19 +160,6 @@ impl MyTrips {
         self.seen.update(|seen| seen.confirm(trip));
         self.seen.with_untracked(SeenTrips::store);
     }
-}
-
-/// Returns the trips with what is known of their vehicles and, for those that are `chosen`, of their seats.
-async fn looked_up(
-    api: ApiService,
-    known: &mut Known,
-    reservations: &[Reservation],
-    chosen: impl for<'a> Fn(&'a [Trip]) -> Vec<&'a Trip>,
-) -> Vec<Trip> {
-    known.look_up_vehicles(api, reservations).await;
-    let trips = known.trips(reservations);
-    known.look_up_seats(api, &chosen(&trips)).await;
-    known.trips(reservations)
 }
 
 /// Returns pairs of a provider and its name.

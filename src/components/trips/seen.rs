@@ -11,7 +11,7 @@ use crate::time::Moment;
 const STORAGE_KEY: &str = "vcube.trips-seen";
 
 /// Maximum number of trips to remember.
-const KEPT: usize = 100;
+pub const KEPT: usize = 100;
 
 /// The state in which a trip was last seen.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
@@ -43,7 +43,7 @@ impl Seen {
             reference: trip.reference(),
             leaves_at: trip.leaves_at().map(|at| at.0),
             on_sale: trip.vehicle.as_ref().is_some_and(|vehicle| vehicle.published),
-            seats: trip.held().map(|seat| seat.label.clone()).collect(),
+            seats: trip.held().filter(|_| trip.has_labels).map(|seat| seat.label.clone()).collect(),
         }
     }
 
@@ -53,7 +53,11 @@ impl Seen {
         let Some(vehicle) = &trip.vehicle else { return Vec::new() };
         let time = self.leaves_at.filter(|before| trip.leaves_at().is_some_and(|now| now.0 != *before));
         let is_held = |label: &String| trip.held().any(|seat| seat.label == *label);
-        let gone: Vec<String> = self.seats.iter().filter(|label| !is_held(label)).cloned().collect();
+        // An earlier version stored the id of a seat whose label was not known yet.
+        let is_id =
+            |label: &String| trip.seats.iter().any(|seat| seat.reservation.seat_id == *label && seat.label != *label);
+        let is_gone = |label: &&String| trip.has_labels && !is_held(label) && !is_id(label);
+        let gone: Vec<String> = self.seats.iter().filter(is_gone).cloned().collect();
         let withdrawn = (self.on_sale && !vehicle.published).then_some(Change::Withdrawn);
         let time = time.map(|before| Change::Time(Moment(before)));
         let gone = (!gone.is_empty()).then_some(Change::SeatsGone(gone));
@@ -123,16 +127,23 @@ mod tests {
     use crate::api_service::endpoints::fleet::Vehicle;
 
     fn trip(leaves: &str, published: bool, seats: &[&str]) -> Trip {
+        let mut trip = without_labels(leaves, published, seats);
+        trip.set_labels(|reservation| Some(reservation.id.clone()));
+        trip
+    }
+
+    fn without_labels(leaves: &str, published: bool, seats: &[&str]) -> Trip {
         let vehicle =
             serde_json::json!({ "id": "v", "providerId": "p", "published": published, "departureTime": leaves });
         let reservation = |seat: &&str| {
             serde_json::from_value(serde_json::json!({
-                "id": seat, "userId": "u", "providerId": "p", "vehicleId": "v", "seatId": seat, "status": "COMMITTED"
+                "id": seat, "userId": "u", "providerId": "p", "vehicleId": "v", "seatId": format!("s-{seat}"),
+                "status": "COMMITTED"
             }))
         };
         let reservations = seats.iter().map(reservation).collect::<Result<_, _>>().unwrap();
         let vehicle: Vehicle = serde_json::from_value(vehicle).unwrap();
-        grouped(reservations, |_| Some(vehicle.clone()), |seat| Some(seat.seat_id.clone())).remove(0)
+        Trip { vehicle: Some(vehicle), ..grouped(reservations).remove(0) }
     }
 
     const AT: &str = "2026-12-24T19:00:00Z";
@@ -161,6 +172,19 @@ mod tests {
         seen.give_up(&booked.reference(), &["2A".to_owned()]);
         assert!(seen.changes(&trip(AT, true, &["2B"])).is_empty());
         assert_eq!(seen.changes(&trip(AT, true, &["3A"])), [Change::SeatsGone(vec!["2B".to_owned()])]);
+    }
+
+    /// Regression test: the fourth trip, whose labels the search page does not load, read "seat cancelled" on `/trips`.
+    #[test]
+    fn a_label_that_becomes_known_or_cannot_be_loaded_is_no_cancellation() {
+        let (before, after) = (without_labels(AT, true, &["2A"]), trip(AT, true, &["2A"]));
+        for (first, then) in [(&before, &after), (&after, &before)] {
+            let mut seen = SeenTrips::default();
+            seen.note(first);
+            assert_eq!(seen.changes(then), []);
+        }
+        let stored_earlier = Seen { seats: vec!["s-2A".to_owned()], ..Seen::of(&after) };
+        assert_eq!(stored_earlier.changes(&after), []);
     }
 
     #[test]

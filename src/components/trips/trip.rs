@@ -1,6 +1,6 @@
 //! Groups the reservations of a traveller by departure. Pure.
 
-use std::cmp::Ordering;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use crate::api_service::endpoints::fleet::Vehicle;
@@ -23,11 +23,26 @@ pub struct Trip {
     pub vehicle_id: String,
     /// `None` until it is known, and for one that no longer exists.
     pub vehicle: Option<Vehicle>,
-    /// In the order of their labels. Never empty.
+    /// In the order of their labels, once these are known. Never empty.
     pub seats: Vec<BookedSeat>,
+    /// Whether the labels of all seats are known.
+    pub has_labels: bool,
 }
 
 impl Trip {
+    /// Names and sorts the seats, if `label` knows all of them.
+    pub fn set_labels(&mut self, label: impl Fn(&Reservation) -> Option<String>) {
+        let labels: Option<Vec<String>> = self.seats.iter().map(|seat| label(&seat.reservation)).collect();
+        let Some(labels) = labels else { return };
+        self.seats.iter_mut().zip(labels).for_each(|(seat, label)| seat.label = label);
+        // A seat that was cancelled and booked again is listed twice, and the present reservation comes first.
+        self.seats.sort_by_cached_key(|seat| {
+            let is_gone = !seat.reservation.holds();
+            (is_gone, label_order(&seat.label), seat.reservation.id.clone())
+        });
+        self.has_labels = true;
+    }
+
     /// Returns the route, or the id of a vehicle that is not known.
     pub fn name(&self) -> String {
         self.vehicle.as_ref().map_or_else(|| self.vehicle_id.clone(), vehicle_name)
@@ -54,7 +69,7 @@ impl Trip {
         Some(price * self.held().count() as f64).filter(|price| *price > 0.0)
     }
 
-    /// Returns whether the trip is over: the vehicle has left, or no longer exists.
+    /// Returns whether the vehicle has left.
     pub fn is_over(&self, now: Moment) -> bool {
         self.leaves_at().is_some_and(|at| at < now)
     }
@@ -63,34 +78,18 @@ impl Trip {
     fn booked_at(&self) -> f64 {
         self.seats.iter().filter_map(|seat| seat.reservation.created_at).map(|at| at.0).fold(0.0, f64::max)
     }
-
-    /// Compares two trips that are to come: those with a seat first, then in the order of departure. A trip without a time
-    /// comes last.
-    fn next_first(&self, other: &Self) -> Ordering {
-        let key = |trip: &Self| (trip.held().next().is_none(), trip.leaves_at().map_or(f64::MAX, |at| at.0));
-        let ((none, at), (other_none, other_at)) = (key(self), key(other));
-        none.cmp(&other_none).then(at.total_cmp(&other_at)).then_with(|| self.vehicle_id.cmp(&other.vehicle_id))
-    }
 }
 
-/// Groups reservations, of which a node may send duplicates, by departure. `label` returns the label of a seat.
-pub fn grouped(
-    reservations: Vec<Reservation>,
-    vehicle: impl Fn(&str) -> Option<Vehicle>,
-    label: impl Fn(&Reservation) -> Option<String>,
-) -> Vec<Trip> {
+/// Groups reservations, of which a node may send duplicates, by departure. Vehicles and labels are not known yet.
+pub fn grouped(reservations: Vec<Reservation>) -> Vec<Trip> {
     let mut by_vehicle = BTreeMap::<String, Vec<BookedSeat>>::new();
-    for reservation in unique_by(reservations, |reservation| reservation.id.clone()) {
-        let label = label(&reservation).unwrap_or_else(|| reservation.seat_id.clone());
+    for reservation in reservations {
+        let label = reservation.seat_id.clone();
         by_vehicle.entry(reservation.vehicle_id.clone()).or_default().push(BookedSeat { reservation, label });
     }
-    let trip = |(vehicle_id, mut seats): (String, Vec<BookedSeat>)| {
-        // A seat that was cancelled and booked again is listed twice, and the present reservation comes first.
-        seats.sort_by_cached_key(|seat| {
-            let is_gone = !seat.reservation.holds();
-            (is_gone, label_order(&seat.label), seat.reservation.id.clone())
-        });
-        Trip { vehicle: vehicle(&vehicle_id), vehicle_id, seats }
+    let trip = |(vehicle_id, seats)| {
+        let seats = unique_by(seats, |seat: &BookedSeat| seat.reservation.id.clone());
+        Trip { vehicle_id, vehicle: None, seats, has_labels: false }
     };
     by_vehicle.into_iter().map(trip).collect()
 }
@@ -100,11 +99,10 @@ pub fn grouped(
 pub fn divided(trips: &[Trip], now: Moment) -> (Vec<&Trip>, Vec<&Trip>) {
     let (mut earlier, mut next): (Vec<&Trip>, Vec<&Trip>) = trips.iter().partition(|trip| trip.is_over(now));
     earlier.retain(|trip| trip.held().next().is_some());
-    next.sort_by(|a, b| a.next_first(b));
-    earlier.sort_by(|a, b| {
-        let at = |trip: &Trip| trip.leaves_at().map_or(0.0, |at| at.0);
-        at(b).total_cmp(&at(a)).then_with(|| a.vehicle_id.cmp(&b.vehicle_id))
-    });
+    let at = |trip: &Trip| trip.leaves_at().map_or(i64::MAX, |at| at.0 as i64);
+    // Cancelled trips come last, after those without a time.
+    next.sort_by_cached_key(|trip| (trip.held().next().is_none(), at(trip)));
+    earlier.sort_by_cached_key(|trip| Reverse(at(trip)));
     (next, earlier)
 }
 
@@ -163,7 +161,12 @@ mod tests {
             _ => None,
         };
         let vehicle = |id: &str| (id != "unknown").then(|| vehicle(id, leaves(id)));
-        grouped(reservations, vehicle, |reservation| reservation.seat_id.strip_prefix("s-").map(str::to_owned))
+        let mut trips = grouped(reservations);
+        for trip in &mut trips {
+            trip.vehicle = vehicle(&trip.vehicle_id);
+            trip.set_labels(|reservation| reservation.seat_id.strip_prefix("s-").map(str::to_owned));
+        }
+        trips
     }
 
     fn names<'a>(trips: &[&'a Trip]) -> Vec<&'a str> {

@@ -7,7 +7,7 @@ use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::reservations::{Reservation, ReservationStatus};
 use crate::components::figures::figures;
-use crate::components::reservations::{by_status, newest_first};
+use crate::components::reservations::{by_status, newest_first, status_badge};
 use crate::components::seats::{description, vehicle_name};
 use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
@@ -36,28 +36,32 @@ struct Listed {
 #[derive(Clone, Debug, Default, PartialEq)]
 struct All {
     /// Newest first.
-    reservations: Vec<Listed>,
-    /// The number of published vehicles; `None` if it is unknown.
-    vehicles: Option<u64>,
+    reservations: Vec<Reservation>,
+    /// `None` if they could not be loaded.
+    vehicles: Option<Vec<Vehicle>>,
 }
 
-/// Adds the names of the known vehicles to `reservations`.
-fn listed(reservations: Vec<Reservation>, vehicles: &[Vehicle]) -> Vec<Listed> {
-    let with_vehicle = |reservation: Reservation| {
-        let vehicle = vehicles.iter().find(|vehicle| vehicle.id == reservation.vehicle_id);
+impl All {
+    /// Returns the reservations with this status of the contract, or all without a status.
+    fn of_status(&self, status: Option<String>) -> impl Iterator<Item = &Reservation> {
+        let is = move |one: &&Reservation| status.as_ref().is_none_or(|status| one.status.as_str() == status);
+        self.reservations.iter().filter(is)
+    }
+
+    /// Adds the name of its vehicle to a reservation.
+    fn listed(&self, reservation: Reservation) -> Listed {
+        let vehicle = self.vehicles.iter().flatten().find(|vehicle| vehicle.id == reservation.vehicle_id);
         Listed {
             vehicle: vehicle.map_or_else(|| reservation.vehicle_id.clone(), vehicle_name),
             details: vehicle.map(description).unwrap_or_default(),
             reservation,
         }
-    };
-    newest_first(reservations).into_iter().map(with_vehicle).collect()
-}
+    }
 
-/// Returns the reservations with this status of the contract, or all without a status.
-fn of_status(all: &[Listed], status: Option<&str>) -> Vec<Listed> {
-    let is = |listed: &&Listed| status.is_none_or(|status| listed.reservation.status.as_str() == status);
-    all.iter().filter(is).cloned().collect()
+    /// Returns the number of published vehicles. Some backends list the others too.
+    fn published(&self) -> Option<u64> {
+        Some(self.vehicles.as_ref()?.iter().filter(|vehicle| vehicle.published).count() as u64)
+    }
 }
 
 /// Renders a disclosure. Nothing is requested until it is opened or a link specifies a status.
@@ -80,30 +84,21 @@ fn section(status: Memo<Option<String>>) -> impl IntoView {
     let remote = use_partial(PAUSE_MS, |api| async move {
         let (reservations, vehicles) = join(api.reservations(), api.vehicles()).await;
         // The list is useful even without the vehicles.
-        let vehicles = vehicles.ok();
-        let known = vehicles.as_ref().map_or(&[][..], |vehicles| &vehicles.entries);
-        // Some backends list unpublished vehicles too.
-        let count = vehicles.as_ref().map(|_| known.iter().filter(|vehicle| vehicle.published).count() as u64);
-        let mut all =
-            reservations?.map(|reservations| All { reservations: listed(reservations, known), vehicles: count });
-        all.unreadable.extend(vehicles.and_then(|vehicles| vehicles.unreadable).map(|some| some.of("vehicles")));
+        let (vehicles, unreadable) = vehicles.ok().map(|listed| (listed.entries, listed.unreadable)).unzip();
+        let mut all = reservations?.map(|reservations| All { reservations: newest_first(reservations), vehicles });
+        all.unreadable.extend(unreadable.flatten().map(|some| some.of("vehicles")));
+        api.yield_now().await;
         Ok::<_, ApiError>(all)
     });
     let value = remote.value();
-    let entries = Memo::new(move |_| {
-        let status = status.get();
-        value.with(|all| all.as_ref().map(|all| of_status(&all.reservations, status.as_deref())).unwrap_or_default())
-    });
-    let counts = move || {
-        value.with(|all| by_status(all.iter().flat_map(|all| &all.reservations).map(|listed| &listed.reservation)))
-    };
+    let counts = Memo::new(move |_| value.with(|all| by_status(all.iter().flat_map(|all| &all.reservations))));
     let statistics = move || {
         let number = |count: u64| Signal::derive(move || format::integer(count));
-        let vehicles = value.with(|all| all.as_ref().and_then(|all| all.vehicles));
+        let vehicles = value.with(|all| all.as_ref().and_then(All::published));
         let vehicles = move || vehicles.map_or_else(|| format::ABSENT.to_owned(), format::integer);
         let offered = Signal::derive(move || admin().vehicles_on_offer.to_owned());
         let mut list = vec![(offered, Signal::derive(vehicles))];
-        list.extend(counts().into_iter().map(|(status, count)| {
+        list.extend(counts.get().into_iter().map(|(status, count)| {
             let name = Signal::derive(move || (booking().status)(&status).to_owned());
             (name, number(count as u64))
         }));
@@ -111,23 +106,28 @@ fn section(status: Memo<Option<String>>) -> impl IntoView {
     };
     let content = view! {
         <div class="stack">
-            {statistics} {filter(status, Signal::derive(counts))}
-            {table(entries)}
+            {statistics} {filter(status, counts.into())}
+            {table(value, status)}
         </div>
     };
     data_section("all-reservations", move || admin().all_reservations.to_owned(), remote, content)
 }
 
-fn table(entries: Memo<Vec<Listed>>) -> impl IntoView {
+fn table(all: RwSignal<Option<All>>, status: Memo<Option<String>>) -> impl IntoView {
     let excerpt = Excerpt::new(STEP);
+    let displayed =
+        move |all: &All| excerpt.of(all.of_status(status.get())).into_iter().map(|one| all.listed(one)).collect();
+    let rows: Signal<Vec<Listed>> =
+        Signal::derive(move || all.with(|all| all.as_ref().map(displayed).unwrap_or_default()));
+    let count = move || all.with(|all| all.as_ref().map_or(0, |all| all.of_status(status.get()).count()));
     let columns = vec![
         Column::name(|| fleet().vehicle, vehicle),
         Column::text(|| booking().seat_column, |listed: &Listed| listed.reservation.seat_id.clone()),
         Column::text(
             || fleet().client,
             |listed: &Listed| {
-                let id = listed.reservation.user_id.clone();
-                view! { <span class="client">{id}</span> }
+                let name = listed.reservation.passenger().to_owned();
+                view! { <bdi class="client">{name}</bdi> }
             },
         ),
         Column::text(|| booking().status_column, |listed: &Listed| status_badge(&listed.reservation.status)),
@@ -145,14 +145,14 @@ fn table(entries: Memo<Vec<Listed>>) -> impl IntoView {
     view! {
         <Table
             columns=columns
-            rows=Signal::derive(move || entries.with(|entries| excerpt.of(entries)))
+            rows=rows
             key=|listed| listed.reservation.id.clone()
             row=row
             class="table-cards"
         >
             <p>{|| admin().none_of_status}</p>
         </Table>
-        {excerpt.button("show-more", move || entries.with(Vec::len))}
+        {excerpt.button("show-more", count)}
     }
 }
 
@@ -165,16 +165,6 @@ fn vehicle(listed: &Listed) -> impl IntoView + use<> {
             {booking().number.fill([&listed.reservation.id])}
         </span>
     }
-}
-
-fn status_badge(status: &ReservationStatus) -> impl IntoView + use<> {
-    let class = match status {
-        _ if status.is_confirmed() => "badge badge-ok",
-        ReservationStatus::Pending => "badge badge-warn",
-        ReservationStatus::Rejected => "badge badge-down",
-        ReservationStatus::Committed | ReservationStatus::Cancelled | ReservationStatus::Other(_) => "badge",
-    };
-    view! { <span class=class>{(booking().status)(status).to_owned()}</span> }
 }
 
 /// Renders the selection of a status, which is stored in the URL.
@@ -232,12 +222,11 @@ mod tests {
             passenger_name: None,
             passenger_phone: None,
         };
-        let all = listed(vec![reservation("1", "COMMITTED"), reservation("2", "CANCELLED")], &[]);
-        let ids = |status| {
-            let found = of_status(&all, status);
-            found.into_iter().map(|listed| listed.reservation.id).collect::<String>()
-        };
+        let reservations = newest_first(vec![reservation("1", "COMMITTED"), reservation("2", "CANCELLED")]);
+        let all = All { reservations, vehicles: None };
+        let ids =
+            |status: Option<&str>| all.of_status(status.map(str::to_owned)).map(|one| &*one.id).collect::<String>();
         assert_eq!((ids(None), ids(Some("CANCELLED")), ids(Some("PENDING"))), ("21".into(), "2".into(), String::new()));
-        assert_eq!(all[0].vehicle, "v");
+        assert_eq!(all.listed(reservation("1", "COMMITTED")).vehicle, "v");
     }
 }

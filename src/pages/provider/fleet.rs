@@ -12,7 +12,9 @@ use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::removal::Removal;
 use crate::api_service::endpoints::wire::path_part;
 use crate::api_service::{ApiError, ApiService};
+use crate::components::seat_labels::SeatLabels;
 use crate::components::seats::{SeatPlan, vehicle_name};
+use crate::components::show_more::Excerpt;
 use crate::components::unique::unique_by;
 use crate::hooks::{InProgress, Remote, use_clock, use_partial, use_query_value};
 use crate::i18n::errors::error_text;
@@ -22,13 +24,15 @@ use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
 use crate::time::Moment;
 
-use super::bookings::{SeatBooking, SeatLabels, labelled, taken_seats};
+use super::bookings::{SeatBooking, labelled, taken_seats};
 
 /// The refresh interval in milliseconds. Vehicles change mainly through the provider's own actions.
 const VEHICLES_PAUSE_MS: u32 = 30_000;
 /// The refresh interval in milliseconds, within which a reserved seat is displayed as taken.
 const SEATS_PAUSE_MS: u32 = 5_000;
 const BOOKINGS_PAUSE_MS: u32 = 10_000;
+/// The number of reservations displayed at first and added by each "show more". Each may cost a request for its seat.
+const BOOKINGS_STEP: usize = 20;
 
 /// The value of `?edit=` for a new vehicle.
 pub(super) const NEW: &str = "new";
@@ -44,6 +48,8 @@ pub struct Fleet {
     pub plan: Remote<SeatPlan>,
     /// The reservations, newest first.
     pub bookings: Remote<Vec<SeatBooking>>,
+    /// How many of them are displayed while no vehicle is selected.
+    pub excerpt: Excerpt,
     /// The selected vehicle. It is stored in the URL, so that links, reloads and the back button work.
     pub vehicle_id: Memo<Option<String>>,
     /// The vehicle in the form, also stored in the URL: [`NEW`] or an id.
@@ -83,14 +89,14 @@ impl Fleet {
             }
         });
         let seat_id = RwSignal::new(None);
-        let labels = StoredValue::new_local(SeatLabels::default());
+        let (labels, excerpt) = (SeatLabels::default(), Excerpt::new(BOOKINGS_STEP));
         let bookings = use_partial(BOOKINGS_PAUSE_MS, move |api| async move {
             let shown = vehicle_id.try_get_untracked().flatten();
             let (mut reservations, list) = api.reservations().await?.split();
             // The older backend may include the reservations of other providers.
             let own = session.user_id().unwrap_or_default();
             reservations.retain(|reservation| reservation.provider_id == own);
-            let bookings = labelled(api, labels, reservations, shown).await;
+            let bookings = labelled(api, labels, reservations, shown, excerpt.limit_untracked()).await;
             Ok(list.map(|()| bookings))
         });
         Effect::watch(
@@ -113,6 +119,7 @@ impl Fleet {
             }),
             plan,
             bookings,
+            excerpt,
             vehicle_id,
             edited: use_query_value("edit"),
             like: use_query_value("like"),
@@ -300,14 +307,13 @@ pub(super) fn is_ready(vehicle: &Vehicle, now: Moment) -> bool {
 /// Returns the order of departures: the next one first, then those without a time, and finally those that have left, the
 /// last one first.
 pub(super) fn in_order(mut vehicles: Vec<Vehicle>, now: Moment) -> Vec<Vehicle> {
-    let key = |vehicle: &Vehicle| match vehicle.leaves_at() {
-        Some(at) if at >= now => (0, at.0),
-        None => (1, 0.0),
-        Some(at) => (2, -at.0),
-    };
-    vehicles.sort_by(|a, b| {
-        let ((group, at), (other_group, other_at)) = (key(a), key(b));
-        group.cmp(&other_group).then(at.total_cmp(&other_at)).then_with(|| a.id.cmp(&b.id))
+    vehicles.sort_by_cached_key(|vehicle| {
+        let place = match vehicle.leaves_at() {
+            Some(at) if at >= now => (0, at.0 as i64),
+            None => (1, 0),
+            Some(at) => (2, -at.0 as i64),
+        };
+        (place, vehicle.id.clone())
     });
     vehicles
 }

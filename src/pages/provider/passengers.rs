@@ -5,21 +5,17 @@ use leptos_router::components::A;
 
 use super::bookings::SeatBooking;
 use super::fleet::{Fleet, link};
-use crate::api_service::endpoints::reservations::ReservationStatus;
 use crate::components::dialog::Dialog;
 use crate::components::print::print_around;
+use crate::components::reservations::status_badge;
 use crate::components::seats::label_order;
 use crate::components::section::data_section;
-use crate::components::show_more::Excerpt;
 use crate::components::table::{Column, Table};
 use crate::components::trips::trip::reference;
 use crate::i18n::booking::booking;
 use crate::i18n::fleet::fleet;
 use crate::i18n::format;
 use crate::i18n::trips::trips;
-
-/// The number of rows displayed at first and added by each "show more".
-const STEP: usize = 50;
 
 /// Sorts the reservations of a departure by seat. Those that hold no seat come last.
 fn by_seat(mut bookings: Vec<SeatBooking>) -> Vec<SeatBooking> {
@@ -29,25 +25,23 @@ fn by_seat(mut bookings: Vec<SeatBooking>) -> Vec<SeatBooking> {
     bookings
 }
 
-/// Returns the name of a passenger, or the id of an account where the backend has no names.
-pub(super) fn passenger(booked: &SeatBooking) -> String {
-    let name = booked.reservation.passenger_name.as_deref().map(str::trim).filter(|name| !name.is_empty());
-    name.unwrap_or(&booked.reservation.user_id).to_owned()
-}
-
 pub fn passengers(state: Fleet) -> impl IntoView {
     let remote = state.bookings;
     let asked = RwSignal::new(None::<SeatBooking>);
-    let excerpt = Excerpt::new(STEP);
     let is_chosen = Memo::new(move |_| state.vehicle_id.with(Option::is_some));
     let entries = Memo::new(move |_| {
-        let vehicle = state.vehicle_id.get();
-        let is_wanted =
-            |booked: &&SeatBooking| vehicle.as_ref().is_none_or(|vehicle| *vehicle == booked.reservation.vehicle_id);
-        let wanted: Vec<SeatBooking> =
-            remote.value().with(|all| all.iter().flatten().filter(is_wanted).cloned().collect());
-        if vehicle.is_some() { by_seat(wanted) } else { wanted }
+        remote.value().with(|all| {
+            let all = all.iter().flatten();
+            // The list of one departure is complete, because the driver takes it along.
+            match state.vehicle_id.get() {
+                Some(vehicle) => {
+                    by_seat(all.filter(|booked| booked.reservation.vehicle_id == vehicle).cloned().collect())
+                }
+                None => state.excerpt.of(all),
+            }
+        })
     });
+    let count = move || if is_chosen.get() { 0 } else { remote.value().with(|all| all.as_ref().map_or(0, Vec::len)) };
     let title = move || match state.vehicle_id.get() {
         Some(vehicle) => fleet().passengers_of.fill([&state.name_of(&vehicle)]),
         None => fleet().reservations.to_owned(),
@@ -76,14 +70,14 @@ pub fn passengers(state: Fleet) -> impl IntoView {
         </p>
         <Table
             columns=columns(state, asked)
-            rows=Signal::derive(move || entries.with(|entries| excerpt.of(entries)))
+            rows=entries
             key=|booked| (booked.reservation.id.clone(), booked.seat.clone())
             row=row
             class="table-cards"
         >
             <p>{|| fleet().no_reservations}</p>
         </Table>
-        {excerpt.button("show-more", move || entries.with(Vec::len))}
+        {state.excerpt.button_then("show-more", count, move || remote.refresh())}
         {cancel_dialog(state, asked)}
     };
     data_section("reservations", title, remote, content)
@@ -97,7 +91,7 @@ fn columns(state: Fleet, asked: RwSignal<Option<SeatBooking>>) -> Vec<Column<Sea
             |booked: &SeatBooking| {
                 view! {
                     <span class="client">
-                        <bdi data-testid="passenger-name">{passenger(booked)}</bdi>
+                        <bdi data-testid="passenger-name">{booked.reservation.passenger().to_owned()}</bdi>
                         <span class="row-note" data-testid="trip-reference">
                             {reference(&booked.reservation)}
                         </span>
@@ -129,13 +123,7 @@ fn columns(state: Fleet, asked: RwSignal<Option<SeatBooking>>) -> Vec<Column<Sea
 /// Renders the seat, and the status of the reservation unless it is confirmed.
 fn seat(booked: &SeatBooking) -> impl IntoView + use<> {
     let status = &booked.reservation.status;
-    let class = match status {
-        ReservationStatus::Pending => "badge badge-warn",
-        ReservationStatus::Rejected => "badge badge-down",
-        _ => "badge",
-    };
-    let badge =
-        (!status.is_confirmed()).then(|| view! { <span class=class>{(booking().status)(status).to_owned()}</span> });
+    let badge = (!status.is_confirmed()).then(|| status_badge(status));
     view! { <span class="passenger-seat">{booked.seat.clone()} " " {badge}</span> }
 }
 
@@ -219,6 +207,6 @@ mod tests {
             [booked("10A", "COMMITTED", Some("Ana")), booked("1A", "CANCELLED", None), booked("2B", "PENDING", None)];
         let list = by_seat(all.to_vec());
         assert_eq!(list.iter().map(|booked| booked.seat.as_str()).collect::<Vec<_>>(), ["2B", "10A", "1A"]);
-        assert_eq!((passenger(&list[0]), passenger(&list[1])), ("u-676b".to_owned(), "Ana".to_owned()));
+        assert_eq!((list[0].reservation.passenger(), list[1].reservation.passenger()), ("u-676b", "Ana"));
     }
 }

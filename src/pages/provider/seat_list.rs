@@ -5,7 +5,6 @@ use leptos_router::components::A;
 
 use super::bookings::SeatBooking;
 use super::fleet::{Fleet, link};
-use super::passengers::passenger;
 use crate::api_service::endpoints::fleet::Seat;
 use crate::components::seats::{Place, SeatPlan, places};
 use crate::components::section::data_section;
@@ -61,11 +60,18 @@ pub fn seat_list(state: Fleet) -> impl IntoView {
 
 /// Returns a text such as "2A: Louis Bouchard · +1 418 555 0100 · K7QF2M".
 fn about_seat(state: Fleet, seat_id: &str) -> String {
-    let is_it = |booked: &&SeatBooking| booked.reservation.seat_id == seat_id && booked.reservation.holds();
+    // Some backends number the seats of every vehicle from 1.
+    let vehicle_id = state.vehicle_id.get().unwrap_or_default();
+    let is_it = |SeatBooking { reservation, .. }: &&SeatBooking| {
+        reservation.vehicle_id == vehicle_id && reservation.seat_id == seat_id && reservation.holds()
+    };
     let booked = state.bookings.value().with(|all| all.iter().flatten().find(is_it).cloned());
     let Some(booked) = booked else { return fleet().nobody.to_owned() };
-    let parts =
-        [Some(passenger(&booked)), booked.reservation.passenger_phone.clone(), Some(reference(&booked.reservation))];
+    let parts = [
+        Some(booked.reservation.passenger().to_owned()),
+        booked.reservation.passenger_phone.clone(),
+        Some(reference(&booked.reservation)),
+    ];
     let parts: Vec<String> = parts.into_iter().flatten().filter(|part| !part.trim().is_empty()).collect();
     fleet().about.fill([&booked.seat, &parts.join(" · ")])
 }

@@ -219,7 +219,7 @@ impl Booking {
 
     /// Returns the trips that are displayed beside the departures.
     pub fn next_trips(self) -> Vec<Trip> {
-        self.trips.chosen(|next, _| in_sight(next))
+        self.trips.with(|next, _| in_sight(next).into_iter().cloned().collect())
     }
 
     fn refresh(self) {

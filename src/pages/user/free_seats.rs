@@ -10,8 +10,8 @@ use leptos_use_intersection_observer::use_intersection_observer;
 use web_sys::IntersectionObserverEntry;
 
 use crate::api_service::ApiService;
+use crate::components::seat_labels::AT_A_TIME;
 use crate::components::seats::SeatPlan;
-use crate::components::trips::AT_A_TIME;
 use crate::hooks::{Polling, Remote, use_polling};
 
 /// The refresh interval in milliseconds.
