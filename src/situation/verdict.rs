@@ -10,7 +10,7 @@ use super::opinion::{OpinionMatrix, PeerState, ReportStatus};
 use crate::api_service::failover::{Duration, Timestamp};
 
 /// How long the browser has to fail to reach a node before it is reported.
-const BROWSER_PATIENCE: Duration = Duration::from_secs(1);
+const BROWSER_GRACE: Duration = Duration::from_secs(1);
 /// How long a node has to be without a majority before it is reported. An election may cause this briefly.
 const ALONE_FOR: Duration = Duration::from_secs(3);
 /// How long an old leader has to insist before it is reported. It learns of a new one by the next message.
@@ -152,7 +152,7 @@ impl<'a> Judge<'a> {
         let main = self.main_part();
         let member = &self.matrix.members[place];
         // Tests from before the browser lost contact are not conclusive.
-        let after = member.since + BROWSER_PATIENCE;
+        let after = member.since + BROWSER_GRACE;
         main.iter().any(|from| {
             let opinion = &self.matrix.opinions[*from][place];
             let later = opinion.found_at(self.matrix.now).is_some_and(|at| at >= after);

@@ -18,6 +18,7 @@ use reference_cluster::harness::proxy::Fault;
 use serde_json::{Value, json};
 
 use crate::browser::{Browser, Look};
+use crate::long_lists::{seat_lists, with_full_buses};
 use crate::scale::{Crowd, crowd};
 use crate::world::World;
 
@@ -265,4 +266,50 @@ async fn a_thousand_nodes() {
     let took = number(&browser.run_async(round).await);
     print("1,000 nodes: a round over hanging ones (goal: 15 s)", took, "ms", None);
     print("1,000 nodes: longest task of that round (goal: 50 ms)", number(&browser.run(longest).await), "ms", None);
+}
+
+#[tokio::test]
+async fn ten_thousand_reservations() {
+    const WATCH: &str = "window.longest = 0; new PerformanceObserver(list => {
+        for (const task of list.getEntries()) longest = Math.max(longest, task.duration);
+    }).observe({type: 'longtask'})";
+    for (account, path, complete) in [
+        ("user", "/user", "[data-testid=trip]:nth-child(3)"),
+        ("user", "/trips", "[data-testid=trip]:nth-child(10)"),
+        ("provider", "/provider", "main:has([data-testid=vehicle]:nth-child(200)) [data-testid=reservation]"),
+        ("admin", "/bookings?status=COMMITTED", "[data-testid=reservation]:nth-child(50)"),
+    ] {
+        let world = with_full_buses(account).await;
+        world.browser.before_every_page(WATCH).await;
+        let mut longest = Vec::new();
+        for _ in 0..5 {
+            world.open(path).await;
+            world.browser.wait_for_element(complete).await;
+            let at_rest = "await new Promise(done => requestIdleCallback(done)); return longest";
+            longest.push(number(&world.browser.run_async(at_rest).await));
+        }
+        print(&format!("{path}: longest task (0: none over 50 ms)"), median(longest), "ms", None);
+        print(&format!("{path}: lists of seats requested"), seat_lists(&world).await as f64, "", None);
+    }
+}
+
+#[tokio::test]
+async fn the_first_read_of_a_page_whose_node_hangs() {
+    let options = ClusterOptions { with_proxies: true, ..ClusterOptions::default() };
+    let world = World::with(options, Look::default()).await;
+    // Reads as soon as the application has started, before any health check is answered.
+    let read = "window.took = new Promise(done => Object.defineProperty(window, 'apiService', {set: api => setTimeout(async () => {
+        const began = performance.now();
+        await api.fetchWithFailover('/api/integrated/vehicles');
+        done(performance.now() - began);
+    })}))";
+    world.browser.before_every_page(read).await;
+    world.cluster.fault(0, Fault::Hang).await.unwrap();
+    let mut took = Vec::new();
+    for _ in 0..9 {
+        world.open("/login").await;
+        took.push(number(&world.browser.run_async("return await took").await));
+    }
+    print("first read while its node hangs, slowest of nine", took.iter().copied().fold(0.0, f64::max), "ms", None);
+    print("first read while its node hangs, median (goal: 150 ms)", median(took), "ms", None);
 }

@@ -32,6 +32,7 @@ mod lab;
 mod leaks;
 mod live;
 mod local_network;
+mod long_lists;
 mod node_page;
 mod offline;
 mod older;
