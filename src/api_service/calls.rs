@@ -27,7 +27,7 @@ const ENTRIES_PER_READING: usize = 64;
 
 /// A successful answer.
 pub(super) struct Answer {
-    body: Body,
+    pub body: Body,
     pub node: NodeId,
     /// The requested path.
     pub path: Rc<str>,

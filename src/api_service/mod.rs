@@ -27,6 +27,7 @@ pub mod listening;
 pub mod long_list;
 pub mod operator;
 pub mod pending;
+mod prefetch;
 pub mod request;
 pub mod retry_after;
 mod second_opinion;
@@ -56,6 +57,7 @@ use driver::{Driver, HeaderRules};
 use endpoints::listed::{Unreadable, UnreadableLists};
 use failover::{Event, Failover, NodeId, NodeUrl, Policy};
 use pending::PendingWrites;
+use prefetch::Prefetched;
 use transport::{Runtime, Transport};
 
 /// The options with which the service is created.
@@ -85,6 +87,7 @@ struct Service {
     identity_was_accepted: Cell<bool>,
     /// Whether these nodes serve public data only to those who say who they are.
     wants_identity: Cell<bool>,
+    prefetched: Cell<Option<Prefetched>>,
     unreadable: RefCell<UnreadableLists>,
     unreadable_listeners: RefCell<Vec<UnreadableListener>>,
 }
@@ -114,6 +117,7 @@ impl ApiService {
             issuer: Cell::new(None),
             identity_was_accepted: Cell::new(false),
             wants_identity: Cell::new(false),
+            prefetched: Cell::new(None),
             unreadable: RefCell::default(),
             unreadable_listeners: RefCell::default(),
         });

@@ -57,6 +57,7 @@ impl ApiService {
     pub fn set_nodes(self, nodes: &[NodeUrl]) {
         let service = self.service();
         service.wants_identity.set(false);
+        service.prefetched.set(None);
         service.driver.command(|core, now| core.set_nodes(nodes, now));
     }
 

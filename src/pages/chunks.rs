@@ -138,7 +138,8 @@ macro_rules! chunks {
     };
 }
 
-// Every additional chunk multiplies the number of shared ones: seven have eighty.
+// The page with which a role starts has a chunk of its own, and the others are prefetched while it is in use. Every additional
+// chunk doubles the number of shared ones. `xtask/site_build` knows the start pages too, to request them from the HTML.
 chunks! {
     Travel, travel, create_travel, fetch_travel: {
         User => UserPage,
@@ -146,13 +147,15 @@ chunks! {
     }
     Operate, operate, create_operate, fetch_operate: {
         Admin => AdminDashboard,
+    }
+    Provide, provide, create_provide, fetch_provide: {
+        Provider => ProviderPage,
+    }
+    Others, others, create_others, fetch_others: {
         Incidents => IncidentsPage,
         Bookings => BookingsPage,
         Node => NodePage,
         Cluster => ClusterPage,
-    }
-    Others, others, create_others, fetch_others: {
-        Provider => ProviderPage,
         Live => LivePage,
         Performance => PerformancePage,
         Research => ResearchPage,
@@ -276,13 +279,16 @@ pub fn offer_unfinished(offer: Offer, writes: Vec<PendingWrite>) {
     });
 }
 
-/// Prefetches the code of the page that follows a login: `next`, or the start page of whoever used this device last. Most
-/// people are travellers.
-pub fn prefetch_for_login(next: Option<AppRoute>) {
+/// Returns the page that probably follows a login: `next`, or the start page of whoever used this device last. Most people
+/// are travellers.
+pub fn expected_after_login(next: Option<AppRoute>) -> AppRoute {
     let last = storage::read(Area::Local, LAST_ROLE).and_then(|role| UserRole::parse(&role));
-    let home = home_of(last.or(Some(UserRole::User)));
-    let first = next.and_then(Chunk::of).or_else(|| Chunk::of(home));
-    prefetch(first.into_iter().collect(), Duration::ZERO);
+    next.filter(|next| *next != AppRoute::Login).unwrap_or_else(|| home_of(last.or(Some(UserRole::User))))
+}
+
+/// Prefetches the code of a page.
+pub fn prefetch_page(route: AppRoute) {
+    prefetch(Chunk::of(route).into_iter().collect(), Duration::ZERO);
 }
 
 /// Prefetches the code of all pages that a user may open, because the site may be unreachable later.

@@ -1,10 +1,12 @@
 //! Tests lists that are long, or requested before a page needs them.
 
+use std::rc::Rc;
+
 use serde_json::Value;
 use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity};
 
 use crate::BOOKED;
-use crate::scripted::{Stage, healthy_with, json};
+use crate::scripted::{Script, Stage, healthy_with, json};
 
 /// Starts a node that answers a signed-in user with 2,000 reservations, followed by `end`.
 fn with_long_list(end: &str) -> Stage {
@@ -42,4 +44,24 @@ fn a_long_list_leaves_time_for_other_work_and_does_not_reach_the_next_user() {
     stage.api.identify(None);
     stage.advance(100);
     assert_eq!(result.take(), Some(Err(ApiError::Cancelled)));
+}
+
+#[test]
+fn prefetched_departures_are_used_once_and_only_while_they_are_recent() {
+    let mut stage = Stage::with_scripts(1, [(0, healthy_with(json(200, r#"[{"id":"v","providerId":"p"}]"#)))], |_| {});
+    let api = stage.api;
+    stage.run(api.prefetch_vehicles());
+    assert_eq!(api.take_prefetched_vehicles().map(|vehicles| vehicles.len()), Some(1));
+    assert_eq!(api.take_prefetched_vehicles(), None);
+    stage.run(api.prefetch_vehicles());
+    stage.advance(31_000);
+    assert_eq!(api.take_prefetched_vehicles(), None);
+}
+
+#[test]
+fn a_backend_that_reports_no_features_is_asked_nothing_before_the_login() {
+    let older: Script = Rc::new(|_| json(200, r#"{"status":"UP"}"#));
+    let mut stage = Stage::with_scripts(1, [(0, older)], |_| {});
+    stage.run(stage.api.prefetch_vehicles());
+    assert_eq!(stage.requests(), []);
 }

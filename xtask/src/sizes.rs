@@ -5,22 +5,9 @@ use std::fs;
 use std::path::Path;
 
 use post_build::service_worker::SCRIPT;
-use site_build::{Chunks, compress};
+use site_build::{Chunks, START_PAGES, compress};
 
 use crate::failure::Failure;
-
-/// What a browser has to load before it can display a page.
-struct Wait {
-    page: &'static str,
-    /// The chunk that the page needs in addition to what every page loads.
-    chunk: Option<&'static str>,
-}
-
-const WAITS: [Wait; 3] = [
-    Wait { page: "/login", chunk: None },
-    Wait { page: "/user", chunk: Some("travel") },
-    Wait { page: "/admin", chunk: Some("operate") },
-];
 
 /// The size of a file in bytes.
 #[derive(Clone, Copy)]
@@ -34,7 +21,7 @@ type Sizes = BTreeMap<String, Size>;
 /// Prints what a browser loads for any page, for each chunk, and in total for the first pages.
 ///
 /// # Errors
-/// Returns an error when the site cannot be read or a chunk of [`WAITS`] is missing.
+/// Returns an error when the site cannot be read.
 pub fn print(dist: &Path, chunks: &Chunks) -> Result<(), Failure> {
     let contents = read_all(dist, dist)?;
     let of_chunks: BTreeSet<&String> = chunks.values().flatten().collect();
@@ -57,15 +44,10 @@ pub fn print(dist: &Path, chunks: &Chunks) -> Result<(), Failure> {
         print_table(&sizes, &rest);
     }
     println!("Total: {}", kb(sizes.values().map(|size| size.brotli).sum()));
-    for wait in WAITS {
-        let of_chunk = match wait.chunk {
-            Some(chunk) => *totals
-                .get(chunk)
-                .ok_or_else(|| Failure::unexpected(dist, format!("the application has no chunk named {chunk}")))?,
-            None => 0,
-        };
-        let total = at_start + of_chunk;
-        println!("{}: {} until the page is displayed", wait.page, kb(total));
+    println!("/login: {} until the page is displayed", kb(at_start));
+    for (page, chunk) in START_PAGES {
+        let of_chunk = totals.get(chunk).copied().unwrap_or_default();
+        println!("{page}: {} until the page is displayed", kb(at_start + of_chunk));
     }
     Ok(())
 }

@@ -136,13 +136,18 @@ impl Vehicle {
     }
 }
 
+/// Returns the request for the vehicles on offer.
+pub(crate) fn vehicles_request() -> ApiRequest {
+    ApiRequest::read(VEHICLES, Access::Public)
+}
+
 impl ApiService {
     pub fn providers(self) -> Call<Listed<Provider>> {
         self.fetch_list(ApiRequest::read("/api/integrated/providers", Access::Public))
     }
 
     pub fn vehicles(self) -> Call<Listed<Vehicle>> {
-        self.fetch_list(ApiRequest::read(VEHICLES, Access::Public))
+        self.fetch_list(vehicles_request())
     }
 
     /// Returns a vehicle that the caller offers or has reserved. The request is authenticated, because the vehicle may

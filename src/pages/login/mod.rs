@@ -25,6 +25,7 @@ use crate::pages::chunks;
 use crate::routes::{AppRoute, after_login, route_at};
 use crate::shell::page::Page;
 use crate::store::barrier::BarrierStore;
+use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
 use crate::store::session::{Ending, Session};
 use crate::store::settings::SettingsStore;
@@ -97,11 +98,15 @@ pub fn LoginPage() -> impl IntoView {
         .to_owned()
     });
     // A user who begins to fill in the form will soon open another page.
+    let expected = chunks::expected_after_login(next.get_untracked().as_deref().and_then(route_at));
+    if expected == AppRoute::User {
+        form.prefetch_departures();
+    }
     let begun = StoredValue::new(false);
     let prefetch = move || {
         if !begun.get_value() {
             begun.set_value(true);
-            chunks::prefetch_for_login(next.get_untracked().as_deref().and_then(route_at));
+            chunks::prefetch_page(expected);
         }
     };
     let panel = move || match chosen.get() {
@@ -173,6 +178,21 @@ impl LoginForm {
             in_progress: RwSignal::new(false),
             element: NodeRef::new(),
         }
+    }
+
+    /// Requests the departures once the user has come to the password and a node has answered.
+    fn prefetch_departures(self) {
+        let overview = expect_context::<ClusterStore>().overview();
+        Effect::new(move |done: Option<bool>| {
+            if done == Some(true) {
+                return true;
+            }
+            let is_due = !self.password.with(String::is_empty) && overview.with(|overview| overview.healthy > 0);
+            if is_due {
+                spawn_local(self.api.prefetch_vehicles());
+            }
+            is_due
+        });
     }
 
     /// Takes over what was typed before the application ran.

@@ -67,6 +67,7 @@ impl Booking {
         let vehicle_id = use_query_value("vehicle");
         let navigate = use_navigate();
         let vehicles = use_partial(VEHICLES_PAUSE_MS, |api| async move { Ok(api.vehicles().await?.map(on_offer)) });
+        vehicles.value().set(expect_context::<ApiService>().take_prefetched_vehicles().map(on_offer));
         let plan = use_partial(SEATS_PAUSE_MS, move |api| {
             let chosen = vehicle_id.get_untracked();
             async move {

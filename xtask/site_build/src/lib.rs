@@ -40,6 +40,9 @@ pub const TARGET: &str = "wasm32-unknown-unknown";
 /// The files that each chunk loads in addition to those that every page loads, relative to the site.
 pub type Chunks = BTreeMap<String, Vec<String>>;
 
+/// The start pages of the roles, each with its chunk. The path is the name of the role.
+pub const START_PAGES: [(&str, &str); 3] = [("/user", "travel"), ("/provider", "provide"), ("/admin", "operate")];
+
 /// What to build, and where.
 #[derive(Clone, Copy)]
 pub struct Release<'a> {
@@ -150,7 +153,7 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
         }
     }
     let mark = release.packages.map_or_else(String::new, |_| service_worker::mark());
-    let folder = source.lay_out(&application, &staging, &mark)?;
+    let folder = source.lay_out(&application, &chunks, &staging, &mark)?;
     post_build::complete(release.root, &staging).map_err(Error::from)?;
     if let Some(packages) = release.packages {
         service_worker::write(release.root, packages, &staging)?;

@@ -1,11 +1,13 @@
 //! Creates the site of a release from `index.html`, with the same result for its links as trunk would produce.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use post_build::page::{Tag, attribute, tags};
 
 use super::files::{copy_all, files_below, hash_of};
+use crate::START_PAGES;
 use crate::error::Error;
 
 /// The page as it is in the repository.
@@ -78,11 +80,18 @@ impl Source {
     }
 
     /// Creates the site in `staging`, except for the parts that `post_build` adds to every kind of build. `more` is
-    /// inserted into the head of the page. Returns the name of the application's folder.
+    /// inserted into the head of the page. `chunks` are the names of each chunk's files. Returns the name of the
+    /// application's folder.
     ///
     /// # Errors
     /// Returns an error when a file cannot be read or written, or when a link is of an unknown kind.
-    pub fn lay_out(&self, application: &Path, staging: &Path, more: &str) -> Result<String, Error> {
+    pub fn lay_out(
+        &self,
+        application: &Path,
+        chunks: &BTreeMap<String, Vec<String>>,
+        staging: &Path,
+        more: &str,
+    ) -> Result<String, Error> {
         let folder = format!("app-{}", hash_of(&files_below(application)?)?);
         copy_all(application, &staging.join(&folder))?;
         let mut page = String::with_capacity(self.html.len());
@@ -93,11 +102,29 @@ impl Source {
             copied = tag.end;
         }
         // All of these links are in the head.
+        page.push_str(&self.preload_of_start_page(&folder, chunks)?);
         page.push_str(more);
         page.push_str(&self.html[copied..]);
         let index = staging.join("index.html");
         fs::write(&index, page).map_err(Error::file("write", &index))?;
         Ok(folder)
+    }
+
+    /// Returns a script that requests the chunk of a signed-in user's start page together with the first one. The application
+    /// itself could do so only after it has started.
+    fn preload_of_start_page(&self, folder: &str, chunks: &BTreeMap<String, Vec<String>>) -> Result<String, Error> {
+        let mut pages = String::new();
+        for (path, chunk) in START_PAGES {
+            let missing = || Error::unexpected(&self.path, format!("the application has no chunk named {chunk}"));
+            pages.push_str(&format!("'{path}':['{}'],", chunks.get(chunk).ok_or_else(missing)?.join("','")));
+        }
+        // Without a session, the first statement throws.
+        Ok(format!(
+            "<script>try{{const{{role}}=JSON.parse(sessionStorage.getItem('vcube.session')),home='/'+role.toLowerCase();\
+             if([home,'/'].includes(location.pathname))for(const name of {{{pages}}}[home]??[])\
+             document.head.append(Object.assign(document.createElement('link'),\
+             {{rel:'preload',as:'fetch',crossOrigin:'',href:`/{folder}/${{name}}.wasm`}}))}}catch{{}}</script>"
+        ))
     }
 
     /// Returns the HTML that replaces a link for trunk.

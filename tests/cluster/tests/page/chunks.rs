@@ -77,6 +77,34 @@ async fn a_login_loads_no_page_that_it_does_not_show() {
     assert_eq!(world.browser.run(LOADED).await, json!(["app_bg.wasm"]));
 }
 
+#[tokio::test]
+async fn the_departures_and_their_code_are_loaded_while_the_password_is_typed() {
+    let world = World::start().await;
+    world.open("/login").await;
+    world.fill_in_login("user").await;
+    let loaded = "return ['/split_travel.wasm', '/vehicles'].every(end => performance.getEntriesByType('resource')\
+                  .some(entry => entry.name.endsWith(end)))";
+    world.browser.wait_for("the next page", loaded).await;
+    block(&world, &["*/integrated/vehicles*"]).await;
+    world.browser.click("[data-testid=login-submit]").await;
+    world.browser.wait_for_element("[data-testid=vehicle]").await;
+}
+
+#[tokio::test]
+async fn the_code_of_a_start_page_is_requested_once_and_before_the_application_runs() {
+    let world = World::start().await;
+    for (account, chunk) in [("admin", "operate"), ("provider", "provide"), ("user", "travel")] {
+        world.log_in(account).await;
+        world.open("/").await;
+        world.browser.wait_for_element(&format!("main[data-page={account}]")).await;
+        let requests = format!(
+            "sessionStorage.clear(); return performance.getEntriesByType('resource')\
+             .filter(entry => entry.name.endsWith('/split_{chunk}.wasm')).map(entry => entry.initiatorType)"
+        );
+        assert_eq!(world.browser.run(&requests).await, json!(["link"]), "{account}");
+    }
+}
+
 #[test]
 #[ignore = "only the site exactly as it is released has no names of functions: cargo xtask test --long"]
 fn the_application_names_no_folder_of_the_machine_that_built_it() {

@@ -1,0 +1,41 @@
+//! The departures, requested while a traveller types a password, so that the next page opens with them.
+
+use super::ApiService;
+use super::calls::Answer;
+use super::endpoints::fleet::{Vehicle, vehicles_request};
+use super::endpoints::listed::Listed;
+use super::failover::{Duration, Features, Timestamp};
+use super::transport::Body;
+
+/// For how long the answer is displayed: as long as the search page keeps its own list.
+const MAX_AGE: Duration = Duration::from_secs(30);
+
+/// An answer, and when it arrived. It is parsed later, by code that the login page does not load.
+pub(super) struct Prefetched {
+    answer: Answer,
+    at: Timestamp,
+}
+
+impl ApiService {
+    /// Requests the departures, if the nodes report features of the contract, in which they are public. Another backend
+    /// may refuse everything before a login, in a way that a browser cannot tell from a failure.
+    pub async fn prefetch_vehicles(self) {
+        let features = self.service().driver.read(|core, _| core.features());
+        if features.unwrap_or_default() == Features::default() {
+            return;
+        }
+        // The page that needs them asks again, and reports what goes wrong.
+        if let Ok(answer) = self.answer(vehicles_request()).await {
+            self.service().prefetched.set(Some(Prefetched { answer, at: self.now() }));
+        }
+    }
+
+    /// Returns the prefetched departures once, if they are recent, and few enough to be parsed at once.
+    pub fn take_prefetched_vehicles(self) -> Option<Vec<Vehicle>> {
+        let Prefetched { answer, at } = self.service().prefetched.take()?;
+        if self.now().since(at) > MAX_AGE || matches!(answer.body, Body::LongList(_)) {
+            return None;
+        }
+        answer.read().ok().map(|listed: Listed<Vehicle>| listed.entries)
+    }
+}
