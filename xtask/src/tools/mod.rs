@@ -180,6 +180,12 @@ impl Toolbox {
     pub fn command(&self, workspace: &Workspace, program: &str) -> Command {
         let mut command = Command::new(program);
         command.current_dir(&workspace.root).env("PATH", self.path());
+        // `cargo run` sets these for xtask itself. The build script of ring watches them, so that everything above it would be
+        // compiled again whenever somebody alternates between `cargo xtask` and plain cargo.
+        let is_of_xtask = |name: &str| name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_");
+        for (name, _) in env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_of_xtask)) {
+            command.env_remove(name);
+        }
         if let Some(driver) = &self.chromedriver {
             command.env("CHROMEDRIVER", driver);
         }
