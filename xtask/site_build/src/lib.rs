@@ -60,23 +60,11 @@ pub struct Release<'a> {
 /// How much time a build takes to make the site small and fast.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Effort {
-    /// For users: minutes.
+    /// For users.
     Full,
-    /// For tests: the development profile, whose dependencies are compiled in any case. Only the application is lightly
-    /// optimised, because the browser translates its code again in every test. `wasm-opt` would take longer than it saves.
+    /// For tests: without `wasm-opt`, which would take longer than it saves. The release profile does pay, because the browser
+    /// translates the code again in every test.
     Light,
-}
-
-impl Effort {
-    /// Returns the arguments of cargo, and the subfolder of the target folder for the result.
-    fn profile(self) -> (&'static [&'static str], &'static str) {
-        match self {
-            Self::Full => (&["--release"], "release"),
-            Self::Light => {
-                (&["--config", "profile.dev.opt-level=1", "--config", "profile.dev.package.'*'.opt-level=0"], "debug")
-            }
-        }
-    }
 }
 
 /// The programs that a build runs.
@@ -174,11 +162,10 @@ fn compile<T: Tools>(
 ) -> Result<PathBuf, T::Error> {
     let mut command = tools.cargo();
     command.args(without_home());
-    let (profile, folder) = release.effort.profile();
-    command.arg("rustc").args(profile);
+    command.args(["rustc", "--release"]);
     command.args(["--target", TARGET, "--bin", program, "--features", features]).args(linking);
     tools.run(&format!("compiling {program}"), &mut command)?;
-    Ok(release.target.join(TARGET).join(folder).join(format!("{program}.wasm")))
+    Ok(release.target.join(TARGET).join("release").join(format!("{program}.wasm")))
 }
 
 /// Returns the arguments of cargo that keep the home folder of whoever builds the site out of it.

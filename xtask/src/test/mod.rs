@@ -8,10 +8,10 @@ mod runner;
 mod suite;
 mod summary;
 
-use std::cell::OnceCell;
 use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -113,26 +113,13 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     let mut tools = tools(workspace, &suites)?;
     add_other_browsers(workspace, &mut tools, &mut suites, options)?;
     add_servers(&mut suites, options);
-    let runner = Runner { workspace, tools, options, programs: OnceCell::new(), site: OnceCell::new() };
+    let runner = Runner { workspace, tools, options, programs: OnceLock::new(), site: OnceLock::new() };
     let mut reports = Vec::new();
     for round in 1..=options.repeat {
         if options.repeat > 1 {
             println!("\nround {round} of {}", options.repeat);
         }
-        if options.lints() {
-            reports.push(runner.lint()?);
-        }
-        for suite in &suites {
-            println!("\n── {} tests ──", suite.name());
-            let started = Instant::now();
-            let report = match runner.suite(*suite) {
-                Err(Failure::Interrupted) => return Err(Failure::Interrupted),
-                // The results of the other suites are still reported.
-                Err(failure) => Report::broken(suite.name(), failure.to_string()),
-                Ok(report) => report,
-            };
-            reports.push(Report { took: started.elapsed(), ..report });
-        }
+        runner.round(&suites, &mut reports)?;
     }
     conclude(&reports, options.filter.is_some())
 }
@@ -208,12 +195,12 @@ struct Runner<'a> {
     tools: Toolbox,
     options: &'a Options,
     /// The native test programs, compiled once for all suites.
-    programs: OnceCell<Vec<Program>>,
+    programs: OnceLock<Vec<Program>>,
     /// The folders of the quick build of the site.
-    site: OnceCell<QuickSite>,
+    site: OnceLock<QuickSite>,
 }
 
-/// A build of the site for tests, which compiles faster and loads more slowly than a release.
+/// A build of the site for tests, which is a release without the last step of optimisation.
 struct QuickSite {
     /// With its service worker, like a release.
     whole: PathBuf,
@@ -233,6 +220,38 @@ impl QuickSite {
 }
 
 impl Runner<'_> {
+    /// Runs each suite once. The compiler uses only one core for most of the site, so the suites that need neither the site
+    /// nor a quiet machine run meanwhile.
+    fn round(&self, suites: &[Suite], reports: &mut Vec<Report>) -> Result<(), Failure> {
+        let (later, meanwhile): (Vec<Suite>, Vec<Suite>) = suites.iter().partition(|suite| suite.needs_quiet());
+        thread::scope(|scope| {
+            if let Some(suite) = suites.iter().find(|suite| suite.is_of_pages() && **suite != Suite::Release) {
+                // After a failure, the suite itself tries again and reports it.
+                scope.spawn(|| self.site(*suite));
+            }
+            if self.options.lints() {
+                reports.push(self.lint()?);
+            }
+            self.run_suites(&meanwhile, reports)
+        })?;
+        self.run_suites(&later, reports)
+    }
+
+    fn run_suites(&self, suites: &[Suite], reports: &mut Vec<Report>) -> Result<(), Failure> {
+        for suite in suites {
+            println!("\n── {} tests ──", suite.name());
+            let started = Instant::now();
+            let report = match self.suite(*suite) {
+                Err(Failure::Interrupted) => return Err(Failure::Interrupted),
+                // The results of the other suites are still reported.
+                Err(failure) => Report::broken(suite.name(), failure.to_string()),
+                Ok(report) => report,
+            };
+            reports.push(Report { took: started.elapsed(), ..report });
+        }
+        Ok(())
+    }
+
     fn suite(&self, suite: Suite) -> Result<Report, Failure> {
         match suite {
             Suite::Browser => self.browser(),

@@ -29,15 +29,15 @@ pub enum Suite {
 /// Every suite, in the order in which they run.
 pub const ALL: [Suite; 10] = [
     Suite::Native,
-    Suite::Cluster,
     Suite::Browser,
+    Suite::Demo,
+    Suite::Cluster,
     Suite::Page,
     Suite::Firefox,
     Suite::Webkit,
     Suite::Release,
     Suite::Spring,
     Suite::Proxies,
-    Suite::Demo,
 ];
 
 /// The page tests that need a build in chunks with a service worker, by the beginnings of their names.
@@ -77,6 +77,11 @@ impl Suite {
     /// Returns whether the suite consists of tests of the whole page.
     pub fn is_of_pages(self) -> bool {
         self.is_other_browser() || self.is_of_servers() || matches!(self, Self::Page | Self::Release)
+    }
+
+    /// Returns whether the suite has time limits that it may miss beside a compiler.
+    pub fn needs_quiet(self) -> bool {
+        self == Self::Cluster || self.is_of_pages()
     }
 
     /// Returns the number of tests to run at a time on a machine with `cores`. Tests of clusters and pages wait more than

@@ -54,7 +54,8 @@ impl EventStream {
     /// # Errors
     /// Returns an error when the node does not answer with status 200.
     pub async fn open(client: &Client, path: &str, last_id: Option<u64>) -> Result<Self, StreamError> {
-        let http = reqwest::Client::builder().no_proxy().read_timeout(TIMEOUT).build()?;
+        let http =
+            reqwest::Client::builder().no_proxy().tls_built_in_root_certs(false).read_timeout(TIMEOUT).build()?;
         let mut request = client.identify(http.get(format!("{}{path}", client.base())));
         if let Some(id) = last_id {
             request = request.header("Last-Event-ID", id);

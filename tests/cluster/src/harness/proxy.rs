@@ -154,6 +154,7 @@ impl Relay {
         // Each request uses a new connection, because a pooled one to a restarted node would fail.
         let client = reqwest::Client::builder()
             .no_proxy()
+            .tls_built_in_root_certs(false)
             .pool_max_idle_per_host(0)
             .redirect(reqwest::redirect::Policy::none())
             .build()

@@ -288,6 +288,11 @@ async fn ten_thousand_reservations() {
             let at_rest = "await new Promise(done => requestIdleCallback(done)); return longest";
             longest.push(number(&world.browser.run_async(at_rest).await));
         }
+        world
+            .browser
+            .run("setTimeout(() => { const end = performance.now() + 80; while (performance.now() < end); })")
+            .await;
+        world.browser.wait_for("proof that this browser reports long tasks", "return longest >= 79").await;
         print(&format!("{path}: longest task (0: none over 50 ms)"), median(longest), "ms", None);
         print(&format!("{path}: lists of seats requested"), seat_lists(&world).await as f64, "", None);
     }
