@@ -24,7 +24,7 @@ const CHECKSUMS: &str = "SHA256SUMS";
 
 #[derive(Args)]
 pub struct Options {
-    /// The folder for the archives, which is emptied first. The default is `packages` in cargo's target folder.
+    /// The folder for the archives. The default is `packages` in cargo's target folder.
     #[arg(long, value_name = "FOLDER")]
     to: Option<PathBuf>,
 }
@@ -34,7 +34,7 @@ pub struct Options {
 pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     let packages = options.to.clone().unwrap_or_else(|| workspace.target.join("packages"));
     let work = workspace.target.join("packages-work");
-    files::empty(&packages)?;
+    fs::create_dir_all(&packages).map_err(Failure::file("create", &packages))?;
     files::empty(&work)?;
     let version = workspace.locked_version("vcube-web")?;
 
@@ -54,12 +54,16 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     )?;
     copy_into(&static_site, &["docs/nginx.conf", "docs/Caddyfile"].map(|name| workspace.root.join(name)))?;
     write_checksums(&static_site)?;
+    let archives = work.join("archives");
+    files::empty(&archives)?;
     for folder in [&program, &static_site] {
-        archive(folder, &packages)?;
+        archive(folder, &archives)?;
     }
-    write_checksums(&packages)?;
+    write_checksums(&archives)?;
+    let written = files::files_below(&archives).map_err(site_build::Error::from)?;
+    copy_into(&packages, &written)?;
     println!("\nThe packages are in {}/:", workspace.shown(&packages));
-    for file in site_build::files::files_below(&packages).map_err(site_build::Error::from)? {
+    for file in written {
         println!("  {}", file.file_name().unwrap_or_default().to_string_lossy());
     }
     Ok(())

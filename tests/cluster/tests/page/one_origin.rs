@@ -62,7 +62,10 @@ async fn vcube_web_works_after_an_installation_with_cargo() {
 async fn vcube_web_works_after_its_archive_was_unpacked() {
     let folder = tempfile::tempdir().expect("a folder outside the repository");
     let repository = Path::new("../..");
+    let notes = folder.path().join("notes.txt");
+    std::fs::write(&notes, "mine").expect("a file");
     run(Command::new("cargo").args(["xtask", "package", "--to"]).arg(folder.path()), repository).await;
+    assert!(notes.exists(), "what the folder contained before is left alone");
     run(Command::new("sh").args(["-c", "tar -xzf vcube-web-*.tar.gz --strip-components=1"]), folder.path()).await;
     try_out(&folder.path().join("vcube-web")).await;
 }
