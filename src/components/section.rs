@@ -174,11 +174,20 @@ pub fn section_that_is(
 
 /// Scrolls to the heading with this id and focuses it. Called when a link to it is selected.
 pub fn lead_to(id: &'static str) {
+    focus_heading(id, |heading| heading.scroll_into_view());
+}
+
+/// Focuses the heading with this id, which is in view already, so that the keyboard continues there.
+pub fn continue_at(id: &'static str) {
+    focus_heading(id, |_| ());
+}
+
+fn focus_heading(id: &'static str, before: fn(&HtmlElement)) {
     // This runs after the router has navigated.
     request_animation_frame(move || {
         let heading = document().get_element_by_id(id).and_then(|found| found.dyn_into::<HtmlElement>().ok());
         if let Some(heading) = heading {
-            heading.scroll_into_view();
+            before(&heading);
             heading.set_tab_index(-1);
             focus_in_place(&heading);
         }

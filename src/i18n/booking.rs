@@ -14,6 +14,7 @@ texts! {
             "No departures available right now. The list updates automatically.";
         /// Value: the name of the time zone.
         times_in: Template<1> = t("Horaires\u{a0}: {0}"), t("Times: {0}");
+        per_seat = "par place", "per seat";
         /// Value: the number of departures of a day.
         departures: Counted<1> =
             Counted { one: t("{0} départ"), many: t("{0} départs") },

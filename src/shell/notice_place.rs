@@ -51,17 +51,34 @@ fn free_place(notice: Edges, obstacles: &[Edges], screen: f64) -> Option<f64> {
     None
 }
 
-/// Moves the notices to a free place. If there is none, they stay at the bottom of the screen.
-pub(super) fn find_place(notices: &HtmlElement) {
-    let Ok(found) = document().query_selector_all(OBSTACLES) else { return };
-    let obstacles: Vec<Edges> = (0..found.length())
+/// Returns the place for a screen without a free one: at the bottom or over the header, whichever hides fewer controls.
+fn least_covering(notice: Edges, obstacles: &[Edges], of_header: &[Edges], screen: f64) -> f64 {
+    let height = notice.bottom - notice.top;
+    let covered = |top: f64, all: &[Edges]| {
+        all.iter().filter(|one| one.overlaps(&Edges { top, bottom: top + height, ..notice })).count()
+    };
+    let far_edge = screen - GAP - height;
+    if covered(GAP, of_header) <= covered(far_edge, obstacles) { far_edge } else { GAP }
+}
+
+/// Measures the displayed elements that match `css`, except those of the `notices`.
+fn measure(css: &str, notices: &HtmlElement) -> Vec<Edges> {
+    let Ok(found) = document().query_selector_all(css) else { return Vec::new() };
+    (0..found.length())
         .filter_map(|index| found.item(index)?.dyn_into::<Element>().ok())
         .filter(|element| !notices.contains(Some(element)))
         .filter_map(|element| Edges::of(&element))
         .filter(|edges| edges.right > edges.left)
-        .collect();
+        .collect()
+}
+
+/// Moves the notices to where they cover least.
+pub(super) fn find_place(notices: &HtmlElement) {
+    let Some(own) = Edges::of(notices) else { return };
+    let obstacles = measure(OBSTACLES, notices);
     let screen = f64::from(document().document_element().map_or(0, |root| root.client_height()));
-    let place = Edges::of(notices).and_then(|own| free_place(own, &obstacles, screen)).unwrap_or(GAP);
+    let place = free_place(own, &obstacles, screen)
+        .unwrap_or_else(|| least_covering(own, &obstacles, &measure(".header :is(a, button)", notices), screen));
     // This fails only for an invalid name.
     let _ = notices.style().set_property("--above-edge", &format!("{}px", place.round()));
 }
@@ -86,8 +103,10 @@ mod tests {
     }
 
     #[test]
-    fn there_is_no_place_on_a_screen_full_of_controls() {
+    fn on_a_screen_full_of_controls_a_notice_is_over_the_header_unless_it_hides_more_there() {
         let rows: Vec<Edges> = (0..20).map(|row| edges(f64::from(row) * 40.0, f64::from(row) * 40.0 + 30.0)).collect();
         assert_eq!(free_place(edges(0.0, 50.0), &rows, 800.0), None);
+        assert_eq!(least_covering(edges(0.0, 50.0), &rows, &[], 800.0), 742.0);
+        assert_eq!(least_covering(edges(0.0, 50.0), &rows, &[edges(10.0, 40.0); 3], 800.0), GAP);
     }
 }

@@ -157,6 +157,7 @@ fn seats(state: MyTrips, trip: Memo<Trip>) -> impl IntoView {
         // On paper nobody can ask for the other seats.
         <p class="trip-printed-seats">
             {move || trip.with(|trip| trips().seats.of(trip.held().count()).sentence([&ticket::seats(trip)]))}
+            <bdi class="row-note">{move || trip.with(|trip| trip.held().next()?.reservation.passenger_name.clone())}</bdi>
         </p>
         <button
             type="button"

@@ -1,5 +1,7 @@
 //! The reservations of the cluster by status, requested only when the user opens the section.
 
+use std::collections::BTreeMap;
+
 use futures_util::future::join;
 use leptos::prelude::*;
 
@@ -8,18 +10,19 @@ use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::reservations::{Reservation, ReservationStatus};
 use crate::components::figures::figures;
 use crate::components::reservations::{by_status, newest_first, status_badge};
+use crate::components::seat_labels::SeatLabels;
 use crate::components::seats::{description, vehicle_name};
 use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
 use crate::components::table::{Column, Table};
-use crate::hooks::{use_partial, use_query_value, use_set_query_value};
+use crate::hooks::{Remote, use_partial, use_query_value, use_set_query_value};
 use crate::i18n::admin::admin;
 use crate::i18n::booking::booking;
 use crate::i18n::fleet::fleet;
 use crate::i18n::format;
 
-/// The number of rows displayed at first and added by each "show more". Thousands of rows at once would be of no use.
-const STEP: usize = 50;
+/// The number of rows displayed at first and added by each "show more". Each may cost a request for its seat.
+const STEP: usize = 20;
 
 /// The refresh interval in milliseconds. Other users' reservations are not urgent.
 const PAUSE_MS: u32 = 30_000;
@@ -28,6 +31,7 @@ const PAUSE_MS: u32 = 30_000;
 #[derive(Clone, Debug, PartialEq)]
 struct Listed {
     reservation: Reservation,
+    seat: String,
     vehicle: String,
     details: String,
 }
@@ -39,6 +43,8 @@ struct All {
     reservations: Vec<Reservation>,
     /// `None` if they could not be loaded.
     vehicles: Option<Vec<Vehicle>>,
+    /// The labels of the displayed seats, by the id of the reservation.
+    seats: BTreeMap<String, String>,
 }
 
 impl All {
@@ -48,10 +54,11 @@ impl All {
         self.reservations.iter().filter(is)
     }
 
-    /// Adds the name of its vehicle to a reservation.
+    /// Adds the names of its vehicle and its seat to a reservation.
     fn listed(&self, reservation: Reservation) -> Listed {
         let vehicle = self.vehicles.iter().flatten().find(|vehicle| vehicle.id == reservation.vehicle_id);
         Listed {
+            seat: self.seats.get(&reservation.id).unwrap_or(&reservation.seat_id).clone(),
             vehicle: vehicle.map_or_else(|| reservation.vehicle_id.clone(), vehicle_name),
             details: vehicle.map(description).unwrap_or_default(),
             reservation,
@@ -81,15 +88,25 @@ pub fn reservations() -> impl IntoView {
 }
 
 fn section(status: Memo<Option<String>>) -> impl IntoView {
-    let remote = use_partial(PAUSE_MS, |api| async move {
+    let (labels, excerpt) = (SeatLabels::default(), Excerpt::new(STEP));
+    let remote = use_partial(PAUSE_MS, move |api| async move {
         let (reservations, vehicles) = join(api.reservations(), api.vehicles()).await;
         // The list is useful even without the vehicles.
         let (vehicles, unreadable) = vehicles.ok().map(|listed| (listed.entries, listed.unreadable)).unzip();
-        let mut all = reservations?.map(|reservations| All { reservations: newest_first(reservations), vehicles });
+        let mut all = reservations?.map(|reservations| All {
+            reservations: newest_first(reservations),
+            vehicles,
+            ..All::default()
+        });
         all.unreadable.extend(unreadable.flatten().map(|some| some.of("vehicles")));
         api.yield_now().await;
+        let of_status = all.value.of_status(status.try_get_untracked().flatten());
+        let displayed: Vec<&Reservation> = of_status.take(excerpt.limit_untracked()).collect();
+        labels.look_up(api, displayed.clone()).await;
+        all.value.seats = displayed.into_iter().map(|one| (one.id.clone(), labels.or_id(one))).collect();
         Ok::<_, ApiError>(all)
     });
+    Effect::watch(move || status.get(), move |_, _, _| remote.refresh(), false);
     let value = remote.value();
     let counts = Memo::new(move |_| value.with(|all| by_status(all.iter().flat_map(|all| &all.reservations))));
     let statistics = move || {
@@ -107,14 +124,14 @@ fn section(status: Memo<Option<String>>) -> impl IntoView {
     let content = view! {
         <div class="stack">
             {statistics} {filter(status, counts.into())}
-            {table(value, status)}
+            {table(remote, status, excerpt)}
         </div>
     };
     data_section("all-reservations", move || admin().all_reservations.to_owned(), remote, content)
 }
 
-fn table(all: RwSignal<Option<All>>, status: Memo<Option<String>>) -> impl IntoView {
-    let excerpt = Excerpt::new(STEP);
+fn table(remote: Remote<All>, status: Memo<Option<String>>, excerpt: Excerpt) -> impl IntoView {
+    let all = remote.value();
     let displayed =
         move |all: &All| excerpt.of(all.of_status(status.get())).into_iter().map(|one| all.listed(one)).collect();
     let rows: Signal<Vec<Listed>> =
@@ -122,7 +139,7 @@ fn table(all: RwSignal<Option<All>>, status: Memo<Option<String>>) -> impl IntoV
     let count = move || all.with(|all| all.as_ref().map_or(0, |all| all.of_status(status.get()).count()));
     let columns = vec![
         Column::name(|| fleet().vehicle, vehicle),
-        Column::text(|| booking().seat_column, |listed: &Listed| listed.reservation.seat_id.clone()),
+        Column::text(|| booking().seat_column, |listed: &Listed| listed.seat.clone()),
         Column::text(
             || fleet().client,
             |listed: &Listed| {
@@ -152,7 +169,7 @@ fn table(all: RwSignal<Option<All>>, status: Memo<Option<String>>) -> impl IntoV
         >
             <p>{|| admin().none_of_status}</p>
         </Table>
-        {excerpt.button("show-more", count)}
+        {excerpt.button_then("show-more", count, move || remote.refresh())}
     }
 }
 
@@ -223,7 +240,7 @@ mod tests {
             passenger_phone: None,
         };
         let reservations = newest_first(vec![reservation("1", "COMMITTED"), reservation("2", "CANCELLED")]);
-        let all = All { reservations, vehicles: None };
+        let all = All { reservations, ..All::default() };
         let ids =
             |status: Option<&str>| all.of_status(status.map(str::to_owned)).map(|one| &*one.id).collect::<String>();
         assert_eq!((ids(None), ids(Some("CANCELLED")), ids(Some("PENDING"))), ("21".into(), "2".into(), String::new()));

@@ -36,8 +36,10 @@ pub fn ProviderPage() -> impl IntoView {
             {vehicle_form(state)}
             {repeat_form(state)}
             {vehicles(state)}
-            {seat_list(state)}
-            {passengers(state)}
+            <div class="on-board" data-chosen=move || state.vehicle_id.with(Option::is_some).to_string()>
+                {seat_list(state)}
+                {passengers(state)}
+            </div>
             {summary(state)}
         </Page>
     }

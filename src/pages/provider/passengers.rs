@@ -8,7 +8,7 @@ use super::fleet::{Fleet, link};
 use crate::components::dialog::Dialog;
 use crate::components::print::print_around;
 use crate::components::reservations::status_badge;
-use crate::components::seats::label_order;
+use crate::components::seats::{label_order, vehicle_name};
 use crate::components::section::data_section;
 use crate::components::table::{Column, Table};
 use crate::components::trips::trip::reference;
@@ -46,7 +46,11 @@ pub fn passengers(state: Fleet) -> impl IntoView {
         Some(vehicle) => fleet().passengers_of.fill([&state.name_of(&vehicle)]),
         None => fleet().reservations.to_owned(),
     };
-    let departure = move || state.departure_of(&state.vehicle_id.get()?);
+    let departure = move || {
+        let id = state.vehicle_id.get()?;
+        let parts = [state.vehicle(&id).as_ref().map(vehicle_name), state.departure_of(&id)];
+        Some(parts.into_iter().flatten().collect::<Vec<_>>().join(" · "))
+    };
     let empty = Memo::new(move |_| entries.with(Vec::is_empty));
     let row = |booked: Signal<SeatBooking>, cells| {
         let status = move || booked.with(|booked| booked.reservation.status.as_str().to_owned());

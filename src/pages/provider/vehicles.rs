@@ -9,7 +9,9 @@ use crate::api_service::endpoints::fleet::Vehicle;
 use crate::components::dialog::Dialog;
 use crate::components::section::data_section;
 use crate::components::table::Table;
+use crate::i18n::booking::booking;
 use crate::i18n::fleet::fleet;
+use crate::i18n::times;
 
 /// The id of the button that creates a vehicle.
 pub(super) const NEW_VEHICLE: &str = "vehicle-new";
@@ -52,6 +54,9 @@ pub fn vehicles(state: Fleet) -> impl IntoView {
         .into_any()
     };
     let content = view! {
+        <p class="muted departures-zone" data-testid="zone">
+            {move || booking().times_in.fill([&times::zone_name()])}
+        </p>
         <Table columns=columns(state, asked) rows=rows key=|vehicle| vehicle.id.clone() row=row class="table-cards">
             <p>{|| fleet().no_vehicles}</p>
         </Table>

@@ -7,7 +7,7 @@ use super::booking::Booking;
 use super::search::{Offer, Search, Sort, days_near};
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::components::seats::vehicle_name;
-use crate::components::section::data_section;
+use crate::components::section::{continue_at, data_section};
 use crate::components::show_more::Excerpt;
 use crate::hooks::keep_focus;
 use crate::i18n::booking::booking;
@@ -202,6 +202,7 @@ fn departure(state: Booking, with_day: bool, vehicle: Vehicle) -> impl IntoView 
                 data-testid="vehicle"
                 data-vehicle-id=vehicle.id.clone()
                 aria-current=move || chosen.get().then_some("true")
+                on:click=|_| continue_at("seats-title")
             >
                 <strong data-testid="vehicle-name">
                     <bdi>{vehicle_name(&vehicle)}</bdi>

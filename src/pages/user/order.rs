@@ -43,6 +43,7 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
         let count = chosen.with(Vec::len).max(1);
         Some(currency.price(price * count as f64))
     };
+    let per_seat = move || state.chosen_vehicle()?.price.filter(|_| none.get()).map(|_| booking().per_seat);
     // After a booking, the way to the ticket is here.
     let has_trip = Memo::new(move |_| {
         let id = state.vehicle_id.get();
@@ -53,7 +54,7 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
     view! {
         <div class="reserve-dock">
             {order_problem(orders)}
-            <div class="section-note" data-testid="reserve-waits" hidden=move || !waiting.get()>
+            <div class="section-note reserve-waits" data-testid="reserve-waits" hidden=move || !waiting.get()>
                 <p>{move || if orders.is_offline() { booking().waits_offline } else { booking().waits }}</p>
                 <button type="button" class="btn btn-small" data-testid="stop-waiting" on:click=move |_| orders.give_up()>
                     {move || booking().stop_waiting}
@@ -63,7 +64,11 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
                 <p class="reserve-about">
                     <span class="muted">{when}</span>
                     " "
-                    <strong data-testid="total">{total}</strong>
+                    <span>
+                        <strong data-testid="total">{total}</strong>
+                        " "
+                        <span class="muted">{per_seat}</span>
+                    </span>
                 </p>
                 <span class="reserve-trip" hidden=move || !has_trip.get()>
                     <A href=AppRoute::Trips.path() attr:data-testid="to-trips">

@@ -393,3 +393,21 @@ async fn an_operator_without_a_mouse_signs_in_switches_undoes_resets_and_signs_o
     let heard = world.browser.run("return document.querySelectorAll('[role=status], [role=alert]').length").await;
     assert_eq!(heard, 2, "one live region for status messages, one for alerts");
 }
+
+#[tokio::test]
+async fn a_traveller_without_a_mouse_goes_from_a_departure_straight_to_its_seats_and_books() {
+    let world = World::start().await;
+    let browser = &world.browser;
+    world.log_in("user").await;
+    browser.wait_for_element("[data-testid=vehicle]").await;
+    tab_to(browser, "[data-testid=vehicle]").await;
+    browser.press(ENTER).await;
+    browser.wait_for_element("#seats-title:focus ~ * [data-testid=seat]").await;
+    browser.press(TAB).await;
+    browser.wait_for_text("[data-testid=seat]:has(:focus)", "libre").await;
+    browser.press(" ").await;
+    browser.press(TAB).await;
+    browser.wait_for_text("[data-testid=reserve]:focus", "1A").await;
+    browser.press(ENTER).await;
+    browser.wait_for_text("[data-testid=notice][class*=ok]", "1A").await;
+}

@@ -277,7 +277,7 @@ async fn ten_thousand_reservations() {
         ("user", "/user", "[data-testid=trip]:nth-child(3)"),
         ("user", "/trips", "[data-testid=trip]:nth-child(10)"),
         ("provider", "/provider", "main:has([data-testid=vehicle]:nth-child(200)) [data-testid=reservation]"),
-        ("admin", "/bookings?status=COMMITTED", "[data-testid=reservation]:nth-child(50)"),
+        ("admin", "/bookings?status=COMMITTED", "[data-testid=reservation]:nth-child(20)"),
     ] {
         let world = with_full_buses(account).await;
         world.browser.before_every_page(WATCH).await;
