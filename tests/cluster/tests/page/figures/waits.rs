@@ -141,6 +141,26 @@ impl Logins {
     }
 }
 
+/// Returns the time in milliseconds until the login of `site` displays `css` in a new tab, after an earlier visit that lasted
+/// until the script `is_stored` returned true.
+async fn later_load(browser: &Browser, site: &StaticSite, css: &str, is_stored: &str, slow: bool) -> f64 {
+    let (first, url) = (browser.tab().await, format!("{}/login", site.url()));
+    let mut waits = Vec::new();
+    for visit in 0..=LOADS {
+        browser.open_tab().await;
+        watch_for(browser, &[css]).await;
+        browser.devtools("Network.enable", json!({})).await;
+        if slow && visit > 0 {
+            slow_down(browser).await;
+        }
+        browser.goto(&url).await;
+        waits.push(number(&browser.wait_for(css, &format!("return window.shownAfter[{}]", json!(css))).await));
+        browser.wait_for("the stored site", is_stored).await;
+        browser.close_tab(&first).await;
+    }
+    median(waits.split_off(1))
+}
+
 /// Returns the time in milliseconds until `url` displays its node cards.
 async fn node_cards(browser: &Browser, url: &str, css: &str) -> f64 {
     watch_for(browser, &[css]).await;
@@ -242,6 +262,10 @@ async fn what_a_person_waits_for() {
             let (ours, theirs) = first_visits(&world, &production, existing, slow).await;
             let what = format!("first visit until the departures are shown, without typing{circumstances}");
             row(&what, ours, &Existing::Measured(theirs));
+            let is_stored = "return navigator.serviceWorker.controller?.state === 'activated'";
+            let ours = later_load(&world.browser, &production, LOGIN, is_stored, slow).await;
+            let theirs = later_load(&world.browser, existing, PASSWORD_FIELD, "return true", slow).await;
+            row(&format!("login handled on a later visit{circumstances}"), ours, &Existing::Measured(theirs));
         }
     }
 
