@@ -137,7 +137,7 @@ fn tools(workspace: &Workspace, suites: &[Suite]) -> Result<Toolbox, Failure> {
     if suites.iter().any(|suite| *suite == Suite::Browser || (suite.is_of_pages() && !suite.is_other_browser())) {
         tools = tools.with_browser()?;
     }
-    if suites.contains(&Suite::Page) {
+    if suites.contains(&Suite::Page) || suites.contains(&Suite::Release) {
         tools = tools.with_headless_shell();
     }
     Ok(tools)
@@ -346,8 +346,9 @@ impl Runner<'_> {
         if suite.is_other_browser() {
             command.env(ENGINE_VARIABLE, suite.name());
         }
-        // The other suites use the browser that people have.
-        if let Some(shell) = self.tools.headless_shell.as_ref().filter(|_| suite == Suite::Page) {
+        // The other suites, and the site exactly as it is released, use the browser that people have.
+        let is_quick = suite == Suite::Page || (suite == Suite::Release && !self.options.builds_release());
+        if let Some(shell) = self.tools.headless_shell.as_ref().filter(|_| is_quick) {
             command.env(SHELL_VARIABLE, shell);
         }
         if let Some(axe) = &self.tools.axe {

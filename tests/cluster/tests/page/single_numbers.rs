@@ -1,6 +1,6 @@
 //! Tests the performance page with a backend that returns single numbers and an incomplete status.
 
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::answers::{answer_with, turn, wait_until_asked};
 use crate::world::World;
@@ -22,45 +22,50 @@ fn readings(at_least: u32) -> String {
 
 #[tokio::test]
 async fn single_numbers_of_a_running_test_become_a_series_and_only_a_run_that_was_seen_is_kept() {
+    follow_a_run(json!({ "isRunning": true }), json!({ "isRunning": false })).await;
+}
+
+#[tokio::test]
+async fn a_run_is_followed_by_the_word_of_its_status() {
+    follow_a_run(json!({ "status": "RUNNING" }), json!({ "status": "COMPLETED" })).await;
+}
+
+#[tokio::test]
+async fn a_run_is_followed_by_its_progress() {
+    follow_a_run(json!({ "testId": 7, "progress": 40 }), json!({ "testId": 7, "progress": 100 })).await;
+}
+
+/// Watches a test whose status is `running` and then `ended`.
+async fn follow_a_run(running: Value, ended: Value) {
     let world = World::start().await;
     let browser = &world.browser;
     answer_with(browser, SINGLE_NUMBERS).await;
     world.log_in("researcher").await;
-    for (running, ended) in [
-        (json!({ "isRunning": true }), json!({ "isRunning": false })),
-        (json!({ "status": "RUNNING" }), json!({ "status": "COMPLETED" })),
-        (json!({ "testId": 7, "progress": 40 }), json!({ "testId": 7, "progress": 100 })),
-    ] {
-        turn(browser, "{}").await;
-        world.open("/performance").await;
-        browser.run("localStorage.removeItem('vcube.performance.history')").await;
-        browser.reload().await;
-        wait_until_asked(browser, &format!("GET {RESULTS}"), 2).await;
-        browser.wait_for_element("[data-testid=test-status][data-running=false] [data-testid=test-stop][hidden]").await;
-        assert_eq!(browser.count("[data-testid=run]").await, 0, "no run was observed: {running}");
-        browser.wait_for_text("[data-testid=unsure]:not([hidden])", "fractions").await;
+    world.open("/performance").await;
+    wait_until_asked(browser, &format!("GET {RESULTS}"), 2).await;
+    browser.wait_for_element("[data-testid=test-status][data-running=false] [data-testid=test-stop][hidden]").await;
+    assert_eq!(browser.count("[data-testid=run]").await, 0, "no run was observed: {running}");
+    browser.wait_for_text("[data-testid=unsure]:not([hidden])", "fractions").await;
 
-        turn(browser, &running.to_string()).await;
-        browser
-            .wait_for_element("[data-testid=test-status][data-running=true] [data-testid=test-stop]:not([hidden])")
-            .await;
-        browser.click("[data-testid=chart-test-latency] [data-testid=chart-table]").await;
-        browser.wait_for("a series", &readings(3)).await;
-        browser.click("[data-testid=test-stop]").await;
-        wait_until_asked(browser, "POST /api/performance-test/stop", 0).await;
-        browser.wait_for("the stop was sent", "return asked['POST /api/performance-test/stop'] === 1").await;
+    turn(browser, &running.to_string()).await;
+    browser
+        .wait_for_element("[data-testid=test-status][data-running=true] [data-testid=test-stop]:not([hidden])")
+        .await;
+    browser.click("[data-testid=chart-test-latency] [data-testid=chart-table]").await;
+    browser.wait_for("a series", &readings(3)).await;
+    browser.click("[data-testid=test-stop]").await;
+    wait_until_asked(browser, "POST /api/performance-test/stop", 0).await;
+    browser.wait_for("the stop was sent", "return asked['POST /api/performance-test/stop'] === 1").await;
 
-        turn(browser, &ended.to_string()).await;
-        browser.wait_for_element("[data-testid=test-status][data-running=false]").await;
-        browser.wait_for_element("[data-testid=run] [data-testid=unsure-figure]").await;
-        let kept = browser.run("return JSON.parse(localStorage.getItem('vcube.performance.history'))").await;
-        assert!(kept[0]["results"]["vcubeLatency"].is_number(), "the server's own result remains: {kept}");
-        let latencies =
-            kept[0]["results"]["observedSeries"]["vcubeLatency"].as_array().map(Vec::len).unwrap_or_default();
-        assert!(latencies >= 3, "{running}: {kept}");
-        wait_until_asked(browser, "GET /api/performance-test/status", 2).await;
-        assert_eq!(browser.count("[data-testid=run]").await, 1, "{running}");
-    }
+    turn(browser, &ended.to_string()).await;
+    browser.wait_for_element("[data-testid=test-status][data-running=false]").await;
+    browser.wait_for_element("[data-testid=run] [data-testid=unsure-figure]").await;
+    let kept = browser.run("return JSON.parse(localStorage.getItem('vcube.performance.history'))").await;
+    assert!(kept[0]["results"]["vcubeLatency"].is_number(), "the server's own result remains: {kept}");
+    let latencies = kept[0]["results"]["observedSeries"]["vcubeLatency"].as_array().map(Vec::len).unwrap_or_default();
+    assert!(latencies >= 3, "{running}: {kept}");
+    wait_until_asked(browser, "GET /api/performance-test/status", 2).await;
+    assert_eq!(browser.count("[data-testid=run]").await, 1, "{running}");
 }
 
 #[tokio::test]
