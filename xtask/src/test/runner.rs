@@ -93,6 +93,9 @@ fn run_one(test: &mut Test, limit: Duration) -> Result<Outcome, Failure> {
     let mut output = tempfile::tempfile().map_err(Failure::file("create a file in", &std::env::temp_dir()))?;
     let copy = || output.try_clone().map_or_else(|_| Stdio::null(), Stdio::from);
     test.command.stdout(copy()).stderr(copy());
+    // Browsers and servers that are killed leave their temporary files behind.
+    let scratch = tempfile::tempdir().map_err(Failure::file("create a folder in", &std::env::temp_dir()))?;
+    test.command.env("TMPDIR", scratch.path());
     let started = Instant::now();
     let mut running = Running::start(&test.name, &mut test.command, "run the command again")?;
     let status = loop {
@@ -157,6 +160,13 @@ mod tests {
         let script = format!("mkdir -p '{0}' && rmdir '{0}/seen' || {{ mkdir '{0}/seen'; exit 1; }}", first.display());
         let outcomes = run(vec![test(&script), test("exit 1")], 2, Duration::from_secs(20)).unwrap_or_default();
         assert_eq!(counts(&outcomes, 0), Counts { passed: 1, failed: 1, skipped: 0 });
+    }
+
+    #[test]
+    fn the_temporary_files_of_a_test_are_removed() {
+        let outcomes = run(vec![test("mktemp; exit 1")], 1, Duration::from_secs(20)).unwrap_or_default();
+        let file = outcomes[0].problem.as_deref().and_then(|output| output.lines().next()).map(std::path::Path::new);
+        assert!(file.is_some_and(|file| file.is_absolute() && !file.exists()), "{file:?}");
     }
 
     #[test]
