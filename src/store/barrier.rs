@@ -8,6 +8,7 @@ use super::cluster::ClusterStore;
 use crate::api_service::ApiService;
 use crate::api_service::browser::local_network::{Permission, permission_for};
 use crate::api_service::browser::{self, Reach};
+use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Duration, FailureReason};
 use crate::api_service::transport::REDIRECTED;
 
@@ -83,7 +84,12 @@ async fn search_while(is_silent: Memo<bool>, api: ApiService, found: RwSignal<Op
 /// Searches for a barrier before any of the nodes.
 async fn search(api: ApiService) -> Option<Barrier> {
     let nodes = api.snapshot().nodes;
-    if nodes.iter().all(|node| node.reason == Some(FailureReason::Status(REDIRECTED))) {
+    // A node keeps the reason of its failure while it is coming back.
+    let redirects = |node: &NodeSnapshot| {
+        let is_back = node.state.usable() && node.latest_request == Some(true) && node.last_check_failure().is_none();
+        node.reason == Some(FailureReason::Status(REDIRECTED)) && !is_back
+    };
+    if nodes.iter().all(redirects) {
         return Some(Barrier::SignIn);
     }
     for node in nodes {
@@ -92,10 +98,19 @@ async fn search(api: ApiService) -> Option<Barrier> {
             Some(Permission::Denied) => return Some(Barrier::PermissionDenied),
             Some(Permission::Granted) | None => {}
         }
-        let is_refused = node.reason == Some(FailureReason::Network);
-        if is_refused && browser::reach(&node.url, REACH_LIMIT).await == Reach::Answers {
+        if forbids_this_origin(api, &node).await {
             return Some(Barrier::OtherOrigin);
         }
     }
     None
+}
+
+/// Returns whether the node responds without letting this page read its responses.
+async fn forbids_this_origin(api: ApiService, node: &NodeSnapshot) -> bool {
+    // A node that has answered before allows this address. What responds now is the error page of its proxy.
+    let is_refused = node.last_seen.is_none() && node.last_check_failure() == Some(FailureReason::Network);
+    is_refused
+        && browser::reach(&node.url, REACH_LIMIT).await == Reach::Answers
+        // The node may have been started since its last check.
+        && matches!(api.probe_node(node.index).await, Ok(Some(check)) if check.result.is_err())
 }

@@ -195,6 +195,14 @@ pub struct NodeSnapshot {
     pub balancer: bool,
 }
 
+impl NodeSnapshot {
+    /// Returns why the last health check failed; `None` if it succeeded, and before the first one.
+    #[must_use]
+    pub fn last_check_failure(&self) -> Option<FailureReason> {
+        self.checks.last()?.result.err()
+    }
+}
+
 /// The last comparison that found the node much slower than another one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SlowerThan {

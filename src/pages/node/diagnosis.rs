@@ -84,8 +84,7 @@ const fn is_unexplained(reason: Option<FailureReason>) -> bool {
 /// Renders the section, which is displayed while the last result of the node is a failed connection.
 pub(super) fn diagnosis(subject: Subject) -> impl IntoView {
     let shown = subject.part(|node| {
-        let check = node.checks.last().and_then(|check| check.result.err());
-        is_unexplained(check) || (!node.state.usable() && is_unexplained(node.reason))
+        is_unexplained(node.last_check_failure()) || (!node.state.usable() && is_unexplained(node.reason))
     });
     view! { {move || shown.get().then(|| checklist(subject))} }
 }
@@ -99,11 +98,13 @@ fn checklist(subject: Subject) -> impl IntoView {
     let origin = location.origin().unwrap_or_default();
     let found = RwSignal::new(None::<Diagnosis>);
     let running = RwSignal::new(false);
+    let fails_checks = subject.part(|node| node.last_check_failure().is_some());
     let probe = move |aloud: bool| {
         if running.get_untracked() {
             return;
         }
         running.set(true);
+        let was_down = fails_checks.get_untracked();
         spawn_local(async move {
             let base = url.get_value();
             let reached = browser::reach(&base, PROBE_TIMEOUT).await;
@@ -114,6 +115,10 @@ fn checklist(subject: Subject) -> impl IntoView {
                 return;
             }
             let checked = matches!(checked, Ok(Some(check)) if check.result.is_ok());
+            if checked && was_down {
+                // The node has just come back, so there is nothing to explain.
+                return found.set(None);
+            }
             let finding = Diagnosis::of(mixed, &base, reached, checked);
             found.set(Some(finding));
             if aloud {

@@ -82,6 +82,26 @@ async fn a_proxy_that_wants_a_new_sign_in_is_named_and_the_page_leads_to_it() {
 }
 
 #[tokio::test]
+async fn nodes_that_start_after_the_page_are_not_said_to_forbid_it() {
+    let world = World::start().await;
+    (0..3).for_each(|index| world.cluster.kill(index).unwrap());
+    world.open("/login").await;
+    world.browser.wait_for_element("[data-testid=connection-lost]").await;
+    let watch = "new MutationObserver(() => window.blamed ??= document.querySelector('#barrier-title')?.textContent)
+                 .observe(document.body, {subtree: true, childList: true})";
+    world.browser.run(watch).await;
+    for index in 0..3 {
+        world.cluster.restart(index).await.unwrap();
+    }
+    // The page looks for a cause until the first node is healthy, which is observed for up to half a minute.
+    let is_back = "return (await apiService.nodesHealthStatus()).nodes.some(node => node.state === 'healthy')";
+    while world.browser.run_async(is_back).await != json!(true) {
+        tokio::time::sleep(std::time::Duration::from_millis(250)).await;
+    }
+    assert_eq!(world.browser.run("return window.blamed ?? null").await, json!(null));
+}
+
+#[tokio::test]
 async fn a_node_that_forbids_the_page_is_told_from_a_dead_one() {
     let cluster = Cluster::start(ClusterOptions::default()).await.expect("a cluster with a leader");
     // The server answers, but without CORS headers.

@@ -30,6 +30,7 @@ const RECORD: &str = "
                 'another number in the title': !document.title.includes(`${healthy}/${nodes.length}`),
                 'a dead node that leads or is in use': nodes.some(node => ['failed', 'probing'].includes(node.dataset.nodeState)
                     && (node.dataset.current === 'true' || [...node.querySelectorAll('.tag:not([hidden])')].some(tag => tag.textContent === 'leader'))),
+                'another cause in a banner': document.querySelector('#barrier-title'),
                 'two leaders': document.querySelector('[data-kind=two-leaders]'),
                 'two notices': document.querySelectorAll('[data-testid=notice]').length > 1,
             };
