@@ -82,6 +82,11 @@ impl Reservation {
         self.passenger_name.as_deref().map(str::trim).filter(|name| !name.is_empty()).unwrap_or(&self.user_id)
     }
 
+    /// Returns whether it is a reservation of this seat. Some backends number the seats of every vehicle from 1.
+    pub fn is_of(&self, vehicle_id: &str, seat_id: &str) -> bool {
+        self.vehicle_id == vehicle_id && self.seat_id == seat_id
+    }
+
     /// Returns whether the reservation occupies its seat or may come to do so. This includes an unknown status,
     /// because a seat that may be taken must not be offered to another user.
     pub fn holds(&self) -> bool {
@@ -89,7 +94,7 @@ impl Reservation {
     }
 }
 
-/// Returns whether one of `reservations` occupies the seat.
+/// Returns whether one of the `reservations` of a vehicle occupies the seat.
 pub fn is_seat_held(reservations: &[Reservation], seat_id: &str) -> bool {
     reservations.iter().any(|reservation| reservation.seat_id == seat_id && reservation.holds())
 }
@@ -147,8 +152,7 @@ impl ApiService {
     /// Returns the last error if the list was never received, and [`ApiError::Cancelled`] when the user has signed out,
     /// because the result concerns nobody else.
     pub async fn find_booked(self, wanted: &NewReservation) -> Result<Option<Reservation>, ApiError> {
-        let is_it =
-            |made: &Reservation| made.vehicle_id == wanted.vehicle_id && made.seat_id == wanted.seat_id && made.holds();
+        let is_it = |made: &Reservation| made.is_of(&wanted.vehicle_id, &wanted.seat_id) && made.holds();
         let mut found = Ok(None);
         for pause in PAUSES {
             self.service().driver.sleep(pause).await;

@@ -276,7 +276,9 @@ impl Orders {
         loop {
             match self.api.reservations_of(&seat.reservation.user_id).await {
                 Ok(mut listed) => {
-                    listed.entries.retain(|listed| listed.seat_id == seat.reservation.seat_id);
+                    listed
+                        .entries
+                        .retain(|listed| listed.is_of(&seat.reservation.vehicle_id, &seat.reservation.seat_id));
                     return Ok(listed.entries);
                 }
                 Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => return Err(NotBooked::Dropped),

@@ -55,13 +55,14 @@ impl Orders {
     }
 
     /// Reports that selected seats were taken before they were booked. The traveller may have booked them in another tab.
-    pub fn tell_taken(self, seats: Vec<Seat>) {
+    pub fn tell_taken(self, vehicle_id: String, seats: Vec<Seat>) {
         spawn_local(async move {
             let Some(user) = self.session.user_id() else { return };
-            let listed = match self.api.reservations_of(&user).await {
+            let mut listed = match self.api.reservations_of(&user).await {
                 Err(ApiError::Cancelled) => return,
                 listed => listed.map(|listed| listed.entries).unwrap_or_default(),
             };
+            listed.retain(|listed| listed.vehicle_id == vehicle_id);
             let (own, taken): (Vec<Seat>, Vec<Seat>) =
                 seats.into_iter().partition(|seat| is_seat_held(&listed, &seat.id));
             let labels = |seats: &[Seat]| seats.iter().map(|seat| seat.label.clone()).collect::<Vec<_>>();

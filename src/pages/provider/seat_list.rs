@@ -60,11 +60,9 @@ pub fn seat_list(state: Fleet) -> impl IntoView {
 
 /// Returns a text such as "2A: Louis Bouchard · +1 418 555 0100 · K7QF2M".
 fn about_seat(state: Fleet, seat_id: &str) -> String {
-    // Some backends number the seats of every vehicle from 1.
     let vehicle_id = state.vehicle_id.get().unwrap_or_default();
-    let is_it = |SeatBooking { reservation, .. }: &&SeatBooking| {
-        reservation.vehicle_id == vehicle_id && reservation.seat_id == seat_id && reservation.holds()
-    };
+    let is_it =
+        |SeatBooking { reservation, .. }: &&SeatBooking| reservation.is_of(&vehicle_id, seat_id) && reservation.holds();
     let booked = state.bookings.value().with(|all| all.iter().flatten().find(is_it).cloned());
     let Some(booked) = booked else { return fleet().nobody.to_owned() };
     let parts = [

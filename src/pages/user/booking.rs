@@ -132,7 +132,7 @@ impl Booking {
             self.note_in_url();
             let by_others: Vec<Seat> = taken.into_iter().filter(|seat| !self.orders.has_reported(&seat.id)).collect();
             if !by_others.is_empty() {
-                self.orders.tell_taken(by_others);
+                self.orders.tell_taken(vehicle_id.unwrap_or_default(), by_others);
             }
         }
     }

@@ -8,6 +8,7 @@ use reference_cluster::harness::proxy::Fault;
 
 use serde_json::json;
 
+use crate::answers::answer_with;
 use crate::browser::Look;
 use crate::world::World;
 
@@ -129,6 +130,36 @@ async fn a_withdrawn_departure_says_so() {
     world.browser.wait_for_text("[data-testid=seats-summary]", "Ce départ n’est plus proposé").await;
 }
 
+/// Reloads the page as if the request for the `wanted` reservation were in progress.
+async fn reload_during(world: &World, wanted: &serde_json::Value) {
+    let body = wanted.to_string();
+    let interrupted = json!([{
+        "user": wanted["userId"], "key": "k", "method": "POST", "path": "/reservations/", "body": body, "since_ms": 0
+    }]);
+    let keep = format!(
+        "const writes = {interrupted}; writes[0].since_ms = Date.now(); \
+         sessionStorage.setItem('vcube-raft.pending-writes', JSON.stringify(writes))"
+    );
+    world.browser.run(&keep).await;
+    world.browser.reload().await;
+}
+
+#[tokio::test]
+async fn a_seat_with_the_same_id_in_another_vehicle_is_not_taken_for_an_interrupted_booking() {
+    let world = World::start().await;
+    let client = world.cluster.client(0).expect("a client").login_demo("user").await.expect("the account signs in");
+    let wanted = json!(client.wanted_seat("v-mtl-qc", "1A").await.expect("a seat"));
+    let with_another = format!(
+        "if (method !== 'GET' || !path.includes('reservations')) return;
+         return {{json: [...await real(), {{...{wanted}, id: 'r-other', vehicleId: 'other', status: 'COMMITTED'}}]}};"
+    );
+    answer_with(&world.browser, &with_another).await;
+    world.log_in("user").await;
+    reload_during(&world, &wanted).await;
+    world.browser.wait_for_text("[data-testid=notice][class*=ok]", "La place 1A est réservée").await;
+    assert_eq!(times_held(&world, 1, "user", "v-mtl-qc-1A").await, 1);
+}
+
 #[tokio::test]
 async fn a_booking_that_a_reload_interrupted_ends_in_one_sentence() {
     let world = World::start().await;
@@ -137,16 +168,7 @@ async fn a_booking_that_a_reload_interrupted_ends_in_one_sentence() {
     let client = world.cluster.client(0).expect("a client").login_demo("user").await.expect("the account signs in");
     let wanted = client.wanted_seat("v-mtl-qc", "1A").await.expect("a seat");
     client.book(&wanted, None).await.expect("an answer").success().expect("a reservation");
-    let body = serde_json::to_string(&wanted).expect("JSON");
-    let interrupted = serde_json::json!([{
-        "user": wanted.user_id, "key": "k", "method": "POST", "path": "/reservations/", "body": body, "since_ms": 0
-    }]);
-    let keep = format!(
-        "const writes = {interrupted}; writes[0].since_ms = Date.now(); \
-         sessionStorage.setItem('vcube-raft.pending-writes', JSON.stringify(writes))"
-    );
-    world.browser.run(&keep).await;
-    world.browser.reload().await;
+    reload_during(&world, &json!(wanted)).await;
     world.browser.wait_for_text("[data-testid=notice][class*=ok]", "La place 1A est réservée").await;
     assert_eq!(world.browser.count("[data-testid=notice-action]").await, 0);
     assert_eq!(times_held(&world, 1, "user", "v-mtl-qc-1A").await, 1);
