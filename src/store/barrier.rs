@@ -86,7 +86,7 @@ async fn search(api: ApiService) -> Option<Barrier> {
     let nodes = api.snapshot().nodes;
     // A node keeps the reason of its failure while it is coming back.
     let redirects = |node: &NodeSnapshot| {
-        let is_back = node.state.usable() && node.latest_request == Some(true) && node.last_check_failure().is_none();
+        let is_back = node.latest_request != Some(false) && node.last_check_failure().is_none();
         node.reason == Some(FailureReason::Status(REDIRECTED)) && !is_back
     };
     if nodes.iter().all(redirects) {
