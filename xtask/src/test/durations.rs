@@ -51,7 +51,7 @@ mod tests {
     }
 
     fn took(name: &str, seconds: u64) -> Outcome {
-        Outcome { name: name.to_owned(), took: Duration::from_secs(seconds), problem: None }
+        Outcome { name: name.to_owned(), took: Duration::from_secs(seconds), problem: None, is_retry: false }
     }
 
     #[test]

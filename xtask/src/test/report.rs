@@ -16,6 +16,8 @@ pub struct Report {
     pub took: Duration,
     /// The failed tests, and other problems.
     pub problems: Vec<String>,
+    /// The tests that passed only at their second attempt.
+    pub flaky: Vec<String>,
     /// The duration of each test, where it is known.
     pub tests: Vec<(String, Duration)>,
 }
@@ -24,8 +26,10 @@ impl Report {
     pub fn of(name: &'static str, counts: Counts, outcomes: Vec<Outcome>) -> Self {
         let failed = outcomes.iter().filter(|outcome| outcome.problem.is_some());
         let problems = failed.map(|outcome| outcome.name.clone()).collect();
+        let flaky = outcomes.iter().filter(|outcome| outcome.is_retry && outcome.problem.is_none());
+        let flaky = flaky.map(|outcome| outcome.name.clone()).collect();
         let tests = outcomes.into_iter().map(|outcome| (outcome.name, outcome.took)).collect();
-        Self { name, counts, took: Duration::ZERO, problems, tests }
+        Self { name, counts, took: Duration::ZERO, problems, flaky, tests }
     }
 
     pub fn broken(name: &'static str, problem: String) -> Self {
@@ -53,6 +57,9 @@ pub fn conclude(reports: &[Report], filtered: bool) -> Result<(), Failure> {
     }
     let mut good = total.failed == 0 && total.ran() > 0;
     for report in reports {
+        for name in &report.flaky {
+            println!("FLAKY    {}: {name} passed only alone; its first failure is printed above", report.name);
+        }
         for problem in &report.problems {
             println!("FAILED   {}: {problem}", report.name);
         }

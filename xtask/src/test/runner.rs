@@ -30,13 +30,15 @@ pub struct Outcome {
     pub took: Duration,
     /// The output of a failed test.
     pub problem: Option<String>,
+    /// Whether this was a second attempt, after a failure beside other tests.
+    pub is_retry: bool,
 }
 
 /// Runs the tests, `at_once` at a time, and prints the output of those that fail. A test that takes longer than `limit`
 /// has failed.
 ///
 /// A test that fails beside others is run again alone, and only that result counts: on a busy machine a browser may miss a
-/// time limit of the application that is being tested.
+/// time limit of the application that is being tested. The summary names it, because it may also have found a race.
 ///
 /// # Errors
 /// Returns an error when a test cannot be started, or after Ctrl-C.
@@ -47,7 +49,7 @@ pub fn run(tests: Vec<Test>, at_once: usize, limit: Duration) -> Result<Vec<Outc
         for outcome in outcomes.iter_mut().filter(|outcome| outcome.problem.is_some()) {
             let Some(test) = tests.iter_mut().find(|test| test.name == outcome.name) else { continue };
             println!("running again, alone: {}", test.name);
-            *outcome = run_one(test, limit)?;
+            *outcome = Outcome { is_retry: true, ..run_one(test, limit)? };
             println!("{}", outcome.problem.as_deref().unwrap_or("ok"));
         }
     }
@@ -123,7 +125,7 @@ fn run_one(test: &mut Test, limit: Duration) -> Result<Outcome, Failure> {
             Some(format!("{text}\n{}: {end}", process::shown(&test.command)))
         }
     };
-    Ok(Outcome { name: test.name.clone(), took, problem })
+    Ok(Outcome { name: test.name.clone(), took, problem, is_retry: false })
 }
 
 /// Counts the results. `skipped` is the number of tests that were not to be run.
@@ -155,11 +157,12 @@ mod tests {
     }
 
     #[test]
-    fn a_test_that_fails_only_beside_others_passes() {
+    fn a_test_that_fails_only_beside_others_passes_and_is_marked() {
         let first = tempfile::tempdir().map(|folder| folder.path().join("first")).unwrap_or_default();
         let script = format!("mkdir -p '{0}' && rmdir '{0}/seen' || {{ mkdir '{0}/seen'; exit 1; }}", first.display());
         let outcomes = run(vec![test(&script), test("exit 1")], 2, Duration::from_secs(20)).unwrap_or_default();
         assert_eq!(counts(&outcomes, 0), Counts { passed: 1, failed: 1, skipped: 0 });
+        assert_eq!(super::super::Report::of("native", Counts::default(), outcomes).flaky, [script]);
     }
 
     #[test]
