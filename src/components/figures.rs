@@ -2,12 +2,19 @@
 
 use leptos::prelude::*;
 
+use crate::i18n::format::ABSENT;
+
 /// The name and the present value of a figure.
 pub type Figure = (Signal<String>, Signal<String>);
 
 /// Renders counts and measurements as large figures.
 pub fn figures(list: Vec<Figure>) -> impl IntoView {
     description(list, "figures")
+}
+
+/// Renders [`figures`] without those that have not been measured.
+pub fn known_figures(list: Vec<Figure>) -> impl IntoView {
+    description(list, "figures known-figures")
 }
 
 /// Renders values that identify something, such as a leader or a term, in a style that distinguishes them from
@@ -21,7 +28,7 @@ fn description(list: Vec<Figure>, class: &'static str) -> impl IntoView {
         .into_iter()
         .map(|(name, value)| {
             view! {
-                <div class="figure">
+                <div class="figure" class:figure-absent=move || value.with(|value| value == ABSENT)>
                     <dt>{name}</dt>
                     <dd>{value}</dd>
                 </div>

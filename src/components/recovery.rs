@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::api_service::ApiService;
 use crate::api_service::failover::{Duration, Entry, JournalEvent, Timestamp};
 use crate::components::chart::{Chart, Line, Point, words};
-use crate::components::figures::{Figure, figures};
+use crate::components::figures::{Figure, known_figures};
 use crate::components::table::{Column, Table};
 use crate::i18n::format;
 use crate::i18n::live::{LiveText, live};
@@ -155,7 +155,7 @@ pub fn recovery_content() -> impl IntoView {
     view! {
         <p class="muted">{move || live().recovery_text}</p>
         <div class="stack">
-            {figures(list)}
+            {known_figures(list)}
             {Chart { whole: false, ..chart }.view(vec![Line { name, points: waits, steady: false }])} {move_list(false)}
         </div>
     }

@@ -8,8 +8,8 @@ texts! {
     pub fn live() -> LiveText {
         title = "Démonstration en direct", "Live demo";
         intro =
-            "Quatre objectifs de recherche, illustrés par ce que le cluster mesure en ce moment. Un tiret signifie qu’il n’y a pas encore de mesure.",
-            "Four research objectives, illustrated by what the cluster measures right now. A dash means that there is no measurement yet.";
+            "Quatre objectifs de recherche, illustrés par ce que le cluster mesure en ce moment.",
+            "Four research objectives, illustrated by what the cluster measures right now.";
 
         stream_live: Template<1> = t("en direct, {0}"), t("live, {0}");
         stream_connecting = "connexion…", "connecting…";

@@ -48,17 +48,17 @@ texts! {
         progress = "Progression du test", "Test progress";
         idle = "Aucun test en cours.", "No test is running.";
         /// Values: the id of the test and its duration.
-        interrupted: Template<2> =
-            t("Le test {0} a été interrompu après {1}."),
-            t("Test {0} was interrupted after {1}.");
+        interrupted: Template<1> =
+            t("Le test a été interrompu après {0}."),
+            t("The test was interrupted after {0}.");
         stop = "Arrêter le test", "Stop test";
         stopping = "Arrêt…", "Stopping…";
         stopped =
             "Test arrêté. Les mesures déjà faites sont conservées.",
             "Test stopped. Measurements made so far are kept.";
-        finished: Template<1> =
-            t("Le test {0} est terminé. Ses résultats sont dans l’historique."),
-            t("Test {0} has finished. Its results are in the history.");
+        finished =
+            "Le test est terminé. Ses résultats sont dans l’historique.",
+            "The test has finished. Its results are in the history.";
         no_results =
             "Aucun résultat pour l’instant. Configurez un test, puis lancez-le.",
             "No results yet. Configure a test, then start it.";

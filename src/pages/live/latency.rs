@@ -12,7 +12,7 @@ use crate::components::chart::geometry::Summary;
 use crate::components::chart::series::{Readings, by_number, part, use_series};
 use crate::components::chart::sliding_window::SlidingWindow;
 use crate::components::chart::{Axis, Chart, Line, Point, words};
-use crate::components::figures::figures;
+use crate::components::figures::known_figures;
 use crate::components::section::data_section;
 use crate::hooks::{Remote, StreamNotice, StreamState, use_polling, use_stream};
 use crate::i18n::format;
@@ -168,7 +168,7 @@ pub fn latency() -> (impl IntoView, DeliverySignals) {
     let content = view! {
         <p class="muted">{move || live().latency_text}</p>
         {stream_badge(|text| text.stream_vcube, shown.state)}
-        <div class="stack">{figures(list)} <div class="charts">{chart} {throughput(remote)}</div></div>
+        <div class="stack">{known_figures(list)} <div class="charts">{chart} {throughput(remote)}</div></div>
     };
     (data_section("latency", move || live().latency.to_owned(), remote, content.into_any()), shown)
 }

@@ -12,7 +12,7 @@ use crate::api_service::endpoints::performance::Rate;
 use crate::api_service::endpoints::series::Series;
 use crate::components::chart::series::{Readings, part, use_series};
 use crate::components::chart::{Axis, Chart, Line, Point, words};
-use crate::components::figures::{Figure, figures};
+use crate::components::figures::{Figure, known_figures};
 use crate::components::section::{data_section, left_out};
 use crate::hooks::{Remote, StreamNotice, StreamState, use_polling, use_remote, use_stream};
 use crate::i18n::format;
@@ -99,7 +99,7 @@ pub fn producers(deliveries: DeliverySignals) -> impl IntoView {
         {left_out(rate.request().unreadable())}
         {stream_badge(|text| text.stream_reservations, state)}
         <div class="stack">
-            {figures(list)} <div class="charts">{by_origin(deliveries)} {rate_chart(rate)}</div>
+            {known_figures(list)} <div class="charts">{by_origin(deliveries)} {rate_chart(rate)}</div>
         </div>
     };
     data_section("producers", move || live().producers.to_owned(), remote, content.into_any())

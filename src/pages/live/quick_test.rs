@@ -7,7 +7,7 @@ use leptos_router::components::A;
 use crate::api_service::endpoints::performance::{Measure, Rate, TestConfiguration, TestResults, TestStatus};
 use crate::api_service::{ApiError, ApiService};
 use crate::components::chart::geometry::Summary;
-use crate::components::figures::{Figure, figures};
+use crate::components::figures::{Figure, known_figures};
 use crate::components::section::data_section;
 use crate::hooks::{Remote, use_remote};
 use crate::i18n::errors::error_text;
@@ -103,7 +103,7 @@ pub fn quick_test() -> Option<AnyView> {
             </span>
         </p>
         <div class="stack">
-            {figures(list)} <A href=AppRoute::Performance.path()>{move || live().quick_test_more}</A>
+            {known_figures(list)} <A href=AppRoute::Performance.path()>{move || live().quick_test_more}</A>
         </div>
     };
     let title = move || live().quick_test.to_owned();

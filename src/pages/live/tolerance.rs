@@ -7,7 +7,7 @@ use crate::api_service::browser::stream::StreamKind;
 use crate::api_service::endpoints::metrics::RaftMetrics;
 use crate::api_service::{ApiService, decode};
 use crate::components::chart::words;
-use crate::components::figures::{Figure, addresses, figures};
+use crate::components::figures::{Figure, addresses, known_figures};
 use crate::components::recovery::{move_figures, move_list, use_recovery};
 use crate::components::section::data_section;
 use crate::hooks::{Remote, StreamNotice, use_remote, use_stream};
@@ -77,7 +77,7 @@ pub fn tolerance() -> impl IntoView {
     let content = view! {
         <p class="muted">{move || live().tolerance_text}</p>
         {stream_badge(|text| text.stream_raft, state)}
-        <div class="stack">{addresses(standing)} {figures(list)} {move_list(true)}</div>
+        <div class="stack">{addresses(standing)} {known_figures(list)} {move_list(true)}</div>
     };
     data_section("tolerance", move || live().tolerance.to_owned(), raft, content.into_any())
 }

@@ -209,7 +209,7 @@ pub fn compare(state: Performance) -> impl IntoView {
                     <b>{letter}</b>
                     " "
                     {time}
-                    " "
+                    " · "
                     <span class="muted">{size}</span>
                 </li>
             }

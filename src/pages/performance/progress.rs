@@ -7,7 +7,7 @@ use super::state::{Busy, Performance, Progress, measure_unit, measure_words, rat
 use crate::api_service::endpoints::performance::{GuessedUnits, Measure, Rate, TestResults};
 use crate::components::chart::geometry::{Summary, numbered, percentile};
 use crate::components::chart::{Axis, Chart, Line};
-use crate::components::figures::{Figure, figures};
+use crate::components::figures::{Figure, known_figures};
 use crate::components::section::data_section;
 use crate::components::table::{Column, Table, plain_row};
 use crate::i18n::format;
@@ -48,7 +48,7 @@ fn result_figures(state: Performance) -> impl IntoView {
         })
     }));
     view! {
-        <div class="known-figures">{figures(list)}</div>
+        {known_figures(list)}
         {measures(state)}
     }
 }
@@ -132,7 +132,7 @@ fn interrupted(state: Performance) -> Option<String> {
     state.progress.value().with(|progress| {
         let results = progress.as_ref()?.results.as_ref().filter(|results| results.completed == Some(false))?;
         let lasted = seconds(results.duration?);
-        Some(performance().interrupted.fill([results.test_id.as_deref()?, &lasted]))
+        Some(performance().interrupted.fill([&lasted]))
     })
 }
 

@@ -187,7 +187,7 @@ impl Performance {
         let Some(results) = results else { return Some(seen) };
         self.keep(&results);
         if !seen.ended && results.completed != Some(false) {
-            self.notices.success(untrack(performance).finished.fill([results.test_id.as_deref().unwrap_or_default()]));
+            self.notices.success(untrack(performance).finished);
         }
         storage::remove(Area::Tab, SEEN_KEY);
         seen.ended = true;

@@ -83,3 +83,23 @@ async fn a_test_that_ends_while_the_person_is_elsewhere_is_kept_when_they_come_b
     world.open("/performance").await;
     browser.wait_for_element("[data-testid=run]").await;
 }
+
+#[tokio::test]
+async fn a_phone_displays_results_without_empty_tiles_and_a_comparison_without_scrolling_sideways() {
+    let world = World::start().await;
+    let browser = &world.browser;
+    answer_with(browser, SINGLE_NUMBERS).await;
+    browser.resize(360, 740).await;
+    world.log_in("researcher").await;
+    turn(browser, r#"{"isRunning":true}"#).await;
+    world.open("/performance").await;
+    browser.wait_for_element("[data-testid=test-status][data-running=true]").await;
+    turn(browser, r#"{"isRunning":false}"#).await;
+    browser.wait_for_element("[data-testid=run]").await;
+    browser.run("document.querySelectorAll('[data-testid=run] input').forEach(choice => choice.click())").await;
+    browser.wait_for_element("[data-testid=compared]").await;
+    let seen = "const empty = [...document.querySelectorAll('.figure dd')].filter(value => value.textContent === '–');
+                const row = document.querySelector('[data-testid=compared]').getBoundingClientRect();
+                return {hidden: empty.length > 0 && !empty.some(value => value.checkVisibility()), fits: row.right <= 360}";
+    assert_eq!(browser.run(seen).await, json!({ "hidden": true, "fits": true }));
+}
