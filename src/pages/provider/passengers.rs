@@ -153,7 +153,7 @@ fn cancel_button(state: Fleet, asked: RwSignal<Option<SeatBooking>>, booked: &Se
         view! {
             <button
                 type="button"
-                class="btn btn-small btn-destroys"
+                class="btn btn-small btn-quiet btn-destroys"
                 data-testid="cancel"
                 aria-label=about
                 aria-busy=move || busy.get().then_some("true")

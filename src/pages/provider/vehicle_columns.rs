@@ -137,7 +137,7 @@ fn actions(state: Fleet, asked: RwSignal<Option<Vehicle>>, vehicle: Signal<Vehic
             <A
                 href=move || link(state.vehicle_id.get().as_deref(), Some(&edited))
                 scroll=false
-                attr:class="btn btn-small"
+                attr:class="btn btn-small btn-quiet"
                 attr:id=edit_id
                 attr:data-testid="edit"
                 attr:aria-label=label(|text| text.edit)
@@ -147,6 +147,7 @@ fn actions(state: Fleet, asked: RwSignal<Option<Vehicle>>, vehicle: Signal<Vehic
             <button
                 type="button"
                 class="btn btn-small"
+                class:btn-quiet=published
                 data-testid=move || if published.get() { "unpublish" } else { "publish" }
                 aria-label=move || name.with(|name| fleet().about.fill([offer(), name]))
                 aria-busy=move || busy.get().then_some("true")
