@@ -439,6 +439,24 @@ fn a_node_without_a_view_and_one_that_does_not_answer_are_told_apart() {
 }
 
 #[test]
+fn the_error_of_a_proxy_is_no_sign_of_life_of_its_node() {
+    let view = |status, body| answered(status, body, |api| api.cluster_view(0)).0;
+    for (status, body) in [
+        (502, "<h1>Bad Gateway</h1>"),
+        (502, r#"{"error":"node_unreachable"}"#),
+        (503, r#"{"message":"no healthy upstream"}"#),
+        (504, ""),
+        (521, "<h1>Web server is down</h1>"),
+        (500, ""),
+        (302, ""),
+    ] {
+        assert_eq!(view(status, body), Ok(NodeAnswer::Silent), "{status} {body}");
+    }
+    assert_eq!(view(503, r#"{"error":"no_leader"}"#), Err(ApiError::Server { status: 503 }));
+    assert_eq!(view(500, r#"{"error":"Internal Server Error"}"#), Err(ApiError::Server { status: 500 }));
+}
+
+#[test]
 fn the_wish_that_a_node_lead_goes_to_that_node_once_and_says_who_asks() {
     let elect = |status, body| answered(status, body, |api| api.elect(0));
     let (led, request) = elect(202, r#"{"term":9}"#);

@@ -28,6 +28,7 @@ texts! {
         low_success_rate = "trop de requêtes en échec", "too many failed requests";
         unsendable = "requête bloquée par le navigateur", "request blocked by the browser";
         answer: Template<1> = t("HTTP\u{a0}{0}"), t("HTTP\u{a0}{0}");
+        behind_proxy: Template<1> = t("injoignable (HTTP\u{a0}{0})"), t("cannot be reached (HTTP\u{a0}{0})");
         /// Values: the number of successful checks and their total number. Counted by the latter.
         checks: Counted<2> =
             Counted { one: t("{0} sur {1} réussi"), many: t("{0} sur {1} réussis") },

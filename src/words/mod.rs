@@ -116,6 +116,7 @@ pub fn reason(reason: FailureReason) -> String {
         FailureReason::Marked => text.marked,
         FailureReason::Unsendable => text.unsendable,
         FailureReason::LowSuccessRate => text.low_success_rate,
+        FailureReason::Status(code @ (502 | 504)) => return text.behind_proxy.number(u64::from(code)),
         FailureReason::Status(code) => return text.answer.number(u64::from(code)),
     };
     words.to_owned()

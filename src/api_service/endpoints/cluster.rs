@@ -214,7 +214,7 @@ fn base_of(api: ApiService, index: usize) -> Result<String, ApiError> {
 async fn ask_node<T: DeserializeOwned>(api: ApiService, index: usize, path: &str) -> Result<NodeAnswer<T>, ApiError> {
     let base = base_of(api, index)?;
     let answered = api.service().driver.ask(&base, path).await;
-    read(answered.and_then(Result::ok), path)
+    read(answered.and_then(Result::ok).filter(|response| !answer::stands_in_for_node(response)), path)
 }
 
 /// Parses a node's answer from `path`; a `response` of `None` means that there was no answer.
