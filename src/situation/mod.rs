@@ -58,7 +58,7 @@ pub enum News {
     ComingBack(Vec<usize>),
     /// These nodes are healthy again, but have been so for a moment only.
     Back(Vec<usize>),
-    /// Not every node has been checked yet.
+    /// Not every node has been checked yet, or a doubt about one has not been confirmed yet.
     Checking,
     Well,
 }
@@ -195,7 +195,11 @@ impl Situation {
         let may_fail = match news.kind() {
             Kind::Offline | Kind::Unreachable | Kind::Stopped => Some(0),
             Kind::Checking => None,
-            _ => Some(found.spare(&down)),
+            kind => {
+                // The reports also know of nodes that are cut off or not listed. One that is merely late is no news.
+                let reports = reports.filter(|reports| kind != Kind::Ok || !reports.is_unsettled());
+                reports.and_then(|reports| reports.may_fail).into_iter().chain([found.spare(&down)]).min()
+            }
         };
         Self {
             since,
@@ -213,6 +217,15 @@ impl Situation {
 
     pub const fn kind(&self) -> Kind {
         self.news.kind()
+    }
+
+    /// Returns whether the reports of the nodes explain this situation. For a moment, they may be ahead of it or behind.
+    pub fn is_explained_by(&self, reports: &Verdict) -> bool {
+        match self.kind() {
+            Kind::Offline | Kind::Unreachable | Kind::Checking => false,
+            Kind::Stopped => reports.is_quorum_lost(),
+            _ => reports.may_fail.is_none() || reports.may_fail == self.may_fail,
+        }
     }
 
     /// Returns the node that leads the cluster now.
@@ -259,6 +272,7 @@ impl Evidence<'_> {
             .or_else(|| some(self.slow(), News::Slow))
             .or_else(|| some(self.in_state(|state| state == NodeState::Recovering), News::ComingBack))
             .or_else(|| some(self.in_state(|state| state == NodeState::Unknown), |_| News::Checking))
+            .or_else(|| self.reports?.misses_a_node.then_some(News::Checking))
             .unwrap_or(News::Well)
     }
 

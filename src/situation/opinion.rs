@@ -385,7 +385,24 @@ impl<'a> Names<'a> {
                 by_id.entry(id).or_insert(*place);
             }
         }
-        Self { by_id, by_url }
+        let mut names = Self { by_id, by_url };
+        names.add_dead(observed, reports);
+        names
+    }
+
+    /// Names the nodes that have been down since the page was loaded, and that the others know by another address, as they
+    /// do behind a proxy. If the others miss equally many nodes, it is those; which is which makes no difference.
+    fn add_dead(&mut self, observed: &[ObservedNode], reports: &[&'a NodeReport]) {
+        let peers = reports.iter().filter_map(|report| report.view.as_ref()).flat_map(|view| &view.peers);
+        let faulty = peers.filter(|peer| PeerState::of(peer.state.as_deref()) == PeerState::Faulty);
+        let missed: BTreeSet<&str> =
+            faulty.filter_map(|peer| peer.node_id.as_deref()).filter(|id| !self.by_id.contains_key(id)).collect();
+        let is_nameless = |place: &usize| observed[*place].id.is_none() && self.id(*place).is_none();
+        let dead: Vec<usize> =
+            (0..observed.len()).filter(|place| observed[*place].state.is_down()).filter(is_nameless).collect();
+        if missed.len() == dead.len() {
+            self.by_id.extend(missed.into_iter().zip(dead));
+        }
     }
 
     /// Returns the id of the node at this position.

@@ -69,12 +69,16 @@ fn situation(cases: &[Case]) -> Situation {
     for (node, case) in cases.iter().enumerate() {
         scene.observed[node].state = state_of(*case);
     }
+    situation_of(&scene)
+}
+
+fn situation_of(scene: &Scene) -> Situation {
     let urls: Vec<NodeUrl> =
-        (0..cases.len()).map(|node| NodeUrl::from_normalized(format!("http://node-{node}"))).collect();
+        (0..scene.observed.len()).map(|node| NodeUrl::from_normalized(format!("http://node-{node}"))).collect();
     let mut snapshot = Failover::new(&urls, Policy::default(), 1, Timestamp::ZERO).snapshot(Timestamp::ZERO);
     let mut overview = Overview::without_nodes(&snapshot);
-    for (node, case) in snapshot.nodes.iter_mut().zip(cases) {
-        node.state = state_of(*case);
+    for (node, observed) in snapshot.nodes.iter_mut().zip(&scene.observed) {
+        node.state = observed.state;
         overview.count(node);
     }
     let nodes: Vec<Standing> = snapshot.nodes.iter().map(Standing::from).collect();
@@ -134,5 +138,43 @@ fn no_old_claim_to_lead_is_a_leader_or_a_piece_of_news() {
         let healthy: Vec<Case> =
             cases.iter().map(|case| if *case == Case::OldLeader { Case::Healthy } else { *case }).collect();
         assert_eq!(with_claims.kind(), situation(&healthy).kind(), "{}", name_of(&cases));
+    }
+}
+
+#[test]
+fn a_node_that_is_cut_off_or_silent_is_no_reserve() {
+    let may_fail = |third| situation(&[Case::Healthy, Case::Healthy, third]).may_fail;
+    assert_eq!([Case::Healthy, Case::Cut, Case::Silent].map(may_fail), [Some(1), Some(0), Some(0)]);
+}
+
+#[test]
+fn a_late_report_is_no_news_until_another_node_misses_its_sender() {
+    let mut scene = Scene::new(3);
+    scene.falls_silent(2, 100);
+    let late = situation_of(&scene);
+    assert_eq!((late.kind(), late.may_fail), (Kind::Ok, Some(1)));
+    scene.says(0, 2, "suspect", None);
+    assert_eq!(situation_of(&scene).kind(), Kind::Checking);
+}
+
+#[test]
+fn reports_that_all_is_well_do_not_explain_a_node_that_is_down() {
+    let mut scene = Scene::new(3);
+    let well = scene.verdict();
+    for node in [2, 1] {
+        scene.kill(node);
+        let found = situation_of(&scene);
+        assert!(found.is_explained_by(&scene.verdict()) && !found.is_explained_by(&well), "node {node}");
+    }
+}
+
+#[test]
+fn nodes_behind_a_proxy_that_died_before_the_page_was_opened_count_as_lost() {
+    let mut scene = Scene::new(3);
+    for (node, kind) in [(2, Kind::Degraded), (1, Kind::Stopped)] {
+        scene.kill(node);
+        (scene.observed[node].url, scene.observed[node].id) = (format!("/node/{node}").into(), None);
+        let found = situation_of(&scene);
+        assert_eq!((found.kind(), found.may_fail), (kind, Some(0)));
     }
 }

@@ -6,7 +6,7 @@
 
 use super::connections::{Connections, TEST_LIMIT};
 use super::finding::{Finding, Party};
-use super::opinion::{OpinionMatrix, PeerState, ReportStatus};
+use super::opinion::{Opinion, OpinionMatrix, PeerState, ReportStatus};
 use crate::api_service::failover::{Duration, Timestamp};
 
 /// How long the browser has to fail to reach a node before it is reported.
@@ -28,6 +28,8 @@ pub struct Verdict {
     pub from_here: Vec<usize>,
     /// The indexes of the addresses that belong to none of the cluster's nodes.
     pub strangers: Vec<usize>,
+    /// Whether a node's report is overdue and another node misses it too. The health checks take longer to notice.
+    pub misses_a_node: bool,
     /// The number of nodes of the cluster, whether they are in the list or not.
     pub size: usize,
     /// The index of the leader.
@@ -73,6 +75,7 @@ impl Verdict {
             main: judge.listed(judge.main_part()),
             from_here: from_here.collect(),
             strangers: judge.listed(&strangers),
+            misses_a_node: judge.ours.iter().any(|place| judge.is_missed(*place)),
             size: judge.size(),
             leader: matrix.leader(),
             findings,
@@ -87,6 +90,11 @@ impl Verdict {
     /// Returns whether the nodes that reach each other are no majority.
     pub fn is_quorum_lost(&self) -> bool {
         self.findings.iter().any(|finding| matches!(finding, Finding::NoQuorum { .. }))
+    }
+
+    /// Returns whether reports are missing or differ.
+    pub fn is_unsettled(&self) -> bool {
+        matches!(self.findings.first(), Some(Finding::Waiting { .. }))
     }
 
     /// Returns whether a finding reports a cut connection of this node.
@@ -158,6 +166,11 @@ impl<'a> Judge<'a> {
             let later = opinion.found_at(self.matrix.now).is_some_and(|at| at >= after);
             opinion.says(PeerState::Correct) && opinion.is_tested() && later
         })
+    }
+
+    fn is_missed(&self, place: usize) -> bool {
+        let doubts = |opinion: &Opinion| opinion.says(PeerState::Suspect) || opinion.says(PeerState::Faulty);
+        doubts(&self.matrix.browser[place]) && self.matrix.opinions.iter().any(|row| doubts(&row[place]))
     }
 
     fn majority(&self) -> Majority {

@@ -34,11 +34,12 @@ pub fn SituationBox(
     let status = Memo::new(move |_| now.with(health));
     let watch = use_watch();
     let count = watch.listed();
-    let why = Memo::new(move |_| match (expert, kind.get()) {
-        (false, _) | (true, Kind::Offline | Kind::Unreachable | Kind::Checking) => {
-            now.with(|now| details(now, |at| format::time_of_day(api.wall_clock_ms(at))))
-        }
-        (true, _) => watch.verdict().with(|verdict| reported(verdict, count.get())),
+    let why = Memo::new(move |_| {
+        let explained = |verdict: &Verdict| {
+            (expert && now.with(|now| now.is_explained_by(verdict))).then(|| reported(verdict, count.get()))
+        };
+        let plain = || now.with(|now| details(now, |at| format::time_of_day(api.wall_clock_ms(at))));
+        watch.verdict().with(explained).unwrap_or_else(plain)
     });
     let figure = move |read: fn(&Overview) -> Option<usize>| {
         move || store.overview().with(read).map_or_else(String::new, |value| value.to_string())

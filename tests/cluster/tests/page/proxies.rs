@@ -132,6 +132,13 @@ async fn survives_behind(kind: Kind) {
     browser.click("header a[href='/live']").await;
     let live = "return document.querySelectorAll('[data-testid=stream][data-stream=live]').length === 3";
     browser.wait_for("three streams", live).await;
+
+    cluster.kill(2).unwrap();
+    browser.goto(&format!("{}/cluster", server.url())).await;
+    browser.wait_for_element("[data-testid=cluster-sentence][data-kind=agree][data-may-fail='0']").await;
+    for from in ["browser", "0", "1"] {
+        browser.wait_for_element(&format!("[data-from='{from}'][data-to='2'][data-state=faulty]")).await;
+    }
 }
 
 #[tokio::test]
