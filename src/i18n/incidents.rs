@@ -26,9 +26,10 @@ texts! {
         down: Counted<1> =
             Counted { one: t("{0} était en panne"), many: t("{0} étaient en panne") },
             Counted { one: t("{0} was down"), many: t("{0} were down") };
+        /// Of several nodes, some may be back already.
         down_now: Counted<1> =
-            Counted { one: t("{0} est en panne"), many: t("{0} sont en panne") },
-            Counted { one: t("{0} is down"), many: t("{0} are down") };
+            Counted { one: t("{0} est en panne"), many: t("{0} sont tombés en panne") },
+            Counted { one: t("{0} is down"), many: t("{0} went down") };
         outage = "Aucun nœud ne répondait", "No node responded";
         outage_now = "Aucun nœud ne répond", "No node is responding";
         network = "Réseau ou site injoignable", "Network or site unreachable";

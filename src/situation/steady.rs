@@ -21,6 +21,8 @@ pub struct Steady {
     /// Whether bookings were stopped, and since when there has been a majority again.
     stopped: bool,
     resumed: Option<Timestamp>,
+    /// Since when nobody has been able to book, whichever nodes were down meanwhile.
+    stop_began: Option<Timestamp>,
     /// The nodes in trouble since all was well, and since when none is; `None` while all is well.
     trouble: Option<Vec<usize>>,
     recovered: Option<Timestamp>,
@@ -37,7 +39,8 @@ impl Steady {
         let before = self.shown.filter(|(kind, _)| *kind == shown.kind()).map(|(_, since)| since);
         let since = shown.since.or(before).unwrap_or(now);
         self.shown = Some((shown.kind(), since));
-        shown.since = Some(since);
+        self.stop_began = shown.kind().stops_bookings().then(|| self.stop_began.unwrap_or(since));
+        shown.since = if shown.kind() == Kind::Stopped { self.stop_began } else { Some(since) };
         shown
     }
 
@@ -157,6 +160,8 @@ mod tests {
         assert_eq!(since(0, News::Well), Some(Timestamp::ZERO));
         let began = Some(Timestamp::from_millis(700));
         assert_eq!([since(700, News::Stopped), since(9_000, News::Stopped)], [began; 2]);
+        since(10_000, News::Unreachable);
+        assert_eq!(since(20_000, News::Stopped), began, "nobody could book in between");
     }
 
     #[test]
