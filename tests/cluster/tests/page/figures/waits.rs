@@ -145,6 +145,9 @@ impl Logins {
 /// until the script `is_stored` returned true.
 async fn later_load(browser: &Browser, site: &StaticSite, css: &str, is_stored: &str, slow: bool) -> f64 {
     let (first, url) = (browser.tab().await, format!("{}/login", site.url()));
+    // The existing application keeps its user signed in there.
+    let signed_out = json!({ "origin": site.url(), "storageTypes": "local_storage" });
+    browser.devtools("Storage.clearDataForOrigin", signed_out).await;
     let mut waits = Vec::new();
     for visit in 0..=LOADS {
         browser.open_tab().await;
