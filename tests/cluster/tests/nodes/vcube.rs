@@ -180,10 +180,12 @@ async fn of_eight_nodes_each_tests_three_and_all_hear_of_a_killed_one_and_of_its
             until_seen(&cluster, node, peer, PeerState::Correct).await;
         }
     }
-    let seen = view(&cluster, 0).await;
-    assert_eq!(seen.tests, [1, 2, 4]);
-    let heard: Vec<_> = seen.peers.iter().filter(|peer| peer.heard_from.is_some()).map(|peer| peer.node_id).collect();
-    assert_eq!(heard, [3, 5, 6, 7], "the states of untested nodes come from others");
+    assert_eq!(view(&cluster, 0).await.tests, [1, 2, 4]);
+    until("the states of untested nodes to come from others", async || {
+        let seen = view(&cluster, 0).await;
+        seen.peers.iter().filter(|peer| peer.heard_from.is_some()).map(|peer| peer.node_id).eq([3, 5, 6, 7])
+    })
+    .await;
     let killed = 5;
     let mut stream = EventStream::open(&cluster.client(0).unwrap(), "/api/cluster/view/stream", None).await.unwrap();
     let first: ClusterView = stream.next_event().await.unwrap().unwrap().json().unwrap();
