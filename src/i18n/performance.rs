@@ -47,7 +47,7 @@ texts! {
         running = "Un test est en cours.", "A test is running.";
         progress = "Progression du test", "Test progress";
         idle = "Aucun test en cours.", "No test is running.";
-        /// Values: the id of the test and its duration.
+        /// Value: the duration of the test.
         interrupted: Template<1> =
             t("Le test a été interrompu après {0}."),
             t("The test was interrupted after {0}.");
