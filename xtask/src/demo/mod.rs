@@ -28,6 +28,9 @@ use console::{Command, Console};
 const WATCH: Duration = Duration::from_millis(250);
 /// The number of times that trunk may end without serving anything before the demonstration is abandoned.
 const MAX_FAILURES: u32 = 3;
+/// The environment variable with a node program that is already built. `cargo xtask test` has one; building it alone selects
+/// other features, and so compiles most of its libraries a second time.
+pub const NODE_VARIABLE: &str = "VCUBE_DEMO_NODE";
 
 #[derive(Args)]
 pub struct Options {
@@ -59,9 +62,11 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     let ports = ports::of_nodes(&options.ports, options.nodes, options.app_port)?;
     ensure_free(&ports, options.app_port)?;
     let untooled = Toolbox::new();
-    let beside = vec![cluster_process::build(workspace, &untooled), application(workspace, &untooled, options)];
+    let built = std::env::var_os(NODE_VARIABLE);
+    let node = built.is_none().then(|| cluster_process::build(workspace, &untooled));
+    let beside = node.into_iter().chain([application(workspace, &untooled, options)]).collect();
     let tools = untooled.with_trunk(workspace, options.release, beside)?;
-    let program = cluster_process::program(workspace);
+    let program = built.map_or_else(|| cluster_process::program(workspace), Into::into);
     // The builds may have taken minutes, so another program may use the ports by now.
     ensure_free(&ports, options.app_port)?;
     let folder = folder()?;

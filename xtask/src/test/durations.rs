@@ -42,16 +42,19 @@ impl Durations {
 #[cfg(test)]
 mod tests {
     use std::process::Command;
-    use std::time::Duration;
+    use std::time::{Duration, Instant};
 
     use super::*;
+    use crate::test::suite::Suite;
 
     fn test(name: &str) -> Test {
-        Test { name: name.to_owned(), command: Command::new("true"), is_alone: false }
+        let (suite, limit) = (Suite::Page, Duration::MAX);
+        Test { suite, name: name.to_owned(), command: Command::new("true"), is_alone: false, limit }
     }
 
     fn took(name: &str, seconds: u64) -> Outcome {
-        Outcome { name: name.to_owned(), took: Duration::from_secs(seconds), problem: None, is_retry: false }
+        let (started, took) = (Instant::now(), Duration::from_secs(seconds));
+        Outcome { suite: Suite::Page, name: name.to_owned(), started, took, problem: None, is_retry: false }
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 mod core_tests;
 mod durations;
+mod load;
 mod programs;
 mod report;
 mod runner;
@@ -19,10 +20,9 @@ use clap::Args;
 use site_build::Effort;
 
 use crate::failure::Failure;
-use crate::process;
-use crate::release;
 use crate::tools::{self, Toolbox};
 use crate::workspace::Workspace;
+use crate::{cluster_process, demo, process, release};
 
 use durations::Durations;
 use programs::Program;
@@ -53,6 +53,7 @@ pub const FEATURES: &str = "test-hooks";
 /// A test that takes longer has failed. With `--long`, some take many minutes.
 const LIMIT: Duration = Duration::from_secs(240);
 const LONG_LIMIT: Duration = Duration::from_secs(3_600);
+
 #[derive(Args)]
 pub struct Options {
     /// Runs only tests whose name contains this text.
@@ -109,6 +110,7 @@ impl Options {
 /// # Errors
 /// Returns an error when a tool is missing and cannot be installed, when a test fails, or when a suite runs no test.
 pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
+    let started = Instant::now();
     let mut suites: Vec<Suite> = ALL.into_iter().filter(|suite| options.includes(*suite)).collect();
     let mut tools = tools(workspace, &suites)?;
     add_other_browsers(workspace, &mut tools, &mut suites, options)?;
@@ -121,6 +123,7 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
         }
         runner.round(&suites, &mut reports)?;
     }
+    println!("\nThe run took {} s, including compilation.", started.elapsed().as_secs());
     conclude(&reports, options.filter.is_some())
 }
 
@@ -237,34 +240,45 @@ impl Runner<'_> {
         self.run_suites(&later, reports)
     }
 
+    /// Runs the suites. Their tests share one queue, so that no core waits for the last test of a suite.
     fn run_suites(&self, suites: &[Suite], reports: &mut Vec<Report>) -> Result<(), Failure> {
-        for suite in suites {
-            println!("\n── {} tests ──", suite.name());
-            let started = Instant::now();
-            let report = match self.suite(*suite) {
-                Err(Failure::Interrupted) => return Err(Failure::Interrupted),
-                // The results of the other suites are still reported.
-                Err(failure) => Report::broken(suite.name(), failure.to_string()),
-                Ok(report) => report,
-            };
-            reports.push(Report { took: started.elapsed(), ..report });
+        let queued: Vec<Suite> = suites.iter().copied().filter(|suite| *suite != Suite::Browser).collect();
+        if !queued.is_empty() {
+            println!("\n── {} tests ──", queued.iter().map(|suite| suite.name()).collect::<Vec<_>>().join(", "));
+        }
+        let (mut queue, mut listed) = (Vec::new(), Vec::new());
+        for suite in queued {
+            match self.tests_of(suite) {
+                Ok((mut tests, skipped)) => {
+                    let durations = Durations::load(&self.workspace.target, suite.name());
+                    durations.sort(&mut tests);
+                    queue.extend(tests);
+                    listed.push((suite, skipped, durations));
+                }
+                Err(failure) => reports.push(broken(suite, failure)?),
+            }
+        }
+        let mut outcomes = runner::run(queue)?;
+        for (suite, skipped, durations) in listed {
+            let outcomes: Vec<_> = outcomes.extract_if(.., |outcome| outcome.suite == suite).collect();
+            durations.store(&outcomes);
+            reports.push(Report::of(suite.name(), runner::counts(&outcomes, skipped), outcomes));
+        }
+        if suites.contains(&Suite::Browser) {
+            reports.push(self.browser().or_else(|failure| broken(Suite::Browser, failure))?);
         }
         Ok(())
     }
 
-    fn suite(&self, suite: Suite) -> Result<Report, Failure> {
+    /// Returns whether a test of a native program belongs to a suite.
+    fn belongs(&self, suite: Suite, program: &Program, name: &str) -> bool {
         match suite {
-            Suite::Browser => self.browser(),
-            Suite::Demo => self.run_tests(suite, |program, _| program.name == "demo"),
-            Suite::Native => {
-                self.run_tests(suite, |program, _| !program.is_in(self.workspace, CLUSTER) && program.name != "demo")
-            }
-            Suite::Cluster => {
-                self.run_tests(suite, |program, _| program.is_in(self.workspace, CLUSTER) && !is_page_test(program))
-            }
+            Suite::Browser => false,
+            Suite::Demo => program.name == "demo",
+            Suite::Native => !program.is_in(self.workspace, CLUSTER) && program.name != "demo",
+            Suite::Cluster => program.is_in(self.workspace, CLUSTER) && !is_page_test(program),
             Suite::Page | Suite::Firefox | Suite::Webkit | Suite::Release | Suite::Spring | Suite::Proxies => {
-                ensure_server(suite)?;
-                self.run_tests(suite, |program, name| is_page_test(program) && self.is_page_test_of(suite, name))
+                is_page_test(program) && self.is_page_test_of(suite, name)
             }
         }
     }
@@ -300,8 +314,9 @@ impl Runner<'_> {
         }
     }
 
-    /// Runs the native tests for which `belongs` returns true.
-    fn run_tests(&self, suite: Suite, belongs: impl Fn(&Program, &str) -> bool) -> Result<Report, Failure> {
+    /// Prepares a suite. Returns the tests to run, and the number of those that only `--long` runs.
+    fn tests_of(&self, suite: Suite) -> Result<(Vec<Test>, u32), Failure> {
+        ensure_server(suite)?;
         let site = if suite.is_of_pages() { Some(self.site(suite)?) } else { None };
         let wanted = |name: &String| self.options.filter.as_ref().is_none_or(|filter| name.contains(filter.as_str()));
         let mut tests = Vec::new();
@@ -309,7 +324,7 @@ impl Runner<'_> {
         for program in self.programs()? {
             let belonging = |ignored| -> Result<Vec<String>, Failure> {
                 let names = program.tests(self.workspace, &self.tools, ignored)?;
-                Ok(names.into_iter().filter(|name| belongs(program, name) && wanted(name)).collect())
+                Ok(names.into_iter().filter(|name| self.belongs(suite, program, name) && wanted(name)).collect())
             };
             let (mut names, ignored) = (belonging(false)?, belonging(true)?);
             // The only test of the demo is ignored elsewhere, because it needs the tools that are installed here.
@@ -320,13 +335,7 @@ impl Runner<'_> {
             }
             tests.extend(names.into_iter().map(|name| self.test(suite, program, name, site.as_deref())));
         }
-        let cores = thread::available_parallelism().map_or(2, usize::from);
-        let limit = if self.options.long || suite == Suite::Demo { LONG_LIMIT } else { LIMIT };
-        let durations = Durations::load(&self.workspace.target, suite.name());
-        durations.sort(&mut tests);
-        let outcomes = runner::run(tests, suite.at_once(cores), limit)?;
-        durations.store(&outcomes);
-        Ok(Report::of(suite.name(), runner::counts(&outcomes, skipped), outcomes))
+        Ok((tests, skipped))
     }
 
     /// Returns a test with the command that runs it.
@@ -356,13 +365,18 @@ impl Runner<'_> {
         }
         if self.options.long {
             command.env(DEPTH_VARIABLE, DEEPER);
+        } else if suite == Suite::Demo {
+            command.env(demo::NODE_VARIABLE, cluster_process::program(self.workspace));
         }
         let is_alone = suite.is_of_pages() && ALONE.iter().any(|tests| name.starts_with(tests));
-        Test { name: format!("{} {} {name}", program.package, program.name), command, is_alone }
+        let limit = if self.options.long || suite == Suite::Demo { LONG_LIMIT } else { LIMIT };
+        Test { suite, name: format!("{} {} {name}", program.package, program.name), command, is_alone, limit }
     }
 
     /// Runs the tests that are compiled to wasm.
     fn browser(&self) -> Result<Report, Failure> {
+        println!("\n── browser tests ──");
+        let started = Instant::now();
         let mut command = self.tools.command(self.workspace, "cargo");
         command.args(["test", "--no-fail-fast", "--target", "wasm32-unknown-unknown", "--test", "browser", "--"]);
         command.args(&self.options.filter);
@@ -379,7 +393,7 @@ impl Runner<'_> {
             counts.failed = 1;
             problems.push(format!("{}: {}", process::shown(&command), process::ended(status)));
         }
-        Ok(Report { problems, ..Report::of("browser", counts, Vec::new()) })
+        Ok(Report { problems, took: started.elapsed(), ..Report::of("browser", counts, Vec::new()) })
     }
 
     /// Builds the site for the tests of a suite and returns its folder.
@@ -423,6 +437,14 @@ impl Runner<'_> {
         }
         report.took = started.elapsed();
         Ok(report)
+    }
+}
+
+/// Turns the failure of a suite into its report, so that the other suites still run.
+fn broken(suite: Suite, failure: Failure) -> Result<Report, Failure> {
+    match failure {
+        Failure::Interrupted => Err(failure),
+        _ => Ok(Report::broken(suite.name(), failure.to_string())),
     }
 }
 

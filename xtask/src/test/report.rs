@@ -1,6 +1,6 @@
 //! The results of the suites, and how they are printed at the end.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use super::runner::Outcome;
 use super::summary::Counts;
@@ -13,6 +13,7 @@ const SLOWEST: usize = 10;
 pub struct Report {
     pub name: &'static str,
     pub counts: Counts,
+    /// For how long any of its tests was running. Suites overlap.
     pub took: Duration,
     /// The failed tests, and other problems.
     pub problems: Vec<String>,
@@ -28,13 +29,27 @@ impl Report {
         let problems = failed.map(|outcome| outcome.name.clone()).collect();
         let flaky = outcomes.iter().filter(|outcome| outcome.is_retry && outcome.problem.is_none());
         let flaky = flaky.map(|outcome| outcome.name.clone()).collect();
+        let took = covered(outcomes.iter().map(|outcome| (outcome.started, outcome.took)).collect());
         let tests = outcomes.into_iter().map(|outcome| (outcome.name, outcome.took)).collect();
-        Self { name, counts, took: Duration::ZERO, problems, flaky, tests }
+        Self { name, counts, took, problems, flaky, tests }
     }
 
     pub fn broken(name: &'static str, problem: String) -> Self {
         Self { problems: vec![problem], ..Self::of(name, Counts { failed: 1, ..Counts::default() }, Vec::new()) }
     }
+}
+
+/// Returns the time that at least one of these spans covers.
+fn covered(mut spans: Vec<(Instant, Duration)>) -> Duration {
+    spans.sort();
+    let (mut total, mut counted_until) = (Duration::ZERO, None);
+    for (start, length) in spans {
+        let from = counted_until.unwrap_or(start).max(start);
+        let until = from.max(start + length);
+        total += until - from;
+        counted_until = Some(until);
+    }
+    total
 }
 
 /// Prints the slowest tests and the summary.
@@ -92,6 +107,12 @@ mod tests {
         assert!(conclude(&[report(3, 0), report(0, 0)], false).is_err());
         assert!(conclude(&[report(3, 0), report(0, 0)], true).is_ok());
         assert!(conclude(&[report(0, 0)], true).is_err());
+    }
+
+    #[test]
+    fn the_time_of_a_suite_counts_tests_that_overlap_once_and_pauses_not_at_all() {
+        let (now, s) = (Instant::now(), Duration::from_secs);
+        assert_eq!(covered(vec![(now + s(20), s(1)), (now, s(5)), (now + s(1), s(1)), (now + s(4), s(3))]), s(8));
     }
 
     #[test]

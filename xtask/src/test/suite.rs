@@ -26,18 +26,18 @@ pub enum Suite {
     Release,
 }
 
-/// Every suite, in the order in which they run.
+/// Every suite, in the order in which they start. Many short tests come after a few long ones, so that all end together.
 pub const ALL: [Suite; 10] = [
+    Suite::Demo,
     Suite::Native,
     Suite::Browser,
-    Suite::Demo,
     Suite::Cluster,
-    Suite::Page,
+    Suite::Release,
+    Suite::Proxies,
+    Suite::Spring,
     Suite::Firefox,
     Suite::Webkit,
-    Suite::Release,
-    Suite::Spring,
-    Suite::Proxies,
+    Suite::Page,
 ];
 
 /// The page tests that need a build in chunks with a service worker, by the beginnings of their names.
@@ -82,16 +82,5 @@ impl Suite {
     /// Returns whether the suite has time limits that it may miss beside a compiler.
     pub fn needs_quiet(self) -> bool {
         self == Self::Cluster || self.is_of_pages()
-    }
-
-    /// Returns the number of tests to run at a time on a machine with `cores`. Tests of clusters and pages wait more than
-    /// they compute.
-    pub fn at_once(self, cores: usize) -> usize {
-        match self {
-            Self::Native | Self::Firefox | Self::Webkit => cores,
-            Self::Cluster => 4 * cores,
-            Self::Page | Self::Release | Self::Spring | Self::Proxies => 2 * cores,
-            Self::Browser | Self::Demo => 1,
-        }
     }
 }
