@@ -77,7 +77,7 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
         command
     };
     println!(
-        "\nHow long users wait (medians of 7): this application, the React application (this run or recorded), ratio"
+        "\nHow long users wait (medians): this application and, with --react, the React application and the ratio"
     );
     process::run("measuring how long users wait", page_tests().arg(WAITS), ADVICE)?;
     if options.quick {
