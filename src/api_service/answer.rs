@@ -153,15 +153,9 @@ pub(super) fn author(body: &Body) -> Author {
     }
 }
 
-/// Returns whether a proxy has probably answered in place of a node that it cannot reach. Gateways have error codes and JSON
-/// of their own, and the proxies of development servers answer 500.
+/// Returns whether a proxy has probably answered in place of a node that it cannot reach.
 pub(super) fn stands_in_for_node(response: &Response) -> bool {
-    match response.status {
-        300..=399 | 502 | 504 => true,
-        500 => author(&response.body) == Author::Unknown,
-        503 | 505.. => author(&response.body) != Author::Node,
-        _ => false,
-    }
+    response.status >= 300 && author(&response.body).stands_in_for_node(response.status)
 }
 
 /// Returns whether the older backend's message occurs anywhere in the body, however its framework has wrapped it.

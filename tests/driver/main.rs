@@ -234,6 +234,15 @@ fn a_node_of_another_cluster_receives_neither_token_nor_identity() {
     }
 }
 
+#[test]
+fn the_error_of_a_proxy_is_no_reading_of_the_clock_of_its_node() {
+    let mut stage = Stage::new(3);
+    let api = stage.api;
+    stage.script(2, Rc::new(|_| json(502, "{}")));
+    let reading = stage.run(api.node_clock(2, 0, false));
+    assert!(matches!(reading, Err(ApiError::Unreachable { .. })), "{reading:?}");
+}
+
 /// Regression test: a list of more than 8 MiB counted as a broken connection. Every node in turn was blamed for it.
 #[test]
 fn an_answer_that_is_too_long_is_an_error_of_its_own_and_blames_no_node() {

@@ -91,6 +91,19 @@ pub enum Author {
     Unknown,
 }
 
+impl Author {
+    /// Returns whether a response to a read with this `status` is probably that of a proxy which cannot reach the node.
+    /// Gateways have error codes and JSON of their own, and the proxies of development servers answer 500.
+    pub fn stands_in_for_node(self, status: u16) -> bool {
+        match status {
+            300..=399 | 502 | 504 => true,
+            500 => self == Self::Unknown,
+            503 | 505.. => self != Self::Node,
+            _ => false,
+        }
+    }
+}
+
 /// The parts of a complete response that routing depends on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Answer {

@@ -178,7 +178,8 @@ impl ApiService {
     /// each address, and `question` makes the address unique.
     ///
     /// # Errors
-    /// Returns the errors of [`ApiService::cluster_view`].
+    /// Returns the errors of [`ApiService::cluster_view`], and [`ApiError::Unreachable`] when a proxy answers in place of
+    /// the node. Unlike silence, that cannot be caused by a missing permission.
     pub async fn node_clock(
         self,
         index: usize,
@@ -191,7 +192,11 @@ impl ApiService {
         let asked = self.now();
         let answered = self.service().driver.send_to(&base, &request, CLOCK_LIMIT).await;
         let took = self.now().since(asked);
-        let answer = read::<RaftMetrics>(answered.and_then(Result::ok), &request.path)?;
+        let response = answered.and_then(Result::ok);
+        if response.as_ref().is_some_and(answer::stands_in_for_node) {
+            return Err(ApiError::Unreachable { tried: 1 });
+        }
+        let answer = read::<RaftMetrics>(response, &request.path)?;
         let halfway_ms = self.wall_clock_ms(asked) + took.as_secs_f64() * 500.0;
         Ok(match answer {
             NodeAnswer::Yes(metrics) => {

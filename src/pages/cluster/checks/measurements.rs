@@ -8,10 +8,10 @@ use std::sync::Arc;
 use futures_util::future::join_all;
 use gloo_timers::future::sleep;
 
-use crate::api_service::ApiService;
 use crate::api_service::browser::{self, Reach};
 use crate::api_service::endpoints::cluster::{ClockReading, NodeAnswer, RaftPart};
 use crate::api_service::failover::Duration;
+use crate::api_service::{ApiError, ApiService};
 use crate::hooks::open_streams;
 
 /// The minimum and maximum number of different addresses requested from a node. Other load only makes answers slower,
@@ -81,16 +81,19 @@ pub async fn measure(api: ApiService, nodes: Vec<(usize, Arc<str>)>, signed: boo
 
 async fn measure_node(api: ApiService, index: usize, url: &str, signed: bool) -> NodeMeasurement {
     let nothing = NodeMeasurement { streams: open_streams(url).await, ..NodeMeasurement::default() };
-    let Some(first) = ask(api, index, 0, false).await else {
-        let closed = browser::reach(url, REACH_LIMIT).await == Reach::Answers;
-        return NodeMeasurement { access: if closed { Access::Closed } else { Access::NoAnswer }, ..nothing };
+    let first = match ask(api, index, 0, false).await {
+        Ok(first) => first,
+        Err(NoReading::Silence) if browser::reach(url, REACH_LIMIT).await == Reach::Answers => {
+            return NodeMeasurement { access: Access::Closed, ..nothing };
+        }
+        Err(_) => return nothing,
     };
     let plain = NodeMeasurement { access: Access::Open, ahead_ms: first.ahead_ms, raft: first.raft, ..nothing };
     if !signed {
         return plain;
     }
     for question in 0..*QUESTIONS.end() {
-        if ask(api, index, question, true).await.is_none() {
+        if matches!(ask(api, index, question, true).await, Err(NoReading::Silence)) {
             return NodeMeasurement { access: Access::Closed, ..plain };
         }
     }
@@ -102,8 +105,8 @@ async fn measure_node(api: ApiService, index: usize, url: &str, signed: bool) ->
             break;
         }
         // The node may have become unreachable meanwhile. The answers received so far are used.
-        best = quicker(best, ask(api, index, question, false).await);
-        best_signed = quicker(best_signed, ask(api, index, question, true).await);
+        best = quicker(best, ask(api, index, question, false).await.ok());
+        best_signed = quicker(best_signed, ask(api, index, question, true).await.ok());
         preflight = best
             .zip(best_signed)
             .map(|(plain, signed)| Preflight { plain_ms: in_ms(plain.took), signed_ms: in_ms(signed.took) });
@@ -112,14 +115,23 @@ async fn measure_node(api: ApiService, index: usize, url: &str, signed: bool) ->
     NodeMeasurement { preflight, ahead_ms: best.and_then(|best| best.ahead_ms).or(plain.ahead_ms), ..plain }
 }
 
-/// Returns `None` if the page could not read an answer. An error response counts as an answer.
-async fn ask(api: ApiService, index: usize, question: usize, signed: bool) -> Option<ClockReading> {
+/// Why a request has measured nothing.
+enum NoReading {
+    /// The node is down, or does not let the page read its answer.
+    Silence,
+    /// A proxy has answered in place of the node.
+    Proxy,
+}
+
+/// Reads the clock of a node. The node's own error response counts as an answer.
+async fn ask(api: ApiService, index: usize, question: usize, signed: bool) -> Result<ClockReading, NoReading> {
     let asked = api.now();
     match api.node_clock(index, question, signed).await {
-        Ok(NodeAnswer::Yes(reading)) => Some(reading),
-        Ok(NodeAnswer::Silent) => None,
+        Ok(NodeAnswer::Yes(reading)) => Ok(reading),
+        Ok(NodeAnswer::Silent) => Err(NoReading::Silence),
+        Err(ApiError::Unreachable { .. }) => Err(NoReading::Proxy),
         Ok(NodeAnswer::Unsupported) | Err(_) => {
-            Some(ClockReading { took: api.now().since(asked), ahead_ms: None, raft: None })
+            Ok(ClockReading { took: api.now().since(asked), ahead_ms: None, raft: None })
         }
     }
 }
