@@ -1,0 +1,70 @@
+//! Finds the node of this page's list that a report means by an id or an address.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{NodeReport, ObservedNode, PeerState};
+
+/// Maps the names of the nodes to their positions.
+pub struct Names<'a> {
+    by_id: BTreeMap<&'a str, usize>,
+    by_url: BTreeMap<&'a str, usize>,
+}
+
+impl<'a> Names<'a> {
+    pub fn of(observed: &'a [ObservedNode], reports: &[&'a NodeReport]) -> Self {
+        let (mut by_id, mut by_url) = (BTreeMap::new(), BTreeMap::new());
+        for (place, (node, report)) in observed.iter().zip(reports).enumerate() {
+            by_url.entry(&*node.url).or_insert(place);
+            if let (Some(id), false) = (id_of(node, report), node.foreign || node.same_as.is_some()) {
+                by_id.entry(id).or_insert(place);
+            }
+        }
+        let views = reports.iter().filter_map(|report| report.view.as_ref());
+        for peer in views.flat_map(|view| &view.peers) {
+            // A node that has not answered since the page was loaded is identified by the id that others use for it.
+            if let (Some(id), Some(url)) = (peer.node_id.as_deref(), peer.url.as_deref())
+                && let Some(place) = by_url.get(url.trim_end_matches('/'))
+                && !by_id.values().any(|known| known == place)
+            {
+                by_id.entry(id).or_insert(*place);
+            }
+        }
+        let mut names = Self { by_id, by_url };
+        names.add_dead(observed, reports);
+        names
+    }
+
+    /// Names the nodes that have been down since the page was loaded, and that the others know by another address, as they
+    /// do behind a proxy. If the others miss equally many nodes, it is those; which is which makes no difference.
+    fn add_dead(&mut self, observed: &[ObservedNode], reports: &[&'a NodeReport]) {
+        let peers = reports.iter().filter_map(|report| report.view.as_ref()).flat_map(|view| &view.peers);
+        let faulty = peers.filter(|peer| PeerState::of(peer.state.as_deref()) == PeerState::Faulty);
+        let missed: BTreeSet<&str> =
+            faulty.filter_map(|peer| peer.node_id.as_deref()).filter(|id| !self.by_id.contains_key(id)).collect();
+        let is_nameless = |place: &usize| observed[*place].id.is_none() && self.id(*place).is_none();
+        let dead: Vec<usize> =
+            (0..observed.len()).filter(|place| observed[*place].state.is_down()).filter(is_nameless).collect();
+        if missed.len() == dead.len() {
+            self.by_id.extend(missed.into_iter().zip(dead));
+        }
+    }
+
+    /// Returns the id of the node at this position.
+    pub fn id(&self, place: usize) -> Option<&'a str> {
+        self.by_id.iter().find(|(_, known)| **known == place).map(|(id, _)| *id)
+    }
+
+    pub fn place(&self, id: Option<&str>, url: Option<&str>) -> Option<usize> {
+        let by_id = id.and_then(|id| self.by_id.get(id));
+        by_id.or_else(|| self.by_url.get(url?.trim_end_matches('/'))).copied()
+    }
+
+    /// Returns the position of the node with this index in the list.
+    pub fn place_in(&self, observed: &[ObservedNode], index: usize) -> Option<usize> {
+        observed.iter().position(|node| node.index == index)
+    }
+}
+
+fn id_of<'a>(observed: &'a ObservedNode, report: &'a NodeReport) -> Option<&'a str> {
+    report.view.as_ref().and_then(|view| view.node_id.as_deref()).or(observed.id.as_deref())
+}
