@@ -8,6 +8,7 @@ texts! {
     /// The texts of incidents.
     pub fn incidents() -> IncidentText {
         title = "Incidents", "Incidents";
+        history = "Historique", "History";
         none =
             "Aucun incident depuis que ce navigateur surveille le cluster. Les pannes apparaîtront ici pendant 90 jours, tant que ce navigateur garde ses données.",
             "No incidents since this browser started monitoring the cluster. Failures will appear here for 90 days, as long as this browser keeps its data.";

@@ -79,7 +79,7 @@ pub(super) fn incident_section() -> impl IntoView {
             </div>
         </div>
     };
-    section("incidents", Signal::derive(move || incidents().title.to_owned()), content.into_any())
+    section("incidents", Signal::derive(move || incidents().history.to_owned()), content.into_any())
 }
 
 fn export(
