@@ -27,6 +27,7 @@ fn description(list: Vec<Figure>, class: &'static str) -> impl IntoView {
     let items = list
         .into_iter()
         .map(|(name, value)| {
+            let value = Memo::new(move |_| value.get());
             view! {
                 <div class="figure" class:figure-absent=move || value.with(|value| value == ABSENT)>
                     <dt>{name}</dt>
