@@ -10,10 +10,6 @@ texts! {
         verdict = "Diagnostic", "Diagnosis";
         to_page = "Voir la connectivité", "View connectivity";
 
-        /// Several nodes. Value: their numbers.
-        nodes: Template<1> = t("nœuds\u{a0}{0}"), t("nodes\u{a0}{0}");
-        /// Placed before the last item of a list.
-        and = " et ", " and ";
 
         agree = "Tous les nœuds communiquent entre eux.", "All nodes can reach each other.";
         alone = "Le seul nœud configuré répond.", "The only configured node is responding.";

@@ -85,6 +85,10 @@ texts! {
             "If another one fails, bookings stop.";
         /// Value: the time of day.
         since: Template<1> = t("Depuis {0}."), t("Since {0}.");
+        /// Several nodes. Value: their numbers.
+        nodes: Template<1> = t("nœuds\u{a0}{0}"), t("nodes\u{a0}{0}");
+        /// Placed before the last item of a list.
+        and = " et ", " and ";
 
         restart_it =
             "Redémarrez-le\u{a0}: les réservations reprendront d’elles-mêmes, et rien n’est perdu.",

@@ -2,7 +2,6 @@
 //! passed in as text.
 
 use crate::api_service::failover::{NodeState, Timestamp};
-use crate::i18n::cluster::cluster;
 use crate::i18n::situation::{SituationText, situation as texts};
 use crate::i18n::status::status;
 use crate::i18n::template::capitalised;
@@ -12,7 +11,7 @@ use crate::words::{count, node_name, whole_seconds};
 
 /// Returns "node 0", "nodes 0 and 3" or "nodes 0, 1 and 2".
 pub fn names(nodes: &[usize]) -> String {
-    let text = cluster();
+    let text = texts();
     match nodes {
         [one] => node_name(*one),
         [] => String::new(),
@@ -332,5 +331,14 @@ mod tests {
         );
         let served = Overview { current: Some(1), ..overview };
         assert_eq!(preferred_sentence(&served), None);
+    }
+
+    #[test]
+    fn an_outage_says_since_when_and_names_no_node_in_use() {
+        assert!(sentences(Lang::En, News::Unreachable).ends_with("Since 09:34."));
+        for news in [News::Unreachable, News::Offline] {
+            let short = speaking(Lang::En, || summary(&Situation { healthy: 0, ..with(news) }, Some(1)));
+            assert!(short.ends_with("0/3") && !short.contains('1'), "{short}");
+        }
     }
 }

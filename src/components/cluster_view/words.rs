@@ -1,6 +1,7 @@
 //! The wording of the cluster view. Pure functions.
 
 use crate::i18n::cluster::{ClusterText, cluster};
+use crate::i18n::situation::situation;
 use crate::i18n::template::capitalised;
 use crate::situation::finding::{Finding, Party};
 use crate::situation::opinion::{Opinion, PeerState, ReportStatus, Source};
@@ -27,7 +28,7 @@ pub fn sentence(finding: &Finding, nodes: usize) -> String {
             let apart: Vec<String> = others.iter().map(|part| with_article(part)).collect();
             let one = apart.len() == 1 && others.iter().all(|part| part.len() == 1);
             let words = text.split.of(if one { 1 } else { 2 });
-            words.fill([&with_article(majority), &apart.join(text.and)])
+            words.fill([&with_article(majority), &apart.join(situation().and)])
         }
         Finding::TwoLeaders { leader, term, deposed, old_term } => {
             let deposed = node_name(*deposed);
