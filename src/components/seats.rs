@@ -144,4 +144,11 @@ mod tests {
         let arabic = route("القاهرة", "Paris");
         assert!(arabic.starts_with('\u{2066}') && arabic.ends_with('\u{2069}'), "{arabic:?}");
     }
+
+    #[test]
+    fn a_seat_that_a_node_sends_twice_is_one_seat_of_the_plan() {
+        let seat = |id: &str, label: &str| Seat { id: id.to_owned(), label: label.to_owned(), available: true };
+        let plan = SeatPlan::new("v".to_owned(), vec![seat("1", "1A"), seat("2", "1B"), seat("1", "1C")]);
+        assert_eq!(plan.seats.iter().map(|seat| seat.label.as_str()).collect::<Vec<_>>(), ["1A", "1B"]);
+    }
 }

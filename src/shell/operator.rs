@@ -7,7 +7,7 @@ use leptos::task::spawn_local;
 use crate::api_service::ApiService;
 use crate::config::load::problems_on_host;
 use crate::i18n::config::{config_text, problem_text};
-use crate::situation::{Kind, Situation};
+use crate::situation::{News, Situation};
 use crate::store::alerts::Alerts;
 use crate::store::notice::NoticeStore;
 use crate::store::situation::SituationStore;
@@ -23,9 +23,7 @@ pub fn report_to_operator() {
     Effect::watch(
         move || news.get(),
         move |after, before, _| {
-            // The first checks after the page was opened are no change.
-            let began = before.is_none_or(|before| before.kind() == Kind::Checking) && after.kind() == Kind::Ok;
-            if !began && after.kind() != Kind::Checking {
+            if is_announced(before, after) {
                 notices.announce_background(situation.now().with_untracked(words));
             }
         },
@@ -33,6 +31,14 @@ pub fn report_to_operator() {
     );
     Alerts::from_browser().watch(api, situation, words);
     tell_broken_configuration(notices);
+}
+
+/// Returns whether an operator is told of this change. The first checks of a healthy cluster are no change.
+fn is_announced(before: Option<&News>, after: &News) -> bool {
+    match (before, after) {
+        (_, News::Checking) | (None | Some(News::Checking), News::Well) => false,
+        _ => before != Some(after),
+    }
 }
 
 /// Displays what is wrong with `config.json`, if it was broken after this browser had stored a valid one.
@@ -44,4 +50,22 @@ fn tell_broken_configuration(notices: NoticeStore) {
             notices.error(config_text().broken_on_host.fill([&reasons.join(" ")]));
         }
     });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_change_of_state_is_announced() {
+        let down = News::Down(vec![0]);
+        assert!(is_announced(Some(&News::Well), &down) && is_announced(Some(&down), &News::Well));
+        assert!(!is_announced(Some(&down), &down) && !is_announced(Some(&down), &News::Checking));
+    }
+
+    #[test]
+    fn the_first_answers_of_a_healthy_cluster_are_not_announced() {
+        assert!(!is_announced(None, &News::Well) && !is_announced(Some(&News::Checking), &News::Well));
+        assert!(is_announced(Some(&News::Checking), &News::Stopped));
+    }
 }

@@ -231,17 +231,28 @@ mod tests {
         let confirmed = ["COMMITTED", "CONFIRMED", "PENDING", "COMPLETED"].map(|word| status(word).is_confirmed());
         assert_eq!(confirmed, [true, true, false, false]);
         assert_eq!(status(&"x".repeat(1_000)).as_str().len(), ReservationStatus::MAX_WORD_CHARS);
-        let reservation = |word: &str| Reservation {
+        assert!(reservation("COMPLETED").holds() && !reservation("Rejected").holds());
+    }
+
+    #[test]
+    fn a_cancelled_or_rejected_reservation_holds_no_seat() {
+        let held =
+            ["CANCELLED", "REJECTED", "PENDING", "COMMITTED"].map(|word| is_seat_held(&[reservation(word)], "s"));
+        assert_eq!(held, [false, false, true, true]);
+        assert!(!is_seat_held(&[reservation("COMMITTED")], "another"));
+    }
+
+    fn reservation(status: &str) -> Reservation {
+        Reservation {
             id: "r".into(),
             user_id: "u".into(),
             provider_id: "p".into(),
             vehicle_id: "v".into(),
             seat_id: "s".into(),
-            status: status(word),
+            status: status.to_owned().into(),
             created_at: None,
             passenger_name: None,
             passenger_phone: None,
-        };
-        assert!(reservation("COMPLETED").holds() && !reservation("Rejected").holds());
+        }
     }
 }

@@ -68,9 +68,11 @@ async fn serve_everywhere<H: Handler<T, ()>, T: 'static>(answer: H) -> String {
 
 #[tokio::test]
 async fn a_proxy_that_wants_a_new_sign_in_is_named_and_the_page_leads_to_it() {
-    let redirect = || async {
+    let (sign_in, is_signed_in) = tokio::sync::watch::channel(false);
+    let redirect = move || async move {
         let headers = [("Access-Control-Allow-Origin", "*"), ("Location", "http://127.0.0.1:9/sign-in")];
-        (StatusCode::FOUND, headers)
+        let status = if *is_signed_in.borrow() { StatusCode::OK } else { StatusCode::FOUND };
+        (status, headers, axum::Json(json!({ "status": "UP" })))
     };
     let proxy = serve_everywhere(redirect).await;
     let site = serve(&json!({ "nodes": [proxy] }).to_string()).await;
@@ -79,6 +81,9 @@ async fn a_proxy_that_wants_a_new_sign_in_is_named_and_the_page_leads_to_it() {
     browser.wait_for_text("[data-testid=connection-lost]", "connexion à ce site a probablement expiré").await;
     let address = browser.attribute("[data-testid=sign-in-again]", "href").await;
     assert_eq!(address.as_deref(), Some("/login?next=%2Ftrips&from-host"), "the service worker ignores this address");
+    // The user signs in at the proxy in another tab.
+    sign_in.send_replace(true);
+    browser.wait_for("the banner to end", "return !document.querySelector('[data-testid=sign-in-again]')").await;
 }
 
 #[tokio::test]
@@ -95,7 +100,9 @@ async fn nodes_that_start_after_the_page_are_not_said_to_forbid_it() {
     }
     // The page looks for a cause until the first node is healthy, which is observed for up to half a minute.
     let is_back = "return (await apiService.nodesHealthStatus()).nodes.some(node => node.state === 'healthy')";
+    let restarted = std::time::Instant::now();
     while world.browser.run_async(is_back).await != json!(true) {
+        assert!(restarted.elapsed().as_secs() < 90, "no node has become healthy");
         tokio::time::sleep(std::time::Duration::from_millis(250)).await;
     }
     assert_eq!(world.browser.run("return window.blamed ?? null").await, json!(null));
