@@ -191,7 +191,7 @@ pub fn figures(situation: &Situation) -> String {
 /// is chosen.
 pub fn preferred_sentence(overview: &Overview) -> Option<String> {
     let preferred = node_name(overview.preferred_but_unavailable()?);
-    let back = matches!(overview.preferred_state, Some(NodeState::Recovering | NodeState::Healthy));
+    let back = overview.preferred_state.is_some_and(NodeState::answers);
     let current = overview.current.map(node_name);
     let text = status();
     Some(match (current, back) {
