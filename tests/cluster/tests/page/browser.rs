@@ -297,7 +297,7 @@ impl Browser {
     }
 
     async fn text_of_page(&self) -> String {
-        let text = self.client.execute("return document.body.innerText", vec![]).await;
+        let text = self.client.execute("return `${location.href}\\n${document.body.innerText}`", vec![]).await;
         text.ok().and_then(|text| text.as_str().map(str::to_owned)).unwrap_or_default()
     }
 }

@@ -80,7 +80,7 @@ async fn signing_out_also_ends_the_session_of_a_tab_that_displays_another_site()
     world.browser.click("[data-testid=logout]").await;
     world.browser.wait_for_element("main[data-page=login]").await;
     world.browser.take_tab(&second).await;
-    world.browser.run("history.back()").await;
+    world.browser.back().await;
     world.browser.wait_for_element("main[data-page=login]").await;
     assert_eq!(world.browser.run("return sessionStorage.getItem('vcube.session')").await, Value::Null);
 }
