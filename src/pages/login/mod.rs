@@ -20,6 +20,7 @@ use crate::hooks::{use_query_value, use_set_query_value};
 use crate::i18n::common::common;
 use crate::i18n::config::site_text;
 use crate::i18n::errors::error_text;
+use crate::i18n::format;
 use crate::i18n::login::login;
 use crate::pages::chunks;
 use crate::routes::{AppRoute, after_login, route_at};
@@ -190,6 +191,7 @@ impl LoginForm {
             let is_due = !self.password.with(String::is_empty) && overview.with(|overview| overview.healthy > 0);
             if is_due {
                 spawn_local(self.api.prefetch_vehicles());
+                untrack(format::prepare);
             }
             is_due
         });
