@@ -57,7 +57,7 @@ impl fmt::Display for Outcome {
 /// time limit of the application that is being tested. The summary names it, because it may also have found a race.
 ///
 /// # Errors
-/// Returns an error when a test cannot be started, or after Ctrl-C.
+/// Returns an error after Ctrl-C.
 pub fn run(tests: Vec<Test>) -> Result<Vec<Outcome>, Failure> {
     let (mut alone, mut tests): (Vec<Test>, Vec<Test>) = tests.into_iter().partition(|test| test.is_alone);
     let mut load = Load::new();
@@ -96,7 +96,20 @@ fn run_together(tests: &mut [Test], mut has_room: impl FnMut(usize) -> bool) -> 
     })
 }
 
+/// Runs a test. One that cannot be started has failed, so that the others still run and are summarised.
 fn run_one(test: &mut Test) -> Result<Outcome, Failure> {
+    let started = Instant::now();
+    let problem = match problem_of(test) {
+        Ok(problem) => problem,
+        Err(Failure::Interrupted) => return Err(Failure::Interrupted),
+        Err(failure) => Some(failure.to_string()),
+    };
+    let took = started.elapsed();
+    Ok(Outcome { suite: test.suite, name: test.name.clone(), started, took, problem, is_retry: false })
+}
+
+/// Runs a test, and returns its output if it has failed.
+fn problem_of(test: &mut Test) -> Result<Option<String>, Failure> {
     let limit = test.limit;
     // One file for both streams keeps their lines in order.
     let mut output = tempfile::tempfile().map_err(Failure::file("create a file in", &std::env::temp_dir()))?;
@@ -120,9 +133,8 @@ fn run_one(test: &mut Test) -> Result<Outcome, Failure> {
         // Most native tests end within milliseconds.
         thread::sleep((started.elapsed() / 8).clamp(Duration::from_millis(1), Duration::from_millis(50)));
     };
-    let took = started.elapsed();
     running.end();
-    let problem = match status {
+    Ok(match status {
         Some(status) if status.success() => None,
         status => {
             let mut text = String::new();
@@ -131,8 +143,7 @@ fn run_one(test: &mut Test) -> Result<Outcome, Failure> {
             let end = status.map_or_else(|| format!("ended after {} s", limit.as_secs()), process::ended);
             Some(format!("{text}\n{}: {end}", process::shown(&test.command)))
         }
-    };
-    Ok(Outcome { suite: test.suite, name: test.name.clone(), started, took, problem, is_retry: false })
+    })
 }
 
 /// Counts the results. `skipped` is the number of tests that were not to be run.
@@ -180,6 +191,13 @@ mod tests {
         let outcomes = run(vec![test("mktemp; exit 1")]).unwrap_or_default();
         let file = outcomes[0].problem.as_deref().and_then(|output| output.lines().next()).map(std::path::Path::new);
         assert!(file.is_some_and(|file| file.is_absolute() && !file.exists()), "{file:?}");
+    }
+
+    #[test]
+    fn a_test_that_cannot_be_started_has_failed_and_the_others_run() {
+        let missing = Test { command: Command::new("no-such-program"), ..test("missing") };
+        let outcomes = run(vec![missing, test("true")]).unwrap_or_default();
+        assert_eq!(counts(&outcomes, 0), Counts { passed: 1, failed: 1, skipped: 0 });
     }
 
     #[test]

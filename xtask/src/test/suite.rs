@@ -44,9 +44,10 @@ pub const ALL: [Suite; 10] = [
 pub const OF_RELEASES: [&str; 2] = ["chunks::", "offline::"];
 /// The page tests that need other servers, by the beginnings of their names, and their suites.
 pub const OF_SERVERS: [(&str, Suite); 2] = [("spring::", Suite::Spring), ("proxies::", Suite::Proxies)];
-/// The page tests that run alone, by the beginnings of their names: those with a thousand nodes, and those in which a busy
-/// machine would hide which node is slow.
-pub const ALONE: [&str; 3] = ["scale::", "incidents::a_node_that_hangs", "failover::a_home_that_is_far_slower"];
+/// The page tests that run alone, by the beginnings of their names: those with a thousand nodes or with constant load,
+/// and those in which a busy machine would hide which node is slow.
+pub const ALONE: [&str; 4] =
+    ["scale::", "endurance::", "incidents::a_node_that_hangs", "failover::a_home_that_is_far_slower"];
 
 impl Suite {
     pub fn name(self) -> &'static str {
