@@ -35,6 +35,11 @@ impl Lock {
     }
 }
 
+/// Returns a random number that tells this tab from the others, as in the name of a lock of its own.
+pub fn unique_id() -> u32 {
+    (js_sys::Math::random() * f64::from(u32::MAX)) as u32
+}
+
 /// Returns the names of the locks held by the tabs of this browser; `None` if the browser does not provide them.
 pub async fn held() -> Option<Vec<String>> {
     let locks = manager()?;

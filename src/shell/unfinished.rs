@@ -25,7 +25,7 @@ async fn is_duplicate() -> bool {
     /// How long a browser may take to release the lock of a page that was reloaded.
     const RELEASED_WITHIN_MS: u32 = 1_000;
     let owner = storage::read(Area::Tab, OWNER_KEY).map(|id| format!("{OWNER}{id}"));
-    let id = js_sys::Math::random().to_string();
+    let id = lock::unique_id().to_string();
     storage::write(Area::Tab, OWNER_KEY, &id);
     // The lock is held for the lifetime of the page.
     std::mem::forget(Lock::claim(&format!("{OWNER}{id}"), || {}));

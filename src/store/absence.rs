@@ -25,9 +25,10 @@ pub fn was_long() -> bool {
 }
 
 fn is_long(left: Option<&str>, now: Moment) -> bool {
-    let left: Option<f64> = left.and_then(|left| left.parse().ok());
+    // An integer, because a parser for fractions would add a table of 10 KB to the first chunk.
+    let left: Option<i64> = left.and_then(|left| left.parse().ok());
     // A clock that was set back says nothing.
-    left.is_some_and(|left| now.0 - left > LONG.as_millis() as f64)
+    left.is_some_and(|left| now.0 - left as f64 > LONG.as_millis() as f64)
 }
 
 /// Records when the user leaves the page, until the current owner is cleaned up. Calls `returned` if the browser had kept
@@ -35,7 +36,7 @@ fn is_long(left: Option<&str>, now: Moment) -> bool {
 pub fn follow(returned: impl Fn() + 'static) {
     storage::remove(Area::Tab, STORAGE_KEY);
     let left = window_event_listener_untyped("pagehide", |_| {
-        storage::write(Area::Tab, STORAGE_KEY, &format!("{:.0}", Moment::now().0));
+        storage::write(Area::Tab, STORAGE_KEY, &(Moment::now().0 as i64).to_string());
     });
     let shown = window_event_listener_untyped("pageshow", move |_| {
         if was_long() {

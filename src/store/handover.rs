@@ -102,7 +102,7 @@ pub async fn ask_other_tabs() -> Option<Account> {
         Some(tabs) => (tabs, WAIT_MS),
         None => (usize::MAX, WAIT_WITHOUT_LOCKS_MS),
     };
-    let asker = (js_sys::Math::random() * f64::from(u32::MAX)) as u32;
+    let asker = lock::unique_id();
     let offers = Rc::new(RefCell::new(Vec::new()));
     let (found, is_found) = oneshot::channel();
     let (heard, found) = (Rc::clone(&offers), Cell::new(Some(found)));
@@ -153,7 +153,7 @@ pub fn share_with_other_tabs(session: Session, shown: Signal<bool>) {
     });
     let channel = StoredValue::new_local(channel);
     let signed_in = Memo::new(move |_| session.account().with(Option::is_some));
-    let name = format!("{SIGNED_IN}{}", js_sys::Math::random());
+    let name = format!("{SIGNED_IN}{}", lock::unique_id());
     let lock = StoredValue::new_local(None);
     Effect::new(move |_| lock.set_value(signed_in.get().then(|| Lock::claim(&name, || {})).flatten()));
     Effect::watch(
