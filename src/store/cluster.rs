@@ -1,7 +1,8 @@
 //! The state of the cluster for pages: the failover core's snapshot, divided into signals.
 //!
-//! There is a single writer, which runs at most once per frame regardless of the number of changes. A signal is
-//! written only when its value has changed, so that a round of health checks updates only the affected rows.
+//! There is a single writer, which after the first health checks runs at most once per frame regardless of the number of
+//! changes. A signal is written only when its value has changed, so that a round of health checks updates only the affected
+//! rows.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -139,19 +140,28 @@ impl ClusterStore {
                 return;
             }
             let scheduled = Rc::clone(&scheduled);
-            set_timeout(
-                move || {
-                    scheduled.set(false);
-                    // The timer may fire once after the store was disposed.
-                    if !store.overview.is_disposed() {
-                        store.refresh(api);
-                    }
-                },
-                if store.nodes.with_untracked(Vec::len) > MANY { COALESCE_MANY } else { COALESCE },
-            );
+            store.soon(move || {
+                scheduled.set(false);
+                // The store may have been disposed meanwhile.
+                if !store.overview.is_disposed() {
+                    store.refresh(api);
+                }
+            });
         });
         StoredValue::new_local(subscription);
         store
+    }
+
+    /// Calls `apply` when the changes that are coming in should be displayed.
+    fn soon(self, apply: impl FnOnce() + 'static) {
+        if self.nodes.with_untracked(Vec::len) > MANY {
+            set_timeout(apply, COALESCE_MANY);
+        } else if self.states.with_untracked(|states| states.contains(&NodeState::Unknown)) {
+            // A page that is opening waits for the first checks, and a browser delays timers until it has drawn the page.
+            queue_microtask(apply);
+        } else {
+            set_timeout(apply, COALESCE);
+        }
     }
 
     /// Applies the changes of the core. This is the only writer: it copies only what changed, and does not write
