@@ -101,7 +101,8 @@ impl Source {
             page.push_str(&self.in_place_of(tag, &folder, staging)?);
             copied = tag.end;
         }
-        // All of these links are in the head.
+        // All of these links are in the head. The last one follows the style sheet, which with HTTP/1.1 would otherwise
+        // wait for a connection behind the files of the chunk.
         page.push_str(&self.preload_of_start_page(&folder, chunks)?);
         page.push_str(more);
         page.push_str(&self.html[copied..]);
@@ -152,12 +153,13 @@ impl Source {
 
 /// Returns the HTML that loads and starts the application. The wasm is compiled while it arrives; a module script alone
 /// would begin with that only after the first frame. If it fails, wasm-bindgen's own script tries again and reports why.
+///
+/// There is no preload link for the wasm: Chromium does not use its cache of compiled code for a preloaded response.
 fn start_of(folder: &str) -> String {
     let wasm = format!("/{folder}/app_bg.wasm");
     format!(
         "<link rel=\"modulepreload\" href=\"/{folder}/app.js\">\
          <link rel=\"modulepreload\" href=\"/{folder}/__wasm_split.js\">\
-         <link rel=\"preload\" as=\"fetch\" type=\"application/wasm\" crossorigin href=\"{wasm}\">\
          <script>window.applicationWasm=self.WebAssembly?.compileStreaming?.(fetch('{wasm}')).catch(()=>fetch('{wasm}'))\
          </script>\
          <script type=\"module\">import init from '/{folder}/app.js';\
