@@ -51,6 +51,11 @@ pub fn take_over() -> Option<FormInput> {
     Some(typed)
 }
 
+/// Returns whether somebody has begun to sign in with the frame's form.
+pub fn is_in_use() -> bool {
+    document().get_element_by_id(FRAME).is_some_and(|frame| read(&frame) != FormInput::default())
+}
+
 /// The input from before the application ran, for the form that takes it over.
 #[derive(Clone)]
 pub struct EarlyInput(Arc<Mutex<Option<FormInput>>>);

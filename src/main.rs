@@ -2,20 +2,23 @@ use std::panic::{self, PanicHookInfo};
 use std::time::Duration;
 
 use futures_util::future::join;
-use leptos::prelude::{request_animation_frame, set_timeout};
+use leptos::prelude::{request_animation_frame, set_timeout, window};
 use vcube_raft_frontend::api_service::browser;
 use vcube_raft_frontend::config::load::{self, LoadError};
-use vcube_raft_frontend::routes::AppRoute;
+use vcube_raft_frontend::hooks::value_in;
+use vcube_raft_frontend::pages::chunks;
+use vcube_raft_frontend::routes::{AppRoute, route_at};
 use vcube_raft_frontend::store::handover::ask_other_tabs;
 use vcube_raft_frontend::store::session::{Account, Session};
 use vcube_raft_frontend::store::settings::Loaded;
 use vcube_raft_frontend::time::zone;
-use vcube_raft_frontend::{app, console};
+use vcube_raft_frontend::{app, console, first_frame};
 use web_sys::{CustomEvent, CustomEventInit};
 
 /// Loads the configuration, and mounts the application or a page that explains why it cannot start.
 fn main() {
     panic::set_hook(Box::new(report_panic));
+    prefetch_first_page();
     wasm_bindgen_futures::spawn_local(async {
         match join(load::load(), handed_session()).await {
             (Ok(file), handed) => {
@@ -38,6 +41,19 @@ fn main() {
             (Err(LoadError::Unavailable(why)), _) => app::mount_unavailable(why),
         }
     });
+}
+
+/// Requests the code of the page that the user is waiting for, so that it arrives while the application starts.
+fn prefetch_first_page() {
+    let location = window().location();
+    match route_at(&location.pathname().unwrap_or_default()) {
+        Some(route) if route != AppRoute::Login => chunks::prefetch_page(route),
+        _ if first_frame::is_in_use() => {
+            let next = value_in(&location.search().unwrap_or_default(), "next");
+            chunks::prefetch_page(chunks::expected_after_login(next.as_deref().and_then(route_at)));
+        }
+        _ => {}
+    }
 }
 
 /// Asks other tabs for a session, if this is a new tab. The login page does not ask, because its users want to sign

@@ -1,8 +1,8 @@
 //! Code that is loaded on demand. A release build is split into chunks, so that the login page does not wait for code
 //! that is needed later.
 //!
-//! The first chunk contains the login, the registration and the header. [`Chunk`] lists the others, which are loaded
-//! during a login or on navigation.
+//! The first chunk contains the login, the registration, for which a first visitor comes, and the header. [`Chunk`] lists
+//! the others, which are loaded during a login or on navigation.
 //!
 //! The cargo feature `split` marks the functions at which `cargo xtask build --release` splits the wasm. Without it
 //! (`trunk serve`, tests) there is a single wasm file, and nothing is loaded later.
@@ -33,7 +33,7 @@ use crate::api_service::PendingWrite;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::components::section::skeleton;
 use crate::i18n::common::common;
-use crate::routes::{AppRoute, home_of, pages_of};
+use crate::routes::{AppRoute, home_of, menu_of};
 use crate::shell::drill_banner::DrillBanner;
 use crate::shell::node_pill::NodePill;
 use crate::shell::operator::report_to_operator;
@@ -73,51 +73,71 @@ macro_rules! from_chunk {
     }};
 }
 
-/// Declares the chunks other than the first: for each its name, the function that creates its pages, the function that
-/// loads its code, and its pages. A page that is missing here is a compile error.
+/// A view whose code may not be loaded yet.
+#[derive(Clone, Copy)]
+enum Lazy {
+    Page(AppRoute),
+    NodePill,
+    DrillBanner,
+}
+
+/// Declares the chunks other than the first: for each its name, the function that creates its views, the function that
+/// loads its code, and its views. A page that is missing here is a compile error.
 ///
 /// With the feature `split`, the macro `wasm_split` makes the first of these functions async, and moves the code that only
 /// it calls into the named chunk. Each function has a loader of its own, and `preload` makes only that function available
-/// immediately, so one function creates all pages of a chunk. Code that several chunks need becomes a chunk of its own,
-/// which is loaded with the first of them.
+/// immediately, so one function creates all views of a chunk.
+///
+/// A chunk that `extends` another can create that one's views too, and so is loaded with all its code. Otherwise that code
+/// would be divided into twice as many files: those that both need, and the rest.
 macro_rules! chunks {
-    ($( $chunk:ident, $name:ident, $create:ident, $fetch:ident: {
-        $( $(#[$condition:meta])? $route:ident => $page:ident, )*
+    ($( $chunk:ident $(extends $base:ident)?, $name:ident, $create:ident, $fetch:ident: {
+        $( $(#[$condition:meta])? $lazy:pat => $view:ident, )*
     } )*) => {
         #[derive(Clone, Copy, PartialEq, Eq)]
         enum Chunk {
             $( $chunk, )*
         }
 
-        impl Chunk {
-            /// Returns the chunk of a page; `None` for the login page, which is part of the first chunk.
-            const fn of(route: AppRoute) -> Option<Self> {
-                match route {
-                    AppRoute::Login => None,
-                    $($( $(#[$condition])? AppRoute::$route => Some(Self::$chunk), )*)*
+        impl Lazy {
+            /// Returns the chunk of the view; `None` for the login page, which is part of the first chunk.
+            const fn chunk(self) -> Option<Chunk> {
+                match self {
+                    Self::Page(AppRoute::Login) => None,
+                    $($( $(#[$condition])? $lazy => Some(Chunk::$chunk), )*)*
                 }
             }
 
             /// Loads the code unless it is already available.
             async fn fetch(self) -> Result<(), Missing> {
                 #[cfg(feature = "split")]
-                match self {
-                    $( Self::$chunk => $fetch().await?, )*
+                match self.chunk() {
+                    $( Some(Chunk::$chunk) => $fetch().await?, )*
+                    None => {}
                 }
                 Ok(())
             }
-        }
 
-        /// Creates a page once its code is loaded.
-        async fn create_page(route: AppRoute) -> Result<AnyView, Missing> {
-            match Chunk::of(route) {
-                $( Some(Chunk::$chunk) => from_chunk!($create(route)), )*
-                // The login page is never requested here.
-                None => Ok(().into_any()),
+            /// Loads the code if necessary, and creates the view.
+            async fn make(self) -> Result<AnyView, Missing> {
+                match self.chunk() {
+                    $( Some(Chunk::$chunk) => from_chunk!($create(self)), )*
+                    // The login page is never requested here.
+                    None => Ok(().into_any()),
+                }
             }
         }
 
         $(
+            /// Creates a view of this chunk. It is not inlined, so that its code exists once although two chunks call it.
+            #[inline(never)]
+            fn $name(lazy: Lazy) -> Option<AnyView> {
+                match lazy {
+                    $( $(#[$condition])? $lazy => Some($view().into_any()), )*
+                    _ => None $(.or_else(|| $base(lazy)))?,
+                }
+            }
+
             #[cfg_attr(
                 feature = "split",
                 leptos::wasm_split::wasm_split(
@@ -127,47 +147,48 @@ macro_rules! chunks {
                     fallible
                 )
             )]
-            fn $create(route: AppRoute) -> Result<AnyView, Missing> {
-                Ok(match route {
-                    $( $(#[$condition])? AppRoute::$route => view! { <$page /> }.into_any(), )*
-                    // The page belongs to another chunk.
-                    _ => ().into_any(),
-                })
+            fn $create(lazy: Lazy) -> Result<AnyView, Missing> {
+                $name(lazy).ok_or(Missing)
             }
         )*
     };
 }
 
-// The page with which a role starts has a chunk of its own, and the others are prefetched while it is in use. Every additional
-// chunk doubles the number of shared ones. `xtask/site_build` knows the start pages too, to request them from the HTML.
+// Code that several chunks need becomes a file for each combination of them, so every additional chunk doubles the number of
+// files. Pages are therefore grouped by who opens them; docs/measurements.md has the cost of a chunk for each page.
+// `xtask/site_build` knows the start pages too, to request them from the HTML.
 chunks! {
     Travel, travel, create_travel, fetch_travel: {
-        User => UserPage,
-        Trips => TripsPage,
-    }
-    Operate, operate, create_operate, fetch_operate: {
-        Admin => AdminDashboard,
+        Lazy::Page(AppRoute::User) => UserPage,
+        Lazy::Page(AppRoute::Trips) => TripsPage,
     }
     Provide, provide, create_provide, fetch_provide: {
-        Provider => ProviderPage,
+        Lazy::Page(AppRoute::Provider) => ProviderPage,
     }
-    Others, others, create_others, fetch_others: {
-        Incidents => IncidentsPage,
-        Bookings => BookingsPage,
-        Node => NodePage,
-        Cluster => ClusterPage,
-        Live => LivePage,
-        Performance => PerformancePage,
-        Research => ResearchPage,
-        Settings => SettingsPage,
-        Guide => GuidePage,
-        Lab => LabPage,
+    Operate, operate, create_operate, fetch_operate: {
+        Lazy::Page(AppRoute::Admin) => AdminDashboard,
+        Lazy::NodePill => reporting_node_pill,
+        Lazy::DrillBanner => DrillBanner,
+    }
+    Investigate extends operate, investigate, create_investigate, fetch_investigate: {
+        Lazy::Page(AppRoute::Incidents) => IncidentsPage,
+        Lazy::Page(AppRoute::Bookings) => BookingsPage,
+        Lazy::Page(AppRoute::Node) => NodePage,
+        Lazy::Page(AppRoute::Cluster) => ClusterPage,
+        Lazy::Page(AppRoute::Live) => LivePage,
+        Lazy::Page(AppRoute::Performance) => PerformancePage,
+        Lazy::Page(AppRoute::Research) => ResearchPage,
         #[cfg(feature = "gallery")]
-        Gallery => GalleryPage,
+        Lazy::Page(AppRoute::Gallery) => GalleryPage,
+    }
+    Assist, assist, create_assist, fetch_assist: {
+        Lazy::Page(AppRoute::Settings) => SettingsPage,
+        Lazy::Page(AppRoute::Guide) => GuidePage,
+        Lazy::Page(AppRoute::Lab) => LabPage,
     }
 }
 
-impl Chunk {
+impl Lazy {
     /// Loads the code, with several attempts.
     async fn prefetch(self) -> Result<(), Missing> {
         for pause in PREFETCH_AGAIN {
@@ -180,18 +201,9 @@ impl Chunk {
     }
 }
 
-#[cfg_attr(
-    feature = "split",
-    leptos::wasm_split::wasm_split(operate, wasm_split_path = ::leptos::wasm_split, preload(fetch_parts), fallible)
-)]
-fn create_part(part: OperatorsPart) -> Result<AnyView, Missing> {
-    Ok(match part {
-        OperatorsPart::NodePill => {
-            report_to_operator();
-            view! { <NodePill /> }.into_any()
-        }
-        OperatorsPart::DrillBanner => view! { <DrillBanner /> }.into_any(),
-    })
+fn reporting_node_pill() -> impl IntoView {
+    report_to_operator();
+    view! { <NodePill /> }
 }
 
 #[cfg_attr(
@@ -201,46 +213,6 @@ fn create_part(part: OperatorsPart) -> Result<AnyView, Missing> {
 fn make_offer(offer: Offer, writes: Vec<PendingWrite>) -> Result<(), Missing> {
     offer.make_all(writes);
     Ok(())
-}
-
-/// A part of every page whose code is loaded together with the pages for operators.
-#[derive(Clone, Copy)]
-enum OperatorsPart {
-    NodePill,
-    DrillBanner,
-}
-
-/// A view whose code may not be loaded yet.
-#[derive(Clone, Copy)]
-enum Lazy {
-    Page(AppRoute),
-    Part(OperatorsPart),
-}
-
-impl Lazy {
-    /// Loads the code unless it is already available.
-    async fn fetch(self) -> Result<(), Missing> {
-        match self {
-            Self::Page(route) => {
-                if let Some(chunk) = Chunk::of(route) {
-                    chunk.fetch().await?;
-                }
-            }
-            Self::Part(_) => {
-                #[cfg(feature = "split")]
-                fetch_parts().await?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Loads the code if necessary, and creates the view.
-    async fn make(self) -> Result<AnyView, Missing> {
-        match self {
-            Self::Page(route) => create_page(route).await,
-            Self::Part(part) => from_chunk!(create_part(part)),
-        }
-    }
 }
 
 /// Renders the page of a route, immediately if its code is available.
@@ -260,18 +232,18 @@ pub fn page(route: AppRoute) -> impl IntoView {
 
 /// Renders the node in use for the header. It is empty until its code is loaded; the page reports a failure.
 pub fn node_pill() -> impl IntoView {
-    shown(Lazy::Part(OperatorsPart::NodePill), |_, _| ().into_any())
+    shown(Lazy::NodePill, |_, _| ().into_any())
 }
 
 /// Renders a banner for each active drill. It is empty until its code is loaded.
 pub fn drill_banner() -> impl IntoView {
-    shown(Lazy::Part(OperatorsPart::DrillBanner), |_, _| ().into_any())
+    shown(Lazy::DrillBanner, |_, _| ().into_any())
 }
 
 /// Offers to finish these writes once the code for it is loaded. If that fails, they are offered again after a reload.
 pub fn offer_unfinished(offer: Offer, writes: Vec<PendingWrite>) {
     async fn make(offer: Offer, writes: Vec<PendingWrite>) -> Result<(), Missing> {
-        Chunk::Travel.prefetch().await?;
+        Lazy::Page(AppRoute::User).prefetch().await?;
         from_chunk!(make_offer(offer, writes))
     }
     spawn_local(async move {
@@ -286,30 +258,31 @@ pub fn expected_after_login(next: Option<AppRoute>) -> AppRoute {
     next.filter(|next| *next != AppRoute::Login).unwrap_or_else(|| home_of(last.or(Some(UserRole::User))))
 }
 
-/// Prefetches the code of a page.
+/// Prefetches the code of a page. This works before the application is mounted.
 pub fn prefetch_page(route: AppRoute) {
-    prefetch(Chunk::of(route).into_iter().collect(), Duration::ZERO);
+    wasm_bindgen_futures::spawn_local(prefetch(route));
 }
 
-/// Prefetches the code of all pages that a user may open, because the site may be unreachable later.
+/// Prefetches the code of further pages, one after another, because the site may be unreachable later.
 pub fn prefetch_for(role: UserRole) {
     storage::write(Area::Local, LAST_ROLE, role.as_str());
-    let reachable = pages_of(role).chain([AppRoute::Guide]);
-    prefetch(reachable.filter_map(Chunk::of).collect(), PREFETCH_AFTER);
-}
-
-/// Loads chunks one after another. An available chunk costs nothing.
-fn prefetch(chunks: Vec<Chunk>, after: Duration) {
-    if !cfg!(feature = "split") {
-        return;
-    }
     spawn_local(async move {
-        sleep(after).await;
-        for chunk in chunks {
-            // A failure is ignored here. Navigation to one of the chunk's pages tries again and reports an error.
-            let _ = chunk.prefetch().await;
+        sleep(PREFETCH_AFTER).await;
+        for route in prefetched_for(role) {
+            prefetch(route).await;
         }
     });
+}
+
+/// Returns the pages that a role comes for. With those that it needs rarely, a traveller would load the code of operators.
+fn prefetched_for(role: UserRole) -> Vec<AppRoute> {
+    menu_of(role).main
+}
+
+/// Loads the code of a page, which costs nothing if it is available.
+async fn prefetch(route: AppRoute) {
+    // A failure is ignored here. Navigation to the page tries again and reports an error.
+    let _ = Lazy::Page(route).prefetch().await;
 }
 
 /// The loading state of a view's code.
@@ -364,5 +337,31 @@ fn ChunkMissing(
                 {move || common().reload}
             </button>
         </div>
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::routes::pages_of;
+
+    fn is_prefetched(role: UserRole, route: AppRoute) -> bool {
+        prefetched_for(role).into_iter().any(|page| Lazy::Page(page).chunk() == Lazy::Page(route).chunk())
+    }
+
+    #[test]
+    fn travellers_and_providers_do_not_load_the_lab_the_performance_tests_or_the_settings_unasked() {
+        for role in [UserRole::User, UserRole::Provider] {
+            let others = [AppRoute::Lab, AppRoute::Performance, AppRoute::Settings];
+            assert!(is_prefetched(role, home_of(Some(role))), "{role:?}");
+            assert!(!others.into_iter().any(|route| is_prefetched(role, route)), "{role:?}");
+        }
+    }
+
+    #[test]
+    fn operators_have_all_their_pages_when_the_site_fails() {
+        for role in [UserRole::Admin, UserRole::Researcher] {
+            assert!(pages_of(role).chain([AppRoute::Guide]).all(|route| is_prefetched(role, route)), "{role:?}");
+        }
     }
 }

@@ -3,8 +3,8 @@
 
 use serde_json::{Value, json};
 
-use crate::browser::js;
-use crate::world::{World, dist};
+use crate::browser::{Browser, Look, js};
+use crate::world::{World, dist, serve_with_held_wasm};
 
 /// Returns the names of the application's files that the page has loaded.
 const LOADED: &str = "return performance.getEntriesByType('resource').map(entry => new URL(entry.name).pathname)\
@@ -91,6 +91,36 @@ async fn the_departures_and_their_code_are_loaded_while_the_password_is_typed() 
 }
 
 #[tokio::test]
+async fn the_code_of_the_next_page_is_requested_before_the_application_takes_over_a_form_in_use() {
+    let browser = Browser::start(Look::default()).await;
+    let no_configuration = "const send = fetch; \
+                            window.fetch = (url, ...more) => /config.json/.test(url.url ?? url) ? new Promise(() => {}) : send(url, ...more)";
+    browser.before_every_page(no_configuration).await;
+    for (path, chunk) in [("/login", "travel"), ("/login?next=%2Fprovider", "provide"), ("/admin", "operate")] {
+        let (site, held) = serve_with_held_wasm("{}").await;
+        browser.goto(&format!("{}{path}", site.url())).await;
+        browser.type_into("#boot [data-testid=login-email]", "a").await;
+        held.send(false).expect("the site waits for this signal");
+        let requested = format!(
+            "return document.getElementById('boot') && performance.getEntriesByType('resource')\
+             .some(entry => entry.name.endsWith('/split_{chunk}.wasm'))"
+        );
+        browser.wait_for(path, &requested).await;
+    }
+}
+
+#[tokio::test]
+async fn the_guide_the_lab_and_the_settings_open_without_the_code_of_operators() {
+    let world = World::start().await;
+    block(&world, &["*split_operate*", "*split_investigate*"]).await;
+    world.log_in("user").await;
+    for page in ["guide", "lab", "settings"] {
+        world.open(&format!("/{page}")).await;
+        world.browser.wait_for_element(&format!("main[data-page={page}]")).await;
+    }
+}
+
+#[tokio::test]
 async fn the_code_of_a_start_page_is_requested_once_and_before_the_application_runs() {
     let world = World::start().await;
     for (account, chunk) in [("admin", "operate"), ("provider", "provide"), ("user", "travel")] {
@@ -137,7 +167,7 @@ async fn an_administrator_sees_the_node_in_use_a_drill_and_an_incident() {
 #[tokio::test]
 async fn a_page_that_does_not_come_says_so_and_comes_at_a_second_try() {
     let world = World::start().await;
-    block(&world, &["*split_others*.wasm"]).await;
+    block(&world, &["*split_assist*.wasm"]).await;
     world.log_in("admin").await;
     go_to(&world, "/settings").await;
     world.browser.wait_for_element("[data-testid=retry]").await;
@@ -152,7 +182,7 @@ async fn a_page_that_does_not_come_says_so_and_comes_at_a_second_try() {
 async fn the_pages_of_a_person_are_there_when_the_site_is_gone() {
     let world = World::start().await;
     world.log_in("admin").await;
-    let all_here = "return ['operate', 'others'].every(chunk => performance.getEntriesByType('resource')\
+    let all_here = "return ['operate', 'investigate', 'assist'].every(chunk => performance.getEntriesByType('resource')\
                     .some(entry => entry.name.endsWith(`/split_${chunk}.wasm`) && entry.responseEnd > 0))";
     world.browser.wait_for("every page of an administrator", all_here).await;
     block(&world, &["*/app-*"]).await;

@@ -105,7 +105,8 @@ async fn open(world: &World, host: &Host, path: &str) {
     world.browser.goto(&format!("{}{path}", host.url())).await;
 }
 
-async fn wait_until_kept(browser: &Browser) {
+/// Waits until the browser has stored the site.
+pub async fn wait_until_kept(browser: &Browser) {
     let active = "return navigator.serviceWorker.controller?.state === 'activated'";
     browser.wait_for("the service worker", active).await;
 }
@@ -255,6 +256,20 @@ async fn a_new_build_is_offered_and_leaves_a_form_that_is_being_filled_in_alone(
 }
 
 #[tokio::test]
+async fn the_offer_of_a_new_build_leaves_the_bar_at_the_bottom_of_a_phone_free() {
+    let (world, host) = start().await;
+    let browser = &world.browser;
+    browser.resize(320, 640).await;
+    sign_in(&world, &host, "user").await;
+    browser.click(".tab-bar a[href='/trips']").await;
+    host.deploy(1);
+    look_for_a_newer_build(browser).await;
+    let is_above = "const edges = css => document.querySelector(css).getBoundingClientRect(); \
+                    return edges('[data-testid=new-version]').bottom <= edges('.tab-bar').top";
+    browser.wait_for("an offer above the bar", is_above).await;
+}
+
+#[tokio::test]
 async fn two_tabs_run_two_builds_and_each_finds_its_files() {
     let (world, host) = start().await;
     let browser = &world.browser;
@@ -270,7 +285,8 @@ async fn two_tabs_run_two_builds_and_each_finds_its_files() {
     take_the_newer_build(browser, 1).await;
     browser.take_tab(&first).await;
     browser.wait_for_element("[data-testid=new-version]").await;
-    let chunk = format!("return (await fetch({} + 'split_others.wasm', {{cache: 'no-store'}})).status", js(&folder));
+    let chunk =
+        format!("return (await fetch({} + 'split_investigate.wasm', {{cache: 'no-store'}})).status", js(&folder));
     assert_eq!(browser.run_async(&chunk).await, json!(200), "the file is available although the host no longer has it");
     browser.click("[role=tab]:not([aria-selected=true])").await;
     browser.wait_for_element("#register-name").await;
