@@ -115,7 +115,8 @@ fn App(
     provide_context(SituationStore::follow(api, cluster));
     provide_context(DrillStore::new(api));
     provide_context(IncidentStore::default());
-    provide_context(SiteCopy::from_browser(loaded.file.service_worker));
+    let site_copy = SiteCopy::from_browser(loaded.file.service_worker);
+    provide_context(site_copy);
     let visible = provide_visibility();
     share_with_other_tabs(session, visible);
     // The service assumes that the page is visible. Only a change is reported, because any event starts the first health
@@ -140,7 +141,7 @@ fn App(
             <ConnectionBanner />
             {drill_banner()}
             <Pages />
-            <Notices>
+            <Notices has_special=site_copy.newer()>
                 <NewVersion />
             </Notices>
         </Router>

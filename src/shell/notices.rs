@@ -21,6 +21,9 @@ const SHOWN_FOR: Duration = Duration::from_secs(10);
 /// Displays the newest notice. Those that need an answer are displayed again when it is gone.
 #[component]
 pub fn Notices(
+    /// Whether there is a special notice.
+    #[prop(into)]
+    has_special: Signal<bool>,
     /// A special notice, displayed while there is no other.
     children: Children,
 ) -> impl IntoView {
@@ -54,8 +57,9 @@ pub fn Notices(
     );
     let top = move || store.shown_ids().pop();
     Effect::new(move |_| {
-        store.shown_ids();
-        let Some(section) = section.get() else { return };
+        // Finding a place measures every control of the page.
+        let is_empty = store.shown_ids().is_empty() && !has_special.get();
+        let Some(section) = section.get().filter(|_| !is_empty) else { return };
         request_animation_frame(move || find_place(&section));
     });
     view! {
