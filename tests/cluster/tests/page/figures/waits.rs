@@ -13,31 +13,33 @@ use serde_json::json;
 
 use super::{WARM_UP, median, number, poll_costs, run_polls, script_time};
 use crate::browser::Browser;
+use crate::offline::wait_until_kept;
 use crate::scale::crowd;
 use crate::world::{World, log_in};
 
 /// The number of loads per median.
 const LOADS: usize = 5;
 /// What is measured on each visit.
-const WAITS: [&str; 4] = [
+const WAITS: [&str; 5] = [
     "login: typing can begin",
     "login: handled by the application",
     "traveller: until the start page, without typing",
-    "/admin: until the nodes are shown",
+    "administrator: until the nodes, without typing",
+    "/admin, signed in: until the nodes are shown",
 ];
 /// The fields in which a user can first type, in either application.
 const PASSWORD_FIELD: &str = "input[type=password]";
 /// The selector that matches when the application has taken over the login page.
 const LOGIN: &str = "main[data-page=login] [data-testid=login-submit]";
-/// The selectors that match when the node cards contain data from the nodes.
-const NODE_CARDS: &str = "[data-testid=node]:nth-child(3) [data-testid=node-latency]";
+/// The selectors that match when the node cards contain data from the nodes. Ours exist before that.
+const NODE_CARDS: &str = "[data-testid=node]:nth-child(3)[data-node-state=healthy]";
 const EXISTING_NODE_CARDS: &str = ".node-card:nth-child(3)";
 
 /// How long a person takes to type a letter.
 const PER_LETTER: Duration = Duration::from_millis(120);
 /// The selector that matches when the start page of a traveller displays the departures.
 const START_PAGE: &str = "main[data-page=user] [data-testid=vehicle]";
-/// The selector that matches when the existing application displays a page after the login. Nothing on it is for travellers.
+/// The selector that matches when the existing application displays a page after the login, which has no data yet.
 const EXISTING_START_PAGE: &str = ".app-header";
 
 /// Starts a round of health checks in the existing application, and waits until the results are displayed.
@@ -110,6 +112,8 @@ struct Application<'a> {
     is_existing: bool,
     login: &'static str,
     start_page: &'static str,
+    /// The path of the page with the nodes.
+    dashboard: &'static str,
     node_cards: &'static str,
 }
 
@@ -131,8 +135,7 @@ impl Application<'_> {
         let browser = &self.world.browser;
         browser.goto(&format!("{}/login", self.site.url())).await;
         if !self.is_existing {
-            let is_stored = "return navigator.serviceWorker.controller?.state === 'activated'";
-            browser.wait_for("the stored site", is_stored).await;
+            wait_until_kept(browser).await;
         }
         browser.goto("about:blank").await;
     }
@@ -152,7 +155,7 @@ impl Application<'_> {
     }
 
     /// Returns the times in milliseconds of [`WAITS`], each person in a new tab.
-    async fn waits(&self, visit: Visit) -> [f64; 4] {
+    async fn waits(&self, visit: Visit) -> [f64; 5] {
         let browser = &self.world.browser;
         let first = browser.tab().await;
         self.open_tab().await;
@@ -160,17 +163,27 @@ impl Application<'_> {
         let handled = shown_after(browser, self.login).await;
         browser.close_tab(&first).await;
 
-        self.open_tab().await;
-        let opened = self.open(visit, "/login", PASSWORD_FIELD).await;
-        let sent = type_login(browser).await;
-        let traveller = opened + shown_after(browser, self.start_page).await - sent;
-        browser.close_tab(&first).await;
+        let traveller = self.way_in(visit, "user", "/login", self.start_page).await;
+        let dashboard = if self.is_existing { self.start_page } else { self.node_cards };
+        let administrator = self.way_in(visit, "admin", self.dashboard, dashboard).await;
 
         self.open_tab().await;
         self.sign_in_administrator().await;
-        let cards = self.open(visit, if self.is_existing { "/dashboard" } else { "/admin" }, self.node_cards).await;
+        let cards = self.open(visit, self.dashboard, self.node_cards).await;
         browser.close_tab(&first).await;
-        [typing, handled, traveller, cards]
+        [typing, handled, traveller, administrator, cards]
+    }
+
+    /// Returns how long somebody who opens `path` waits for the login form and, after it was sent, for `css`.
+    async fn way_in(&self, visit: Visit, account: &str, path: &str, css: &str) -> f64 {
+        let browser = &self.world.browser;
+        let first = browser.tab().await;
+        self.open_tab().await;
+        let opened = self.open(visit, path, PASSWORD_FIELD).await;
+        let sent = type_login(browser, account).await;
+        let waited = opened + shown_after(browser, css).await - sent;
+        browser.close_tab(&first).await;
+        waited
     }
 
     async fn sign_in_administrator(&self) {
@@ -178,7 +191,7 @@ impl Application<'_> {
         if self.is_existing {
             let signed_in = "localStorage.setItem('userRole', 'ADMIN'); localStorage.setItem('userId', 'admin');";
             browser.before_every_page(signed_in).await;
-            browser.goto(&format!("{}/dashboard", self.site.url())).await;
+            browser.goto(&format!("{}{}", self.site.url(), self.dashboard)).await;
         } else {
             log_in(browser, &self.site.url(), "admin").await;
         }
@@ -202,9 +215,9 @@ async fn redirect_existing(world: &World) {
     world.browser.before_every_page(&script).await;
 }
 
-/// Signs a traveller in at the pace of a person, and returns when the form was sent. Meanwhile, an application may load.
-async fn type_login(browser: &Browser) -> f64 {
-    let account = demo_account("user").expect("a demo account");
+/// Signs in at the pace of a person, and returns when the form was sent. Meanwhile, an application may load.
+async fn type_login(browser: &Browser, account: &str) -> f64 {
+    let account = demo_account(account).expect("a demo account");
     for (field, text) in [("#login-email", account.email), ("#login-password", account.password)] {
         browser.run(&format!("document.querySelector({}).focus()", json!(field))).await;
         for letter in text.chars() {
@@ -221,7 +234,9 @@ async fn type_login(browser: &Browser) -> f64 {
 async fn existing_poll(existing: &Application<'_>) -> f64 {
     let browser = &existing.world.browser;
     let first = browser.tab().await;
-    existing.open_tab().await;
+    // Not `open_tab`, whose search for elements in every frame would count as script.
+    browser.open_tab().await;
+    redirect_existing(existing.world).await;
     existing.sign_in_administrator().await;
     run_polls(browser, EXISTING_POLL, WARM_UP).await;
     let poll = script_time(browser, EXISTING_POLL, 30).await;
@@ -246,7 +261,7 @@ async fn compare(applications: &[Application<'_>], visit: Visit) {
     let device = if visit.is_slow { ", CPU ÷ 4, 1.6 Mbit/s, 150 ms" } else { "" };
     println!("\n{} visit{device}", if visit.is_first { "first" } else { "later" });
     for (wait, what) in WAITS.into_iter().enumerate() {
-        let of = |loads: &Vec<[f64; 4]>| median(loads.iter().map(|waits| waits[wait]).collect());
+        let of = |loads: &Vec<[f64; 5]>| median(loads.iter().map(|waits| waits[wait]).collect());
         row(what, of(&measured[0]), measured.get(1).map(of));
     }
 }
@@ -256,14 +271,22 @@ async fn what_a_person_waits_for() {
     let world = &World::start().await;
     let config = json!({ "nodes": world.cluster.urls() }).to_string();
     let site = site_of("VCUBE_PRODUCTION", Some(config)).await.expect("`cargo xtask bench` sets VCUBE_PRODUCTION");
-    let ours =
-        Application { world, site, is_existing: false, login: LOGIN, start_page: START_PAGE, node_cards: NODE_CARDS };
+    let ours = Application {
+        world,
+        site,
+        is_existing: false,
+        login: LOGIN,
+        start_page: START_PAGE,
+        dashboard: "/admin",
+        node_cards: NODE_CARDS,
+    };
     let existing = site_of("VCUBE_REACT", None).await.map(|site| Application {
         world,
         site,
         is_existing: true,
         login: PASSWORD_FIELD,
         start_page: EXISTING_START_PAGE,
+        dashboard: "/dashboard",
         node_cards: EXISTING_NODE_CARDS,
     });
     let applications: Vec<Application<'_>> = [ours].into_iter().chain(existing).collect();
