@@ -107,10 +107,11 @@ fn date_in(kind: Kind, zone: Option<Arc<str>>, at: f64) -> String {
     call(&formatter(kind, zone, make), at)
 }
 
-/// Makes the browser load its calendars and time zones now. It takes tens of milliseconds for the first formatter of a page,
-/// and almost nothing for the others.
+/// Makes the browser load its calendars, time zones and numbers now. It takes tens of milliseconds for the first formatter
+/// of a page, and almost nothing for the others.
 pub fn prepare() {
     date(Kind::HourAndMinute, 0.0);
+    integer(0);
 }
 
 /// Formats a moment in the time zone of the site. `at` is in milliseconds since 1970.

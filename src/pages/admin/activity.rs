@@ -46,7 +46,9 @@ pub(super) fn activity() -> impl IntoView {
     let minutes =
         Memo::new(move |_| value.with(|value| value.as_ref().map(|value| value.minutes.clone()).unwrap_or_default()));
     let scale = Memo::new(move |_| minutes.with(|minutes| top(minutes)));
-    let until = Memo::new(move |_| value.with(|value| value.as_ref().map_or(0.0, |value| value.until)));
+    let until = Memo::new(move |_| value.with(|value| value.as_ref().map(|value| value.until)));
+    // There are no times before the data, because the first one that a page formats would delay the nodes.
+    let ago = move |ms: f64| move || until.get().map(|until| format::time_label(until - ms, 60_000.0));
     let label = move || {
         let sum: u32 = minutes.with(|minutes| minutes.iter().sum());
         admin().last_hour.fill([&format::integer(u64::from(sum))])
@@ -63,8 +65,8 @@ pub(super) fn activity() -> impl IntoView {
                 <path class="minute-bar" d=move || minutes.with(|minutes| path(minutes, scale.get())) />
             </svg>
             <div class="minute-times" aria-hidden="true">
-                <span>{move || format::time_label(until.get() - 3_600_000.0, 60_000.0)}</span>
-                <span>{move || format::time_label(until.get() - 1_800_000.0, 60_000.0)}</span>
+                <span>{ago(3_600_000.0)}</span>
+                <span>{ago(1_800_000.0)}</span>
                 <span>{move || admin().now}</span>
             </div>
         </div>

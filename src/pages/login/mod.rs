@@ -100,9 +100,7 @@ pub fn LoginPage() -> impl IntoView {
     });
     // A user who begins to fill in the form will soon open another page.
     let expected = chunks::expected_after_login(next.get_untracked().as_deref().and_then(route_at));
-    if expected == AppRoute::User {
-        form.prefetch_departures();
-    }
+    form.prepare(expected);
     let begun = StoredValue::new(false);
     let prefetch = move || {
         if !begun.get_value() {
@@ -181,8 +179,8 @@ impl LoginForm {
         }
     }
 
-    /// Requests the departures once the user has come to the password and a node has answered.
-    fn prefetch_departures(self) {
+    /// Prepares for the `expected` page once the user has come to the password and a node has answered.
+    fn prepare(self, expected: AppRoute) {
         let overview = expect_context::<ClusterStore>().overview();
         Effect::new(move |done: Option<bool>| {
             if done == Some(true) {
@@ -190,7 +188,9 @@ impl LoginForm {
             }
             let is_due = !self.password.with(String::is_empty) && overview.with(|overview| overview.healthy > 0);
             if is_due {
-                spawn_local(self.api.prefetch_vehicles());
+                if expected == AppRoute::User {
+                    spawn_local(self.api.prefetch_vehicles());
+                }
                 untrack(format::prepare);
             }
             is_due
