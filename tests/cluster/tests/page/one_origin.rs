@@ -52,7 +52,7 @@ async fn vcube_web_works_after_an_installation_with_cargo() {
     let folder = tempfile::tempdir().expect("a folder outside the repository");
     let repository = Path::new("../..").canonicalize().expect("the repository");
     let mut cargo = Command::new("cargo");
-    cargo.args(["install", "--git", &format!("file://{}", repository.display()), "vcube-web", "--root"]);
+    cargo.args(["install", "--locked", "--git", &format!("file://{}", repository.display()), "vcube-web", "--root"]);
     run(cargo.arg(folder.path()), folder.path()).await;
     try_out(&folder.path().join("bin/vcube-web")).await;
 }
