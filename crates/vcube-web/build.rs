@@ -21,7 +21,7 @@ const SOURCES: [&str; 8] = [
     "crates/failover",
     "crates/lab",
     "crates/simulator",
-    "xtask/site_build",
+    "crates/site-build",
 ];
 
 fn main() -> ExitCode {
@@ -69,7 +69,7 @@ fn list_files(folder: &Path, path: &str, list: &mut String) -> std::io::Result<(
     Ok(())
 }
 
-/// Builds the site with `xtask/site_build` and returns its folder.
+/// Builds the site with `crates/site-build` and returns its folder.
 fn build(out: &Path) -> Result<PathBuf, String> {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").ok_or("cargo sets CARGO_MANIFEST_DIR")?).join("../..");
     for source in SOURCES {

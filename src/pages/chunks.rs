@@ -156,7 +156,7 @@ macro_rules! chunks {
 
 // Code that several chunks need becomes a file for each combination of them, so every additional chunk doubles the number of
 // files. Pages are therefore grouped by who opens them; docs/measurements.md has the cost of a chunk for each page.
-// `xtask/site_build` knows the start pages too, to request them from the HTML.
+// `crates/site-build` knows the start pages too, to request them from the HTML.
 chunks! {
     Travel, travel, create_travel, fetch_travel: {
         Lazy::Page(AppRoute::User) => UserPage,

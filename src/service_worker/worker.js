@@ -2,7 +2,7 @@
 // opens while its host is down.
 //
 // `cargo xtask build --release` inserts the list of the site's files and the modules of workbox before this script
-// (xtask/site_build/src/service_worker.rs). Its counterpart in the page is src/store/site_copy.rs.
+// (crates/site-build/src/release/workbox.rs). Its counterpart in the page is src/store/site_copy.rs.
 //
 // Invariants: The worker handles only requests for files of the site, pages of the application and config.json.
 // Requests to a node on the page's own origin therefore never pass through it, and no response of a node is stored. The

@@ -13,8 +13,6 @@
 //!      │          ├─ release           runs the release build with the tools of the project
 //!      │          └─ sizes             the size of what a browser loads, by chunk
 //!      └─ package            archives of the site and of vcube-web
-//! site_build/ (a package)              the release build: split into chunks, wasm-bindgen, wasm-opt
-//! post_build/ (a package, portable)    trunk's hook: style sheet, run-time configuration, Content-Security-Policy
 //! tools/     installs missing tools; never modifies the user's installations
 //! jobs       runs builds in parallel and displays the remaining time
 //! process    the only module that starts, monitors and ends other programs

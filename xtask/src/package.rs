@@ -60,7 +60,7 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
         archive(folder, &archives)?;
     }
     write_checksums(&archives)?;
-    let written = files::files_below(&archives).map_err(site_build::Error::from)?;
+    let written = files::files_below(&archives)?;
     copy_into(&packages, &written)?;
     println!("\nThe packages are in {}/:", workspace.shown(&packages));
     for file in written {
@@ -88,7 +88,7 @@ fn copy_into(folder: &Path, sources: &[PathBuf]) -> Result<(), Failure> {
 /// Writes the hash of every file in `folder`, in the format that `sha256sum --check` reads.
 fn write_checksums(folder: &Path) -> Result<(), Failure> {
     let mut lines = String::new();
-    for file in files::files_below(folder).map_err(site_build::Error::from)? {
+    for file in files::files_below(folder)? {
         let content = fs::read(&file).map_err(Failure::file("read", &file))?;
         let hash: String = Sha256::digest(content).iter().map(|byte| format!("{byte:02x}")).collect();
         lines.push_str(&format!("{hash}  {}\n", file.strip_prefix(folder).unwrap_or(&file).display()));

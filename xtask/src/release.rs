@@ -1,4 +1,4 @@
-//! Runs the release build (`xtask/site_build`) with the tools of the project.
+//! Runs the release build (`crates/site-build`) with the tools of the project.
 
 use std::path::Path;
 use std::process::Command;

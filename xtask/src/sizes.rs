@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-use post_build::service_worker::SCRIPT;
+use site_build::service_worker::SCRIPT;
 use site_build::{Chunks, START_PAGES, compress};
 
 use crate::failure::Failure;

@@ -102,14 +102,14 @@ mod tests {
     }
 
     #[test]
-    fn the_hook_of_trunk_is_the_portable_package() {
+    fn the_hook_of_trunk_is_the_portable_program() {
         let configuration = configuration();
         let hooks = configuration.get("hooks").and_then(toml::Value::as_array).cloned().unwrap_or_default();
         let arguments =
             |hook: &toml::Value| Some(hook.get("command_arguments")?.as_array()?.last()?.as_str()?.to_owned());
-        let packages: Vec<String> = hooks.iter().filter_map(arguments).collect();
-        assert_eq!(packages, ["post-build"]);
-        assert!(root().join("xtask/post_build/Cargo.toml").is_file());
+        let programs: Vec<String> = hooks.iter().filter_map(arguments).collect();
+        assert_eq!(programs, ["post-build"]);
+        assert!(root().join("crates/site-build/src/bin/post-build.rs").is_file());
     }
 
     #[test]

@@ -10,8 +10,8 @@ use axum::body::{Body, Bytes};
 use axum::http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, ETAG, IF_NONE_MATCH, VARY};
 use axum::http::{HeaderMap, HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
-use post_build::service_worker::is_named_by_content;
 use sha2::{Digest as _, Sha256};
+use site_build::service_worker::is_named_by_content;
 
 const PAGE: &str = "index.html";
 /// The compressed copies, as the ending of their names and the name of the encoding, the smallest first.
@@ -51,7 +51,7 @@ impl Files {
     pub fn read(folder: &Path) -> io::Result<Self> {
         let in_folder = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", folder.display()));
         let mut files = Vec::new();
-        for path in post_build::files_below(folder).map_err(io::Error::other)? {
+        for path in site_build::files::files_below(folder).map_err(io::Error::other)? {
             let name = path.strip_prefix(folder).unwrap_or(&path).to_string_lossy().replace('\\', "/");
             files.push((name, Bytes::from(fs::read(&path).map_err(in_folder)?)));
         }

@@ -12,7 +12,7 @@ use super::{ADVICE, Options};
 use crate::failure::Failure;
 use crate::tools::Toolbox;
 use crate::workspace::Workspace;
-use crate::{process, release, test};
+use crate::{cluster_process, process, release, test};
 
 /// The page tests in which nodes are killed and stopped while a page reads, reserves seats and receives events.
 const OUTAGES: [&str; 2] = ["endurance::", "streams::a_stream_goes_on"];
@@ -35,6 +35,7 @@ impl Site {
     /// Returns an error when a tool is missing and cannot be installed, or when the build fails.
     pub fn build(workspace: &Workspace) -> Result<Self, Failure> {
         let tools = Toolbox::new().with_trunk(workspace, true, Vec::new())?.with_browser()?;
+        process::run("building the nodes", &mut cluster_process::build(workspace, &tools).command, ADVICE)?;
         let dist = build(workspace, &tools, test::FEATURES, "figures")?;
         Ok(Self { tools, dist })
     }
@@ -42,7 +43,7 @@ impl Site {
     /// Returns a command that runs page tests on this site sequentially and displays their output.
     pub fn page_tests(&self, workspace: &Workspace) -> Command {
         let mut command = self.tools.command(workspace, "cargo");
-        command.args(["test", "--package", "reference-cluster", "--test", "page", "--"]);
+        command.args(["test", "--package", "e2e", "--test", "page", "--"]);
         command.args(["--test-threads=1", "--nocapture"]).env(test::DIST_VARIABLE, &self.dist);
         command
     }

@@ -10,9 +10,9 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 use clap::Args;
-use post_build::CONFIG_VARIABLE;
 use rustix::process::Signal;
 use serde_json::{Value, json};
+use site_build::CONFIG_VARIABLE;
 use tempfile::TempDir;
 
 use crate::cluster_process::{self, DemoAccount, Nodes};

@@ -51,7 +51,7 @@ mod tests {
     /// The test runner ignores names that no test has.
     #[test]
     fn every_name_of_the_core_is_that_of_a_page_test_and_stands_there_once() {
-        let tests = Path::new("../tests/cluster/tests/page");
+        let tests = Path::new("../tests/e2e/page");
         for name in super::all() {
             let (module, function) = name.split_once("::").unwrap_or_default();
             let source = std::fs::read_to_string(tests.join(format!("{module}.rs"))).unwrap_or_default();

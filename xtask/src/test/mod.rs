@@ -82,8 +82,8 @@ pub struct Options {
 
 /// The prefix of the page tests that measure. They are run by `cargo xtask bench`.
 pub const FIGURES: &str = "figures::";
-/// The folder of the package with the reference cluster and the page tests.
-const CLUSTER: &str = "tests/cluster";
+/// The folder of the package with the reference cluster.
+const CLUSTER: &str = "crates/reference-cluster";
 
 impl Options {
     /// Returns whether to run `suite`. A filter without a suite runs page tests only in Chromium, which some require, and
@@ -275,8 +275,10 @@ impl Runner<'_> {
         match suite {
             Suite::Browser => false,
             Suite::Demo => program.name == "demo",
-            Suite::Native => !program.is_in(self.workspace, CLUSTER) && program.name != "demo",
-            Suite::Cluster => program.is_in(self.workspace, CLUSTER) && !is_page_test(program),
+            Suite::Native => {
+                !program.is_in(self.workspace, CLUSTER) && program.name != "demo" && !is_page_test(program)
+            }
+            Suite::Cluster => program.is_in(self.workspace, CLUSTER),
             Suite::Page | Suite::Firefox | Suite::Webkit | Suite::Release | Suite::Spring | Suite::Proxies => {
                 is_page_test(program) && self.is_page_test_of(suite, name)
             }

@@ -19,17 +19,8 @@ impl Error {
         move |source| Self::File { doing, path: path.to_owned(), source }
     }
 
-    pub(crate) fn unexpected(path: &Path, what: impl Into<String>) -> Self {
-        Self::Unexpected { path: path.to_owned(), what: what.into() }
-    }
-}
-
-impl From<post_build::Error> for Error {
-    fn from(error: post_build::Error) -> Self {
-        match error {
-            post_build::Error::File { doing, path, source } => Self::File { doing, path, source },
-            post_build::Error::Unexpected { path, problem } => Self::Unexpected { path, what: problem.to_string() },
-        }
+    pub(crate) fn unexpected(path: &Path, what: impl fmt::Display) -> Self {
+        Self::Unexpected { path: path.to_owned(), what: what.to_string() }
     }
 }
 

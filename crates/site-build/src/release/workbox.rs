@@ -4,9 +4,8 @@
 use std::fs;
 use std::path::Path;
 
-use post_build::service_worker::{SCRIPT, pages};
-
 use crate::error::Error;
+use crate::service_worker::{self, SCRIPT, pages};
 
 const SOURCE: &str = "src/service_worker/worker.js";
 const ROUTE_TABLE: &str = "src/routes.rs";
@@ -34,7 +33,7 @@ pub fn write(root: &Path, packages: &Path, site: &Path) -> Result<(), Error> {
         let lines = text.lines().filter(|line| !line.starts_with("//# sourceMappingURL="));
         code.extend(lines.flat_map(|line| [line, "\n"]));
     }
-    Ok(post_build::service_worker::write(site, &code)?)
+    service_worker::write(site, &code)
 }
 
 /// Turns the complete site in the folder `site` into one without a service worker, as if npm had been missing.
@@ -45,5 +44,5 @@ pub fn remove(root: &Path, site: &Path) -> Result<(), Error> {
     let page = site.join("index.html");
     let html = fs::read_to_string(&page).map_err(Error::file("read", &page))?;
     fs::write(&page, html.replace(&mark(), "")).map_err(Error::file("write", &page))?;
-    Ok(post_build::service_worker::write_removal(root, site)?)
+    service_worker::write_removal(root, site)
 }

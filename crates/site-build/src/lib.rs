@@ -1,13 +1,21 @@
-//! Completes a site created by trunk or by a release build of xtask: adds the combined style sheet, the run-time
-//! configuration, the Content-Security-Policy, and a script that removes the service worker of an earlier build. A
-//! release then replaces this script by its own service worker.
+//! Builds the site, in two parts:
 //!
-//! This is a separate package, so that `trunk serve` and `trunk build` work without xtask, which requires a Unix
-//! system.
+//! - [`complete`] adds what every site needs, whether trunk or a release build created it: the combined style sheet, the
+//!   run-time configuration, the Content-Security-Policy, and a script that removes the service worker of an earlier
+//!   build. trunk calls it through the program `post-build`.
+//! - The feature `release` adds the release build: chunks, bindings, the service worker and compressed copies.
+//!
+//! Without that feature the package has two small dependencies, so that `trunk serve` starts quickly. It uses no Unix
+//! API, so that trunk also works on Windows.
 
+#[cfg(feature = "release")]
+pub mod compress;
 pub mod csp;
 mod error;
+pub mod files;
 pub mod page;
+#[cfg(feature = "release")]
+mod release;
 pub mod service_worker;
 mod style;
 
@@ -16,7 +24,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 pub use error::Error;
-pub use service_worker::files_below;
+#[cfg(feature = "release")]
+pub use release::{Bindings, Chunks, Effort, Kind, Release, START_PAGES, TARGET, Tools, build, remove_service_worker};
 
 /// The environment variable with the path of a file to serve as `/config.json` instead of the default.
 pub const CONFIG_VARIABLE: &str = "VCUBE_CONFIG";
@@ -65,7 +74,7 @@ mod tests {
     #[test]
     fn this_package_uses_no_unix_api() {
         let folder = Path::new(".");
-        let sources = fs::read_dir(folder.join("src")).into_iter().flatten().flatten().map(|entry| entry.path());
+        let sources = files::files_below(&folder.join("src")).into_iter().flatten();
         let mut read = 0;
         for path in sources.chain([folder.join("Cargo.toml")]) {
             let text = fs::read_to_string(&path).unwrap_or_default();

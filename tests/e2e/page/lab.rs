@@ -8,7 +8,7 @@ use crate::accessibility::tab_to;
 use crate::browser::Browser;
 use crate::world::World;
 
-#[path = "../../../../crates/lab/tests/expected.rs"]
+#[path = "../../../crates/lab/tests/expected.rs"]
 mod expected;
 
 const ENTER: &str = "\u{e007}";

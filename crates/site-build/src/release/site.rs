@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use post_build::page::{Tag, attribute, tags};
+use crate::page::{Tag, attribute, tags};
 
-use super::files::{copy_all, files_below, hash_of};
-use crate::START_PAGES;
+use super::START_PAGES;
 use crate::error::Error;
+use crate::files::{copy_all, files_below, hash_of};
 
 /// The page as it is in the repository.
 pub struct Source {
@@ -79,7 +79,7 @@ impl Source {
             && self.attribute(tag, "href").is_some_and(|file| file.ends_with(".js"))
     }
 
-    /// Creates the site in `staging`, except for the parts that `post_build` adds to every kind of build. `more` is
+    /// Creates the site in `staging`, except for the parts that [`crate::complete`] adds to every kind of build. `more` is
     /// inserted into the head of the page. `chunks` are the names of each chunk's files. Returns the name of the
     /// application's folder.
     ///

@@ -16,11 +16,8 @@
 //!
 //! `cargo xtask` provides the [`Tools`] and runs this build for every kind of release.
 
-pub mod compress;
-mod error;
-pub mod files;
-mod service_worker;
 mod site;
+mod workbox;
 
 use std::collections::BTreeMap;
 use std::env;
@@ -30,9 +27,9 @@ use std::process::Command;
 
 use wasm_split_cli_support as splitter;
 
-pub use error::Error;
-use files::{empty, files_below, replace};
-pub use service_worker::remove as remove_service_worker;
+use crate::error::Error;
+use crate::files::{empty, files_below, replace};
+pub use workbox::remove as remove_service_worker;
 
 const BINARY: &str = "vcube-raft-frontend";
 pub const TARGET: &str = "wasm32-unknown-unknown";
@@ -134,17 +131,17 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
     }
     if release.effort == Effort::Full {
         let options: Vec<String> = source.wasm_opt_options()?.collect();
-        for file in files_below(&application).map_err(Error::from)? {
+        for file in files_below(&application)? {
             if file.extension().is_some_and(|ending| ending == "wasm") {
                 tools.optimise(&options, &file)?;
             }
         }
     }
-    let mark = release.packages.map_or_else(String::new, |_| service_worker::mark());
+    let mark = release.packages.map_or_else(String::new, |_| workbox::mark());
     let folder = source.lay_out(&application, &chunks, &staging, &mark)?;
-    post_build::complete(release.root, &staging).map_err(Error::from)?;
+    crate::complete(release.root, &staging)?;
     if let Some(packages) = release.packages {
-        service_worker::write(release.root, packages, &staging)?;
+        workbox::write(release.root, packages, &staging)?;
     }
     replace(&staging, dist)?;
     let paths = |names: Vec<String>| names.into_iter().map(|name| format!("{folder}/{name}.wasm")).collect();

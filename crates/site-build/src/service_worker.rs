@@ -1,13 +1,14 @@
 //! Creates the service worker's script, whose first line lists the site's files.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest as _, Sha256};
 
 use crate::error::Error;
+use crate::files::files_below;
 
 /// The name of the script in the site. It never changes, because browsers look for a new service worker at the address
 /// of the installed one.
@@ -71,20 +72,6 @@ fn entry(name: &str, content: &[u8]) -> String {
 pub fn is_named_by_content(name: &str) -> bool {
     let top = name.split(['/', '.']).next().unwrap_or_default();
     top.rsplit_once('-').is_some_and(|(_, hash)| hash.len() == 16 && hash.bytes().all(|byte| byte.is_ascii_hexdigit()))
-}
-
-/// Returns the files in `folder` and its subfolders, sorted.
-///
-/// # Errors
-/// Returns an error when a folder cannot be read.
-pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>, Error> {
-    let mut files = Vec::new();
-    for entry in fs::read_dir(folder).map_err(Error::file("read", folder))?.flatten() {
-        let path = entry.path();
-        if path.is_dir() { files.extend(files_below(&path)?) } else { files.push(path) }
-    }
-    files.sort();
-    Ok(files)
 }
 
 #[cfg(test)]

@@ -5,12 +5,12 @@ use std::fs::{self, File};
 use std::path::Path;
 use std::time::{Duration, Instant, SystemTime};
 
-use post_build::{csp, page, service_worker};
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use reference_cluster::harness::ports::free_port;
 use reference_cluster::harness::proxy::{Fault, Proxy};
 use reference_cluster::harness::static_site::{POLICY, StaticSite};
 use serde_json::{Value, json};
+use site_build::{csp, page, service_worker};
 use tempfile::TempDir;
 
 use crate::browser::{Browser, Look, js};

@@ -3,10 +3,23 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-pub use post_build::files_below;
 use sha2::{Digest as _, Sha256};
 
 use crate::error::Error;
+
+/// Returns the files in `folder` and its subfolders, sorted.
+///
+/// # Errors
+/// Returns an error when a folder cannot be read.
+pub fn files_below(folder: &Path) -> Result<Vec<PathBuf>, Error> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(folder).map_err(Error::file("read", folder))?.flatten() {
+        let path = entry.path();
+        if path.is_dir() { files.extend(files_below(&path)?) } else { files.push(path) }
+    }
+    files.sort();
+    Ok(files)
+}
 
 /// Returns 64 bits of the hash of `files`, which must be sorted, as 16 hexadecimal digits.
 pub fn hash_of(files: &[PathBuf]) -> Result<String, Error> {

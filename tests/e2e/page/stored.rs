@@ -6,7 +6,7 @@ use crate::world::{World, epoch_ms};
 
 /// Returns the fixture with the nodes of this cluster, and with recent times: old incidents are deleted.
 fn stored(nodes: &[String]) -> String {
-    let text = include_str!("../../../fixtures/stored/browser.json");
+    let text = include_str!("../../fixtures/stored/browser.json");
     let recent = format!("{:.0}", epoch_ms() - 200_000.0);
     let text = text.replace("http://localhost:8080", &nodes[0]).replace("http://localhost:8081", &nodes[1]);
     text.replace("17660000", &recent[..8])

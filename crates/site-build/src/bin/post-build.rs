@@ -15,7 +15,7 @@ fn main() -> ExitCode {
         eprintln!("error: {SOURCE_VARIABLE} and {STAGING_VARIABLE} are not set: trunk sets them when it calls this");
         return ExitCode::FAILURE;
     };
-    match post_build::complete(&root, &staging) {
+    match site_build::complete(&root, &staging) {
         Ok(()) => {
             println!("This site has no service worker: `cargo xtask build --release` makes one.");
             ExitCode::SUCCESS
