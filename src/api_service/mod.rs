@@ -1,64 +1,63 @@
-//! Calls to the cluster, with timeouts, failover between all nodes, and controls for operators.
+//! The one module through which pages fetch: calls to the cluster with timeouts, and with failover between all nodes.
 //!
-//! In dependency order: [`failover`] (the pure rules) → [`transport`] (the interface to the outside world) →
-//! [`driver`] (connects the two; with [`pending`] writes, coalesced reads and [`drill`]s) → [`endpoints`] (the typed
-//! contract) → [`ApiService`] (the handle that pages use), with its [`calls`] and the [`operator`]'s controls.
-//! [`decode`] parses the answers of nodes. [`sse`] parses event streams, [`listening`] monitors them, and
-//! [`stream_route`] selects their node. Only [`browser`] uses browser APIs.
+//! ```no_run
+//! use vcube_raft_frontend::api_service::{Access, ApiRequest, browser};
+//! use vcube_raft_frontend::config::Config;
+//!
+//! # async fn page() -> Result<(), Box<dyn std::error::Error>> {
+//! let api = browser::connect(|seed| Config::default().options(seed)); // Pages take it from their context.
+//! let vehicles = api.vehicles().await?; // A typed call, answered by any node that is alive.
+//! let health = api.fetch_with_failover(ApiRequest::read("/api/health", Access::Public)).await?;
+//! api.switch_to_node(1)?; // One of the operator's controls.
+//! # Ok(()) }
+//! ```
+//!
+//! [`ApiService`] begins with the seven methods of the React frontend. It is the general [`failover_client`] together with
+//! this application's contract: the typed calls in [`endpoints`], the event streams in [`browser::stream`], and the record
+//! of failures in [`incident`] and [`export`].
 
 pub mod action;
-pub mod address;
-pub mod answer;
 pub mod booking_stop;
 pub mod browser;
 pub mod calls;
-mod coalesce;
-pub mod decode;
-pub mod drill;
-pub mod driver;
 pub mod email;
 pub mod endpoints;
-pub mod error;
 pub mod export;
-pub mod extra_headers;
 pub mod incident;
-pub mod lenient;
-pub mod listening;
-pub mod long_list;
 pub mod operator;
-pub mod pending;
 mod prefetch;
-pub mod request;
-pub mod retry_after;
-mod second_opinion;
-pub mod sse;
-pub mod stream_route;
-pub mod transport;
-pub mod trial;
-
-pub use ::failover;
+mod stored_writes;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use failover_client::{Builder, Client};
+
+pub use ::failover;
 pub use action::ActionKey;
-pub use calls::Call;
-pub use drill::{Drill, DrillError, DrillKind};
-pub use driver::{Delivered, Identity, Subscription};
-pub use error::ApiError;
-pub use extra_headers::{ExtraHeaders, HeaderProblem};
 pub use failover::{Candidate, Check, ClusterSnapshot, Entry, SwitchError, Target, Timestamp, TooSoon};
+pub use failover_client::internal::trial::NodeTest;
+#[doc(hidden)]
+pub use failover_client::internal::{
+    address, answer, decode, drill, driver, error, extra_headers, lenient, listening, long_list, pending, request,
+    retry_after, sse, stream_route, transport, trial,
+};
+pub use failover_client::{
+    Access, ApiError, ApiRequest, Call, Delivered, Drill, DrillError, DrillKind, Expected, ExtraHeaders, HeaderProblem,
+    Identity, PendingWrite, Repeat, Subscription, WriteStore,
+};
 
-pub use pending::{PendingWrite, WriteStore};
-pub use request::{Access, ApiRequest, Expected, Repeat};
-pub use trial::NodeTest;
-
-use driver::{Driver, HeaderRules};
+use endpoints::auth::UserRole;
 use endpoints::listed::{Unreadable, UnreadableLists};
-use failover::{Event, Failover, NodeId, NodeUrl, Policy};
-use pending::PendingWrites;
+use endpoints::wire::path_part;
+use failover::{NodeUrl, Policy};
 use prefetch::Prefetched;
 use transport::{Runtime, Transport};
+
+/// The path of a node's health check.
+const HEALTH_PATH: &str = "/api/health";
+/// What is requested to find out whether the page's own origin can be reached: the smallest file that every deployment has.
+const ORIGIN_CHECK_PATH: &str = "/config.json";
 
 /// The options with which the service is created.
 #[derive(Clone, Debug)]
@@ -69,7 +68,7 @@ pub struct Options {
     /// Whether to send `X-User-Id` and `X-User-Role`, for the older backend. `None` sends them in sessions whose
     /// login returned no token.
     pub legacy_identity_headers: Option<bool>,
-    /// Headers that the deployment requires on every call except health checks.
+    /// Headers that the deployment requires on every request to a node.
     pub headers: ExtraHeaders,
     /// Whether writes carry an idempotency key. `None` sends one if the nodes report that they honour it.
     pub idempotency_keys: Option<bool>,
@@ -78,15 +77,7 @@ pub struct Options {
 }
 
 struct Service {
-    driver: Driver,
-    idempotency_keys: Option<bool>,
-    pending: RefCell<PendingWrites>,
-    /// The node that issued the present token, if known.
-    issuer: Cell<Option<NodeId>>,
-    /// Whether a node has accepted the present identity.
-    identity_was_accepted: Cell<bool>,
-    /// Whether these nodes serve public data only to those who say who they are.
-    wants_identity: Cell<bool>,
+    client: Client,
     prefetched: Cell<Option<Prefetched>>,
     unreadable: RefCell<UnreadableLists>,
     unreadable_listeners: RefCell<Vec<UnreadableListener>>,
@@ -104,19 +95,65 @@ thread_local! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ApiService(usize);
 
+/// The seven methods of the React frontend's `apiService`.
+impl ApiService {
+    /// Sends `request` to any node that can answer it, within the request's deadline. Retries, too, carry the
+    /// identity of the user who is signed in now.
+    ///
+    /// # Errors
+    /// Returns the errors described in [`ApiError`], except that a 4xx response counts as delivered.
+    pub fn fetch_with_failover(self, request: ApiRequest) -> Call<Delivered> {
+        self.client().fetch_with_failover(request)
+    }
+
+    /// Checks every node once, and resolves when all checks have ended. A check in flight counts as such.
+    pub async fn perform_health_check(self) {
+        self.client().perform_health_check().await;
+    }
+
+    /// Marks the node as failed on behalf of a caller with better information, until its health checks succeed.
+    pub fn mark_node_as_failed(self, index: usize) -> Result<(), SwitchError> {
+        self.client().mark_node_as_failed(index)
+    }
+
+    /// Returns the node that requests would move to; `None` when no other node is usable.
+    pub fn next_healthy_node(self) -> Option<usize> {
+        self.client().next_healthy_node()
+    }
+
+    /// Returns the nodes of the snapshot, without sending a health check.
+    pub fn nodes_health_status(self) -> Vec<failover::NodeSnapshot> {
+        self.snapshot().nodes
+    }
+
+    /// Makes the node the preferred one, starting with the next request.
+    pub fn switch_to_node(self, index: usize) -> Result<(), SwitchError> {
+        self.client().switch_to_node(index)
+    }
+
+    /// Clears failures: failed nodes become suspect and are checked. Returns the number of affected nodes.
+    ///
+    /// # Errors
+    /// Returns [`TooSoon`] when the last reset was less than five seconds ago.
+    pub fn reset_failed_nodes(self) -> Result<usize, TooSoon> {
+        self.client().reset_failed_nodes()
+    }
+}
+
 impl ApiService {
     /// Creates the service. Its health checks begin with [`Self::start_checks`] or with the first call.
     pub fn new(options: Options, transport: Box<dyn Transport>, runtime: Box<dyn Runtime>) -> Self {
-        let core = Failover::new(&options.nodes, options.policy, options.seed, runtime.now());
-        let rules = HeaderRules { legacy_identity: options.legacy_identity_headers, extra: options.headers };
-        let driver = Driver::new(core, transport, runtime, rules);
+        let client = Builder::new(options.nodes)
+            .policy(options.policy)
+            .health_path(HEALTH_PATH)
+            .origin_check_path(ORIGIN_CHECK_PATH)
+            .headers(options.headers)
+            .identity_headers(options.legacy_identity_headers)
+            .idempotency_keys(options.idempotency_keys)
+            .session_check(own_list)
+            .build_on(transport, runtime, options.seed);
         let service = Rc::new(Service {
-            driver,
-            idempotency_keys: options.idempotency_keys,
-            pending: RefCell::default(),
-            issuer: Cell::new(None),
-            identity_was_accepted: Cell::new(false),
-            wants_identity: Cell::new(false),
+            client,
             prefetched: Cell::new(None),
             unreadable: RefCell::default(),
             unreadable_listeners: RefCell::default(),
@@ -129,43 +166,42 @@ impl ApiService {
 
     /// Starts the first health checks. Later ones follow by themselves.
     pub fn start_checks(self) {
-        self.service().driver.event(Event::Tick);
+        self.client().start_checks();
     }
 
     fn service(self) -> Rc<Service> {
         SERVICES.with_borrow(|services| Rc::clone(&services[self.0]))
     }
 
+    fn client(self) -> Client {
+        self.service().client.clone()
+    }
+
+    /// Returns the state of every node and of the cluster.
     pub fn snapshot(self) -> ClusterSnapshot {
-        self.service().driver.read(Failover::snapshot)
+        self.client().snapshot()
     }
 
     /// Returns the changes since the revision of an earlier result, or everything for revision 0.
     pub fn changes_since(self, revision: u64) -> failover::Changes {
-        self.service().driver.read(|core, now| core.changes_since(revision, now))
+        self.client().driver().read(|core, now| core.changes_since(revision, now))
     }
 
     /// Returns the number of events recorded in the journal. When it has changed, the journal has changed.
     pub fn journal_length(self) -> u64 {
-        self.service().driver.read(|core, _| core.recorded())
-    }
-
-    /// Returns the nodes of the snapshot, without sending a health check. This is `nodes_health_status` of the
-    /// existing frontend.
-    pub fn nodes_health_status(self) -> Vec<failover::NodeSnapshot> {
-        self.snapshot().nodes
+        self.client().driver().read(|core, _| core.recorded())
     }
 
     /// Calls `listener` after every change that a snapshot or the journal shows, until the returned subscription is
     /// dropped.
     pub fn on_change(self, listener: impl Fn() + 'static) -> Subscription {
-        self.service().driver.on_change(listener)
+        self.client().on_change(listener)
     }
 
     /// Returns the events with a sequence number of at least `sequence`, oldest first. Events that were dropped are
     /// missing.
     pub fn journal_since(self, sequence: u64) -> Vec<Entry> {
-        self.service().driver.read(|core, _| core.journal_since(sequence).cloned().collect())
+        self.client().journal_since(sequence)
     }
 
     /// Exports the journal and the state of every node as JSON. The export contains no token, because the core never
@@ -173,55 +209,59 @@ impl ApiService {
     pub fn export_journal(self) -> String {
         let service = self.service();
         let (snapshot, unreadable) = (self.snapshot(), service.unreadable.borrow());
-        let wall_clock = |at| service.driver.wall_clock_ms(at);
+        let wall_clock = |at| self.wall_clock_ms(at);
         export::journal_json(&self.journal_since(0), &snapshot, unreadable.lists(), &wall_clock)
     }
 
     /// Returns the present time on the clock that snapshots use.
     pub fn now(self) -> Timestamp {
-        self.service().driver.now()
+        self.client().now()
     }
 
     /// Returns the wall-clock time at `at`, in milliseconds since 1970.
     pub fn wall_clock_ms(self, at: Timestamp) -> f64 {
-        self.service().driver.wall_clock_ms(at)
+        self.client().wall_clock_ms(at)
     }
 
     /// Sets the identity for new calls, or `None` after logout. Calls in flight keep the identity with which they
     /// were submitted.
     pub fn identify(self, identity: Option<Identity>) {
-        let service = self.service();
-        service.identity_was_accepted.set(false);
-        service.driver.identify(identity);
+        self.client().set_identity(identity);
     }
 
     /// Returns whether a node has accepted the present identity for a call.
     pub fn identity_was_accepted(self) -> bool {
-        self.service().identity_was_accepted.get()
+        self.client().identity_was_accepted()
     }
 
     /// Reports that the page became visible or hidden.
     pub fn visibility_changed(self, visible: bool) {
-        self.service().driver.event(Event::Visibility { visible });
+        self.client().set_visible(visible);
     }
 
     /// Reports that the browser went online or offline, which the core uses only as a hint.
     pub fn online_changed(self, online: bool) {
-        self.service().driver.event(Event::Online { online });
+        self.client().set_online(online);
     }
 
     /// Reports that an event stream from the node at `url` broke off or that its heartbeats stopped. Its last bytes
     /// arrived at `heard`. The node becomes suspect and is checked immediately.
     pub fn stream_lost(self, url: &str, heard: Timestamp) {
-        let service = self.service();
-        let node = service.driver.read(|core, _| core.find(url).and_then(|(index, ..)| core.node_at(index)));
-        if let Some(node) = node {
-            service.driver.event(Event::StreamLost { node, heard });
-        }
+        self.client().stream_lost(url, heard);
     }
 
     /// Returns the number of requests and of calls in flight, for tests that look for leaks.
     pub fn in_flight(self) -> (usize, usize) {
-        self.service().driver.in_flight()
+        self.client().driver().in_flight()
+    }
+}
+
+/// Returns the path of a list that the contract grants to this user.
+fn own_list(Identity { role, user_id, .. }: &Identity) -> String {
+    match UserRole::parse(role) {
+        Some(UserRole::Admin) => "/api/admin/users".to_owned(),
+        Some(UserRole::Provider) => "/reservations/".to_owned(),
+        Some(UserRole::Researcher) => "/api/performance-test/status".to_owned(),
+        Some(UserRole::User) | None => format!("/reservations/byUser/{}", path_part(user_id)),
     }
 }

@@ -4,196 +4,117 @@ use std::sync::Arc;
 
 use super::ApiService;
 use super::drill::{Drill, DrillError, DrillImpact, DrillKind};
-use super::failover::{
-    Candidate, Check, Duration, Failover, NodeId, NodeSnapshot, NodeState, NodeUrl, Policy, SwitchError, Target,
-    Timestamp, TooSoon,
-};
-use super::sse::HEARTBEAT;
+use super::failover::{Candidate, Check, Duration, NodeId, NodeState, NodeUrl, Policy, SwitchError, Target, Timestamp};
 
 impl ApiService {
-    /// Makes the node the preferred one, starting with the next request.
-    pub fn switch_to_node(self, index: usize) -> Result<(), SwitchError> {
-        self.service().driver.command(|core, now| core.switch_to_node(index, now))
-    }
-
     /// Restores the preferred node of an earlier visit, which does not count as a failover.
     pub fn restore_preference(self, index: usize) -> Result<(), SwitchError> {
-        self.service().driver.command(|core, now| core.restore_preference(index, now))
+        self.client().driver().command(|core, now| core.restore_preference(index, now))
     }
 
     /// Returns to the automatic choice of the node.
     pub fn clear_preference(self) {
-        self.service().driver.command(Failover::clear_preference);
+        self.client().clear_preference();
     }
 
     /// Sends every request to this node and to no other, for diagnosis. Ends after ten minutes, with
     /// [`ApiService::clear_requirement`], when the operator chooses a node, or with a reload.
     pub fn require_node(self, index: usize) -> Result<(), SwitchError> {
-        self.service().driver.command(|core, now| core.require_node(index, now))
+        self.client().pin_node(index)
     }
 
     /// Ends the requirement: requests may go to every node again.
     pub fn clear_requirement(self) {
-        self.service().driver.command(Failover::clear_requirement);
+        self.client().unpin();
     }
 
     /// Switches the page to the cluster that this node reports.
     pub fn follow_cluster(self, index: usize) -> Result<(), SwitchError> {
-        self.service().driver.command(|core, now| core.follow_cluster(index, now))
+        self.client().driver().command(|core, now| core.follow_cluster(index, now))
     }
 
     /// Restores the cluster that the page belonged to before a reload.
     pub fn resume_cluster(self, cluster: &str) {
-        self.service().driver.command(|core, now| core.resume_cluster(cluster, now));
+        self.client().driver().command(|core, now| core.resume_cluster(cluster, now));
     }
 
     /// Returns the cluster that the page belongs to; `None` while no node has reported one.
     pub fn cluster(self) -> Option<Arc<str>> {
-        self.service().driver.read(|core, _| core.cluster().cloned())
+        self.client().driver().read(|core, _| core.cluster().cloned())
     }
 
     /// Replaces the list of nodes. Nodes that remain keep their state, new ones are checked, and requests in flight
     /// to removed ones are allowed to finish.
     pub fn set_nodes(self, nodes: &[NodeUrl]) {
         let service = self.service();
-        service.wants_identity.set(false);
         service.prefetched.set(None);
-        service.driver.command(|core, now| core.set_nodes(nodes, now));
+        service.client.set_nodes(nodes);
     }
 
     /// Replaces the policy, which takes effect with the next request and the next health check.
     pub fn set_policy(self, policy: Policy) {
-        self.service().driver.command(|core, now| core.set_policy(policy, now));
+        self.client().set_policy(policy);
     }
 
     /// Returns where the next request would go, and why not to the other nodes.
     pub fn explain(self, target: Target) -> Vec<Candidate> {
-        self.service().driver.read(|core, now| core.explain(target, now))
+        self.client().explain(target)
     }
 
-    /// Clears failures: failed nodes become suspect and are checked. Returns the number of affected nodes.
-    ///
-    /// # Errors
-    /// Returns [`TooSoon`] when the last reset was less than five seconds ago.
-    pub fn reset_failed_nodes(self) -> Result<usize, TooSoon> {
-        self.service().driver.command(Failover::reset_failed_nodes)
-    }
-
+    /// Clears the failure of one node, which becomes suspect and is checked.
     pub fn reset_node(self, index: usize) -> Result<(), SwitchError> {
-        self.service().driver.command(|core, now| core.reset_node(index, now))
-    }
-
-    /// Marks the node as failed on behalf of a caller with better information, until its health checks succeed.
-    pub fn mark_node_as_failed(self, index: usize) -> Result<(), SwitchError> {
-        self.service().driver.command(|core, now| core.mark_node_as_failed(index, now))
-    }
-
-    /// Returns the node that requests would move to; `None` when no other node is usable.
-    pub fn next_healthy_node(self) -> Option<usize> {
-        self.service().driver.read(Failover::next_healthy_node)
-    }
-
-    /// Checks every node once, and resolves when all checks have ended. A check in flight counts as such.
-    pub async fn perform_health_check(self) {
-        let service = self.service();
-        service.driver.command(Failover::ask_for_round);
-        let nodes: Vec<_> = service.driver.read(|core, _| (0..).map_while(|index| core.node_at(index)).collect());
-        service.driver.checks_of(nodes).await;
+        self.client().reset_node(index)
     }
 
     /// Checks one node and returns the result; `None` when the list was edited meanwhile.
     pub async fn probe_node(self, index: usize) -> Result<Option<Check>, SwitchError> {
-        let service = self.service();
-        let (node, nodes) = service.driver.read(|core, now| (core.node_at(index), core.snapshot(now).nodes.len()));
-        let node = node.ok_or(SwitchError::OutOfRange { index, nodes })?;
-        service.driver.command(|core, now| core.ask_for_probe_of(index, now));
-        Ok(service.driver.checks_of([node]).await)
+        self.client().probe_node(index).await
     }
 
     /// Returns the URL of the node that the operator chose; `None` while the choice is automatic.
     pub fn preferred_url(self) -> Option<Arc<str>> {
-        self.service().driver.read(|core, _| core.preferred_url().cloned())
+        self.client().driver().read(|core, _| core.preferred_url().cloned())
     }
 
     /// Returns the index of the node at `url`, its state, and when it entered that state.
     pub fn find(self, url: &str) -> Option<(usize, NodeState, Timestamp)> {
-        self.service().driver.read(|core, _| core.find(url))
-    }
-
-    /// Returns whether the node at `url` has reported its features and event ids are not among them.
-    pub(super) fn gives_no_event_ids(self, url: &str) -> bool {
-        self.event_ids_of(url) == Some(false)
-    }
-
-    /// Returns whether the events of the node at `url` have ids; `None` if it has not reported its features.
-    fn event_ids_of(self, url: &str) -> Option<bool> {
-        let features = |core: &Failover| {
-            let (index, ..) = core.find(url)?;
-            core.reported_features_of(core.node_at(index)?)
-        };
-        self.service().driver.read(|core, _| features(core)).map(|features| features.event_id)
-    }
-
-    /// Returns the interval between heartbeats that the node at `url` promises; `None` for one that has not reported that
-    /// it implements the streams of the contract.
-    pub(super) fn heartbeats_of(self, url: &str) -> Option<Duration> {
-        self.event_ids_of(url).filter(|has_ids| *has_ids).map(|_| HEARTBEAT)
+        self.client().find(url)
     }
 
     /// Returns the index of `node` in the list; `None` when it was removed.
     pub fn index_of(self, node: NodeId) -> Option<usize> {
-        self.service().driver.read(|core, _| core.index_of(node))
+        self.client().driver().read(|core, _| core.index_of(node))
     }
 
     /// Sets whether this page checks the nodes once a minute while it is hidden, for alerts. At most one tab should
     /// do so.
     pub fn watch_while_hidden(self, watch: bool) {
-        self.service().driver.command(|core, now| core.watch_while_hidden(watch, now));
+        self.client().driver().command(|core, now| core.watch_while_hidden(watch, now));
     }
+
     /// Simulates a failure of the node for this page only, for a time from [`Drill::SHORTEST`] to [`Drill::LONGEST`].
     ///
     /// # Errors
     /// Returns a [`DrillError`] if the drill was not started. Nothing has changed then.
     pub fn begin_drill(self, index: usize, kind: DrillKind, length: Duration) -> Result<Drill, DrillError> {
-        if !(Drill::SHORTEST..=Drill::LONGEST).contains(&length) {
-            return Err(DrillError::Length { asked: length });
-        }
-        let service = self.service();
-        let began = self.now();
-        let nodes = self.snapshot().nodes;
-        let node = nodes.get(index).ok_or(DrillError::OutOfRange { index, nodes: nodes.len() })?;
-        let drilled = service.driver.drills().active(began);
-        let is_drilled = drilled.iter().any(|drill| drill.url == node.url);
-        if !node.state.usable() && !is_drilled {
-            return Err(DrillError::Failed);
-        }
-        let well = |url: &str| !drilled.iter().any(|drill| *drill.url == *url);
-        let can_serve =
-            |other: &&NodeSnapshot| other.url != node.url && other.state.usable() && !other.foreign && well(&other.url);
-        if nodes.iter().find(can_serve).is_none() {
-            return Err(DrillError::NoOther);
-        }
-        let drill = Drill { url: Arc::clone(&node.url), kind, began, until: began + length };
-        let listed = nodes.iter().map(|node| Arc::clone(&node.url));
-        service.driver.change_drills(|drills| drills.begin(drill.clone(), listed));
-        Ok(drill)
+        self.client().begin_drill(index, kind, length)
     }
 
     /// Ends the drill of the node at `url`, so that requests reach it again.
     pub fn end_drill(self, url: &str) {
-        self.service().driver.change_drills(|drills| drills.end(url, self.now()));
+        self.client().end_drill(url);
     }
 
     /// Returns the last drill of the node at `url`, with its effect on calls so far.
     pub fn last_drill(self, url: &str) -> Option<(Drill, DrillImpact)> {
-        self.service().driver.drills().last(url)
+        self.client().last_drill(url)
     }
 
     /// Returns the position in the list of the node that calls itself `id`, as text. Nodes use their own ids for each
     /// other, which differ from the positions when the list was reordered. Without any health report that names an id,
     /// the ids are taken for positions.
     pub fn position_of_id(self, id: &str) -> String {
-        self.service().driver.read(|core, _| match core.reported_ids().position(|own| own == Some(id)) {
+        self.client().driver().read(|core, _| match core.reported_ids().position(|own| own == Some(id)) {
             Some(index) => index.to_string(),
             None if core.reported_ids().flatten().next().is_some() => format!("id {id}"),
             None => id.to_owned(),
@@ -204,11 +125,11 @@ impl ApiService {
     /// intervals.
     pub fn has_effects_of_drills(self) -> bool {
         const RECOVERY: Duration = Duration::from_secs(45);
-        self.service().driver.drills().is_recent(self.now(), RECOVERY)
+        self.client().driver().drills().is_recent(self.now(), RECOVERY)
     }
 
     /// Returns the active drills, in the order in which they began.
     pub fn drills(self) -> Vec<Drill> {
-        self.service().driver.drills().active(self.now())
+        self.client().drills()
     }
 }

@@ -20,7 +20,7 @@ impl ApiService {
     /// Requests the departures, if the nodes report features of the contract, in which they are public. Another backend
     /// may refuse everything before a login, in a way that a browser cannot tell from a failure.
     pub async fn prefetch_vehicles(self) {
-        let features = self.service().driver.read(|core, _| core.features());
+        let features = self.client().driver().read(|core, _| core.features());
         if features.unwrap_or_default() == Features::default() {
             return;
         }

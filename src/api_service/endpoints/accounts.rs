@@ -35,7 +35,7 @@ const PASSWORD: &str = "/api/auth/password";
 impl ApiService {
     /// Returns whether the nodes let users change their own account.
     pub fn offers_accounts(self) -> bool {
-        self.service().driver.read(|core, _| core.features()).is_some_and(|features| features.account)
+        self.client().driver().read(|core, _| core.features()).is_some_and(|features| features.account)
     }
 
     pub fn own_account(self) -> Call<OwnAccount> {

@@ -169,7 +169,7 @@ impl ApiService {
         // Repeating the request is harmless: the node answers that it already leads or is already a candidate.
         let request = ApiRequest::write(Method::Post, "/api/cluster/elect", None, Repeat::Harmless);
         let base = base_of(self, index)?;
-        let answered = self.service().driver.send_to(&base, &request, ELECT_LIMIT).await;
+        let answered = self.client().driver().send_to(&base, &request, ELECT_LIMIT).await;
         read(answered.and_then(Result::ok), &request.path)
     }
 
@@ -190,7 +190,7 @@ impl ApiService {
         let request = ApiRequest::read(format!("/api/metrics/raft/current?question={question}"), access);
         let base = base_of(self, index)?;
         let asked = self.now();
-        let answered = self.service().driver.send_to(&base, &request, CLOCK_LIMIT).await;
+        let answered = self.client().driver().send_to(&base, &request, CLOCK_LIMIT).await;
         let took = self.now().since(asked);
         let response = answered.and_then(Result::ok);
         if response.as_ref().is_some_and(answer::stands_in_for_node) {
@@ -211,14 +211,12 @@ impl ApiService {
 
 /// Returns the base URL of the node at `index`.
 fn base_of(api: ApiService, index: usize) -> Result<String, ApiError> {
-    let driver = &api.service().driver;
-    let base = driver.read(|core, now| core.snapshot(now).nodes.get(index).map(|node| node.url.to_string()));
-    base.ok_or(ApiError::Cancelled)
+    api.snapshot().nodes.get(index).map(|node| node.url.to_string()).ok_or(ApiError::Cancelled)
 }
 
 async fn ask_node<T: DeserializeOwned>(api: ApiService, index: usize, path: &str) -> Result<NodeAnswer<T>, ApiError> {
     let base = base_of(api, index)?;
-    let answered = api.service().driver.ask(&base, path).await;
+    let answered = api.client().driver().ask(&base, path).await;
     read(answered.and_then(Result::ok).filter(|response| !answer::stands_in_for_node(response)), path)
 }
 

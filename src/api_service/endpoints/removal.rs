@@ -33,7 +33,7 @@ impl ApiService {
         if let Err(error) = result {
             return self.removed_despite(error, is_listed).await;
         }
-        let caller = self.service().driver.caller();
+        let caller = self.client().driver().caller();
         // If the item is not listed, or if that cannot be verified, the answer is accepted.
         let gone = self.is_gone_from_the_list(is_listed).await;
         self.concerns(&caller)?;
@@ -50,7 +50,7 @@ impl ApiService {
         error: ApiError,
         is_listed: impl AsyncFn() -> Option<bool>,
     ) -> Result<Removal, ApiError> {
-        let caller = self.service().driver.caller();
+        let caller = self.client().driver().caller();
         let removal = match &error {
             error if error.is_gone() => Removal::GoneBefore,
             ApiError::Refused { status: 404, code: None, .. } => Removal::GoneBefore,
@@ -70,12 +70,12 @@ impl ApiService {
 
     /// Returns [`ApiError::Cancelled`] if `caller` has signed out, because the result concerns nobody else.
     fn concerns(self, caller: &Caller) -> Result<(), ApiError> {
-        if is_for(&self.service().driver.caller(), caller, false) { Ok(()) } else { Err(ApiError::Cancelled) }
+        if is_for(&self.client().driver().caller(), caller, false) { Ok(()) } else { Err(ApiError::Cancelled) }
     }
 
     async fn is_gone_from_the_list(self, is_listed: impl AsyncFn() -> Option<bool>) -> bool {
         for pause in PAUSES {
-            self.service().driver.sleep(pause).await;
+            self.client().driver().sleep(pause).await;
             if is_listed().await != Some(true) {
                 return true;
             }

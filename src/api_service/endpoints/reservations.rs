@@ -155,7 +155,7 @@ impl ApiService {
         let is_it = |made: &Reservation| made.is_of(&wanted.vehicle_id, &wanted.seat_id) && made.holds();
         let mut found = Ok(None);
         for pause in PAUSES {
-            self.service().driver.sleep(pause).await;
+            self.client().driver().sleep(pause).await;
             match self.reservations_of(&wanted.user_id).await {
                 Err(ApiError::Cancelled) => return Err(ApiError::Cancelled),
                 Err(error) => found = found.and(Err(error)),

@@ -122,18 +122,7 @@ impl<'de> Deserialize<'de> for Moment {
 
 /// Percent-encodes a component of a path or query.
 pub fn path_part(text: &str) -> String {
-    // A browser would resolve these, encoded or not, and request another path. With the space, no server finds them.
-    if matches!(text, "." | "..") {
-        return format!("{text}%20");
-    }
-    let mut escaped = String::with_capacity(text.len());
-    for byte in text.bytes() {
-        match byte {
-            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' => escaped.push(byte as char),
-            _ => escaped.push_str(&format!("%{byte:02X}")),
-        }
-    }
-    escaped
+    failover_client::path_segment(text)
 }
 
 #[cfg(test)]

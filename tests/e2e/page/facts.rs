@@ -1,4 +1,4 @@
-//! Tests the browser behaviour that the application relies on. `src/api_service/browser/mod.rs` lists further
+//! Tests the browser behaviour that the application relies on. `crates/failover-client/src/browser/mod.rs` lists further
 //! measurements that were made in this way.
 
 use std::sync::{Arc, Mutex, PoisonError};

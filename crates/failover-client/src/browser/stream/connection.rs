@@ -1,0 +1,190 @@
+//! One connection of an event stream: a request whose response does not end.
+
+use std::rc::Rc;
+
+use futures_util::future::{Either, select};
+use gloo_net::http::Response;
+use gloo_timers::future::TimeoutFuture;
+use wasm_bindgen::JsValue;
+use web_sys::{AbortController, ReadableStreamDefaultReader};
+
+use super::super::fetch::{self, AbortOnDrop};
+use crate::drill::DrillKind;
+use crate::stream_route::Head;
+use crate::transport::{Cache, Request};
+use crate::{Client, address, second_opinion};
+use failover::{Duration, OpenStream};
+
+/// How often a connection whose response headers have not arrived is examined. Some frameworks send them with the first
+/// event only.
+const EXAMINED_MS: u32 = 1_000;
+
+/// Why a connection was not established or has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Disconnection {
+    /// It could not be established in time.
+    Unreachable,
+    /// It broke off, or its heartbeats stopped: the node may have died.
+    Broken,
+    /// The response ended normally: the node shuts down, or a proxy limits the duration of connections.
+    Ended,
+    /// The node did not answer with a stream this time, or is known to be down.
+    Refused,
+    /// The node does not offer this stream.
+    NotOffered,
+}
+
+/// Reserves one of the few connections that a browser opens per origin, until it is dropped. The failover core sends
+/// correspondingly fewer requests to that origin.
+struct Socket {
+    client: Client,
+    /// Returned to the core on drop.
+    stream: Option<OpenStream>,
+}
+
+impl Socket {
+    fn taken(client: &Client, index: usize) -> Option<Self> {
+        let node = client.0.driver.read(|core, _| core.node_at(index))?;
+        let stream = client.0.driver.command(|core, _| core.stream_opened(node))?;
+        Some(Self { client: client.clone(), stream: Some(stream) })
+    }
+}
+
+impl Drop for Socket {
+    fn drop(&mut self) {
+        if let Some(stream) = self.stream.take() {
+            self.client.0.driver.command(|core, now| core.stream_closed(stream, now));
+        }
+    }
+}
+
+/// The next part of a connection.
+pub(super) enum Chunk {
+    Bytes(Vec<u8>),
+    Over(Disconnection),
+}
+
+/// A stream whose response headers have arrived. Dropping it closes the connection.
+pub(super) struct Connection {
+    reader: ReadableStreamDefaultReader,
+    // Both are held until the connection ends, however that happens.
+    _socket: Option<Socket>,
+    _guard: AbortOnDrop,
+}
+
+impl Connection {
+    /// Opens the stream at `path` on the node at `base`, which has this index in the list. Where the node supports
+    /// it, the stream continues after the event `last_id`. Until the response headers arrive, `keeps_waiting` is asked every
+    /// second, with the time waited so far, whether to wait for them.
+    ///
+    /// # Errors
+    /// Returns why there is no connection.
+    pub async fn open(
+        client: &Client,
+        index: usize,
+        base: &str,
+        path: &str,
+        last_id: Option<String>,
+        keeps_waiting: &dyn Fn(Duration) -> bool,
+    ) -> Result<Self, Disconnection> {
+        if client.0.driver.is_foreign(base) {
+            // The request may carry the user's identity, which another cluster must not receive.
+            return Err(Disconnection::Refused);
+        }
+        let socket = Socket::taken(client, index);
+        let guard = AbortOnDrop(AbortController::new().ok());
+        let sending = async {
+            match drilled(client, base) {
+                Some(DrillKind::Hung) => std::future::pending().await,
+                Some(DrillKind::Dead) => Err(Disconnection::Unreachable),
+                Some(DrillKind::Status500 | DrillKind::Status503) => Err(Disconnection::Refused),
+                Some(DrillKind::Slow) | None => {
+                    let sent =
+                        send_with_auth_fallback(client, address::at(base, path), last_id, guard.0.as_ref()).await;
+                    sent.map_err(|_| Disconnection::Unreachable)
+                }
+            }
+        };
+        let (began, mut sending) = (client.now(), Box::pin(sending));
+        let response = loop {
+            match select(sending, TimeoutFuture::new(EXAMINED_MS)).await {
+                Either::Left((response, _)) => break response?,
+                Either::Right((_, unanswered)) if keeps_waiting(client.now().since(began)) => sending = unanswered,
+                Either::Right(_) => return Err(Disconnection::Unreachable),
+            }
+        };
+        let kind = response.headers().get("Content-Type");
+        match Head::of(response.status(), kind.as_deref()) {
+            Head::Stream => {}
+            Head::NotNow => return Err(Disconnection::Refused),
+            Head::NotOffered => return Err(Disconnection::NotOffered),
+        }
+        let reader = response.body().and_then(|body| ReadableStreamDefaultReader::new(&body).ok());
+        let reader = reader.ok_or(Disconnection::NotOffered)?;
+        Ok(Self { reader, _socket: socket, _guard: guard })
+    }
+
+    /// Waits for the next bytes or the end of the connection.
+    pub async fn next(&self) -> Chunk {
+        match fetch::next_chunk(&self.reader).await {
+            Ok(Some(bytes)) => Chunk::Bytes(bytes.to_vec()),
+            Ok(None) => Chunk::Over(Disconnection::Ended),
+            Err(_) => Chunk::Over(Disconnection::Broken),
+        }
+    }
+}
+
+/// Sends the request for a stream, and repeats it with the user's token if it was refused without.
+async fn send_with_auth_fallback(
+    client: &Client,
+    url: String,
+    last_id: Option<String>,
+    controller: Option<&AbortController>,
+) -> Result<Response, JsValue> {
+    let has_token = client.0.driver.caller().is_some_and(|caller| caller.token.is_some());
+    let send = async |with_token| {
+        let carried = client.0.driver.standing_headers(with_token);
+        fetch::send(&request(url.clone(), last_id.clone(), carried), controller).await
+    };
+    let wanted = client.0.requires_identity.get();
+    let response = send(wanted).await?;
+    if wanted || !has_token || !second_opinion::is_refusal(response.status()) {
+        return Ok(response);
+    }
+    let response = send(true).await?;
+    client.0.requires_identity.set(!second_opinion::is_refusal(response.status()));
+    Ok(response)
+}
+
+/// Returns the kind of the present drill of the node at `base`, if any.
+fn drilled(client: &Client, base: &str) -> Option<DrillKind> {
+    client.0.driver.drills().of_request(base, client.now())
+}
+
+/// Returns whether the node at `base` takes part in a drill in which it sends nothing more.
+pub(super) fn is_silenced_by_drill(client: &Client, base: &str) -> bool {
+    matches!(
+        drilled(client, base),
+        Some(DrillKind::Dead | DrillKind::Hung | DrillKind::Status500 | DrillKind::Status503)
+    )
+}
+
+/// Returns why a drill of the node at `base` ends an open connection to it, if it does. A node that hangs keeps its
+/// connections.
+pub(super) fn broken_by_drill(client: &Client, base: &str) -> Option<Disconnection> {
+    match drilled(client, base)? {
+        DrillKind::Dead => Some(Disconnection::Broken),
+        DrillKind::Status500 | DrillKind::Status503 => Some(Disconnection::Ended),
+        DrillKind::Hung | DrillKind::Slow => None,
+    }
+}
+
+/// Without `last_id` and `carried` headers this is a simple request, which needs no CORS preflight that could hang.
+fn request(url: String, last_id: Option<String>, carried: Vec<(Rc<str>, Rc<str>)>) -> Request {
+    let simple = last_id.is_none() && carried.is_empty();
+    let mut headers = carried;
+    headers.push(("Accept".into(), "text/event-stream".into()));
+    headers.extend(last_id.map(|id| ("Last-Event-ID".into(), id.into())));
+    let cache = if simple { Cache::Bypassed } else { Cache::Allowed };
+    Request { headers, cache, ..Request::simple(url) }
+}

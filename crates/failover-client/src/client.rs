@@ -1,0 +1,125 @@
+//! The handle through which an application uses the cluster.
+
+use std::cell::{Cell, RefCell};
+use std::fmt;
+use std::rc::Rc;
+
+use failover::{ClusterSnapshot, Entry, Event, Failover, NodeId, Timestamp};
+
+use crate::driver::{Driver, Identity, Subscription};
+use crate::pending::PendingWrites;
+
+/// Returns a path that this user may always read.
+pub(crate) type SessionCheck = fn(&Identity) -> String;
+
+/// A client of one cluster, created by [`Client::builder`]. Clones refer to the same client. It checks the nodes for as
+/// long as the page is open, so a page creates one and shares it.
+///
+/// Nodes are named by their index in the list, counted from 0.
+#[derive(Clone)]
+pub struct Client(pub(crate) Rc<State>);
+
+pub(crate) struct State {
+    pub driver: Driver,
+    pub idempotency_keys: Option<bool>,
+    pub session_check: Option<SessionCheck>,
+    pub pending: RefCell<PendingWrites>,
+    /// The node that issued the present token, if known.
+    pub issuer: Cell<Option<NodeId>>,
+    /// Whether a node has accepted the present identity.
+    pub identity_was_accepted: Cell<bool>,
+    /// Whether these nodes serve public data only to those who say who they are.
+    pub requires_identity: Cell<bool>,
+}
+
+impl Client {
+    pub(crate) fn new(driver: Driver, idempotency_keys: Option<bool>, session_check: Option<SessionCheck>) -> Self {
+        Self(Rc::new(State {
+            driver,
+            idempotency_keys,
+            session_check,
+            pending: RefCell::default(),
+            issuer: Cell::new(None),
+            identity_was_accepted: Cell::new(false),
+            requires_identity: Cell::new(false),
+        }))
+    }
+
+    /// Starts the first health checks, which otherwise start with the first call. Later ones follow by themselves.
+    pub fn start_checks(&self) {
+        self.0.driver.event(Event::Tick);
+    }
+
+    /// Returns the state of every node and of the cluster, without sending a health check.
+    pub fn snapshot(&self) -> ClusterSnapshot {
+        self.0.driver.read(Failover::snapshot)
+    }
+
+    /// Calls `listener` after every change that a snapshot or the journal shows, until the returned subscription is
+    /// dropped.
+    pub fn on_change(&self, listener: impl Fn() + 'static) -> Subscription {
+        self.0.driver.on_change(listener)
+    }
+
+    /// Returns the events with a sequence number of at least `sequence`, oldest first. Events that were dropped are
+    /// missing.
+    pub fn journal_since(&self, sequence: u64) -> Vec<Entry> {
+        self.0.driver.read(|core, _| core.journal_since(sequence).cloned().collect())
+    }
+
+    /// Returns the present time on the clock that snapshots use.
+    pub fn now(&self) -> Timestamp {
+        self.0.driver.now()
+    }
+
+    /// Returns the wall-clock time at `at`, in milliseconds since 1970.
+    pub fn wall_clock_ms(&self, at: Timestamp) -> f64 {
+        self.0.driver.wall_clock_ms(at)
+    }
+
+    /// Sets the identity for new calls, or `None` after logout. Calls in flight keep the identity with which they
+    /// were submitted.
+    pub fn set_identity(&self, identity: Option<Identity>) {
+        self.0.identity_was_accepted.set(false);
+        self.0.driver.identify(identity);
+    }
+
+    /// Returns whether a node has accepted the present identity for a call.
+    pub fn identity_was_accepted(&self) -> bool {
+        self.0.identity_was_accepted.get()
+    }
+
+    /// Reports that the page became visible or hidden.
+    #[doc(hidden)]
+    pub fn set_visible(&self, visible: bool) {
+        self.0.driver.event(Event::Visibility { visible });
+    }
+
+    /// Reports that the browser went online or offline, which the core uses only as a hint.
+    #[doc(hidden)]
+    pub fn set_online(&self, online: bool) {
+        self.0.driver.event(Event::Online { online });
+    }
+
+    /// Reports that an event stream from the node at `url` broke off or that its heartbeats stopped. Its last bytes
+    /// arrived at `heard`. The node becomes suspect and is checked immediately.
+    #[doc(hidden)]
+    pub fn stream_lost(&self, url: &str, heard: Timestamp) {
+        let node = self.0.driver.read(|core, _| core.find(url).and_then(|(index, ..)| core.node_at(index)));
+        if let Some(node) = node {
+            self.0.driver.event(Event::StreamLost { node, heard });
+        }
+    }
+
+    /// Returns the driver, which gives access to the whole failover core.
+    #[doc(hidden)]
+    pub fn driver(&self) -> &Driver {
+        &self.0.driver
+    }
+}
+
+impl fmt::Debug for Client {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Client").finish_non_exhaustive()
+    }
+}

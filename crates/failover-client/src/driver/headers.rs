@@ -1,0 +1,131 @@
+//! The headers of a request: the caller's identity, the idempotency key, the type of the body.
+
+use std::borrow::Cow;
+use std::rc::Rc;
+
+use crate::address::path_segment;
+use crate::extra_headers::ExtraHeaders;
+use crate::request::{Access, ApiRequest};
+use crate::transport::Method;
+
+/// The identity of the signed-in user. Its `Debug` output omits the token, to keep it out of logs.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Identity {
+    /// Distinguishes users: results and pending writes of one are never given to another.
+    pub user_id: String,
+    /// The role, as the nodes name it. It may be empty.
+    pub role: String,
+    /// Sent as `Authorization: Bearer …` with authenticated requests.
+    pub token: Option<String>,
+}
+
+impl Identity {
+    /// Returns the header with the token, if there is one.
+    pub(super) fn bearer(&self) -> Option<(Rc<str>, Rc<str>)> {
+        self.token.as_ref().map(|token| ("Authorization".into(), format!("Bearer {token}").into()))
+    }
+}
+
+impl std::fmt::Debug for Identity {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Identity").field("user_id", &self.user_id).field("role", &self.role).finish_non_exhaustive()
+    }
+}
+
+/// The headers that every request of this page carries in addition to its own.
+#[derive(Clone, Debug, Default)]
+pub struct HeaderRules {
+    /// Whether to send `X-User-Id` and `X-User-Role`, for the older backend. `None` sends them in sessions whose
+    /// login returned no token.
+    pub legacy_identity: Option<bool>,
+    /// Headers that the deployment requires on every request to a node.
+    pub extra: ExtraHeaders,
+}
+
+impl HeaderRules {
+    /// Returns `X-User-Id` and `X-User-Role` for `identity`, or nothing when the token is sufficient.
+    pub(super) fn caller(&self, identity: Option<&Identity>) -> Vec<(Rc<str>, Rc<str>)> {
+        let named = |identity: &&Identity| self.legacy_identity.unwrap_or(identity.token.is_none());
+        identity.filter(named).map_or_else(Vec::new, |identity| {
+            vec![
+                ("X-User-Id".into(), header_value(&identity.user_id).into()),
+                ("X-User-Role".into(), identity.role.as_str().into()),
+            ]
+        })
+    }
+
+    /// Returns the headers of `request` on behalf of `identity`: those of the call, followed by those of the service.
+    pub(super) fn headers(&self, request: &ApiRequest, identity: Option<&Identity>) -> Vec<(Rc<str>, Rc<str>)> {
+        let mut headers = request.headers.clone();
+        if request.body.is_some() {
+            headers.push(("Content-Type".into(), "application/json".into()));
+        }
+        headers.extend(identity.filter(|_| request.access == Access::Authenticated).and_then(Identity::bearer));
+        if let Some(key) = &request.idempotency_key {
+            headers.push(("Idempotency-Key".into(), Rc::from(&**key)));
+        }
+        if sends_identity(request) {
+            headers.extend(self.caller(identity));
+        }
+        headers.extend(self.extra.of_request());
+        headers
+    }
+}
+
+/// Returns whether the older backend needs to know the caller. It does for everything except a login or a
+/// registration, which have no user yet.
+fn sends_identity(request: &ApiRequest) -> bool {
+    match request.access {
+        Access::Authenticated => true,
+        Access::Public => request.method == Method::Get,
+        Access::Anonymous => false,
+    }
+}
+
+/// Returns `text` as a header value, percent-encoded if it contains characters that a browser would reject.
+fn header_value(text: &str) -> Cow<'_, str> {
+    if is_header_value(text) { text.into() } else { path_segment(text).into() }
+}
+
+/// Returns whether `text` is valid as a header value without encoding.
+pub fn is_header_value(text: &str) -> bool {
+    let is_held = |letter: char| matches!(letter, ' '..='~' | '\u{a0}'..='\u{ff}');
+    text.chars().all(is_held) && text.trim() == text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::request::Repeat;
+
+    fn names(legacy_identity: Option<bool>, token: Option<&str>, request: &ApiRequest) -> Vec<String> {
+        let identity = Identity { user_id: "u-7".into(), role: "USER".into(), token: token.map(str::to_owned) };
+        let headers = HeaderRules { legacy_identity, ..HeaderRules::default() }.headers(request, Some(&identity));
+        headers.iter().map(|(name, _)| name.to_string()).collect()
+    }
+
+    /// Regression test: a backend that issues no tokens rejected every request without the caller's identity,
+    /// including public reads. This caused a loop of logins and 401 responses.
+    #[test]
+    fn a_login_without_a_token_says_who_asks_with_every_call_unless_it_is_forbidden() {
+        let own = ApiRequest::read("/orders", Access::Authenticated);
+        let public = ApiRequest::read("/products", Access::Public);
+        let login = ApiRequest::write(Method::Post, "/api/auth/login", None, Repeat::Harmless).public();
+        let who = ["X-User-Id", "X-User-Role"];
+        for read in [&own, &public] {
+            assert_eq!(names(None, None, read), who);
+            assert_eq!(names(Some(false), None, read), [""; 0]);
+        }
+        assert_eq!(names(None, None, &login), [""; 0], "a login has no identity yet");
+        assert_eq!(names(None, Some("t"), &own), ["Authorization"]);
+        assert_eq!(names(None, Some("t"), &public), [""; 0]);
+        assert_eq!(names(Some(true), Some("t"), &own), ["Authorization", who[0], who[1]]);
+        assert_eq!(names(Some(true), Some("t"), &public), who, "public endpoints receive no token");
+    }
+
+    #[test]
+    fn a_header_holds_latin_letters_and_all_else_is_percent_encoded() {
+        assert_eq!(["u-7", "José", "a b"].map(header_value), ["u-7", "José", "a b"]);
+        assert_eq!(["Łukasz", "a\nb", " a"].map(header_value), ["%C5%81ukasz", "a%0Ab", "%20a"]);
+    }
+}

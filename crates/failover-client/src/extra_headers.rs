@@ -1,0 +1,195 @@
+//! Request headers that a deployment requires, such as the API key of a gateway in front of the nodes. They are sent
+//! with every request to a node, including streams and health checks.
+
+use std::fmt;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use crate::driver::is_header_value;
+
+/// The names and values of the headers. `Debug` shows only the names, because a value may be a secret that must not
+/// appear in logs and exports.
+#[derive(Clone, Default, PartialEq, Eq)]
+pub struct ExtraHeaders(Arc<[(Arc<str>, Arc<str>)]>);
+
+impl fmt::Debug for ExtraHeaders {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_list().entries(self.0.iter().map(|(name, _)| name)).finish()
+    }
+}
+
+/// Why a header is not allowed here.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HeaderProblem {
+    /// The name is empty or contains an invalid character.
+    Name,
+    /// Browsers do not let pages set this header.
+    Forbidden,
+    /// The application sets this header itself.
+    Own,
+    /// Another header has the same name, regardless of case.
+    Twice,
+    /// The value is empty or too long, begins or ends with a space, or contains an invalid character.
+    Value,
+}
+
+impl HeaderProblem {
+    /// Returns the reason in English.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Name => "this is not a valid header name",
+            Self::Forbidden => "browsers forbid it in requests from pages",
+            Self::Own => "the application sets it itself",
+            Self::Twice => "this name appears twice",
+            Self::Value => "its value is empty, too long, or contains an invalid character",
+        }
+    }
+}
+
+impl fmt::Display for HeaderProblem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
+impl std::error::Error for HeaderProblem {}
+
+/// Maximum length of a value in characters. A longer one is assumed to be a mistake.
+const MAX_CHARS: usize = 4_096;
+
+/// Headers that the Fetch standard does not let pages set, in addition to names that begin with `proxy-` or `sec-`,
+/// and headers that would change the meaning of a call on its way.
+const FORBIDDEN: [&str; 26] = [
+    "accept-charset",
+    "accept-encoding",
+    "access-control-request-headers",
+    "access-control-request-method",
+    "access-control-request-private-network",
+    "connection",
+    "content-length",
+    "cookie",
+    "cookie2",
+    "date",
+    "dnt",
+    "expect",
+    "host",
+    "keep-alive",
+    "origin",
+    "referer",
+    "set-cookie",
+    "te",
+    "trailer",
+    "transfer-encoding",
+    "upgrade",
+    "user-agent",
+    "via",
+    "x-http-method",
+    "x-http-method-override",
+    "x-method-override",
+];
+
+/// Headers that the application sets itself on some calls.
+const OWN: [&str; 10] = [
+    "accept",
+    "authorization",
+    "cache-control",
+    "content-type",
+    "idempotency-key",
+    "last-event-id",
+    "pragma",
+    "x-raft-min-index",
+    "x-user-id",
+    "x-user-role",
+];
+
+impl ExtraHeaders {
+    /// Validates pairs of a name and a value.
+    ///
+    /// # Errors
+    /// Returns the name of each rejected header with the reason.
+    pub fn new(headers: impl IntoIterator<Item = (String, String)>) -> Result<Self, Vec<(String, HeaderProblem)>> {
+        let (mut taken, mut problems) = (Vec::<(Arc<str>, Arc<str>)>::new(), Vec::new());
+        for (name, value) in headers {
+            let twice = taken.iter().any(|(known, _)| known.eq_ignore_ascii_case(&name));
+            match problem_of(&name, &value).or_else(|| twice.then_some(HeaderProblem::Twice)) {
+                Some(problem) => problems.push((name, problem)),
+                None => taken.push((name.into(), value.into())),
+            }
+        }
+        if problems.is_empty() { Ok(Self(taken.into())) } else { Err(problems) }
+    }
+
+    /// Returns whether there is no header.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns the headers in the form that a request needs.
+    pub(crate) fn of_request(&self) -> impl Iterator<Item = (Rc<str>, Rc<str>)> {
+        self.0.iter().map(|(name, value)| (Rc::from(&**name), Rc::from(&**value)))
+    }
+}
+
+fn problem_of(name: &str, value: &str) -> Option<HeaderProblem> {
+    // The characters of an HTTP token.
+    let is_letter = |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
+    if name.is_empty() || !name.bytes().all(is_letter) {
+        return Some(HeaderProblem::Name);
+    }
+    let lower = name.to_ascii_lowercase();
+    if FORBIDDEN.contains(&&*lower) || lower.starts_with("proxy-") || lower.starts_with("sec-") {
+        return Some(HeaderProblem::Forbidden);
+    }
+    if OWN.contains(&&*lower) {
+        return Some(HeaderProblem::Own);
+    }
+    let is_value = !value.is_empty() && value.len() <= MAX_CHARS && is_header_value(value);
+    (!is_value).then_some(HeaderProblem::Value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn made(headers: &[(&str, &str)]) -> Result<ExtraHeaders, Vec<(String, HeaderProblem)>> {
+        ExtraHeaders::new(headers.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())))
+    }
+
+    #[test]
+    fn names_that_browsers_keep_or_that_the_application_sets_are_refused_in_any_case() {
+        use HeaderProblem::{Forbidden, Name, Own};
+        let cases = [
+            ("Cookie", Forbidden),
+            ("SEC-Fetch-Mode", Forbidden),
+            ("proxy-authorization", Forbidden),
+            ("X-HTTP-Method-Override", Forbidden),
+            ("AUTHORIZATION", Own),
+            ("x-user-id", Own),
+            ("Idempotency-Key", Own),
+            ("X Key", Name),
+            ("X-Clé", Name),
+            ("X:Key", Name),
+            ("", Name),
+        ];
+        for (name, problem) in cases {
+            assert_eq!(made(&[(name, "v")]), Err(vec![(name.to_owned(), problem)]), "{name}");
+        }
+        assert!(made(&[("X-Api-Key", "k-1"), ("x-tenant", "Société")]).is_ok());
+    }
+
+    #[test]
+    fn a_value_that_no_header_holds_and_a_name_that_comes_twice_are_refused_and_all_is_said_at_once() {
+        for value in ["", " a", "a\nb", "a\u{0}", "ł", &"x".repeat(4_097)] {
+            assert_eq!(made(&[("X-Key", value)]), Err(vec![("X-Key".to_owned(), HeaderProblem::Value)]), "{value:?}");
+        }
+        let found = made(&[("X-Key", "a"), ("x-key", "b"), ("Host", "c")]);
+        let expected = vec![("x-key".to_owned(), HeaderProblem::Twice), ("Host".to_owned(), HeaderProblem::Forbidden)];
+        assert_eq!(found, Err(expected));
+    }
+
+    #[test]
+    fn what_is_printed_of_them_holds_no_value() {
+        let headers = made(&[("X-Api-Key", "secret")]).unwrap_or_default();
+        assert_eq!(format!("{headers:?}"), r#"["X-Api-Key"]"#);
+    }
+}

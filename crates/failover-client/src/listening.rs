@@ -1,0 +1,162 @@
+//! The state of an open event stream, derived from the data received and from the time without any.
+
+use crate::sse::{self, HEARTBEAT, Item, Parser, Silence, SseEvent};
+use failover::{Duration, Timestamp};
+
+/// The interval at which an open stream is checked.
+const WATCH: Duration = Duration::from_secs(1);
+
+/// A timer that fires later than this was delayed together with the whole page, which slept or was busy. The silence
+/// in that time is not conclusive.
+const LATE: Duration = Duration::from_secs(2);
+
+/// The longest interval between heartbeats that is expected. Whoever sends them less often relies on something else.
+const MAX_HEARTBEAT: Duration = Duration::from_secs(30);
+
+/// The state of one open stream.
+#[derive(Debug)]
+pub struct Listening {
+    parser: Parser,
+    last_heard: Timestamp,
+    /// The start of the present silence, excluding time for which the node is not to blame.
+    silent_since: Timestamp,
+    /// The interval between heartbeats that the node promises.
+    promised: Option<Duration>,
+    last_heartbeat: Option<Timestamp>,
+    /// The interval between heartbeats, once it is known.
+    interval: Option<Duration>,
+    received: bool,
+}
+
+impl Listening {
+    /// Creates the state of a stream that was opened at `now`. The interval between heartbeats is measured, unless the
+    /// node has `promised` one.
+    pub fn new(now: Timestamp, promised: Option<Duration>) -> Self {
+        Self {
+            parser: Parser::default(),
+            last_heard: now,
+            silent_since: now,
+            promised,
+            last_heartbeat: None,
+            interval: None,
+            received: false,
+        }
+    }
+
+    /// Processes received bytes and returns the events that they complete.
+    pub fn feed(&mut self, bytes: &[u8], now: Timestamp) -> Vec<SseEvent> {
+        // A silence that ended by itself was normal.
+        self.interval = self.interval.map(|interval| interval.max(now.since(self.silent_since)));
+        (self.last_heard, self.silent_since, self.received) = (now, now, true);
+        let mut events = Vec::new();
+        for item in self.parser.feed(bytes) {
+            match item {
+                Item::Event(event) => events.push(event),
+                Item::Heartbeat => self.heartbeat(now),
+            }
+        }
+        events
+    }
+
+    /// Derives the interval from the shortest time between two heartbeats, because events may take the place of one.
+    fn heartbeat(&mut self, now: Timestamp) {
+        let before = self.last_heartbeat.replace(now);
+        // Several that arrive together were held back on their way.
+        let measured = before.map(|before| now.since(before)).filter(|between| *between >= WATCH);
+        let measured = measured.map(|between| between.clamp(HEARTBEAT, MAX_HEARTBEAT));
+        self.interval = self.interval.or(self.promised).into_iter().chain(measured).min();
+    }
+
+    /// Returns how long to wait for more bytes before calling [`Listening::woken`].
+    pub fn wait(&self, now: Timestamp) -> Duration {
+        let until_silence =
+            self.interval.map(|interval| (self.silent_since + sse::suspicious_after(interval)).since(now));
+        until_silence.filter(|until| *until > Duration::ZERO).map_or(WATCH, |until| WATCH.min(until))
+    }
+
+    /// Handles the end of a wait in which nothing was received. The wait began at `began` and was to last `wait`.
+    pub fn woken(&mut self, began: Timestamp, wait: Duration, now: Timestamp) {
+        if now.since(began + wait) > LATE {
+            self.silent_since = now;
+        }
+    }
+
+    /// Returns what the present silence means.
+    pub fn silence(&self, now: Timestamp) -> Silence {
+        sse::silence(now.since(self.silent_since), self.interval)
+    }
+
+    /// Returns when the last bytes were received, or when the stream was opened if there were none.
+    pub fn last_heard(&self) -> Timestamp {
+        self.last_heard
+    }
+
+    /// Returns whether anything was received, including heartbeats.
+    pub fn received(&self) -> bool {
+        self.received
+    }
+
+    /// Returns the position in the stream: the id of the last event, including events without data.
+    pub fn position(&self) -> Option<&str> {
+        self.parser.position()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const BEAT: &[u8] = b": heartbeat\n\n";
+
+    fn at(ms: u64) -> Timestamp {
+        Timestamp::from_millis(ms)
+    }
+
+    #[test]
+    fn a_stream_with_heartbeats_is_suspicious_once_it_was_silent_for_1_2_of_them() {
+        let mut listening = Listening::new(at(0), Some(HEARTBEAT));
+        assert_eq!(listening.silence(at(60_000)), Silence::No, "the stream may have no heartbeats");
+        assert!(listening.feed(BEAT, at(1_000)).is_empty());
+        assert_eq!(listening.silence(at(6_999)), Silence::No);
+        assert_eq!(listening.silence(at(7_000)), Silence::Suspicious);
+        listening.feed(b"data: 1\n\n", at(7_001));
+        assert_eq!(listening.silence(at(7_001)), Silence::No);
+        assert_eq!(listening.last_heard(), at(7_001));
+    }
+
+    /// Regression test: a node whose framework sends a comment every 15 seconds was suspected before each of them.
+    #[test]
+    fn the_interval_between_heartbeats_is_learned_where_none_is_promised() {
+        let mut listening = Listening::new(at(0), None);
+        listening.feed(BEAT, at(1_000));
+        assert_eq!(listening.silence(at(15_999)), Silence::No, "one heartbeat has no interval");
+        listening.feed(BEAT, at(16_000));
+        assert_eq!(listening.silence(at(33_999)), Silence::No);
+        assert_eq!(listening.silence(at(34_000)), Silence::Suspicious);
+        listening.feed(b"data: 1\n\n", at(36_000));
+        assert_eq!(listening.silence(at(55_999)), Silence::No, "20 seconds of silence were normal before");
+        listening.feed(BEAT, at(41_000));
+        listening.feed(BEAT, at(46_000));
+        assert_eq!(listening.silence(at(52_000)), Silence::Suspicious, "there is one every 5 seconds now");
+    }
+
+    #[test]
+    fn the_last_wait_ends_when_silence_begins_to_mean_something() {
+        let mut listening = Listening::new(at(0), Some(HEARTBEAT));
+        listening.feed(BEAT, at(0));
+        assert_eq!(listening.wait(at(0)), Duration::from_secs(1));
+        assert_eq!(listening.wait(at(5_400)), Duration::from_millis(600));
+        assert_eq!(listening.wait(at(6_000)), Duration::from_secs(1), "the silence is already suspicious");
+    }
+
+    #[test]
+    fn a_page_that_slept_hears_no_silence_in_that() {
+        let mut listening = Listening::new(at(0), Some(HEARTBEAT));
+        listening.feed(BEAT, at(0));
+        listening.woken(at(0), Duration::from_secs(1), at(60_000));
+        assert_eq!(listening.silence(at(60_000)), Silence::No);
+        assert_eq!(listening.last_heard(), at(0), "waking up does not count as received data");
+        listening.woken(at(65_000), Duration::from_secs(1), at(66_001));
+        assert_eq!(listening.silence(at(66_001)), Silence::Suspicious);
+    }
+}

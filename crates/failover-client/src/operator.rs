@@ -1,0 +1,157 @@
+//! The operator's controls, and the failover core's assessment of the nodes.
+
+use std::sync::Arc;
+
+use crate::Client;
+use crate::drill::{Drill, DrillError, DrillImpact, DrillKind};
+use crate::sse::HEARTBEAT;
+use failover::{
+    Candidate, Check, Duration, Failover, NodeSnapshot, NodeState, NodeUrl, Policy, SwitchError, Target, Timestamp,
+    TooSoon,
+};
+
+impl Client {
+    /// Makes the node the preferred one, starting with the next request.
+    pub fn switch_to_node(&self, index: usize) -> Result<(), SwitchError> {
+        self.0.driver.command(|core, now| core.switch_to_node(index, now))
+    }
+
+    /// Returns to the automatic choice of the node.
+    pub fn clear_preference(&self) {
+        self.0.driver.command(Failover::clear_preference);
+    }
+
+    /// Sends every request to this node and to no other, for diagnosis. Ends after ten minutes, with
+    /// [`Client::unpin`], when the operator chooses a node, or with a reload.
+    pub fn pin_node(&self, index: usize) -> Result<(), SwitchError> {
+        self.0.driver.command(|core, now| core.require_node(index, now))
+    }
+
+    /// Ends the pinning: requests may go to every node again.
+    pub fn unpin(&self) {
+        self.0.driver.command(Failover::clear_requirement);
+    }
+
+    /// Replaces the list of nodes. Nodes that remain keep their state, new ones are checked, and requests in flight
+    /// to removed ones are allowed to finish.
+    pub fn set_nodes(&self, nodes: &[NodeUrl]) {
+        self.0.requires_identity.set(false);
+        self.0.driver.command(|core, now| core.set_nodes(nodes, now));
+    }
+
+    /// Replaces the policy, which takes effect with the next request and the next health check.
+    pub fn set_policy(&self, policy: Policy) {
+        self.0.driver.command(|core, now| core.set_policy(policy, now));
+    }
+
+    /// Returns where the next request would go, and why not to the other nodes.
+    pub fn explain(&self, target: Target) -> Vec<Candidate> {
+        self.0.driver.read(|core, now| core.explain(target, now))
+    }
+
+    /// Clears failures: failed nodes become suspect and are checked. Returns the number of affected nodes.
+    ///
+    /// # Errors
+    /// Returns [`TooSoon`] when the last reset was less than five seconds ago.
+    pub fn reset_failed_nodes(&self) -> Result<usize, TooSoon> {
+        self.0.driver.command(Failover::reset_failed_nodes)
+    }
+
+    /// Clears the failure of one node, which becomes suspect and is checked.
+    pub fn reset_node(&self, index: usize) -> Result<(), SwitchError> {
+        self.0.driver.command(|core, now| core.reset_node(index, now))
+    }
+
+    /// Marks the node as failed on behalf of a caller with better information, until its health checks succeed.
+    pub fn mark_node_as_failed(&self, index: usize) -> Result<(), SwitchError> {
+        self.0.driver.command(|core, now| core.mark_node_as_failed(index, now))
+    }
+
+    /// Returns the node that requests would move to; `None` when no other node is usable.
+    pub fn next_healthy_node(&self) -> Option<usize> {
+        self.0.driver.read(Failover::next_healthy_node)
+    }
+
+    /// Checks every node once, and resolves when all checks have ended. A check in flight counts as such.
+    pub async fn perform_health_check(&self) {
+        self.0.driver.command(Failover::ask_for_round);
+        let nodes: Vec<_> = self.0.driver.read(|core, _| (0..).map_while(|index| core.node_at(index)).collect());
+        self.0.driver.checks_of(nodes).await;
+    }
+
+    /// Checks one node and returns the result; `None` when the list was edited meanwhile.
+    pub async fn probe_node(&self, index: usize) -> Result<Option<Check>, SwitchError> {
+        let (node, nodes) = self.0.driver.read(|core, now| (core.node_at(index), core.snapshot(now).nodes.len()));
+        let node = node.ok_or(SwitchError::OutOfRange { index, nodes })?;
+        self.0.driver.command(|core, now| core.ask_for_probe_of(index, now));
+        Ok(self.0.driver.checks_of([node]).await)
+    }
+
+    /// Returns the index of the node at `url`, its state, and when it entered that state.
+    pub fn find(&self, url: &str) -> Option<(usize, NodeState, Timestamp)> {
+        self.0.driver.read(|core, _| core.find(url))
+    }
+
+    /// Returns whether the node at `url` has reported its features and event ids are not among them.
+    pub(crate) fn gives_no_event_ids(&self, url: &str) -> bool {
+        self.event_ids_of(url) == Some(false)
+    }
+
+    /// Returns whether the events of the node at `url` have ids; `None` if it has not reported its features.
+    fn event_ids_of(&self, url: &str) -> Option<bool> {
+        let features = |core: &Failover| {
+            let (index, ..) = core.find(url)?;
+            core.reported_features_of(core.node_at(index)?)
+        };
+        self.0.driver.read(|core, _| features(core)).map(|features| features.event_id)
+    }
+
+    /// Returns the interval between heartbeats that the node at `url` promises; `None` for one that has not reported that
+    /// it implements the streams of the contract.
+    pub(crate) fn heartbeats_of(&self, url: &str) -> Option<Duration> {
+        self.event_ids_of(url).filter(|has_ids| *has_ids).map(|_| HEARTBEAT)
+    }
+
+    /// Simulates a failure of the node for this page only, for a time from [`Drill::SHORTEST`] to [`Drill::LONGEST`].
+    ///
+    /// # Errors
+    /// Returns a [`DrillError`] if the drill was not started. Nothing has changed then.
+    pub fn begin_drill(&self, index: usize, kind: DrillKind, length: Duration) -> Result<Drill, DrillError> {
+        if !(Drill::SHORTEST..=Drill::LONGEST).contains(&length) {
+            return Err(DrillError::Length { asked: length });
+        }
+        let began = self.now();
+        let nodes = self.snapshot().nodes;
+        let node = nodes.get(index).ok_or(DrillError::OutOfRange { index, nodes: nodes.len() })?;
+        let drilled = self.0.driver.drills().active(began);
+        let is_drilled = drilled.iter().any(|drill| drill.url == node.url);
+        if !node.state.usable() && !is_drilled {
+            return Err(DrillError::Failed);
+        }
+        let well = |url: &str| !drilled.iter().any(|drill| *drill.url == *url);
+        let can_serve =
+            |other: &&NodeSnapshot| other.url != node.url && other.state.usable() && !other.foreign && well(&other.url);
+        if nodes.iter().find(can_serve).is_none() {
+            return Err(DrillError::NoOther);
+        }
+        let drill = Drill { url: Arc::clone(&node.url), kind, began, until: began + length };
+        let listed = nodes.iter().map(|node| Arc::clone(&node.url));
+        self.0.driver.change_drills(|drills| drills.begin(drill.clone(), listed));
+        Ok(drill)
+    }
+
+    /// Ends the drill of the node at `url`, so that requests reach it again.
+    pub fn end_drill(&self, url: &str) {
+        self.0.driver.change_drills(|drills| drills.end(url, self.now()));
+    }
+
+    /// Returns the last drill of the node at `url`, with its effect on calls so far.
+    pub fn last_drill(&self, url: &str) -> Option<(Drill, DrillImpact)> {
+        self.0.driver.drills().last(url)
+    }
+
+    /// Returns the active drills, in the order in which they began.
+    pub fn drills(&self) -> Vec<Drill> {
+        self.0.driver.drills().active(self.now())
+    }
+}

@@ -1,0 +1,207 @@
+//! Selects the node on which a stream is opened, based on the results of earlier connections.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use crate::sse;
+use failover::{ClusterSnapshot, Duration, NodeState};
+
+/// A stream that has delivered nothing for this long is held back by a proxy, unless this is the case on all nodes: a
+/// node sends its first bytes immediately, and a heartbeat after five seconds.
+pub const FIRST_BYTE: Duration = Duration::from_secs(7);
+
+/// The limit for nodes that have not reported the feature `event-id`. Frameworks may send nothing before the first event or
+/// comment, and one comment every 15 seconds is what the HTML standard advises.
+const FIRST_BYTE_OF_FRAMEWORKS: Duration = Duration::from_secs(17);
+
+/// The time after which all nodes are asked again when none of them offers the stream. The cluster may be in the
+/// middle of a rolling upgrade.
+pub const ASKED_AGAIN: Duration = Duration::from_secs(60);
+
+/// The meaning of the response headers to a request for a stream.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Head {
+    /// The response is a stream.
+    Stream,
+    /// The node is temporarily unable to serve the stream.
+    NotNow,
+    /// The node does not offer this stream.
+    NotOffered,
+}
+
+impl Head {
+    pub fn of(status: u16, content_type: Option<&str>) -> Self {
+        match status {
+            200 if content_type.is_some_and(sse::is_event_stream) => Self::Stream,
+            408 | 425 | 429 | 500 | 502..=599 => Self::NotNow,
+            _ => Self::NotOffered,
+        }
+    }
+}
+
+/// What is known about the nodes with regard to one stream.
+#[derive(Debug, Default)]
+pub struct StreamRoute {
+    /// The node on which the last connection failed.
+    failed: Option<Arc<str>>,
+    /// Nodes that do not offer the stream.
+    without: BTreeSet<Arc<str>>,
+    /// Nodes on which the stream was opened but delivered nothing.
+    mute: BTreeSet<Arc<str>>,
+}
+
+impl StreamRoute {
+    /// Returns the node on which to open the stream: the node in use, otherwise the first usable one. If possible it
+    /// avoids the node where the stream has just failed and nodes that delivered nothing. Returns `None` when no node
+    /// of this cluster may offer the stream.
+    pub fn choose(&self, snapshot: &ClusterSnapshot) -> Option<usize> {
+        let all = || (0..snapshot.nodes.len()).filter(|index| self.may_have_it(snapshot, *index));
+        let current = snapshot.current.filter(|index| all().any(|known| known == *index));
+        let state = |index: &usize| snapshot.nodes[*index].state;
+        let usable = |index: &usize| state(index).usable();
+        let other = |index: &usize| {
+            let url = &*snapshot.nodes[*index].url;
+            self.failed.as_deref() != Some(url) && !self.mute.contains(url)
+        };
+        current
+            .filter(other)
+            .filter(usable)
+            .or_else(|| all().find(|index| other(index) && usable(index)))
+            .or_else(|| current.filter(usable))
+            .or_else(|| all().find(|index| other(index) && state(index) != NodeState::Failed))
+            .or(current)
+            .or_else(|| all().find(other))
+            .or_else(|| all().next())
+    }
+
+    fn may_have_it(&self, snapshot: &ClusterSnapshot, index: usize) -> bool {
+        let node = &snapshot.nodes[index];
+        !node.foreign && !self.without.contains(&*node.url)
+    }
+
+    /// Records that the connection to `url` broke off or could not be established.
+    pub fn failed_at(&mut self, url: Arc<str>) {
+        self.failed = Some(url);
+    }
+
+    /// Records that the node at `url` does not offer the stream.
+    pub fn not_offered_at(&mut self, url: Arc<str>) {
+        self.without.insert(url);
+    }
+
+    /// Returns whether no node of this cluster offers the stream.
+    pub fn nobody_offers_it(&self, snapshot: &ClusterSnapshot) -> bool {
+        let mut ours = snapshot.nodes.iter().filter(|node| !node.foreign).peekable();
+        ours.peek().is_some() && ours.all(|node| self.without.contains(&*node.url))
+    }
+
+    /// Allows every node to be asked for the stream again.
+    pub fn ask_all_again(&mut self) {
+        self.without.clear();
+    }
+
+    /// Returns whether a stream from `url` that has delivered nothing for `held` should move to another node. It
+    /// stays if every other node was just as silent, because nothing can be gained.
+    pub fn leaves_mute(&mut self, snapshot: &ClusterSnapshot, url: &Arc<str>, held: Duration) -> bool {
+        let node = snapshot.nodes.iter().find(|node| node.url == *url);
+        let follows_contract =
+            node.and_then(|node| node.health.as_ref()).is_some_and(|health| health.features.event_id);
+        if held < if follows_contract { FIRST_BYTE } else { FIRST_BYTE_OF_FRAMEWORKS } {
+            return false;
+        }
+        self.mute.insert(Arc::clone(url));
+        let speaks = |index: usize| {
+            let node = &snapshot.nodes[index];
+            self.may_have_it(snapshot, index) && node.state.usable() && !self.mute.contains(&*node.url)
+        };
+        (0..snapshot.nodes.len()).any(speaks)
+    }
+
+    /// Records that the node at `url` has sent data.
+    pub fn heard_from(&mut self, url: &str) {
+        self.mute.remove(url);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use failover::{Failover, Features, HealthReport, NodeUrl, Policy, Timestamp};
+
+    fn snapshot(urls: &[&'static str]) -> ClusterSnapshot {
+        let urls: Vec<NodeUrl> = urls.iter().map(|url| NodeUrl::from_normalized(*url)).collect();
+        Failover::new(&urls, Policy::default(), 1, Timestamp::ZERO).snapshot(Timestamp::ZERO)
+    }
+
+    fn after_failure_at(url: &str) -> StreamRoute {
+        StreamRoute { failed: Some(url.into()), ..StreamRoute::default() }
+    }
+
+    #[test]
+    fn a_stream_opens_on_the_node_in_use_and_not_where_it_just_failed() {
+        let mut snapshot = snapshot(&["http://a", "http://b", "http://c"]);
+        snapshot.current = Some(1);
+        let failed_at_b = after_failure_at("http://b");
+        assert_eq!(StreamRoute::default().choose(&snapshot), Some(1));
+        assert_eq!(failed_at_b.choose(&snapshot), Some(0));
+        snapshot.nodes[0].state = NodeState::Failed;
+        assert_eq!(failed_at_b.choose(&snapshot), Some(2));
+        snapshot.nodes[2].state = NodeState::Failed;
+        assert_eq!(failed_at_b.choose(&snapshot), Some(1), "the only usable node");
+        snapshot.nodes.clear();
+        assert_eq!(StreamRoute::default().choose(&snapshot), None);
+    }
+
+    #[test]
+    fn no_stream_opens_on_a_node_of_another_cluster_even_when_it_is_the_only_one_left() {
+        let mut snapshot = snapshot(&["http://a", "http://b"]);
+        snapshot.nodes[0].foreign = true;
+        assert_eq!(StreamRoute::default().choose(&snapshot), Some(1));
+        assert_eq!(after_failure_at("http://b").choose(&snapshot), Some(1));
+        snapshot.nodes[1].foreign = true;
+        assert_eq!(StreamRoute::default().choose(&snapshot), None);
+    }
+
+    /// Regression test: during a rolling upgrade, the first node without the stream ended it permanently.
+    #[test]
+    fn a_stream_is_not_offered_when_every_node_says_so_and_is_asked_for_again() {
+        let mut snapshot = snapshot(&["http://a", "http://b", "http://c"]);
+        snapshot.current = Some(0);
+        snapshot.nodes[2].foreign = true;
+        let mut route = StreamRoute::default();
+        assert!(!route.nobody_offers_it(&snapshot));
+        route.not_offered_at("http://a".into());
+        assert_eq!((route.choose(&snapshot), route.nobody_offers_it(&snapshot)), (Some(1), false));
+        route.failed_at("http://b".into());
+        assert_eq!(route.choose(&snapshot), Some(1), "a failed node may offer the stream");
+        route.not_offered_at("http://b".into());
+        assert_eq!((route.choose(&snapshot), route.nobody_offers_it(&snapshot)), (None, true));
+        route.ask_all_again();
+        assert_eq!((route.choose(&snapshot), route.nobody_offers_it(&snapshot)), (Some(0), false));
+    }
+
+    /// Regression test: a buffering proxy forwarded the headers, but no data.
+    #[test]
+    fn a_stream_that_brings_nothing_is_left_for_a_node_that_may_bring_something() {
+        let mut snapshot = snapshot(&["http://a", "http://b"]);
+        let [a, b]: [Arc<str>; 2] = ["http://a".into(), "http://b".into()];
+        snapshot.current = Some(0);
+        let mut route = StreamRoute::default();
+        assert!(!route.leaves_mute(&snapshot, &a, Duration::from_secs(15)), "a framework may send nothing before");
+        let features = Features { event_id: true, ..Features::default() };
+        snapshot
+            .nodes
+            .iter_mut()
+            .for_each(|node| node.health = Some(HealthReport { features, ..HealthReport::default() }));
+        assert!(!route.leaves_mute(&snapshot, &a, Duration::from_millis(6_999)));
+        assert!(route.leaves_mute(&snapshot, &a, FIRST_BYTE));
+        assert_eq!(route.choose(&snapshot), Some(1));
+        assert!(!route.leaves_mute(&snapshot, &b, FIRST_BYTE), "the other stream was silent too");
+        route.heard_from(&b);
+        assert_eq!(route.choose(&snapshot), Some(1));
+        route.heard_from(&a);
+        assert!(route.leaves_mute(&snapshot, &b, FIRST_BYTE), "the other node does send data");
+        snapshot.nodes[0].state = NodeState::Failed;
+        assert!(!route.leaves_mute(&snapshot, &b, FIRST_BYTE), "a failed node is no alternative");
+    }
+}
