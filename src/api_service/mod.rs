@@ -46,11 +46,11 @@ pub use failover_client::{
     Access, ApiError, ApiRequest, Call, Delivered, Drill, DrillError, DrillKind, Expected, ExtraHeaders, HeaderProblem,
     Identity, PendingWrite, Repeat, Subscription, WriteStore,
 };
+pub use site_config::Options;
 
 use endpoints::auth::UserRole;
 use endpoints::listed::{Unreadable, UnreadableLists};
 use endpoints::wire::path_part;
-use failover::{NodeUrl, Policy};
 use prefetch::Prefetched;
 use transport::{Runtime, Transport};
 
@@ -58,23 +58,6 @@ use transport::{Runtime, Transport};
 const HEALTH_PATH: &str = "/api/health";
 /// What is requested to find out whether the page's own origin can be reached: the smallest file that every deployment has.
 const ORIGIN_CHECK_PATH: &str = "/config.json";
-
-/// The options with which the service is created.
-#[derive(Clone, Debug)]
-pub struct Options {
-    /// The nodes in order of preference. If the list is empty, every call returns [`ApiError::NoNodes`].
-    pub nodes: Vec<NodeUrl>,
-    pub policy: Policy,
-    /// Whether to send `X-User-Id` and `X-User-Role`, for the older backend. `None` sends them in sessions whose
-    /// login returned no token.
-    pub legacy_identity_headers: Option<bool>,
-    /// Headers that the deployment requires on every request to a node.
-    pub headers: ExtraHeaders,
-    /// Whether writes carry an idempotency key. `None` sends one if the nodes report that they honour it.
-    pub idempotency_keys: Option<bool>,
-    /// The seed of every random choice of the failover core.
-    pub seed: u64,
-}
 
 struct Service {
     client: Client,

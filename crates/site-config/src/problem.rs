@@ -1,10 +1,40 @@
 //! The reasons why a configuration is rejected.
 
-use crate::api_service::HeaderProblem;
-use crate::api_service::address::UrlProblem;
-use crate::config::text::Fault;
+use crate::GatewayProblem;
+use crate::text::Fault;
+use failover_client::HeaderProblem;
+use failover_client::UrlProblem;
 
-/// An invalid value of the file, with the reason.
+/// Anything that is wrong in a file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Problem {
+    /// The application does not start with this.
+    Config(ConfigProblem),
+    GatewaysNotAList,
+    /// An entry of `gateways` is no origin. `index` counts from 0.
+    Gateway {
+        index: usize,
+        problem: GatewayProblem,
+    },
+    DuplicateGateway {
+        url: String,
+    },
+    NamesNotAnObject,
+    /// A key of `nodeNames` is not among the `nodes`.
+    NameOfNoNode {
+        node: String,
+    },
+    /// The name of this node is not a short text.
+    NotAName {
+        node: String,
+    },
+    DuplicateName {
+        name: String,
+    },
+}
+
+/// An invalid value with which the application does not start, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ConfigProblem {
     /// The file is not JSON.

@@ -4,11 +4,11 @@
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
 
-use super::problem::ConfigProblem;
-use super::read::Reader;
-use super::text::Fault;
-use super::{Config, HEALTH_CHECK_INTERVAL_MS, MONITOR_REFRESH_MS, REQUEST_TIMEOUT_MS};
-use crate::api_service::failover::{NodeUrl, Order};
+use crate::problem::ConfigProblem;
+use crate::read::Reader;
+use crate::text::Fault;
+use crate::{Config, HEALTH_CHECK_INTERVAL_MS, MONITOR_REFRESH_MS, REQUEST_TIMEOUT_MS};
+use failover::{NodeUrl, Order};
 
 /// The values that a text specifies. `None` means that a value is not specified.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -162,7 +162,7 @@ mod tests {
     use super::*;
 
     fn parsed(text: &str) -> Result<Config, Vec<ConfigProblem>> {
-        parse(text, true)
+        parse(text, crate::Environment::native(true))
     }
 
     #[test]

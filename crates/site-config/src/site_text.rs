@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use super::problem::ConfigProblem;
-use crate::api_service::lenient::described;
+use crate::problem::ConfigProblem;
+use failover_client::internal::lenient::described;
 
 /// A sentence in French and English.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,7 +16,7 @@ pub struct SiteText {
 
 impl SiteText {
     /// Reads a text for both languages, or `{"fr": "…", "en": "…"}`. An empty text is like none.
-    pub(super) fn read(field: &'static str, value: &Value) -> Result<Option<Self>, ConfigProblem> {
+    pub(crate) fn read(field: &'static str, value: &Value) -> Result<Option<Self>, ConfigProblem> {
         let refused = || ConfigProblem::NotASiteText { field, text: described(value) };
         let (fr, en) = match value {
             Value::Null => return Ok(None),

@@ -6,12 +6,11 @@ use std::sync::Arc;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::problem::ConfigProblem;
-use super::{Bounds, Changes, Config, DemoAccount, SiteText, SiteTexts};
-use crate::api_service::failover::{NodeUrl, Order};
-use crate::api_service::lenient::described;
-use crate::api_service::{ExtraHeaders, address};
-use crate::time::zone;
+use crate::problem::ConfigProblem;
+use crate::{Bounds, Changes, Config, DemoAccount, Environment, SiteText, SiteTexts};
+use failover::{NodeUrl, Order};
+use failover_client::internal::lenient::described;
+use failover_client::{ExtraHeaders, node_url};
 
 /// Maximum number of nodes. More are assumed to be a mistake in the file.
 const MAX_NODES: usize = 2_000;
@@ -29,14 +28,13 @@ struct FileOnly {
     time_zone: Value,
 }
 
-/// Parses the text of `/config.json`. `on_loopback` means that the page comes from the user's own machine, where a
-/// missing list of nodes stands for a development cluster.
+/// Parses the text of `/config.json`. It leaves the gateways and the names of nodes to [`Topology::read`](crate::Topology::read).
 ///
 /// # Errors
 /// Returns every invalid value with the reason.
-pub fn parse(text: &str, on_loopback: bool) -> Result<Config, Vec<ConfigProblem>> {
+pub fn parse(text: &str, environment: Environment) -> Result<Config, Vec<ConfigProblem>> {
     let (changes, mut problems) = Changes::read(text);
-    if changes.nodes.is_none() && problems.is_empty() && !on_loopback {
+    if changes.nodes.is_none() && problems.is_empty() && !environment.on_loopback {
         problems.push(ConfigProblem::NodesMissing);
     }
     // A text that is not JSON has been reported above.
@@ -45,7 +43,7 @@ pub fn parse(text: &str, on_loopback: bool) -> Result<Config, Vec<ConfigProblem>
         problems.push(problem);
         None
     });
-    let time_zone = time_zone(only.time_zone).unwrap_or_else(|problem| {
+    let time_zone = time_zone(only.time_zone, environment).unwrap_or_else(|problem| {
         problems.push(problem);
         None
     });
@@ -123,10 +121,10 @@ fn currency(value: Value) -> Result<Option<Arc<str>>, ConfigProblem> {
 }
 
 /// Parses the time zone. An invalid one is an error, because everybody would read other times than those that are meant.
-fn time_zone(value: Value) -> Result<Option<Arc<str>>, ConfigProblem> {
+fn time_zone(value: Value, environment: Environment) -> Result<Option<Arc<str>>, ConfigProblem> {
     match value {
         Value::Null => Ok(None),
-        Value::String(name) if zone::is_known(&name) => Ok(Some(name.into())),
+        Value::String(name) if (environment.is_time_zone)(&name) => Ok(Some(name.into())),
         Value::String(text) => Err(ConfigProblem::NotATimeZone { text }),
         other => Err(ConfigProblem::NotATimeZone { text: described(&other) }),
     }
@@ -150,8 +148,8 @@ fn demo_accounts(value: Value) -> Vec<DemoAccount> {
 /// Validates the values of a file and collects the reasons for rejected ones. `None` stands for a value that is not
 /// specified.
 #[derive(Default)]
-pub(super) struct Reader {
-    pub(super) problems: Vec<ConfigProblem>,
+pub(crate) struct Reader {
+    pub(crate) problems: Vec<ConfigProblem>,
 }
 
 impl Reader {
@@ -160,7 +158,7 @@ impl Reader {
         None
     }
 
-    pub(super) fn nodes(&mut self, value: Option<Value>) -> Option<Vec<NodeUrl>> {
+    pub(crate) fn nodes(&mut self, value: Option<Value>) -> Option<Vec<NodeUrl>> {
         let entries = match value? {
             Value::Array(entries) if entries.is_empty() => return self.refuse(ConfigProblem::NoNodes),
             Value::Array(entries) if entries.len() > MAX_NODES => {
@@ -178,7 +176,7 @@ impl Reader {
                 self.problems.push(ConfigProblem::NodeNotText { index });
                 continue;
             };
-            match address::node_url(&text) {
+            match node_url(&text) {
                 Err(problem) => self.problems.push(ConfigProblem::Node { index, text, problem }),
                 Ok(url) => match *places.entry(url.to_string()).or_insert(index) {
                     first if first != index => {
@@ -192,7 +190,7 @@ impl Reader {
         whole.then_some(nodes)
     }
 
-    pub(super) fn number(&mut self, bounds: Bounds, value: Option<Value>) -> Option<u32> {
+    pub(crate) fn number(&mut self, bounds: Bounds, value: Option<Value>) -> Option<u32> {
         let Bounds { name: field, least, most } = bounds;
         let value = value?;
         let Some(number) = value.as_f64() else {
@@ -205,7 +203,7 @@ impl Reader {
     }
 
     /// Parses a switch that is automatic where it is `null`.
-    pub(super) fn choice(&mut self, field: &'static str, value: Option<Value>) -> Option<Option<bool>> {
+    pub(crate) fn choice(&mut self, field: &'static str, value: Option<Value>) -> Option<Option<bool>> {
         match value? {
             Value::Null => Some(None),
             Value::Bool(boolean) => Some(Some(boolean)),
@@ -213,7 +211,7 @@ impl Reader {
         }
     }
 
-    pub(super) fn order(&mut self, value: Option<Value>) -> Option<Order> {
+    pub(crate) fn order(&mut self, value: Option<Value>) -> Option<Order> {
         match value? {
             Value::String(text) if text == "listed" => Some(Order::Listed),
             Value::String(text) if text == "spread" => Some(Order::Spread),
@@ -226,9 +224,13 @@ impl Reader {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api_service::HeaderProblem;
-    use crate::api_service::address::UrlProblem;
-    use crate::config::text::{Cause, Fault};
+    use crate::text::{Cause, Fault};
+    use failover_client::HeaderProblem;
+    use failover_client::UrlProblem;
+
+    fn parse(text: &str, on_loopback: bool) -> Result<Config, Vec<ConfigProblem>> {
+        super::parse(text, Environment::native(on_loopback))
+    }
 
     fn parsed(text: &str) -> Result<Config, Vec<ConfigProblem>> {
         parse(text, true)
