@@ -1,27 +1,74 @@
-//! The calls that reach a node: those that docs/api.md lists. Whatever else a node serves, such as pages for its
-//! operators, stays private.
+//! The calls that reach a node. Whatever else a node serves, such as pages for its operators, stays private.
 
 use std::collections::BTreeMap;
 
+use axum::http::Method;
 use axum::routing::MethodFilter;
 
-const DOCUMENTATION: &str = include_str!("../../../docs/api.md");
-const METHODS: [(&str, MethodFilter); 4] = [
-    ("GET", MethodFilter::GET),
-    ("POST", MethodFilter::POST),
-    ("PUT", MethodFilter::PUT),
-    ("DELETE", MethodFilter::DELETE),
+/// Method and path of each call in docs/openapi.yaml. A component `{id}` stands for any text.
+pub const ROUTES: &[(&str, &str)] = &[
+    ("POST", "/api/auth/login"),
+    ("POST", "/api/auth/register/user"),
+    ("POST", "/api/auth/register/provider"),
+    ("GET", "/api/auth/account"),
+    ("PUT", "/api/auth/account"),
+    ("POST", "/api/auth/password"),
+    ("GET", "/api/health"),
+    ("GET", "/api/raft/status"),
+    ("GET", "/api/cluster/view"),
+    ("GET", "/api/cluster/view/stream"),
+    ("POST", "/api/cluster/elect"),
+    ("GET", "/api/integrated/providers"),
+    ("GET", "/api/integrated/providers/{id}/vehicles"),
+    ("GET", "/api/integrated/vehicles"),
+    ("GET", "/api/integrated/vehicles/{id}"),
+    ("GET", "/api/integrated/vehicles/{id}/seats"),
+    ("POST", "/api/integrated/vehicles"),
+    ("PUT", "/api/integrated/vehicles/{id}"),
+    ("DELETE", "/api/integrated/vehicles/{id}"),
+    ("POST", "/api/integrated/vehicles/{id}/publish"),
+    ("POST", "/api/integrated/vehicles/{id}/unpublish"),
+    ("POST", "/reservations/"),
+    ("GET", "/reservations/"),
+    ("GET", "/reservations/byUser/{id}"),
+    ("PUT", "/reservations/{id}/cancel"),
+    ("DELETE", "/reservations/{id}"),
+    ("GET", "/api/metrics/raft/current"),
+    ("GET", "/api/metrics/reservations/current"),
+    ("GET", "/api/metrics/dashboard"),
+    ("GET", "/api/metrics/raft/chart-data"),
+    ("GET", "/api/metrics/reservations/chart-data"),
+    ("GET", "/api/metrics/latency/history"),
+    ("GET", "/api/metrics/throughput/history"),
+    ("GET", "/api/metrics/vcube/overhead/history"),
+    ("GET", "/api/metrics/vcube/compaction/history"),
+    ("GET", "/api/metrics/raft/events/stream"),
+    ("GET", "/api/metrics/reservations/events/stream"),
+    ("GET", "/api/metrics/vcube/events/stream"),
+    ("GET", "/api/admin/stats"),
+    ("GET", "/api/admin/users"),
+    ("GET", "/api/admin/charts/reservations-per-second"),
+    ("GET", "/api/admin/charts/processing-time"),
+    ("GET", "/api/admin/charts/raft-consensus"),
+    ("GET", "/api/admin/charts/reservations-by-hour"),
+    ("GET", "/api/admin/charts/top-providers"),
+    ("POST", "/api/performance-test/run"),
+    ("POST", "/api/performance-test/quick-test"),
+    ("POST", "/api/performance-test/stress-test"),
+    ("POST", "/api/performance-test/stop"),
+    ("GET", "/api/performance-test/status"),
+    ("GET", "/api/performance-test/current-results"),
+    ("POST", "/api/performance-test/subscriptions/start"),
+    ("POST", "/api/performance-test/subscriptions/stop"),
+    ("GET", "/api/performance-test/subscriptions/metrics"),
 ];
 
 /// Returns the path of each call with its methods. A component `{id}` stands for any text.
 pub fn calls() -> BTreeMap<String, MethodFilter> {
     let mut calls = BTreeMap::new();
-    // The documentation writes a call as `GET /api/health`.
-    for code in DOCUMENTATION.lines().flat_map(|line| line.split('`').skip(1).step_by(2)) {
-        let Some((method, path)) = code.split_once(' ').filter(|(_, path)| path.starts_with('/')) else { continue };
-        let Some((_, method)) = METHODS.into_iter().find(|(name, _)| *name == method) else { continue };
-        let components = path.split('/').map(|name| if name.starts_with('{') { "{id}" } else { name });
-        let methods = calls.entry(components.collect::<Vec<_>>().join("/")).or_insert(method);
+    for (method, path) in ROUTES {
+        let Some(method) = method.parse::<Method>().ok().and_then(|method| method.try_into().ok()) else { continue };
+        let methods: &mut MethodFilter = calls.entry((*path).to_owned()).or_insert(method);
         *methods = methods.or(method);
     }
     calls
@@ -43,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_calls_are_read_from_the_documentation() {
+    fn each_path_is_listed_once_with_all_its_methods() {
         let calls = calls();
         assert!(calls.len() > 40, "{calls:?}");
         assert_eq!(calls.get("/api/health"), Some(&MethodFilter::GET));
