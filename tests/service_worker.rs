@@ -18,8 +18,7 @@ fn text(file: &str) -> String {
 
 #[test]
 fn the_worker_answers_for_every_page_and_for_no_other_address() {
-    let route_table = text("src/routes.rs");
-    let known: BTreeSet<&str> = site_build::service_worker::pages(&route_table).into_iter().collect();
+    let known: BTreeSet<&str> = site_build::service_worker::PAGES.iter().copied().collect();
     let pages = ROUTES.iter().flat_map(|def| [def.path].into_iter().chain(def.old_paths.iter().copied()));
     assert_eq!(known, pages.chain(TO_HOME).collect());
 }

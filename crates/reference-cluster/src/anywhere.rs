@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use crate::api::{App, Node};
 use crate::peers::PeerError;
 use crate::store::checks;
-use crate::store::entry::Command;
+use crate::store::entry::{Command, Proposal};
 use crate::store::state::Reply;
 
 /// How long a write is attempted.
@@ -88,13 +88,18 @@ impl Node {
     /// # Errors
     /// Returns [`WriteFailure::NotApplied`] when this node is not the leader.
     pub async fn write_here(&self, command: Command) -> Result<Written, WriteFailure> {
-        if let Err(invalid) = checks::command(&command) {
+        self.commit(command.into()).await
+    }
+
+    /// Commits a command with its rider like [`Node::write_here`].
+    pub(crate) async fn commit(&self, proposal: Proposal) -> Result<Written, WriteFailure> {
+        if let Err(invalid) = checks::proposal(&proposal) {
             let reply = Reply::refused(400, "invalid", &invalid.to_string());
             return Ok(Written { reply, consensus_ms: 0.0 });
         }
         self.handover.proposable().await;
         let started = Instant::now();
-        match tokio::time::timeout(HOLD, self.raft.client_write(command)).await {
+        match tokio::time::timeout(HOLD, self.raft.client_write(proposal)).await {
             Ok(Ok(done)) => {
                 let took = started.elapsed();
                 self.meters.consensus(took);

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+use reference_cluster::harness::console;
 use reference_cluster::harness::links::Links;
 use reference_cluster::harness::ports::free_port;
 use reference_cluster::node::{self, NodeOptions};
@@ -87,6 +88,19 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Subcommands {
+    /// Runs a whole cluster with demo accounts on this machine, until standard input closes. Reads commands such as
+    /// `kill 1` and `cut 0 2`. Prints a line of JSON that describes the cluster, at first and for each empty line.
+    Cluster {
+        /// The ports of the nodes.
+        #[arg(long, value_delimiter = ',', default_value = "8080,8081,8082")]
+        ports: Vec<u16>,
+        /// The folder for the data and logs of the nodes. By default a temporary one.
+        #[arg(long)]
+        data: Option<PathBuf>,
+        /// Behave like an older backend, without tokens, idempotency keys and leader hints.
+        #[arg(long)]
+        older: bool,
+    },
     /// Prints a new secret for the nodes of a cluster.
     Secret,
     /// Prints the role, email address and password of every demo account, separated by tabs.
@@ -147,6 +161,7 @@ fn main() -> ExitCode {
         Some(Subcommands::Timetable { node }) => {
             return in_runtime(async move { timetable::publish(&node).await });
         }
+        Some(Subcommands::Cluster { ports, data, older }) => return in_runtime(console::run(ports, older, data)),
         Some(Subcommands::Links { nodes }) => return in_runtime(connect(nodes.into())),
         None => {}
     }

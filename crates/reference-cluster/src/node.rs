@@ -354,7 +354,7 @@ async fn seed_once(app: &Node, first: &First) -> Result<(), SeedError> {
     app.raft.ensure_linearizable().await?;
     if app.state.read(|state| state.identity.is_none()) {
         let action = Action::Bootstrap(Box::new(seed::bootstrap(first).await?));
-        app.raft.client_write(Command { at_ms: clock::now_ms(), by: None, key: None, action }).await?;
+        app.raft.client_write(Command { at_ms: clock::now_ms(), by: None, key: None, action }.into()).await?;
     }
     // Another node may have been first, with a password that this one does not know.
     if let Some((email, password)) = first.unprinted_password(&app.state) {

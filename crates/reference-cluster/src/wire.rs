@@ -171,7 +171,7 @@ pub struct VehicleDraft {
 }
 
 /// Reads a field that is present, so that `null` differs from a missing field.
-fn given<'de, D: Deserializer<'de>>(field: D) -> Result<Option<Option<String>>, D::Error> {
+fn given<'de, D: Deserializer<'de>, T: Deserialize<'de>>(field: D) -> Result<Option<Option<T>>, D::Error> {
     Option::deserialize(field).map(Some)
 }
 
@@ -218,6 +218,67 @@ pub struct NewReservation {
     pub provider_id: String,
     pub vehicle_id: String,
     pub seat_id: String,
+}
+
+/// A reservation with the optional fields of the contract. The last three are sent only to its traveller.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Ticket {
+    #[serde(flatten)]
+    pub reservation: Reservation,
+    pub seat_label: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cancelled_by: Option<Role>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub called_off: Option<CallOff>,
+    /// The departure as it was when the seat was booked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub booked: Option<Vehicle>,
+    /// The departure as it is now; missing when it has been deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub vehicle: Option<Vehicle>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub provider: Option<Provider>,
+}
+
+/// Says that a departure does not take place.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CallOff {
+    /// The provider's words for the passengers.
+    pub reason: Option<String>,
+}
+
+/// The terms that a traveller has seen. A missing field is not compared, and `null` says that there was no value.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(crate) struct ExpectedTerms {
+    #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+    pub price: Option<Option<f64>>,
+    #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+    pub departure_time: Option<Option<String>>,
+    #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+    pub departure: Option<Option<String>>,
+    #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+    pub destination: Option<Option<String>>,
+    #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+    pub boarding_point: Option<Option<String>>,
+}
+
+/// The body of `POST /reservations/` with its optional field.
+#[derive(Debug, Deserialize)]
+pub(crate) struct Booking {
+    #[serde(flatten)]
+    pub wanted: NewReservation,
+    pub expected: Option<ExpectedTerms>,
+}
+
+/// The optional body of `POST /api/integrated/vehicles/{id}/unpublish`.
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Withdrawal {
+    pub call_off: Option<CallOff>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

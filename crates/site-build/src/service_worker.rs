@@ -18,6 +18,35 @@ const REMOVAL: &str = "src/service_worker/removal.js";
 /// The run-time configuration, which is not listed, because the host may change it at any time.
 const CONFIGURATION: &str = "config.json";
 
+/// The addresses that the service worker answers with the application. `:index` stands for any component.
+/// `tests/service_worker.rs` compares them with the application's route table.
+pub const PAGES: &[&str] = &[
+    "/",
+    "/dashboard",
+    "/login",
+    "/admin",
+    "/admin-dashboard",
+    "/admin/incidents",
+    "/nodes/:index",
+    "/cluster",
+    "/bookings",
+    "/provider",
+    "/provider-dashboard",
+    "/user",
+    "/user-dashboard",
+    "/trips",
+    "/live",
+    "/demonstration",
+    "/performance",
+    "/performance-lab",
+    "/research",
+    "/research-dashboard",
+    "/research-classic",
+    "/settings",
+    "/guide",
+    "/lab",
+];
+
 /// Writes the script that removes the service worker of an earlier build. `root` is the repository.
 ///
 /// # Errors
@@ -25,13 +54,6 @@ const CONFIGURATION: &str = "config.json";
 pub fn write_removal(root: &Path, site: &Path) -> Result<(), Error> {
     let source = root.join(REMOVAL);
     fs::copy(&source, site.join(SCRIPT)).map_err(Error::file("copy", &source)).map(|_| ())
-}
-
-/// Returns the paths of the pages, which are the only texts with a slash at their beginning in the route table
-/// (`src/routes.rs`). Pages for developers, which no release contains, are behind a cargo feature at the end of the table.
-pub fn pages(route_table: &str) -> Vec<&str> {
-    let table = route_table.split("#[cfg(feature = \"gallery\")]\n    RouteDef").next().unwrap_or_default();
-    table.split('"').skip(1).step_by(2).filter(|text| text.starts_with('/')).collect()
 }
 
 /// Writes the list of the site's files, followed by `code`. All other files of the site must exist already. The list is

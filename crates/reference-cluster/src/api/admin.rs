@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use axum::Json;
 use axum::extract::State;
 use axum::routing::get;
-use axum::{Json, Router};
 use tokio::task::JoinSet;
 
 use super::extract::Admin;
-use super::{App, Node};
+use super::{App, Node, Routes};
 use crate::clock;
 use crate::meters::{Timings, mean_points};
 use crate::wire::{AdminStats, Point, Role, TopProvider, UserRow};
@@ -17,15 +17,16 @@ use crate::wire::{AdminStats, Point, Role, TopProvider, UserRow};
 /// A node that does not answer within this time is left out.
 const PEER_LIMIT: Duration = Duration::from_millis(300);
 
-pub fn routes() -> Router<App> {
-    Router::new()
-        .route("/api/admin/stats", get(stats))
-        .route("/api/admin/users", get(users))
-        .route("/api/admin/charts/reservations-per-second", get(reservations_per_second))
-        .route("/api/admin/charts/processing-time", get(processing_time))
-        .route("/api/admin/charts/raft-consensus", get(raft_consensus))
-        .route("/api/admin/charts/reservations-by-hour", get(reservations_by_hour))
-        .route("/api/admin/charts/top-providers", get(top_providers))
+pub fn routes() -> Routes {
+    vec![
+        ("/api/admin/stats", get(stats)),
+        ("/api/admin/users", get(users)),
+        ("/api/admin/charts/reservations-per-second", get(reservations_per_second)),
+        ("/api/admin/charts/processing-time", get(processing_time)),
+        ("/api/admin/charts/raft-consensus", get(raft_consensus)),
+        ("/api/admin/charts/reservations-by-hour", get(reservations_by_hour)),
+        ("/api/admin/charts/top-providers", get(top_providers)),
+    ]
 }
 
 /// Collects the measurements of all reachable nodes, because writes are timed by the node that is the leader at that

@@ -3,15 +3,15 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::routing::{get, post};
-use axum::{Json, Router};
 use openraft::ServerState;
 
 use super::error::ApiError;
 use super::extract::Admin;
-use super::{App, Node};
+use super::{App, Node, Routes};
 use crate::wire::{ClusterView, Elected, Health, Peer, PeerView, RaftStatus};
 use crate::{clock, diagnosis, handover};
 
@@ -20,12 +20,13 @@ const FEATURES: [&str; 6] = ["idempotency-key", "min-index", "event-id", "cluste
 /// The time without contact to a quorum after which a node reports that it has none. Longer than a normal election.
 const QUORUM_SILENCE: Duration = Duration::from_secs(2);
 
-pub fn routes() -> Router<App> {
-    Router::new()
-        .route("/api/health", get(health))
-        .route("/api/raft/status", get(status))
-        .route("/api/cluster/view", get(view))
-        .route("/api/cluster/elect", post(elect))
+pub fn routes() -> Routes {
+    vec![
+        ("/api/health", get(health)),
+        ("/api/raft/status", get(status)),
+        ("/api/cluster/view", get(view)),
+        ("/api/cluster/elect", post(elect)),
+    ]
 }
 
 /// This node's Raft status at one moment.

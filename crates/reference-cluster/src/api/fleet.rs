@@ -1,46 +1,39 @@
 //! Providers, vehicles and seats.
 
+use axum::Json;
+use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::response::Response;
 use axum::routing::{get, post};
-use axum::{Json, Router};
 
-use super::App;
 use super::error::ApiError;
 use super::extract::{Body, LoggedIn};
 use super::write::Write;
-use crate::store::entry::{Action, Caller};
+use super::{App, Routes};
+use crate::store::entry::{Action, Caller, Rider};
 use crate::store::state::{State as Agreed, VehicleRecord};
-use crate::wire::{Provider, Role, Seat, Vehicle, VehicleDraft};
+use crate::wire::{Provider, Role, Seat, Vehicle, VehicleDraft, Withdrawal};
 use crate::{auth, clock};
 
 const NO_SUCH_VEHICLE: ApiError = ApiError::NotFound("There is no such vehicle.");
 
-pub fn routes() -> Router<App> {
-    Router::new()
-        .route("/api/integrated/providers", get(providers))
-        .route("/api/integrated/providers/{id}/vehicles", get(vehicles_of))
-        .route("/api/integrated/vehicles", get(vehicles).post(create))
-        .route("/api/integrated/vehicles/{id}", get(vehicle).put(update).delete(delete))
-        .route("/api/integrated/vehicles/{id}/seats", get(seats))
-        .route("/api/integrated/vehicles/{id}/publish", post(publish))
-        .route("/api/integrated/vehicles/{id}/unpublish", post(unpublish))
+pub fn routes() -> Routes {
+    vec![
+        ("/api/integrated/providers", get(providers)),
+        ("/api/integrated/providers/{id}/vehicles", get(vehicles_of)),
+        ("/api/integrated/vehicles", get(vehicles).post(create)),
+        ("/api/integrated/vehicles/{id}", get(vehicle).put(update).delete(delete)),
+        ("/api/integrated/vehicles/{id}/seats", get(seats)),
+        ("/api/integrated/vehicles/{id}/publish", post(publish)),
+        ("/api/integrated/vehicles/{id}/unpublish", post(unpublish)),
+    ]
 }
 
 /// Returns the providers. Contact data are included only for callers who are signed in.
 async fn providers(State(app): State<App>, caller: Option<LoggedIn>) -> Json<Vec<Provider>> {
-    let known = |text: &Option<String>| text.clone().filter(|_| caller.is_some());
     Json(app.state.read(|state| {
         let providers = state.accounts.values().filter(|account| account.role == Role::Provider);
-        let view = |account: &crate::store::entry::Account| Provider {
-            id: account.id.clone(),
-            name: account.name.clone(),
-            email: known(&Some(account.email.clone())),
-            role: account.role,
-            phone_number: known(&account.phone),
-            company_name: account.company.clone(),
-        };
-        providers.map(view).collect()
+        providers.map(|account| account.provider_view(caller.is_some())).collect()
     }))
 }
 
@@ -164,11 +157,19 @@ async fn publish(
     app.propose(write, Some(provider(caller)?), Action::SetPublished { id, published: true }).await
 }
 
+/// Ends the sale. With `callOff` in the body, the same log entry cancels every reserved seat.
 async fn unpublish(
     State(app): State<App>,
     write: Write,
     caller: LoggedIn,
     Path(id): Path<String>,
+    body: Bytes,
 ) -> Result<Response, ApiError> {
-    app.propose(write, Some(provider(caller)?), Action::SetPublished { id, published: false }).await
+    let by = provider(caller)?;
+    let withdrawal: Option<Withdrawal> = match body.trim_ascii() {
+        [] => None,
+        body => serde_json::from_slice(body).map_err(|error| ApiError::Invalid(format!("The body: {error}.")))?,
+    };
+    let rider = withdrawal.and_then(|withdrawal| withdrawal.call_off).map(Rider::CallOff);
+    app.propose_with(write, Some(by), Action::SetPublished { id, published: false }, rider).await
 }

@@ -1,16 +1,16 @@
 //! Login, registration and the caller's own account.
 
+use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
-use axum::{Json, Router};
 use serde_json::json;
 
 use super::error::ApiError;
 use super::extract::{Body, LoggedIn};
 use super::write::Write;
-use super::{App, Node};
+use super::{App, Node, Routes};
 use crate::auth::{self, AuthError};
 use crate::store::checks;
 use crate::store::entry::{Account, Action, Caller};
@@ -24,13 +24,14 @@ const PASSWORD_CHARS: std::ops::RangeInclusive<usize> = 4..=200;
 /// The maximum length of a character in UTF-8.
 const MAX_CHAR_BYTES: usize = 4;
 
-pub fn routes() -> Router<App> {
-    Router::new()
-        .route("/api/auth/login", post(login))
-        .route("/api/auth/register/user", post(register_user))
-        .route("/api/auth/register/provider", post(register_provider))
-        .route("/api/auth/account", get(account).put(update_account))
-        .route("/api/auth/password", post(change_password))
+pub fn routes() -> Routes {
+    vec![
+        ("/api/auth/login", post(login)),
+        ("/api/auth/register/user", post(register_user)),
+        ("/api/auth/register/provider", post(register_provider)),
+        ("/api/auth/account", get(account).put(update_account)),
+        ("/api/auth/password", post(change_password)),
+    ]
 }
 
 async fn login(State(app): State<App>, Body(credentials): Body<Credentials>) -> Result<Response, ApiError> {

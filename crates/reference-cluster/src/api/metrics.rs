@@ -1,26 +1,27 @@
 //! The measurements of this node.
 
+use axum::Json;
 use axum::extract::State;
 use axum::routing::get;
-use axum::{Json, Router};
 
 use super::admin::cluster_timings;
-use super::{App, Node};
+use super::{App, Node, Routes};
 use crate::clock;
 use crate::meters::mean_points;
 use crate::wire::{Dashboard, Point, RaftMetrics, ReservationMetrics};
 
-pub fn routes() -> Router<App> {
-    Router::new()
-        .route("/api/metrics/raft/current", get(raft))
-        .route("/api/metrics/reservations/current", get(reservations))
-        .route("/api/metrics/dashboard", get(dashboard))
-        .route("/api/metrics/raft/chart-data", get(raft_chart))
-        .route("/api/metrics/reservations/chart-data", get(reservations_chart))
-        .route("/api/metrics/throughput/history", get(throughput))
-        .route("/api/metrics/latency/history", get(latency))
-        .route("/api/metrics/vcube/overhead/history", get(overhead))
-        .route("/api/metrics/vcube/compaction/history", get(compaction))
+pub fn routes() -> Routes {
+    vec![
+        ("/api/metrics/raft/current", get(raft)),
+        ("/api/metrics/reservations/current", get(reservations)),
+        ("/api/metrics/dashboard", get(dashboard)),
+        ("/api/metrics/raft/chart-data", get(raft_chart)),
+        ("/api/metrics/reservations/chart-data", get(reservations_chart)),
+        ("/api/metrics/throughput/history", get(throughput)),
+        ("/api/metrics/latency/history", get(latency)),
+        ("/api/metrics/vcube/overhead/history", get(overhead)),
+        ("/api/metrics/vcube/compaction/history", get(compaction)),
+    ]
 }
 
 impl Node {

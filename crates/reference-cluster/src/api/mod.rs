@@ -25,6 +25,7 @@ use axum::http::header::{AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, RETRY_AFTER
 use axum::http::{HeaderName, HeaderValue, Method, StatusCode};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
+use axum::routing::MethodRouter;
 use tokio::sync::watch;
 use tower_http::cors::{Any, CorsLayer};
 
@@ -97,17 +98,20 @@ pub struct Node {
 
 pub type App = Arc<Node>;
 
+/// Paths with their handlers.
+type Routes = Vec<(&'static str, MethodRouter<App>)>;
+
+fn handlers() -> impl Iterator<Item = (&'static str, MethodRouter<App>)> {
+    let of_bookings = [identity::routes(), fleet::routes(), reservations::routes()];
+    let of_operators =
+        [cluster::routes(), metrics::routes(), streams::routes(), admin::routes(), performance::routes()];
+    of_bookings.into_iter().chain(of_operators).flatten()
+}
+
 /// Every route of the contract.
 pub fn routes(app: App) -> Router {
-    let routes = Router::new()
-        .merge(identity::routes())
-        .merge(cluster::routes())
-        .merge(metrics::routes())
-        .merge(streams::routes())
-        .merge(fleet::routes())
-        .merge(reservations::routes())
-        .merge(admin::routes())
-        .merge(performance::routes())
+    let routes = handlers()
+        .fold(Router::new(), |router, (path, handler)| router.route(path, handler))
         .fallback(no_such_path)
         .method_not_allowed_fallback(no_such_method)
         .layer(from_fn_with_state(app.clone(), write::to_the_leader))

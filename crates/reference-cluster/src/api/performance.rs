@@ -1,32 +1,33 @@
 //! Performance tests, which can be started, stopped and read through any node.
 
+use axum::Json;
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{Query, State};
 use axum::response::Response;
 use axum::routing::{get, post};
-use axum::{Json, Router};
 use serde_json::{Value, json};
 
-use super::App;
 use super::error::ApiError;
 use super::extract::{Body, Researcher};
 use super::write::Write;
+use super::{App, Routes};
 use crate::performance::config::{OutOfBounds, WantedPreset, WantedSubscriptions, WantedTest};
 use crate::store::entry::Action;
 use crate::store::trial::{Figures, Phase, Trial, TrialAction};
 use crate::{auth, clock};
 
-pub fn routes() -> Router<App> {
-    Router::new()
-        .route("/api/performance-test/run", post(run))
-        .route("/api/performance-test/quick-test", post(quick))
-        .route("/api/performance-test/stress-test", post(stress))
-        .route("/api/performance-test/stop", post(stop))
-        .route("/api/performance-test/status", get(status))
-        .route("/api/performance-test/current-results", get(results))
-        .route("/api/performance-test/subscriptions/start", post(subscribe))
-        .route("/api/performance-test/subscriptions/stop", post(unsubscribe))
-        .route("/api/performance-test/subscriptions/metrics", get(subscriptions))
+pub fn routes() -> Routes {
+    vec![
+        ("/api/performance-test/run", post(run)),
+        ("/api/performance-test/quick-test", post(quick)),
+        ("/api/performance-test/stress-test", post(stress)),
+        ("/api/performance-test/stop", post(stop)),
+        ("/api/performance-test/status", get(status)),
+        ("/api/performance-test/current-results", get(results)),
+        ("/api/performance-test/subscriptions/start", post(subscribe)),
+        ("/api/performance-test/subscriptions/stop", post(unsubscribe)),
+        ("/api/performance-test/subscriptions/metrics", get(subscriptions)),
+    ]
 }
 
 impl From<OutOfBounds> for ApiError {

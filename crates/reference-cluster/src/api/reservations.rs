@@ -1,42 +1,47 @@
 //! Creating, listing and cancelling reservations.
 
+use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::Response;
 use axum::routing::{get, put};
-use axum::{Json, Router};
 
-use super::App;
 use super::error::ApiError;
 use super::extract::{Body, LoggedIn};
 use super::write::Write;
-use crate::store::entry::Action;
+use super::{App, Routes};
+use crate::store::entry::{Action, Rider};
 use crate::store::state::{ReservationRecord, State as Agreed};
-use crate::wire::{NewReservation, Reservation, Role};
+use crate::wire::{Booking, Role, Ticket};
 use crate::{auth, clock};
 
-pub fn routes() -> Router<App> {
-    Router::new()
-        .route("/reservations/", get(list).post(reserve))
-        .route("/reservations", get(list).post(reserve))
-        .route("/reservations/byUser/{user}", get(by_user))
-        .route("/reservations/{id}/cancel", put(cancel))
-        .route("/reservations/{id}", axum::routing::delete(delete))
+pub fn routes() -> Routes {
+    vec![
+        ("/reservations/", get(list).post(reserve)),
+        ("/reservations", get(list).post(reserve)),
+        ("/reservations/byUser/{userId}", get(by_user)),
+        ("/reservations/{id}/cancel", put(cancel)),
+        ("/reservations/{id}", axum::routing::delete(delete)),
+    ]
 }
 
 /// Returns the reservations selected by `wanted`, newest first.
-fn listed(app: &App, wanted: impl Fn(&ReservationRecord) -> bool) -> Json<Vec<Reservation>> {
+fn listed(
+    app: &App,
+    wanted: impl Fn(&ReservationRecord) -> bool,
+    view: fn(&Agreed, &ReservationRecord) -> Ticket,
+) -> Json<Vec<Ticket>> {
     Json(app.state.read(|state| {
         let mut found: Vec<_> = state.reservations.values().filter(|record| wanted(record)).collect();
         found.sort_by(|a, b| (b.created_ms, &b.id).cmp(&(a.created_ms, &a.id)));
-        found.into_iter().map(|record| state.reservation_view(record)).collect()
+        found.into_iter().map(|record| view(state, record)).collect()
     }))
 }
 
 /// Returns all reservations to an administrator, and those for their own vehicles to providers.
-async fn list(State(app): State<App>, LoggedIn(caller): LoggedIn) -> Result<Json<Vec<Reservation>>, ApiError> {
+async fn list(State(app): State<App>, LoggedIn(caller): LoggedIn) -> Result<Json<Vec<Ticket>>, ApiError> {
     match caller.role {
-        Role::Admin => Ok(listed(&app, |_| true)),
-        Role::Provider => Ok(listed(&app, |record| record.provider_id == caller.id)),
+        Role::Admin => Ok(listed(&app, |_| true, Agreed::listed_view)),
+        Role::Provider => Ok(listed(&app, |record| record.provider_id == caller.id, Agreed::listed_view)),
         Role::User | Role::Researcher => Err(ApiError::Forbidden),
     }
 }
@@ -45,11 +50,11 @@ async fn by_user(
     State(app): State<App>,
     LoggedIn(caller): LoggedIn,
     Path(user): Path<String>,
-) -> Result<Json<Vec<Reservation>>, ApiError> {
+) -> Result<Json<Vec<Ticket>>, ApiError> {
     if caller.role != Role::Admin && caller.id != user {
         return Err(ApiError::Forbidden);
     }
-    Ok(listed(&app, |record| record.user_id == user))
+    Ok(listed(&app, |record| record.user_id == user, Agreed::ticket_view))
 }
 
 /// Returns whether the vehicle has certainly left. This node's clock decides, which is why it is not part of the
@@ -63,14 +68,14 @@ async fn reserve(
     State(app): State<App>,
     write: Write,
     LoggedIn(caller): LoggedIn,
-    Body(wanted): Body<NewReservation>,
+    Body(Booking { wanted, expected }): Body<Booking>,
 ) -> Result<Response, ApiError> {
     if app.state.read(|state| has_left(state, &wanted.vehicle_id)) {
         // A request may be repeated after the departure, because the response to the first one was lost.
         return app.earlier_response(&write, &caller).await?.ok_or(ApiError::Departed);
     }
     let action = Action::Reserve { id: auth::random_id("r-"), wanted: Box::new(wanted) };
-    app.propose(write, Some(caller), action).await
+    app.propose_with(write, Some(caller), action, Some(Rider::Terms(Box::new(expected.unwrap_or_default())))).await
 }
 
 async fn cancel(

@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::extract::{Request, State};
 use axum::http::HeaderName;
@@ -18,7 +17,7 @@ use tokio::time::{interval, sleep, timeout};
 
 use super::error::ApiError;
 use super::extract::Reader;
-use super::{App, Node};
+use super::{App, Node, Routes};
 use crate::connection_limits::{ConnectionLimits, LimitReached};
 use crate::store::recent::Since;
 use crate::wire::{CommittedReservation, Gap, ReservationEvent};
@@ -49,12 +48,13 @@ const RAFT_EVERY: Duration = Duration::from_secs(1);
 /// cluster have been replaced since.
 const UNHEARD_OF: Duration = Duration::from_secs(2);
 
-pub fn routes() -> Router<App> {
-    Router::new()
-        .route("/api/metrics/raft/events/stream", get(raft))
-        .route("/api/metrics/reservations/events/stream", get(reservations))
-        .route("/api/metrics/vcube/events/stream", get(vcube))
-        .route("/api/cluster/view/stream", get(view))
+pub fn routes() -> Routes {
+    vec![
+        ("/api/metrics/raft/events/stream", get(raft)),
+        ("/api/metrics/reservations/events/stream", get(reservations)),
+        ("/api/metrics/vcube/events/stream", get(vcube)),
+        ("/api/cluster/view/stream", get(view)),
+    ]
 }
 
 /// Creates the limits for the streams of a node.

@@ -1,4 +1,4 @@
-//! The routes of the contract, for comparison with docs/api.md, the application's calls and the router.
+//! The routes of the contract, for comparison with docs/openapi.yaml and the router.
 
 /// Method and path of everything that a node serves to clients. A component in braces stands for an id. The alias of
 /// `/reservations/` without the trailing slash is omitted. A test requests each of them.
@@ -58,3 +58,15 @@ pub const ROUTES: &[(&str, &str)] = &[
     ("GET", "/api/admin/charts/top-providers"),
     ("GET", "/api/admin/users"),
 ];
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn every_path_that_is_served_is_in_the_list() {
+        let mut served: BTreeSet<&str> = crate::api::handlers().map(|(path, _)| path).collect();
+        assert!(served.remove("/reservations"), "the alias");
+        assert_eq!(served, super::ROUTES.iter().map(|(_, path)| *path).collect());
+    }
+}

@@ -19,7 +19,7 @@ use crate::peers::private_port::FromNode;
 use crate::peers::{Ask, PeerAnswer, PeerError};
 use crate::store::NodeId;
 use crate::store::checks;
-use crate::store::entry::{Action, Caller, Command, RequestKey, account_key_owner, key_owner};
+use crate::store::entry::{Action, Caller, Command, Proposal, RequestKey, Rider, account_key_owner, key_owner};
 use crate::vcube::Content;
 use crate::wire::NewReservation;
 use crate::{auth, clock};
@@ -52,10 +52,21 @@ impl FromRequestParts<App> for Write {
 impl Node {
     /// Commits `action` to the log and returns the resulting response.
     pub async fn propose(&self, write: Write, by: Option<Caller>, action: Action) -> Result<Response, ApiError> {
+        self.propose_with(write, by, action, None).await
+    }
+
+    /// Commits `action` with its `rider` like [`Node::propose`].
+    pub(crate) async fn propose_with(
+        &self,
+        write: Write,
+        by: Option<Caller>,
+        action: Action,
+        rider: Option<Rider>,
+    ) -> Result<Response, ApiError> {
         let owner = || key_owner(by.as_ref(), &action);
         let _guard = write.key.as_ref().map(|key| KeyGuard::take(self, owner(), key)).transpose()?;
         let command = Command { at_ms: clock::now_ms(), by, key: write.key.clone(), action };
-        match self.write_here(command).await {
+        match self.commit(Proposal { command, rider }).await {
             Ok(Written { reply, .. }) => Ok(answer(reply.status, reply.body)),
             Err(WriteFailure::NotApplied) => Err(ApiError::NotLeader { leader: self.leader_for_clients() }),
             Err(WriteFailure::Unknown) => Err(ApiError::OutcomeUnknown),

@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::future::Future;
 use std::io::Write as _;
-use std::net::Ipv4Addr;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
@@ -35,6 +34,8 @@ const STOP_GRACE: Duration = Duration::from_secs(4);
 const LOOK_AGAIN: Duration = Duration::from_millis(20);
 /// The timeout of a check of one node, which may be stopped.
 const LOOK_LIMIT: Duration = Duration::from_millis(500);
+
+const LOOPBACK: &str = "127.0.0.1";
 
 /// The id of a node that does not exist.
 const STRANGER: u64 = u64::MAX;
@@ -83,7 +84,12 @@ struct Process {
 impl Cluster {
     /// Starts the nodes, and waits until one leads and all know the demo accounts.
     pub async fn start(options: ClusterOptions) -> Result<Self, ClusterError> {
-        let cluster = Self::launch(&options).await?;
+        Self::start_as(options, LOOPBACK).await
+    }
+
+    /// Like [`Cluster::start`], with nodes that give clients addresses with this name of the loopback interface.
+    pub(super) async fn start_as(options: ClusterOptions, public_host: &str) -> Result<Self, ClusterError> {
+        let cluster = Self::launch(&options, public_host).await?;
         // The first node creates the cluster, for which it needs the others.
         for i in (0..options.nodes).rev() {
             cluster.spawn(i)?;
@@ -96,7 +102,7 @@ impl Cluster {
     }
 
     /// Prepares the members without starting any process.
-    async fn launch(options: &ClusterOptions) -> Result<Self, ClusterError> {
+    async fn launch(options: &ClusterOptions, public_host: &str) -> Result<Self, ClusterError> {
         let binary = options.binary.clone().or_else(find_binary).ok_or(ClusterError::NoBinary)?;
         let temporary = if options.data_dir.is_none() { Some(TempDir::with_prefix("vcube-")?) } else { None };
         let data = match (&options.data_dir, &temporary) {
@@ -126,7 +132,7 @@ impl Cluster {
         let links = Links::start(&private_ports).await?;
         let secret = data.join("secret");
         keep_secret(&secret)?;
-        let (peers, public) = (numbered_urls(&node_ports), numbered_urls(&public_ports));
+        let (peers, public) = (numbered_urls(LOOPBACK, &node_ports), numbered_urls(public_host, &public_ports));
         let mut slots = Vec::new();
         for (i, &port) in node_ports.iter().enumerate() {
             let dir = data.join(format!("node-{i}"));
@@ -416,7 +422,16 @@ impl Cluster {
         self.slots.get(i).ok_or(ClusterError::NoSuchNode(i))
     }
 
-    fn signal(&self, i: usize, signal: Signal, pauses: bool) -> Result<(), ClusterError> {
+    /// Returns how node `i` has ended by itself, and its log file. Afterwards it counts as not running.
+    pub(super) fn take_ended(&self, i: usize) -> Option<(ExitStatus, &Path)> {
+        let slot = self.slots.get(i)?;
+        let mut process = slot.process();
+        let status = process.child.as_mut()?.try_wait().ok()??;
+        *process = Process::default();
+        Some((status, &slot.log))
+    }
+
+    pub(super) fn signal(&self, i: usize, signal: Signal, pauses: bool) -> Result<(), ClusterError> {
         let mut process = self.slot(i)?.process();
         let child = process.child.as_ref().ok_or(ClusterError::NotRunning(i))?;
         let pid = Pid::from_raw(child.id().cast_signed()).ok_or(ClusterError::NotRunning(i))?;
@@ -486,11 +501,11 @@ fn find_binary() -> Option<PathBuf> {
 }
 
 fn url(port: u16) -> String {
-    format!("http://{}:{port}", Ipv4Addr::LOCALHOST)
+    format!("http://{LOOPBACK}:{port}")
 }
 
-fn numbered_urls(ports: &[u16]) -> String {
-    let numbered: Vec<_> = ports.iter().enumerate().map(|(i, port)| format!("{i}={}", url(*port))).collect();
+fn numbered_urls(host: &str, ports: &[u16]) -> String {
+    let numbered: Vec<_> = ports.iter().enumerate().map(|(i, port)| format!("{i}=http://{host}:{port}")).collect();
     numbered.join(",")
 }
 

@@ -3,6 +3,8 @@
 
 pub mod client;
 pub mod cluster;
+#[doc(hidden)]
+pub mod console;
 pub mod events;
 pub mod links;
 pub mod many;

@@ -142,9 +142,10 @@ fn vehicle(vehicle: &mut Map<String, Value>) {
     without_zone(vehicle, "departureTime");
 }
 
-/// Converts a reservation, which does not name its passenger and calls the status of a booked seat differently.
+/// Converts a reservation, which has none of the optional fields but its time, and calls the status of a booked seat differently.
 fn reservation(reservation: &mut Map<String, Value>) {
-    reservation.retain(|field, _| !field.starts_with("passenger"));
+    const KNOWN: [&str; 7] = ["id", "userId", "providerId", "vehicleId", "seatId", "status", "createdAt"];
+    reservation.retain(|field, _| KNOWN.contains(&field.as_str()));
     if let Some(status) = reservation.get_mut("status")
         && *status == json!("COMMITTED")
     {

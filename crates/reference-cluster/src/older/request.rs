@@ -68,6 +68,13 @@ pub(super) async fn as_of_now(app: &Node, call: &Call, request: Request) -> Resu
         parts.headers.remove(CONTENT_LENGTH);
         body = Body::from(vehicle_draft(sent));
     }
+    if let ("POST", route) = call.parts()
+        && (route.starts_with("/reservations") || route.ends_with("/unpublish"))
+    {
+        let sent = whole_body(body).await?;
+        parts.headers.remove(CONTENT_LENGTH);
+        body = Body::from(without_riders(sent));
+    }
     Ok(Request::from_parts(parts, body))
 }
 
@@ -110,6 +117,13 @@ fn vehicle_draft(sent: Bytes) -> Bytes {
         *time = Value::String(with_zone);
     }
     serde_json::to_vec(&draft).map_or(sent, Bytes::from)
+}
+
+/// Removes the expected terms of a booking and the calling off of a departure, which the older backend ignores.
+fn without_riders(sent: Bytes) -> Bytes {
+    let Ok(Value::Object(mut fields)) = serde_json::from_slice(&sent) else { return sent };
+    fields.retain(|field, _| !["expected", "callOff"].contains(&field.as_str()));
+    serde_json::to_vec(&fields).map_or(sent, Bytes::from)
 }
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 use argon2::PasswordHash;
 
-use super::entry::{Account, Action, Command};
+use super::entry::{Account, Action, Command, Proposal, Rider};
 use super::trial::{SECONDS_KEPT, TrialAction};
 use crate::wire::{Role, VehicleDraft};
 
@@ -29,6 +29,19 @@ pub const KEY_CHARS: usize = 200;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct InvalidEntry(String);
+
+/// # Errors
+/// Returns the first problem of `proposal`.
+pub(crate) fn proposal(proposal: &Proposal) -> Result<(), InvalidEntry> {
+    command(&proposal.command)?;
+    match &proposal.rider {
+        Some(Rider::CallOff(call_off)) => optional("reason", call_off.reason.as_deref(), NAME_CHARS),
+        Some(Rider::Terms(seen)) => [&seen.departure, &seen.destination, &seen.boarding_point, &seen.departure_time]
+            .into_iter()
+            .try_for_each(|text| optional("expected", text.as_ref().and_then(Option::as_deref), LONG_CHARS)),
+        None => Ok(()),
+    }
+}
 
 /// # Errors
 /// Returns the first problem of `command`.

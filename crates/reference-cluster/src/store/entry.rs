@@ -6,7 +6,31 @@ use super::trial::TrialAction;
 use crate::performance::config::SubscriptionConfig;
 use crate::wire::{self, Role, VehicleDraft};
 
-/// A log entry.
+/// A log entry. One without a rider is stored exactly like its command.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Proposal {
+    #[serde(flatten)]
+    pub(crate) command: Command,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) rider: Option<Rider>,
+}
+
+impl From<Command> for Proposal {
+    fn from(command: Command) -> Self {
+        Self { command, rider: None }
+    }
+}
+
+/// What is applied in one step with an action.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum Rider {
+    /// With [`Action::Reserve`]: the seat is booked only on these terms, and the terms in force are recorded.
+    Terms(Box<wire::ExpectedTerms>),
+    /// With an [`Action::SetPublished`] that ends the sale: every reserved seat is cancelled.
+    CallOff(wire::CallOff),
+}
+
+/// What somebody wants.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Command {
     /// When the entry was proposed, in epoch milliseconds.
@@ -153,6 +177,18 @@ impl Account {
     /// a node that has already applied a change that is still unknown here.
     pub fn has_ended(&self, holder: &TokenHolder) -> bool {
         holder.generation < self.token_generation
+    }
+
+    /// Returns the account of a provider as travellers see it.
+    pub(crate) fn provider_view(&self, with_contact: bool) -> wire::Provider {
+        wire::Provider {
+            id: self.id.clone(),
+            name: self.name.clone(),
+            email: with_contact.then(|| self.email.clone()),
+            role: self.role,
+            phone_number: self.phone.clone().filter(|_| with_contact),
+            company_name: self.company.clone(),
+        }
     }
 
     /// Returns the account as its owner sees it.

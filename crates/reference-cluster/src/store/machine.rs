@@ -176,9 +176,9 @@ impl RaftStateMachine<TypeConfig> for Machine {
                         image.membership = StoredMembership::new(Some(entry.log_id), membership);
                         Reply::default()
                     }
-                    EntryPayload::Normal(command) => {
-                        let proposed_ms = command.at_ms;
-                        let reply = image.state.apply(entry.log_id.index, command);
+                    EntryPayload::Normal(proposal) => {
+                        let proposed_ms = proposal.command.at_ms;
+                        let reply = image.state.apply_proposal(entry.log_id.index, proposal);
                         // A node that catches up applies entries that were committed long ago, which are not part of
                         // the present throughput.
                         if clock::now_ms().saturating_sub(proposed_ms) < FRESH_MS {

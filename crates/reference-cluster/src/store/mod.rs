@@ -9,6 +9,7 @@ mod log;
 mod machine;
 pub mod recent;
 pub mod state;
+mod tickets;
 pub mod trial;
 
 use std::io::Cursor;
@@ -17,7 +18,7 @@ use redb::{Database, Durability, TableDefinition};
 
 pub use counters::Counters;
 pub use disk::Disk;
-use entry::Command;
+use entry::Proposal;
 pub use log::LogStore;
 pub use machine::{Machine, SharedState};
 use state::Reply;
@@ -25,7 +26,7 @@ use state::Reply;
 openraft::declare_raft_types!(
     /// The types used by this cluster's Raft.
     pub TypeConfig:
-        D = Command,
+        D = Proposal,
         R = Reply,
 );
 

@@ -8,9 +8,10 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::entry::{Account, Action, Bootstrap, Caller, ClusterIdentity, Command, RequestKey};
+use super::entry::{Account, Action, Bootstrap, Caller, ClusterIdentity, Command, Proposal, RequestKey, Rider};
 use super::keys::KeyTable;
 use super::recent::Recent;
+use super::tickets::TicketRecord;
 use super::trial::{Subscriptions, Trial, TrialAction};
 use crate::clock;
 use crate::wire::{self, ReservationStatus, Role, VehicleDraft};
@@ -123,6 +124,9 @@ pub struct State {
     #[serde(default)]
     pub subscriptions: Option<Subscriptions>,
     keys: KeyTable,
+    /// By the id of the reservation.
+    #[serde(default)]
+    pub(super) tickets: BTreeMap<String, TicketRecord>,
 }
 
 impl State {
@@ -130,6 +134,11 @@ impl State {
     /// same replies on every node. Limits on sizes and texts are not checked here, but before an entry is proposed:
     /// see [`checks`](super::checks).
     pub fn apply(&mut self, index: u64, command: Command) -> Reply {
+        self.apply_proposal(index, command.into())
+    }
+
+    /// Applies a command like [`State::apply`], together with its rider.
+    pub(super) fn apply_proposal(&mut self, index: u64, Proposal { command, rider }: Proposal) -> Reply {
         if let Action::InTrial { test, action } = command.action {
             return self.in_trial(index, &test, Command { action: *action, ..command });
         }
@@ -140,7 +149,7 @@ impl State {
             return earlier;
         }
         let reply = self
-            .act(index, command.at_ms, command.by.as_ref(), command.action)
+            .act(index, command.at_ms, command.by.as_ref(), command.action, rider)
             .unwrap_or_else(|(status, error, message)| Reply::refused(status, error, message));
         if let Some(key) = command.key {
             self.keys.keep(command.at_ms, owner, key, &reply);
@@ -171,7 +180,14 @@ impl State {
         self.accounts.get(self.emails.get(&email.trim().to_lowercase())?)
     }
 
-    fn act(&mut self, index: u64, at_ms: u64, by: Option<&Caller>, action: Action) -> Result<Reply, Refusal> {
+    fn act(
+        &mut self,
+        index: u64,
+        at_ms: u64,
+        by: Option<&Caller>,
+        action: Action,
+        rider: Option<Rider>,
+    ) -> Result<Reply, Refusal> {
         match action {
             Action::Bootstrap(start) => self.bootstrap(*start),
             Action::Register(account) => self.register(*account),
@@ -181,14 +197,27 @@ impl State {
             Action::SetPublished { id, published } => {
                 let record = self.own_vehicle(self.known(by)?, &id)?;
                 record.vehicle.published = published;
-                Ok(Reply::done(200, &record.vehicle, Effect::Other))
+                let reply = Reply::done(200, &record.vehicle, Effect::Other);
+                if let Some(Rider::CallOff(call_off)) = rider {
+                    self.call_off(&id, &call_off);
+                }
+                Ok(reply)
             }
             Action::Reserve { id, wanted } => {
-                let reply = self.reserve(at_ms, self.known(by)?, id.clone(), *wanted)?;
+                let by = self.known(by)?;
+                if let Some(Rider::Terms(expected)) = &rider
+                    && let Some(refusal) = self.changed_terms(&wanted.vehicle_id, expected)
+                {
+                    return Ok(refusal);
+                }
+                let reply = self.reserve(at_ms, by, id.clone(), *wanted)?;
                 if let Some(record) = self.reservations.get(&id) {
                     self.recent.committed(index, record);
                 }
-                Ok(reply)
+                // Entries of earlier versions have no rider. Some nodes know them only from a snapshot, so none records
+                // their terms.
+                let ticket = rider.and_then(|_| self.record_terms(&id));
+                Ok(ticket.map_or(reply, |ticket| Reply::done(201, ticket, Effect::Reserved)))
             }
             Action::CancelReservation { id } => self.cancel(self.known(by)?, &id),
             Action::DeleteReservation { id } => self.delete_reservation(self.known(by)?, &id),
@@ -350,10 +379,12 @@ impl State {
 
     /// Cancels a reservation. Repeating this has no further effect.
     fn cancel(&mut self, by: &Caller, id: &str) -> Result<Reply, Refusal> {
-        let reservation = self.reservations.get_mut(id).ok_or(NO_SUCH_RESERVATION)?;
+        let reservation = self.reservations.get(id).ok_or(NO_SUCH_RESERVATION)?;
         if by.role != Role::Admin && by.id != reservation.user_id && by.id != reservation.provider_id {
             return Err(NOT_YOURS);
         }
+        self.record_cancellation(id, by);
+        let reservation = self.reservations.get_mut(id).ok_or(NO_SUCH_RESERVATION)?;
         reservation.status = ReservationStatus::Cancelled;
         let reply = Reply::done(200, reservation.view(self.accounts.get(&reservation.user_id)), Effect::Other);
         let (vehicle, seat) = (reservation.vehicle_id.clone(), reservation.seat_id.clone());
@@ -369,6 +400,7 @@ impl State {
         let (vehicle, seat) = (reservation.vehicle_id.clone(), reservation.seat_id.clone());
         self.free_seat(&vehicle, &seat, id);
         self.reservations.remove(id);
+        self.tickets.remove(id);
         Ok(Reply::done(200, json!({ "success": true }), Effect::Other))
     }
 

@@ -5,10 +5,9 @@ use std::fs;
 use std::path::Path;
 
 use crate::error::Error;
-use crate::service_worker::{self, SCRIPT, pages};
+use crate::service_worker::{self, PAGES, SCRIPT};
 
 const SOURCE: &str = "src/service_worker/worker.js";
-const ROUTE_TABLE: &str = "src/routes.rs";
 /// The modules of workbox in dependency order.
 const MODULES: [&str; 4] = ["workbox-core", "workbox-routing", "workbox-strategies", "workbox-precaching"];
 
@@ -24,9 +23,7 @@ pub fn mark() -> String {
 /// Returns an error when a file cannot be read or written.
 pub fn write(root: &Path, packages: &Path, site: &Path) -> Result<(), Error> {
     let modules = MODULES.map(|module| packages.join(module).join("build").join(format!("{module}.prod.js")));
-    let route_table = root.join(ROUTE_TABLE);
-    let route_table = fs::read_to_string(&route_table).map_err(Error::file("read", &route_table))?;
-    let mut code = format!("self.PAGES={:?};\n", pages(&route_table));
+    let mut code = format!("self.PAGES={PAGES:?};\n");
     for file in modules.iter().chain([&root.join(SOURCE)]) {
         let text = fs::read_to_string(file).map_err(Error::file("read", file))?;
         // The source maps of the modules are not served.

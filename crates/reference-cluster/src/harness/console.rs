@@ -1,0 +1,147 @@
+//! `vcube-node cluster`: a whole cluster on this machine, whose nodes and connections fail on typed commands.
+
+use std::os::unix::process::ExitStatusExt as _;
+use std::path::PathBuf;
+use std::str::FromStr;
+use std::time::Duration;
+
+use rustix::process::Signal;
+use serde_json::{Value, json};
+use tokio::io::{AsyncBufReadExt as _, BufReader};
+
+use super::cluster::{Cluster, ClusterError, ClusterOptions};
+use crate::seed::{DEMO_ACCOUNTS, DemoAccount};
+
+/// The name under which browsers reach the nodes, as in the application's default configuration.
+const HOST: &str = "localhost";
+/// The maximum delay before a node that has ended is reported.
+const WATCH: Duration = Duration::from_millis(250);
+
+/// Listed in the description of the cluster, and in response to anything that is not a command.
+const HELP: &str = "  \
+  kill 1      crash node 1
+  stop 1      freeze it: its connections stay open, but it answers nothing
+  resume 1    let it continue
+  restart 1   start it again with its data
+  cut 0 2     drop everything that node 0 sends to node 2
+  heal 0 2    undo this";
+
+/// One command, with the numbers of the nodes concerned.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Command {
+    Kill(usize),
+    Stop(usize),
+    Resume(usize),
+    Restart(usize),
+    Cut { from: usize, to: usize },
+    Heal { from: usize, to: usize },
+}
+
+impl FromStr for Command {
+    type Err = String;
+
+    fn from_str(line: &str) -> Result<Self, String> {
+        let mut words = line.split_whitespace();
+        let name = words.next().unwrap_or_default();
+        let nodes: Result<Vec<usize>, _> = words.map(str::parse).collect();
+        match (name, nodes.as_deref()) {
+            ("kill", Ok(&[node])) => Ok(Self::Kill(node)),
+            ("stop", Ok(&[node])) => Ok(Self::Stop(node)),
+            ("resume", Ok(&[node])) => Ok(Self::Resume(node)),
+            ("restart", Ok(&[node])) => Ok(Self::Restart(node)),
+            ("cut", Ok(&[from, to])) if from != to => Ok(Self::Cut { from, to }),
+            ("heal", Ok(&[from, to])) if from != to => Ok(Self::Heal { from, to }),
+            _ => Err(format!("`{}` is not a command. Type one of:\n{HELP}", line.trim())),
+        }
+    }
+}
+
+/// Runs a cluster with demo accounts on `ports` until standard input closes, and executes the commands read there.
+///
+/// Standard output receives a line of JSON that describes the cluster once it has a leader, and another one for each empty
+/// line of input. Messages for the user go to standard error.
+///
+/// # Errors
+/// Returns an error when the cluster does not start.
+pub async fn run(ports: Vec<u16>, older: bool, data_dir: Option<PathBuf>) -> Result<(), ClusterError> {
+    let (nodes, binary) = (ports.len(), Some(std::env::current_exe()?));
+    let (ports, with_links) = (Some(ports), nodes > 1);
+    let options = ClusterOptions { nodes, ports, older, data_dir, with_links, binary, ..ClusterOptions::default() };
+    let cluster = Cluster::start_as(options, HOST).await?;
+    println!("{}", description(&cluster).await);
+    let mut lines = BufReader::new(tokio::io::stdin()).lines();
+    let mut watch = tokio::time::interval(WATCH);
+    loop {
+        tokio::select! {
+            _ = watch.tick() => report_ended_nodes(&cluster),
+            line = lines.next_line() => match line? {
+                None => return cluster.stop().await,
+                Some(line) if line.is_empty() => println!("{}", description(&cluster).await),
+                Some(line) => execute(&cluster, &line).await.unwrap_or_else(|message| eprintln!("{message}")),
+            },
+        }
+    }
+}
+
+async fn description(cluster: &Cluster) -> Value {
+    let node = |i| json!({ "url": public_url(cluster, i), "process": cluster.pid(i).ok() });
+    let account = |one: &DemoAccount| json!({ "role": one.role, "email": one.email, "password": one.password });
+    json!({
+        "leader": cluster.leader().await,
+        "nodes": (0..cluster.len()).map(node).collect::<Vec<_>>(),
+        "accounts": DEMO_ACCOUNTS.iter().map(account).collect::<Vec<_>>(),
+        "commands": HELP,
+    })
+}
+
+fn public_url(cluster: &Cluster, i: usize) -> String {
+    cluster.url(i).replace("127.0.0.1", HOST)
+}
+
+async fn execute(cluster: &Cluster, line: &str) -> Result<(), String> {
+    let done = match line.parse()? {
+        // `Cluster::kill` would not leave the node to be reported like any other crash.
+        Command::Kill(node) => cluster.signal(node, Signal::KILL, false),
+        Command::Stop(node) => cluster.pause(node),
+        Command::Resume(node) => cluster.resume(node),
+        Command::Restart(node) => cluster.restart(node).await,
+        Command::Cut { from, to } => cluster.cut(from, to),
+        Command::Heal { from, to } => cluster.heal(from, to),
+    };
+    let numbers = format!("the nodes are numbered from 0 to {}", cluster.len() - 1);
+    done.map_err(|error| match error {
+        ClusterError::NotRunning(node) => format!("{error}; to start it again, type: restart {node}"),
+        ClusterError::NoSuchNode(_) => format!("{error}: {numbers}"),
+        ClusterError::NoLink { .. } => format!("there is no such connection: {numbers}"),
+        _ => error.to_string(),
+    })
+}
+
+fn report_ended_nodes(cluster: &Cluster) {
+    for i in 0..cluster.len() {
+        let Some((status, log)) = cluster.take_ended(i) else { continue };
+        let killed = status.signal() == Some(Signal::KILL.as_raw());
+        let how = if killed { "by SIGKILL".to_owned() } else { format!("with {status}") };
+        eprintln!("\nnode {i} ({}) ended {how}. The other nodes keep running.", public_url(cluster, i));
+        eprintln!("  log:  {}\n  To start it again, type: restart {i}", log.display());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn commands_name_one_node_or_the_two_ends_of_a_connection() {
+        assert_eq!("kill 1".parse(), Ok(Command::Kill(1)));
+        assert_eq!("  stop  12 ".parse(), Ok(Command::Stop(12)));
+        assert_eq!("resume 0".parse(), Ok(Command::Resume(0)));
+        assert_eq!("restart 0".parse(), Ok(Command::Restart(0)));
+        assert_eq!("cut 0 2".parse(), Ok(Command::Cut { from: 0, to: 2 }));
+        assert_eq!("heal 2 0".parse(), Ok(Command::Heal { from: 2, to: 0 }));
+        for wrong in ["help", "kill", "kill 1 2", "kill x", "cut 1", "cut 1 1", "cut 0 2 3", "-1"] {
+            let error = wrong.parse::<Command>().unwrap_err();
+            assert!(error.contains(&format!("`{wrong}`")) && error.contains("kill 1"), "{error}");
+        }
+    }
+}
