@@ -100,10 +100,10 @@ impl Running {
         self.child.id()
     }
 
-    /// Returns the next lines of the program's standard output, which must be a pipe. There are fewer if it has ended.
-    pub fn read_lines(&mut self, count: usize) -> Vec<String> {
-        let output = self.child.stdout.as_mut().map(BufReader::new);
-        output.into_iter().flat_map(|output| output.lines().map_while(Result::ok).take(count)).collect()
+    /// Returns the line that the program has just been asked for, from its standard output, which must be a pipe. `None`
+    /// if it has ended.
+    pub fn read_line(&mut self) -> Option<String> {
+        BufReader::new(self.child.stdout.as_mut()?).lines().next()?.ok()
     }
 
     /// Writes a line to the standard input of a program that was started with a lifeline. Returns whether it could be
@@ -167,7 +167,7 @@ impl Running {
     }
 
     /// Sends a signal to the program's process group.
-    pub fn signal(&self, signal: Signal) {
+    fn signal(&self, signal: Signal) {
         // This fails only if the group has already ended.
         let _ = kill_process_group(Pid::from_child(&self.child), signal);
     }

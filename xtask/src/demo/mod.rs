@@ -10,21 +10,20 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 use clap::Args;
-use rustix::process::Signal;
 use serde_json::{Value, json};
 use site_build::CONFIG_VARIABLE;
 use tempfile::TempDir;
 
-use crate::cluster_process::{self, DemoAccount, Nodes};
+use crate::cluster_process::{self, DemoAccount, Description, Nodes};
 use crate::failure::Failure;
 use crate::jobs::Job;
 use crate::process::{Running, ended, pause};
 use crate::tools::Toolbox;
 use crate::workspace::Workspace;
 use crate::{http, ports, trunk};
-use console::{Command, Console};
+use console::Console;
 
-/// The interval at which nodes are monitored, and thus the maximum delay before a dead node is reported.
+/// The interval at which typed lines are passed on, and the cluster and trunk are checked.
 const WATCH: Duration = Duration::from_millis(250);
 /// The number of times that trunk may end without serving anything before the demonstration is abandoned.
 const MAX_FAILURES: u32 = 3;
@@ -72,13 +71,15 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     let folder = folder()?;
 
     println!("\nStarting {} nodes …", ports.len());
-    let mut nodes = Nodes::start(&program, &ports, options.older, folder.path())?;
-    let leader = nodes.wait_for_leader()?;
-    println!("The cluster has a leader: node {leader}. Building the page …");
+    let (mut nodes, Description { leader, accounts, .. }) =
+        Nodes::start(&program, &ports, options.older, folder.path())?;
+    if let Some(leader) = leader {
+        println!("The cluster has a leader: node {leader}.");
+    }
+    println!("Building the page …");
     let _timetable = nodes.start_timetable(&program, folder.path())?;
     let _travellers = if options.quiet { None } else { Some(nodes.start_traffic(&program, folder.path())?) };
 
-    let accounts = cluster_process::demo_accounts(&program);
     let config = folder.path().join("config.json");
     let text = config_for(workspace, &ports, &accounts)?;
     fs::write(&config, text).map_err(Failure::file("write", &config))?;
@@ -87,34 +88,18 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     let console = Console::open();
     loop {
         while let Some(line) = console.next_line() {
-            match line.parse().map(|command| execute(&mut nodes, command)) {
-                Ok(Ok(())) => {}
-                Ok(Err(failure)) => println!("{failure}"),
-                Err(message) => println!("{message}"),
-            }
+            nodes.tell(&line)?;
         }
-        nodes.report_ended_nodes();
+        nodes.ensure_running()?;
         if let Some(status) = page.running.poll() {
             page.start_again(status, start)?;
         }
         if !page.ready && http::get(options.app_port, "/").is_some_and(|(status, _)| status == 200) {
             page.ready = true;
             page.failures = 0;
-            announce(options.app_port, page.running.pid(), &nodes, &accounts);
+            announce(options.app_port, page.running.pid(), &nodes.describe()?);
         }
         pause(WATCH)?;
-    }
-}
-
-/// Executes a command that the user typed.
-fn execute(nodes: &mut Nodes, command: Command) -> Result<(), Failure> {
-    match command {
-        Command::Kill(node) => nodes.signal(node, Signal::KILL),
-        Command::Stop(node) => nodes.signal(node, Signal::STOP),
-        Command::Resume(node) => nodes.signal(node, Signal::CONT),
-        Command::Restart(node) => nodes.restart(node),
-        Command::Cut { from, to } => nodes.tell_links("cut", from, to),
-        Command::Heal { from, to } => nodes.tell_links("heal", from, to),
     }
 }
 
@@ -224,9 +209,12 @@ fn folder() -> Result<TempDir, Failure> {
     made.map_err(Failure::file("create a folder in", &parent))
 }
 
-fn announce(app_port: u16, page: u32, nodes: &Nodes, accounts: &[DemoAccount]) {
+fn announce(app_port: u16, page: u32, Description { nodes, accounts, commands, .. }: &Description) {
     println!("\nThe application:  http://localhost:{app_port}\n");
-    print!("{}", nodes.describe());
+    for (index, node) in nodes.iter().enumerate() {
+        let process = node.process.map_or_else(|| "not running".to_owned(), |id| format!("process {id}"));
+        println!("  node {index:<2} {:<22} {process}", node.url);
+    }
     println!("  trunk   http://localhost:{app_port:<5} process {page}");
     if !accounts.is_empty() {
         println!("\nDemo accounts (the login page offers them as buttons):");
@@ -234,7 +222,7 @@ fn announce(app_port: u16, page: u32, nodes: &Nodes, accounts: &[DemoAccount]) {
     for DemoAccount { role, email, password } in accounts {
         println!("  {role:<10}  {email:<22}  {password}");
     }
-    println!("\nTo simulate a failure, type a command and press Enter:\n{}", console::HELP);
+    println!("\nTo simulate a failure, type a command and press Enter:\n{commands}");
     println!("Press Ctrl-C to stop everything.");
 }
 
