@@ -1,4 +1,4 @@
-# Runs both commands of the README on a fresh machine.
+# Runs both commands of the README on a fresh machine, and checks the dependencies.
 name: test
 
 on:
@@ -21,6 +21,16 @@ jobs:
           sudo apt-get install --yes --no-install-recommends default-jdk-headless libspring-web-servlet-java \
             libjackson2-databind-java libtomcat9-java nginx-light caddy
       - run: cargo xtask test --lint
+
+  dependencies:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - name: Advisories, licences and sources, by deny.toml
+        uses: EmbarkStudios/cargo-deny-action@v2
+        with:
+          arguments: --workspace
 
   demo:
     runs-on: ubuntu-24.04
