@@ -1,9 +1,9 @@
 //! `cargo xtask`: sets up the project and runs its demonstration, tests and builds.
 //!
 //! ```text
-//! main ── demo ──┬── cluster_process   reference nodes as processes
+//! main ── demo ──┬── cluster_process   runs `vcube-node cluster`
 //!      │         ├── ports             checks ports before anything is started
-//!      │         └── http              a minimal client to ask a node for its leader
+//!      │         └── http              a minimal client to see when the page is served
 //!      ├─ test ──┬── programs          compiles the native tests and lists them
 //!      │         ├── runner            runs each test in a process, several at a time
 //!      │         ├── summary           counts results
@@ -12,6 +12,7 @@
 //!      ├─ build ──┬─ trunk             runs trunk, for everything except releases
 //!      │          ├─ release           runs the release build with the tools of the project
 //!      │          └─ sizes             the size of what a browser loads, by chunk
+//!      ├─ record             the picture of the README, and fixtures of what a build stores
 //!      └─ package            archives of the site and of vcube-web
 //! tools/     installs missing tools; never modifies the user's installations
 //! jobs       runs builds in parallel and displays the remaining time
@@ -29,6 +30,7 @@ mod jobs;
 mod package;
 mod ports;
 mod process;
+mod record;
 mod release;
 mod sizes;
 mod test;
@@ -64,6 +66,9 @@ enum Task {
     /// Measures the failover compared with the rules that it replaces, the cost of an event, the page, and other HTTP
     /// clients.
     Bench(bench::Options),
+    /// Uses the page in Chromium with real nodes, and keeps the result.
+    #[command(subcommand)]
+    Record(record::Subject),
 }
 
 fn main() -> ExitCode {
@@ -89,6 +94,7 @@ fn run(task: Task) -> Result<(), Failure> {
         Task::Demo(options) => demo::run(&workspace, &options),
         Task::Test(options) => test::run(&workspace, &options),
         Task::Bench(options) => bench::run(&workspace, &options),
+        Task::Record(subject) => record::run(&workspace, &subject),
         Task::Build(options) => build::run(&workspace, &options),
         Task::Package(options) => package::run(&workspace, &options),
     }

@@ -43,6 +43,7 @@ mod partial;
 mod presence;
 mod provider;
 mod proxies;
+mod recordings;
 mod rehearsal;
 mod removals;
 mod routes;

@@ -68,11 +68,11 @@ pub struct Options {
     /// Runs everything this many times, to find flaky tests.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
     repeat: u32,
-    /// Checks formatting and clippy first, as a run of all suites does anyway.
+    /// Checks formatting, clippy and the documentation first, as a run of all suites does anyway.
     #[arg(long)]
     lint: bool,
     /// Includes tests that take minutes: page tests of endurance and of idle behaviour, a deeper exhaustive search through
-    /// the interleavings of the failover core's events, and the site exactly as it is released.
+    /// the interleavings of the failover core's events, Schemathesis against a node, and the site exactly as it is released.
     #[arg(long)]
     long: bool,
     /// Runs every page test on the release build too, not only those that need one. A filter does the same.
@@ -82,6 +82,8 @@ pub struct Options {
 
 /// The prefix of the page tests that measure. They are run by `cargo xtask bench`.
 pub const FIGURES: &str = "figures::";
+/// The prefix of the programs among the page tests that `cargo xtask record` runs.
+pub const RECORDINGS: &str = "recordings::";
 /// The folder of the package with the reference cluster.
 const CLUSTER: &str = "crates/reference-cluster";
 
@@ -113,6 +115,9 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     let started = Instant::now();
     let mut suites: Vec<Suite> = ALL.into_iter().filter(|suite| options.includes(*suite)).collect();
     let mut tools = tools(workspace, &suites)?;
+    if options.long && suites.contains(&Suite::Cluster) {
+        tools = tools.with_schemathesis(workspace)?;
+    }
     add_other_browsers(workspace, &mut tools, &mut suites, options)?;
     add_servers(&mut suites, options);
     let runner = Runner { workspace, tools, options, programs: OnceLock::new(), site: OnceLock::new() };
@@ -296,7 +301,7 @@ impl Runner<'_> {
     /// Returns whether a page test belongs to a suite.
     fn is_page_test_of(&self, suite: Suite, name: &str) -> bool {
         let of_releases = OF_RELEASES.iter().any(|tests| name.starts_with(tests));
-        if name.starts_with(FIGURES) || (of_releases && suite != Suite::Release) {
+        if name.starts_with(FIGURES) || name.starts_with(RECORDINGS) || (of_releases && suite != Suite::Release) {
             return false;
         }
         let server = OF_SERVERS.iter().find(|(tests, _)| name.starts_with(tests));
@@ -337,7 +342,17 @@ impl Runner<'_> {
             }
             tests.extend(names.into_iter().map(|name| self.test(suite, program, name, site.as_deref())));
         }
+        if suite == Suite::Native {
+            tests.extend(Some(self.doctests()).filter(|test| wanted(&test.name)));
+        }
         Ok((tests, skipped))
+    }
+
+    /// Returns the examples in the documentation of all packages as one test, because only cargo can run them.
+    fn doctests(&self) -> Test {
+        let mut command = self.tools.command(self.workspace, "cargo");
+        command.args(["test", "--doc", "--workspace"]);
+        Test { suite: Suite::Native, name: "doctests".into(), command, is_alone: false, limit: LONG_LIMIT }
     }
 
     /// Returns a test with the command that runs it.
@@ -417,17 +432,19 @@ impl Runner<'_> {
         Ok(if suite == Suite::Release { site.whole.clone() } else { site.plain.clone() })
     }
 
-    /// Checks formatting and clippy, each of which counts as one test.
+    /// Checks formatting, clippy and the documentation, each of which counts as one test.
     fn lint(&self) -> Result<Report, Failure> {
         println!("\n── lint ──");
         let started = Instant::now();
         let mut report = Report::of("lint", Counts::default(), Vec::new());
-        let checks: [&[&str]; 2] = [
+        let checks: [&[&str]; 3] = [
             &["fmt", "--all", "--check"],
             &["clippy", "--workspace", "--all-targets", "--all-features", "--", "--deny", "warnings"],
+            &["doc", "--workspace", "--no-deps", "--all-features"],
         ];
         for arguments in checks {
             let mut command = self.tools.command(self.workspace, "cargo");
+            command.env("RUSTDOCFLAGS", "--deny warnings");
             match process::run("lint", command.args(arguments), "see the messages above") {
                 Ok(()) => report.counts.passed += 1,
                 Err(Failure::Interrupted) => return Err(Failure::Interrupted),

@@ -9,6 +9,7 @@ mod chromium;
 mod debian;
 mod npm;
 mod other_browsers;
+mod schemathesis;
 mod servers;
 mod version;
 mod wasm_target;
@@ -164,6 +165,15 @@ impl Toolbox {
         let packages = npm::ensure(workspace)?;
         self.axe = Some(packages.axe_script());
         self.take(&packages);
+        Ok(self)
+    }
+
+    /// Adds Schemathesis.
+    ///
+    /// # Errors
+    /// Returns an error when it can neither be found nor installed.
+    pub fn with_schemathesis(mut self, workspace: &Workspace) -> Result<Self, Failure> {
+        self.add(Some(schemathesis::ensure(workspace)?));
         Ok(self)
     }
 
