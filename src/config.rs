@@ -4,6 +4,7 @@
 //! [`load`] describes how the file is loaded and when it may be missing.
 
 pub mod load;
+pub mod topology;
 
 use std::sync::Arc;
 

@@ -4,7 +4,8 @@ use std::time::Duration;
 use futures_util::future::join;
 use leptos::prelude::{request_animation_frame, set_timeout, window};
 use vcube_raft_frontend::api_service::browser;
-use vcube_raft_frontend::config::load::{self, LoadError};
+use vcube_raft_frontend::config::load::{self, LoadError, SiteFile};
+use vcube_raft_frontend::config::topology;
 use vcube_raft_frontend::hooks::value_in;
 use vcube_raft_frontend::pages::chunks;
 use vcube_raft_frontend::routes::{AppRoute, route_at};
@@ -20,11 +21,16 @@ fn main() {
     panic::set_hook(Box::new(report_panic));
     prefetch_first_page();
     wasm_bindgen_futures::spawn_local(async {
-        match join(load::load(), handed_session()).await {
-            (Ok(file), handed) => {
+        match join(load::load_site(), handed_session()).await {
+            (Ok(SiteFile { config: file, topology, omitted, .. }), handed) => {
+                for problem in omitted {
+                    web_sys::console::warn_1(&format!("config.json: {problem}").into());
+                }
                 zone::set_site(file.time_zone.clone());
                 let loaded = Loaded::over(file);
                 let api = browser::connect(|seed| loaded.config.options(seed));
+                api.use_gateways(topology.gateways(), &loaded.file.nodes);
+                topology::set(topology);
                 console::follow(api);
                 #[cfg(feature = "test-hooks")]
                 vcube_raft_frontend::test_hooks::install(api);

@@ -51,6 +51,17 @@ impl ApiService {
         service.client.set_nodes(nodes);
     }
 
+    /// Reaches the nodes that are paths through these origins, see [`failover_client::Builder::gateways`]. `nodes` are in the
+    /// order of the site. It is called once, before the first request.
+    pub fn use_gateways(self, origins: &[String], nodes: &[NodeUrl]) {
+        self.client().use_gateways(origins, nodes);
+    }
+
+    /// Returns the origins of the gateways that do not respond.
+    pub fn unreachable_gateways(self) -> Vec<String> {
+        self.client().unreachable_gateways()
+    }
+
     /// Replaces the policy, which takes effect with the next request and the next health check.
     pub fn set_policy(self, policy: Policy) {
         self.client().set_policy(policy);

@@ -5,12 +5,15 @@
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
+use site_config::{Problem, Topology};
 use web_sys::RequestCache;
 
 use super::{Config, ConfigProblem, parse, text};
 use crate::api_service::browser::{own_file, pause};
 
 const PATH: &str = "/config.json";
+/// Where the service worker offers the last valid file. A host without one sends the same file again.
+const LAST_VALID: &str = "/config.json?last-valid";
 /// The window property in which the inline script of `index.html` stores the promise of the first response.
 const ASKED_EARLY: &str = "configAnswer";
 /// Timeout of one request, including the body. Equal to that of an attempt at a node (`requestTimeoutMs`).
@@ -18,6 +21,16 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 /// The pauses before the second and later requests, in milliseconds. A server that is being restarted is back within
 /// seconds, and users who wait longer want to know why.
 const PAUSES_MS: [u32; 3] = [300, 1_000, 2_500];
+
+/// What a usable file says.
+#[derive(Clone, Debug, Default, PartialEq)]
+#[non_exhaustive]
+pub struct SiteFile {
+    pub config: Config,
+    pub topology: Topology,
+    /// The gateways and names that were omitted, because the application works without them.
+    pub omitted: Vec<Problem>,
+}
 
 /// Why the application cannot start.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,10 +58,26 @@ pub enum Unavailable {
 /// # Errors
 /// Returns why the application cannot start.
 pub async fn load() -> Result<Config, LoadError> {
+    load_site().await.map(|file| file.config)
+}
+
+/// Loads the file as [`load`] does, with its gateways and the names of its nodes.
+///
+/// # Errors
+/// Returns why the application cannot start.
+pub async fn load_site() -> Result<SiteFile, LoadError> {
     let host = web_sys::window().and_then(|window| window.location().hostname().ok()).unwrap_or_default();
     let mut early = Some(ASKED_EARLY);
     let ask = || own_file(PATH, early.take(), RequestCache::NoCache, ANSWER_WITHIN);
-    load_by(ask, pause, is_loopback(&host)).await
+    let on_loopback = is_loopback(&host);
+    match load_by(ask, pause, on_loopback).await {
+        Err(refused @ LoadError::Refused(_)) => {
+            // Only a file will do: the defaults must not take the place of one that is refused.
+            let stored = own_file(LAST_VALID, None, RequestCache::NoCache, ANSWER_WITHIN).await;
+            judge(stored, false).map_err(|_| refused)
+        }
+        settled => settled,
+    }
 }
 
 /// Returns what is wrong with the file on the host. The application runs with the last valid one meanwhile, which the
@@ -64,7 +93,7 @@ async fn load_by<Asked, Paused>(
     mut ask: impl FnMut() -> Asked,
     mut pause: impl FnMut(u32) -> Paused,
     on_loopback: bool,
-) -> Result<Config, LoadError>
+) -> Result<SiteFile, LoadError>
 where
     Asked: Future<Output = Option<(u16, Vec<u8>)>>,
     Paused: Future<Output = ()>,
@@ -79,9 +108,9 @@ where
 }
 
 /// Evaluates the status and the content of a response; `None` means that there was none.
-fn judge(answer: Option<(u16, Vec<u8>)>, on_loopback: bool) -> Result<Config, LoadError> {
+fn judge(answer: Option<(u16, Vec<u8>)>, on_loopback: bool) -> Result<SiteFile, LoadError> {
     let unavailable = |why| Err(LoadError::Unavailable(why));
-    let missing = || if on_loopback { Ok(Config::default()) } else { unavailable(Unavailable::Missing) };
+    let missing = || if on_loopback { Ok(SiteFile::default()) } else { unavailable(Unavailable::Missing) };
     match answer {
         None => unavailable(Unavailable::NoAnswer),
         Some((200..=299, content)) => {
@@ -93,7 +122,9 @@ fn judge(answer: Option<(u16, Vec<u8>)>, on_loopback: bool) -> Result<Config, Lo
             if text.trim().is_empty() || text.trim_start().starts_with('<') {
                 return unavailable(Unavailable::WebPage);
             }
-            parse(&text, on_loopback).map_err(LoadError::Refused)
+            let config = parse(&text, on_loopback).map_err(LoadError::Refused)?;
+            let (topology, omitted) = Topology::read(&text);
+            Ok(SiteFile { config, topology, omitted })
         }
         Some((404, _)) => missing(),
         Some((status, _)) => unavailable(Unavailable::Status(status)),
@@ -129,7 +160,7 @@ mod tests {
             std::future::ready(left.pop_front().unwrap_or_default())
         };
         let found = block_on(load_by(ask, |_| std::future::ready(()), on_loopback));
-        (found, questions)
+        (found.map(|file| file.config), questions)
     }
 
     /// Regression test: each of these responses was treated as a missing file.

@@ -85,7 +85,11 @@ texts! {
             "If another one fails, bookings stop.";
         /// Value: the time of day.
         since: Template<1> = t("Depuis {0}."), t("Since {0}.");
-        /// Several nodes. Value: their numbers.
+        /// Value: their hosts.
+        gateways_lost: Counted<1> =
+            Counted { one: t("La passerelle {0} est injoignable."), many: t("Les passerelles {0} sont injoignables.") },
+            Counted { one: t("Gateway {0} cannot be reached."), many: t("Gateways {0} cannot be reached.") };
+        /// Several nodes. Value: their numbers or names.
         nodes: Template<1> = t("nœuds\u{a0}{0}"), t("nodes\u{a0}{0}");
         /// Placed before the last item of a list.
         and = " et ", " and ";

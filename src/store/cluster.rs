@@ -16,6 +16,7 @@ use crate::api_service::failover::journal::Entry;
 use crate::api_service::failover::node::NodeState;
 use crate::api_service::failover::policy::JOURNAL_CAPACITY;
 use crate::api_service::failover::snapshot::{ClusterSnapshot, NodeSnapshot};
+use crate::config::topology;
 use crate::situation::{Overview, Standing};
 
 /// Changes within one frame of a 60 Hz display are applied together. This uses a timer and not an animation frame,
@@ -174,6 +175,7 @@ impl ClusterStore {
         let changed = std::mem::take(&mut changes.snapshot.nodes);
         let known = self.nodes.get_untracked();
         if changes.list_changed || known.is_empty() {
+            topology::set_list(changed.iter().map(|node| &*node.url));
             let handles: Vec<NodeHandle> = changed.into_iter().map(|node| self.write_node(&known, node)).collect();
             if handles != known {
                 self.nodes.set(handles);

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use crate::api_service::export::reason_of;
 use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Check, Duration, FailureReason, NodeState};
+use crate::config::topology;
 use crate::i18n::monitor::{MonitorText, monitor};
 use crate::i18n::status::status;
 use state::Presentation;
@@ -17,9 +18,14 @@ use state::Presentation;
 /// A non-breaking space, which keeps a number and its unit on the same line.
 pub const NBSP: char = '\u{a0}';
 
-/// Returns the name of a node for use within a sentence: "node 0".
+/// Returns the name of a node for use within a sentence: "node 0", or "node Paris" where the site names it.
 pub fn node_name(index: usize) -> String {
-    status().node.number(index as u64)
+    status().node.fill([&node_label(index)])
+}
+
+/// Returns what distinguishes a node from the others: the name that the site gives it, or else its position.
+pub(crate) fn node_label(index: usize) -> String {
+    topology::name_at(index).map_or_else(|| index.to_string(), |name| name.to_string())
 }
 
 /// Returns the name of the node at `url`: its index in `urls`, or its address if it has left the list.

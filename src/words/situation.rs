@@ -7,7 +7,7 @@ use crate::i18n::status::status;
 use crate::i18n::template::capitalised;
 use crate::i18n::{Lang, lang};
 use crate::situation::{Kind, News, Overview, Situation};
-use crate::words::{count, node_name, whole_seconds};
+use crate::words::{count, node_label, node_name, whole_seconds};
 
 /// Returns "node 0", "nodes 0 and 3" or "nodes 0, 1 and 2".
 pub fn names(nodes: &[usize]) -> String {
@@ -16,8 +16,8 @@ pub fn names(nodes: &[usize]) -> String {
         [one] => node_name(*one),
         [] => String::new(),
         [before @ .., last] => {
-            let before: Vec<String> = before.iter().map(usize::to_string).collect();
-            text.nodes.fill([&format!("{}{}{last}", before.join(", "), text.and)])
+            let before: Vec<String> = before.iter().copied().map(node_label).collect();
+            text.nodes.fill([&format!("{}{}{}", before.join(", "), text.and, node_label(*last))])
         }
     }
 }
@@ -44,6 +44,16 @@ pub fn headline(situation: &Situation, now: Timestamp) -> String {
         Kind::Cut | Kind::Degraded => format!("{about}. {}", text.bookings_continue),
         Kind::Offline | Kind::Unreachable | Kind::Misconfigured | Kind::Recovering | Kind::Checking | Kind::Ok => about,
     }
+}
+
+/// Returns "Gateway b.example cannot be reached."; `None` if `origins` is empty.
+pub(crate) fn gateways_lost(origins: &[String]) -> Option<String> {
+    let hosts: Vec<&str> = origins.iter().map(|origin| origin.rsplit('/').next().unwrap_or(origin)).collect();
+    let listed = match hosts.split_last()? {
+        (only, []) => (*only).to_owned(),
+        (last, before) => format!("{}{}{last}", before.join(", "), texts().and),
+    };
+    Some(texts().gateways_lost.of(hosts.len()).fill([&listed]))
 }
 
 /// Returns what has happened, without a full stop.

@@ -4,6 +4,7 @@
 
 mod credentials;
 mod drill;
+mod gateways;
 mod lists;
 mod scripted;
 mod sessions;

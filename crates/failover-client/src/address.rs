@@ -121,6 +121,11 @@ pub fn at(base: &str, path: &str) -> String {
     format!("{}{path}", base.trim_end_matches('/'))
 }
 
+/// Returns whether `url` consists of a scheme, a host and a port only.
+pub fn is_origin(url: &NodeUrl) -> bool {
+    !url.as_str().starts_with('/') && url.origin() == url.as_str()
+}
+
 /// Returns `path` with exactly one `/` at its beginning, so that it can name no other host.
 pub(crate) fn rooted(path: &str) -> String {
     format!("/{}", path.trim_start_matches(['/', '\\']))

@@ -15,6 +15,7 @@ use crate::transport::{Runtime, Transport};
 #[must_use]
 pub struct Builder {
     nodes: Vec<NodeUrl>,
+    gateways: Vec<String>,
     policy: Policy,
     rules: HeaderRules,
     paths: Paths,
@@ -22,7 +23,7 @@ pub struct Builder {
     session_check: Option<SessionCheck>,
 }
 
-/// Why the nodes of a client were rejected.
+/// Why the nodes or gateways of a client were rejected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BuildError {
@@ -35,6 +36,11 @@ pub enum BuildError {
         /// What is wrong with it.
         problem: UrlProblem,
     },
+    /// A gateway is not an origin such as `https://a.example`.
+    Gateway {
+        /// The position in the list, counted from 0.
+        index: usize,
+    },
 }
 
 impl fmt::Display for BuildError {
@@ -42,6 +48,7 @@ impl fmt::Display for BuildError {
         match self {
             Self::NoNodes => f.write_str("the list of nodes is empty: name at least one"),
             Self::Address { index, problem } => write!(f, "entry {index} of the list: {problem}"),
+            Self::Gateway { index } => write!(f, "gateway {index}: write a scheme and a host, without a path"),
         }
     }
 }
@@ -69,12 +76,26 @@ impl Builder {
     pub fn new(nodes: Vec<NodeUrl>) -> Self {
         Self {
             nodes,
+            gateways: Vec::new(),
             policy: Policy::default(),
             rules: HeaderRules { legacy_identity: Some(false), extra: ExtraHeaders::default() },
             paths: Paths::default(),
             idempotency_keys: None,
             session_check: None,
         }
+    }
+
+    /// Names origins that each forward the nodes whose addresses are paths. Node N is reached through gateway N modulo their
+    /// number, and through another while that one does not respond to `GET /healthz`. They receive the user's token.
+    ///
+    /// # Errors
+    /// Returns an error for the first entry that is not an origin.
+    pub fn gateways(self, origins: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, BuildError> {
+        let gateways = origins.into_iter().enumerate().map(|(index, text)| {
+            let url = address::node_url(text.as_ref()).ok().filter(address::is_origin);
+            url.map(|url| url.to_string()).ok_or(BuildError::Gateway { index })
+        });
+        Ok(Self { gateways: gateways.collect::<Result<_, _>>()?, ..self })
     }
 
     /// Sets the timeouts, intervals and limits. The default allows 5 s for an attempt and checks each node every 30 s.
@@ -139,6 +160,7 @@ impl Builder {
     pub fn build_on(self, transport: Box<dyn Transport>, runtime: Box<dyn Runtime>, seed: u64) -> Client {
         let core = Failover::new(&self.nodes, self.policy, seed, runtime.now());
         let driver = Driver::with_paths(core, transport, runtime, self.rules, self.paths);
+        driver.gateways().configure(&self.gateways, &self.nodes);
         Client::new(driver, self.idempotency_keys, self.session_check)
     }
 }

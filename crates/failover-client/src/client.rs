@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::fmt;
 use std::rc::Rc;
 
-use failover::{ClusterSnapshot, Entry, Event, Failover, NodeId, Timestamp};
+use failover::{ClusterSnapshot, Entry, Event, Failover, NodeId, NodeUrl, Timestamp};
 
 use crate::driver::{Driver, Identity, Subscription};
 use crate::pending::PendingWrites;
@@ -46,6 +46,7 @@ impl Client {
     }
 
     /// Starts the first health checks, which otherwise start with the first call. Later ones follow by themselves.
+    #[doc(hidden)]
     pub fn start_checks(&self) {
         self.0.driver.event(Event::Tick);
     }
@@ -87,6 +88,18 @@ impl Client {
     /// Returns whether a node has accepted the present identity for a call.
     pub fn identity_was_accepted(&self) -> bool {
         self.0.identity_was_accepted.get()
+    }
+
+    /// Returns the origins of the [gateways](crate::Builder::gateways) that do not respond. While this device is offline,
+    /// these are all of them.
+    pub fn unreachable_gateways(&self) -> Vec<String> {
+        self.0.driver.gateways().down()
+    }
+
+    /// Names the gateways after the client was built, by normalised origins, and the nodes in the order of the site.
+    #[doc(hidden)]
+    pub fn use_gateways(&self, origins: &[String], nodes: &[NodeUrl]) {
+        self.0.driver.gateways().configure(origins, nodes);
     }
 
     /// Reports that the page became visible or hidden.

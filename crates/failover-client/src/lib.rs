@@ -3,7 +3,7 @@
 //! # Code map
 //!
 //! In dependency order: [`failover`] (the pure rules) → `transport` (the interface to the outside world) → `driver`
-//! (connects the two; with coalesced reads and `drill`s) → `client` (the handle, with its `calls`, its pending `writes` and
+//! (connects the two; with coalesced reads, `drill`s and `gateways`) → `client` (the handle, with its `calls`, its pending `writes` and
 //! the `operator`'s controls). `answer` extracts what routing depends on, and `decode` parses the rest. `sse` parses event
 //! streams, `listening` monitors them, and `stream_route` selects their node. Only `browser` and, for the browser's `URL`,
 //! `address` use browser APIs.
@@ -23,6 +23,7 @@ mod drill;
 mod driver;
 mod error;
 mod extra_headers;
+mod gateways;
 mod lenient;
 mod listening;
 mod long_list;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use failover::NodeUrl;
+use failover_client::internal::address::is_origin;
 use failover_client::{UrlProblem, node_url};
 use serde_json::Value;
 
@@ -33,7 +34,7 @@ pub enum GatewayProblem {
 /// Returns why `text` is not an origin.
 pub fn gateway_url(text: &str) -> Result<String, GatewayProblem> {
     match node_url(text) {
-        Ok(url) if !url.as_str().starts_with('/') && url.origin() == url.as_str() => Ok(url.to_string()),
+        Ok(url) if is_origin(&url) => Ok(url.to_string()),
         Ok(_) | Err(UrlProblem::Scheme) => Err(GatewayProblem::NotAnOrigin),
         Err(problem) => Err(GatewayProblem::Url(problem)),
     }

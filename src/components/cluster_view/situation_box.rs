@@ -14,7 +14,7 @@ use crate::situation::verdict::Verdict;
 use crate::situation::{Kind, News, Overview, Situation};
 use crate::store::cluster::ClusterStore;
 use crate::store::situation::SituationStore;
-use crate::words::situation::{details, headline, health};
+use crate::words::situation::{details, gateways_lost, headline, health};
 
 /// The box. Its size does not depend on the situation, so that nothing below it moves.
 #[component]
@@ -25,11 +25,18 @@ pub fn SituationBox(
 ) -> impl IntoView {
     let (api, store) = (expect_context::<ApiService>(), expect_context::<ClusterStore>());
     let situation = expect_context::<SituationStore>();
-    let (now, kind) = (situation.now(), situation.kind());
+    let (now, nodes_kind) = (situation.now(), situation.kind());
+    let gateways = use_lost_gateways(api, nodes_kind);
+    // A lost gateway is the headline while nothing is wrong with the nodes, and a further sentence otherwise.
+    let is_about_gateways = move || nodes_kind.get() == Kind::Ok && gateways.with(Option::is_some);
+    let kind = Memo::new(move |_| if is_about_gateways() { Kind::Degraded } else { nodes_kind.get() });
     let tick = use_now(1_000);
     let title = Memo::new(move |_| {
         tick.track();
-        now.with(|now| headline(now, api.now()))
+        match gateways.get().filter(|_| is_about_gateways()) {
+            Some(lost) => format!("{lost} {}", texts().bookings_continue),
+            None => now.with(|now| headline(now, api.now())),
+        }
     });
     let status = Memo::new(move |_| now.with(health));
     let watch = use_watch();
@@ -73,6 +80,7 @@ pub fn SituationBox(
                         {status}
                     </span>
                     " "
+                    {move || gateways.get().filter(|_| !is_about_gateways()).map(|lost| lost + " ")}
                     <span
                         data-testid="cluster-sentence"
                         data-kind=verdict(|verdict| Some(verdict.kind().to_owned()))
@@ -88,6 +96,19 @@ pub fn SituationBox(
             }}
         </section>
     }
+}
+
+/// Returns the sentence about gateways that cannot be reached. There is none while nothing can be reached, because the cause
+/// may be this device.
+fn use_lost_gateways(api: ApiService, kind: Memo<Kind>) -> Memo<Option<String>> {
+    let lost = RwSignal::new(api.unreachable_gateways());
+    StoredValue::new_local(api.on_change(move || {
+        let found = api.unreachable_gateways();
+        if lost.try_with_untracked(|lost| *lost != found) == Some(true) {
+            lost.set(found);
+        }
+    }));
+    Memo::new(move |_| lost.with(|lost| gateways_lost(lost)).filter(|_| kind.get() != Kind::Offline))
 }
 
 /// Returns what the nodes report: all findings, and how many more nodes may fail.

@@ -87,7 +87,7 @@ pub fn source(opinion: &Opinion) -> Option<String> {
     let text = cluster();
     Some(match opinion.source? {
         Source::Tested => text.tested.to_owned(),
-        Source::Heard(Some(from)) => text.heard_from.number(from as u64),
+        Source::Heard(Some(from)) => text.heard_from.fill([&crate::words::node_label(from)]),
         Source::Heard(None) => text.heard.to_owned(),
     })
 }

@@ -18,6 +18,7 @@ use futures_util::future::{AbortHandle, Either, LocalBoxFuture, abortable, selec
 use crate::address;
 use crate::coalesce::{ReadKey, SharedReads};
 use crate::drill::{Drills, FaultInjectingTransport};
+use crate::gateways::{GatewayTransport, Gateways, Resend};
 use crate::request::ApiRequest;
 use crate::transport::{Cache, Method, Request, Response, Runtime, Transport, TransportError};
 use failover::{
@@ -59,6 +60,9 @@ pub struct Driver(Rc<Shared>);
 
 struct Shared {
     transport: Rc<dyn Transport>,
+    /// The transport of writes with an idempotency key, which may be sent again through another gateway.
+    keyed_transport: Rc<dyn Transport>,
+    gateways: Gateways,
     runtime: Rc<dyn Runtime>,
     wall_clock: RefCell<WallClock>,
     drills: Rc<Drills>,
@@ -140,10 +144,17 @@ impl Driver {
     ) -> Self {
         let runtime: Rc<dyn Runtime> = runtime.into();
         let drills = Rc::new(Drills::default());
-        let transport: Rc<dyn Transport> =
-            Rc::new(FaultInjectingTransport::new(transport.into(), Rc::clone(&drills), Rc::clone(&runtime)));
+        let listeners = Rc::<Listeners>::default();
+        let notified = Rc::clone(&listeners);
+        let gateways = Gateways::new(transport.into(), Rc::clone(&runtime), Box::new(move || notified.notify_all()));
+        let layered = |writes| -> Rc<dyn Transport> {
+            let routed = Rc::new(GatewayTransport { gateways: gateways.clone(), writes });
+            Rc::new(FaultInjectingTransport::new(routed, Rc::clone(&drills), Rc::clone(&runtime)))
+        };
         Self(Rc::new(Shared {
-            transport,
+            transport: layered(Resend::Never),
+            keyed_transport: layered(Resend::Allowed),
+            gateways,
             runtime,
             wall_clock: RefCell::default(),
             drills,
@@ -155,7 +166,7 @@ impl Driver {
             tasks: RefCell::default(),
             timer: RefCell::default(),
             checks: RefCell::default(),
-            listeners: Rc::default(),
+            listeners,
             identity: RefCell::default(),
             read_index: RefCell::default(),
             shared_reads: RefCell::default(),
@@ -316,6 +327,10 @@ impl Driver {
     /// Returns the drills, which simulate failures for this page.
     pub fn drills(&self) -> &Drills {
         &self.0.drills
+    }
+
+    pub(crate) fn gateways(&self) -> &Gateways {
+        &self.0.gateways
     }
 
     /// Starts or ends a drill, and notifies the listeners.

@@ -7,8 +7,8 @@ use futures_util::future::{LocalBoxFuture, abortable};
 use super::{Driver, PendingCall, Received};
 use crate::request::{Access, ApiRequest, Expected};
 use crate::transport::{Body, Cache, DEFAULT_HEALTH_PATH, Method, Request, Response, TransportError};
-use crate::{address, answer};
-use failover::{AttemptId, CallId, Event, NodeId};
+use crate::{address, answer, gateways};
+use failover::{AttemptId, CallId, Event, NodeId, Replay};
 
 /// The paths that the driver requests by itself.
 #[derive(Clone, Debug)]
@@ -43,7 +43,9 @@ impl Driver {
         let asked = (read && request.cache != Cache::Bypassed).then(|| request.url.clone());
         let driver = self.clone();
         let on_headers = Box::new(move || driver.event(Event::HeadersCame { attempt }));
-        let sending = self.0.transport.send_and_tell(request, on_headers);
+        let is_keyed = api_request.spec().replay == Replay::Keyed;
+        let transport = if is_keyed { &self.0.keyed_transport } else { &self.0.transport };
+        let sending = transport.send_and_tell(request, on_headers);
         self.spawn_attempt(attempt, sending, move |driver, result| {
             let result = result.map(Response::or_null);
             let reply = answer::reply(&result, expected);
@@ -97,9 +99,14 @@ impl Driver {
         });
     }
 
-    /// Fetches a small file from the page's own origin, bypassing every cache. Any response will do, even a 404.
+    /// Fetches a small file from the page's own origin, bypassing every cache. Any response will do, even a 404. With
+    /// gateways, that of any gateway will do, because the one that served the page may be gone.
     pub(super) fn start_control(&self, control: AttemptId) {
-        let request = Request::simple(&*self.0.paths.origin_check);
+        let request = Request::simple(if self.0.gateways.are_configured() {
+            gateways::CHECK_PATH
+        } else {
+            &self.0.paths.origin_check
+        });
         self.spawn_attempt(control, self.0.transport.send(request), move |driver, result| {
             let reached = !matches!(result, Err(TransportError::Network));
             driver.event(Event::ControlEnded { control, reached });

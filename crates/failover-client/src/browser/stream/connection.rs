@@ -1,17 +1,19 @@
 //! One connection of an event stream: a request whose response does not end.
 
+use std::pin::pin;
 use std::rc::Rc;
 
+use futures_util::FutureExt;
 use futures_util::future::{Either, select};
 use gloo_net::http::Response;
 use gloo_timers::future::TimeoutFuture;
-use wasm_bindgen::JsValue;
 use web_sys::{AbortController, ReadableStreamDefaultReader};
 
 use super::super::fetch::{self, AbortOnDrop};
 use crate::drill::DrillKind;
+use crate::gateways::{Gateways, Resend};
 use crate::stream_route::Head;
-use crate::transport::{Cache, Request};
+use crate::transport::{Cache, Request, TransportError};
 use crate::{Client, address, second_opinion};
 use failover::{Duration, OpenStream};
 
@@ -28,7 +30,7 @@ pub(super) enum Disconnection {
     Broken,
     /// The response ended normally: the node shuts down, or a proxy limits the duration of connections.
     Ended,
-    /// The node did not answer with a stream this time, or is known to be down.
+    /// The node did not answer with a stream this time, or it or its gateway is known to be down.
     Refused,
     /// The node does not offer this stream.
     NotOffered,
@@ -67,6 +69,9 @@ pub(super) enum Chunk {
 /// A stream whose response headers have arrived. Dropping it closes the connection.
 pub(super) struct Connection {
     reader: ReadableStreamDefaultReader,
+    gateways: Gateways,
+    /// The gateway that carries the stream, if any.
+    gateway: Option<usize>,
     // Both are held until the connection ends, however that happens.
     _socket: Option<Socket>,
     _guard: AbortOnDrop,
@@ -92,21 +97,21 @@ impl Connection {
             return Err(Disconnection::Refused);
         }
         let socket = Socket::taken(client, index);
-        let guard = AbortOnDrop(AbortController::new().ok());
+        let gateways = client.0.driver.gateways();
         let sending = async {
             match drilled(client, base) {
                 Some(DrillKind::Hung) => std::future::pending().await,
                 Some(DrillKind::Dead) => Err(Disconnection::Unreachable),
                 Some(DrillKind::Status500 | DrillKind::Status503) => Err(Disconnection::Refused),
                 Some(DrillKind::Slow) | None => {
-                    let sent =
-                        send_with_auth_fallback(client, address::at(base, path), last_id, guard.0.as_ref()).await;
-                    sent.map_err(|_| Disconnection::Unreachable)
+                    let send = |url, _| send_with_auth_fallback(client, url, last_id.clone()).boxed_local();
+                    let routed = gateways.route(&address::at(base, path), Resend::Allowed, &send, |_| false).await;
+                    routed.result.map(|sent| (sent, routed.gateway)).map_err(|_| Disconnection::Unreachable)
                 }
             }
         };
         let (began, mut sending) = (client.now(), Box::pin(sending));
-        let response = loop {
+        let ((response, guard), gateway) = loop {
             match select(sending, TimeoutFuture::new(EXAMINED_MS)).await {
                 Either::Left((response, _)) => break response?,
                 Either::Right((_, unanswered)) if keeps_waiting(client.now().since(began)) => sending = unanswered,
@@ -121,16 +126,32 @@ impl Connection {
         }
         let reader = response.body().and_then(|body| ReadableStreamDefaultReader::new(&body).ok());
         let reader = reader.ok_or(Disconnection::NotOffered)?;
-        Ok(Self { reader, _socket: socket, _guard: guard })
+        Ok(Self { reader, gateways: gateways.clone(), gateway, _socket: socket, _guard: guard })
     }
 
     /// Waits for the next bytes or the end of the connection.
     pub async fn next(&self) -> Chunk {
-        match fetch::next_chunk(&self.reader).await {
+        let gateway_lost = async {
+            match self.gateway {
+                Some(gateway) => self.gateways.lost(gateway).await,
+                None => std::future::pending().await,
+            }
+        };
+        let read = match select(pin!(fetch::next_chunk(&self.reader)), pin!(gateway_lost)).await {
+            Either::Left((read, _)) => read,
+            Either::Right(_) => return Chunk::Over(Disconnection::Refused),
+        };
+        match read {
             Ok(Some(bytes)) => Chunk::Bytes(bytes.to_vec()),
             Ok(None) => Chunk::Over(Disconnection::Ended),
             Err(_) => Chunk::Over(Disconnection::Broken),
         }
+    }
+
+    /// Returns whether the gateway of the stream does not respond, so that a break or a silence says nothing about the node.
+    pub async fn gateway_is_gone(&self) -> bool {
+        let Some(gateway) = self.gateway else { return false };
+        !self.gateways.responds(gateway).await
     }
 }
 
@@ -139,21 +160,23 @@ async fn send_with_auth_fallback(
     client: &Client,
     url: String,
     last_id: Option<String>,
-    controller: Option<&AbortController>,
-) -> Result<Response, JsValue> {
+) -> Result<(Response, AbortOnDrop), TransportError> {
+    let guard = AbortOnDrop(AbortController::new().ok());
     let has_token = client.0.driver.caller().is_some_and(|caller| caller.token.is_some());
     let send = async |with_token| {
         let carried = client.0.driver.standing_headers(with_token);
-        fetch::send(&request(url.clone(), last_id.clone(), carried), controller).await
+        fetch::send(&request(url.clone(), last_id.clone(), carried), guard.0.as_ref())
+            .await
+            .map_err(|_| TransportError::Network)
     };
     let wanted = client.0.requires_identity.get();
     let response = send(wanted).await?;
     if wanted || !has_token || !second_opinion::is_refusal(response.status()) {
-        return Ok(response);
+        return Ok((response, guard));
     }
     let response = send(true).await?;
     client.0.requires_identity.set(!second_opinion::is_refusal(response.status()));
-    Ok(response)
+    Ok((response, guard))
 }
 
 /// Returns the kind of the present drill of the node at `base`, if any.

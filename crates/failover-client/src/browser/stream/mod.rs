@@ -178,7 +178,7 @@ impl Follower {
         let mut open =
             Open { url: Arc::clone(&node.url), since: now, listening: Listening::new(now, promised), proved: false };
         let why = self.read(&connection, &mut open).await;
-        if why == Disconnection::Broken {
+        if why == Disconnection::Broken && !connection.gateway_is_gone().await {
             self.client.stream_lost(&open.url, open.listening.last_heard());
         }
         Ended { held: self.client.now().since(open.since), received: open.listening.received(), why }
@@ -203,7 +203,7 @@ impl Follower {
                 Either::Left((chunk, _)) => chunk,
                 Either::Right(((), unread)) => {
                     open.listening.woken(began, wait, self.client.now());
-                    match self.supervise(unread, open).await {
+                    match self.supervise(connection, unread, open).await {
                         Ok(Either::Left(chunk)) => chunk,
                         Ok(Either::Right(unread)) => {
                             next = unread;
@@ -248,7 +248,12 @@ impl Follower {
     }
 
     /// Examines a silent connection. Returns the data that arrived meanwhile, or the read that is still pending.
-    async fn supervise<'a>(&self, unread: Next<'a>, open: &mut Open) -> Result<Either<Chunk, Next<'a>>, Disconnection> {
+    async fn supervise<'a>(
+        &self,
+        connection: &Connection,
+        unread: Next<'a>,
+        open: &mut Open,
+    ) -> Result<Either<Chunk, Next<'a>>, Disconnection> {
         let now = self.client.now();
         // The node has left the list, or has failed since the stream was opened.
         let Some((index, state, since)) = self.client.find(&open.url) else { return Err(Disconnection::Refused) };
@@ -266,6 +271,7 @@ impl Follower {
             Silence::No => Ok(Either::Right(unread)),
             Silence::Dead => Err(Disconnection::Refused),
             Silence::Suspicious if open.proved => Ok(Either::Right(unread)),
+            Silence::Suspicious if connection.gateway_is_gone().await => Err(Disconnection::Refused),
             Silence::Suspicious => {
                 self.client.stream_lost(&open.url, open.listening.last_heard());
                 match select(unread, Box::pin(self.client.probe_node(index))).await {

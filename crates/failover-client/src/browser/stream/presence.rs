@@ -51,8 +51,9 @@ async fn follow(client: &Client, url: Arc<str>, path: &str, lost: impl Fn()) {
                 match Connection::open(client, index, &url, path, None, &is_usable).await {
                     Ok(connection) => {
                         let (held, why, heard) = listen(client, &url, &connection).await;
+                        let is_lost = why == Disconnection::Broken && !connection.gateway_is_gone().await;
                         drop(connection);
-                        if why == Disconnection::Broken {
+                        if is_lost {
                             client.stream_lost(&url, heard);
                             lost();
                         } else {

@@ -1,0 +1,143 @@
+//! Several gateways in front of three nodes, of which only node 0 accepts writes.
+
+use std::rc::Rc;
+
+use vcube_raft_frontend::api_service::failover::{NodeState, NodeUrl};
+use vcube_raft_frontend::api_service::transport::{Method, Request, TransportError};
+use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity, Repeat};
+
+use crate::header;
+use crate::scripted::{HEALTH, Reaction, Script, Stage, json};
+
+const GATEWAYS: [&str; 3] = ["http://a.test", "http://b.test", "http://c.test"];
+const REFUSED: Reaction = Reaction::Fail { after_ms: 1, error: TransportError::Network };
+
+fn always(reaction: Reaction) -> Script {
+    Rc::new(move |_| reaction.clone())
+}
+
+fn working(request: &Request) -> Reaction {
+    match request.method {
+        Method::Get => json(200, HEALTH),
+        _ if request.url.contains("/node/0/") => json(200, "{}"),
+        _ => json(503, r#"{"error":"not_leader"}"#),
+    }
+}
+
+fn stage() -> Stage {
+    let nodes = ["/node/0", "/node/1", "/node/2"].map(NodeUrl::from_normalized);
+    let mut stage = Stage::with(0, |_| {});
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(working)));
+    stage.api.use_gateways(&GATEWAYS.map(String::from), &nodes);
+    stage.api.set_nodes(&nodes);
+    stage.api.identify(Some(Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) }));
+    stage.advance(3_000);
+    stage
+}
+
+/// Sends a write, and returns its result, its duration in milliseconds, and the copies that were sent.
+fn write(stage: &mut Stage, repeat: Repeat) -> (Result<(), ApiError>, u64, Vec<Request>) {
+    let (api, began) = (stage.api, stage.api.now());
+    let result = stage.run(api.send(ApiRequest::write(Method::Post, "/x", Some("{}".into()), repeat)));
+    let copies = stage.requests().into_iter().filter(|request| request.method == Method::Post).collect();
+    (result, api.now().since(began).as_millis() as u64, copies)
+}
+
+fn blames_a_node(stage: &Stage) -> bool {
+    stage.api.journal_since(0).iter().any(|entry| entry.event.new_state().is_some_and(|to| to != NodeState::Healthy))
+}
+
+#[test]
+fn each_node_is_reached_through_its_own_gateway() {
+    let stage = stage();
+    let mut urls: Vec<String> = stage.log.requests.borrow().iter().map(|request| request.url.clone()).collect();
+    urls.sort();
+    urls.dedup();
+    assert_eq!(urls, [0, 1, 2].map(|node| format!("{}/node/{node}/api/health", GATEWAYS[node])));
+}
+
+#[test]
+fn a_write_reaches_the_leader_whose_gateway_is_dead_or_frozen_and_only_the_gateway_is_blamed() {
+    for (failure, repeat) in [REFUSED, Reaction::Hang].iter().flat_map(|f| [(f, Repeat::NeedsKey), (f, Repeat::Never)])
+    {
+        let mut stage = stage();
+        stage.script_url(GATEWAYS[0], always(failure.clone()));
+        let (result, took_ms, copies) = write(&mut stage, repeat);
+        assert!(result.is_ok() && took_ms < 400, "{failure:?} {repeat:?}: {result:?} after {took_ms} ms");
+        assert_eq!(copies.len(), if repeat == Repeat::Never { 1 } else { 2 });
+        assert!(copies.iter().all(|copy| header(copy, "Idempotency-Key") == header(&copies[0], "Idempotency-Key")));
+        stage.advance(3_000);
+        assert_eq!(stage.api.unreachable_gateways(), [GATEWAYS[0]]);
+        assert!(!blames_a_node(&stage), "{failure:?} {repeat:?}");
+
+        stage.script_url(GATEWAYS[0], Rc::new(working));
+        stage.advance(13_000);
+        assert_eq!(stage.api.unreachable_gateways(), [""; 0]);
+    }
+}
+
+#[test]
+fn a_write_without_a_key_is_not_sent_again_when_its_gateway_dies_with_it() {
+    let mut stage = stage();
+    let is_dead = std::cell::Cell::new(false);
+    let dying = move |request: &Request| {
+        is_dead.set(is_dead.get() || request.method == Method::Post);
+        if is_dead.get() { REFUSED } else { working(request) }
+    };
+    stage.script_url(GATEWAYS[0], Rc::new(dying));
+    let (result, _, copies) = write(&mut stage, Repeat::Never);
+    assert!(matches!(result, Err(ApiError::OutcomeUnknown { .. })), "{result:?}");
+    assert_eq!(copies.len(), 1);
+}
+
+#[test]
+fn a_refusal_of_a_second_copy_does_not_prove_that_nothing_was_applied() {
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[0], always(REFUSED));
+    let refusing = |request: &Request| match request.method {
+        Method::Get => working(request),
+        _ => json(503, r#"{"error":"not_leader"}"#),
+    };
+    GATEWAYS[1..].iter().for_each(|gateway| stage.script_url(gateway, Rc::new(refusing)));
+    let (result, ..) = write(&mut stage, Repeat::NeedsKey);
+    assert!(matches!(result, Err(ApiError::OutcomeUnknown { .. })), "{result:?}");
+}
+
+#[test]
+fn a_node_that_hangs_behind_a_working_gateway_is_blamed_and_the_gateway_is_not() {
+    let mut stage = stage();
+    let hanging = |request: &Request| if request.url.contains("/node/0/") { Reaction::Hang } else { working(request) };
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(hanging)));
+    let api = stage.api;
+    assert!(stage.run(api.send(ApiRequest::read("/x", Access::Public))).is_ok());
+    stage.run(api.perform_health_check());
+    stage.advance(5_000);
+    assert!(!api.snapshot().nodes[0].state.usable());
+    assert_eq!(api.unreachable_gateways(), [""; 0]);
+}
+
+#[test]
+fn a_gateway_that_is_full_passes_even_a_write_without_a_key_to_the_next() {
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[0], always(json(503, r#"{"error":"gateway_busy"}"#)));
+    let (result, _, copies) = write(&mut stage, Repeat::Never);
+    assert_eq!((result, copies.last().map(|copy| &*copy.url)), (Ok(()), Some("http://b.test/node/0/x")));
+    assert!(!blames_a_node(&stage));
+}
+
+#[test]
+fn without_any_gateway_the_fault_is_local_and_the_token_has_gone_nowhere_else() {
+    let mut stage = stage();
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, always(REFUSED)));
+    let api = stage.api;
+    assert!(stage.run(api.send(ApiRequest::read("/x", Access::Authenticated))).is_err());
+    stage.advance(3_000);
+    assert!(api.snapshot().local_fault.is_some());
+    let is_configured = |url: &str| url.starts_with('/') || GATEWAYS.iter().any(|gateway| url.starts_with(gateway));
+    assert!(stage.log.requests.borrow().iter().all(|request| is_configured(&request.url)));
+
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(working)));
+    assert!(stage.run(api.send(ApiRequest::read("/x", Access::Authenticated))).is_ok());
+    stage.advance(100);
+    assert_eq!(api.unreachable_gateways(), [""; 0]);
+}
