@@ -12,17 +12,9 @@ const SITE_VARIABLE: &str = "VCUBE_SITE";
 const WASM: &str = "wasm32-unknown-unknown";
 /// Variables with the compiler flags of this program, which are not meant for the site.
 const FLAGS: [&str; 3] = ["CARGO_ENCODED_RUSTFLAGS", "CARGO_BUILD_RUSTFLAGS", "RUSTFLAGS"];
-/// What the site consists of, in the folder of the repository.
-const SOURCES: [&str; 8] = [
-    "src",
-    "style",
-    "index.html",
-    "Cargo.lock",
-    "crates/failover",
-    "crates/lab",
-    "crates/simulator",
-    "crates/site-build",
-];
+/// What the site is made from, in the folder of the repository, beside the other packages in [`PACKAGES`].
+const SOURCES: [&str; 6] = ["src", "style", "index.html", "Cargo.toml", "Cargo.lock", ".cargo"];
+const PACKAGES: &str = "crates";
 
 fn main() -> ExitCode {
     match embed() {
@@ -72,8 +64,11 @@ fn list_files(folder: &Path, path: &str, list: &mut String) -> std::io::Result<(
 /// Builds the site with `crates/site-build` and returns its folder.
 fn build(out: &Path) -> Result<PathBuf, String> {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").ok_or("cargo sets CARGO_MANIFEST_DIR")?).join("../..");
-    for source in SOURCES {
-        println!("cargo::rerun-if-changed={}", root.join(source).display());
+    // All packages count, so that none that the site or its build comes to use can be forgotten.
+    let packages = fs::read_dir(root.join(PACKAGES)).map_err(|error| format!("{PACKAGES}: {error}"))?;
+    let others = packages.flatten().map(|entry| entry.path()).filter(|path| !path.ends_with(env!("CARGO_PKG_NAME")));
+    for source in SOURCES.map(|source| root.join(source)).into_iter().chain(others) {
+        println!("cargo::rerun-if-changed={}", source.display());
     }
     require_wasm_target()?;
     let (site, target) = (out.join("site"), out.join("site-target"));

@@ -3,6 +3,7 @@
 //! A page knows the nodes only by their paths on its own origin. Headers that the deployment requires are added here
 //! instead of in browsers, so that keys among them stay private.
 
+use std::fmt;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -11,9 +12,10 @@ use std::time::Duration;
 use axum::http::uri::{Authority, Scheme};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 use serde_json::{Map, Value};
+use site_config::{Environment, FIELDS, Site};
 
-/// How long the application waits for a response if its configuration does not say (docs/configuration.md).
-const REQUEST_TIMEOUT: Duration = Duration::from_millis(5_000);
+use crate::gateway::PREFIX;
+use crate::headers::Rules;
 
 /// The address of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,12 +30,30 @@ pub struct NodeAddress {
 #[derive(Clone, Debug)]
 pub struct Configuration {
     pub(crate) nodes: Vec<NodeAddress>,
-    /// The headers that every request to a node carries.
-    pub(crate) headers: HeaderMap,
+    /// The name of each node that has one.
+    names: Vec<Option<String>>,
+    /// The public origins of all gateways.
+    pub(crate) gateways: Vec<String>,
+    /// Further origins at which people open the site.
+    pub(crate) origins: Vec<String>,
+    pub(crate) rules: Rules,
     /// A node that has not begun to answer after this time is silent: the application has given up by then.
     pub(crate) request_timeout: Duration,
     /// The text of `/config.json`.
     pub(crate) text: String,
+    /// What is probably a mistake, but keeps nobody from using the site.
+    pub(crate) warnings: Vec<String>,
+}
+
+/// Where the settings of a deployment come from. Lists that are not empty replace those of the file.
+#[derive(Default)]
+pub(crate) struct Sources<'a> {
+    /// Each is `URL` or `NAME=URL`.
+    pub nodes: &'a [String],
+    pub gateways: &'a [String],
+    /// They have been checked with [`origin`].
+    pub origins: &'a [String],
+    pub file: Option<&'a Path>,
 }
 
 /// Why a configuration cannot be used.
@@ -54,39 +74,119 @@ pub enum ConfigurationError {
 }
 
 impl Configuration {
-    /// Combines the addresses of the `nodes` with the settings in `file`. Without `nodes`, those of the file are used.
+    /// Combines the `nodes`, each `URL` or `NAME=URL`, with the settings in `file`. Without `nodes`, those of the file are used.
     ///
     /// # Errors
-    /// Returns an error when the file cannot be read, or when the nodes or headers are invalid. The application reports
-    /// other invalid settings.
+    /// Returns an error when the file cannot be read, or when the nodes or headers are invalid. Any other setting that the
+    /// application would refuse is a [`ConfigurationError::File`] with the application's messages.
     pub fn new(nodes: &[String], file: Option<&Path>) -> Result<Self, ConfigurationError> {
-        let mut settings = file.map(read).transpose()?.unwrap_or_default();
-        let listed = settings.remove("nodes");
-        let nodes = if nodes.is_empty() { texts(listed.unwrap_or_default()) } else { nodes.to_vec() };
-        let nodes = addresses(&nodes)?;
-        let headers = headers(settings.remove("headers").unwrap_or_default())?;
-        let timeout = settings.get("requestTimeoutMs").and_then(Value::as_u64).map(Duration::from_millis);
-        let paths = (0..nodes.len()).map(path_of).map(Value::from).collect();
-        settings.insert("nodes".to_owned(), Value::Array(paths));
-        let text = Value::Object(settings).to_string();
-        Ok(Self { nodes, headers, request_timeout: timeout.unwrap_or(REQUEST_TIMEOUT), text })
+        Self::from_sources(&Sources { nodes, file, ..Sources::default() })
+    }
+
+    pub(crate) fn from_sources(sources: &Sources<'_>) -> Result<Self, ConfigurationError> {
+        let mut settings = sources.file.map(read).transpose()?.unwrap_or_default();
+        let listed = texts(settings.remove("nodes").unwrap_or_default());
+        let given = if sources.nodes.is_empty() { &listed } else { sources.nodes };
+        let (names, urls): (Vec<_>, Vec<_>) = given.iter().map(|node| split_name(node)).unzip();
+        let nodes = addresses(&urls)?;
+        let added = headers(settings.get("headers").cloned().unwrap_or_default())?;
+        settings.insert("nodes".to_owned(), (0..nodes.len()).map(path_of).collect());
+        insert_names(&mut settings, &nodes, &names);
+        if !sources.gateways.is_empty() {
+            settings.insert("gateways".to_owned(), sources.gateways.into());
+        }
+        let (Site { config, topology, .. }, warnings) = check(&settings).map_err(|problems| {
+            let path = sources.file.unwrap_or(Path::new("the options")).to_owned();
+            ConfigurationError::File { path, source: io::Error::new(io::ErrorKind::InvalidData, problems.join("\n")) }
+        })?;
+        settings.retain(|name, _| name != "headers" && FIELDS.contains(&name.as_str()));
+        Ok(Self {
+            names: (0..nodes.len()).map(|index| topology.name_of(&path_of(index)).map(ToString::to_string)).collect(),
+            nodes,
+            gateways: topology.gateways().to_vec(),
+            origins: sources.origins.to_vec(),
+            rules: Rules { added, passes_identity: config.legacy_identity_headers != Some(false) },
+            request_timeout: Duration::from_millis(config.request_timeout_ms.into()),
+            text: Value::Object(settings).to_string(),
+            warnings,
+        })
     }
 
     /// Returns the path and the address of each node.
     pub fn nodes(&self) -> impl Iterator<Item = (String, String)> {
-        let shown = |node: &NodeAddress| format!("{}://{}{}", node.scheme, node.authority, node.prefix);
-        self.nodes.iter().enumerate().map(move |(index, node)| (path_of(index), shown(node)))
+        self.nodes.iter().enumerate().map(|(index, node)| (path_of(index), node.to_string()))
+    }
+
+    /// Returns what the log and the metrics call each node: its name, or else its index.
+    pub(crate) fn labels(&self) -> impl Iterator<Item = String> {
+        self.names.iter().enumerate().map(|(index, name)| name.clone().unwrap_or_else(|| index.to_string()))
     }
 }
 
+impl NodeAddress {
+    /// Parses an absolute address by the rules of the application, which also gives each address a single spelling.
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let uri: Uri = site_config::node_url(text).ok()?.as_str().parse().ok()?;
+        let prefix = uri.path().trim_end_matches('/').to_owned();
+        Some(Self { scheme: uri.scheme()?.clone(), authority: uri.authority()?.clone(), prefix })
+    }
+}
+
+impl fmt::Display for NodeAddress {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{}://{}{}", self.scheme, self.authority, self.prefix)
+    }
+}
+
+/// Parses the public address of a gateway or of the site, and returns it as browsers write it in `Origin`.
+pub(crate) fn origin(text: &str) -> Result<String, &'static str> {
+    site_config::gateway_url(text).map_err(|_| "expected an address without a path, such as https://a.booking.example")
+}
+
 fn path_of(index: usize) -> String {
-    format!("/node/{index}")
+    format!("{PREFIX}{index}")
 }
 
 fn read(path: &Path) -> Result<Map<String, Value>, ConfigurationError> {
-    let text = fs::read_to_string(path).map_err(|source| ConfigurationError::File { path: path.to_owned(), source })?;
-    serde_json::from_str(text.trim_start_matches('\u{feff}'))
+    let bytes = fs::read(path).map_err(|source| ConfigurationError::File { path: path.to_owned(), source })?;
+    serde_json::from_str(&site_config::text::decode(&bytes))
         .map_err(|source| ConfigurationError::NotJson { path: path.to_owned(), source })
+}
+
+/// Reads the settings as the page will. Returns them with warnings, or the reasons for which they are refused. A misspelt
+/// field is one, because its value would be missing.
+fn check(settings: &Map<String, Value>) -> Result<(Site, Vec<String>), Vec<String>> {
+    let (misspelt, foreign): (Vec<_>, Vec<_>) =
+        site_config::unknown_fields(settings).into_iter().partition(|field| field.meant.is_some());
+    let warnings = foreign.iter().map(|field| format!("{field} It is not published.")).collect();
+    let misspelt = misspelt.iter().map(ToString::to_string);
+    match site_config::read(&Value::Object(settings.clone()).to_string(), Environment::native(false)) {
+        Ok(site) if misspelt.len() == 0 => Ok((site, warnings)),
+        read => Err(read.err().iter().flatten().map(ToString::to_string).chain(misspelt).collect()),
+    }
+}
+
+/// Splits `NAME=URL`. The path of a URL may contain `=` too.
+fn split_name(node: &str) -> (Option<&str>, &str) {
+    node.split_once('=').filter(|(name, _)| !name.contains("://")).map_or((None, node), |(name, url)| (Some(name), url))
+}
+
+/// Makes `nodeNames` refer to the paths of the nodes, whose addresses are private, and adds the names that were `given`.
+fn insert_names(settings: &mut Map<String, Value>, nodes: &[NodeAddress], given: &[Option<&str>]) {
+    let listed = match settings.get("nodeNames") {
+        None | Some(Value::Null) => Map::new(),
+        Some(Value::Object(names)) => names.clone(),
+        // The application's reader says what is wrong with it.
+        Some(_) => return,
+    };
+    let index_of =
+        |key: &str| NodeAddress::parse(key).and_then(|address| nodes.iter().position(|node| *node == address));
+    let listed = listed.into_iter().map(|(key, name)| (index_of(&key).map_or(key, path_of), name));
+    let given = given.iter().enumerate().filter_map(|(index, name)| Some((path_of(index), Value::from((*name)?))));
+    let names: Map<String, Value> = listed.chain(given).collect();
+    if !names.is_empty() {
+        settings.insert("nodeNames".to_owned(), names.into());
+    }
 }
 
 /// Returns the entries of a list. Those that are no strings are shown as they are, in the error about them.
@@ -95,24 +195,16 @@ fn texts(list: Value) -> Vec<String> {
     entries.into_iter().map(|entry| entry.as_str().map_or_else(|| entry.to_string(), str::to_owned)).collect()
 }
 
-fn addresses(texts: &[String]) -> Result<Vec<NodeAddress>, ConfigurationError> {
+fn addresses(texts: &[&str]) -> Result<Vec<NodeAddress>, ConfigurationError> {
     let mut nodes = Vec::new();
-    for text in texts {
-        let node = address(text).ok_or_else(|| ConfigurationError::NotAnAddress(text.clone()))?;
+    for &text in texts {
+        let node = NodeAddress::parse(text).ok_or_else(|| ConfigurationError::NotAnAddress(text.to_owned()))?;
         if nodes.contains(&node) {
-            return Err(ConfigurationError::Twice(text.clone()));
+            return Err(ConfigurationError::Twice(text.to_owned()));
         }
         nodes.push(node);
     }
     if nodes.is_empty() { Err(ConfigurationError::NoNodes) } else { Ok(nodes) }
-}
-
-fn address(text: &str) -> Option<NodeAddress> {
-    let uri: Uri = text.trim().parse().ok()?;
-    let scheme = uri.scheme().filter(|scheme| **scheme == Scheme::HTTP || **scheme == Scheme::HTTPS)?.clone();
-    let authority = uri.authority().filter(|authority| !authority.as_str().contains('@'))?.clone();
-    let is_base = uri.query().is_none() && !text.contains('#');
-    is_base.then(|| NodeAddress { scheme, authority, prefix: uri.path().trim_end_matches('/').to_owned() })
 }
 
 fn headers(listed: Value) -> Result<HeaderMap, ConfigurationError> {
@@ -134,13 +226,11 @@ fn headers(listed: Value) -> Result<HeaderMap, ConfigurationError> {
 mod tests {
     use super::*;
 
-    fn with_file(nodes: &[&str], text: &str) -> Result<Configuration, ConfigurationError> {
+    fn with_file(nodes: &[&str], text: impl AsRef<[u8]>) -> Result<Configuration, ConfigurationError> {
         let nodes: Vec<String> = nodes.iter().map(|&node| node.to_owned()).collect();
-        let file = std::env::temp_dir().join(format!("vcube-web-{}-{}.json", std::process::id(), text.len()));
+        let file = tempfile::NamedTempFile::new().unwrap();
         fs::write(&file, text).unwrap();
-        let made = Configuration::new(&nodes, Some(&file));
-        let _ = fs::remove_file(&file);
-        made
+        Configuration::new(&nodes, Some(file.path()))
     }
 
     #[test]
@@ -152,7 +242,7 @@ mod tests {
         let expected =
             serde_json::json!({ "nodes": ["/node/0", "/node/1"], "currency": "EUR", "requestTimeoutMs": 800 });
         assert_eq!(shown, expected);
-        assert_eq!(made.headers["x-api-key"], "secret");
+        assert_eq!(made.rules.added["x-api-key"], "secret");
         assert_eq!(made.request_timeout, Duration::from_millis(800));
         let addresses: Vec<String> = made.nodes().map(|(_, url)| url).collect();
         assert_eq!(addresses, ["http://10.0.0.1:8080", "https://b.example/api-1"]);
@@ -165,8 +255,67 @@ mod tests {
     }
 
     #[test]
+    fn a_node_is_named_by_an_option_or_by_the_file_and_the_page_learns_no_address() {
+        let file = r#"{"nodeNames":{"http://a:80/":"replaced","http://b":"Lyon","/node/2":"Nice"}}"#;
+        let made = with_file(&["Paris=http://a", "http://b", "http://c", "http://d/x=y"], file).unwrap();
+        assert_eq!(made.labels().collect::<Vec<_>>(), ["Paris", "Lyon", "Nice", "3"]);
+        let shown: Value = serde_json::from_str(&made.text).unwrap();
+        assert_eq!(shown["nodeNames"], serde_json::json!({ "/node/0": "Paris", "/node/1": "Lyon", "/node/2": "Nice" }));
+        for nodes in [["=http://a", "http://b"], ["A=http://a", "A=http://b"]] {
+            assert!(with_file(&nodes, "{}").is_err(), "{nodes:?}");
+        }
+    }
+
+    #[test]
+    fn what_the_page_would_refuse_is_refused_at_the_start_without_showing_a_secret() {
+        let files = [
+            (r#"{"currency":"€"}"#, "“currency” is “€”"),
+            (r#"{"requestTimeoutMs":5}"#, "from 200 to 60000"),
+            (r#"{"timeZone":"Europe/Pari"}"#, "Europe/Pari"),
+            (r#"{"timezone":"Europe/Paris"}"#, "write “timeZone”"),
+            (r#"{"gateways":["a.example"]}"#, "gateways[0]"),
+            (r#"{"Headers":{"X-Api-Key":"secret"}}"#, "write “headers”"),
+            (r#"{"headers":{"Authorization":"secret"}}"#, "Authorization"),
+            (r#"{"headers":{"Idempotency-Key":"secret"}}"#, "Idempotency-Key"),
+            (r#"{"headers":{"Transfer-Encoding":"secret"}}"#, "Transfer-Encoding"),
+        ];
+        for (file, expected) in files {
+            let message = with_file(&["http://a"], file).unwrap_err().to_string();
+            assert!(message.contains(expected) && !message.contains("secret"), "{file}: {message}");
+        }
+    }
+
+    #[test]
+    fn a_field_that_no_page_reads_is_not_published() {
+        let made = with_file(&["http://a"], r#"{"apiKey":"secret"}"#).unwrap();
+        assert_eq!(made.text, r#"{"nodes":["/node/0"]}"#);
+        assert!(matches!(&made.warnings[..], [only] if only.contains("apiKey") && !only.contains("secret")));
+    }
+
+    #[test]
+    fn a_file_is_read_in_the_encodings_that_the_page_reads() {
+        let text = "\u{feff}{\"contact\":\"é\"}";
+        let utf16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for bytes in [text.as_bytes(), &utf16] {
+            assert!(with_file(&["http://a"], bytes).unwrap().text.contains("\"contact\":\"é\""));
+        }
+    }
+
+    #[test]
+    fn an_address_that_no_server_can_have_is_refused_and_each_has_one_spelling() {
+        for address in ["http://a:99999", "http://a:0", "http://a:http", "http://:8080", "http://[::1", "http://a#b"] {
+            assert!(matches!(with_file(&[address], "{}"), Err(ConfigurationError::NotAnAddress(_))), "{address}");
+        }
+        for twice in
+            [["http://a", "HTTP://A:80"], ["http://a/b", "http://a/c/../b/"], ["http://[::1]", "http://[0::1]"]]
+        {
+            assert!(matches!(with_file(&twice, "{}"), Err(ConfigurationError::Twice(_))), "{twice:?}");
+        }
+    }
+
+    #[test]
     fn what_cannot_be_used_is_named() {
-        let message = |nodes: &[&str], text| with_file(nodes, text).map(|_| ()).unwrap_err().to_string();
+        let message = |nodes: &[&str], text: &str| with_file(nodes, text).map(|_| ()).unwrap_err().to_string();
         for address in ["10.0.0.1:8080", "ftp://a", "http://a:b@c", "http://a?x", "http://", "/node/0", "http://a b"] {
             assert!(message(&[address], "{}").contains(&format!("`{address}`")), "{address}");
         }

@@ -1,9 +1,12 @@
 //! The calls that reach a node. Whatever else a node serves, such as pages for its operators, stays private.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
-use axum::http::Method;
+use axum::http::{HeaderValue, Method};
 use axum::routing::MethodFilter;
+
+use crate::failure::Failure;
 
 /// Method and path of each call in docs/openapi.yaml. A component `{id}` stands for any text.
 pub const ROUTES: &[(&str, &str)] = &[
@@ -63,6 +66,44 @@ pub const ROUTES: &[(&str, &str)] = &[
     ("GET", "/api/performance-test/subscriptions/metrics"),
 ];
 
+/// The calls whose responses may contain a token.
+const ACCOUNTS: &str = "/api/auth/";
+/// The calls whose responses are Server-Sent Events.
+const STREAMS: &str = "/stream";
+
+static ROUTER: LazyLock<matchit::Router<Route>> = LazyLock::new(router);
+
+/// A path of the contract.
+pub(crate) struct Route {
+    methods: Vec<&'static str>,
+    pub is_stream: bool,
+    /// Whether a response may contain a token. The length of a compressed response could reveal it.
+    pub carries_token: bool,
+}
+
+/// Returns the route of a call, or why the call is not passed on.
+pub(crate) fn route(method: &Method, path: &str) -> Result<&'static Route, Failure> {
+    let route = ROUTER.at(path).ok().filter(|_| is_plain(path)).ok_or(Failure::NoSuchCall)?.value;
+    if route.methods.contains(&method.as_str()) {
+        return Ok(route);
+    }
+    Err(HeaderValue::try_from(route.methods.join(", ")).map_or(Failure::NoSuchCall, Failure::WrongMethod))
+}
+
+fn router() -> matchit::Router<Route> {
+    let mut router = matchit::Router::new();
+    for path in calls().into_keys() {
+        let mut methods: Vec<_> = ROUTES.iter().filter(|route| route.1 == path).map(|route| route.0).collect();
+        if methods.contains(&"GET") {
+            methods.push("HEAD");
+        }
+        let route = Route { methods, is_stream: path.ends_with(STREAMS), carries_token: path.starts_with(ACCOUNTS) };
+        // A test shows that no route conflicts with another.
+        let _ = router.insert(path, route);
+    }
+    router
+}
+
 /// Returns the path of each call with its methods. A component `{id}` stands for any text.
 pub fn calls() -> BTreeMap<String, MethodFilter> {
     let mut calls = BTreeMap::new();
@@ -77,6 +118,9 @@ pub fn calls() -> BTreeMap<String, MethodFilter> {
 /// Returns whether a path has only one reading. Servers differ in how they resolve `..` and encoded slashes, with which
 /// a path of the contract could lead to another one at the node.
 pub fn is_plain(path: &str) -> bool {
+    if !path.contains(['.', '%', '\\']) {
+        return !path.contains("//");
+    }
     let path = path.to_ascii_lowercase();
     let is_dots = |component: &str| {
         let name = component.split(';').next().unwrap_or_default().replace("%2e", ".");
@@ -97,6 +141,13 @@ mod tests {
         let vehicle = MethodFilter::GET.or(MethodFilter::PUT).or(MethodFilter::DELETE);
         assert_eq!(calls.get("/api/integrated/vehicles/{id}"), Some(&vehicle));
         assert!(calls.keys().all(|path| !path.contains([' ', '?', '*'])), "{calls:?}");
+    }
+
+    #[test]
+    fn every_call_of_the_list_is_found() {
+        for (method, path) in ROUTES {
+            assert!(route(&method.parse().unwrap(), &path.replace("{id}", "7")).is_ok(), "{method} {path}");
+        }
     }
 
     #[test]

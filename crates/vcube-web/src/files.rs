@@ -1,29 +1,40 @@
 //! The files of a site. A file `name` may have compressed copies `name.br` and `name.gz`, which are sent to clients that
-//! accept them.
+//! accept them. One that has neither is compressed when it is loaded.
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io;
+use std::io::{self, Write as _};
 use std::path::Path;
 
 use axum::body::{Body, Bytes};
-use axum::http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, ETAG, IF_NONE_MATCH, VARY};
+use axum::http::header::{CACHE_CONTROL, CONTENT_ENCODING, CONTENT_TYPE, ETAG, IF_NONE_MATCH, VARY};
 use axum::http::{HeaderMap, HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use percent_encoding::percent_decode_str;
 use sha2::{Digest as _, Sha256};
+
+use crate::gateway::compression;
+use crate::headers;
 use site_build::service_worker::is_named_by_content;
 
 const PAGE: &str = "index.html";
 /// The compressed copies, as the ending of their names and the name of the encoding, the smallest first.
-const ENCODINGS: [(&str, &str); 2] = [(".br", "br"), (".gz", "gzip")];
+const ENCODINGS: [(&str, &str); 2] = [(".br", "br"), (".gz", GZIP)];
+const GZIP: &str = "gzip";
 /// A file named after its content never changes.
 const FOREVER: &str = "max-age=31536000, immutable";
 /// Any other file may be stored, and is checked before each use.
 const REVALIDATED: &str = "no-cache";
+/// The number of headers for which a response has room, including those that the server adds.
+const MAX_HEADERS: usize = 12;
 
 /// The files of a site by their names, in memory.
+#[derive(Clone)]
 pub struct Files(BTreeMap<String, File>);
 
+#[derive(Clone)]
 struct File {
     media_type: HeaderValue,
     caching: HeaderValue,
@@ -33,6 +44,7 @@ struct File {
 }
 
 /// The content of a file in one encoding.
+#[derive(Clone)]
 struct Variant {
     content: Bytes,
     tag: HeaderValue,
@@ -86,8 +98,8 @@ impl Files {
 
     /// Returns the response to a request for `path`.
     pub fn response(&self, path: &str, headers: &HeaderMap) -> Response {
-        let name = path.trim_start_matches('/');
-        match self.0.get(name).or_else(|| self.0.get(PAGE).filter(|_| is_page(path))) {
+        let name = percent_decode_str(path.trim_start_matches('/')).decode_utf8_lossy();
+        match self.0.get(&*name).or_else(|| self.0.get(PAGE).filter(|_| is_page(path))) {
             Some(file) => file.response(headers),
             // A missing file belongs to another build, which may be installed next.
             None => (StatusCode::NOT_FOUND, [(CACHE_CONTROL, "no-store")], "There is nothing at this address.\n")
@@ -104,7 +116,10 @@ fn is_page(path: &str) -> bool {
 }
 
 impl File {
-    fn new(name: &str, content: Bytes, compressed: Vec<(&'static str, Variant)>) -> Self {
+    fn new(name: &str, content: Bytes, mut compressed: Vec<(&'static str, Variant)>) -> Self {
+        if compressed.is_empty() {
+            compressed.extend(gzip(&content).map(|copy| (GZIP, copy)));
+        }
         let media_type = mime_guess::from_path(name).first_or_octet_stream();
         let charset = if media_type.type_() == mime_guess::mime::TEXT { "; charset=utf-8" } else { "" };
         let media_type = HeaderValue::from_str(&format!("{media_type}{charset}"));
@@ -118,20 +133,20 @@ impl File {
     }
 
     fn response(&self, headers: &HeaderMap) -> Response {
-        let accepted = headers.get(ACCEPT_ENCODING).and_then(|value| value.to_str().ok()).unwrap_or_default();
-        let compressed = self.compressed.iter().find(|(encoding, _)| accepts(accepted, encoding));
+        let compressed = self.compressed.iter().find(|(encoding, _)| headers::accepts(headers, encoding));
         let (encoding, variant) = match compressed {
             Some((encoding, variant)) => (Some(*encoding), variant),
             None => (None, &self.plain),
         };
-        let known = headers.get(IF_NONE_MATCH).and_then(|value| value.to_str().ok()).unwrap_or_default();
-        let is_known = known.split(',').any(|tag| tag.trim().trim_start_matches("W/") == variant.tag);
+        let mut known = headers::entries(headers, &IF_NONE_MATCH);
+        let is_known = known.any(|tag| tag == "*" || tag.trim_start_matches("W/") == variant.tag);
         let mut response = if is_known {
             StatusCode::NOT_MODIFIED.into_response()
         } else {
             Response::new(Body::from(variant.content.clone()))
         };
         let headers = response.headers_mut();
+        headers.reserve(MAX_HEADERS);
         headers.insert(CACHE_CONTROL, self.caching.clone());
         headers.insert(ETAG, variant.tag.clone());
         if !self.compressed.is_empty() {
@@ -155,24 +170,12 @@ impl Variant {
     }
 }
 
-/// Returns whether an `Accept-Encoding` header allows `encoding`. It may exclude one with the weight 0.
-fn accepts(header: &str, encoding: &str) -> bool {
-    header.split(',').any(|entry| {
-        let (name, weight) = entry.split_once(';').unwrap_or((entry, ""));
-        let weight = weight.trim().strip_prefix("q=").and_then(|weight| weight.trim().parse::<f32>().ok());
-        name.trim().eq_ignore_ascii_case(encoding) && weight.is_none_or(|weight| weight > 0.0)
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_encoding_is_used_only_if_the_client_accepts_it() {
-        assert!(accepts("gzip, deflate, br, zstd", "br") && accepts("GZIP;q=0.5", "gzip"));
-        assert!(
-            !accepts("gzip", "br") && !accepts("br;q=0, gzip", "br") && !accepts("", "br") && !accepts("brx", "br")
-        );
+/// Returns a compressed copy, if it saves at least a tenth. Images do not.
+fn gzip(content: &[u8]) -> Option<Variant> {
+    if (content.len() as u64) < compression::MIN_BYTES {
+        return None;
     }
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+    let compressed = encoder.write_all(content).and_then(|()| encoder.finish()).ok()?;
+    (compressed.len() < content.len() / 10 * 9).then(|| Variant::new(compressed.into()))
 }

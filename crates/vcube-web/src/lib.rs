@@ -1,29 +1,54 @@
-//! `vcube-web` serves the application and the nodes of its cluster under one origin, so that browsers need neither CORS
-//! nor a certificate for each node.
+//! `vcube-web` serves the application and the nodes of its cluster under one origin, so that browsers need no certificate
+//! for each node, and the nodes no CORS. A running one is a *gateway*. A site may have several, which share no state.
 //!
 //! ```text
-//! server: connections, TLS, limits ─▶ routes ─┬─ /node/0/…, /node/1/…   gateway: calls of the contract, to the nodes
-//!                                             └─ everything else        files: the site, compressed in advance
+//! server: connections, TLS, limits ─▶ responder ─┬─ /node/0/…, /node/1/…   gateway: calls of the contract, to the nodes
+//!                                                ├─ /healthz, /readyz      node: the gateway's own health checks
+//!                                                └─ everything else        files: the site; siblings: another build
 //! ```
 //!
 //! | module | contents |
 //! |---|---|
-//! | [`configuration`] | the nodes and `/config.json`, from options and a file |
-//! | [`files`] | the files of a site, with their compressed copies, types and caching |
-//! | [`contract`] | the calls that reach a node |
-//! | [`gateway`] | passes a call to its node, and answers in place of a node that does not |
-//! | [`headers`] | which headers are passed on in either direction |
-//! | [`server`] | accepts connections and ends them in an orderly way |
+//! | [`program`] | options, signals, the log, systemd |
+//! | [`configuration`] | the nodes, the gateways and `/config.json`, from options and a file |
 //! | [`tls`] | loads a certificate |
+//! | [`server`] | accepts connections, limits them, and ends them in an orderly way |
+//! | `request`, `proxies` | reads a request, and finds out who has sent it |
+//! | `responder` | decides who answers |
+//! | [`files`] | the files of a site, with their compressed copies, types and caching |
+//! | `siblings` | the files of the build that other gateways serve during an upgrade |
+//! | `cors` | calls from the pages of other gateways |
+//! | [`contract`] | the calls that reach a node |
+//! | [`gateway`], `failure` | passes a call to its node, and answers in place of a node that does not |
+//! | `headers` | which headers are passed on in either direction |
+//! | `upstream` | the connections to a node |
+//! | `node`, `metrics` | health checks, and what Prometheus reads |
 
 pub mod configuration;
 pub mod contract;
+mod cors;
+mod failure;
 pub mod files;
 pub mod gateway;
 mod headers;
+mod metrics;
+mod node;
+pub mod program;
+mod proxies;
+mod request;
+mod responder;
 pub mod server;
+mod siblings;
 pub mod tls;
+mod upstream;
+
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 pub use configuration::Configuration;
 pub use files::Files;
 pub use server::Server;
+
+/// Locks a mutex. A panic in one connection must not spread to all others.
+fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

@@ -1,56 +1,61 @@
-//! Accepts connections, with a limit for everything that a client could delay, and ends them in an orderly way.
+//! Accepts connections, and ends them in an orderly way.
 
-use std::convert::Infallible;
+mod exchange;
+mod http1;
+mod http2;
+pub(crate) mod places;
+mod socket;
+mod visitor;
+
 use std::io;
-use std::net::SocketAddr;
-use std::sync::Arc;
+use std::pin::pin;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use axum::Router;
-use axum::extract::{ConnectInfo, Request, State};
-use axum::http::HeaderValue;
-use axum::http::header::{CONTENT_SECURITY_POLICY, STRICT_TRANSPORT_SECURITY, X_CONTENT_TYPE_OPTIONS};
-use axum::response::Response;
-use axum::routing::get;
-use hyper::body::Incoming;
-use hyper::server::conn::{http1, http2};
-use hyper::service::{Service, service_fn};
-use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
-use hyper_util::server::graceful::{GracefulShutdown, Watcher};
-use hyper_util::service::TowerToHyperService;
-use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{Semaphore, watch};
+use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
-use tower_http::set_header::SetResponseHeaderLayer;
 
-use crate::{Configuration, Files, gateway};
+use crate::proxies::TrustedProxies;
+use crate::responder::Responder;
+use crate::{Configuration, Files, locked};
+use places::Places;
+use visitor::{Visit, Visitor};
 
-/// Maximum number of concurrent connections. Further ones wait until one is closed.
-const MAX_CONNECTIONS: usize = 1_024;
-/// A connection that does not deliver complete request headers within this time is closed, whether it is slow or
-/// idle.
-const HEAD_TIMEOUT: Duration = Duration::from_secs(20);
+/// The default for the maximum number of connections, to clients and to nodes together.
+pub(crate) const MAX_CONNECTIONS: usize = 50_000;
 /// Maximum length of the headers of a request.
 const HEAD_LIMIT_BYTES: usize = 32 << 10;
-const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
-/// The interval at which an HTTP/2 client has to show that it is still there.
-const KEEP_ALIVE: Duration = Duration::from_secs(20);
-/// How long requests in progress may take once the server is asked to end: longer than the application waits for them.
+/// How long requests in progress may take once the port is closed: longer than the application waits for them.
 const GRACE: Duration = Duration::from_secs(10);
 /// The pause after the system has refused a connection, possibly because of a lack of file descriptors.
 const ACCEPT_AGAIN: Duration = Duration::from_millis(50);
 
-/// The page may be part of no other, and connects to the nodes only through this server.
-const PAGE_POLICY: &str = "frame-ancestors 'none'; connect-src 'self'";
-
 /// The server of a site and its nodes.
 pub struct Server {
-    router: Router,
-    tls: Option<TlsAcceptor>,
+    shared: Arc<Shared>,
+    drain: Duration,
+}
+
+/// What stays the same for as long as a server runs.
+pub(crate) struct Options {
+    pub max_connections: usize,
+    pub trusted_proxies: TrustedProxies,
+    /// How long the server goes on serving after it was asked to end, so that a load balancer learns of it first.
+    pub drain: Duration,
+}
+
+/// What the connections of a server share.
+pub(crate) struct Shared {
+    pub places: Arc<Places>,
+    pub trusted_proxies: TrustedProxies,
+    responder: Mutex<Arc<Responder>>,
+    tls: Option<Mutex<TlsAcceptor>>,
     /// Becomes true when the server is asked to end.
     ending: watch::Receiver<bool>,
+    /// Becomes true when it has closed its port.
+    closed: watch::Sender<bool>,
 }
 
 impl Server {
@@ -59,99 +64,137 @@ impl Server {
     /// # Errors
     /// Returns an error when a node uses HTTPS and the system has no root certificates.
     pub fn new(
-        mut files: Files,
+        files: Files,
         configuration: &Configuration,
         tls: Option<TlsAcceptor>,
         ending: watch::Receiver<bool>,
     ) -> io::Result<Self> {
-        files.insert("config.json", configuration.text.clone());
-        let set = |name, value| SetResponseHeaderLayer::overriding(name, HeaderValue::from_static(value));
-        let site = get(file)
-            .layer::<_, Infallible>(set(CONTENT_SECURITY_POLICY, PAGE_POLICY))
-            .layer::<_, Infallible>(set(X_CONTENT_TYPE_OPTIONS, "nosniff"))
-            .with_state(Arc::new(files));
-        let mut router = gateway::routes(configuration, ending.clone())?.fallback_service(site);
-        if tls.is_some() {
-            router = router.layer(set(STRICT_TRANSPORT_SECURITY, "max-age=31536000"));
-        }
-        Ok(Self { router, tls, ending })
+        let trusted_proxies = TrustedProxies::default();
+        let options = Options { max_connections: MAX_CONNECTIONS, trusted_proxies, drain: Duration::ZERO };
+        Self::with_options(files, configuration, tls, ending, options)
+    }
+
+    pub(crate) fn with_options(
+        files: Files,
+        configuration: &Configuration,
+        tls: Option<TlsAcceptor>,
+        ending: watch::Receiver<bool>,
+        options: Options,
+    ) -> io::Result<Self> {
+        let closed = watch::Sender::new(false);
+        let responder = Responder::new(files, configuration, tls.is_some(), closed.subscribe())?;
+        let shared = Shared {
+            places: Places::new(options.max_connections),
+            trusted_proxies: options.trusted_proxies,
+            responder: Mutex::new(Arc::new(responder)),
+            tls: tls.map(Mutex::new),
+            ending,
+            closed,
+        };
+        Ok(Self { shared: Arc::new(shared), drain: options.drain })
+    }
+
+    pub(crate) fn shared(&self) -> Arc<Shared> {
+        self.shared.clone()
     }
 
     /// Serves connections to `listener` until the server is asked to end and the requests in progress have ended.
     pub async fn serve(self, listener: TcpListener) {
-        let places = Arc::new(Semaphore::new(MAX_CONNECTIONS));
-        let graceful = GracefulShutdown::new();
-        let mut ending = self.ending.clone();
-        loop {
-            let next = async {
-                let place = places.clone().acquire_owned().await.ok()?;
-                Some((place, listener.accept().await))
-            };
-            let (place, accepted) = tokio::select! {
-                _ = ending.wait_for(|ending| *ending) => break,
-                Some(next) = next => next,
-                else => break,
-            };
-            let Ok((stream, address)) = accepted else {
-                sleep(ACCEPT_AGAIN).await;
-                continue;
-            };
-            let connection = connection(stream, self.tls.clone(), self.service(address), graceful.watcher());
-            tokio::spawn(async move {
-                connection.await;
-                drop(place);
-            });
+        let mut ending = self.shared.ending.clone();
+        let mut drained = pin!(async {
+            let _ = ending.wait_for(|ending| *ending).await;
+            sleep(self.drain).await;
+        });
+        // Each connection holds a receiver.
+        let connections = watch::Sender::new(());
+        tokio::select! {
+            () = &mut drained => {}
+            () = self.accept(&listener, &connections) => {}
         }
         drop(listener);
-        // Requests that take longer are cut off.
-        let _ = timeout(GRACE, graceful.shutdown()).await;
+        self.shared.closed.send_replace(true);
+        self.shared.places.visitors().iter().for_each(Visitor::ask_to_leave);
+        if timeout(GRACE, connections.closed()).await.is_err() {
+            tracing::warn!("{} connections with requests in progress are cut off.", connections.receiver_count());
+        }
     }
 
-    /// Returns the service for one client. Handlers receive its address as [`ConnectInfo`].
-    fn service(&self, client: SocketAddr) -> impl Answering {
-        let service = TowerToHyperService::new(self.router.clone());
-        service_fn(move |mut request: hyper::Request<Incoming>| {
-            request.extensions_mut().insert(ConnectInfo(client));
-            service.call(request)
-        })
+    async fn accept(&self, listener: &TcpListener, connections: &watch::Sender<()>) {
+        let mut is_failing = false;
+        loop {
+            match listener.accept().await {
+                Ok((stream, address)) => {
+                    is_failing = false;
+                    let address = address.ip().to_canonical();
+                    let is_proxy = self.shared.trusted_proxies.contains(address);
+                    if let Some(visit) = Visit::begin(&self.shared.places, address, is_proxy) {
+                        tokio::spawn(connection(stream, self.shared(), visit, connections.subscribe()));
+                    }
+                }
+                // The client has left before it was accepted.
+                Err(error) if error.kind() == io::ErrorKind::ConnectionAborted => {}
+                Err(error) => {
+                    if !std::mem::replace(&mut is_failing, true) {
+                        tracing::error!("Connections cannot be accepted: {error}");
+                    }
+                    sleep(ACCEPT_AGAIN).await;
+                }
+            }
+        }
     }
 }
 
-/// The service of a connection.
-trait Answering:
-    Service<hyper::Request<Incoming>, Response = Response, Error = Infallible, Future: Send> + Send + 'static
-{
+impl Shared {
+    pub fn responder(&self) -> Arc<Responder> {
+        locked(&self.responder).clone()
+    }
+
+    /// Applies another configuration to the requests that follow.
+    pub fn reconfigure(&self, configuration: &Configuration) -> io::Result<()> {
+        let responder = self.responder().reconfigured(configuration)?;
+        *locked(&self.responder) = Arc::new(responder);
+        Ok(())
+    }
+
+    /// Applies another certificate to the connections that follow.
+    pub fn renew(&self, acceptor: TlsAcceptor) {
+        if let Some(tls) = &self.tls {
+            *locked(tls) = acceptor;
+        }
+    }
+
+    pub fn is_ending(&self) -> bool {
+        *self.ending.borrow()
+    }
 }
 
-impl<S> Answering for S where
-    S: Service<hyper::Request<Incoming>, Response = Response, Error = Infallible, Future: Send> + Send + 'static
-{
-}
-
-async fn file(State(files): State<Arc<Files>>, request: Request) -> Response {
-    files.response(request.uri().path(), request.headers())
-}
-
-/// Serves one connection to its end. Errors mean that the client has closed it or broken a rule.
-async fn connection(stream: TcpStream, tls: Option<TlsAcceptor>, service: impl Answering, watcher: Watcher) {
+/// Serves one connection to its end.
+async fn connection(stream: TcpStream, shared: Arc<Shared>, visit: Visit, _open: watch::Receiver<()>) {
     // Streams are sent in small pieces. With Nagle's algorithm, each would wait for the previous acknowledgement.
     let _ = stream.set_nodelay(true);
-    let Some(tls) = tls else { return first_version(stream, service, watcher).await };
-    let Ok(Ok(stream)) = timeout(HANDSHAKE_TIMEOUT, tls.accept(stream)).await else { return };
+    let (shared, visitor) = (&shared, &visit.visitor);
+    // The futures are boxed, so that a connection has the size of its own protocol only.
+    let Some(tls) = &shared.tls else { return Box::pin(first_version(stream, shared, visitor)).await };
+    let handshake = Box::pin(locked(tls).accept(stream));
+    let Some(stream) = Box::pin(shake_hands(handshake, visitor)).await else { return };
     if stream.get_ref().1.alpn_protocol() == Some(b"h2") {
-        let mut http = http2::Builder::new(TokioExecutor::new());
-        http.timer(TokioTimer::new()).keep_alive_interval(KEEP_ALIVE).max_header_list_size(HEAD_LIMIT_BYTES as u32);
-        let _ = watcher.watch(http.serve_connection(TokioIo::new(stream), service)).await;
+        Box::pin(http2::serve(stream, shared, visitor)).await;
     } else {
-        first_version(stream, service, watcher).await;
+        Box::pin(first_version(stream, shared, visitor)).await;
     }
 }
 
-async fn first_version<S>(stream: S, service: impl Answering, watcher: Watcher)
-where
-    S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
-{
-    let mut http = http1::Builder::new();
-    http.timer(TokioTimer::new()).header_read_timeout(HEAD_TIMEOUT).max_buf_size(HEAD_LIMIT_BYTES);
-    let _ = watcher.watch(http.serve_connection(TokioIo::new(stream), service)).await;
+async fn shake_hands<S>(handshake: impl Future<Output = io::Result<S>>, visitor: &Visitor) -> Option<Box<S>> {
+    tokio::select! {
+        stream = handshake => stream.ok().map(Box::new),
+        () = visitor.until_expired() => None,
+    }
+}
+
+async fn first_version(stream: impl socket::Stream, shared: &Shared, visitor: &Arc<Visitor>) {
+    tokio::select! {
+        biased;
+        () = http1::serve(stream, shared, visitor) => {}
+        () = visitor.until_expired() => {}
+    }
 }

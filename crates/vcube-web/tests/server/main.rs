@@ -1,10 +1,22 @@
 //! Tests the server with real connections.
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "tests fail by panicking")]
 
+#[cfg(unix)]
+mod capacity;
+#[cfg(unix)]
+mod certificates;
 mod ending;
+#[cfg(unix)]
+mod gateways;
+#[cfg(unix)]
+mod intermediary;
 mod nodes;
 #[cfg(unix)]
+mod operation;
+#[cfg(unix)]
 mod program;
+#[cfg(unix)]
+mod running;
 mod site;
 mod tls;
 mod world;

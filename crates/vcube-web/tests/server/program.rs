@@ -1,15 +1,12 @@
 //! The program itself.
 
 use std::io::{BufRead as _, BufReader, Read as _};
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use rustix::process::{Pid, Signal, kill_process};
 
+use crate::running::program;
 use crate::world::site;
-
-fn program() -> Command {
-    Command::new(env!("CARGO_BIN_EXE_vcube-web"))
-}
 
 #[test]
 fn it_says_where_it_serves_what_and_ends_when_it_is_asked_to() {

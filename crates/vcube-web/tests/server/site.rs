@@ -1,6 +1,11 @@
 //! The site, as a browser receives it.
 
-use crate::world::{SCRIPT, World, dead};
+use std::fs;
+
+use axum::http::{HeaderMap, HeaderValue};
+use vcube_web::Files;
+
+use crate::world::{SCRIPT, World, dead, site};
 
 #[tokio::test]
 async fn every_path_without_a_file_shows_the_page_and_a_missing_file_does_not() {
@@ -58,4 +63,24 @@ async fn the_page_is_told_paths_of_this_origin_as_its_nodes() {
     let world = World::start_with(&[dead().await, dead().await], r#"{"currency":"EUR"}"#, None).await;
     let text = world.ask("GET /config.json", &[]).await.text;
     assert_eq!(text, r#"{"currency":"EUR","nodes":["/node/0","/node/1"]}"#);
+}
+
+#[tokio::test]
+async fn a_request_is_understood_in_each_of_its_spellings() {
+    let world = World::start(&[dead().await]).await;
+    let tag = world.ask("GET /manifest%2Ewebmanifest", &[]).await.header("etag").to_owned();
+    for known in [&[("if-none-match", "*")][..], &[("if-none-match", "\"other\""), ("if-none-match", &tag)]] {
+        assert_eq!(world.ask("GET /manifest.webmanifest", known).await.status, 304, "{known:?}");
+    }
+    let head = world.ask("HEAD /manifest.webmanifest", &[]).await;
+    assert_eq!((head.header("content-length"), head.text.as_str()), ("2", ""));
+}
+
+#[test]
+fn a_site_without_compressed_copies_is_sent_compressed() {
+    let folder = site();
+    fs::write(folder.path().join("long.js"), "let a;".repeat(1_000)).unwrap();
+    let accepted = HeaderMap::from_iter([("accept-encoding".parse().unwrap(), HeaderValue::from_static("gzip, br"))]);
+    let response = Files::read(folder.path()).unwrap().response("/long.js", &accepted);
+    assert_eq!(response.headers()["content-encoding"], "gzip");
 }

@@ -1,12 +1,15 @@
 //! A server with a small site, and nodes that behave as a test says. Everything listens on the loopback interface.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr};
 
 use axum::Router;
 use axum::body::{Body, Bytes};
 use axum::http::{HeaderMap, Request, StatusCode};
+use axum::routing::get;
+use futures_util::{StreamExt as _, stream};
 use http_body_util::BodyExt as _;
 use hyper::body::Incoming;
 use hyper_util::client::legacy::Client;
@@ -90,12 +93,7 @@ impl World {
         headers: &[(&str, &str)],
         body: impl Into<Body>,
     ) -> hyper::Response<Incoming> {
-        let (method, path) = request.split_once(' ').unwrap();
-        let mut request = Request::builder().method(method).uri(format!("http://{}{path}", self.address));
-        for (name, value) in headers {
-            request = request.header(*name, *value);
-        }
-        self.client.request(request.body(body.into()).unwrap()).await.unwrap()
+        self.client.request(request_to(self.address, request, headers, body.into())).await.unwrap()
     }
 
     pub async fn ask(&self, request: &str, headers: &[(&str, &str)]) -> Answer {
@@ -144,4 +142,26 @@ pub async fn next_request(listener: &TcpListener) -> TcpStream {
     let (mut stream, _) = listener.accept().await.unwrap();
     let _ = stream.read(&mut [0; 4_096]).await.unwrap();
     stream
+}
+
+/// Sends a request on a connection of its own.
+pub async fn ask(address: SocketAddr, request: &str, headers: &[(&str, &str)]) -> Answer {
+    let client = Client::builder(TokioExecutor::new()).build_http();
+    whole(client.request(request_to(address, request, headers, Body::empty())).await.unwrap()).await
+}
+
+/// Creates a request from a line such as `GET /`.
+fn request_to(address: SocketAddr, request: &str, headers: &[(&str, &str)], body: Body) -> Request<Body> {
+    let (method, path) = request.split_once(' ').unwrap();
+    let request = Request::builder().method(method).uri(format!("http://{address}{path}"));
+    headers.iter().fold(request, |request, (name, value)| request.header(*name, *value)).body(body).unwrap()
+}
+
+/// Starts a node that is healthy, and whose streams send one event and stay open.
+pub async fn streaming() -> SocketAddr {
+    let endless = async || {
+        let events = stream::iter([Ok::<_, Infallible>("data: 1\n\n")]).chain(stream::pending());
+        ([("content-type", "text/event-stream")], Body::from_stream(events))
+    };
+    node(Router::new().route("/api/health", get("{}")).fallback(endless)).await
 }

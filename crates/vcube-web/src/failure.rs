@@ -1,0 +1,60 @@
+//! The answers of the gateway itself, in the form of the contract's errors.
+
+use axum::http::header::{ALLOW, RETRY_AFTER};
+use axum::http::{HeaderValue, StatusCode};
+use axum::response::{IntoResponse as _, Response};
+use serde_json::json;
+
+use crate::headers;
+
+/// Why a request has no response of a node.
+#[derive(Debug, thiserror::Error)]
+pub enum Failure {
+    #[error("There is nothing at this address.")]
+    NoSuchCall,
+    /// Contains the methods that are allowed.
+    #[error("This address does not allow the method.")]
+    WrongMethod(HeaderValue),
+    #[error("The request is malformed: {0}.")]
+    Malformed(&'static str),
+    #[error("The transfer coding of the request is not supported.")]
+    UnknownCoding,
+    #[error("Pages at this origin may not use this gateway. Its operator can allow them with --origin.")]
+    ForeignOrigin,
+    #[error("The request is too large.")]
+    TooLarge,
+    #[error("The request was not received completely in time.")]
+    TooSlow,
+    #[error("The gateway has too many connections. Try again in a moment.")]
+    Busy,
+    #[error("The node cannot be reached: {0}.")]
+    Unreachable(String),
+    #[error("The node does not respond.")]
+    Silent,
+}
+
+impl Failure {
+    pub fn response(self) -> Response {
+        let (status, code) = match self {
+            Self::NoSuchCall => (StatusCode::NOT_FOUND, "not_found"),
+            Self::WrongMethod(_) => (StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed"),
+            Self::Malformed(_) => (StatusCode::BAD_REQUEST, "malformed"),
+            Self::UnknownCoding => (StatusCode::NOT_IMPLEMENTED, "unknown_coding"),
+            Self::ForeignOrigin => (StatusCode::FORBIDDEN, "origin_not_allowed"),
+            Self::TooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "too_large"),
+            Self::TooSlow => (StatusCode::REQUEST_TIMEOUT, "too_slow"),
+            Self::Busy => (StatusCode::SERVICE_UNAVAILABLE, "gateway_busy"),
+            Self::Unreachable(_) => (StatusCode::BAD_GATEWAY, "node_unreachable"),
+            Self::Silent => (StatusCode::GATEWAY_TIMEOUT, "node_silent"),
+        };
+        let mut response = (status, axum::Json(json!({ "error": code, "message": self.to_string() }))).into_response();
+        let headers = response.headers_mut();
+        headers::for_client(headers);
+        match self {
+            Self::WrongMethod(allowed) => headers.insert(ALLOW, allowed),
+            Self::Busy => headers.insert(RETRY_AFTER, HeaderValue::from_static("1")),
+            _ => None,
+        };
+        response
+    }
+}

@@ -1,0 +1,39 @@
+//! Compresses the responses of nodes that do not do so themselves.
+
+use std::convert::Infallible;
+use std::future::ready;
+
+use axum::body::Body;
+use axum::http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, ETAG};
+use axum::http::{HeaderValue, Request, StatusCode};
+use axum::response::Response;
+use tower::{ServiceExt as _, service_fn};
+use tower_http::CompressionLevel;
+use tower_http::compression::Compression;
+
+use crate::headers;
+
+/// A shorter body fits into one packet anyway.
+pub const MIN_BYTES: u64 = 1 << 10;
+
+/// Returns whether a node's response is JSON that is worth compressing, and may be changed (RFC 9110, 7.7).
+pub fn is_suitable<B: hyper::body::Body>(response: &Response<B>) -> bool {
+    let headers = response.headers();
+    response.body().size_hint().upper().is_none_or(|length| length >= MIN_BYTES)
+        && response.status() == StatusCode::OK
+        && headers::media_type(headers).eq_ignore_ascii_case("application/json")
+        && !headers.contains_key(CONTENT_ENCODING)
+        && !headers::entries(headers, &CACHE_CONTROL).any(|directive| directive.eq_ignore_ascii_case("no-transform"))
+}
+
+/// Compresses a response with gzip while it is sent.
+pub async fn gzip(mut response: Response) -> Response {
+    // A tag stands for the bytes that the node has sent.
+    response.headers_mut().remove(ETAG);
+    let mut response = Some(response);
+    let node = service_fn(move |_| ready(Ok::<_, Infallible>(response.take().unwrap_or_default())));
+    let mut request = Request::new(());
+    request.headers_mut().insert(ACCEPT_ENCODING, HeaderValue::from_static("gzip"));
+    let Ok(compressed) = Compression::new(node).quality(CompressionLevel::Fastest).oneshot(request).await;
+    compressed.map(Body::new)
+}

@@ -1,0 +1,70 @@
+//! `/metrics`, for Prometheus. docs/prometheus/rules.yml has alerts for them.
+
+use std::fmt;
+use std::sync::atomic::AtomicU64;
+
+use prometheus_client::encoding::text::encode;
+use prometheus_client::metrics::counter::{ConstCounter, Counter};
+use prometheus_client::metrics::family::Family;
+use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
+use prometheus_client::registry::Registry;
+
+use crate::node::{Node, ROLES};
+use crate::server::Shared;
+
+pub const MEDIA_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+
+type Labels = Vec<(&'static str, String)>;
+
+/// Returns the present state. `certificate_end` is in seconds since 1970.
+pub fn text(shared: &Shared, certificate_end: Option<i64>) -> Result<String, fmt::Error> {
+    let mut registry = Registry::with_prefix("vcube");
+    let (responder, usage) = (shared.responder(), shared.places.usage());
+    register_nodes(&mut registry, &responder.gateway.nodes);
+    let count = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
+    let gauges = [
+        ("gateway_ready", "Whether /readyz answers 200", responder.readiness(shared).is_ok().into()),
+        ("open_connections", "Connections of clients", count(usage.open)),
+        ("used_connections", "Connections to clients and to nodes that count for the limit", count(usage.taken)),
+        ("max_connections", "The limit of connections", count(usage.limit)),
+    ];
+    let certificate =
+        certificate_end.map(|end| ("certificate_expiry_timestamp_seconds", "The end of the certificate", end));
+    for (name, help, value) in gauges.into_iter().chain(certificate) {
+        registry.register(name, help, ConstGauge::new(value));
+    }
+    registry.register("refusals", "Connections and calls refused at the limit", ConstCounter::new(usage.refused));
+    let mut text = String::new();
+    encode(&mut text, &registry)?;
+    Ok(text)
+}
+
+/// Registers what is known about the nodes. What a node has not reported has no sample.
+fn register_nodes(registry: &mut Registry, nodes: &[Node]) {
+    let [up, quorum, role]: [Family<Labels, Gauge>; 3] = Default::default();
+    let duration = Family::<Labels, Gauge<f64, AtomicU64>>::default();
+    let calls = Family::<Labels, Counter>::default();
+    for node in nodes {
+        let labels = vec![("node", node.label.clone()), ("address", node.upstream.address.to_string())];
+        let with = |name, value: &str| [labels.clone(), vec![(name, value.to_owned())]].concat();
+        for (class, count) in node.calls.by_class() {
+            calls.get_or_create(&with("status", &class)).inc_by(count);
+        }
+        let health = node.health();
+        let Some(result) = health.report else { continue };
+        up.get_or_create(&labels).set(result.is_ok().into());
+        duration.get_or_create(&labels).set(health.duration.as_secs_f64());
+        let report = result.unwrap_or_default();
+        if let Some(has_quorum) = report.quorum {
+            quorum.get_or_create(&labels).set(has_quorum.into());
+        }
+        for name in ROLES.into_iter().filter(|_| report.role.is_some()) {
+            role.get_or_create(&with("role", name)).set((report.role == Some(name)).into());
+        }
+    }
+    registry.register("node_up", "Whether the node answers its health check", up);
+    registry.register("node_check_duration_seconds", "The duration of the last health check", duration);
+    registry.register("node_quorum", "Whether the node is in contact with a majority", quorum);
+    registry.register("node_role", "Whether the node has this role", role);
+    registry.register("calls", "Calls by node and class of status, including the gateway's own answers", calls);
+}

@@ -1,0 +1,83 @@
+//! The options of `vcube-web`, and what they name.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use clap::Parser;
+use clap::builder::RangedU64ValueParser;
+use ipnet::IpNet;
+
+use super::{Error, Site};
+use crate::configuration::{self, ConfigurationError, Sources};
+use crate::tls::{Certificate, TlsError};
+use crate::{Configuration, Files, proxies};
+
+/// Serves the VCube-Raft application and the nodes of its cluster under one origin.
+#[derive(Parser)]
+#[command(version, after_help = "Example: vcube-web --node http://10.0.0.1:8080 --node http://10.0.0.2:8080")]
+pub struct Arguments {
+    /// The address of a node, in order of preference, optionally with a name for operators. Repeat it for each node.
+    #[arg(long = "node", value_name = "[NAME=]URL", required_unless_present = "config")]
+    nodes: Vec<String>,
+    /// The public address of a gateway. Repeat it for each one, including this one, in the same order on all.
+    #[arg(long = "gateway", value_name = "URL", value_parser = configuration::origin)]
+    gateways: Vec<String>,
+    /// A further address at which people open the site, such as a name that all gateways share. It may be repeated.
+    #[arg(long = "origin", value_name = "URL", value_parser = configuration::origin)]
+    origins: Vec<String>,
+    /// A config.json with further settings, and with the nodes unless they are given as options. SIGHUP reads it again.
+    #[arg(long, value_name = "FILE")]
+    config: Option<PathBuf>,
+    /// The address to listen on. By default only this machine can connect.
+    #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:8000")]
+    pub listen: SocketAddr,
+    /// The certificate for HTTPS, as PEM, followed by those of its issuers. SIGHUP reads it again.
+    #[arg(long, value_name = "FILE", requires = "tls_key")]
+    tls_cert: Option<PathBuf>,
+    /// The private key of the certificate, as PEM.
+    #[arg(long, value_name = "FILE", requires = "tls_cert")]
+    tls_key: Option<PathBuf>,
+    /// The folder of another build of the site, to serve in place of the one in this program.
+    #[arg(long, value_name = "FOLDER")]
+    site: Option<PathBuf>,
+    /// The addresses or networks of proxies in front of this server, whose X-Forwarded-* headers are believed.
+    #[arg(long, value_name = "ADDRESS,…", value_delimiter = ',', value_parser = proxies::network)]
+    pub trusted_proxies: Vec<IpNet>,
+    /// A private address on which to serve /metrics for Prometheus.
+    #[arg(long, value_name = "ADDRESS:PORT")]
+    pub metrics_listen: Option<SocketAddr>,
+    /// The maximum number of connections, to clients and to nodes together. By default 50,000, or as many as the limit of
+    /// open files allows.
+    #[arg(long, value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(4..))]
+    pub max_connections: Option<usize>,
+    /// Reads the options, the configuration and the certificate, says what is wrong, and ends with 0 or 1.
+    #[arg(long)]
+    pub check: bool,
+}
+
+impl Arguments {
+    pub fn files(&self, embedded: Site) -> Result<Files, Error> {
+        match &self.site {
+            Some(folder) => Ok(Files::read(folder)?),
+            None if embedded.is_empty() => Err("this build contains no site: give its folder with --site".into()),
+            None => Ok(Files::embedded(embedded)),
+        }
+    }
+
+    pub fn configuration(&self) -> Result<Configuration, ConfigurationError> {
+        let Self { nodes, gateways, origins, config, .. } = self;
+        let mut configuration =
+            Configuration::from_sources(&Sources { nodes, gateways, origins, file: config.as_deref() })?;
+        let has_https = self.tls_cert.is_some()
+            || configuration.gateways.iter().chain(origins).any(|origin| origin.starts_with("https:"));
+        for gateway in configuration.gateways.iter().filter(|gateway| has_https && gateway.starts_with("http:")) {
+            configuration.warnings.push(format!("Browsers do not let a page with HTTPS call the gateway {gateway}."));
+        }
+        Ok(configuration)
+    }
+
+    pub fn certificate(&self) -> Result<Option<Certificate>, TlsError> {
+        let files = self.tls_cert.as_ref().zip(self.tls_key.as_ref());
+        files.map(|(certificate, key)| Certificate::load(certificate, key)).transpose()
+    }
+}

@@ -1,0 +1,133 @@
+//! Decides who answers a request. A new configuration makes a new responder, so that a request sees one or the other.
+
+use std::io;
+use std::net::IpAddr;
+use std::time::Duration;
+
+use axum::body::Bytes;
+use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, STRICT_TRANSPORT_SECURITY, X_CONTENT_TYPE_OPTIONS};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
+use axum::response::{IntoResponse as _, Response};
+use site_build::service_worker::is_named_by_content;
+use tokio::sync::watch;
+
+use crate::cors::Cors;
+use crate::failure::Failure;
+use crate::gateway::{self, Gateway};
+use crate::proxies::Caller;
+use crate::server::Shared;
+use crate::siblings::Siblings;
+use crate::{Configuration, Files};
+
+/// The page may be part of no other, and connects only to this server and to the gateways that follow.
+const PAGE_POLICY: &str = "frame-ancestors 'none'; connect-src 'self'";
+/// `/readyz` repeats a check that is older, which happens only if nobody checks the nodes regularly.
+const MAX_CHECK_AGE: Duration = Duration::from_secs(5);
+
+pub struct Responder {
+    pub gateway: Gateway,
+    files: Files,
+    siblings: Siblings,
+    cors: Option<Cors>,
+    page_policy: HeaderValue,
+    is_secure: bool,
+}
+
+impl Responder {
+    /// Creates a responder whose streams end when `closing` becomes true.
+    pub fn new(
+        files: Files,
+        configuration: &Configuration,
+        is_secure: bool,
+        closing: watch::Receiver<bool>,
+    ) -> io::Result<Self> {
+        Self::with(Gateway::new(configuration, &[], closing)?, files, configuration, is_secure)
+    }
+
+    pub fn reconfigured(&self, configuration: &Configuration) -> io::Result<Self> {
+        Self::with(self.gateway.reconfigured(configuration)?, self.files.clone(), configuration, self.is_secure)
+    }
+
+    fn with(gateway: Gateway, mut files: Files, configuration: &Configuration, is_secure: bool) -> io::Result<Self> {
+        files.insert("config.json", configuration.text.clone());
+        let policy =
+            configuration.gateways.iter().fold(PAGE_POLICY.to_owned(), |policy, next| format!("{policy} {next}"));
+        let page_policy = HeaderValue::try_from(policy).map_err(io::Error::other)?;
+        let (siblings, cors) = (Siblings::of(configuration)?, Cors::of(configuration));
+        Ok(Self { gateway, files, siblings, cors, page_policy, is_secure })
+    }
+
+    /// Answers a request that has come from `peer`.
+    pub async fn respond(&self, shared: &Shared, peer: IpAddr, mut head: Parts, body: Bytes) -> Response {
+        let caller = shared.trusted_proxies.caller(peer, self.is_secure, &head.headers);
+        if head.uri.path().starts_with(gateway::PREFIX) {
+            return match self.cors.as_ref().and_then(|cors| cors.intercept(&mut head, caller)) {
+                Some(response) => response,
+                // Boxed, so that a request for a file does not have this size.
+                None => Box::pin(self.gateway.answer(head, body, caller, Some(&shared.places))).await,
+            };
+        }
+        if head.method != Method::GET && head.method != Method::HEAD {
+            return Failure::WrongMethod(HeaderValue::from_static("GET, HEAD")).response();
+        }
+        let mut response = match head.uri.path() {
+            "/healthz" => state(StatusCode::OK, "ok".into()),
+            "/readyz" => Box::pin(self.readyz(shared)).await,
+            _ => self.file(&head, caller, shared).await,
+        };
+        response.headers_mut().insert(CONTENT_SECURITY_POLICY, self.page_policy.clone());
+        response.headers_mut().insert(X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+        response
+    }
+
+    /// Returns the origin of a request if it is another one of this site.
+    pub fn allowed_origin(&self, headers: &HeaderMap) -> Option<HeaderValue> {
+        self.cors.as_ref()?.allowed(headers)
+    }
+
+    /// Adds what every response has, also an error. `origin` is the result of [`Responder::allowed_origin`].
+    pub fn complete(&self, headers: &mut HeaderMap, origin: Option<HeaderValue>) {
+        if self.cors.is_some() {
+            Cors::complete(headers, origin);
+        }
+        if self.is_secure {
+            headers.insert(STRICT_TRANSPORT_SECURITY, HeaderValue::from_static("max-age=31536000"));
+        }
+    }
+
+    /// Returns whether visitors should be sent to this server, or else why not.
+    pub fn readiness(&self, shared: &Shared) -> Result<(), String> {
+        if shared.is_ending() {
+            return Err("The gateway is shutting down.".into());
+        }
+        let mut reasons = String::from("No node can serve.");
+        for node in &self.gateway.nodes {
+            let Err(reason) = node.health().can_serve() else { return Ok(()) };
+            reasons.push_str(&format!("\nNode {} {reason}.", node.label));
+        }
+        Err(reasons)
+    }
+
+    async fn readyz(&self, shared: &Shared) -> Response {
+        if !shared.is_ending() {
+            self.gateway.check_nodes(MAX_CHECK_AGE).await;
+        }
+        match self.readiness(shared) {
+            Ok(()) => state(StatusCode::OK, "ready".into()),
+            Err(reason) => state(StatusCode::SERVICE_UNAVAILABLE, reason),
+        }
+    }
+
+    async fn file(&self, head: &Parts, caller: Caller, shared: &Shared) -> Response {
+        let response = self.files.response(head.uri.path(), &head.headers);
+        if response.status() == StatusCode::NOT_FOUND && is_named_by_content(head.uri.path().trim_start_matches('/')) {
+            return Box::pin(self.siblings.fetch(head, caller, &shared.places)).await.unwrap_or(response);
+        }
+        response
+    }
+}
+
+fn state(status: StatusCode, text: String) -> Response {
+    (status, [(CACHE_CONTROL, "no-store")], text + "\n").into_response()
+}

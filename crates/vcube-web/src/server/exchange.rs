@@ -1,0 +1,66 @@
+//! One request and its response, in any version of HTTP.
+
+use std::pin::Pin;
+use std::task::{Context, Poll};
+
+use axum::body::{Body, Bytes};
+use axum::http::header::CONNECTION;
+use axum::http::{HeaderValue, Request, Response, Version};
+use hyper::body::{Frame, Incoming, SizeHint};
+
+use super::Shared;
+use super::visitor::Exchange;
+use crate::failure::Failure;
+use crate::request;
+
+/// The body of a response. Its exchange lasts until it has been sent.
+pub struct ResponseBody {
+    body: Body,
+    _exchange: Option<Exchange>,
+}
+
+/// Answers a request. Unless the response has `Connection: close`, the request has been read completely.
+pub async fn answer(shared: &Shared, exchange: Exchange, request: Request<Incoming>) -> Response<ResponseBody> {
+    let responder = shared.responder();
+    let (head, body) = request.into_parts();
+    let (version, origin) = (head.version, responder.allowed_origin(&head.headers));
+    let body = if exchange.is_admitted { request::read(&head, body).await } else { Err(Failure::Busy) };
+    let is_last = exchange.is_last || body.is_err();
+    let mut response = match body {
+        Ok(body) => responder.respond(shared, exchange.address(), head, body).await,
+        Err(failure) => failure.response(),
+    };
+    responder.complete(response.headers_mut(), origin);
+    if is_last && version < Version::HTTP_2 {
+        response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
+    }
+    response.map(|body| ResponseBody { body, _exchange: Some(exchange) })
+}
+
+impl ResponseBody {
+    /// Creates a body that never sends anything.
+    pub fn pending() -> Self {
+        let nothing = futures_util::stream::pending::<Result<Bytes, axum::Error>>();
+        Self { body: Body::from_stream(nothing), _exchange: None }
+    }
+}
+
+impl hyper::body::Body for ResponseBody {
+    type Data = Bytes;
+    type Error = axum::Error;
+
+    fn poll_frame(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, Self::Error>>> {
+        Pin::new(&mut self.body).poll_frame(context)
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.body.is_end_stream()
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        self.body.size_hint()
+    }
+}

@@ -1,0 +1,90 @@
+//! Several gateways of one site.
+
+use std::fs;
+
+use axum::Router;
+
+use crate::running::{Running, free_address};
+use crate::world::{SCRIPT, dead, echo, listen, node, site};
+
+const SITE: &str = "--gateway http://a.example --gateway HTTP://B.example:80/ --origin http://booking.example";
+
+#[tokio::test]
+async fn the_page_learns_the_gateways_and_may_connect_to_nothing_else() {
+    let gateway = Running::start(&format!("--node Paris=http://{} {SITE}", dead().await));
+    let expected =
+        r#"{"gateways":["http://a.example","http://b.example"],"nodeNames":{"/node/0":"Paris"},"nodes":["/node/0"]}"#;
+    assert_eq!(gateway.ask("GET /config.json", &[]).await.text, expected);
+    let policy = "frame-ancestors 'none'; connect-src 'self' http://a.example http://b.example";
+    assert_eq!(gateway.ask("GET /login", &[]).await.header("content-security-policy"), policy);
+}
+
+#[tokio::test]
+async fn a_page_of_the_site_reads_every_answer_and_no_node_sees_its_origin() {
+    let gateway = Running::start(&format!("--node http://{} --node http://{} {SITE}", echo().await, dead().await));
+    let answers = [
+        ("POST /node/0/reservations/", 200),
+        ("GET /node/1/api/health", 502),
+        ("GET /node/0/private", 404),
+        ("GET /healthz", 200),
+    ];
+    for origin in ["http://b.example", "http://booking.example"] {
+        for (request, status) in answers {
+            let answer = gateway.ask(request, &[("origin", origin)]).await;
+            assert_eq!((answer.status.as_u16(), answer.header("access-control-allow-origin")), (status, origin));
+            assert!(answer.header("access-control-expose-headers").contains("X-Raft-Index, Retry-After"));
+            assert!(!answer.text.contains(origin), "{}", answer.text);
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_preflight_is_answered_without_the_node_and_may_be_cached() {
+    let gateway = Running::start(&format!("--node http://{} {SITE}", dead().await));
+    let asked = [
+        ("origin", "http://a.example"),
+        ("access-control-request-method", "PUT"),
+        ("access-control-request-headers", "authorization,idempotency-key"),
+    ];
+    let answer = gateway.ask("OPTIONS /node/0/reservations/7/cancel", &asked).await;
+    assert_eq!((answer.status.as_u16(), answer.header("access-control-max-age")), (204, "7200"));
+    assert_eq!(answer.header("access-control-allow-headers"), "authorization,idempotency-key");
+    assert!(answer.header("access-control-allow-methods").contains("PUT"));
+}
+
+#[tokio::test]
+async fn no_other_page_is_allowed_although_the_node_allows_all() {
+    let open = node(Router::new().fallback(async || ([("access-control-allow-origin", "*")], "{}"))).await;
+    let gateway = Running::start(&format!("--node http://{open} {SITE}"));
+    for origin in ["http://c.example", "https://a.example", "http://a.example:1", "http://a.example.c.example", "null"]
+    {
+        for method in ["GET", "OPTIONS"] {
+            let asked = [("origin", origin), ("access-control-request-method", "GET")];
+            let answer = gateway.ask(&format!("{method} /node/0/api/health"), &asked).await;
+            assert_eq!((answer.status.as_u16(), answer.header("access-control-allow-origin")), (403, ""), "{origin}");
+        }
+    }
+    let own = gateway.ask("POST /node/0/reservations/", &[("origin", &format!("http://{}", gateway.address))]).await;
+    assert_eq!((own.status.as_u16(), own.header("access-control-allow-origin")), (200, ""));
+}
+
+#[tokio::test]
+async fn during_an_upgrade_each_gateway_serves_the_files_of_both_builds() {
+    const NEW_SCRIPT: &str = "app-fedcba9876543210/app.js";
+    let (old, new, (_frozen, frozen)) = (free_address(), free_address(), listen().await);
+    let options =
+        format!("--node http://{frozen} --gateway http://{frozen} --gateway http://{old} --gateway http://{new}");
+    let next_build = site();
+    let folder_of = |script: &str| next_build.path().join(script).parent().unwrap().to_owned();
+    fs::rename(folder_of(SCRIPT), folder_of(NEW_SCRIPT)).unwrap();
+    let old = Running::start(&format!("{options} --listen {old}"));
+    let new = Running::start_with(&format!("{options} --listen {new}"), next_build, |_| ());
+    for (gateway, script) in [(&old, NEW_SCRIPT), (&new, SCRIPT)] {
+        let answer = gateway.ask(&format!("GET /{script}"), &[("accept-encoding", "br")]).await;
+        assert_eq!((answer.text.as_str(), answer.header("content-encoding")), ("brotli", "br"));
+        assert_eq!(answer.header("content-type"), "text/javascript; charset=utf-8");
+        assert_eq!(answer.header("cache-control"), "max-age=31536000, immutable");
+    }
+    let nowhere = old.ask("GET /app-0000000000000000/app.js", &[]).await;
+    assert_eq!((nowhere.status.as_u16(), nowhere.header("cache-control")), (404, "no-store"));
+}
