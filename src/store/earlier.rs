@@ -1,5 +1,5 @@
-//! Opens what earlier versions stored in a browser or exported. `tests/fixtures/stored` contains it as they wrote it. The page
-//! test `stored` opens the rest in a browser.
+//! Opens what earlier versions stored in a browser or exported. In `tests/fixtures/stored`, each folder was written by a real
+//! build, and the files beside them by hand, to cover every key. The page tests `stored` open the rest in a browser.
 
 #![cfg(test)]
 
@@ -112,6 +112,17 @@ fn an_exported_settings_file_brings_back_its_settings() {
     assert_eq!((other.with(changes.completed()), refused), (Config::default(), Vec::new()));
 }
 
+#[test]
+fn the_settings_that_a_real_build_exported_can_be_imported() {
+    for text in [
+        include_str!("../../tests/fixtures/stored/747ad01/settings.json"),
+        include_str!("../../tests/fixtures/stored/83ee287/settings.json"),
+    ] {
+        let (changes, refused) = Changes::read(text);
+        assert_eq!((Config::default().with(changes.completed()).request_timeout_ms, refused), (7_000, Vec::new()));
+    }
+}
+
 /// Returns the paths of the names in `before` that `now` lacks. The first entry of a list stands for all.
 fn missing(before: &Value, now: &Value, path: &str) -> Vec<String> {
     match (before, now) {
@@ -149,6 +160,12 @@ fn an_exported_journal_has_every_name_that_it_had() {
     let entries: Vec<Entry> = (0..).zip(events).map(|(sequence, event)| Entry { sequence, at, event }).collect();
     let core = Failover::new(&[NodeUrl::from_normalized(&*node)], Policy::default(), 1, at);
     let now: Value = serde_json::from_str(&journal_json(&entries, &core.snapshot(at), &[], &|_| 0.0)).unwrap();
+    for recorded in [
+        include_str!("../../tests/fixtures/stored/747ad01/journal.json"),
+        include_str!("../../tests/fixtures/stored/83ee287/journal.json"),
+    ] {
+        assert_eq!(missing(&serde_json::from_str(recorded).unwrap(), &now, ""), Vec::<String>::new());
+    }
     let before: Value = serde_json::from_str(include_str!("../../tests/fixtures/stored/journal.json")).unwrap();
     assert_eq!(missing(&before, &now, ""), Vec::<String>::new());
     for event in before["events"].as_array().unwrap() {

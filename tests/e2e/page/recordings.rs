@@ -8,7 +8,7 @@ use reference_cluster::{timetable, traffic};
 use serde_json::{Value, json};
 
 use crate::browser::{Browser, Look};
-use crate::stored::{EXPORTS, NOTE, REQUEST_TIMEOUT_MS, VEHICLE_NAME, export};
+use crate::stored::builds::{EXPORTS, NOTE, REQUEST_TIMEOUT_MS, VEHICLE_NAME, export};
 use crate::world::{World, epoch_ms};
 
 /// Returns the file or folder to write.
@@ -67,7 +67,6 @@ async fn work_as_administrator(world: &World) {
     let browser = &world.browser;
     world.log_in("admin").await;
     activate(browser, "language").await;
-    activate(browser, "theme").await;
     world.open("/settings").await;
     browser.wait_for_element("#settings-timeout").await;
     browser.run("document.getElementById('settings-timeout').value = ''").await;

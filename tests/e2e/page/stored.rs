@@ -1,35 +1,11 @@
-//! Opens what an earlier version stored in a browser. `src/store/earlier.rs` checks the formats that need no browser.
+//! Opens what an earlier version stored in a browser. The fixture here is written by hand, to have a value for every
+//! key; `builds` opens what real builds wrote. `src/store/earlier.rs` checks the formats that need no browser.
+
+pub mod builds;
 
 use serde_json::{Value, json};
 
-use crate::browser::Browser;
 use crate::world::{World, epoch_ms};
-
-/// What `recordings::stored` types into the page.
-pub const NOTE: &str = "Power supply, \"B\" side; replaced";
-pub const REQUEST_TIMEOUT_MS: &str = "7000";
-pub const VEHICLE_NAME: &str = "Express 60";
-
-/// The exported files, each with the page and the button that save it.
-pub const EXPORTS: [(&str, &str, &str); 5] = [
-    ("incidents.json", "/admin/incidents", "incidents-json"),
-    ("incidents.csv", "/admin/incidents", "incidents-csv"),
-    ("performance.json", "/performance", "export-json"),
-    ("performance.csv", "/performance", "export-csv"),
-    ("settings.json", "/settings", "settings-export"),
-];
-
-/// Returns the file that a button saves.
-pub async fn export(browser: &Browser, test_id: &str) -> String {
-    let button = format!("[data-testid={test_id}]:not(:disabled, [aria-disabled=true])");
-    browser.wait_for_element(&button).await;
-    let script = format!(
-        "let saved; URL.createObjectURL = file => {{ saved = file; return 'blob:x'; }}; \
-         document.querySelector('{button}').click(); \
-         return new TextDecoder('utf-8', {{ignoreBOM: true}}).decode(await saved.arrayBuffer())"
-    );
-    browser.run_async(&script).await.as_str().expect("a text").to_owned()
-}
 
 /// Returns the fixture with the nodes of this cluster, and with recent times: old incidents are deleted.
 fn stored(nodes: &[String]) -> String {
