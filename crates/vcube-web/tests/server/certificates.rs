@@ -1,6 +1,7 @@
 //! The program with HTTPS: renewal of its certificate, and its end while HTTP/2 clients are connected.
 
 use std::fs;
+use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -44,18 +45,18 @@ async fn start(year: i32) -> (Running, CertificateDer<'static>) {
 }
 
 /// Connects as a client that trusts only this certificate, and asks for `protocol`.
-async fn connect(gateway: &Running, trusted: &CertificateDer<'static>, protocol: &str) -> TlsStream<TcpStream> {
+async fn connect(gateway: SocketAddr, trusted: &CertificateDer<'static>, protocol: &str) -> TlsStream<TcpStream> {
     let mut roots = RootCertStore::empty();
     roots.add(trusted.clone()).unwrap();
     let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
     let mut config =
         config.with_safe_default_protocol_versions().unwrap().with_root_certificates(roots).with_no_client_auth();
     config.alpn_protocols = vec![protocol.into()];
-    let stream = TcpStream::connect(gateway.address).await.unwrap();
+    let stream = TcpStream::connect(gateway).await.unwrap();
     TlsConnector::from(Arc::new(config)).connect(ServerName::try_from("localhost").unwrap(), stream).await.unwrap()
 }
 
-async fn browser(gateway: &Running, trusted: &CertificateDer<'static>) -> SendRequest<Body> {
+pub async fn browser(gateway: SocketAddr, trusted: &CertificateDer<'static>) -> SendRequest<Body> {
     let (client, connection) =
         handshake(TokioExecutor::new(), TokioIo::new(connect(gateway, trusted, "h2").await)).await.unwrap();
     tokio::spawn(connection);
@@ -69,7 +70,7 @@ fn get(path: &str) -> Request<Body> {
 #[tokio::test]
 async fn sighup_renews_the_certificate_and_leaves_open_connections_alone() {
     let (gateway, first) = start(2100).await;
-    let mut open = browser(&gateway, &first).await;
+    let mut open = browser(gateway.address, &first).await;
     let renewed = certify(&gateway.file("."), 2101);
     gateway.process.signal(Signal::HUP);
     gateway.wait_for_log("The certificate was reloaded").await;
@@ -82,7 +83,7 @@ async fn sighup_renews_the_certificate_and_leaves_open_connections_alone() {
     fs::write(gateway.file("key.pem"), KeyPair::generate().unwrap().serialize_pem()).unwrap();
     gateway.process.signal(Signal::HUP);
     gateway.wait_for_log("stays in use: the certificate and its key cannot be used").await;
-    let mut stream = connect(&gateway, &renewed, "http/1.1").await;
+    let mut stream = connect(gateway.address, &renewed, "http/1.1").await;
     stream.write_all(b"GET /healthz HTTP/1.0\r\n\r\n").await.unwrap();
     let mut received = String::new();
     stream.read_to_string(&mut received).await.unwrap();
@@ -102,11 +103,12 @@ async fn an_expired_certificate_is_named_in_the_log_and_fails_the_check() {
 #[tokio::test]
 async fn a_client_that_sleeps_does_not_hold_up_the_end_and_a_stream_ends_properly() {
     let (mut gateway, certificate) = start(2100).await;
-    let mut sleeping = connect(&gateway, &certificate, "h2").await;
+    let mut sleeping = connect(gateway.address, &certificate, "h2").await;
     sleeping.write_all(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0").await.unwrap();
     sleeping.read_u8().await.unwrap();
     let _before_its_handshake = TcpStream::connect(gateway.address).await.unwrap();
-    let stream = browser(&gateway, &certificate).await.send_request(get("/node/0/api/cluster/view/stream")).await;
+    let stream =
+        browser(gateway.address, &certificate).await.send_request(get("/node/0/api/cluster/view/stream")).await;
     let mut events = stream.unwrap().into_body().into_data_stream();
     assert_eq!(events.next().await.unwrap().unwrap(), "data: 1\n\n");
     let asked = Instant::now();

@@ -2,6 +2,8 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "tests fail by panicking")]
 
 #[cfg(unix)]
+mod alerts;
+#[cfg(unix)]
 mod capacity;
 #[cfg(unix)]
 mod certificates;
@@ -10,6 +12,8 @@ mod ending;
 mod gateways;
 #[cfg(unix)]
 mod intermediary;
+#[cfg(unix)]
+mod manual;
 mod nodes;
 #[cfg(unix)]
 mod operation;

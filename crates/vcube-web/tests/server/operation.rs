@@ -15,7 +15,7 @@ use crate::world::{World, dead, echo, listen, node, site};
 const LEADER: &str = r#"{"role":"leader","quorum":true}"#;
 
 /// Starts a node whose health check has the body that was sent last, or no answer for `None`.
-pub async fn scripted() -> (SocketAddr, watch::Sender<Option<&'static str>>) {
+async fn scripted() -> (SocketAddr, watch::Sender<Option<&'static str>>) {
     let (script, health) = watch::channel(Some(LEADER));
     let answer = move || {
         let mut health = health.clone();

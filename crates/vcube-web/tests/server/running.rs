@@ -44,6 +44,14 @@ pub async fn eventually<T>(what: &str, mut find: impl AsyncFnMut() -> Option<T>)
     }
 }
 
+/// Returns a sample with `changes`, each of which has to apply.
+pub fn replaced(sample: &str, changes: &[(&str, String)]) -> String {
+    changes.iter().fold(sample.to_owned(), |text, (from, to)| {
+        assert!(text.contains(from), "the sample contains {from:?}");
+        text.replace(from, to)
+    })
+}
+
 /// Returns an address whose port was free a moment ago.
 pub fn free_address() -> SocketAddr {
     std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap()
