@@ -259,6 +259,13 @@ paths:
         "201":
           description: The vehicle
           content: { application/json: { schema: { $ref: "#/components/schemas/Vehicle" } } }
+          links:
+            getVehicle: { operationId: getVehicle, parameters: { id: "$response.body#/id" } }
+            changeVehicle: { operationId: changeVehicle, parameters: { id: "$response.body#/id" } }
+            listSeats: { operationId: listSeats, parameters: { id: "$response.body#/id" } }
+            publishVehicle: { operationId: publishVehicle, parameters: { id: "$response.body#/id" } }
+            unpublishVehicle: { operationId: unpublishVehicle, parameters: { id: "$response.body#/id" } }
+            deleteVehicle: { operationId: deleteVehicle, parameters: { id: "$response.body#/id" } }
         default: { $ref: "#/components/responses/Error" }
   /api/integrated/vehicles/{id}:
     parameters: [{ $ref: "#/components/parameters/Id" }]
@@ -377,6 +384,9 @@ paths:
         "201":
           description: The reservation
           content: { application/json: { schema: { $ref: "#/components/schemas/Reservation" } } }
+          links:
+            cancelReservation: { operationId: cancelReservation, parameters: { id: "$response.body#/id" } }
+            deleteReservation: { operationId: deleteReservation, parameters: { id: "$response.body#/id" } }
         "409":
           $ref: "#/components/responses/Error"
           description: >-
@@ -824,7 +834,7 @@ components:
       in: header
       x-feature: idempotency-key
       description: The nodes apply each key once, whichever node receives it. The application sends 32 hexadecimal digits.
-      schema: { type: string, pattern: "^[!-~]{1,200}$" }
+      schema: { type: string, minLength: 1, maxLength: 200 }
       example: 0f1e2d3c4b5a69788796a5b4c3d2e1f0
     MinIndex:
       name: X-Raft-Min-Index
@@ -1188,12 +1198,12 @@ components:
             feature it reads the vehicles again just before it books.
           properties:
             price: { type: [number, "null"] }
-            departureTime: { description: "The `departureTime` of the vehicle." }
+            departureTime: { $ref: "#/components/schemas/Time" }
             departure: { type: [string, "null"] }
             destination: { type: [string, "null"] }
             boardingPoint: { type: [string, "null"] }
       examples:
-        - { userId: u-9, providerId: p-71, vehicleId: v-1, seatId: v-1-1A }
+        - { userId: user, providerId: provider, vehicleId: v-mtl-qc, seatId: v-mtl-qc-2A }
     CallOff:
       type: object
       properties:

@@ -1,4 +1,4 @@
-//! Compares the browser's normalisation of addresses with the native one in `src/api_service/address.rs`.
+//! Compares the browser's normalisation of addresses with the native one in `crates/failover-client/src/address.rs`.
 
 use vcube_raft_frontend::api_service::address::{UrlProblem, node_url};
 use wasm_bindgen_test::wasm_bindgen_test;

@@ -164,16 +164,16 @@ async fn freshness(State(app): State<App>, request: Request, next: Next) -> Resp
     response
 }
 
-/// Returns the log index that a read requires, from its header or its query.
+/// Returns the log index that a read requires, the highest in its header and its query.
 fn wanted_index(request: &Request) -> Result<Option<u64>, ApiError> {
     if request.method() != Method::GET {
         return Ok(None);
     }
     let header = request.headers().get(X_RAFT_MIN_INDEX).map(|value| value.to_str().unwrap_or("?"));
     let query = request.uri().query().unwrap_or("");
-    let wanted = header.or_else(|| query.split('&').find_map(|pair| pair.strip_prefix("minIndex=")));
-    let parsed = wanted.map(str::parse).transpose();
-    parsed.map_err(|_| ApiError::Invalid("The minimum index must be a number.".into()))
+    let wanted = header.into_iter().chain(query.split('&').filter_map(|pair| pair.strip_prefix("minIndex=")));
+    let parsed: Result<Vec<u64>, _> = wanted.map(str::parse).collect();
+    Ok(parsed.map_err(|_| ApiError::Invalid("The minimum index must be a number.".into()))?.into_iter().max())
 }
 
 async fn fresh_enough(app: &Node, wanted: u64) -> Result<(), ApiError> {

@@ -72,17 +72,20 @@ fn what_the_contract_does_not_require_may_be_missing_or_null_in_requests() {
 async fn requests_generated_from_the_contract_are_answered_as_it_says() {
     let root = std::path::Path::new("../..").canonicalize().unwrap();
     let cluster = steady_cluster(1).await;
-    // Schemathesis keeps its examples in the working folder.
+    // Schemathesis reads its configuration from the working folder, and writes there.
     let folder = tempfile::tempdir().unwrap();
-    // Performance tests come last, because they load the node.
+    for name in ["schemathesis.toml", "hooks.py"] {
+        std::fs::copy(root.join("tests/openapi").join(name), folder.path().join(name)).unwrap();
+    }
+    // Performance tests come last, because they load the node. Each run includes operations with links, which
+    // Schemathesis requires for its sequences of requests.
     for (account, tags) in [
         ("user", &["accounts", "reservations"][..]),
         ("provider", &["vehicles", "reservations"]),
-        ("admin", &["cluster", "measurements", "administration", "performance tests"]),
+        ("admin", &["reservations", "cluster", "measurements", "administration", "performance tests"]),
     ] {
         let token = login(&cluster, 0, account).await.token.unwrap();
         let mut command = Command::new("schemathesis");
-        command.arg("--config-file").arg(root.join("tests/openapi/schemathesis.toml"));
         command.arg("run").arg(root.join("docs/openapi.yaml")).args(["--url", &cluster.url(0)]);
         command.args(tags.iter().flat_map(|tag| ["--include-tag", tag]));
         let status = command.env("VCUBE_TOKEN", token).current_dir(&folder).status().expect("schemathesis is on PATH");
