@@ -48,7 +48,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// The number of actions after which a traveller stops, so that a forgotten demonstration does not fill the disk.
 const MAX_ACTS: u32 = 20_000;
 
-/// Reserves and cancels seats at `nodes` until each traveller has performed [`MAX_ACTS`] actions, with pauses from
+/// Reserves and cancels seats at `nodes` until each traveller has performed `MAX_ACTS` actions, with pauses from
 /// `pause_ms`.
 pub async fn run(nodes: Vec<String>, pause_ms: Range<u64>) {
     let travellers = (0..TRAVELLERS).map(|number| tokio::spawn(travel(nodes.clone(), pause_ms.clone(), number)));

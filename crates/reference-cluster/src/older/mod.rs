@@ -2,7 +2,7 @@
 //!
 //! A single layer around the whole API converts requests and responses, so no handler is aware of it. Callers are
 //! identified by `X-User-Id` and `X-User-Role` instead of a token, all extensions of the contract are removed, and
-//! responses have the older formats. [`answer`] defines these formats, and each is covered by a test.
+//! responses have the older formats. `answer` defines these formats, and each is covered by a test.
 
 mod answer;
 mod request;

@@ -1,8 +1,8 @@
 //! Causal broadcast between the nodes. Each node reports every reservation made through it to the others, and every
 //! node delivers these messages in causal order.
 //!
-//! Messages spread along VCube's trees ([`tree`] contains the rules, [`branches`] the communication), and barriers
-//! define their order ([`order`]). [`figures`] contains statistics, beside what vector clocks and sending to every node
+//! Messages spread along VCube's trees ([`tree`] contains the rules, `branches` the communication), and barriers
+//! define their order ([`order`]). `figures` contains statistics, beside what vector clocks and sending to every node
 //! directly would cost.
 //!
 //! The delivery latency of a message is the difference between the wall clocks of the origin and the receiver,
