@@ -57,7 +57,7 @@ pub fn write_removal(root: &Path, site: &Path) -> Result<(), Error> {
 }
 
 /// Writes the list of the site's files, followed by `code`. All other files of the site must exist already. The list is
-/// assigned to `self.__WB_MANIFEST` in the format that workbox expects.
+/// assigned to `self.__WB_MANIFEST`.
 ///
 /// # Errors
 /// Returns an error when a file cannot be read or written.

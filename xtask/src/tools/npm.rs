@@ -1,4 +1,4 @@
-//! Installs packages from npm in the versions of a lock file: from `xtask/npm`, `wasm-opt` and workbox for a release,
+//! Installs packages from npm in the versions of a lock file: from `xtask/npm`, `wasm-opt` for a release,
 //! and axe-core, which checks the accessibility of a page; from `xtask/clients`, the clients that a benchmark compares
 //! with the application's own client.
 
@@ -37,7 +37,7 @@ struct Set {
     shown: &'static str,
 }
 
-const TOOLS: Set = Set { folder: "npm", shown: "wasm-opt, workbox and axe-core: installing with npm, about 30 MB" };
+const TOOLS: Set = Set { folder: "npm", shown: "wasm-opt and axe-core: installing with npm, about 30 MB" };
 
 const CLIENTS: Set =
     Set { folder: "clients", shown: "the clients for the comparison: installing with npm, about 30 MB" };

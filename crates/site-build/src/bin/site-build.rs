@@ -1,7 +1,6 @@
 //! Builds the site of a release with nothing but Rust and its wasm target, for `cargo install vcube-web`.
 //!
-//! The site has no service worker, whose parts come from npm, and its code is larger, because nothing optimises it
-//! after it was linked.
+//! Its code is larger than that of `cargo xtask package`, because nothing optimises it after it was linked.
 
 use std::env;
 use std::fmt;

@@ -17,7 +17,7 @@
 //! `cargo xtask` provides the [`Tools`] and runs this build for every kind of release.
 
 mod site;
-mod workbox;
+mod worker;
 
 use std::collections::BTreeMap;
 use std::env;
@@ -29,7 +29,7 @@ use wasm_split_cli_support as splitter;
 
 use crate::error::Error;
 use crate::files::{empty, files_below, replace};
-pub use workbox::remove as remove_service_worker;
+pub use worker::remove as remove_service_worker;
 
 const BINARY: &str = "vcube-raft-frontend";
 pub const TARGET: &str = "wasm32-unknown-unknown";
@@ -49,7 +49,7 @@ pub struct Release<'a> {
     pub target: &'a Path,
     /// The cargo features of the application, separated by commas.
     pub features: &'a str,
-    /// The folder with the packages installed by npm. Without it, the site has no service worker.
+    /// The folder with the packages installed by npm. The build itself reads none of them: [`Tools`] may.
     pub packages: Option<&'a Path>,
     pub effort: Effort,
 }
@@ -137,12 +137,9 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
             }
         }
     }
-    let mark = release.packages.map_or_else(String::new, |_| workbox::mark());
-    let folder = source.lay_out(&application, &chunks, &staging, &mark)?;
+    let folder = source.lay_out(&application, &chunks, &staging, &worker::mark())?;
     crate::complete(release.root, &staging)?;
-    if let Some(packages) = release.packages {
-        workbox::write(release.root, packages, &staging)?;
-    }
+    worker::write(release.root, &staging)?;
     replace(&staging, dist)?;
     let paths = |names: Vec<String>| names.into_iter().map(|name| format!("{folder}/{name}.wasm")).collect();
     Ok(chunks.into_iter().map(|(chunk, names)| (chunk, paths(names))).collect())
