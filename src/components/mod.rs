@@ -1,5 +1,5 @@
 //! The components that pages consist of: the kit (forms, tables, charts, dialogs) and the nodes monitor. No component
-//! depends on a page, and only the monitor and the cluster view send requests to nodes.
+//! depends on a page.
 
 pub mod chart;
 pub mod check_bar;

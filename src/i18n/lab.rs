@@ -1,4 +1,4 @@
-//! Texts of the lab. Its scenarios are described in [`story`].
+//! Texts of the lab. Its scenarios are described in `story`.
 
 mod story;
 

@@ -1,7 +1,7 @@
 //! Code that is loaded on demand. A release build is split into chunks, so that the login page does not wait for code
 //! that is needed later.
 //!
-//! The first chunk contains the login, the registration, for which a first visitor comes, and the header. [`Chunk`] lists
+//! The first chunk contains the login, the registration, for which a first visitor comes, and the header. `Chunk` lists
 //! the others, which are loaded during a login or on navigation.
 //!
 //! The cargo feature `split` marks the functions at which `cargo xtask build --release` splits the wasm. Without it

@@ -1,8 +1,8 @@
 //! What is the matter with the cluster: one value, which every part of the page displays.
 //!
 //! [`Situation::of`] computes it from what this browser knows about the nodes ([`Standing`], [`Overview`]) and from what
-//! the nodes report about each other ([`Verdict`](verdict::Verdict)). [`Steady`](steady::Steady) delays good news until it
-//! has held for a moment. [`opinion`] combines the reports of all nodes, [`connections`] groups the nodes that reach each
+//! the nodes report about each other ([`Verdict`]). [`Steady`](steady::Steady) delays good news until it
+//! has held for a moment. [`opinion`] combines the reports of all nodes, `connections` groups the nodes that reach each
 //! other, and [`verdict`] evaluates both into [`finding`]s. Everything here is pure: the time is passed in.
 //!
 //! - The situation is never better than the state of any single node.

@@ -1,7 +1,7 @@
 //! The lab: the failover core in a simulated cluster in which any visitor can cause faults, beside the rules that it
 //! replaces.
 //!
-//! [`state::Lab`] holds the state and has a worker run the experiment. The other modules render that state. Experiments
+//! `state::Lab` holds the state and has a worker run the experiment. The other modules render that state. Experiments
 //! are defined in the package `lab`.
 
 mod controls;
