@@ -10,6 +10,7 @@ use failover::{Duration, Unsendable};
 
 /// Why a call returned no result.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the comment of a variant explains its fields")]
 pub enum ApiError {
     /// No node could be reached in `tried` attempts.
     Unreachable { tried: u32 },

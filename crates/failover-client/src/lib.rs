@@ -8,6 +8,7 @@
 //! streams, `listening` monitors them, and `stream_route` selects their node. Only `browser` and, for the browser's `URL`,
 //! `address` use browser APIs.
 
+#![warn(missing_docs)]
 #![cfg_attr(not(feature = "browser"), allow(dead_code, reason = "streams need a browser"))]
 
 mod address;

@@ -26,9 +26,13 @@ const OFFERED_FOR_MS: f64 = 3_600_000.0;
 pub struct PendingWrite {
     /// The id of the user who was signed in when the write was made.
     pub user: String,
+    /// The idempotency key.
     pub key: String,
+    /// The method in capitals.
     pub method: String,
+    /// The path below the base URL of a node.
     pub path: String,
+    /// The body, as JSON.
     pub body: Option<String>,
     /// When the write was first sent, in milliseconds since 1970.
     pub since_ms: f64,

@@ -33,10 +33,12 @@ pub enum Repeat {
 /// success, and another node is asked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expected {
+    /// Only JSON.
     Json,
     /// JSON, a text or an empty body, because the status is sufficient. An HTML page is rejected: it comes from a
     /// proxy, and does not show that the node has processed the request.
     NoPage,
+    /// Any body, even a web page.
     Anything,
 }
 
@@ -54,18 +56,24 @@ impl Expected {
 /// A call as specified by an endpoint.
 #[derive(Clone, Debug)]
 pub struct ApiRequest {
+    /// The method.
     pub method: Method,
     /// Begins with `/` and is appended to the node's base URL.
     pub path: Rc<str>,
+    /// The body, which is sent as `application/json`.
     pub body: Option<Rc<str>>,
+    /// Whether the request carries the token.
     pub access: Access,
+    /// Whether the request may be sent again.
     pub repeat: Repeat,
+    /// Which nodes can serve the request.
     pub target: Target,
     /// Whether servers may count every attempt against the user.
     #[doc(hidden)]
     pub sparing: bool,
     /// Whether the call normally takes seconds.
     pub slow: bool,
+    /// What the body of a success has to be.
     pub expected: Expected,
     /// Whether the result is only an addition to a page. The request is not sent while no node answers, so that it does
     /// not burden a cluster that is restarting.

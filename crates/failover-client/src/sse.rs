@@ -8,6 +8,14 @@ use failover::Duration;
 /// The interval between the heartbeats of a node that reports the feature `event-id`.
 pub const HEARTBEAT: Duration = Duration::from_secs(5);
 
+/// The silence that makes a node with the usual heartbeat suspect.
+#[deprecated = "use `suspicious_after(HEARTBEAT)`"]
+pub const SILENCE: Duration = Duration::from_secs(6);
+
+/// The silence after which a stream with the usual heartbeat moves to another node.
+#[deprecated = "the limit is three times the interval between heartbeats: use `silence`"]
+pub const MAX_SILENCE: Duration = Duration::from_secs(15);
+
 /// The silence that makes a node suspect, in intervals between heartbeats.
 const SUSPICIOUS: f64 = 1.2;
 
@@ -36,12 +44,14 @@ pub struct SseEvent {
     pub name: String,
     /// The last `id:` in the stream, which may have come with an earlier event.
     pub id: Option<String>,
+    /// The data, whose lines are joined by line feeds.
     pub data: String,
 }
 
 /// A parsed item of a stream.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Item {
+    /// A complete event.
     Event(SseEvent),
     /// A comment, which only shows that the server is alive.
     Heartbeat,
@@ -158,6 +168,7 @@ pub struct Resume {
 /// How an event relates to those received before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Novelty {
+    /// It has not been received before.
     New,
     /// The event was already received, from this node or another.
     Again,

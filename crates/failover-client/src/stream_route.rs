@@ -30,6 +30,7 @@ pub enum Head {
 }
 
 impl Head {
+    /// Evaluates the status and the `Content-Type` of a response.
     pub fn of(status: u16, content_type: Option<&str>) -> Self {
         match status {
             200 if content_type.is_some_and(sse::is_event_stream) => Self::Stream,

@@ -57,11 +57,15 @@ pub enum Cache {
 /// One HTTP request to one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Request {
+    /// The method.
     pub method: Method,
     /// The node's base URL followed by the path.
     pub url: String,
+    /// Pairs of a name and a value.
     pub headers: Vec<(Rc<str>, Rc<str>)>,
+    /// The body, if there is one.
     pub body: Option<Rc<str>>,
+    /// How the HTTP cache is used.
     pub cache: Cache,
     /// Maximum length of the decompressed body in bytes. A longer one is [`Body::TooLong`], because it would take memory
     /// that the page needs.
@@ -167,6 +171,7 @@ pub const REDIRECTED: u16 = 302;
 pub struct Response {
     /// The status, or 302 for every redirect, because browsers hide which one it was.
     pub status: u16,
+    /// The body.
     pub body: Body,
     /// The value of `Retry-After`, as a duration from now.
     pub retry_after: Option<Duration>,
@@ -205,6 +210,7 @@ pub enum TransportError {
 
 /// Sends requests. Dropping the future cancels the request.
 pub trait Transport {
+    /// Sends `request` and resolves with the complete response.
     fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Response, TransportError>>;
 
     /// Sends `request` and calls `on_headers` when the headers have arrived and the body is about to be read. A
@@ -226,7 +232,9 @@ pub trait Runtime {
     fn now(&self) -> Timestamp;
     /// Returns the wall clock in milliseconds since 1970, for displaying times.
     fn wall_clock_ms(&self) -> f64;
+    /// Resolves after `duration`.
     fn sleep(&self, duration: Duration) -> LocalBoxFuture<'static, ()>;
+    /// Runs `task` in the background.
     fn spawn(&self, task: LocalBoxFuture<'static, ()>);
     /// Returns unpredictable bits that are suitable for an idempotency key.
     fn random(&self) -> u128;

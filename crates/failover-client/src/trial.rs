@@ -10,6 +10,7 @@ use failover::{Duration, NodeUrl, Role};
 
 /// The result of a test.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the comment of a variant explains its fields")]
 pub enum NodeTest {
     /// The node is healthy. The older backend reports neither cluster nor role.
     Healthy { took: Duration, cluster_id: Option<Arc<str>>, role: Option<Role> },

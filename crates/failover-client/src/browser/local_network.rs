@@ -10,9 +10,11 @@ use wasm_bindgen_futures::JsFuture;
 /// The permission to connect to the local network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Permission {
+    /// The user has allowed it.
     Granted,
     /// The browser asks the user with the first request.
     Asked,
+    /// The user has refused it.
     Denied,
 }
 

@@ -33,6 +33,7 @@ pub enum DrillKind {
 }
 
 impl DrillKind {
+    /// Every kind.
     pub const ALL: [Self; 5] = [Self::Dead, Self::Hung, Self::Slow, Self::Status500, Self::Status503];
 
     /// The delay of a slow node's answers: far more than a healthy node needs, and less than every timeout.
@@ -60,20 +61,24 @@ impl DrillKind {
 pub struct Drill {
     /// The base URL of the node.
     pub url: Arc<str>,
+    /// How the node fails.
     pub kind: DrillKind,
+    /// When the drill began.
     pub began: Timestamp,
     /// When the drill ends automatically.
     pub until: Timestamp,
 }
 
 impl Drill {
-    /// The limits for the length of a drill.
+    /// The least length of a drill.
     pub const SHORTEST: Duration = Duration::from_secs(10);
+    /// The greatest length of a drill.
     pub const LONGEST: Duration = Duration::from_secs(120);
 }
 
 /// Why a drill was not started. Nothing has changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the comment of a variant explains its fields")]
 pub enum DrillError {
     /// The list has no node at this index.
     OutOfRange { index: usize, nodes: usize },
@@ -111,6 +116,7 @@ pub struct Drills(RefCell<Vec<Entry>>);
 /// How calls were affected by a drill. Only calls with at least one attempt to its node are counted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DrillImpact {
+    /// The number of such calls.
     pub calls: u32,
     /// The number of these calls that ended without an answer.
     pub failed: u32,
@@ -194,6 +200,7 @@ pub struct FaultInjectingTransport {
 }
 
 impl FaultInjectingTransport {
+    /// Wraps `transport`.
     pub fn new(transport: Rc<dyn Transport>, drills: Rc<Drills>, runtime: Rc<dyn Runtime>) -> Self {
         Self { transport, drills, runtime }
     }

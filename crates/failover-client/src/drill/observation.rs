@@ -8,6 +8,7 @@ use failover::{Entry, JournalEvent, Timestamp};
 /// What has been observed of a drill so far, derived from the journal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Observation {
+    /// The drill that is observed.
     pub drill: Drill,
     /// When the drill began, in milliseconds since 1970. Read once, because two conversions of the same time differ.
     pub began_ms: u64,

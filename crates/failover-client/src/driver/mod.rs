@@ -38,9 +38,13 @@ use wall_clock::WallClock;
 /// An answer as returned to the caller.
 #[derive(Clone, Debug)]
 pub struct Delivered {
+    /// The response, whose body is complete.
     pub response: Response,
+    /// The node that sent it.
     pub node: NodeId,
+    /// Every attempt of the call.
     pub trace: Trace,
+    /// How long the call took.
     pub waited: Duration,
     /// Whether the answer is older than something that this page has already shown, because every node was behind.
     pub stale: bool,
@@ -49,8 +53,11 @@ pub struct Delivered {
 /// A call that ended without an answer.
 #[derive(Clone, Debug)]
 pub struct Failed {
+    /// Why there is no answer.
     pub failure: CallFailure,
+    /// Every attempt of the call.
     pub trace: Trace,
+    /// How long the call took.
     pub waited: Duration,
 }
 
@@ -360,10 +367,12 @@ impl Driver {
         self.0.identity.borrow().clone()
     }
 
+    /// Returns the present time on the monotonic clock.
     pub fn now(&self) -> Timestamp {
         self.0.runtime.now()
     }
 
+    /// Resolves after `duration`.
     pub fn sleep(&self, duration: Duration) -> LocalBoxFuture<'static, ()> {
         self.0.runtime.sleep(duration)
     }
@@ -376,6 +385,7 @@ impl Driver {
         clock.at(at)
     }
 
+    /// Returns unpredictable bits.
     pub fn random(&self) -> u128 {
         self.0.runtime.random()
     }

@@ -28,6 +28,7 @@ const LATE: Duration = Duration::from_secs(3);
 
 /// A notification to the listener of a stream.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
+#[allow(missing_docs, reason = "the comment of a variant explains its fields")]
 pub enum StreamEvent {
     /// Connected to the node with this base URL.
     Opened { node: Box<str> },

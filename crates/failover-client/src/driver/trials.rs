@@ -1,0 +1,77 @@
+//! The reads that the driver repeats when the core wants to know whether a node serves.
+
+use std::collections::BTreeMap;
+
+use super::{Driver, PendingCall, session_of};
+use crate::request::ApiRequest;
+use crate::transport::Method;
+use failover::{CallId, NodeId, Trace};
+
+/// Reads of the present session that can be repeated.
+#[derive(Default)]
+pub(super) struct TrialReads {
+    /// For each node, the last read that it failed and another node served: it has to serve that one to return.
+    failed: BTreeMap<NodeId, ApiRequest>,
+    /// The last read that was served or, before the first, one that was not answered.
+    latest: Option<ApiRequest>,
+}
+
+impl TrialReads {
+    /// Forgets a read that nodes refuse, for example because what it asks for was deleted. It proves nothing.
+    fn forget(&mut self, path: &str) {
+        self.failed.retain(|_, read| *read.path != *path);
+        self.latest.take_if(|read| *read.path == *path);
+    }
+}
+
+impl Driver {
+    /// Learns from a completed call what to repeat. `status` is that of its answer.
+    pub(super) fn remember_read(&self, call: &PendingCall, status: Option<u16>, trace: &Trace) {
+        let request = &call.request;
+        let is_own = session_of(&call.caller) == session_of(&self.0.identity.borrow());
+        if request.method != Method::Get || request.slow || !is_own {
+            return;
+        }
+        let (mut reads, mut core) = (self.0.trial_reads.borrow_mut(), self.0.core.borrow_mut());
+        match status {
+            Some(429) => {}
+            Some(400..=499) => reads.forget(&request.path),
+            Some(200..=299) if call.is_trial() => {}
+            Some(200..=299) => {
+                let failed = trace.iter().filter(|step| step.reason.is_some() || step.ended_after.is_none());
+                let nodes = failed.filter_map(|step| core.node_at(core.find(&step.node)?.0));
+                reads.failed.extend(nodes.map(|node| (node, request.clone())));
+                reads.latest = Some(request.clone());
+            }
+            _ => drop(reads.latest.get_or_insert_with(|| request.clone())),
+        }
+        core.offer_trials(reads.latest.is_some());
+    }
+
+    /// Forgets the reads of a session that has ended.
+    pub(super) fn forget_reads(&self) {
+        self.0.trial_reads.take();
+        self.0.core.borrow_mut().offer_trials(false);
+    }
+
+    /// Submits a trial read if the core wants one. Returns whether it did.
+    pub(super) fn submit_trial(&self) -> bool {
+        let now = self.0.runtime.now();
+        let Some(node) = self.0.core.borrow().next_trial(now) else { return false };
+        let reads = self.0.trial_reads.borrow();
+        let Some(request) = reads.failed.get(&node).or(reads.latest.as_ref()).cloned() else { return false };
+        let (call, caller) = (CallId(self.next_number()), self.caller());
+        let spec = self.spec_of(&request, &caller);
+        let pending = PendingCall { request, caller, key: None, answers: Vec::new(), waiters: Vec::new() };
+        self.0.calls.borrow_mut().insert(call, pending);
+        self.0.core.borrow_mut().submit_trial(call, spec, node, now);
+        true
+    }
+}
+
+impl PendingCall {
+    /// Returns whether this is a trial read, for which nobody waits.
+    pub(super) fn is_trial(&self) -> bool {
+        self.waiters.is_empty()
+    }
+}
