@@ -31,16 +31,51 @@ fn code_under(root: &Path, folder: &str) -> Vec<(String, String)> {
                 folders.push(path);
             } else if path.extension().is_some_and(|extension| extension == "rs") {
                 let text = fs::read_to_string(&path).expect("a source file");
-                // A whole file of tests begins with `#![cfg(test)]`.
-                let code = text.split("[cfg(test)]").next().unwrap_or_default();
-                let code: Vec<&str> = code.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
                 let name = path.strip_prefix(root).expect("under src").to_string_lossy().replace('\\', "/");
-                found.push((name, code.join("\n")));
+                found.push((name, without_tests(&text)));
             }
         }
     }
     assert!(!found.is_empty(), "no source under {folder}");
     found
+}
+
+/// Returns formatted code without its comments and without the items that are compiled for tests only.
+fn without_tests(text: &str) -> String {
+    let mut lines = text.lines().filter(|line| !line.trim_start().starts_with("//"));
+    let mut code = Vec::new();
+    while let Some(line) = lines.next() {
+        match line.split_once("#[cfg(test)]") {
+            _ if line == "#![cfg(test)]" => break,
+            Some((indentation, "")) if indentation.trim().is_empty() => {
+                let is_end = |rest: &str| !rest.starts_with(' ') && rest.ends_with(['}', ';', ',']);
+                lines.find(|line| line.strip_prefix(indentation).is_some_and(is_end));
+            }
+            _ => code.push(line),
+        }
+    }
+    code.join("\n")
+}
+
+/// Regression test: a file was read only up to its first test module.
+#[test]
+fn what_follows_an_item_for_tests_is_checked_too() {
+    let text = "#[cfg(test)]\nmod a;\nfn b() {}\n#[cfg(test)]\nmod c {\n    fn d() {}\n}\nfn e() {}";
+    assert_eq!(without_tests(text), "fn b() {}\nfn e() {}");
+}
+
+/// Returns the code of the application, with that of the packages that were written for it and read outside input.
+fn code_of_the_page() -> Vec<(String, String)> {
+    let packages = ["crates/failover-client/src", "crates/site-config/src"];
+    packages.into_iter().flat_map(|folder| code_under(root(), folder)).chain(code_of("")).collect()
+}
+
+#[test]
+fn the_client_names_the_browser_in_its_bindings_only() {
+    for (file, code) in code_under(&root().join("crates/failover-client/src"), "") {
+        let is_binding = file.starts_with("browser/") || file == "address.rs";
+        assert!(is_binding || !code.contains("web_sys"), "{file} uses web_sys");
+    }
 }
 
 /// The compiler guarantees that the core uses only `std`, because its package has no dependencies.
@@ -98,7 +133,7 @@ fn a_module_uses_only_what_stands_before_it() {
 #[test]
 fn nothing_in_the_application_unwraps_what_comes_from_outside() {
     // The test hooks can cause a panic on request.
-    for (file, code) in code_of("").into_iter().filter(|(file, _)| file != "test_hooks.rs") {
+    for (file, code) in code_of_the_page().into_iter().filter(|(file, _)| file != "test_hooks.rs") {
         for panic in [".unwrap()", ".expect(", "panic!(", "todo!(", "unimplemented!("] {
             assert!(!code.contains(panic), "{file} has {panic}");
         }
@@ -107,7 +142,7 @@ fn nothing_in_the_application_unwraps_what_comes_from_outside() {
 
 #[test]
 fn nothing_is_made_of_what_is_printed_for_programmers() {
-    for (file, code) in code_of("") {
+    for (file, code) in code_of_the_page() {
         for debug in [":?}", ":#?}"] {
             // An idempotency key was once created in this way, so that two different vehicles had the same key.
             assert!(!code.contains(debug), "{file} formats a value with {{{debug}");

@@ -11,7 +11,7 @@ use super::driver::is_for;
 use super::endpoints::listed::{Listed, Unreadable};
 use super::failover::{Duration, NodeId};
 use super::long_list::LongList;
-use super::stored_writes::WithUsers;
+use super::pending::WithUsers;
 use super::transport::Body;
 use super::{ApiError, ApiRequest, ApiService, Delivered, PendingWrite, WriteStore, answer, decode};
 

@@ -25,8 +25,8 @@ pub mod endpoints;
 pub mod export;
 pub mod incident;
 pub mod operator;
+pub mod pending;
 mod prefetch;
-mod stored_writes;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -39,8 +39,8 @@ pub use failover::{Candidate, Check, ClusterSnapshot, Entry, SwitchError, Target
 pub use failover_client::internal::trial::NodeTest;
 #[doc(hidden)]
 pub use failover_client::internal::{
-    address, answer, decode, drill, driver, error, extra_headers, lenient, listening, long_list, pending, request,
-    retry_after, sse, stream_route, transport, trial,
+    address, answer, decode, drill, driver, error, extra_headers, lenient, listening, long_list, request, retry_after,
+    sse, stream_route, transport, trial,
 };
 pub use failover_client::{
     Access, ApiError, ApiRequest, Call, Delivered, Drill, DrillError, DrillKind, Expected, ExtraHeaders, HeaderProblem,

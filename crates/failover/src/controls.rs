@@ -25,12 +25,22 @@ impl fmt::Display for SwitchError {
     }
 }
 
+impl std::error::Error for SwitchError {}
+
 /// A reset was refused because it followed too soon after the previous one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TooSoon {
     /// The time until a reset is accepted again.
     pub wait: Duration,
 }
+
+impl fmt::Display for TooSoon {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "the nodes have just been reset: try again in {} ms", self.wait.as_millis())
+    }
+}
+
+impl std::error::Error for TooSoon {}
 
 /// The operator's choices.
 #[derive(Debug, Default, Hash)]

@@ -131,6 +131,7 @@ mod calls;
 mod canonical;
 pub mod controls;
 mod core;
+mod deprecated;
 pub mod event;
 pub mod explain;
 mod flapping;
@@ -175,6 +176,9 @@ pub use self::core::Failover;
 pub use call::{CallFailure, CallResult, CallSpec, Completion, Target};
 pub use calls::OpenStream;
 pub use controls::{SwitchError, TooSoon};
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use deprecated::RetryAfter;
 pub use event::{Action, Event};
 pub use explain::{Candidate, CandidateStatus};
 pub use ids::{AttemptId, CallId, NodeId};

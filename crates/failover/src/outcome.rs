@@ -17,6 +17,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::deprecated::RetryAfter;
+
 /// Why a node is not trusted, or why a request moved to another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum FailureReason {

@@ -13,6 +13,10 @@ mod identity;
 mod slowness;
 mod success;
 
+#[doc(hidden)]
+#[allow(deprecated)]
+pub use crate::deprecated::SPARE_BUFFERS;
+
 /// Number of events kept in the journal. At about ten events per failover this covers fifty failovers in less
 /// than 64 KB.
 pub const JOURNAL_CAPACITY: usize = 512;

@@ -35,6 +35,16 @@ pub fn url_beside_application(name: &str) -> String {
     format!("{folder}/{name}")
 }
 
+/// What remains of the worker that made the health checks of large clusters.
+#[doc(hidden)]
+pub mod check_worker {
+    #[deprecated = "the page makes the health checks itself, however many nodes there are"]
+    pub const MANY_NODES: usize = 24;
+
+    #[deprecated = "the page makes the health checks itself: remove the call"]
+    pub fn check_by_worker(_: super::ApiService) {}
+}
+
 /// Requests the health of `base` without the right to read the response. This distinguishes a node that only CORS forbids
 /// from one that cannot be reached.
 pub async fn reach(base: &str, timeout: Duration) -> Reach {

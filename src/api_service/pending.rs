@@ -1,8 +1,45 @@
-//! Pending writes as earlier versions stored them: without their user, who is then the one that the body names.
+//! Pending writes. Earlier versions stored them without their user, who is then the one that the body names.
 
 use serde_json::Value;
 
-use super::{WriteStore, lenient};
+use super::lenient;
+
+pub use failover_client::{PendingWrite, WriteStore};
+
+/// The client's list of pending writes, for programs that keep one of their own. It also reads the earlier form.
+#[doc(hidden)]
+#[derive(Default)]
+pub struct PendingWrites(failover_client::internal::pending::PendingWrites);
+
+impl PendingWrites {
+    pub fn keep_in(&mut self, store: Box<dyn WriteStore>, now_ms: f64) {
+        self.0.keep_in(Box::new(WithUsers(store)), now_ms);
+    }
+
+    pub fn began(&mut self, write: PendingWrite) {
+        self.0.began(write);
+    }
+
+    pub fn unanswered(&mut self, key: &str) {
+        self.0.unanswered(key);
+    }
+
+    pub fn refused(&mut self, key: &str) {
+        self.0.refused(key);
+    }
+
+    pub fn ended(&mut self, key: &str) {
+        self.0.ended(key);
+    }
+
+    pub fn of(&self, user: &str, now_ms: f64) -> Vec<PendingWrite> {
+        self.0.of(user, now_ms)
+    }
+
+    pub fn is_under_way(&self, key: &str) -> bool {
+        self.0.is_under_way(key)
+    }
+}
 
 /// A store in which every write names its user.
 pub(super) struct WithUsers(pub Box<dyn WriteStore>);
@@ -30,7 +67,6 @@ fn user_in(body: &Value) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::pending::PendingWrites;
     use super::*;
 
     struct Stored(String);
@@ -47,7 +83,7 @@ mod tests {
         let write =
             serde_json::json!({ "key": "k", "method": "POST", "path": "/reservations/", "body": body, "since_ms": 5 });
         let mut writes = PendingWrites::default();
-        writes.keep_in(Box::new(WithUsers(Box::new(Stored(format!("[{write}]"))))), 6.0);
+        writes.keep_in(Box::new(Stored(format!("[{write}]"))), 6.0);
         writes.of(user, 6.0).len()
     }
 
