@@ -53,10 +53,11 @@ use crate::store::theme::ThemeChoice;
 
 /// Mounts the application in the page's body. `handed` is the account taken over from another tab, for a new tab.
 pub fn mount(loaded: Loaded, api: ApiService, handed: Option<Account>) {
+    let keeps = first_frame::is_keep_ticked();
     let typed = first_frame::take_over();
     // A user who has begun to sign in wants a separate session.
     let handed = handed.filter(|_| typed.as_ref().is_none_or(|typed| typed.email.is_empty() && !typed.sent));
-    let typed = EarlyInput::new(typed);
+    let typed = EarlyInput::new(typed).with_keep(keeps);
     leptos::mount::mount_to_body(move || view! { <App loaded=loaded api=api typed=typed handed=handed /> });
 }
 

@@ -2,6 +2,9 @@
 
 use crate::time::{Moment, zone};
 
+/// The sequence number of an event counts the seconds since 2020, which fit into the format's 31 bits until 2088.
+const SEQUENCE_BEGINS_MS: f64 = 1_577_836_800_000.0;
+
 /// One event of a calendar. Its time zone is that of the site, so that a calendar shows the time that is on the ticket.
 #[derive(Clone, Debug)]
 pub struct CalendarEvent<'a> {
@@ -20,6 +23,15 @@ pub struct CalendarEvent<'a> {
 impl CalendarEvent<'_> {
     /// Returns the text of a file with this event.
     pub fn to_ics(&self) -> String {
+        self.with_status("CONFIRMED")
+    }
+
+    /// Returns the text of a file that cancels this event in a calendar that has imported it.
+    pub(crate) fn to_cancellation(&self) -> String {
+        self.with_status("CANCELLED")
+    }
+
+    fn with_status(&self, status: &str) -> String {
         let mut file = String::new();
         let mut line = |text: &str| push_folded(&mut file, text);
         line("BEGIN:VCALENDAR");
@@ -41,6 +53,9 @@ impl CalendarEvent<'_> {
         line("BEGIN:VEVENT");
         line(&format!("UID:{}", escaped(self.id)));
         line(&format!("DTSTAMP:{}", utc(self.made_at)));
+        // Calendars replace an event only with one of a higher sequence number, whichever device has made it.
+        line(&format!("SEQUENCE:{}", ((self.made_at.0 - SEQUENCE_BEGINS_MS) / 1_000.0) as u32));
+        line(&format!("STATUS:{status}"));
         line(&match &site {
             Some(name) => format!("DTSTART;TZID={name}:{}00", compact(&self.start.local().to_string())),
             None => format!("DTSTART:{}", utc(self.start)),
@@ -145,6 +160,16 @@ mod tests {
         let file = CalendarEvent { end: None, ..trip() }.to_ics();
         assert!(file.contains("\r\nDTSTART:20261224T190000Z\r\n") && !file.contains("DTEND"), "{file}");
         assert_eq!([330, -210, 0].map(offset), ["+0530", "-0330", "+0000"]);
+    }
+
+    #[test]
+    fn a_later_file_replaces_or_cancels_the_entry_of_an_earlier_one() {
+        let value = |file: &str, name: &str| file.lines().find_map(|line| line.strip_prefix(name)).unwrap().to_owned();
+        let later = CalendarEvent { made_at: at("2026-12-20T08:00:03Z"), ..trip() };
+        let (first, second) = (trip().to_ics(), later.to_cancellation());
+        let sequence = |file: &str| value(file, "SEQUENCE:").parse::<i32>().unwrap();
+        assert!(value(&first, "UID:") == value(&second, "UID:") && sequence(&first) < sequence(&second));
+        assert_eq!([value(&first, "STATUS:"), value(&second, "STATUS:")], ["CONFIRMED", "CANCELLED"]);
     }
 
     #[test]

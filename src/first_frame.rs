@@ -15,6 +15,7 @@ const FRAME: &str = "boot";
 /// The ids of the fields of the login form, in the frame and in the application.
 pub const EMAIL: &str = "login-email";
 pub const PASSWORD: &str = "login-password";
+pub(crate) const KEEP: &str = "login-keep";
 /// The id of the message that the HTML displays when the application cannot start.
 const STOPPED: &str = "stopped";
 /// The attribute that the page's inline script sets on the form when the user has submitted it.
@@ -51,6 +52,11 @@ pub fn take_over() -> Option<FormInput> {
     Some(typed)
 }
 
+/// Returns whether the box that keeps the session on this device is ticked, in the frame or in the application.
+pub(crate) fn is_keep_ticked() -> bool {
+    input(KEEP).is_some_and(|input| input.checked())
+}
+
 /// Returns whether somebody has begun to sign in with the frame's form.
 pub fn is_in_use() -> bool {
     document().get_element_by_id(FRAME).is_some_and(|frame| read(&frame) != FormInput::default())
@@ -58,16 +64,25 @@ pub fn is_in_use() -> bool {
 
 /// The input from before the application ran, for the form that takes it over.
 #[derive(Clone)]
-pub struct EarlyInput(Arc<Mutex<Option<FormInput>>>);
+pub struct EarlyInput {
+    typed: Arc<Mutex<Option<FormInput>>>,
+    /// Whether the box that keeps the session was ticked.
+    pub(crate) keeps: bool,
+}
 
 impl EarlyInput {
     pub fn new(typed: Option<FormInput>) -> Self {
-        Self(Arc::new(Mutex::new(typed)))
+        Self { typed: Arc::new(Mutex::new(typed)), keeps: false }
+    }
+
+    #[must_use]
+    pub(crate) fn with_keep(self, keeps: bool) -> Self {
+        Self { keeps, ..self }
     }
 
     /// Returns the input to the first caller only. A form that is displayed later begins empty.
     pub fn take(&self) -> Option<FormInput> {
-        self.0.lock().ok()?.take()
+        self.typed.lock().ok()?.take()
     }
 }
 

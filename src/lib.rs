@@ -6,8 +6,8 @@
 //! | module | contents |
 //! |---|---|
 //! | [`time`] | moments, local times and days, and the time zone of the site |
-//! | [`api_service`] | calls to the cluster: the driver of the failover core, `fetch`, the typed HTTP contract |
-//! | [`config`] | loads `/config.json` once, with a reason for each rejected value or a missing file |
+//! | [`api_service`] | calls to the cluster: the client (`crates/failover-client`) and the typed HTTP contract |
+//! | [`config`] | loads `/config.json` once (`crates/site-config` reads it), with a reason for each rejected value or a missing file |
 //! | [`storage`] | the browser's storage; a browser that refuses access is not an error |
 //! | [`first_frame`] | takes over what was typed into the static HTML login form before the application started |
 //! | [`lock`] | a lock that at most one tab of the browser holds |
@@ -40,7 +40,7 @@
 //!   commands.
 //! - No external input can make the page panic: values from a node, a file or the browser never meet `unwrap`
 //!   or `expect`.
-//! - A session token exists only in the session's storage, in the `Authorization` header and, briefly, in a
+//! - A session token exists only in the session's storage (the tab, unless a traveller asks to stay signed in), in the `Authorization` header and, briefly, in a
 //!   message from one tab to another (`store::handover`).
 //! - Text received from a node is rendered as text, never as HTML.
 //!

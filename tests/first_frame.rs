@@ -5,7 +5,7 @@
 use std::fs;
 
 use vcube_raft_frontend::first_frame::{EMAIL, PASSWORD};
-use vcube_raft_frontend::i18n::login::{LoginText, login};
+use vcube_raft_frontend::i18n::login::{LoginText, keep, login};
 use vcube_raft_frontend::i18n::{Lang, speaking};
 
 fn page() -> String {
@@ -40,6 +40,8 @@ fn the_texts_of_the_first_frame_are_those_of_the_login_page_in_both_languages() 
     for text in texts {
         assert!(french_of(&page, text(en)).contains(&text(fr)), "{} is not {}", text(en), text(fr));
     }
+    let (keep_fr, keep_en) = (speaking(Lang::Fr, keep), speaking(Lang::En, keep));
+    assert_eq!([keep_en.label, keep_en.hint].map(|text| french_of(&page, text)), [[keep_fr.label], [keep_fr.hint]]);
     assert!(page.contains(&format!("data-sending-en=\"{}\" data-sending=\"{}\"", en.submitting, fr.submitting)));
 }
 

@@ -26,6 +26,9 @@ const START: &[Topic] = &[
             Block::Text(
                 "When your session expires, sign in again to return to the page where you were. Links opened in a new tab are signed in too, as long as one of your tabs is open; signing out applies to all of them.",
             ),
+            Block::Text(
+                "Travellers can tick “Keep me signed in on this device”. The session and the tickets then outlast the tab, until the session expires or you sign out. Leave it unticked on a shared device.",
+            ),
         ],
     },
     Topic {
@@ -63,10 +66,21 @@ const BOOK: &[Topic] = &[
             Block::Steps(&[
                 "Choose a departure from the list.",
                 "Choose a free seat on the plan. Taken seats and your own are marked.",
-                "Select “Book”. Your ticket appears under “My trips”, where you can add it to your calendar or print it.",
+                "Select “Book”, and then “See my ticket”. Under “My trips” you can add it to your calendar or print it.",
             ]),
             Block::Text("You are never booked twice, even if you click twice or a node fails."),
+            Block::Text("If the price, the time or a place has changed since you chose, the page asks you again."),
         ],
+    },
+    Topic {
+        id: "book-ticket",
+        title: "Your ticket",
+        blocks: &[Block::List(&[
+            "It keeps the price at which you booked. “At the present fare” means that this price is not known here.",
+            "If the company changes the departure, the ticket shows the new value and strikes the old one through. Add it to your calendar again to replace the entry.",
+            "A departure that was withdrawn or called off stands first, with the reason and how to reach the company.",
+            "It stays until the arrival, and for at least six hours after the departure. Without a network it shows when it was last updated.",
+        ])],
     },
     Topic {
         id: "book-unknown",
@@ -75,7 +89,9 @@ const BOOK: &[Topic] = &[
             Block::Text(
                 "A booking that cannot be sent or gets no response waits. It is finished as soon as that is possible, even after a reload, and the page tells you how it ended.",
             ),
-            Block::Text("You do not have to check anything. If you change your mind, select “Stop booking”."),
+            Block::Text(
+                "If you change your mind, select “Stop booking”. Nothing more is sent, and the page tells you if a seat had been booked already.",
+            ),
         ],
     },
     Topic {

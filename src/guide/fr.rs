@@ -26,6 +26,9 @@ const START: &[Topic] = &[
             Block::Text(
                 "Quand votre session expire, reconnectez-vous pour revenir à la page où vous étiez. Un lien ouvert dans un nouvel onglet conserve votre connexion, tant qu’un de vos onglets est ouvert\u{a0}; la déconnexion vaut pour tous.",
             ),
+            Block::Text(
+                "Les voyageurs peuvent cocher «\u{a0}Rester connecté sur cet appareil\u{a0}». La session et les billets survivent alors à l’onglet, jusqu’à l’expiration de la session ou la déconnexion. Ne cochez pas cette case sur un appareil partagé.",
+            ),
         ],
     },
     Topic {
@@ -66,10 +69,23 @@ const BOOK: &[Topic] = &[
             Block::Steps(&[
                 "Choisissez un départ dans la liste.",
                 "Choisissez une place libre sur le plan. Les places prises et les vôtres sont signalées.",
-                "Sélectionnez «\u{a0}Réserver\u{a0}». Votre billet apparaît dans «\u{a0}Mes voyages\u{a0}», où vous pouvez l’ajouter à votre calendrier ou l’imprimer.",
+                "Sélectionnez «\u{a0}Réserver\u{a0}», puis «\u{a0}Voir mon billet\u{a0}». Dans «\u{a0}Mes voyages\u{a0}», vous pouvez l’ajouter à votre calendrier ou l’imprimer.",
             ]),
             Block::Text("Vous ne réservez jamais deux fois, même après un double clic ou la panne d’un nœud."),
+            Block::Text(
+                "Si le prix, l’heure ou un lieu a changé depuis votre choix, la page vous redemande votre accord.",
+            ),
         ],
+    },
+    Topic {
+        id: "book-ticket",
+        title: "Votre billet",
+        blocks: &[Block::List(&[
+            "Il garde le prix de votre réservation. «\u{a0}Au tarif actuel\u{a0}» signifie que ce prix n’est pas connu ici.",
+            "Si la compagnie modifie le départ, le billet affiche la nouvelle valeur et barre l’ancienne. Ajoutez-le de nouveau à votre calendrier pour remplacer l’entrée.",
+            "Un départ retiré ou annulé figure en premier, avec le motif et le moyen de joindre la compagnie.",
+            "Il reste affiché jusqu’à l’arrivée, et au moins six heures après le départ. Sans réseau, il indique sa dernière mise à jour.",
+        ])],
     },
     Topic {
         id: "book-unknown",
@@ -79,7 +95,7 @@ const BOOK: &[Topic] = &[
                 "Une réservation qui ne peut pas être envoyée ou qui reste sans réponse attend. Elle est terminée dès que possible, même après un rechargement, et la page vous en annonce l’issue.",
             ),
             Block::Text(
-                "Vous n’avez rien à vérifier. Si vous changez d’avis, sélectionnez «\u{a0}Ne plus réserver\u{a0}».",
+                "Si vous changez d’avis, sélectionnez «\u{a0}Ne plus réserver\u{a0}». Plus rien n’est envoyé, et la page vous dit si une place était déjà réservée.",
             ),
         ],
     },

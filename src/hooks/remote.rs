@@ -126,6 +126,16 @@ impl<T: Send + Sync> Remote<T> {
         self.request.refresh();
     }
 
+    /// Displays a stored `value`, which was received at `since_ms`, as stale until a request succeeds. The first one has
+    /// failed, or has not been answered for the time `waited`.
+    pub(crate) fn fall_back_on(self, value: T, since_ms: f64, waited: std::time::Duration) {
+        if self.request.error.with_untracked(Option::is_none) {
+            self.request.error.set(Some(ApiError::TimedOut { waited }));
+        }
+        self.request.since.set(Some(since_ms));
+        self.value.set(Some(value));
+    }
+
     /// Discards the data and the request in progress, because other data is wanted now, and repeats the request.
     pub fn restart(self) {
         self.value.set(None);

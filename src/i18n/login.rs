@@ -15,8 +15,8 @@ texts! {
         title = "Connexion", "Sign in";
         /// The purpose of the application.
         about =
-            "Réservez des places et surveillez le cluster qui gère les réservations, même en cas de panne d’un nœud.",
-            "Book seats and monitor the cluster that manages the reservations, even when a node fails.";
+            "Réservez votre place d’autocar et retrouvez vos billets.",
+            "Book your bus seat and find your tickets.";
         demo_accounts = "Comptes de démonstration", "Demo accounts";
         /// Leads to the page where anybody may break a simulated cluster.
         lab =
@@ -44,5 +44,15 @@ texts! {
             "The server accepted the sign-in but rejected the next request. It may require the X-User-Id and X-User-Role headers: enable legacyIdentityHeaders in the configuration.";
         email_missing = "Saisissez votre adresse e-mail.", "Enter your email address.";
         password_missing = "Saisissez votre mot de passe.", "Enter your password.";
+    }
+}
+
+texts! {
+    /// The texts about a session that outlasts its tab.
+    pub fn keep() -> KeepText {
+        label = "Rester connecté sur cet appareil", "Keep me signed in on this device";
+        hint =
+            "Pour les voyageurs\u{a0}: vos billets s’ouvrent même sans réseau.",
+            "For travellers: your tickets open even without a network.";
     }
 }

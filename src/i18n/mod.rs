@@ -1,7 +1,7 @@
 //! All texts of the interface, in French and in English.
 //!
 //! Each domain lists its texts with [`texts!`], French and English side by side. A missing text is a compile error, and
-//! so is a wrong placeholder, see [`template`]. Numbers and dates are formatted by [`format`], days and times of
+//! so is a wrong placeholder, see [`mod@template`]. Numbers and dates are formatted by [`mod@format`], days and times of
 //! departure by [`times`].
 //!
 //! A view names its text: `move || common().skip_link`. The language is that of the page ([`lang`]) and is never handed
@@ -68,6 +68,7 @@ pub mod settings;
 pub mod situation;
 pub mod status;
 pub mod template;
+pub(crate) mod ticket;
 pub mod times;
 pub mod trips;
 

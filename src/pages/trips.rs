@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use leptos_router::components::A;
 
 use crate::components::orders::Orders;
-use crate::components::orders::problem::order_problem;
+use crate::components::orders::problem::{order_problem, order_progress};
 use crate::components::section::data_section;
 use crate::components::trips::card::{earlier_line, trip_cards};
 use crate::components::trips::{MyTrips, Trip};
@@ -34,12 +34,13 @@ pub fn TripsPage() -> impl IntoView {
     view! {
         <Page name="trips" title=Signal::derive(|| trips().title.to_owned())>
             {order_problem(orders)}
+            {order_progress(orders)}
             {data_section("trips", || trips().next.to_owned(), state.all, content)}
         </Page>
     }
 }
 
-/// Renders the trips of the past as lines, the last one first.
+/// Renders the trips of the past as lines that can be opened, the last one first.
 fn earlier(state: MyTrips) -> impl IntoView {
     let count = Memo::new(move |_| state.with(|_, earlier| earlier.len()));
     let shown = move || state.with(|_, earlier| state.excerpt.of(earlier.iter().copied()));
@@ -48,11 +49,29 @@ fn earlier(state: MyTrips) -> impl IntoView {
             <h3>{move || trips().earlier}</h3>
             <ul class="earlier-trips">
                 <For each=shown key=|trip: &Trip| (trip.vehicle_id.clone(), earlier_line(trip)) let:trip>
-                    <li data-testid="earlier-trip">{move || earlier_line(&trip)}</li>
+                    {earlier_trip(state, trip)}
                 </For>
             </ul>
             {more(state, count)}
         </div>
+    }
+}
+
+fn earlier_trip(state: MyTrips, trip: Trip) -> impl IntoView {
+    let is_open = RwSignal::new(false);
+    let id = trip.vehicle_id.clone();
+    let opened = Memo::new(move |_| {
+        let is_it = |trip: &&&Trip| trip.vehicle_id == id;
+        let find = || state.with(|_, earlier| earlier.iter().find(is_it).map(|trip| (*trip).clone()));
+        is_open.get().then(find).flatten().into_iter().collect()
+    });
+    view! {
+        <li data-testid="earlier-trip">
+            <details on:toggle=move |_| is_open.set(true)>
+                <summary>{move || earlier_line(&trip)}</summary>
+                {move || is_open.get().then(|| trip_cards(state, opened))}
+            </details>
+        </li>
     }
 }
 

@@ -11,6 +11,7 @@ use crate::i18n::common::common;
 use crate::i18n::errors::error_text;
 use crate::lock::{self, Lock};
 use crate::storage::{self, Area};
+use crate::store::belongings;
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
 
@@ -48,6 +49,7 @@ pub fn offer_unfinished_writes(offer: fn(Offer, Vec<PendingWrite>)) {
     spawn_local(async move {
         if is_duplicate().await {
             copied.iter().for_each(|write| api.forget_write(&write.key));
+            storage::remove_all(Area::Tab, belongings::ORDERS);
         }
         is_owner.set(true);
     });
@@ -55,7 +57,8 @@ pub fn offer_unfinished_writes(offer: fn(Offer, Vec<PendingWrite>)) {
     Effect::new(move |_| {
         let is_here = person.with(Option::is_some) && is_owner.get();
         let writes = if is_here { api.unfinished_writes() } else { Vec::new() };
-        if !writes.is_empty() {
+        let has_orders = |user: &String| storage::read(Area::Tab, &belongings::orders_key(user)).is_some();
+        if !writes.is_empty() || (is_here && person.with(|user| user.as_ref().is_some_and(has_orders))) {
             untrack(|| offer(present, writes));
         }
     });

@@ -1,5 +1,5 @@
 //! Passes the session of an existing tab to a new one, for example when a link is opened with Ctrl. Tabs communicate
-//! through a `BroadcastChannel`, which reaches only pages of the same origin, so that the token never appears in
+//! through a `BroadcastChannel`, which reaches only pages of the same origin, so that the token need not be put in
 //! `localStorage` or in an address.
 
 use std::cell::{Cell, RefCell};

@@ -1,5 +1,6 @@
 //! The session of the signed-in user. It is stored in the tab, so that it survives a reload and ends with the tab. A
-//! new tab can take it over from an existing one (`handover`).
+//! new tab can take it over from an existing one (`handover`). A traveller may choose to keep it beyond the tab
+//! (`belongings`).
 
 use std::fmt;
 
@@ -11,7 +12,7 @@ use crate::api_service::endpoints::auth::{Login, UserRole};
 use crate::api_service::{ApiError, ApiService, Identity, decode, lenient};
 use crate::storage::{self, Area};
 use crate::store::notice::NoticeStore;
-use crate::store::{absence, early_draft};
+use crate::store::{absence, belongings, early_draft};
 use crate::time::Moment;
 
 const STORAGE_KEY: &str = "vcube.session";
@@ -140,21 +141,24 @@ impl Session {
         (!kept(STORAGE_KEY) || absence::was_long()) && !kept(ENDED_KEY)
     }
 
-    /// Restores the session of this tab, or takes over the one that was `handed` to a new tab. `notices` are cleared
+    /// Restores the session of this tab, or takes over the one that was `handed` to a new tab or is kept on this
+    /// device. `notices` are cleared
     /// at the end of each session.
     pub fn restore(api: ApiService, notices: NoticeStore, handed: Option<Account>) -> Self {
         let kept = storage::read(Area::Tab, STORAGE_KEY).as_deref().and_then(Account::from_stored);
         early_draft::adopt();
+        let handed = handed.or_else(kept_on_device);
         let mut ending = Ending::None;
         let kept = match kept {
             Some(account) if is_signed_out(&account) => {
                 api.identify(Some(account.identity()));
                 forget_unsaved(api);
+                belongings::forget_history(&account.user_id);
                 forget_account(&account.user_id);
                 None
             }
             // Whoever opens the closed tab again may be somebody else.
-            Some(account) if absence::was_long() => {
+            Some(account) if absence::was_long() && !is_kept(&account) => {
                 forget_account(&account.user_id);
                 ending = if handed.is_none() { Ending::Expired } else { Ending::None };
                 None
@@ -172,7 +176,7 @@ impl Session {
         let session =
             Self { api, notices, account, ending, is_new, who: account.into(), role, how_it_ended: ending.into() };
         absence::follow(move || {
-            if account.with_untracked(Option::is_some) {
+            if account.with_untracked(Option::is_some) && !session.is_kept() {
                 session.end(Ending::Expired);
             }
         });
@@ -194,6 +198,23 @@ impl Session {
         self.account.with_untracked(|account| account.as_ref().map(|account| account.user_id.clone()))
     }
 
+    /// Returns whether the signed-in user has this role, without tracking it.
+    pub(crate) fn has_role(self, role: UserRole) -> bool {
+        self.account.with_untracked(|account| account.as_ref().is_some_and(|account| account.role == role))
+    }
+
+    /// Returns whether the session is kept beyond the tab.
+    pub(crate) fn is_kept(self) -> bool {
+        self.account.with_untracked(|account| account.as_ref().is_some_and(is_kept))
+    }
+
+    /// Keeps the session beyond the tab, if it is a traveller's.
+    pub(crate) fn keep_on_device(self) {
+        if let Some(account) = self.account.get_untracked().filter(|account| account.role == UserRole::User) {
+            storage::write(Area::Local, belongings::KEPT_SESSION, &account.to_stored());
+        }
+    }
+
     /// Returns how the last session ended.
     pub const fn ending(self) -> Signal<Ending> {
         self.how_it_ended
@@ -204,6 +225,9 @@ impl Session {
         if self.user_id().is_some_and(|before| before != account.user_id) {
             self.notices.end_session();
         }
+        // Otherwise this user's next tab would be signed in as the previous one.
+        belongings::forget_kept();
+        storage::remove(Area::Tab, belongings::TICKETS);
         self.api.identify(Some(account.identity()));
         storage::write(Area::Tab, STORAGE_KEY, &account.to_stored());
         self.ending.set(Ending::None);
@@ -218,11 +242,20 @@ impl Session {
         self.api.identify(Some(account.identity()));
         storage::write(Area::Tab, STORAGE_KEY, &account.to_stored());
         self.account.set(Some(account));
+        if self.is_kept() {
+            self.keep_on_device();
+        }
     }
 
     /// Signs the user out.
     pub fn log_out(self) {
         forget_unsaved(self.api);
+        if let Some(user_id) = self.user_id() {
+            belongings::forget_history(&user_id);
+            if kept_on_device().is_some_and(|kept| kept.user_id == user_id) {
+                belongings::forget_kept();
+            }
+        }
         let id = self.account.with_untracked(|account| account.as_ref().and_then(|account| account.session.clone()));
         if let Some(id) = id {
             let ended = storage::read(Area::Local, SIGNED_OUT_KEY).unwrap_or_default();
@@ -245,6 +278,10 @@ impl Session {
     }
 
     fn end(self, ending: Ending) {
+        // Another tab may have renewed the kept session with a token that is still valid.
+        if self.account.with_untracked(|account| *account == kept_on_device()) {
+            belongings::forget_kept();
+        }
         // After a regular sign-out, the address of the page names nothing of the user's.
         let expired = self.user_id().filter(|_| ending != Ending::LoggedOut);
         forget_account(&expired.unwrap_or_default());
@@ -319,7 +356,18 @@ fn forget_unsaved(api: ApiService) {
 /// ended.
 fn forget_account(user_id: &str) {
     storage::remove(Area::Tab, STORAGE_KEY);
+    storage::remove(Area::Tab, belongings::TICKETS);
     storage::write(Area::Tab, ENDED_KEY, user_id);
+}
+
+/// Returns the traveller who has chosen to stay signed in on this device.
+fn kept_on_device() -> Option<Account> {
+    let account = Account::from_stored(&storage::read(Area::Local, belongings::KEPT_SESSION)?)?;
+    (account.role == UserRole::User && !is_signed_out(&account)).then_some(account)
+}
+
+fn is_kept(account: &Account) -> bool {
+    kept_on_device().is_some_and(|kept| kept.session == account.session && kept.user_id == account.user_id)
 }
 
 /// Returns whether the user has ended this session, in whichever tab.

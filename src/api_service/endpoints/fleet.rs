@@ -15,7 +15,7 @@ use super::removal::Removal;
 use super::wire::{self, WireTime};
 use crate::time::Moment;
 
-#[derive(Clone, Debug, Deserialize, PartialEq)]
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Provider {
     pub id: String,
@@ -26,7 +26,7 @@ pub struct Provider {
     pub company_name: Option<String>,
 }
 
-#[derive(Clone, Debug, Deserialize, PartialEq)]
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Vehicle {
     pub id: String,

@@ -14,4 +14,5 @@ pub mod performance;
 pub mod removal;
 pub mod reservations;
 pub mod series;
+pub(crate) mod tickets;
 pub mod wire;

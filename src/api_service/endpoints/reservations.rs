@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 
 use super::super::request::{Access, Repeat};
 use super::super::transport::Method;
@@ -10,6 +10,7 @@ use super::super::{ApiError, ApiRequest, ApiService, Call, decode, lenient};
 use super::auth::encode;
 use super::listed::Listed;
 use super::removal::{PAUSES, Removal};
+use super::tickets::Terms;
 use super::wire;
 use crate::time::Moment;
 
@@ -58,7 +59,13 @@ impl From<String> for ReservationStatus {
     }
 }
 
-#[derive(Clone, Debug, Deserialize, PartialEq)]
+impl Serialize for ReservationStatus {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.as_str())
+    }
+}
+
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Reservation {
     pub id: String,
@@ -109,7 +116,19 @@ pub struct NewReservation {
     pub seat_id: String,
 }
 
+#[derive(Serialize)]
+struct BookingBody<'a> {
+    #[serde(flatten)]
+    reservation: &'a NewReservation,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expected: Option<Terms<'a>>,
+}
+
 const RESERVATIONS: &str = "/reservations/";
+
+pub(super) fn path_of_user(user_id: &str) -> String {
+    format!("/reservations/byUser/{}", wire::path_part(user_id))
+}
 
 impl ApiService {
     /// Books a seat once: with `key` if the backend honours it, otherwise with a single attempt. The key belongs to the
@@ -120,9 +139,20 @@ impl ApiService {
     /// Returns [`ApiError::Refused`] with status 409 when the seat is taken, and [`ApiError::OutcomeUnknown`] when it
     /// is unknown whether the seat was booked.
     pub async fn reserve(self, reservation: NewReservation, key: &Arc<str>) -> Result<Reservation, ApiError> {
-        let body = encode(RESERVATIONS, &reservation)?;
+        self.reserve_on(reservation, None, self.repeats_writes().then_some(key)).await
+    }
+
+    /// Books a seat like [`ApiService::reserve`], on the `expected` terms if there are any. The request carries `key`
+    /// whatever the nodes have reported since the page was loaded.
+    pub(crate) async fn reserve_on(
+        self,
+        reservation: NewReservation,
+        expected: Option<Terms<'_>>,
+        key: Option<&Arc<str>>,
+    ) -> Result<Reservation, ApiError> {
+        let body = encode(RESERVATIONS, &BookingBody { reservation: &reservation, expected })?;
         let request = ApiRequest::write(Method::Post, RESERVATIONS, Some(body), Repeat::NeedsKey).any_text();
-        let unreadable = match self.accepted(self.keyed(request, key)).await {
+        let unreadable = match self.accepted(ApiRequest { idempotency_key: key.cloned(), ..request }).await {
             Ok(delivered) => {
                 let made = delivered.response.body.json();
                 match made.map(decode::from_value) {
@@ -171,8 +201,7 @@ impl ApiService {
     }
 
     pub fn reservations_of(self, user_id: &str) -> Call<Listed<Reservation>> {
-        let path = format!("/reservations/byUser/{}", wire::path_part(user_id));
-        self.fetch_list(ApiRequest::read(path, Access::Authenticated))
+        self.fetch_list(ApiRequest::read(path_of_user(user_id), Access::Authenticated))
     }
 
     /// Returns all reservations for the role ADMIN, and those for the caller's own vehicles for PROVIDER.

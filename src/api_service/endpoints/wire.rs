@@ -4,10 +4,14 @@ use std::fmt::{self, Display, Formatter};
 use std::ops::Range;
 
 use serde::de::{Deserializer, Error, Unexpected};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use serde_json::Number;
 
 use crate::time::{IsoTime, Moment};
+
+/// The earlier name of [`Moment`].
+#[deprecated = "use `time::Moment`"]
+pub type TimeStamp = Moment;
 
 /// A time as a node writes it. It keeps its form, so that a time that nobody edited is sent back as it came, and an
 /// edited one in the form that the node understands.
@@ -117,6 +121,12 @@ impl<'de> Deserialize<'de> for Moment {
             let expected = &"an ISO 8601 time or a number of milliseconds";
             D::Error::invalid_value(Unexpected::Str(&written.to_string()), expected)
         })
+    }
+}
+
+impl Serialize for Moment {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&self.to_iso())
     }
 }
 

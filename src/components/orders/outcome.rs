@@ -1,7 +1,8 @@
 //! What an answer to a booking means, and the combined outcome for several seats. Pure.
 
-use super::WantedSeat;
+use super::order::Request;
 use crate::api_service::ApiError;
+use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::reservations::{Reservation, ReservationStatus};
 use crate::components::trips::BookedSeat;
 
@@ -9,6 +10,7 @@ use crate::components::trips::BookedSeat;
 const SEAT_TAKEN: &str = "seat_taken";
 const NOT_PUBLISHED: &str = "not_published";
 const DEPARTED: &str = "departed";
+const TERMS_CHANGED: &str = "terms_changed";
 
 /// Why a seat is not booked.
 #[derive(Clone, Debug, PartialEq)]
@@ -21,19 +23,24 @@ pub enum NotBooked {
     Departed,
     /// The request got no response, and the seat is free.
     NoResponse,
+    /// The price, the time or a place is no longer the one that the traveller saw.
+    TermsChanged,
+    /// The order was stopped: by the traveller, by the end of the session, or by its age.
+    Stopped,
+    /// The seat was booked, and has been cancelled since.
+    CancelledSince,
     Other(ApiError),
-    /// Nobody wants to know: the session has ended, or the traveller has given up.
-    Dropped,
 }
 
 impl From<ApiError> for NotBooked {
     fn from(error: ApiError) -> Self {
         match &error {
-            ApiError::Unauthorized { .. } | ApiError::Cancelled => Self::Dropped,
+            ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. } | ApiError::Cancelled => Self::NoResponse,
             ApiError::Refused { code: Some(code), .. } => match code.as_str() {
                 SEAT_TAKEN => Self::Taken,
                 NOT_PUBLISHED => Self::Withdrawn,
                 DEPARTED => Self::Departed,
+                TERMS_CHANGED => Self::TermsChanged,
                 _ => Self::Other(error),
             },
             _ => Self::Other(error),
@@ -42,13 +49,28 @@ impl From<ApiError> for NotBooked {
 }
 
 impl NotBooked {
-    /// Returns the reason after the seat was found to be free.
-    pub fn after_look_up(error: ApiError) -> Self {
-        match error {
-            ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. } => Self::NoResponse,
-            error => error.into(),
-        }
+    /// Returns whether it explains less than the fact that another traveller has the seat.
+    pub const fn is_vague(&self) -> bool {
+        matches!(self, Self::NoResponse | Self::Other(_))
     }
+
+    /// Returns whether a request that arrives late would be refused too.
+    const fn is_final(&self) -> bool {
+        matches!(self, Self::Taken | Self::Withdrawn | Self::Departed)
+    }
+}
+
+/// Returns whether a request that ended with `error` may have booked its seat, or may still do so.
+pub const fn may_be_applied(error: &ApiError) -> bool {
+    matches!(
+        error,
+        ApiError::OutcomeUnknown { .. }
+            | ApiError::TimedOut { .. }
+            | ApiError::Server { .. }
+            | ApiError::Withheld
+            | ApiError::Decode { .. }
+            | ApiError::Cancelled
+    )
 }
 
 /// What to do after a request for a seat has failed.
@@ -70,7 +92,11 @@ impl Step {
     /// often this one was repeated.
     pub fn after(error: &ApiError, is_keyed: bool, failures: u32) -> Self {
         match error {
-            ApiError::Refused { code: Some(code), .. } if code == NOT_PUBLISHED || code == DEPARTED => Self::Report,
+            ApiError::Refused { code: Some(code), .. }
+                if [NOT_PUBLISHED, DEPARTED, TERMS_CHANGED].contains(&code.as_str()) =>
+            {
+                Self::Report
+            }
             // The seat may be the traveller's own, or the refusal in the backend's own words.
             ApiError::Refused { .. } | ApiError::Withheld | ApiError::Decode { .. } => Self::LookUp,
             ApiError::Unreachable { .. } | ApiError::NoLeader | ApiError::Throttled { .. } => Self::Repeat,
@@ -91,6 +117,11 @@ impl Step {
 pub struct Outcome {
     /// The route.
     pub departure: String,
+    pub vehicle_id: String,
+    /// The departure as the traveller saw it.
+    pub seen: Option<Vehicle>,
+    pub is_keyed: bool,
+    pub is_stopped: bool,
     pub booked: Vec<BookedSeat>,
     /// Seats that were requested, but are not booked until the provider has confirmed them.
     pub requested: Vec<BookedSeat>,
@@ -98,20 +129,31 @@ pub struct Outcome {
     pub rejected: Vec<String>,
     /// Labels of the seats that are not booked, by reason.
     pub failed: Vec<(NotBooked, Vec<String>)>,
+    /// Labels of those failed seats for which a request has left that may still arrive.
+    pub in_transit: Vec<String>,
+    /// The ids of the seats that are known to be taken, by the traveller or by others.
+    pub taken: Vec<String>,
 }
 
 impl Outcome {
-    pub fn of(results: Vec<(WantedSeat, Result<Reservation, NotBooked>)>) -> Self {
-        let mut outcome = Self::default();
-        for (WantedSeat { label, departure, .. }, result) in results {
-            outcome.departure = departure;
+    /// Combines the `results`, one for each seat of `request`.
+    pub fn of(request: &Request, results: Vec<Result<Reservation, NotBooked>>) -> Self {
+        let Request { departure, seen, is_keyed, is_stopped, seats, .. } = request.clone();
+        let vehicle_id = seats.first().map(|seat| seat.wanted.vehicle_id.clone()).unwrap_or_default();
+        let mut outcome = Self { departure, vehicle_id, seen, is_keyed, is_stopped, ..Self::default() };
+        for (seat, result) in seats.into_iter().zip(results) {
+            let label = seat.label;
+            match &result {
+                Ok(_) | Err(NotBooked::Taken) => outcome.taken.push(seat.wanted.seat_id),
+                Err(why) if seat.was_sent && !why.is_final() => outcome.in_transit.push(label.clone()),
+                Err(_) => {}
+            }
             match result {
                 Ok(made) if !made.holds() => outcome.rejected.push(label),
                 Ok(reservation) if reservation.status == ReservationStatus::Pending => {
                     outcome.requested.push(BookedSeat { reservation, label });
                 }
                 Ok(reservation) => outcome.booked.push(BookedSeat { reservation, label }),
-                Err(NotBooked::Dropped) => {}
                 Err(why) => match outcome.failed.iter_mut().find(|(known, _)| *known == why) {
                     Some((_, labels)) => labels.push(label),
                     None => outcome.failed.push((why, vec![label])),
@@ -120,10 +162,16 @@ impl Outcome {
         }
         outcome
     }
+
+    /// Returns the seats that are booked or requested.
+    pub fn held(&self) -> Vec<BookedSeat> {
+        self.booked.iter().chain(&self.requested).cloned().collect()
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::super::order::RequestedSeat;
     use super::*;
     use crate::api_service::endpoints::reservations::NewReservation;
     use crate::api_service::failover::Duration;
@@ -153,7 +201,7 @@ mod tests {
         for error in [refused(409, Some(SEAT_TAKEN)), refused(409, None), refused(400, None), ApiError::Withheld] {
             assert_eq!(Step::after(&error, true, 0), Step::LookUp, "{error}");
         }
-        for code in [NOT_PUBLISHED, DEPARTED] {
+        for code in [NOT_PUBLISHED, DEPARTED, TERMS_CHANGED] {
             assert_eq!(Step::after(&refused(409, Some(code)), true, 0), Step::Report);
         }
         assert_eq!(Step::after(&ApiError::Unauthorized { message: None }, true, 0), Step::Report);
@@ -165,7 +213,7 @@ mod tests {
             let id = |text: &str| text.to_owned();
             let reservation =
                 NewReservation { user_id: id("u"), provider_id: id("p"), vehicle_id: id("v"), seat_id: id(label) };
-            WantedSeat { reservation, label: id(label), departure: id("Lyon → Paris") }
+            RequestedSeat { wanted: reservation, label: id(label), key: id(label), was_sent: label == "1D" }
         };
         let made = |status: &str| {
             let body = serde_json::json!({
@@ -177,18 +225,22 @@ mod tests {
             ("1A", made("COMMITTED")),
             ("1B", Err(NotBooked::Taken)),
             ("1C", Err(NotBooked::Other(ApiError::NoNodes))),
-            ("1D", Err(NotBooked::Dropped)),
+            ("1D", Err(NotBooked::Stopped)),
             ("2A", made("PENDING")),
             ("2B", Err(NotBooked::Taken)),
             ("2C", made("REJECTED")),
             ("2D", Err(refused(409, Some(NOT_PUBLISHED)).into())),
         ];
-        let outcome = Outcome::of(results.map(|(label, result)| (wanted(label), result)).into());
+        let (seats, results) = results.into_iter().map(|(label, result)| (wanted(label), result)).unzip();
+        let request =
+            Request { departure: String::new(), seen: None, is_keyed: true, placed_ms: 0.0, is_stopped: true, seats };
+        let outcome = Outcome::of(&request, results);
         let labels = |seats: &[BookedSeat]| seats.iter().map(|seat| seat.label.clone()).collect::<Vec<_>>();
         assert_eq!((labels(&outcome.booked), labels(&outcome.requested)), (vec!["1A".into()], vec!["2A".into()]));
         assert_eq!(outcome.rejected, ["2C"]);
         let failed: Vec<String> = outcome.failed.iter().map(|(_, labels)| labels.join(" ")).collect();
-        assert_eq!(failed, ["1B 2B", "1C", "2D"]);
-        assert_eq!(outcome.failed[2].0, NotBooked::Withdrawn);
+        assert_eq!(failed, ["1B 2B", "1C", "1D", "2D"]);
+        assert_eq!(outcome.failed[3].0, NotBooked::Withdrawn);
+        assert_eq!(outcome.in_transit, ["1D"]);
     }
 }

@@ -1,4 +1,4 @@
-//! Reports the outcome of a booking: what is booked in a notice, and what is not where the traveller has chosen the seats.
+//! Reports the outcome of a booking: where the traveller has chosen the seats, or in a notice if another page is displayed.
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
@@ -6,12 +6,17 @@ use leptos::task::spawn_local;
 use super::Orders;
 use super::outcome::{NotBooked, Outcome};
 use crate::api_service::ApiError;
-use crate::api_service::endpoints::fleet::Seat;
+use crate::api_service::endpoints::auth::UserRole;
+use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::api_service::endpoints::reservations::is_seat_held;
 use crate::components::trips::BookedSeat;
 use crate::components::trips::cancel::{cancel_seats, labels};
+use crate::components::trips::{changes, seen};
 use crate::i18n::booking::booking;
 use crate::i18n::errors::error_text;
+use crate::i18n::format::Currency;
+use crate::i18n::template::Counted;
+use crate::i18n::ticket::ticket;
 
 /// Seats that are not booked, and those of the same order that are.
 #[derive(Clone, Debug, PartialEq)]
@@ -22,6 +27,15 @@ pub struct Problem {
     departure: String,
 }
 
+/// The seats that have just been booked on the displayed departure.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Confirmation {
+    /// Never empty.
+    pub seats: Vec<BookedSeat>,
+    /// The price of one seat.
+    pub price: Option<f64>,
+}
+
 fn reason(why: &NotBooked, seats: &[String]) -> String {
     let (text, count, seats) = (booking(), seats.len(), seats.join(", "));
     match why {
@@ -30,28 +44,106 @@ fn reason(why: &NotBooked, seats: &[String]) -> String {
         NotBooked::Withdrawn => text.not_offered.to_owned(),
         NotBooked::Departed => text.departed.to_owned(),
         NotBooked::Other(error) => text.not_booked.of(count).fill([&seats, &error_text(error)]),
-        NotBooked::Dropped => String::new(),
+        NotBooked::TermsChanged => ticket().terms_changed.of(count).fill([&seats]),
+        NotBooked::Stopped => ticket().stopped.of(count).fill([&seats]),
+        NotBooked::CancelledSince => ticket().cancelled_since.of(count).fill([&seats]),
+    }
+}
+
+/// Returns the sentences about the seats that are not booked. `changes` says what is new about the departure.
+fn problems(outcome: &Outcome, changes: Option<String>) -> Vec<String> {
+    let Outcome { departure, rejected, failed, in_transit, .. } = outcome;
+    let mut sentences: Vec<String> = failed.iter().map(|(why, seats)| reason(why, seats)).chain(changes).collect();
+    if !rejected.is_empty() {
+        sentences.push(booking().rejected.of(rejected.len()).fill([&rejected.join(", "), departure]));
+    }
+    if !in_transit.is_empty() {
+        sentences.push(ticket().in_transit.of(in_transit.len()).fill([&in_transit.join(", ")]));
+    }
+    let held = outcome.held();
+    if outcome.is_stopped && !held.is_empty() {
+        sentences.push(ticket().booked_before_stop.of(held.len()).fill([&labels(&held)]));
+    }
+    sentences
+}
+
+/// Replaces the ids of seats with the labels of `seats`.
+fn name_seats(outcome: &mut Outcome, seats: &[Seat]) {
+    let Outcome { booked, requested, rejected, failed, in_transit, .. } = outcome;
+    let held = booked.iter_mut().chain(requested).map(|seat| &mut seat.label);
+    for label in held.chain(rejected).chain(in_transit).chain(failed.iter_mut().flat_map(|(_, labels)| labels)) {
+        if let Some(seat) = seats.iter().find(|seat| seat.id == *label) {
+            label.clone_from(&seat.label);
+        }
     }
 }
 
 impl Orders {
-    /// Reports the outcome. The notices remain after navigation, so that the traveller sees them on any page.
-    pub(super) fn conclude(self, outcome: Outcome) {
-        let text = booking();
-        let Outcome { departure, booked, requested, rejected, failed } = outcome;
-        if !booked.is_empty() {
-            self.notices.success(text.booked.of(booked.len()).fill([&labels(&booked), &departure]));
+    /// Reports the outcome, after it has looked up what the sentences need.
+    pub(super) fn conclude(self, mut outcome: Outcome) {
+        self.reported.update_value(|reported| reported.append(&mut outcome.taken));
+        if let Some(vehicle) = outcome.seen.as_ref().filter(|_| self.session.has_role(UserRole::User)) {
+            seen::remember_booking(&outcome.held(), vehicle, !outcome.is_keyed);
         }
-        if !requested.is_empty() {
-            self.notices.info(text.requested.of(requested.len()).fill([&labels(&requested), &departure]));
+        self.settled.update(|settled| *settled = settled.wrapping_add(1));
+        let user = self.session.user_id();
+        spawn_local(async move {
+            let mut changes = None;
+            match outcome.seen.clone() {
+                Some(seen) if outcome.failed.iter().any(|(why, _)| *why == NotBooked::TermsChanged) => {
+                    changes = self.changes_since(&seen).await;
+                }
+                Some(_) => {}
+                None => {
+                    let (route, seats) = self.names_of(&outcome.vehicle_id).await;
+                    name_seats(&mut outcome, &seats);
+                    outcome.departure = route.unwrap_or(outcome.departure);
+                }
+            }
+            if self.session.user_id() == user {
+                self.confirm(&outcome);
+                let sentences = problems(&outcome, changes);
+                if !sentences.is_empty() {
+                    self.report(sentences.join(" "), outcome.held(), outcome.departure);
+                }
+            }
+        });
+    }
+
+    async fn changes_since(self, seen: &Vehicle) -> Option<String> {
+        let now = self.on_offer(&seen.id).await.ok()??;
+        let currency = self.driver.with_value(|driver| driver.context::<Currency>()).unwrap_or_default();
+        changes::new_terms(seen, &now, &currency)
+    }
+
+    /// Says what is booked: in the bar of its departure, or in a notice where that is not displayed.
+    fn confirm(self, outcome: &Outcome) {
+        let Outcome { departure, booked, requested, .. } = outcome;
+        let words = |text: Counted<2>, seats: &[BookedSeat]| {
+            (!seats.is_empty()).then(|| text.of(seats.len()).fill([&labels(seats), departure]))
+        };
+        let (booked, requested) = (words(booking().booked, booked), words(booking().requested, requested));
+        if self.displayed.with_value(|id| id.as_ref() != Some(&outcome.vehicle_id)) {
+            booked.into_iter().for_each(|words| self.notices.success(words));
+            requested.into_iter().for_each(|words| self.notices.info(words));
+        } else if booked.is_some() || requested.is_some() {
+            self.notices.announce(booked.into_iter().chain(requested).collect::<Vec<_>>().join(" "));
+            let price = outcome.seen.as_ref().and_then(|seen| seen.price);
+            self.confirmation.set(Some(Confirmation { seats: outcome.held(), price }));
         }
-        let refused =
-            (!rejected.is_empty()).then(|| text.rejected.of(rejected.len()).fill([&rejected.join(", "), &departure]));
-        let reasons = failed.iter().map(|(why, seats)| reason(why, seats)).chain(refused).collect::<Vec<_>>();
-        if reasons.is_empty() {
-            return;
-        }
-        self.report(reasons.join(" "), booked.into_iter().chain(requested).collect(), departure);
+    }
+
+    /// Returns the confirmation of the last booking on the departure that `vehicle_id` names. While the current owner
+    /// exists, bookings on that departure are confirmed there and not in a notice.
+    pub(crate) fn confirmation_for(self, vehicle_id: Memo<Option<String>>) -> Signal<Option<Confirmation>> {
+        let display = move |id| {
+            self.displayed.try_set_value(id);
+            self.confirmation.try_set(None);
+        };
+        display(vehicle_id.get_untracked());
+        Effect::watch(move || vehicle_id.get(), move |id, _, _| display(id.clone()), false);
+        on_cleanup(move || display(None));
+        self.confirmation.into()
     }
 
     /// Reports that selected seats were taken before they were booked. The traveller may have booked them in another tab.
@@ -85,7 +177,15 @@ impl Orders {
         }
     }
 
-    /// Forgets the problem, because the traveller goes on.
+    /// Forgets the outcome of the last order, because the traveller goes on.
+    pub(crate) fn dismiss_outcome(self) {
+        self.dismiss_problem();
+        if self.confirmation.with_untracked(Option::is_some) {
+            self.confirmation.set(None);
+        }
+    }
+
+    /// Forgets the problem, because the traveller has read it.
     pub fn dismiss_problem(self) {
         if self.problem.with_untracked(Option::is_some) {
             self.problem.set(None);
@@ -93,7 +193,7 @@ impl Orders {
     }
 
     fn cancel_booked(self, problem: Problem) {
-        self.problem.set(None);
+        self.dismiss_outcome();
         spawn_local(async move {
             cancel_seats(self.api, self.session, self.notices, &problem.booked, &problem.departure).await;
             self.settled.update(|settled| *settled = settled.wrapping_add(1));
@@ -135,5 +235,34 @@ pub fn order_problem(orders: Orders) -> impl IntoView {
                 </div>
             }
         })
+    }
+}
+
+/// Renders what an order waits for, with the button that stops it, and what a stopped one has yet to find out.
+pub(crate) fn order_progress(orders: Orders) -> impl IntoView {
+    let waiting = Memo::new(move |_| orders.is_waiting());
+    let unknown = Memo::new(move |_| {
+        orders.ledger.with(|ledger| {
+            let stopped = ledger.orders().filter(|order| order.request().is_stopped);
+            stopped.flat_map(|order| order.open_seats()).map(|seat| seat.label.clone()).collect::<Vec<_>>()
+        })
+    });
+    let words = move || unknown.with(|seats| ticket().stopped_unknown.of(seats.len()).fill([&seats.join(", ")]));
+    let stop = move |_| {
+        orders.give_up();
+        if unknown.with_untracked(|seats| !seats.is_empty()) {
+            orders.notices.announce(untrack(words));
+        }
+    };
+    view! {
+        <div class="section-note reserve-waits" data-testid="reserve-waits" hidden=move || !waiting.get()>
+            <p>{move || if orders.is_offline() { booking().waits_offline } else { booking().waits }}</p>
+            <button type="button" class="btn btn-small" data-testid="stop-waiting" on:click=stop>
+                {move || booking().stop_waiting}
+            </button>
+        </div>
+        <div class="section-note reserve-waits" data-testid="reserve-stopped" hidden=move || unknown.with(Vec::is_empty)>
+            <p>{words}</p>
+        </div>
     }
 }

@@ -73,10 +73,7 @@ impl MyTrips {
             seats.into_iter().filter(|seat| self.cancelling.begin(&seat.reservation.id)).collect();
         spawn_local(async move {
             let given_up = cancel_seats(self.api, self.session, self.notices, &seats, &trip).await;
-            self.seen.try_update(|seen| {
-                seen.give_up(&reference, &given_up);
-                seen.store();
-            });
+            self.update_seen(|seen| seen.give_up(&reference, &given_up));
             self.all.refresh();
             seats.iter().for_each(|seat| self.cancelling.end(&seat.reservation.id));
         });

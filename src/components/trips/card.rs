@@ -1,15 +1,22 @@
-//! A trip as a card: when and where it leaves, its seats, and what has changed.
+//! A trip as a card: when and where it leaves, and its seats. A value that has changed since the booking stands beside the
+//! former one, which is struck through.
 
 use leptos::prelude::*;
 
-use super::seen::Change;
+use super::changes::{self, Value};
+use super::news::{contact_link, news};
+use super::record::Record;
 use super::{BookedSeat, MyTrips, Trip, ticket};
+use crate::api_service::endpoints::auth::UserRole;
+use crate::api_service::endpoints::fleet::Provider;
 use crate::components::print::print_around;
 use crate::components::reservations::status_badge;
 use crate::components::seats::description;
-use crate::hooks::{keep_focus, use_batches};
+use crate::hooks::{Freshness, keep_focus, use_batches};
 use crate::i18n::booking::booking;
-use crate::i18n::format::{self, Currency};
+use crate::i18n::config::site_text;
+use crate::i18n::format;
+use crate::i18n::ticket::ticket as words;
 use crate::i18n::times;
 use crate::i18n::trips::trips;
 
@@ -39,108 +46,100 @@ fn card(state: MyTrips, shown: Memo<Vec<Trip>>, id: &str) -> Option<AnyView> {
         let present = shown.with(|shown| shown.iter().find(|trip| trip.vehicle_id == id).cloned());
         present.or_else(|| before.cloned()).unwrap_or_else(|| first.clone())
     });
+    let record = Memo::new(move |_| trip.with(|trip| state.record(&trip.vehicle_id)));
     let is_cancelled = Memo::new(move |_| trip.with(|trip| trip.held().next().is_none()));
+    let is_over = Memo::new(move |_| trip.with(|trip| trip.is_over(state.now.get())));
+    let card = Card { state, trip, record, is_over };
     let card = view! {
         <li class="trip" data-testid="trip" data-cancelled=move || is_cancelled.get().to_string()>
-            {heading(trip)} {about(state, trip)} {news(state, trip)} {seats(state, trip)}
-            {foot(trip)} {actions(state, trip, is_cancelled)}
+            {news(card)} {heading(card)} {about(card)} {seats(card)} {foot(card)} {actions(card, is_cancelled)}
         </li>
     };
     Some(card.into_any())
 }
 
-fn heading(trip: Memo<Trip>) -> impl IntoView {
-    let day = move || {
-        trip.with(|trip| trip.leaves_at().map(|at| format!("{} · {}", times::day(at.day()), times::zone_name())))
-    };
-    let time = move || {
-        trip.with(|trip| match trip.leaves_at() {
-            Some(at) => times::time(at),
-            // Free text of the provider, such as "every morning".
-            None => trip
-                .vehicle
-                .as_ref()
-                .and_then(|vehicle| vehicle.departure_time.as_ref())
-                .map(times::written)
-                .unwrap_or_default(),
-        })
-    };
-    let iso = move || trip.with(|trip| trip.leaves_at().map(|at| at.to_iso()));
-    let arrival = move || {
-        let at = trip.with(|trip| trip.vehicle.as_ref().and_then(|vehicle| vehicle.arrives_at()));
-        at.map(|at| trips().arrival.fill([&times::time(at)]))
-    };
-    view! {
-        <p class="trip-day muted">{day}</p>
-        <p class="trip-when">
-            <time class="trip-time" data-testid="trip-time" datetime=iso>
-                {time}
-            </time>
-            " "
-            <span class="muted">{arrival}</span>
-        </p>
-        <h3 class="trip-route">{move || trip.with(Trip::name)}</h3>
-    }
+/// What the parts of a card read. It is `Copy`.
+#[derive(Clone, Copy)]
+pub(super) struct Card {
+    pub state: MyTrips,
+    pub trip: Memo<Trip>,
+    pub record: Memo<Record>,
+    is_over: Memo<bool>,
 }
 
-/// Renders who drives, with which vehicle, and where exactly it leaves.
-fn about(state: MyTrips, trip: Memo<Trip>) -> impl IntoView {
-    let vehicle = move || {
-        let parts = trip.with(|trip| {
-            let vehicle = trip.vehicle.as_ref()?;
-            Some([state.company_of(&vehicle.provider_id), Some(description(vehicle)).filter(|text| !text.is_empty())])
-        });
-        parts.into_iter().flatten().flatten().collect::<Vec<_>>().join(" · ")
-    };
-    let boarding = Memo::new(move |_| trip.with(|trip| trip.vehicle.as_ref()?.boarding_point.clone()));
-    view! {
-        <p class="muted trip-about">{vehicle}</p>
-        <p class="trip-about" hidden=move || boarding.with(Option::is_none)>
-            {move || boarding.get().map(|point| trips().boarding.fill([&point]))}
-        </p>
+impl Card {
+    fn present(self, value: Value) -> Option<String> {
+        self.trip.with(|trip| value(trip.vehicle.as_ref()?))
     }
-}
 
-fn change_words(trip: &Trip, change: &Change) -> String {
-    let text = trips();
-    match change {
-        Change::Time(before) => {
-            let now = trip.leaves_at().map_or_else(String::new, times::departure);
-            text.new_time.fill([&now, &times::departure(*before)])
-        }
-        Change::Withdrawn => text.withdrawn.to_owned(),
-        Change::SeatsGone(labels) => text.seats_gone.of(labels.len()).fill([&labels.join(", ")]),
+    /// Returns the value as it was booked, if it is another now.
+    fn former(self, value: Value) -> Option<String> {
+        let booked = self.record.with(|record| value(record.booked.as_ref()?));
+        booked.filter(|booked| self.present(value).as_ref() != Some(booked))
     }
-}
 
-/// Renders what the provider has changed, until the traveller confirms it.
-fn news(state: MyTrips, trip: Memo<Trip>) -> impl IntoView {
-    let changes = Memo::new(move |_| trip.with(|trip| state.changes(trip)));
-    move || {
-        changes.with(|changes| {
-            (!changes.is_empty()).then(|| {
-                let words = trip.with_untracked(|trip| {
-                    changes.iter().map(|change| change_words(trip, change)).collect::<Vec<_>>().join(" ")
-                });
+    fn has(self, value: Value) -> bool {
+        self.present(value).or_else(|| self.former(value)).is_some()
+    }
+
+    /// Renders the former value struck through, if there is one.
+    fn struck(self, value: Value) -> impl IntoView {
+        move || {
+            self.former(value).map(|former| {
                 view! {
-                    <div class="section-note trip-news" data-testid="trip-news">
-                        <p>{words}</p>
-                        <button
-                            type="button"
-                            class="btn btn-small"
-                            data-testid="trip-seen"
-                            on:click=move |_| trip.with_untracked(|trip| state.confirm(trip))
-                        >
-                            {trips().seen}
-                        </button>
-                    </div>
+                    " "
+                    <span class="visually-hidden">{words().formerly} " "</span>
+                    <del data-testid="trip-former"><bdi>{former}</bdi></del>
                 }
             })
-        })
+        }
+    }
+
+    /// Renders the present value and the former one.
+    fn value(self, value: Value) -> impl IntoView {
+        view! { <bdi>{move || self.present(value)}</bdi> {self.struck(value)} }
     }
 }
 
-fn seats(state: MyTrips, trip: Memo<Trip>) -> impl IntoView {
+fn heading(card: Card) -> impl IntoView {
+    let iso = move || card.trip.with(|trip| trip.leaves_at().map(|at| at.to_iso()));
+    let route = move || card.present(changes::route).unwrap_or_else(|| words().unknown_departure.to_owned());
+    view! {
+        <h3 class="trip-route">{route} {card.struck(changes::route)}</h3>
+        <p class="trip-day" hidden=move || !card.has(changes::day)>{card.value(changes::day)}</p>
+        <p class="trip-when">
+            <time class="trip-time" data-testid="trip-time" datetime=iso>
+                {move || card.present(changes::time)}
+            </time>
+            {card.struck(changes::time)}
+            " "
+            <span class="trip-arrival muted" hidden=move || !card.has(changes::arrival)>
+                {move || words().arrival} " " {card.value(changes::arrival)}
+            </span>
+        </p>
+    }
+}
+
+/// Renders where exactly the vehicle leaves, who drives, with which vehicle, and the zone of the times.
+fn about(card: Card) -> impl IntoView {
+    let vehicle = move || {
+        let company =
+            card.record.with(|record| record.provider.as_ref().and_then(Provider::display_name).map(str::to_owned));
+        let vehicle = card.present(|vehicle| Some(description(vehicle)).filter(|text| !text.is_empty()));
+        company.into_iter().chain(vehicle).collect::<Vec<_>>().join(" · ")
+    };
+    let zone = move || card.has(changes::day).then(|| booking().times_in.fill([&times::zone_name()]));
+    view! {
+        <p class="trip-boarding" hidden=move || !card.has(changes::boarding_point)>
+            {move || words().boarding} " " {card.value(changes::boarding_point)}
+        </p>
+        <p class="muted trip-about">{vehicle}</p>
+        <p class="muted trip-about">{zone}</p>
+    }
+}
+
+fn seats(card: Card) -> impl IntoView {
+    let trip = card.trip;
     let limit = RwSignal::new(SEATS_AT_FIRST);
     let shown = move || trip.with(|trip| trip.seats.iter().take(limit.get()).cloned().collect::<Vec<_>>());
     let left = Memo::new(move |_| trip.with(|trip| trip.seats.len()).saturating_sub(limit.get()));
@@ -151,7 +150,7 @@ fn seats(state: MyTrips, trip: Memo<Trip>) -> impl IntoView {
     view! {
         <ul class="trip-seats">
             <For each=keep_focus(shown) key=key let:seat>
-                {seat_row(state, trip, seat)}
+                {seat_row(card, seat)}
             </For>
         </ul>
         // On paper nobody can ask for the other seats.
@@ -171,11 +170,12 @@ fn seats(state: MyTrips, trip: Memo<Trip>) -> impl IntoView {
     }
 }
 
-fn seat_row(state: MyTrips, trip: Memo<Trip>, seat: BookedSeat) -> impl IntoView {
+fn seat_row(card: Card, seat: BookedSeat) -> impl IntoView {
+    let Card { state, trip, record, is_over } = card;
     let (id, status) = (seat.reservation.id.clone(), seat.reservation.status.clone());
     let holds = seat.reservation.holds();
     let busy = Memo::new(move |_| state.cancelling.contains(&id));
-    let words = move || match (holds, busy.get()) {
+    let action = move || match (holds, busy.get()) {
         (true, true) => booking().cancelling,
         (true, false) => booking().cancel,
         (false, _) => booking().remove,
@@ -186,7 +186,7 @@ fn seat_row(state: MyTrips, trip: Memo<Trip>, seat: BookedSeat) -> impl IntoView
     };
     let about = {
         let seat_words = seat_words.clone();
-        move || format!("{} – {}, {}", words(), seat_words(), trip.with(Trip::name))
+        move || format!("{} – {}, {}", action(), seat_words(), trip.with(Trip::name))
     };
     let booked_on = {
         let (number, at) = (seat.reservation.id.clone(), seat.reservation.created_at);
@@ -198,7 +198,17 @@ fn seat_row(state: MyTrips, trip: Memo<Trip>, seat: BookedSeat) -> impl IntoView
     };
     let data_status = status.as_str().to_owned();
     // That a seat is booked needs no word on a ticket.
-    let badge = (!status.is_confirmed()).then(|| status_badge(&status));
+    let badge = {
+        let seat = seat.clone();
+        move || match record.with(|record| record.canceller(&seat)) {
+            _ if status.is_confirmed() => None,
+            // The top of a card without any seat says so already.
+            Some(UserRole::Provider) if trip.with(|trip| trip.held().next().is_some()) => {
+                Some(view! { <span class="badge badge-down">{words().by_company}</span> }.into_any())
+            }
+            _ => Some(status_badge(&status).into_any()),
+        }
+    };
     let act = move |_| {
         if holds {
             trip.with_untracked(|trip| state.ask_to_cancel(trip, vec![seat.clone()]));
@@ -216,49 +226,68 @@ fn seat_row(state: MyTrips, trip: Memo<Trip>, seat: BookedSeat) -> impl IntoView
                 data-testid=if holds { "cancel" } else { "remove" }
                 aria-label=about
                 aria-busy=move || busy.get().then_some("true")
+                hidden=is_over
                 on:click=act
             >
-                {words}
+                {action}
             </button>
         </li>
     }
 }
 
-fn foot(trip: Memo<Trip>) -> impl IntoView {
-    let currency = use_context::<Currency>().unwrap_or_default();
-    let price = move || trip.with(|trip| trip.price().map(|price| currency.price(price)));
+fn foot(card: Card) -> impl IntoView {
+    let Card { state, trip, record, .. } = card;
+    let (site, currency) = state.site.get_value();
+    let price = Memo::new(move |_| trip.with(|trip| record.with(|record| ticket::price(trip, record, &currency))));
+    let request = state.all.request();
+    let updated = move || {
+        let at = request.since().get().filter(|_| request.freshness().get() == Freshness::Stale)?;
+        Some(
+            view! { <p class="trip-about" data-testid="trip-updated">{words().updated.fill([&format::date_time(at)])}</p> },
+        )
+    };
     view! {
         <p class="trip-foot">
-            <span data-testid="trip-price">{price}</span>
             <span class="muted">
                 {move || trips().reference_name} " "
                 <strong data-testid="trip-reference">{move || trip.with(Trip::reference)}</strong>
             </span>
+            <span data-testid="trip-price">
+                {move || price.get().map(|(total, _)| total)} " "
+                <span class="muted">{move || price.with(|price| price.as_ref()?.1)}</span>
+            </span>
         </p>
+        {updated}
+        <div class="trip-on-paper">
+            <p>{contact_link(record)}</p>
+            <p data-testid="trip-terms">{move || site_text(site.terms.as_ref())}</p>
+        </div>
     }
 }
 
-fn actions(state: MyTrips, trip: Memo<Trip>, is_cancelled: Memo<bool>) -> impl IntoView {
+fn actions(card: Card, is_cancelled: Memo<bool>) -> impl IntoView {
+    let Card { state, trip, is_over, .. } = card;
     let has_time = Memo::new(move |_| trip.with(|trip| trip.leaves_at().is_some()));
     let several = Memo::new(move |_| trip.with(|trip| trip.held().count() > 1));
     let cancel_all = move |_| {
         trip.with_untracked(|trip| state.ask_to_cancel(trip, trip.held().cloned().collect()));
     };
     view! {
-        <p class="trip-actions" hidden=is_cancelled>
+        <p class="trip-actions">
             <button
                 type="button"
                 class="btn btn-small btn-quiet"
                 data-testid="trip-calendar"
-                hidden=move || !has_time.get()
+                hidden=move || !has_time.get() || is_over.get()
                 on:click=move |_| trip.with_untracked(|trip| state.save_to_calendar(trip))
             >
-                {move || trips().to_calendar}
+                {move || if is_cancelled.get() { words().update_calendar } else { trips().to_calendar }}
             </button>
             <button
                 type="button"
                 class="btn btn-small btn-quiet"
                 data-testid="trip-print"
+                hidden=is_cancelled
                 on:click=|event| print_around(&event, ".trip")
             >
                 {move || trips().print}
@@ -267,7 +296,7 @@ fn actions(state: MyTrips, trip: Memo<Trip>, is_cancelled: Memo<bool>) -> impl I
                 type="button"
                 class="btn btn-small btn-quiet"
                 data-testid="cancel-all"
-                hidden=move || !several.get()
+                hidden=move || !several.get() || is_over.get()
                 on:click=cancel_all
             >
                 {move || trips().cancel_all}
@@ -276,9 +305,9 @@ fn actions(state: MyTrips, trip: Memo<Trip>, is_cancelled: Memo<bool>) -> impl I
     }
 }
 
-/// Renders an earlier trip as one line: "19 déc. · Québec → Montréal · 5C".
+/// Renders an earlier trip as one line: "19 déc. 2026 · Québec → Montréal · 5C".
 pub fn earlier_line(trip: &Trip) -> String {
-    let day = trip.leaves_at().map(|at| times::short_day(at.day()));
+    let day = trip.leaves_at().map(|at| changes::with_year(&times::short_day(at.day()), at.day()));
     let seats = Some(ticket::seats(trip)).filter(|seats| !seats.is_empty());
     let parts = day.into_iter().chain([trip.name()]).chain(seats);
     parts.collect::<Vec<_>>().join(" · ")

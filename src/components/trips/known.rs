@@ -31,6 +31,11 @@ impl Known {
         self.others.retain(|_, vehicle| !vehicle.as_ref().is_some_and(is_to_come));
     }
 
+    /// Returns whether the nodes have said that the vehicle no longer exists, or that the traveller may not see it.
+    pub fn is_gone(&self, id: &str) -> bool {
+        self.others.get(id).is_some_and(Option::is_none)
+    }
+
     fn vehicle(&self, id: &str) -> Option<Vehicle> {
         let offered = self.offers.iter().find(|vehicle| vehicle.id == id);
         offered.or_else(|| self.others.get(id)?.as_ref()).cloned()
@@ -54,7 +59,7 @@ impl Known {
             }
         }
         for trip in trips {
-            trip.vehicle = self.vehicle(&trip.vehicle_id);
+            trip.vehicle = self.vehicle(&trip.vehicle_id).or(trip.vehicle.take());
         }
     }
 }

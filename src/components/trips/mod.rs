@@ -1,36 +1,47 @@
 //! The trips of a traveller: what is booked, when it leaves, and what a provider has changed. The search page displays the
 //! next ones, and `/trips` all of them.
 //!
-//! [`MyTrips`] is the container: it calls the cluster. [`card`] displays a trip.
+//! [`MyTrips`] is the container: it calls the cluster. A [`Trip`] has the departure as it is now, its record has what was
+//! booked, and [`card`] displays both.
 
 pub mod cancel;
 pub mod card;
+pub(crate) mod changes;
 mod known;
-mod seen;
+mod load;
+mod news;
+mod record;
+pub(crate) mod seen;
+mod stored;
 mod ticket;
 pub mod trip;
 
-use futures_util::future::join3;
+use std::time::Duration;
+
 use leptos::prelude::*;
 
 pub use trip::{BookedSeat, Trip};
 
-use crate::api_service::endpoints::fleet::Vehicle;
-use crate::api_service::endpoints::listed::Partial;
+use crate::api_service::endpoints::fleet::{Provider, Vehicle};
 use crate::api_service::{ApiError, ApiService};
-use crate::components::seat_labels::SeatLabels;
 use crate::components::show_more::Excerpt;
+use crate::config::SiteTexts;
 use crate::hooks::{InProgress, Remote, use_clock, use_partial};
+use crate::i18n::format::Currency;
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
 use crate::time::Moment;
 use cancel::Asked;
-use known::Known;
+use load::Loader;
+use record::Record;
 use seen::{Change, SeenTrips};
-use trip::{divided, grouped};
+use stored::{StoredTickets, traveller};
+use trip::divided;
 
 /// The refresh interval in milliseconds.
 const PAUSE_MS: u32 = 15_000;
+/// How long a page waits for the cluster before it displays the stored tickets.
+const STORED_AFTER: Duration = Duration::from_millis(1_500);
 
 /// Which trips a page displays, of those to come and of the earlier ones, both in their order.
 type Chosen = for<'a> fn(&[&'a Trip], &[&'a Trip], usize) -> Vec<&'a Trip>;
@@ -49,8 +60,8 @@ pub struct MyTrips {
     /// The seats that the traveller wants to cancel, before the confirmation.
     pub(super) asked: RwSignal<Option<Asked>>,
     seen: RwSignal<SeenTrips>,
-    /// The ids and names of the companies; `None` before the nodes have been asked.
-    companies: RwSignal<Option<Vec<(String, String)>>>,
+    loader: Loader,
+    site: StoredValue<(SiteTexts, Currency)>,
     /// Which of the trips to come, and of the earlier ones, a page displays.
     pub excerpt: Excerpt,
 }
@@ -64,41 +75,8 @@ impl MyTrips {
     pub fn new(offers: impl Fn() -> Option<Vec<Vehicle>> + Copy + 'static, chosen: Chosen) -> Self {
         let (session, now) = (expect_context::<Session>(), use_clock());
         let excerpt = Excerpt::new(STEP);
-        let known = StoredValue::new_local(Known::default());
-        let labels = SeatLabels::default();
-        let companies = RwSignal::new(None::<Vec<_>>);
-        let all = use_partial(PAUSE_MS, move |api| async move {
-            let Some(user) = session.user_id() else { return Ok(Partial::whole(Vec::new())) };
-            let offered = async {
-                match offers() {
-                    Some(offers) => Some(offers),
-                    None => api.vehicles().await.ok().map(|listed| listed.entries),
-                }
-            };
-            let names = async {
-                let is_known = companies.try_with_untracked(|all| all.as_ref().is_some_and(|all| !all.is_empty()));
-                if is_known == Some(false) {
-                    let all = companies_of(api).await.unwrap_or_default();
-                    companies.try_set(Some(all));
-                }
-            };
-            let (reservations, offered, ()) = join3(api.reservations_of(&user), offered, names).await;
-            let (reservations, list) = reservations?.split();
-            let mut present = known.try_get_value().unwrap_or_default();
-            if let Some(offered) = offered {
-                present.set_offers(offered);
-            }
-            let mut trips = grouped(reservations);
-            api.yield_now().await;
-            present.look_up(api, &mut trips).await;
-            known.try_set_value(present);
-            let (next, earlier) = divided(&trips, Moment::now());
-            let displayed = chosen(&next, &earlier, excerpt.limit_untracked());
-            let seats = displayed.iter().flat_map(|trip| &trip.seats);
-            labels.look_up(api, seats.map(|seat| &seat.reservation).collect()).await;
-            trips.iter_mut().for_each(|trip| trip.set_labels(|reservation| labels.of(reservation)));
-            Ok(list.map(|()| trips))
-        });
+        let loader = Loader::new(chosen, excerpt);
+        let all = use_partial(PAUSE_MS, move |_| loader.load(offers));
         let trips = Self {
             api: expect_context(),
             session,
@@ -108,30 +86,61 @@ impl MyTrips {
             cancelling: InProgress::default(),
             asked: RwSignal::new(None),
             seen: RwSignal::new(SeenTrips::stored()),
-            companies,
+            loader,
+            site: StoredValue::new((use_context().unwrap_or_default(), use_context().unwrap_or_default())),
             excerpt,
         };
         Effect::new(move |_| trips.note_next());
+        let error = all.request().error();
+        Effect::new(move |_| {
+            if error.with(Option::is_some) {
+                trips.display_stored();
+            }
+        });
+        // Without timers, the stored tickets are displayed when the request has failed.
+        if let Ok(timer) = set_timeout_with_handle(move || trips.display_stored(), STORED_AFTER) {
+            on_cleanup(move || timer.clear());
+        }
         trips
     }
 
-    /// Reads the trips to come and the earlier ones, both in their order.
+    /// Loads the names of all companies too, for a page that lists their departures.
+    #[must_use]
+    pub(crate) fn with_companies(self) -> Self {
+        self.loader.wants_providers.set_value(true);
+        self
+    }
+
+    /// Reads the trips to come and the earlier ones, both in their order. Those that were withdrawn or called off stand first.
     pub fn with<T>(self, read: impl FnOnce(&[&Trip], &[&Trip]) -> T) -> T {
         let now = self.now.get();
         self.all.value().with(|all| {
-            let (next, earlier) = divided(all.as_deref().unwrap_or_default(), now);
+            let (mut next, earlier) = divided(all.as_deref().unwrap_or_default(), now);
+            self.loader.records.with(|records| {
+                next.sort_by_cached_key(|trip| {
+                    records.get(&trip.vehicle_id).and_then(|record| record.disruption(trip, now)).is_none()
+                });
+            });
             read(&next, &earlier)
         })
     }
 
     /// Returns the name of the company that offers a vehicle, if it is known.
     pub fn company_of(self, provider_id: &str) -> Option<String> {
-        self.companies.with(|all| all.iter().flatten().find(|(id, _)| id == provider_id).map(|(_, name)| name.clone()))
+        self.loader.providers.with(|all| {
+            Some(all.iter().flatten().find(|provider| provider.id == provider_id)?.display_name()?.to_owned())
+        })
     }
 
     /// Returns whether the nodes have been asked for the companies.
     pub fn has_companies(self) -> bool {
-        self.companies.with(Option::is_some)
+        self.loader.providers.with(Option::is_some)
+    }
+
+    /// Returns whether the list says that this reservation is cancelled.
+    pub(crate) fn is_cancelled(self, reservation_id: &str) -> bool {
+        let is_it = |seat: &BookedSeat| seat.reservation.id == reservation_id && !seat.reservation.holds();
+        self.all.value().with(|all| all.iter().flatten().flat_map(|trip| &trip.seats).any(is_it))
     }
 
     /// Returns whether the traveller holds this seat of this vehicle.
@@ -140,25 +149,44 @@ impl MyTrips {
         self.all.value().with(|all| all.iter().flatten().filter(|trip| trip.vehicle_id == vehicle_id).any(is_it))
     }
 
+    fn record(self, vehicle_id: &str) -> Record {
+        self.loader.records.with(|records| records.get(vehicle_id).cloned().unwrap_or_default())
+    }
+
+    /// Displays the stored tickets, unless the cluster has responded.
+    fn display_stored(self) {
+        if self.all.value().with_untracked(Option::is_none)
+            && let Some(stored) = StoredTickets::read(self.session).filter(|stored| !stored.trips.is_empty())
+        {
+            self.loader.records.set(stored.records);
+            self.all.fall_back_on(stored.trips, stored.updated_ms, STORED_AFTER);
+        }
+    }
+
     /// Remembers the trips to come that are displayed for the first time.
     fn note_next(self) {
-        let mut seen = self.seen.get_untracked();
-        let new = self.with(|next, _| next.iter().take(seen::KEPT).filter(|trip| seen.note(trip)).count());
-        if new > 0 {
-            seen.store();
-            self.seen.set(seen);
-        }
+        let note = |seen: &mut SeenTrips, trip: &Trip| seen.note(trip, &self.record(&trip.vehicle_id));
+        self.with(|next, _| self.update_seen(|seen| next.iter().take(seen::KEPT).for_each(|trip| note(seen, trip))));
     }
 
     /// Returns what the provider has changed since the traveller last confirmed the trip.
     fn changes(self, trip: &Trip) -> Vec<Change> {
-        self.seen.with(|seen| seen.changes(trip))
+        self.seen.with(|seen| seen.changes(trip, &self.record(&trip.vehicle_id)))
     }
 
-    /// Records that the traveller has read what has changed.
-    fn confirm(self, trip: &Trip) {
-        self.seen.update(|seen| seen.confirm(trip));
-        self.seen.with_untracked(SeenTrips::store);
+    /// Changes what was seen. Orders and other tabs write it too, so the stored version is the one that counts.
+    fn update_seen(self, change: impl FnOnce(&mut SeenTrips)) {
+        let is_stored = traveller(self.session).is_some();
+        let Some(shown) = self.seen.try_get_untracked().or_else(|| is_stored.then(SeenTrips::default)) else { return };
+        let before = is_stored.then(SeenTrips::read).flatten().unwrap_or_else(|| shown.clone());
+        let mut seen = before.clone();
+        change(&mut seen);
+        if is_stored && seen != before {
+            seen.store();
+        }
+        if seen != shown {
+            self.seen.try_set(seen);
+        }
     }
 }
 
@@ -168,9 +196,6 @@ impl MyTrips {
 /// Returns the error of the request.
 pub async fn companies_of(api: ApiService) -> Result<Vec<(String, String)>, ApiError> {
     let providers = api.providers().await?.entries;
-    let company = |provider: crate::api_service::endpoints::fleet::Provider| {
-        let name = provider.company_name.or(provider.name).filter(|name| !name.trim().is_empty())?;
-        Some((provider.id, name))
-    };
+    let company = |provider: Provider| Some((provider.id.clone(), provider.display_name()?.to_owned()));
     Ok(providers.into_iter().filter_map(company).collect())
 }

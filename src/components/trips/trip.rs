@@ -3,14 +3,19 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
+
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::reservations::Reservation;
 use crate::components::seats::{label_order, vehicle_name};
 use crate::components::unique::unique_by;
 use crate::time::Moment;
 
+/// How long after its departure a trip is still a ticket, in milliseconds: buses are late, and tickets are checked on board.
+const UNDER_WAY_MS: f64 = 6.0 * 3_600_000.0;
+
 /// A reservation with the label of its seat.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct BookedSeat {
     pub reservation: Reservation,
     /// The id of the seat until its label is known.
@@ -18,10 +23,10 @@ pub struct BookedSeat {
 }
 
 /// The seats of one traveller on one departure.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct Trip {
     pub vehicle_id: String,
-    /// `None` until it is known, and for one that no longer exists.
+    /// The departure as it is now, or as it was booked if it no longer exists; `None` if neither is known.
     pub vehicle: Option<Vehicle>,
     /// In the order of their labels, once these are known. Never empty.
     pub seats: Vec<BookedSeat>,
@@ -63,15 +68,16 @@ impl Trip {
         self.seats.iter().filter(|seat| seat.reservation.holds())
     }
 
-    /// Returns the price of the held seats; `None` if it is unknown.
+    /// Returns the price of the held seats at the present fare; `None` if it is unknown.
     pub fn price(&self) -> Option<f64> {
         let price = self.vehicle.as_ref()?.price?;
         Some(price * self.held().count() as f64).filter(|price| *price > 0.0)
     }
 
-    /// Returns whether the vehicle has left.
+    /// Returns whether the vehicle has arrived, and has left at least six hours ago.
     pub fn is_over(&self, now: Moment) -> bool {
-        self.leaves_at().is_some_and(|at| at < now)
+        let is_under_way = self.vehicle.as_ref().and_then(Vehicle::arrives_at).is_some_and(|at| at >= now);
+        !is_under_way && self.leaves_at().is_some_and(|at| at.0 + UNDER_WAY_MS < now.0)
     }
 
     /// Returns when the last seat was booked.
@@ -125,12 +131,16 @@ pub fn reference(reservation: &Reservation) -> String {
         '2', '3', '4', '5', '6', '7', '8', '9', 'A', 'B', 'C', 'D', 'E', 'F', 'G', 'H', 'J', 'K', 'L', 'M', 'N', 'P',
         'Q', 'R', 'S', 'T', 'U', 'V', 'W', 'X', 'Y', 'Z',
     ];
-    // FNV-1a, followed by the last step of MurmurHash3, which spreads the differences over all bits.
-    let bytes = reservation.user_id.bytes().chain([0]).chain(reservation.vehicle_id.bytes());
+    let hash = fingerprint(reservation.user_id.bytes().chain([0]).chain(reservation.vehicle_id.bytes()));
+    (0..6).map(|place| SIGNS[(hash >> (34 + 5 * place)) as usize % SIGNS.len()]).collect()
+}
+
+/// Returns a hash that is the same in every version: FNV-1a, followed by the last step of MurmurHash3, which spreads the
+/// differences over all bits.
+pub(super) fn fingerprint(bytes: impl Iterator<Item = u8>) -> u64 {
     let hash = bytes
         .fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3));
-    let hash = (hash ^ (hash >> 33)).wrapping_mul(0xff51_afd7_ed55_8ccd);
-    (0..6).map(|place| SIGNS[(hash >> (34 + 5 * place)) as usize % SIGNS.len()]).collect()
+    (hash ^ (hash >> 33)).wrapping_mul(0xff51_afd7_ed55_8ccd)
 }
 
 #[cfg(test)]
@@ -206,6 +216,19 @@ mod tests {
             ["later", "someday", "unknown", "soon"],
             "a cancelled trip is last"
         );
+    }
+
+    /// Regression test: the ticket vanished at the minute of departure, while the bus was late.
+    #[test]
+    fn a_trip_is_a_ticket_until_the_arrival_and_for_at_least_six_hours() {
+        let mut trip = trips(vec![reservation("1", "soon", "s-1A", "COMMITTED")]).remove(0);
+        let hours_later = |hours: f64| Moment(Moment::parse("2026-12-24T19:00Z").unwrap().0 + hours * 3_600_000.0);
+        for (arrival, over) in
+            [(None, [false, true, true]), (Some(2.0), [false, true, true]), (Some(11.0), [false, false, true])]
+        {
+            trip.vehicle.as_mut().unwrap().arrival_time = arrival.map(|hours| WireTime::of(hours_later(hours)));
+            assert_eq!([5.9, 6.1, 11.1].map(|hours| trip.is_over(hours_later(hours))), over, "{arrival:?}");
+        }
     }
 
     #[test]

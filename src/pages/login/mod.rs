@@ -15,13 +15,13 @@ use crate::components::field::{Field, FieldKind};
 use crate::components::form::{focus, read_from_page};
 use crate::components::tabs::{Tab, Tabs};
 use crate::config::{DemoAccount, DemoAccounts, SiteTexts};
-use crate::first_frame::{EMAIL, EarlyInput, PASSWORD};
+use crate::first_frame::{EMAIL, EarlyInput, KEEP, PASSWORD};
 use crate::hooks::{use_query_value, use_set_query_value};
 use crate::i18n::common::common;
 use crate::i18n::config::site_text;
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
-use crate::i18n::login::login;
+use crate::i18n::login::{keep, login};
 use crate::pages::chunks;
 use crate::routes::{AppRoute, after_login, route_at};
 use crate::shell::page::Page;
@@ -160,6 +160,8 @@ struct LoginForm {
     notices: NoticeStore,
     email: RwSignal<String>,
     password: RwSignal<String>,
+    /// Whether the session is to be kept on this device.
+    keeps: RwSignal<bool>,
     problem: RwSignal<Option<Problem>>,
     in_progress: RwSignal<bool>,
     element: NodeRef<html::Form>,
@@ -173,6 +175,7 @@ impl LoginForm {
             notices: expect_context(),
             email: RwSignal::new(String::new()),
             password: RwSignal::new(String::new()),
+            keeps: RwSignal::new(false),
             problem: RwSignal::new(None),
             in_progress: RwSignal::new(false),
             element: NodeRef::new(),
@@ -199,7 +202,9 @@ impl LoginForm {
 
     /// Takes over what was typed before the application ran.
     fn take_over_first_frame(self) {
-        let Some(typed) = expect_context::<EarlyInput>().take() else { return };
+        let early = expect_context::<EarlyInput>();
+        let Some(typed) = early.take() else { return };
+        self.keeps.set(early.keeps);
         self.email.set(typed.email.clone());
         self.password.set(typed.password.clone());
         Effect::new(move |done: Option<bool>| {
@@ -258,6 +263,7 @@ impl LoginForm {
     fn send(self, email: String, password: String) {
         self.problem.set(None);
         self.in_progress.set(true);
+        let keeps = self.keeps.get_untracked();
         spawn_local(async move {
             let answer = self.api.login(&email, &password).await;
             // The page may have been closed meanwhile, in which case the login is no longer wanted.
@@ -265,7 +271,12 @@ impl LoginForm {
                 return;
             }
             match answer {
-                Ok(login) => self.session.begin(login.into()),
+                Ok(login) => {
+                    self.session.begin(login.into());
+                    if keeps {
+                        self.session.keep_on_device();
+                    }
+                }
                 Err(error) => self.refuse(Problem::Answer(error)),
             }
         });
@@ -385,6 +396,17 @@ fn form_view(form: LoginForm) -> impl IntoView {
                 label=label(|| login().password)
                 value=password
             />
+            <label class="login-keep">
+                <input
+                    id=KEEP
+                    data-testid=KEEP
+                    type="checkbox"
+                    prop:checked=form.keeps
+                    on:change=move |event| form.keeps.set(event_target_checked(&event))
+                />
+                <span>{move || keep().label}</span>
+                <small class="muted">{move || keep().hint}</small>
+            </label>
             <p class="form-problem" data-testid="login-error" hidden=move || error.with(String::is_empty)>
                 {error}
             </p>

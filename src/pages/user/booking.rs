@@ -7,7 +7,7 @@ use leptos_router::NavigateOptions;
 use leptos_router::hooks::use_navigate;
 
 use super::free_seats::FreeSeats;
-use super::search::{Offer, Search, Sort};
+use super::search::{Direction, Offer, Search, Sort};
 use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::reservations::NewReservation;
@@ -84,7 +84,8 @@ impl Booking {
         });
         Effect::watch(move || vehicle_id.get(), move |_, _, _| plan.restart(), false);
         let now = use_clock();
-        let trips = MyTrips::new(move || vehicles.value().try_get_untracked().flatten(), |next, _, _| in_sight(next));
+        let trips = MyTrips::new(move || vehicles.value().try_get_untracked().flatten(), |next, _, _| in_sight(next))
+            .with_companies();
         let free = FreeSeats::new(plan);
         let offers = Memo::new(move |_| {
             let now = now.get();
@@ -167,11 +168,11 @@ impl Booking {
         self.navigate.try_run((address(&query), options));
     }
 
-    /// Returns the departures that match the search on any day, in the requested order.
-    pub fn found(self) -> Vec<(Offer, Vehicle)> {
+    /// Returns the departures that match the search on any day in this direction, in the requested order.
+    pub fn found(self, direction: Direction) -> Vec<(Offer, Vehicle)> {
         let search = self.search.get();
         let mut found: Vec<(Offer, Vehicle)> =
-            self.offers.with(|offers| search.on_any_day(offers).into_iter().cloned().collect());
+            self.offers.with(|offers| search.on_any_day(offers, direction).into_iter().cloned().collect());
         if search.sort == Sort::FreeSeats {
             found.iter_mut().for_each(|(offer, vehicle)| offer.free = self.free.of(&vehicle.id));
         }
@@ -181,7 +182,7 @@ impl Booking {
 
     /// Adds a seat to the selection or removes it.
     pub fn choose_seat(self, seat_id: &str, chosen: bool) {
-        self.orders.dismiss_problem();
+        self.orders.dismiss_outcome();
         self.seat_ids.update(|ids| {
             ids.retain(|id| id != seat_id);
             ids.extend(chosen.then(|| seat_id.to_owned()));
@@ -215,7 +216,8 @@ impl Booking {
             };
             WantedSeat { reservation, label: seat.label, departure: vehicle_name(&vehicle) }
         };
-        self.orders.place(seats.into_iter().map(wanted).collect());
+        let seats = seats.into_iter().map(wanted).collect();
+        self.orders.place_as_seen(seats, Some(vehicle));
     }
 
     /// Returns the trips that are displayed beside the departures.
@@ -224,6 +226,7 @@ impl Booking {
     }
 
     fn refresh(self) {
+        self.deselect_taken();
         self.vehicles.refresh();
         self.plan.refresh();
         self.free.refresh();

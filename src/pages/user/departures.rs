@@ -4,14 +4,16 @@ use leptos::html::Li;
 use leptos::prelude::*;
 
 use super::booking::Booking;
-use super::search::{Offer, Search, Sort, days_near};
+use super::search::{Direction, Offer, Search, Sort, days_near};
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::components::seats::vehicle_name;
 use crate::components::section::{continue_at, data_section};
 use crate::components::show_more::Excerpt;
-use crate::hooks::keep_focus;
+use crate::components::trips::changes;
+use crate::hooks::{focus_in_place, focused, keep_focus};
 use crate::i18n::booking::booking;
 use crate::i18n::format::{self, Currency};
+use crate::i18n::ticket::ticket;
 use crate::i18n::times;
 use crate::time::Day;
 
@@ -40,8 +42,10 @@ fn grouped(found: Vec<(Offer, Vehicle)>, sort: Sort) -> Vec<Group> {
 
 pub fn departures(state: Booking) -> impl IntoView {
     let vehicles = state.vehicles;
+    let place = keep_place(state);
+    provide_context(place);
     let excerpt = Excerpt::new(STEP);
-    let on_any_day = Memo::new(move |_| state.found());
+    let on_any_day = Memo::new(move |_| state.found(Direction::Wanted));
     let found = Memo::new(move |_| {
         let search = state.search.get();
         on_any_day.with(|all| all.iter().filter(|(offer, _)| search.is_on_day(offer)).cloned().collect::<Vec<_>>())
@@ -67,12 +71,61 @@ pub fn departures(state: Booking) -> impl IntoView {
             {move || state.search.with(none_found_words)}
         </p>
         <For each=days key=Clone::clone let:day>
-            {group_view(state, groups, day)}
+            {group_view(state, found, groups, day)}
         </For>
         {excerpt.button("show-more", move || found.with(Vec::len))}
         {other_days(state, on_any_day)}
+        {other_direction(state, on_any_day)}
     };
     data_section("vehicles", || booking().vehicles.to_owned(), vehicles, content)
+}
+
+/// Where the traveller was in the list when a departure was chosen: the scroll position, and the row.
+#[derive(Clone, Copy)]
+struct PlaceInList(StoredValue<Option<(f64, Option<web_sys::HtmlElement>)>, LocalStorage>);
+
+/// Returns to the place in the list when no departure is chosen any more.
+fn keep_place(state: Booking) -> PlaceInList {
+    let place = PlaceInList(StoredValue::new_local(None));
+    let is_chosen = Memo::new(move |_| state.vehicle_id.with(Option::is_some));
+    let restore = move || {
+        if let Some((top, row)) = place.0.try_get_value().flatten() {
+            window().scroll_to_with_x_and_y(0.0, top);
+            row.iter().for_each(focus_in_place);
+        }
+    };
+    // The list is displayed again, and the router has scrolled, by the next frame.
+    Effect::watch(
+        move || is_chosen.get(),
+        move |is_chosen, _, _| {
+            if !is_chosen {
+                request_animation_frame(restore)
+            }
+        },
+        false,
+    );
+    place
+}
+
+/// Renders the departures that go the other way, if there is none in the direction of the search.
+fn other_direction(state: Booking, on_any_day: Memo<Vec<(Offer, Vehicle)>>) -> impl IntoView {
+    /// The number of departures to offer.
+    const OFFERED: usize = 5;
+    let reverse = Memo::new(move |_| {
+        let found = if on_any_day.with(Vec::is_empty) { state.found(Direction::Reverse) } else { Vec::new() };
+        let on_day = found.into_iter().filter(|(offer, _)| state.search.with(|search| search.is_on_day(offer)));
+        on_day.map(|(_, vehicle)| vehicle).take(OFFERED).collect::<Vec<_>>()
+    });
+    view! {
+        <div hidden=move || reverse.with(Vec::is_empty)>
+            <h3 class="departures-day">{move || ticket().other_direction}</h3>
+            <ul class="departures">
+                <For each=keep_focus(move || reverse.get()) key=row_key let:vehicle>
+                    {departure(state, true, Direction::Reverse, vehicle)}
+                </For>
+            </ul>
+        </div>
+    }
 }
 
 fn none_found_words(search: &Search) -> String {
@@ -122,8 +175,17 @@ fn other_days(state: Booking, on_any_day: Memo<Vec<(Offer, Vehicle)>>) -> impl I
     }
 }
 
-fn group_view(state: Booking, groups: Memo<Vec<Group>>, day: Option<String>) -> impl IntoView {
+fn group_view(
+    state: Booking,
+    found: Memo<Vec<(Offer, Vehicle)>>,
+    groups: Memo<Vec<Group>>,
+    day: Option<String>,
+) -> impl IntoView {
     let parsed = day.as_deref().and_then(Day::parse);
+    // The last group may be displayed only in part.
+    let whole_day = day.clone();
+    let count =
+        Memo::new(move |_| found.with(|found| found.iter().filter(|(offer, _)| offer.day == whole_day).count()));
     let of_group = Memo::new(move |_| {
         let group =
             |groups: &Vec<Group>| groups.iter().find(|group| group.day == day).map(|group| group.vehicles.clone());
@@ -132,7 +194,7 @@ fn group_view(state: Booking, groups: Memo<Vec<Group>>, day: Option<String>) -> 
     let title = move || parsed.map(times::day);
     // Departures without a time follow those with one, and need no heading unless there are others.
     let count = move || {
-        let count = of_group.with(Vec::len);
+        let count = count.get();
         booking().departures.of(count).fill([&format::integer(count as u64)])
     };
     view! {
@@ -141,21 +203,25 @@ fn group_view(state: Booking, groups: Memo<Vec<Group>>, day: Option<String>) -> 
         </h3>
         <ul class="departures">
             <For each=keep_focus(move || of_group.get()) key=row_key let:vehicle>
-                {departure(state, parsed.is_none(), vehicle)}
+                {departure(state, parsed.is_none(), Direction::Wanted, vehicle)}
             </For>
         </ul>
     }
 }
 
 /// Returns the key of a row, which is rendered anew when the provider has edited one of these values.
-fn row_key(vehicle: &Vehicle) -> (String, String, [Option<String>; 3]) {
+fn row_key(vehicle: &Vehicle) -> (String, String, [Option<String>; 4]) {
     let times = [&vehicle.departure_time, &vehicle.arrival_time].map(|time| time.as_ref().map(ToString::to_string));
     let [leaves, arrives] = times;
-    (vehicle.id.clone(), vehicle_name(vehicle), [leaves, arrives, vehicle.price.map(|price| price.to_string())])
+    (
+        vehicle.id.clone(),
+        vehicle_name(vehicle),
+        [leaves, arrives, vehicle.price.map(|price| price.to_string()), vehicle.boarding_point.clone()],
+    )
 }
 
 /// Renders a departure. `with_day` says that no heading above it names the day.
-fn departure(state: Booking, with_day: bool, vehicle: Vehicle) -> impl IntoView {
+fn departure(state: Booking, with_day: bool, direction: Direction, vehicle: Vehicle) -> impl IntoView {
     let id = vehicle.id.clone();
     let chosen = Memo::new(move |_| state.vehicle_id.with(|chosen| chosen.as_ref() == Some(&id)));
     let row = NodeRef::<Li>::new();
@@ -166,7 +232,22 @@ fn departure(state: Booking, with_day: bool, vehicle: Vehicle) -> impl IntoView 
         move || leaves.map(times::time).or_else(|| written.as_ref().map(times::written))
     };
     let day = move || leaves.filter(|_| with_day).map(|at| times::short_day(at.day()));
-    let arrival = move || arrives.map(|at| format!("→ {}", times::time(at)));
+    let days_later =
+        leaves.zip(arrives).map(|(leaves, arrives)| arrives.day().since(leaves.day())).filter(|days| *days > 0);
+    let arrival = move || {
+        let later = days_later.map(|days| ticket().days_later.number(days.unsigned_abs())).unwrap_or_default();
+        arrives.map(|at| format!("→\u{a0}{} {later}", times::time(at)))
+    };
+    let boarding = changes::boarding_point(&vehicle).map(|point| {
+        view! { <span class="departure-boarding" data-testid="vehicle-boarding"><bdi>{point}</bdi></span> }
+    });
+    let place = use_context::<PlaceInList>();
+    let choose = move |_| {
+        if let Some(place) = place {
+            place.0.set_value(Some((window().scroll_y().unwrap_or_default(), focused())));
+        }
+        continue_at("seats-title");
+    };
     let company = {
         let (provider, name) = (vehicle.provider_id.clone(), vehicle.name.trim().to_owned());
         // Without a route, the name of the vehicle is the title of the departure.
@@ -180,7 +261,7 @@ fn departure(state: Booking, with_day: bool, vehicle: Vehicle) -> impl IntoView 
     };
     let free = {
         let id = vehicle.id.clone();
-        move || state.free.of(&id).map(|free| (booking().free_seats)(free))
+        Memo::new(move |_| state.free.of(&id))
     };
     let currency = use_context::<Currency>().unwrap_or_default();
     let price = vehicle.price.map(|price| {
@@ -202,7 +283,9 @@ fn departure(state: Booking, with_day: bool, vehicle: Vehicle) -> impl IntoView 
                 data-testid="vehicle"
                 data-vehicle-id=vehicle.id.clone()
                 aria-current=move || chosen.get().then_some("true")
-                on:click=|_| continue_at("seats-title")
+                data-direction=(direction == Direction::Reverse).then_some("reverse")
+                data-sold-out=move || (free.get() == Some(0)).then_some("true")
+                on:click=choose
             >
                 <strong data-testid="vehicle-name">
                     <bdi>{vehicle_name(&vehicle)}</bdi>
@@ -220,10 +303,12 @@ fn departure(state: Booking, with_day: bool, vehicle: Vehicle) -> impl IntoView 
                     " "
                     <span class="departure-company">{company}</span>
                     " "
+                    {boarding}
+                    " "
                     {price}
                     " "
                     <span class="departure-seats" data-testid="vehicle-seats">
-                        {free}
+                        {move || free.get().map(booking().free_seats)}
                     </span>
                 </span>
             </a>

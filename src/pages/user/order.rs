@@ -1,14 +1,19 @@
-//! The bar that books: day, time, seats and total beside the button. It stays in view while the seats scroll.
+//! The bar that books: day, time, seats and total beside the button. It stays in view while the seats scroll, and
+//! becomes the confirmation of the booking.
 
 use leptos::prelude::*;
-use leptos_router::components::A;
 
 use super::booking::Booking;
-use crate::components::orders::problem::order_problem;
+use crate::api_service::endpoints::reservations::ReservationStatus;
+use crate::components::orders::problem::{Confirmation, order_problem, order_progress};
+use crate::components::trips::cancel::labels;
+use crate::components::trips::trip::reference;
 use crate::config::SiteTexts;
+use crate::hooks::{focus_in_place, focused};
 use crate::i18n::booking::booking;
 use crate::i18n::config::site_text;
 use crate::i18n::format::Currency;
+use crate::i18n::ticket::ticket;
 use crate::i18n::times;
 use crate::i18n::trips::trips;
 use crate::routes::AppRoute;
@@ -18,7 +23,10 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
     let chosen = Memo::new(move |_| state.chosen_seats());
     let none = Memo::new(move |_| chosen.with(Vec::is_empty) || state.has_left());
     let busy = Memo::new(move |_| orders.is_busy());
-    let waiting = Memo::new(move |_| orders.is_waiting());
+    let last = orders.confirmation_for(state.vehicle_id);
+    let confirmation = Memo::new(move |_| {
+        last.get().filter(|last| !last.seats.iter().any(|seat| state.trips.is_cancelled(&seat.reservation.id)))
+    });
     let words = move || {
         let text = booking();
         chosen.with(|chosen| match (busy.get(), chosen.len()) {
@@ -44,23 +52,13 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
         Some(currency.price(price * count as f64))
     };
     let per_seat = move || state.chosen_vehicle()?.price.filter(|_| none.get()).map(|_| booking().per_seat);
-    // After a booking, the way to the ticket is here.
-    let has_trip = Memo::new(move |_| {
-        let id = state.vehicle_id.get();
-        none.get()
-            && state.next_trips().iter().any(|trip| Some(&trip.vehicle_id) == id.as_ref() && trip.held().count() > 0)
-    });
     let site = use_context::<SiteTexts>().unwrap_or_default();
     view! {
         <div class="reserve-dock">
             {order_problem(orders)}
-            <div class="section-note reserve-waits" data-testid="reserve-waits" hidden=move || !waiting.get()>
-                <p>{move || if orders.is_offline() { booking().waits_offline } else { booking().waits }}</p>
-                <button type="button" class="btn btn-small" data-testid="stop-waiting" on:click=move |_| orders.give_up()>
-                    {move || booking().stop_waiting}
-                </button>
-            </div>
-            <div class="reserve-bar" hidden=move || !has_seats.get() || state.has_left()>
+            {order_progress(orders)}
+            {move || confirmation.get().map(confirmation_bar)}
+            <div class="reserve-bar" hidden=move || !has_seats.get() || state.has_left() || confirmation.with(Option::is_some)>
                 <p class="reserve-about">
                     <span class="muted">{when}</span>
                     " "
@@ -70,11 +68,6 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
                         <span class="muted">{per_seat}</span>
                     </span>
                 </p>
-                <span class="reserve-trip" hidden=move || !has_trip.get()>
-                    <A href=AppRoute::Trips.path() attr:data-testid="to-trips">
-                        {move || trips().title}
-                    </A>
-                </span>
                 <button
                     type="button"
                     class="btn btn-primary"
@@ -90,6 +83,38 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
                     {move || site_text(site.terms.as_ref())}
                 </small>
             </div>
+        </div>
+    }
+}
+
+fn confirmation_bar(Confirmation { seats, price }: Confirmation) -> impl IntoView {
+    let is_pending = seats.iter().any(|seat| seat.reservation.status == ReservationStatus::Pending);
+    let (count, labels) = (seats.len(), labels(&seats));
+    let words =
+        move || if is_pending { ticket().to_be_confirmed } else { ticket().confirmed }.of(count).fill([&labels]);
+    let currency = use_context::<Currency>().unwrap_or_default();
+    let total = move || price.map(|price| format!("{} · ", currency.price(price * count as f64)));
+    let link = NodeRef::<leptos::html::A>::new();
+    // The link takes the place of the button, which had the focus.
+    link.on_load(|link| {
+        request_animation_frame(move || {
+            if focused().is_none_or(|element| element.get_attribute("data-testid").as_deref() == Some("reserve")) {
+                focus_in_place(&link);
+            }
+        });
+    });
+    view! {
+        <div class="reserve-bar reserve-done" data-testid="booking-confirmation">
+            <p class="reserve-about">
+                <b>{words}</b>
+                " "
+                <span class="muted">
+                    {total} {move || trips().reference_name} " " {seats.first().map(|seat| reference(&seat.reservation))}
+                </span>
+            </p>
+            <a class="btn btn-primary" href=AppRoute::Trips.path() data-testid="to-trips" node_ref=link>
+                {move || ticket().see_ticket}
+            </a>
         </div>
     }
 }

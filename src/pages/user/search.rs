@@ -57,42 +57,50 @@ pub struct Offer {
     pub free: Option<usize>,
 }
 
+/// The direction of a departure compared with the search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Direction {
+    Wanted,
+    Reverse,
+}
+
 /// How closely a departure matches the typed places, the closest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Fit {
     /// Every word is in the place that it was typed for.
     Place,
-    /// The field for the place of departure contains a route: "montreal quebec".
+    /// One field contains a route: "montreal quebec".
     Route,
-    /// Every word is somewhere: in the other place, the company or the name of the vehicle.
-    Anywhere,
+    /// Some words are in the company or the name of the vehicle.
+    Name,
 }
 
 /// The texts of a departure, prepared for comparison.
 struct Words {
     from: String,
     to: String,
-    all: String,
+    names: String,
 }
 
 impl Words {
-    fn of(offer: &Offer) -> Self {
-        let all = [&offer.from, &offer.to].into_iter().chain(&offer.others).map(|text| plain(text));
-        Self { from: plain(&offer.from), to: plain(&offer.to), all: all.collect::<Vec<_>>().join("\n") }
+    fn of(offer: &Offer, direction: Direction) -> Self {
+        let (from, to) = match direction {
+            Direction::Wanted => (&offer.from, &offer.to),
+            Direction::Reverse => (&offer.to, &offer.from),
+        };
+        Self { from: plain(from), to: plain(to), names: plain(&offer.others.join(" ")) }
     }
 
-    fn fit_from(&self, wanted: &[&str]) -> Option<Fit> {
+    /// Returns how the words of a field fit `place`. A word that `is_place` says nothing about a company: "Autocars Québec"
+    /// leave from elsewhere too.
+    fn fit(&self, place: &str, wanted: &[&str], is_place: &dyn Fn(&str) -> bool) -> Option<Fit> {
         let is_route = || (1..wanted.len()).any(|end| has(&self.from, &wanted[..end]) && has(&self.to, &wanted[end..]));
+        let is_named = |word: &&str| self.names.contains(word) && (place.is_empty() || !is_place(word));
         match () {
-            () if has(&self.from, wanted) => Some(Fit::Place),
+            () if has(place, wanted) => Some(Fit::Place),
             () if is_route() => Some(Fit::Route),
-            () => has(&self.all, wanted).then_some(Fit::Anywhere),
+            () => wanted.iter().all(|word| place.contains(word) || is_named(word)).then_some(Fit::Name),
         }
-    }
-
-    fn fit_to(&self, wanted: &[&str]) -> Option<Fit> {
-        let anywhere = || has(&self.all, wanted).then_some(Fit::Anywhere);
-        if has(&self.to, wanted) { Some(Fit::Place) } else { anywhere() }
     }
 }
 
@@ -102,17 +110,16 @@ fn has(text: &str, words: &[&str]) -> bool {
 
 impl Search {
     /// Returns those of `offers` that match the places best, on any day. Case, accents, arrows and hyphens are ignored.
-    ///
-    /// "Montréal" finds the departures from Montréal. Only if there is none, it finds those that mention Montréal
-    /// elsewhere.
-    pub fn on_any_day<'a, T>(&self, offers: &'a [(Offer, T)]) -> Vec<&'a (Offer, T)> {
+    pub fn on_any_day<'a, T>(&self, offers: &'a [(Offer, T)], direction: Direction) -> Vec<&'a (Offer, T)> {
         let (from, to) = (plain(&self.from), plain(&self.to));
         let (from, to): (Vec<&str>, Vec<&str>) = (from.split_whitespace().collect(), to.split_whitespace().collect());
-        let fit = |offer: &Offer| {
-            let words = Words::of(offer);
-            Some(words.fit_from(&from)?.max(words.fit_to(&to)?))
-        };
-        let found: Vec<_> = offers.iter().filter_map(|entry| Some((fit(&entry.0)?, entry))).collect();
+        let all: Vec<Words> = offers.iter().map(|(offer, _)| Words::of(offer, direction)).collect();
+        let is_in_a_place = |word: &&str| all.iter().any(|words| words.from.contains(word) || words.to.contains(word));
+        let places: Vec<&str> = from.iter().chain(&to).copied().filter(is_in_a_place).collect();
+        let is_place = |word: &str| places.contains(&word);
+        let fit =
+            |words: &Words| Some(words.fit(&words.from, &from, &is_place)?.max(words.fit(&words.to, &to, &is_place)?));
+        let found: Vec<_> = all.iter().zip(offers).filter_map(|(words, entry)| Some((fit(words)?, entry))).collect();
         let closest = found.iter().map(|(fit, _)| *fit).min();
         found.into_iter().filter(|(fit, _)| Some(*fit) == closest).map(|(_, entry)| entry).collect()
     }
@@ -219,11 +226,15 @@ mod tests {
 
     fn offer(from: &str, to: &str, day: &str) -> Offer {
         let text = |text: &str| text.to_owned();
-        let others = vec![text("Navettes du Fleuve"), text("Express 20")];
+        let others = vec![text("Navettes du Fleuve"), text("Express Matadi")];
         Offer { from: text(from), to: text(to), others, day: Some(text(day)), ..Offer::default() }
     }
 
     fn found(from: &str, to: &str) -> String {
+        found_in(Direction::Wanted, from, to)
+    }
+
+    fn found_in(direction: Direction, from: &str, to: &str) -> String {
         let offers = [
             (offer("Montréal", "Québec", ""), 'a'),
             (offer("Québec", "Montréal", ""), 'b'),
@@ -231,7 +242,7 @@ mod tests {
             (offer("Kinshasa", "Matadi", ""), 'd'),
         ];
         let search = Search { from: from.to_owned(), to: to.to_owned(), ..Search::default() };
-        search.on_any_day(&offers).into_iter().map(|(_, name)| *name).collect()
+        search.on_any_day(&offers, direction).into_iter().map(|(_, name)| *name).collect()
     }
 
     #[test]
@@ -247,17 +258,31 @@ mod tests {
     #[test]
     fn a_route_that_is_typed_into_one_field_is_found_in_its_direction() {
         for (typed, expected) in
-            [("montreal quebec", "a"), ("Québec → Montréal", "b"), ("Kinshasa Matadi", "d"), ("matadi kinshasa", "d")]
+            [("montreal quebec", "a"), ("Québec → Montréal", "b"), ("Kinshasa Matadi", "d"), ("matadi kinshasa", "")]
         {
             assert_eq!(found(typed, ""), expected, "{typed}");
         }
     }
 
+    /// Regression test: the bus that goes the other way was an ordinary result.
     #[test]
-    fn a_place_of_departure_is_preferred_to_one_that_is_mentioned_elsewhere() {
+    fn the_other_direction_is_found_only_as_such() {
+        for (from, to) in
+            [("matadi", "kinshasa"), ("matadi", ""), ("", "kinshasa"), ("matadi kinshasa", ""), ("", "matadi kinshasa")]
+        {
+            assert_eq!(
+                (found(from, to), found_in(Direction::Reverse, from, to)),
+                (String::new(), "d".into()),
+                "{from}, {to}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_place_is_found_in_its_own_field_and_a_company_in_either() {
         assert_eq!(
             (found("montreal", ""), found("", "montreal"), found("matadi", "")),
-            ("a".into(), "b".into(), "d".into())
+            ("a".into(), "b".into(), String::new())
         );
         assert_eq!((found("fleuve express", ""), found("montreal", "lyon")), ("abcd".into(), String::new()));
     }

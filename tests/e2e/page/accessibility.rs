@@ -409,5 +409,5 @@ async fn a_traveller_without_a_mouse_goes_from_a_departure_straight_to_its_seats
     browser.press(TAB).await;
     browser.wait_for_text("[data-testid=reserve]:focus", "1A").await;
     browser.press(ENTER).await;
-    browser.wait_for_text("[data-testid=notice][class*=ok]", "1A").await;
+    browser.wait_for_text("[data-testid=booking-confirmation]:has(a:focus)", "1A").await;
 }

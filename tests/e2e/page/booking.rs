@@ -10,6 +10,7 @@ use serde_json::json;
 
 use crate::answers::answer_with;
 use crate::browser::Look;
+use crate::tickets::CONFIRMATION;
 use crate::world::World;
 
 const VEHICLE: &str = "[data-testid=vehicle]";
@@ -286,7 +287,7 @@ async fn a_booking_whose_response_was_lost_ends_by_itself_and_can_be_cancelled_a
     let (world, seat) = reserved_without_a_response().await;
     let_the_nodes_respond(&world).await;
     wait_until_mine(&world, &seat).await;
-    world.browser.wait_for_element("[data-testid=notice][class*=ok]").await;
+    world.browser.wait_for_element(CONFIRMATION).await;
     assert_eq!(times_held(&world, 1, "user", &seat).await, 1);
     world.browser.click("[data-testid=reservation][data-status=COMMITTED] [data-testid=cancel]").await;
     world.browser.click("dialog[open] [data-testid=confirm-accept]").await;
@@ -307,7 +308,8 @@ async fn a_seat_that_was_cancelled_in_another_tab_while_its_booking_waited_is_no
     other_tab.put(&format!("/reservations/{}/cancel", booked[0].id), &()).await.unwrap().success().unwrap();
     let_the_nodes_respond(&world).await;
     world.browser.wait_for_element("[data-testid=reserve]:not([aria-busy])").await;
-    assert_eq!(world.browser.count("[data-testid=notice][class*=ok]").await, 0);
+    world.browser.wait_for_text("[data-testid=reserve-problem]", "puis annulée").await;
+    assert_eq!(world.browser.count(&format!("[data-testid=notice][class*=ok], {CONFIRMATION}")).await, 0);
     select(&world, &seat).await;
     world.browser.click("[data-testid=reserve]:not([aria-disabled])").await;
     wait_until_mine(&world, &seat).await;

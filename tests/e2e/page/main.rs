@@ -56,6 +56,7 @@ mod spring;
 mod stored;
 mod streams;
 mod surroundings;
+mod tickets;
 mod trips;
 mod work;
 mod world;

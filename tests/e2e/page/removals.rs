@@ -44,7 +44,7 @@ async fn a_reservation_is_called_cancelled_or_removed_only_when_it_is() {
     browser.click("[data-testid=seat][data-available=true]").await;
     browser.click("[data-testid=reserve]").await;
     browser.wait_for_element(COMMITTED).await;
-    is_told(&world, "réservée").await;
+    browser.wait_for_text("[data-testid=booking-confirmation]", "réservée").await;
 
     turn(browser, "no-route").await;
     cancel(&world).await;

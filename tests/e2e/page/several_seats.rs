@@ -8,6 +8,7 @@ use serde_json::json;
 
 use crate::answers::answer_with;
 use crate::browser::{Look, js};
+use crate::tickets::CONFIRMATION;
 use crate::world::World;
 
 const VEHICLE: &str = "v-mtl-qc";
@@ -81,7 +82,7 @@ async fn three_seats_are_booked_by_a_call_each_and_leave_the_url() {
     world.browser.click(RESERVE).await;
     for seat in &seats {
         wait_until_mine(&world, seat).await;
-        world.browser.wait_for_text("[data-testid=notice][class*=ok] .notice-text", label(seat)).await;
+        world.browser.wait_for_text(CONFIRMATION, label(seat)).await;
     }
     assert_eq!(times_held(&world, 2, "user", &seats).await, [1, 1, 1]);
     let keys: Vec<String> = serde_json::from_value(world.browser.run("return [...new Set(keys)]").await).expect("keys");
@@ -115,7 +116,7 @@ async fn of_three_seats_the_one_that_somebody_took_is_named_and_the_others_are_b
     let taken = format!("La place {} vient d’être prise", label(&seats[1]));
     world.browser.wait_for_text("[data-testid=reserve-problem]", &taken).await;
     let booked = format!("Les places {}, {} sont réservées", label(&seats[0]), label(&seats[2]));
-    world.browser.wait_for_text("[data-testid=notice][class*=ok] .notice-text", &booked).await;
+    world.browser.wait_for_text(CONFIRMATION, &booked).await;
     world.browser.run("window.frozenSeats = null").await;
     assert_eq!(times_held(&world, 1, "user", &seats).await, [1, 0, 1]);
     // Two seats may be of no use to three people.
@@ -137,7 +138,7 @@ async fn two_people_who_book_the_same_seats_at_the_same_moment_each_read_who_has
         }
     };
     tokio::join!(world.browser.click(RESERVE), book_as_other);
-    let ended = "return !!document.querySelector('[data-testid=reserve-problem], [data-testid=notice][class*=ok]')";
+    let ended = "return !!document.querySelector('[data-testid=reserve-problem], [data-testid=booking-confirmation]')";
     world.browser.wait_for("an end", ended).await;
     let (own, others) = (times_held(&world, 0, "user", &seats).await, times_held(&world, 2, "user2", &seats).await);
     for ((seat, own), others) in seats.iter().zip(own).zip(others) {
@@ -182,7 +183,7 @@ async fn seats_whose_responses_are_lost_are_booked_once_and_named_in_the_end() {
         wait_until_mine(&world, seat).await;
     }
     let both = format!("{}, {}", label(&seats[0]), label(&seats[1]));
-    world.browser.wait_for_text("[data-testid=notice][class*=ok] .notice-text", &both).await;
+    world.browser.wait_for_text(CONFIRMATION, &both).await;
     assert_eq!(times_held(&world, 1, "user", &seats).await, [1, 1]);
 }
 
@@ -242,7 +243,7 @@ async fn on_a_phone_choosing_booking_and_cancelling_need_no_scrolling() {
         world.browser.run(&format!("document.querySelector('{free} input').click()")).await;
         wait_until_seen(&world, RESERVE).await;
         world.browser.run(&format!("document.querySelector('{RESERVE}').click()")).await;
-        wait_until_seen(&world, "[data-testid=notice] .notice-text").await;
+        wait_until_seen(&world, CONFIRMATION).await;
         wait_until_seen(&world, "[data-testid=to-trips]").await;
         let covered = "const box = document.querySelector('[data-testid=to-trips]').getBoundingClientRect(); \
                        const top = document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2); \

@@ -173,7 +173,7 @@ async fn a_translated_page_names_the_seat_that_is_chosen_now() {
         browser.wait_for_text("[data-testid=reserve]", label.as_str().expect("a label")).await;
     }
     browser.click("[data-testid=reserve]").await;
-    browser.wait_for_element("[data-testid=notice].notice-ok").await;
+    browser.wait_for_element("[data-testid=booking-confirmation]").await;
     browser.wait_for_text("[data-testid=seat][data-mine=true] .seat-state", "la vôtre").await;
     assert_eq!(browser.count("#stopped").await, 0);
 }

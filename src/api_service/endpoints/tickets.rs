@@ -1,0 +1,145 @@
+//! The optional parts of the contract that make a reservation a record: the terms that a booking expects, the departure as
+//! it was booked, and who cancelled a seat.
+
+use serde::{Deserialize, Serialize};
+
+use super::super::request::Access;
+use super::super::{ApiRequest, ApiService, Call, lenient};
+use super::auth::UserRole;
+use super::fleet::{Provider, Vehicle};
+use super::listed::Listed;
+use super::reservations::{Reservation, ReservationStatus, path_of_user};
+use super::wire::WireTime;
+use crate::time::Moment;
+
+/// A reservation with its optional fields. One that cannot be parsed counts as missing.
+#[derive(Clone, Debug, Deserialize, PartialEq)]
+#[serde(from = "TicketBody")]
+pub(crate) struct Ticket {
+    pub reservation: Reservation,
+    pub seat_label: Option<String>,
+    pub cancelled_by: Option<UserRole>,
+    pub called_off: Option<CallOff>,
+    /// The departure as it was when the seat was booked.
+    pub booked: Option<Vehicle>,
+    /// The departure as it is now.
+    pub vehicle: Option<Vehicle>,
+    pub provider: Option<Provider>,
+}
+
+/// Says that a departure does not take place.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+pub(crate) struct CallOff {
+    /// The provider's words for the passengers.
+    pub reason: Option<String>,
+}
+
+/// Repeats the fields of [`Reservation`], because serde reads a flattened struct strictly, and without the path of an error.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct TicketBody {
+    id: String,
+    user_id: String,
+    provider_id: String,
+    vehicle_id: String,
+    seat_id: String,
+    status: ReservationStatus,
+    #[serde(default, deserialize_with = "lenient::or_none")]
+    created_at: Option<Moment>,
+    passenger_name: Option<String>,
+    passenger_phone: Option<String>,
+    #[serde(default, deserialize_with = "lenient::or_none")]
+    seat_label: Option<String>,
+    #[serde(default, deserialize_with = "lenient::or_none")]
+    cancelled_by: Option<UserRole>,
+    #[serde(default, deserialize_with = "lenient::or_none")]
+    called_off: Option<CallOff>,
+    #[serde(default, deserialize_with = "lenient::or_none")]
+    booked: Option<Vehicle>,
+    #[serde(default, deserialize_with = "lenient::or_none")]
+    vehicle: Option<Vehicle>,
+    #[serde(default, deserialize_with = "lenient::or_none")]
+    provider: Option<Provider>,
+}
+
+impl From<TicketBody> for Ticket {
+    fn from(body: TicketBody) -> Self {
+        Self {
+            reservation: Reservation {
+                id: body.id,
+                user_id: body.user_id,
+                provider_id: body.provider_id,
+                vehicle_id: body.vehicle_id,
+                seat_id: body.seat_id,
+                status: body.status,
+                created_at: body.created_at,
+                passenger_name: body.passenger_name,
+                passenger_phone: body.passenger_phone,
+            },
+            seat_label: body.seat_label,
+            cancelled_by: body.cancelled_by,
+            called_off: body.called_off,
+            booked: body.booked,
+            vehicle: body.vehicle,
+            provider: body.provider,
+        }
+    }
+}
+
+/// What a traveller agrees to by booking a seat.
+#[derive(Debug, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Terms<'a> {
+    price: Option<f64>,
+    departure_time: Option<&'a WireTime>,
+    departure: Option<&'a str>,
+    destination: Option<&'a str>,
+    boarding_point: Option<&'a str>,
+}
+
+impl Vehicle {
+    pub(crate) fn terms(&self) -> Terms<'_> {
+        Terms {
+            price: self.price,
+            departure_time: self.departure_time.as_ref(),
+            departure: self.departure.as_deref(),
+            destination: self.destination.as_deref(),
+            boarding_point: self.boarding_point.as_deref(),
+        }
+    }
+}
+
+impl Provider {
+    /// Returns the name of the company, or else that of its contact.
+    pub(crate) fn display_name(&self) -> Option<&str> {
+        self.company_name.as_deref().or(self.name.as_deref()).filter(|name| !name.trim().is_empty())
+    }
+}
+
+impl ApiService {
+    /// Returns the reservations of a user with their optional fields.
+    pub(crate) fn tickets_of(self, user_id: &str) -> Call<Listed<Ticket>> {
+        self.fetch_list(ApiRequest::read(path_of_user(user_id), Access::Authenticated))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::super::super::decode;
+    use super::*;
+
+    #[test]
+    fn a_ticket_is_read_like_a_reservation_and_an_unreadable_extra_does_not_lose_it() {
+        let body = json!({
+            "id": 1, "userId": 9, "providerId": 3, "vehicleId": 12, "seatId": 501, "status": "CONFIRMED",
+            "createdAt": [2026, 5, 1], "passengerName": "Ana", "passengerPhone": 5_550_100, "seatLabel": 7,
+            "vehicle": "Bus 12", "cancelledBy": "ROBOT", "booked": { "id": 12, "providerId": 3, "price": "20.50" }
+        });
+        let ticket: Ticket = decode::from_value(&body).unwrap();
+        assert_eq!(Ok(ticket.reservation), decode::from_value(&body));
+        assert_eq!((ticket.seat_label.as_deref(), ticket.vehicle, ticket.cancelled_by), (Some("7"), None, None));
+        assert_eq!(ticket.booked.and_then(|booked| booked.price), Some(20.5));
+    }
+}

@@ -1,0 +1,115 @@
+//! Texts about what was booked: the outcome of an order, and what has changed on a ticket.
+
+use super::template::{Counted, Template, t};
+use super::texts;
+
+texts! {
+    /// Returns the texts about orders and tickets.
+    pub(crate) fn ticket() -> TicketText {
+        /// Value: the labels of the seats.
+        stopped: Counted<1> =
+            Counted {
+                one: t("Réservation arrêtée\u{a0}: la place {0} n’est pas réservée."),
+                many: t("Réservation arrêtée\u{a0}: les places {0} ne sont pas réservées."),
+            },
+            Counted {
+                one: t("Booking stopped: seat {0} is not booked."),
+                many: t("Booking stopped: seats {0} are not booked."),
+            };
+        stopped_unknown: Counted<1> =
+            Counted {
+                one: t("Réservation arrêtée. La demande pour la place {0} est peut-être déjà partie\u{a0}: nous vérifions dès que possible."),
+                many: t("Réservation arrêtée. Les demandes pour les places {0} sont peut-être déjà parties\u{a0}: nous vérifions dès que possible."),
+            },
+            Counted {
+                one: t("Booking stopped. The request for seat {0} may have been sent already: we will check as soon as we can."),
+                many: t("Booking stopped. The requests for seats {0} may have been sent already: we will check as soon as we can."),
+            };
+        in_transit: Counted<1> =
+            Counted {
+                one: t("Si la demande déjà envoyée arrive en retard, la place {0} figurera dans «\u{a0}Mes voyages\u{a0}»."),
+                many: t("Si les demandes déjà envoyées arrivent en retard, les places {0} figureront dans «\u{a0}Mes voyages\u{a0}»."),
+            },
+            Counted {
+                one: t("If the request that was already sent arrives late, seat {0} will appear under “My trips”."),
+                many: t("If the requests that were already sent arrive late, seats {0} will appear under “My trips”."),
+            };
+        booked_before_stop: Counted<1> =
+            Counted {
+                one: t("La demande était déjà partie à l’arrêt\u{a0}: la place {0} est réservée."),
+                many: t("Les demandes étaient déjà parties à l’arrêt\u{a0}: les places {0} sont réservées."),
+            },
+            Counted {
+                one: t("The request had been sent before the stop: seat {0} is booked."),
+                many: t("The requests had been sent before the stop: seats {0} are booked."),
+            };
+        stopped_by_sign_out =
+            "La déconnexion a arrêté une réservation en cours. Si sa demande était déjà partie, la place figure dans «\u{a0}Mes voyages\u{a0}».",
+            "Signing out stopped a booking in progress. If its request had been sent already, the seat is under “My trips”.";
+        cancelled_since: Counted<1> =
+            Counted {
+                one: t("La place {0} a été réservée, puis annulée."),
+                many: t("Les places {0} ont été réservées, puis annulées."),
+            },
+            Counted { one: t("Seat {0} was booked and then cancelled."), many: t("Seats {0} were booked and then cancelled.") };
+        terms_changed: Counted<1> =
+            Counted {
+                one: t("Ce départ vient de changer\u{a0}: la place {0} n’est pas réservée."),
+                many: t("Ce départ vient de changer\u{a0}: les places {0} ne sont pas réservées."),
+            },
+            Counted {
+                one: t("This departure has just changed: seat {0} is not booked."),
+                many: t("This departure has just changed: seats {0} are not booked."),
+            };
+        /// Value: a list of changes.
+        new_terms: Template<1> =
+            t("Désormais\u{a0}: {0}. Réservez à nouveau si cela vous convient."),
+            t("It is now {0}. Book again if that suits you.");
+        /// Values: the new and the former value.
+        instead_of: Template<2> = t("{0} au lieu de {1}"), t("{0} instead of {1}");
+        /// Separates changes, which may contain commas.
+        and_also = "\u{a0}; ", "; ";
+        not_stated = "non précisé", "not stated";
+
+        /// Value: the labels of the seats.
+        confirmed: Counted<1> =
+            Counted { one: t("La place {0} est réservée"), many: t("Les places {0} sont réservées") },
+            Counted { one: t("Seat {0} is booked"), many: t("Seats {0} are booked") };
+        to_be_confirmed: Counted<1> =
+            Counted {
+                one: t("La place {0} est demandée, pas encore confirmée"),
+                many: t("Les places {0} sont demandées, pas encore confirmées"),
+            },
+            Counted { one: t("Seat {0} is requested, not confirmed yet"), many: t("Seats {0} are requested, not confirmed yet") };
+        see_ticket = "Voir mon billet", "See my ticket";
+
+        /// Values: a day and its year.
+        day_of_year: Template<2> = t("{0} {1}"), t("{0}, {1}");
+        /// Values: a time, and its day if that is not the day of the departure.
+        time_on_day: Template<2> = t("{0} le {1}"), t("{0} on {1}");
+        /// Read aloud before a value that is struck through.
+        formerly = "auparavant", "formerly";
+        boarding = "Départ\u{a0}:", "Leaves from:";
+        arrival = "arrivée", "arrives";
+        unknown_departure = "Départ qui n’est plus proposé", "Departure that is no longer offered";
+        other_changes =
+            "La compagnie a modifié le trajet, le lieu de départ ou l’arrivée.",
+            "The company has changed the route, the boarding point or the arrival.";
+        called_off = "Départ annulé par la compagnie.", "Departure called off by the company.";
+        cancelled_by_company = "Réservation annulée par la compagnie.", "Reservation cancelled by the company.";
+        cancelled_by_site = "Réservation annulée par le service de réservation.", "Reservation cancelled by the booking service.";
+        by_company = "annulée par la compagnie", "cancelled by the company";
+        /// Value: the provider's words.
+        reason: Template<1> = t("Motif\u{a0}: {0}"), t("Reason: {0}");
+        contact = "Contact\u{a0}:", "Contact:";
+        /// Follows a price that may not be the one at the time of the booking.
+        present_fare = "au tarif actuel", "at the present fare";
+        /// Value: date and time.
+        updated: Template<1> = t("Dernière mise à jour\u{a0}: {0}"), t("Last updated: {0}");
+        update_calendar = "Retirer du calendrier", "Remove from calendar";
+
+        other_direction = "Dans l’autre sens", "In the other direction";
+        /// Follows a time of arrival. Value: the number of days after the departure.
+        days_later: Template<1> = t("+{0}\u{a0}j"), t("+{0}\u{a0}d");
+    }
+}
