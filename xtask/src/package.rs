@@ -17,7 +17,7 @@ use crate::workspace::Workspace;
 use crate::{process, release};
 
 /// The environment variable with the site that becomes part of `vcube-web`.
-const SITE_VARIABLE: &str = "VCUBE_SITE";
+pub const SITE_VARIABLE: &str = "VCUBE_SITE";
 /// The nodes of the sample configurations for web servers.
 const SAMPLE_CONFIGURATION: &str = "{ \"nodes\": [\"/node/0\", \"/node/1\", \"/node/2\"] }\n";
 const CHECKSUMS: &str = "SHA256SUMS";
@@ -70,7 +70,7 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
 }
 
 /// Compiles `vcube-web` with this site and returns the path of the program.
-fn build_program(workspace: &Workspace, tools: &Toolbox, site: &Path) -> Result<PathBuf, Failure> {
+pub fn build_program(workspace: &Workspace, tools: &Toolbox, site: &Path) -> Result<PathBuf, Failure> {
     let mut command = tools.command(workspace, "cargo");
     command.args(["build", "--release", "--package", "vcube-web"]).env(SITE_VARIABLE, site);
     process::run("compiling vcube-web", &mut command, "read the messages above, starting with the first error")?;

@@ -2,6 +2,7 @@
 //! event, the page, and other HTTP clients.
 
 mod clients;
+mod gateway;
 mod page;
 mod soak;
 
@@ -45,6 +46,8 @@ enum Kind {
     /// The resource use of the browser and the nodes, measured with ten open tabs during an hour of repeated outages.
     /// Runs only on request.
     Soak,
+    /// The speed and the memory of `vcube-web`, beside nginx and Caddy. Runs only on request.
+    Gateway,
 }
 
 const ADVICE: &str = "see the messages above";
@@ -72,6 +75,9 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     }
     if options.only == Some(Kind::Clients) {
         clients::run(workspace, options.quick)?;
+    }
+    if options.only == Some(Kind::Gateway) {
+        gateway::run(workspace, options.quick)?;
     }
     if options.only == Some(Kind::Soak) {
         soak::run(workspace, options.minutes)?;

@@ -324,6 +324,9 @@ impl Runner<'_> {
     /// Prepares a suite. Returns the tests to run, and the number of those that only `--long` runs.
     fn tests_of(&self, suite: Suite) -> Result<(Vec<Test>, u32), Failure> {
         ensure_server(suite)?;
+        if suite == Suite::Native && self.options.long {
+            tools::ensure_prometheus()?;
+        }
         let site = if suite.is_of_pages() { Some(self.site(suite)?) } else { None };
         let wanted = |name: &String| self.options.filter.as_ref().is_none_or(|filter| name.contains(filter.as_str()));
         let mut tests = Vec::new();

@@ -22,7 +22,7 @@ use cargo_tool::{Accepts, CargoTool, Found};
 pub use debian::obstacle;
 use npm::Packages;
 pub use npm::clients;
-pub use servers::{ensure_proxies, ensure_spring};
+pub use servers::{ensure_load_tools, ensure_prometheus, ensure_proxies, ensure_spring};
 
 use crate::failure::Failure;
 use crate::jobs::{self, Job};
@@ -72,10 +72,8 @@ impl Toolbox {
     pub fn with_packages_of_a_release(mut self, workspace: &Workspace) -> Result<Self, Failure> {
         match npm::for_release(workspace)? {
             Some(packages) => self.take(&packages),
-            None if self.has("wasm-opt") => println!("Without Node and npm on PATH the site has no service worker."),
-            None => println!(
-                "Without Node and npm on PATH the site has no service worker, and without wasm-opt its code is larger."
-            ),
+            None if self.has("wasm-opt") => {}
+            None => println!("Without Node and npm on PATH there is no wasm-opt, and the code of the site is larger."),
         }
         Ok(self)
     }
@@ -156,7 +154,7 @@ impl Toolbox {
         other_browsers::ensure_webkit()
     }
 
-    /// Adds the packages from npm for tests of the page: `wasm-opt`, the modules of the service worker, and axe-core,
+    /// Adds the packages from npm for tests of the page: `wasm-opt`, and axe-core,
     /// which checks the accessibility.
     ///
     /// # Errors

@@ -1,5 +1,5 @@
 //! What some page tests run besides the reference cluster: a backend with Spring MVC, and the web servers for which `docs`
-//! contains samples.
+//! contains samples. Also what tests and measures `vcube-web`.
 
 use std::path::Path;
 
@@ -25,6 +25,40 @@ const PROXY_PACKAGES: DebianPackages = DebianPackages {
     megabytes: 15,
     elsewhere: "nginx, caddy and openssl on PATH",
 };
+
+const PROMETHEUS: [&str; 3] = ["prometheus", "promtool", "prometheus-alertmanager"];
+
+const PROMETHEUS_PACKAGES: DebianPackages = DebianPackages {
+    what: "Prometheus and Alertmanager",
+    names: &["prometheus", "prometheus-alertmanager"],
+    megabytes: 50,
+    elsewhere: "prometheus, promtool and prometheus-alertmanager on PATH",
+};
+
+const LOAD_TOOLS: [&str; 3] = ["wrk", "h2load", "taskset"];
+
+const LOAD_PACKAGES: DebianPackages = DebianPackages {
+    what: "wrk and h2load",
+    names: &["wrk", "nghttp2-client", "util-linux"],
+    megabytes: 2,
+    elsewhere: "Linux with wrk, h2load and taskset on PATH",
+};
+
+/// Finds Prometheus and Alertmanager, or installs them.
+///
+/// # Errors
+/// Returns an error when they are missing and this is not Debian or not root.
+pub fn ensure_prometheus() -> Result<(), Failure> {
+    PROMETHEUS_PACKAGES.ensure(|| PROMETHEUS.iter().all(|name| on_path(name).is_some()))
+}
+
+/// Finds the programs that put load on a web server, or installs them.
+///
+/// # Errors
+/// Returns an error when they are missing and this is not Debian or not root.
+pub fn ensure_load_tools() -> Result<(), Failure> {
+    LOAD_PACKAGES.ensure(|| LOAD_TOOLS.iter().all(|name| on_path(name).is_some()))
+}
 
 /// Finds Java and the libraries of the backend in `tests/spring`, or installs them.
 ///
