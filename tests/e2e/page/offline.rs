@@ -1,6 +1,8 @@
 //! Tests the release build, which the browser stores: the host of the page fails, hangs, sends invalid responses or
 //! serves a new build. `cargo xtask test --only release` builds it.
 
+mod upgrade;
+
 use std::fs::{self, File};
 use std::path::Path;
 use std::time::{Duration, Instant, SystemTime};
@@ -54,30 +56,34 @@ impl Host {
 
     /// Like [`Host::deploy`], but appends `more` to the service worker.
     fn deploy_with(&self, number: u32, more: &str) {
-        let site = self.folder.path();
-        let names = fs::read_dir(site).expect("the site").flatten().map(|entry| entry.file_name());
-        let old = names.filter_map(|name| name.into_string().ok()).find(|name| name.starts_with("app-"));
-        let (old, new) = (old.expect("the folder of the application"), format!("app-{number:016x}"));
-        fs::rename(site.join(&old), site.join(&new)).expect("the folder is renamed");
-        let index = site.join("index.html");
-        let html = fs::read_to_string(&index).expect("the page").replace(&old, &new);
-        let policy = page::tags(&html, "meta").find(|tag| tag.text(&html).contains("Content-Security-Policy"));
-        let html = html.replace(policy.expect("a policy").text(&html), "");
-        let root = page::tags(&html, "html").next().expect("a page");
-        let html = html.replace(root.text(&html), &format!("<html lang=\"fr\" data-build=\"{number}\">"));
-        fs::write(&index, csp::insert(&html).expect("a policy")).expect("the page is written");
-        let script = fs::read_to_string(site.join(service_worker::SCRIPT)).expect("the worker");
-        let code = script.split_once('\n').expect("the list of files is its first line").1;
-        service_worker::write(site, &format!("{code}{more}")).expect("the worker is written");
-        // The browser asks whether the worker has been modified since the last check. The answer is precise to a second,
-        // in which several of these builds may be deployed.
-        let worker = File::options().write(true).open(site.join(service_worker::SCRIPT)).expect("the worker");
-        let modified = SystemTime::now() + Duration::from_secs(number.into());
-        worker.set_modified(modified).expect("the time of modification is set");
+        make_another_build(self.folder.path(), number, more);
     }
 }
 
-fn copy_all(from: &Path, to: &Path) {
+/// Turns the build in `site` into another one: see [`Host::deploy_with`].
+pub fn make_another_build(site: &Path, number: u32, more: &str) {
+    let names = fs::read_dir(site).expect("the site").flatten().map(|entry| entry.file_name());
+    let old = names.filter_map(|name| name.into_string().ok()).find(|name| name.starts_with("app-"));
+    let (old, new) = (old.expect("the folder of the application"), format!("app-{number:016x}"));
+    fs::rename(site.join(&old), site.join(&new)).expect("the folder is renamed");
+    let index = site.join("index.html");
+    let html = fs::read_to_string(&index).expect("the page").replace(&old, &new);
+    let policy = page::tags(&html, "meta").find(|tag| tag.text(&html).contains("Content-Security-Policy"));
+    let html = html.replace(policy.expect("a policy").text(&html), "");
+    let root = page::tags(&html, "html").next().expect("a page");
+    let html = html.replace(root.text(&html), &format!("<html lang=\"fr\" data-build=\"{number}\">"));
+    fs::write(&index, csp::insert(&html).expect("a policy")).expect("the page is written");
+    let script = fs::read_to_string(site.join(service_worker::SCRIPT)).expect("the worker");
+    let code = script.split_once('\n').expect("the list of files is its first line").1;
+    service_worker::write(site, &format!("{code}{more}")).expect("the worker is written");
+    // The browser asks whether the worker has been modified since the last check. The answer is precise to a second,
+    // in which several of these builds may be deployed.
+    let worker = File::options().write(true).open(site.join(service_worker::SCRIPT)).expect("the worker");
+    let modified = SystemTime::now() + Duration::from_secs(number.into());
+    worker.set_modified(modified).expect("the time of modification is set");
+}
+
+pub fn copy_all(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("a folder");
     for entry in fs::read_dir(from).expect("a folder").flatten() {
         let (path, copy) = (entry.path(), to.join(entry.file_name()));
