@@ -51,7 +51,7 @@ impl Failover {
     fn earliest_due(&self, now: Timestamp) -> Option<Timestamp> {
         let attempts = self.attempts.values().map(|attempt| attempt.due());
         let calls = self.calls.values().filter_map(|call| call.due());
-        let leases = self.nodes.iter().filter_map(|node| node.probes.in_flight.map(|probe| probe.lease.until));
+        let leases = self.nodes.iter().filter_map(|node| node.probes.in_flight.map(|probe| probe.due()));
         let probes = (0..self.nodes.len()).filter_map(|index| self.probe_due_at(index));
         let holds = self.nodes.iter().flat_map(|node| node.holds()).filter(|at| *at > now);
         let origins = self.origins.ids().filter_map(|origin| self.origin_due(origin, now));

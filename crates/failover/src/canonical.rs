@@ -30,6 +30,8 @@ impl Failover {
             attempt_ids: _,
             budgets,
             origins,
+            line,
+            has_trials,
             probes,
             page,
             outage,
@@ -46,6 +48,6 @@ impl Failover {
         } = self;
         (nodes, view, home, choices, calls, attempts).hash(state);
         (budgets, origins, probes, page, outage, recheck).hash(state);
-        (local_fault, slowness, membership).hash(state);
+        (line, has_trials, local_fault, slowness, membership).hash(state);
     }
 }

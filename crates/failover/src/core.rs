@@ -11,6 +11,7 @@ use super::home::Home;
 use super::identity::Membership;
 use super::ids::{AttemptId, AttemptIds, CallId, NodeId};
 use super::journal::{Journal, JournalEvent};
+use super::line::Line;
 use super::list::NodeList;
 use super::local_fault::LocalFault;
 use super::node::{FailureReason, Node, NodeState};
@@ -45,6 +46,9 @@ pub struct Failover {
     pub(crate) attempt_ids: AttemptIds,
     pub(crate) budgets: Budgets,
     pub(crate) origins: Origins,
+    pub(crate) line: Line,
+    /// Whether the driver sends trial reads.
+    pub(crate) has_trials: bool,
 
     pub(crate) probes: ProbesInFlight,
     pub(crate) page: Page,
@@ -77,6 +81,8 @@ impl Failover {
             attempts: BTreeMap::new(),
             attempt_ids: AttemptIds::default(),
             origins: Origins::default(),
+            line: Line::default(),
+            has_trials: false,
             probes: ProbesInFlight::default(),
             page: Page::default(),
             outage: Outage::default(),
@@ -101,7 +107,7 @@ impl Failover {
         self.notice_late_wakeup(now);
         match event {
             Event::Submit { call, spec } => self.submit(call, spec, now),
-            Event::Cancel { call } => self.cancel(call),
+            Event::Cancel { call } => self.cancel(call, now),
             Event::AttemptEnded { attempt, reply } => self.attempt_ended(attempt, &reply, now),
             Event::ProbeEnded { probe, reply, report } => self.probe_ended(probe, &reply, report, now),
             Event::HeadersCame { attempt } => self.headers_came(attempt, now),
@@ -198,7 +204,7 @@ impl Failover {
             match timer {
                 Timer::Attempt(attempt) => self.attempt_is_due(attempt, now),
                 Timer::Call(call) => self.call_is_due(call, now),
-                Timer::Lease(node) => self.lease_is_over(node, now),
+                Timer::Lease(node) => self.check_is_due(node, now),
                 Timer::Probe(node) => self.probe_is_due(node, now),
                 Timer::Hold(_) => self.refresh_view(now),
                 Timer::Origin(origin) => self.origin_stalled_now(origin, now),
@@ -217,7 +223,7 @@ impl Failover {
             Timer::Attempt(id) => self.attempts.get(&id).is_some_and(|attempt| attempt.due() == at),
             Timer::Call(id) => self.calls.get(&id).is_some_and(|call| call.due() == Some(at)),
             Timer::Lease(id) => {
-                node(id).is_some_and(|(_, node)| node.probes.in_flight.is_some_and(|probe| probe.lease.until == at))
+                node(id).is_some_and(|(_, node)| node.probes.in_flight.is_some_and(|probe| probe.due() == at))
             }
             Timer::Probe(id) => node(id).is_some_and(|(index, _)| self.probe_due_at(index) == Some(at)),
             Timer::Hold(id) => node(id).is_some_and(|(_, node)| node.holds().any(|hold| hold == at)),
@@ -266,7 +272,7 @@ impl Failover {
     ) {
         let Some(node) = self.nodes.get_mut(index) else { return };
         let (from, before) = (node.state(), node.routing());
-        change(node, &mut Context { now, policy: &self.policy, random: &mut self.random });
+        change(node, &mut Context { now, policy: &self.policy, random: &mut self.random, has_trials: self.has_trials });
         node.changed(self.revision.advance());
         let (id, to, after) = (node.id, node.state(), node.routing());
         if after != before {

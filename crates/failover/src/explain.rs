@@ -6,9 +6,8 @@ use std::sync::Arc;
 
 use super::Failover;
 use super::call::{CallSpec, Target};
-use super::calls::Call;
 use super::ids::CallId;
-use super::node::NodeState;
+use super::node::{Node, NodeState};
 use super::selection::Fitness;
 use super::time::Timestamp;
 
@@ -39,7 +38,7 @@ pub enum CandidateStatus {
     Flapping,
     /// Too many of its requests fail.
     LowSuccessRate,
-    /// It has no quorum, and the request is a write.
+    /// It has no quorum.
     NoQuorum,
     /// It asked for no requests for a while.
     Held,
@@ -80,7 +79,7 @@ impl Failover {
     /// Returns, in order of preference, where a request for `target` would go now and why not to the other nodes.
     pub fn explain(&self, target: Target, now: Timestamp) -> Vec<Candidate> {
         let spec = CallSpec { target, read: target == Target::AnyNode, ..CallSpec::READ };
-        let call = Call::new(CallId(u64::MAX), spec, now, &self.policy);
+        let call = self.new_call(CallId(u64::MAX), spec, now);
         let taken = self.choose(&call, now);
         let required = self.requirement(now);
         let mut listed = BTreeSet::new();
@@ -94,7 +93,7 @@ impl Failover {
             } else if required.is_some() {
                 CandidateStatus::NotRequired
             } else {
-                refusal(self.fitness(index, &call, now), node.state())
+                refusal(self.fitness(index, &call, now), node)
             };
             Candidate { index, url: Arc::clone(&node.url), status }
         };
@@ -103,19 +102,21 @@ impl Failover {
 }
 
 /// Returns why a request would not go to a node.
-fn refusal(fitness: Fitness, state: NodeState) -> CandidateStatus {
-    match (fitness, state) {
+fn refusal(fitness: Fitness, node: &Node) -> CandidateStatus {
+    match (fitness, node.state()) {
         (Fitness::Good | Fitness::LeftWriteOpen, _) => CandidateStatus::Spare,
         (Fitness::Slow, _) => CandidateStatus::Slow,
         (Fitness::LeftAsSlow, _) => CandidateStatus::LeftAsSlow,
         (Fitness::Stale, _) => CandidateStatus::Stale,
         (Fitness::Watched, NodeState::Recovering) => CandidateStatus::Recovering,
         (Fitness::Watched, _) => CandidateStatus::Flapping,
-        (Fitness::LowSuccessRate, _) => CandidateStatus::LowSuccessRate,
+        (Fitness::Flawed, _) if node.tally.is_low() => CandidateStatus::LowSuccessRate,
         (Fitness::NoQuorum, _) => CandidateStatus::NoQuorum,
         (Fitness::Held, _) => CandidateStatus::Held,
-        (Fitness::AnsweredOnce, _) => CandidateStatus::Probing,
-        (Fitness::Suspect, _) => CandidateStatus::Suspect,
+        (Fitness::Flawed, _) | (Fitness::AnsweredOnce | Fitness::Suspect, NodeState::Suspect) => {
+            CandidateStatus::Suspect
+        }
+        (Fitness::AnsweredOnce | Fitness::Suspect, _) => CandidateStatus::Probing,
         (Fitness::Foreign, _) => CandidateStatus::Foreign,
         (Fitness::Failed, NodeState::Probing) => CandidateStatus::Probing,
         (Fitness::Failed, _) => CandidateStatus::Failed,

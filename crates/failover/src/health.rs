@@ -18,6 +18,8 @@ pub(crate) struct Context<'a> {
     pub now: Timestamp,
     pub policy: &'a Policy,
     pub random: &'a mut Random,
+    /// Whether the driver sends trial reads.
+    pub has_trials: bool,
 }
 
 /// A state together with the data that exists only in that state.
@@ -62,6 +64,8 @@ pub(crate) struct Health {
     contradictions: u32,
     /// Another node has answered the request that led to the present suspicion.
     is_confirmed: bool,
+    /// The suspected node has answered a health check, and has yet to serve a call.
+    awaits_proof: bool,
 }
 
 impl Health {
@@ -78,6 +82,7 @@ impl Health {
             errors_in_a_row: 0,
             contradictions: 0,
             is_confirmed: false,
+            awaits_proof: false,
         }
     }
 
@@ -94,7 +99,7 @@ impl Health {
 
     /// Returns whether the node has answered once since it failed: in an outage, the most likely node to recover.
     pub fn answered_once(&self) -> bool {
-        matches!(self.phase, Phase::Probing { successes } if successes > 0)
+        self.awaits_proof || matches!(self.phase, Phase::Probing { successes } if successes > 0)
     }
 
     /// Returns whether an attempt or check of the current epoch that began at `started` belongs to an older
@@ -105,7 +110,7 @@ impl Health {
 
     /// Handles the success of a request or health check of the current epoch that began at `began`.
     pub fn succeeded(&mut self, began: Timestamp, cx: &mut Context<'_>) -> NextProbe {
-        let Context { now, policy, random } = cx;
+        let Context { now, policy, random, .. } = cx;
         let now = *now;
         if matches!(self.phase, Phase::Suspect { .. }) {
             self.generation_began = Some(began);
@@ -146,6 +151,32 @@ impl Health {
         next
     }
 
+    /// Handles a successful health check of a node that returns only by serving a call. The next check repeats a trial that
+    /// decides nothing.
+    pub fn await_proof(&mut self, cx: &mut Context<'_>) -> NextProbe {
+        if self.state().is_down() {
+            self.enter(Phase::Probing { successes: 1 }, cx.now);
+        } else {
+            self.awaits_proof = true;
+        }
+        NextProbe::At(cx.now + cx.random.between(cx.policy.recheck_pause / 2, cx.policy.recheck_pause))
+    }
+
+    /// Handles a served trial of a node whose health checks fail. They cannot observe its recovery, so there is none.
+    pub fn serves_nevertheless(&mut self, now: Timestamp) -> NextProbe {
+        (self.tries, self.reason) = (0, None);
+        self.enter(Phase::Healthy, now);
+        NextProbe::Unchanged
+    }
+
+    /// Returns when the observation of a recovering node ends.
+    pub fn stable_at(&self) -> Option<Timestamp> {
+        match self.phase {
+            Phase::Recovering { stable_at } => Some(stable_at),
+            _ => None,
+        }
+    }
+
     /// Discards the evidence of earlier requests, because a request was answered or a new episode begins.
     pub fn clear_evidence(&mut self) {
         self.errors_in_a_row = 0;
@@ -155,7 +186,8 @@ impl Health {
     /// Handles an error response. One may be the fault of a single handler; several in a row count against the node.
     pub fn error_answered(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
         self.errors_in_a_row += 1;
-        if self.errors_in_a_row < cx.policy.errors_until_suspect {
+        let is_on_trial = cx.has_trials && self.answered_once();
+        if self.errors_in_a_row < cx.policy.errors_until_suspect && !is_on_trial {
             return NextProbe::Unchanged;
         }
         self.request_failed(reason, cx)
@@ -167,6 +199,7 @@ impl Health {
         match self.phase {
             Phase::Unknown | Phase::Healthy => self.suspect(None, reason, cx),
             Phase::Recovering { .. } | Phase::Probing { .. } => self.fail(reason, cx),
+            Phase::Suspect { .. } if self.awaits_proof => self.fail(reason, cx),
             Phase::Suspect { .. } | Phase::Failed => NextProbe::Unchanged,
         }
     }
@@ -228,7 +261,7 @@ impl Health {
 
     /// Marks the node as failed and begins a new epoch.
     pub fn fail(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
-        let Context { now, policy, random } = cx;
+        let Context { now, policy, random, .. } = cx;
         let now = *now;
         self.relapses = match (self.phase, self.recovered_at) {
             (Phase::Probing { .. } | Phase::Failed, _) => self.relapses,
@@ -289,6 +322,7 @@ impl Health {
     fn enter(&mut self, phase: Phase, now: Timestamp) {
         let before = self.state();
         self.phase = phase;
+        self.awaits_proof = false;
         if self.state() != before && !(before.is_down() && self.state().is_down()) {
             self.since = now;
         }

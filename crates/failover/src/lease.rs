@@ -15,6 +15,11 @@ impl Lease {
         Self { until, extensions: 0 }
     }
 
+    /// Renews the lease until a time up to which the line explains the wait.
+    pub fn renew(&mut self, until: Timestamp) {
+        self.until = until;
+    }
+
     /// Extends the lease to `until`, because the page was busy, at most `most` times. Returns the new end if it changed.
     pub fn extend(&mut self, until: Timestamp, most: u32) -> Option<Timestamp> {
         if self.until >= until || self.extensions >= most {

@@ -47,9 +47,9 @@
 //! |---|---|---|---|---|
 //! | network error, truncated body, 502, 504, other 5xx | failure | next node | next node, same key | outcome unknown |
 //! | 502 or 504 to a write | is checked | next node, then waits for an election | likewise, same key | outcome unknown |
-//! | attempt timed out | failure, unless others were answered | next node | next node, same key | outcome unknown |
+//! | attempt silent for its whole timeout | failure, unless others were answered | next node | next node, same key | outcome unknown |
 //! | not the leader | none | next node | the leader | the leader |
-//! | 500, or a body that does not parse | suspect after three in a row | one retry | one retry (500) | report |
+//! | 500, or a body that does not parse | suspect after three in a row | one retry, or two among five nodes | one retry (500) | report |
 //! | 503 | held; checked unless it says so itself | next node | next node | next node only if the node itself says so |
 //! | 429 | held | next node | next node | report |
 //! | 425 | stale | next node; finally the freshest node | – | – |
@@ -63,7 +63,16 @@
 //! a token of the retry budget; a call without a token waits. A read that waits longer than usual is
 //! *hedged*: it is also sent to a second node. A call whose node becomes suspect is *rescued*, that is, sent
 //! to another node, at most once. As long as one node is usable, suspect and failed nodes receive only health
-//! checks.
+//! checks and trial reads.
+//!
+//! # The line, and what a node serves
+//!
+//! A wait counts against a node only as far as the line does not explain it (`line`), and a response that is arriving is
+//! neither given up nor copied unless the line has room (`calls::transfer`). The driver reports the parts of a body with
+//! [`Failover::body_arrived`].
+//!
+//! Where calls have failed, the step back from Suspect or Probing needs a served call: a successful check only makes a
+//! *trial read* due (`calls::trial`). The driver takes part with [`Failover::offer_trials`].
 //!
 //! # States of the cluster
 //!
@@ -106,7 +115,7 @@
 //! | time, randomness, constants | [`time`], `timers`, [`random`], [`policy`] |
 //! | **a node**: everything known about one node | [`node`] |
 //! | … its state, with every transition of the diagram above | `state`, `health` |
-//! | … its check schedule, its own reports, its measurements | `probe_schedule`, `lease`, [`report`], [`stats`], [`latency`], `load`, `traffic`, `flapping`, `speed`, `tally` |
+//! | … its check schedule, its own reports, its measurements | `probe_schedule`, `lease`, [`report`], [`stats`], [`latency`], `load`, `traffic`, `flapping`, `speed`, `tally`, `service`, `echo` |
 //! | **the nodes**: the list, their addresses | `list`, [`node_url`] |
 //! | … how suitable each is and why, and which is in use | `selection`, [`explain`], `home` |
 //! | … which cluster they belong to, and which addresses are one node | `identity` |
@@ -114,6 +123,7 @@
 //! | **a call**: its specification, its attempts, its result | [`call`], [`trace`] |
 //! | … from submission to completion | `calls` |
 //! | … what an answer means (the table above) | [`outcome`] |
+//! | **the line** that all requests share | `line` |
 //! | **health checks** | `probing` |
 //! | … failures that event streams reveal before a check does | `presence` |
 //! | … total outage, local network faults | `outage`, `local_fault` |
@@ -132,6 +142,7 @@ mod canonical;
 pub mod controls;
 mod core;
 mod deprecated;
+mod echo;
 pub mod event;
 pub mod explain;
 mod flapping;
@@ -142,6 +153,7 @@ pub mod ids;
 pub mod journal;
 pub mod latency;
 mod lease;
+mod line;
 mod list;
 mod load;
 mod local_fault;
@@ -158,6 +170,7 @@ pub mod random;
 pub mod read_index;
 pub mod report;
 mod selection;
+mod service;
 mod slowness;
 pub mod snapshot;
 mod speed;

@@ -1,7 +1,8 @@
 //! Detection of faults in the user's own network: when several nodes fail at once and none answers, the nodes may not
 //! be the cause.
 //!
-//! Two nodes that fail within a second, with no answer in between, raise a suspicion. Every node is then probed, and
+//! Two nodes that fail within a second, with no answer in between, raise a suspicion, and so does a silence of all.
+//! Every node is then probed, and
 //! the page's own origin is fetched as a control. If the control fails too and no node answers, no node is blamed:
 //! all of them become unknown again, the control is repeated at growing intervals, and any answer from anywhere ends
 //! the local fault. `navigator.onLine` is only a hint: it can raise the suspicion earlier, but it never decides.
@@ -22,6 +23,7 @@ use super::timers::Timer;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct Control {
     id: AttemptId,
+    quiet_since: Timestamp,
     lease: Lease,
 }
 
@@ -95,14 +97,23 @@ impl Failover {
         let another = earlier.is_some_and(|(other, at)| {
             !self.is_one_node(other, node) && now.since(at) <= self.policy.local_fault_window
         });
-        let tested = self.local_fault.control_worked.is_some_and(|at| now.since(at) < self.policy.control_pause);
-        if !self.local_fault.is_suspected() && (another || !self.page.online) && !tested {
-            self.local_fault.stage = Stage::Suspected { since: now, unreachable: false };
-            self.start_control(now);
+        if (another || !self.page.online) && self.suspect_network(now, now) {
             let nodes = self.nodes.len().min(self.policy.eager_nodes);
             (0..nodes).for_each(|index| self.ask_for_probe(index, now));
         }
         self.local_fault.since().is_none()
+    }
+
+    /// Tests the local network, from which nothing has come since `since`, unless that was done a moment ago. Returns
+    /// whether it does.
+    pub(crate) fn suspect_network(&mut self, since: Timestamp, now: Timestamp) -> bool {
+        let tested = self.local_fault.control_worked.is_some_and(|at| now.since(at) < self.policy.control_pause);
+        if self.local_fault.is_suspected() || tested {
+            return false;
+        }
+        self.local_fault.stage = Stage::Suspected { since, unreachable: false };
+        self.start_control(since, now);
+        true
     }
 
     /// Records that a node answered, which proves that the local network works.
@@ -115,14 +126,15 @@ impl Failover {
         }
     }
 
-    /// Fetches a small resource from the page's own origin, unless such a fetch is in flight.
-    pub(crate) fn start_control(&mut self, now: Timestamp) {
+    /// Fetches a small resource from the page's own origin, unless such a fetch is in flight. A slow line excuses
+    /// a wait from `quiet_since` on.
+    pub(crate) fn start_control(&mut self, quiet_since: Timestamp, now: Timestamp) {
         if self.local_fault.control.is_some() {
             return;
         }
         let id = self.attempt_ids.issue();
         let lease = Lease::new(now + self.policy.control_timeout);
-        self.local_fault.control = Some(Control { id, lease });
+        self.local_fault.control = Some(Control { id, quiet_since, lease });
         self.timers.set(lease.until, Timer::Control);
         self.actions.push_back(Action::StartControl { control: id });
     }
@@ -152,7 +164,8 @@ impl Failover {
     /// ended. Of many silent nodes, there is always one that is being checked.
     pub(crate) fn settle_local_fault(&mut self, now: Timestamp) {
         let Stage::Suspected { since, unreachable: true } = self.local_fault.stage else { return };
-        let all_ended = since + self.policy.probe_timeout + self.policy.confirm_within;
+        let all_ended =
+            since + self.policy.probe_timeout.max(self.allowance(self.round_trip(now))) + self.policy.confirm_within;
         if self.probes.any_in_flight() && now < all_ended {
             return;
         }
@@ -197,9 +210,16 @@ impl Failover {
 
     /// Handles the timeout of a control fetch, or starts one that is due.
     pub(crate) fn control_is_due(&mut self, now: Timestamp) {
-        if let Some(control) = self.local_fault.control.filter(|control| control.lease.until <= now) {
-            self.actions.push_back(Action::AbortControl { control: control.id });
-            self.control_ended(control.id, false, now);
+        let allowance = self.allowance(self.round_trip(now));
+        if let Some(control) = self.local_fault.control.as_mut().filter(|control| control.lease.until <= now) {
+            let (id, excused_until) = (control.id, control.quiet_since + allowance);
+            if excused_until > now {
+                control.lease.renew(excused_until);
+                self.timers.set(excused_until, Timer::Control);
+            } else {
+                self.actions.push_back(Action::AbortControl { control: id });
+                self.control_ended(id, false, now);
+            }
         }
         if let Stage::Confirmed { since, next_try, tries } = self.local_fault.stage
             && next_try <= now
@@ -208,7 +228,7 @@ impl Failover {
             self.local_fault.stage = Stage::Confirmed { since, next_try: now + pause, tries: tries + 1 };
             self.timers.set(now + pause, Timer::Control);
             if self.page.visible {
-                self.start_control(now);
+                self.start_control(now, now);
             }
         }
     }

@@ -7,14 +7,16 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
 
+use super::echo::Echo;
 use super::flapping::Flapping;
 use super::health::{Context, Health};
 use super::identity::Identity;
-use super::ids::{AttemptId, NodeId, OriginId};
+use super::ids::{NodeId, OriginId};
 use super::outcome::Outcome;
 use super::policy::{LINES_AN_EPISODE, Policy};
-use super::probe_schedule::{NextProbe, ProbeSchedule};
+use super::probe_schedule::{NextProbe, Probe, ProbeSchedule};
 use super::report::{HealthReport, Reported};
+use super::service::{Question, Service};
 use super::speed::RelativeSpeed;
 use super::stats::{Check, Stats};
 use super::tally::Tally;
@@ -35,6 +37,8 @@ pub(crate) struct EndedCheck<'a> {
     pub took: Duration,
     /// Whether the node may be blamed for a failure. It may not while the user's own network is down.
     pub may_blame: bool,
+    /// Whether a failure is followed by a trial read: something answered the check, or calls need the node.
+    pub is_worth_a_trial: bool,
 }
 
 #[derive(Debug)]
@@ -46,7 +50,9 @@ pub(crate) struct Node {
     /// The node's position in this client's own random order.
     pub rank: u64,
     pub health: Health,
+    pub service: Service,
     pub probes: ProbeSchedule,
+    pub echo: Echo,
     pub reported: Reported,
     pub stats: Stats,
     pub traffic: Traffic,
@@ -74,6 +80,8 @@ pub(crate) struct Routing {
     return_after: Option<Timestamp>,
     slow: bool,
     low: bool,
+    checks_fail: bool,
+    trial_is_due: bool,
     routing_changes: u32,
     foreign: bool,
     same_as: Option<NodeId>,
@@ -87,7 +95,9 @@ impl Hash for Node {
             origin,
             rank: _,
             health,
+            service,
             probes,
+            echo,
             reported,
             stats,
             traffic,
@@ -100,7 +110,7 @@ impl Hash for Node {
             changed_at: _,
             journal_lines: _,
         } = self;
-        (id, origin, health, probes, reported, stats).hash(state);
+        (id, origin, health, service, probes, echo, reported, stats).hash(state);
         (traffic, flapping, speed, tally, identity, held_until, held_since).hash(state);
     }
 }
@@ -113,7 +123,9 @@ impl Node {
             origin,
             rank,
             health: Health::new(now),
+            service: Service::default(),
             probes: ProbeSchedule::default(),
+            echo: Echo::default(),
             reported: Reported::default(),
             stats: Stats::default(),
             traffic: Traffic::default(),
@@ -132,15 +144,20 @@ impl Node {
         self.health.state()
     }
 
-    /// Returns the state to display: a node with a low success rate is shown as suspect, whatever its health checks
-    /// say.
+    /// Returns the state to display: a usable node with a flaw is shown as suspect.
     pub fn shown_state(&self) -> NodeState {
-        if self.usable() && self.tally.is_low() { NodeState::Suspect } else { self.state() }
+        if self.flaw().is_some() { NodeState::Suspect } else { self.state() }
     }
 
     /// Returns the reason to display for a node that is not healthy.
     pub fn shown_reason(&self) -> Option<FailureReason> {
-        if self.usable() && self.tally.is_low() { Some(FailureReason::LowSuccessRate) } else { self.health.reason }
+        self.flaw().or(self.health.reason)
+    }
+
+    /// Returns why a usable node is avoided: too many of its requests fail, or its health checks do.
+    pub fn flaw(&self) -> Option<FailureReason> {
+        let low = self.tally.is_low().then_some(FailureReason::LowSuccessRate);
+        low.or(self.service.failing_checks()).filter(|_| self.usable())
     }
 
     /// Returns whether the node may receive new requests.
@@ -169,9 +186,9 @@ impl Node {
     }
 
     /// Returns whether an attempt has been waiting for longer than the hedging delay, with no success of the node
-    /// since it began.
-    pub fn slow(&self, now: Timestamp, policy: &Policy) -> bool {
-        self.traffic.is_slow(now, &self.stats, policy)
+    /// since it began. `allowance` returns the wait that the line explains.
+    pub fn slow(&self, now: Timestamp, policy: &Policy, allowance: impl FnOnce() -> Duration) -> bool {
+        self.traffic.wait_beyond_usual(now, &self.stats, policy).is_some_and(|wait| wait > allowance())
     }
 
     /// Returns whether a call may move to this node without a token. A successful health check is sufficient only
@@ -193,15 +210,22 @@ impl Node {
             return_after: self.flapping.return_after,
             slow: self.speed.slower().is_some(),
             low: self.tally.is_low(),
+            checks_fail: self.service.failing_checks().is_some(),
+            trial_is_due: self.service.trial_is_due(),
             routing_changes: self.reported.routing_changes,
             foreign: self.identity.is_foreign(),
             same_as: self.identity.same_as(),
         }
     }
 
-    /// Handles the end of a request of the current epoch that began at `began`.
-    pub fn request_ended(&mut self, began: Timestamp, outcome: &Outcome, cx: &mut Context<'_>) {
+    /// Handles the end of a request of the current epoch that began at `began`. `is_served` means that the answer is no
+    /// refusal, which a proxy or a filter can give for a node that serves nothing.
+    pub fn request_ended(&mut self, began: Timestamp, outcome: &Outcome, is_served: bool, cx: &mut Context<'_>) {
+        if is_served {
+            self.service.clear_doubt();
+        }
         match outcome {
+            Outcome::Delivered | Outcome::KeyInProgress { .. } if self.needs_proof(cx) => self.traffic.answered(cx.now),
             Outcome::Delivered | Outcome::KeyInProgress { .. } => {
                 self.traffic.latest_ended(true);
                 self.reported.is_current();
@@ -226,15 +250,92 @@ impl Node {
             Outcome::Redirected { status } => {
                 self.request_counts_against_it(cx);
                 self.transition(|health| health.error_answered(FailureReason::Status(*status), cx));
+                self.doubt_service();
             }
             Outcome::Error { reason } => {
                 self.request_counts_against_it(cx);
                 self.transition(|health| health.error_answered(*reason, cx));
+                self.doubt_service();
             }
             Outcome::Failure { reason } => {
                 self.request_counts_against_it(cx);
                 self.transition(|health| health.request_failed(*reason, cx));
+                // The request itself may cause a network error: see `failed_alone`.
+                if *reason != FailureReason::Network {
+                    self.doubt_service();
+                }
             }
+        }
+    }
+
+    /// Handles a request that was cancelled, which says nothing about the node.
+    pub fn request_cancelled(&mut self, is_trial: bool, now: Timestamp) {
+        self.traffic.returned();
+        if self.traffic.pending == 0 && !self.probes.is_expected() {
+            self.echo.cancelled(now);
+        }
+        if is_trial {
+            self.service.trial_ended();
+        }
+    }
+
+    /// Records that another node has answered a call that had failed here for this reason.
+    pub fn failed_alone(&mut self, reason: FailureReason, cx: &Context<'_>) {
+        match reason {
+            // These say that the node is behind, or that this client asks too much.
+            FailureReason::Status(425 | 429) => return,
+            FailureReason::Network => {
+                self.health.confirm_suspicion();
+                self.doubt_service();
+            }
+            _ => {}
+        }
+        self.ask_again_after_error(cx);
+    }
+
+    /// Handles the start of a trial read.
+    pub fn trial_began(&mut self, cx: &Context<'_>) {
+        self.service.trial_began();
+        self.tally.trial_began(cx.now, cx.policy);
+    }
+
+    /// Handles the end of a trial read, after its outcome was applied like that of any request.
+    pub fn trial_ended(&mut self, is_served: bool, has_failed: bool, cx: &mut Context<'_>) {
+        match self.service.trial_ended() {
+            Some(Question::AfterFailedCheck(reason)) if is_served => {
+                if !self.last_check_succeeded() {
+                    self.service.serves_despite(reason);
+                    self.transition(|health| health.serves_nevertheless(cx.now));
+                }
+            }
+            Some(Question::AfterFailedCheck(reason)) => {
+                if self.service.failing_checks().is_some() {
+                    self.transition(|health| health.check_failed(reason, cx));
+                }
+                self.service.call_failed();
+            }
+            Some(Question::AfterFailedCalls) if has_failed => self.ask_again_after_error(cx),
+            Some(Question::AfterFailedCalls) | None => {}
+        }
+    }
+
+    /// Returns whether the node returns only by serving a call. Without trials, it might never be asked for one.
+    fn needs_proof(&self, cx: &Context<'_>) -> bool {
+        !self.state().usable() && self.service.is_in_doubt() && cx.has_trials
+    }
+
+    /// Makes a trial due at a node that is still used after an error. Otherwise a page that calls it rarely would take
+    /// minutes to find that it serves nothing.
+    fn ask_again_after_error(&mut self, cx: &Context<'_>) {
+        if cx.has_trials && self.usable() && !self.tally.is_low() && self.traffic.latest_succeeded == Some(false) {
+            self.service.ask(Question::AfterFailedCalls);
+        }
+    }
+
+    /// Notes that a call has failed, if the node is not usable after that.
+    pub fn doubt_service(&mut self) {
+        if !self.state().usable() {
+            self.service.call_failed();
         }
     }
 
@@ -249,6 +350,7 @@ impl Node {
     /// Handles a request that has gone unanswered for too long.
     pub fn fell_silent(&mut self, cx: &mut Context<'_>) {
         self.transition(|health| health.fell_silent(FailureReason::Silent, cx));
+        self.doubt_service();
     }
 
     /// Handles the loss of an event stream from the node, or of its heartbeats.
@@ -257,8 +359,8 @@ impl Node {
     }
 
     /// Handles the start of a health check.
-    pub fn check_started(&mut self, id: AttemptId, cx: &Context<'_>) {
-        self.probes.started(id, cx.now, cx.policy);
+    pub fn check_started(&mut self, probe: Probe, cx: &Context<'_>) {
+        self.probes.started(probe);
         self.health.check_started(cx.now);
     }
 
@@ -282,7 +384,7 @@ impl Node {
                 if let Outcome::Throttled { asked } | Outcome::Draining { asked, .. } = check.outcome {
                     self.hold(*asked, cx);
                 }
-                self.transition(|health| health.check_succeeded(check.began, cx));
+                self.check_succeeded(check.began, cx);
                 if self.state() != NodeState::Failed {
                     self.traffic.answered(cx.now);
                 }
@@ -295,14 +397,48 @@ impl Node {
             Err(reason) => {
                 self.stats.counted(false, cx.now);
                 self.tally.check_ended(false);
-                self.transition(|health| health.check_failed(reason, cx));
+                self.check_failed(reason, check.is_worth_a_trial, cx);
             }
         }
         if self.probes.next.is_none() {
-            let interval = cx.policy.health_check_interval;
-            let low = interval.saturating_mul(cx.policy.health_check_jitter_low_percent) / 100;
+            // Reads avoid a node without a quorum, or mark its data as old, until a check says otherwise.
+            let policy = cx.policy;
+            let interval = policy.health_check_interval;
+            let interval = if self.reported.lacks_quorum() { interval.min(policy.recheck_pause) } else { interval };
+            let low = interval.saturating_mul(policy.health_check_jitter_low_percent) / 100;
             self.probes.follow(NextProbe::At(cx.now + cx.random.between(low, interval)));
         }
+    }
+
+    fn check_succeeded(&mut self, began: Timestamp, cx: &mut Context<'_>) {
+        self.service.check_succeeded();
+        if self.needs_proof(cx) {
+            self.service.ask(Question::AfterFailedCalls);
+            self.transition(|health| health.await_proof(cx));
+            return;
+        }
+        let was_usable = self.state().usable();
+        self.transition(|health| health.check_succeeded(began, cx));
+        if self.state().usable() && !was_usable {
+            self.service.clear_doubt();
+        }
+    }
+
+    fn check_failed(&mut self, reason: FailureReason, is_worth_a_trial: bool, cx: &mut Context<'_>) {
+        let is_worth_a_trial = is_worth_a_trial || self.service.checks_have_misled();
+        if cx.has_trials && is_worth_a_trial && self.service.may_serve() {
+            self.service.ask(Question::AfterFailedCheck(reason));
+            if self.usable() && self.service.failing_checks().is_some() {
+                return;
+            }
+        } else {
+            self.service.cancel_trial();
+        }
+        self.transition(|health| health.check_failed(reason, cx));
+    }
+
+    pub fn last_check_succeeded(&self) -> bool {
+        self.stats.checks.back().is_some_and(|check| check.result.is_ok())
     }
 
     /// Returns whether the node has ever answered a health check with a report.
@@ -329,12 +465,14 @@ impl Node {
     /// checked at `probe_at`.
     pub fn restart_epoch(&mut self, probe_at: Timestamp) {
         self.begin_epoch();
+        self.echo.stop_waiting();
         self.probes.follow(NextProbe::At(probe_at));
     }
 
     /// Resets the node to unknown after a fault of the user's own network.
     pub fn mark_unknown(&mut self, now: Timestamp) {
         self.traffic.forget_latest();
+        self.service.clear_doubt();
         self.transition(|health| {
             health.mark_unknown(now);
             NextProbe::Unchanged

@@ -244,6 +244,12 @@ impl Outcome {
         matches!(self, Self::Draining { author: Author::Framework | Author::Unknown, .. })
     }
 
+    /// Returns the reason if the node accepts no work and does not say for how long. That is an error like any other once
+    /// another node has served the same read: a framework answers so for as long as its database is gone.
+    pub(crate) fn unexplained_refusal(&self) -> Option<FailureReason> {
+        matches!(self, Self::Draining { asked: None, .. }).then_some(FailureReason::Status(503))
+    }
+
     /// Returns whether a write that ended like this should be followed by one to another node. A follower may refuse
     /// writes with a 500 whose message is hidden, with a redirect, or with a response that the browser withholds.
     pub(crate) fn leaves_write_open(&self) -> bool {

@@ -135,8 +135,8 @@ impl Failover {
         }
         for node in self.nodes.iter_mut() {
             let check = node.probes.in_flight.as_mut();
-            if let Some(lease) = check.and_then(|check| check.lease.extend(until, most)) {
-                self.timers.set(lease, Timer::Lease(node.id));
+            if let Some(due) = check.and_then(|check| check.lease.extend(until, most).map(|_| check.due())) {
+                self.timers.set(due, Timer::Lease(node.id));
             }
         }
         if let Some(lease) = self.local_fault.extend_lease(until, most) {
@@ -183,7 +183,7 @@ impl Failover {
         self.revision.advance();
         let suspected = self.local_fault.is_suspected();
         if online && suspected {
-            self.start_control(now);
+            self.start_control(now, now);
         }
         if online && self.page.visible {
             for index in 0..self.nodes.len() {

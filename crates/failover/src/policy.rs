@@ -10,6 +10,7 @@ pub use slowness::SlownessPolicy;
 pub use success::SuccessPolicy;
 
 mod identity;
+pub(crate) mod line;
 mod slowness;
 mod success;
 
@@ -43,6 +44,14 @@ pub const WINDOW_SAMPLES: u32 = 64;
 /// implausible. The margin is an hour at three thousand writes per second, because those reports may be old.
 pub const READ_INDEX_SLACK: u64 = 10_000_000;
 
+/// A node that is being read is checked this many times as often as the others, because only a check shows that it has
+/// lost its quorum. By default, what it reads is then taken for the present state for 10 s at most.
+pub(crate) const QUORUM_CHECKS: u32 = 3;
+
+/// A call that is answered with an error is retried once in a cluster of up to four nodes, and this often in a larger one:
+/// a request that fails everywhere must not visit every node.
+pub(crate) const MOST_ERROR_RETRIES: usize = 2;
+
 /// Stale timers tolerated in the heap: a fixed number, plus a number for each call, attempt and node.
 /// Removing them costs as much as re-sorting the others, so it is done only when most timers are stale.
 pub const SPARE_TIMERS: usize = 256;
@@ -63,10 +72,11 @@ pub enum Order {
 pub struct Policy {
     pub order: Order,
 
-    /// Timeout of one attempt, including the body. This is the existing frontend's value; a booking over a
-    /// slow mobile connection fits into it.
+    /// The longest silence of one attempt: until its response begins, and between two parts of the body. This is
+    /// the existing frontend's timeout; a booking over a slow mobile connection fits into it.
     pub attempt_timeout: Duration,
-    /// Deadline of a whole read with all its attempts: two full timeouts. After that, users have given up.
+    /// Deadline of a whole read with all its attempts: two full timeouts. After that, users have given up. Like
+    /// that of a write, it moves on while bytes arrive.
     pub read_deadline: Duration,
     /// Deadline of a whole write with all its attempts: a follower may hold a write for 5 s during an
     /// election, twice.
@@ -78,7 +88,7 @@ pub struct Policy {
     /// lockstep.
     pub health_check_jitter_low_percent: u32,
     /// Timeout of one health check. A node on the same continent answers in a tenth of it; a slower one is of
-    /// no use.
+    /// no use, unless the line makes all nodes that slow.
     pub probe_timeout: Duration,
     /// Interval of health checks while the page is hidden but watches the nodes for an alert. Browsers
     /// throttle timers of hidden pages to one wake-up per minute anyway.

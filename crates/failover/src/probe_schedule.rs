@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use super::ids::AttemptId;
 use super::lease::Lease;
-use super::policy::Policy;
 use super::time::Timestamp;
 
 /// A health check in flight. It has a lease: a check that is never answered ends when the lease expires.
@@ -13,6 +12,17 @@ pub(crate) struct Probe {
     pub id: AttemptId,
     pub started: Timestamp,
     pub lease: Lease,
+    /// When other nodes are checked as witnesses if there is no answer yet. Cleared once it has taken effect.
+    pub witness_at: Option<Timestamp>,
+    /// What the line had carried when it began.
+    pub carried_before: u64,
+}
+
+impl Probe {
+    /// Returns when the next of its timers is due.
+    pub fn due(&self) -> Timestamp {
+        self.witness_at.unwrap_or(self.lease.until)
+    }
 }
 
 /// What a change of a node's health means for its next check.
@@ -48,8 +58,8 @@ pub(crate) struct ProbeSchedule {
 
 impl ProbeSchedule {
     /// Records the start of a check.
-    pub fn started(&mut self, id: AttemptId, now: Timestamp, policy: &Policy) {
-        self.in_flight = Some(Probe { id, started: now, lease: Lease::new(now + policy.probe_timeout) });
+    pub fn started(&mut self, probe: Probe) {
+        self.in_flight = Some(probe);
         self.next = None;
         self.asked = false;
     }

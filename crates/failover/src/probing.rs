@@ -6,8 +6,10 @@ use std::time::Duration;
 use super::Failover;
 use super::event::Action;
 use super::ids::{AttemptId, NodeId};
+use super::lease::Lease;
 use super::node::{EndedCheck, NodeState};
 use super::outcome::{FailureReason, Outcome, Reply};
+use super::policy::ANSWERS_REMEMBERED;
 use super::probe_schedule::{NextProbe, Probe};
 use super::report::HealthReport;
 use super::snapshot::Counter;
@@ -101,7 +103,7 @@ impl Failover {
             _ => None,
         };
         let outcome = Outcome::of_check(reply, self.nodes[index].has_reported());
-        self.conclude_probe(index, &outcome, report, measured, now);
+        self.conclude_probe(index, &outcome, matches!(reply, Reply::Answer(_)), report, measured, now);
     }
 
     /// Handles the result of a check. `measured` is its latency if that was measured more precisely than by the
@@ -110,21 +112,34 @@ impl Failover {
         &mut self,
         index: usize,
         outcome: &Outcome,
+        answered: bool,
         report: Option<HealthReport>,
         measured: Option<Duration>,
         now: Timestamp,
     ) {
+        let is_needed = self.is_needed(index);
         let Some(probe) = self.take_probe(index) else { return };
         let node = self.nodes[index].id;
         let heard = now.since(probe.started);
         let took = measured.map_or(heard, |measured| measured.min(heard));
         let may_blame = self.may_blame(node, outcome, now);
+        let usual = self.nodes[index].stats.answered_checks().take(ANSWERS_REMEMBERED).map(|(_, took)| took).min();
+        if answered {
+            self.echo_came(index, probe.started, took);
+        } else {
+            self.nodes[index].echo.forget();
+        }
+        let is_worth_a_trial = answered || is_needed;
         self.change_node(index, now, |node, cx| {
-            node.check_ended(EndedCheck { began: probe.started, outcome, report, took, may_blame }, cx);
+            let check = EndedCheck { began: probe.started, outcome, report, took, may_blame, is_worth_a_trial };
+            node.check_ended(check, cx);
         });
         self.settle_identity(index, now);
         self.review_slow_node(index, now);
         self.judge_slowness(now);
+        if answered {
+            self.line_was_tested(&probe, took, usual.unwrap_or_default(), now);
+        }
         if !self.page.visible && self.page.watch_hidden {
             let interval = self.policy.hidden_check_interval;
             let low = interval.saturating_mul(self.policy.health_check_jitter_low_percent) / 100;
@@ -136,6 +151,15 @@ impl Failover {
             self.actions.push_back(Action::CheckEnded { node, check: *check });
         }
         self.start_waiting_probes(now);
+    }
+
+    /// Returns whether calls wait for the node at `index`, or need it as the leader, and it may be alive: when nothing
+    /// answers at all, only if it served its last call.
+    fn is_needed(&self, index: usize) -> bool {
+        let node = &self.nodes[index];
+        let others_answer = || self.nodes.iter().any(|other| other.id != node.id && other.last_check_succeeded());
+        (node.probes.recheck_pending || self.leader() == Some(index))
+            && (others_answer() || node.traffic.latest_succeeded == Some(true))
     }
 
     /// Removes and returns the node's check in flight, which frees its connection and its place under the limit.
@@ -150,20 +174,41 @@ impl Failover {
     /// Cancels a check that nobody waits for.
     pub(crate) fn abort_probe(&mut self, index: usize) {
         if let Some(probe) = self.take_probe(index) {
+            self.nodes[index].echo.stop_waiting();
             self.actions.push_back(Action::AbortProbe { probe: probe.id });
         }
     }
 
-    /// Ends a check whose lease has expired, which counts as a timeout.
-    pub(crate) fn lease_is_over(&mut self, node: NodeId, now: Timestamp) {
+    /// Handles the timers of a check. One whose lease has expired counts as a timeout, unless the line explains the wait.
+    pub(crate) fn check_is_due(&mut self, node: NodeId, now: Timestamp) {
         let Some(index) = self.nodes.index_of(node) else { return };
-        let Some(probe) = self.nodes[index].probes.in_flight.filter(|probe| probe.lease.until <= now) else { return };
-        self.actions.push_back(Action::AbortProbe { probe: probe.id });
-        self.conclude_probe(index, &Outcome::Failure { reason: FailureReason::TimedOut }, None, None, now);
+        let Some(mut probe) = self.nodes[index].probes.in_flight else { return };
+        if probe.witness_at.take().is_some() {
+            self.seek_witness(node, probe.started, now);
+        } else if let Some(until) = self.check_excused_until(index, &probe, now) {
+            probe.lease.renew(until);
+        } else {
+            self.actions.push_back(Action::AbortProbe { probe: probe.id });
+            self.conclude_probe(index, &Outcome::Failure { reason: FailureReason::TimedOut }, false, None, None, now);
+            return;
+        }
+        self.nodes[index].probes.in_flight = Some(probe);
+        self.timers.set(probe.due(), Timer::Lease(node));
+    }
+
+    fn check_excused_until(&mut self, index: usize, probe: &Probe, now: Timestamp) -> Option<Timestamp> {
+        // A node that is known to be unwell does not get the benefit of the doubt, while other checks or calls wait for it.
+        let node = &self.nodes[index];
+        let is_waited_for = self.view.usable > 0 || (node.probes.recheck_pending && self.outage.is_on());
+        let round_trip =
+            if !node.usable() && is_waited_for { self.measured_round_trip() } else { self.round_trip(now) };
+        let limit = self.policy.probe_timeout.max(self.allowance(round_trip));
+        self.excused_until(self.nodes[index].id, probe.started, limit, now)
     }
 
     pub(crate) fn probe_is_due(&mut self, node: NodeId, now: Timestamp) {
         let Some(index) = self.nodes.index_of(node) else { return };
+        self.nodes[index].echo.asked(now);
         if self.probes.begun >= self.policy.probes_at_once {
             self.nodes[index].probes.follow(NextProbe::At(now + self.policy.probe_pause));
             self.arm_probe(index);
@@ -199,12 +244,20 @@ impl Failover {
 
     fn start_probe(&mut self, index: usize, now: Timestamp) {
         let id = self.attempt_ids.issue();
-        self.change_node(index, now, |node, cx| node.check_started(id, cx));
+        let timeout = self.policy.probe_timeout;
+        let probe = Probe {
+            id,
+            started: now,
+            lease: Lease::new(now + timeout),
+            witness_at: self.nodes[index].usable().then(|| now + timeout / 2),
+            carried_before: self.line.carried(),
+        };
+        self.change_node(index, now, |node, cx| node.check_started(probe, cx));
         let node = &self.nodes[index];
         self.origins.probe_started(node.origin);
         self.probes.out.push((id, node.id));
         self.probes.begun += 1;
-        self.timers.set(now + self.policy.probe_timeout, Timer::Lease(node.id));
+        self.timers.set(probe.due(), Timer::Lease(node.id));
         self.counters.add(Counter::Probe);
         self.actions.push_back(Action::StartProbe { probe: id, node: node.id, url: node.url.clone() });
     }

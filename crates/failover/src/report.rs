@@ -131,9 +131,10 @@ impl Reported {
         self.stale_until.is_some_and(|until| until > now)
     }
 
-    /// Returns whether the node reported that it has no quorum.
+    /// Returns whether the node reported that it has no quorum. One that does not mention the quorum has none while it
+    /// stands for election.
     pub fn lacks_quorum(&self) -> bool {
-        self.health.as_ref().is_some_and(|health| health.quorum == Some(false))
+        self.health.as_ref().is_some_and(|health| !health.quorum.unwrap_or(health.role != Some(Role::Candidate)))
     }
 
     /// Returns whether silence on a request of this class is expected: without a quorum no write is answered.

@@ -22,13 +22,13 @@ pub(crate) enum Fitness {
     Stale,
     /// It works, but has not confirmed the last write, and the request is another one.
     LeftWriteOpen,
-    /// It works, but too many of its requests fail.
-    LowSuccessRate,
-    /// It works, but reported that it has no quorum, and the request is a write.
+    /// It works, but too many of its requests fail, or its health checks do.
+    Flawed,
+    /// It works, but reported that it has no quorum: it cannot write, and what it reads may be old.
     NoQuorum,
     /// It asked for no requests for a while (429 or 503).
     Held,
-    /// It had failed, and has answered one health check since.
+    /// It had failed or was suspected, and has answered a health check since.
     AnsweredOnce,
     Suspect,
     /// It has failed: chosen only when no other node is left.
@@ -48,6 +48,8 @@ pub(crate) struct View {
     pub answered_once: usize,
     /// Usable nodes with a low success rate.
     pub low: usize,
+    /// Nodes that wait for a trial read.
+    pub trials: usize,
     /// Working nodes that belong to another cluster.
     pub foreign: usize,
     /// Addresses of a node that an earlier entry of the list already leads to.
@@ -65,6 +67,12 @@ impl Failover {
     /// Returns the index of the node that the next read goes to; `None` only when the list is empty.
     pub fn current(&self) -> Option<usize> {
         self.home()
+    }
+
+    /// Returns whether what `node` reads may be old, because it has reported that it has no quorum. Such a node is read only
+    /// when no other one is left.
+    pub fn may_be_outdated(&self, node: NodeId) -> bool {
+        self.nodes.index_of(node).is_some_and(|index| self.nodes[index].reported.lacks_quorum())
     }
 
     /// Returns the client's home: the node that the next read goes to.
@@ -111,6 +119,7 @@ impl Failover {
             suspects: count(Node::suspect),
             answered_once: count(Node::answered_once),
             low: count(|node| node.tally.is_low()),
+            trials: count(|node| node.service.trial_is_due()),
             foreign: count(|node| node.identity.is_foreign() && node.state().usable()),
             shared: count(|node| node.identity.same_as().is_some()),
         }
@@ -149,12 +158,12 @@ impl Failover {
             || target == Target::AnyNode && node.speed.slower().is_some() && self.choices.preferred != Some(node.id);
         match node.state() {
             _ if node.identity.is_foreign() => Fitness::Foreign,
-            NodeState::Probing if node.health.answered_once() => Fitness::AnsweredOnce,
+            _ if node.health.answered_once() => Fitness::AnsweredOnce,
             state if state.is_down() => Fitness::Failed,
             NodeState::Suspect => Fitness::Suspect,
             _ if node.held(now) => Fitness::Held,
-            _ if target == Target::Leader && node.reported.lacks_quorum() => Fitness::NoQuorum,
-            _ if node.tally.is_low() => Fitness::LowSuccessRate,
+            _ if node.reported.lacks_quorum() => Fitness::NoQuorum,
+            _ if node.flaw().is_some() => Fitness::Flawed,
             NodeState::Recovering => Fitness::Watched,
             _ if flapping() => Fitness::Watched,
             _ if left_as_slow() => Fitness::LeftAsSlow,

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use super::Failover;
 use super::node::{FailureReason, Node, NodeState};
-use super::policy::Policy;
 use super::report::HealthReport;
 use super::stats::Check;
 use super::time::Timestamp;
@@ -265,6 +264,11 @@ impl Failover {
         self.snapshot_of(now, |_| true)
     }
 
+    /// Returns until when the recovering node at `index` is watched before it counts as healthy.
+    pub fn watched_until(&self, index: usize) -> Option<Timestamp> {
+        self.nodes.get(index)?.health.stable_at()
+    }
+
     /// Returns the changes after `revision`. With a thousand nodes, a page must not copy all of them for every
     /// answer.
     pub fn changes_since(&self, revision: u64, now: Timestamp) -> Changes {
@@ -285,7 +289,7 @@ impl Failover {
             Some(SlowerThan { latency: slower.latency, than, other: slower.other })
         });
         let same_as = node.identity.same_as().and_then(|first| self.nodes.index_of(first));
-        NodeSnapshot { slower, same_as, ..node.snapshot(index, &self.policy, now) }
+        NodeSnapshot { slow: self.is_slow(node, now), slower, same_as, ..node.snapshot(index, now) }
     }
 
     fn snapshot_of(&self, now: Timestamp, wanted: impl Fn(&Node) -> bool) -> ClusterSnapshot {
@@ -310,7 +314,7 @@ impl Failover {
 
 impl Node {
     /// Returns the snapshot of this node at `index` without what depends on other nodes.
-    fn snapshot(&self, index: usize, policy: &Policy, now: Timestamp) -> NodeSnapshot {
+    fn snapshot(&self, index: usize, now: Timestamp) -> NodeSnapshot {
         let stats = &self.stats;
         let reads = stats.reads.lifetime();
         NodeSnapshot {
@@ -340,7 +344,7 @@ impl Node {
             throttled_until: self.held_until,
             next_probe_at: self.probes.next,
             stale: self.reported.is_stale(now),
-            slow: self.slow(now, policy),
+            slow: false,
             slower: None,
             foreign: self.identity.is_foreign(),
             same_as: None,

@@ -2,15 +2,12 @@
 //!
 //! Its success rate is compared with that of the *other* usable nodes, because errors that occur on all nodes are
 //! caused by the requests. A node with too few recent requests is represented by its last answers, including health
-//! checks. A node that is avoided is tried with an occasional read, and three consecutive successful requests make it
+//! checks. A node that is avoided is tried with an occasional read (`calls::trial`), and three consecutive successful requests make it
 //! trusted again. Its health checks prove nothing.
 
 use std::sync::Arc;
 
 use super::Failover;
-use super::call::Target;
-use super::calls::Call;
-use super::ids::NodeId;
 use super::journal::JournalEvent;
 use super::node::Node;
 use super::time::Timestamp;
@@ -59,19 +56,6 @@ impl Failover {
     pub(crate) fn trust_again(&mut self, index: usize, now: Timestamp) {
         self.change_node(index, now, |node, cx| node.tally.trust(cx.now));
         self.record(now, JournalEvent::SuccessRateRestored { node: Arc::clone(&self.nodes[index].url) });
-    }
-
-    /// Returns the node that this read is sent to as a trial, after too many requests had failed there.
-    pub(crate) fn on_trial(&mut self, call: &Call, now: Timestamp) -> Option<NodeId> {
-        let spec = &call.spec;
-        let plain = spec.read && spec.target == Target::AnyNode && !spec.slow && spec.avoid.is_none();
-        if self.view.low == 0 || !plain || self.choices.required_node().is_some() {
-            return None;
-        }
-        let due = |node: &&mut Node| node.usable() && !node.held(now) && node.tally.trial_is_due(now);
-        let node = self.nodes.iter_mut().find(due)?;
-        node.tally.trial_began(now, &self.policy);
-        Some(node.id)
     }
 }
 

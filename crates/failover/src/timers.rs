@@ -14,11 +14,11 @@ use super::time::Timestamp;
 /// What a timer stands for. The order of the variants decides between timers that are due at the same time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Timer {
-    /// An attempt is due to be hedged, to count as silent, or to time out.
+    /// An attempt is due to be hedged or reviewed, to count as silent, or to time out.
     Attempt(AttemptId),
     /// The wait of a call is over, or its deadline has passed.
     Call(CallId),
-    /// The lease of a node's health check expires.
+    /// A node's health check needs a witness, or its lease expires.
     Lease(NodeId),
     /// A node is due for a health check.
     Probe(NodeId),

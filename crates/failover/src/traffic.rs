@@ -1,5 +1,7 @@
 //! The requests in flight to one node, and the result of the latest one.
 
+use std::time::Duration;
+
 use super::policy::Policy;
 use super::stats::{Class, Stats};
 use super::time::Timestamp;
@@ -66,8 +68,9 @@ impl Traffic {
         self.last_success.is_some_and(|at| at > started)
     }
 
-    /// Returns whether an attempt has been waiting for longer than the hedging delay.
-    pub fn is_slow(&self, now: Timestamp, stats: &Stats, policy: &Policy) -> bool {
-        self.waiting_since.is_some_and(|(since, class)| now.since(since) > stats.hedge_delay(class, policy))
+    /// Returns how long the oldest attempt has been waiting, if that is longer than the hedging delay.
+    pub fn wait_beyond_usual(&self, now: Timestamp, stats: &Stats, policy: &Policy) -> Option<Duration> {
+        let (since, class) = self.waiting_since?;
+        Some(now.since(since)).filter(|wait| *wait > stats.hedge_delay(class, policy))
     }
 }

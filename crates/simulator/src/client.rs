@@ -1,6 +1,6 @@
 //! A simulated browser tab: the rules under test, and the session that uses them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use failover::read_index::ReadIndex;
 use failover::{
@@ -11,8 +11,10 @@ use failover::{
 use crate::cluster::{Cluster, url};
 use crate::existing::Existing;
 use crate::history::{History, Operation};
+use crate::plain::Plain;
 use crate::requests::Request;
 use crate::seats::{Booking, SeatActions, SeatAnswer, SeatCall};
+use crate::surroundings::Surroundings;
 use crate::{Micros, Setup, ms};
 
 /// The time within which a repaired node has to be found if all others fail: the pause between two rechecks of a
@@ -35,6 +37,10 @@ pub trait Rules {
     fn journal_since(&self, sequence: u64) -> Vec<&Entry>;
     /// Returns a description of the rules' own events, for a timeline.
     fn story(&self) -> Vec<String>;
+    /// Returns the failover core if these are its rules, for what only it knows: the progress of bodies, and trials.
+    fn core(&mut self) -> Option<&mut Failover> {
+        None
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -82,6 +88,10 @@ impl Rules for Failover {
         let line = |entry: &Entry| format!("{:>12.3} ms  {:?}", entry.at.as_micros() as f64 / 1_000.0, entry.event);
         self.journal().map(line).collect()
     }
+
+    fn core(&mut self) -> Option<&mut Failover> {
+        Some(self)
+    }
 }
 
 /// A call in progress.
@@ -117,6 +127,11 @@ pub struct Client {
     /// Determines the next operation on a seat.
     seat_actions: SeatActions,
     asked: BTreeMap<CallId, Asked>,
+    /// The trial reads in progress, for which nobody waits.
+    trials: BTreeSet<CallId>,
+    aborted: Vec<AttemptId>,
+    /// The deadlines of calls hold as they stand, because no body takes any time.
+    has_fixed_deadlines: bool,
     next_call: u64,
     current: Option<usize>,
     /// The changes of the node in use: time and new node.
@@ -133,12 +148,18 @@ pub enum Work {
 
 impl Client {
     pub fn new(setup: &Setup, seed: u64) -> Self {
+        Self::with(setup, &Surroundings::default(), seed)
+    }
+
+    pub(crate) fn with(setup: &Setup, surroundings: &Surroundings, seed: u64) -> Self {
+        let url = |index| if surroundings.has_one_origin { format!("/node/{index}") } else { url(index) };
         let urls: Vec<NodeUrl> = (0..setup.nodes).map(|index| NodeUrl::from_normalized(url(index))).collect();
         let core = Failover::new(&urls, setup.policy.clone(), seed, Timestamp::ZERO);
         let ids = (0..setup.nodes).map(|index| core.node_at(index)).collect();
-        let rules: Box<dyn Rules> = match setup.rules {
-            RulesKind::Core => Box::new(core),
-            RulesKind::Existing => Box::new(Existing::new(&core, setup.nodes)),
+        let rules: Box<dyn Rules> = match (setup.rules, core.node_at(0).filter(|_| surroundings.is_plain)) {
+            (_, Some(node)) => Box::new(Plain::new(node)),
+            (RulesKind::Core, None) => Box::new(core),
+            (RulesKind::Existing, None) => Box::new(Existing::new(&core, setup.nodes)),
         };
         Self {
             rules,
@@ -153,6 +174,9 @@ impl Client {
             seen: 0,
             seat_actions: SeatActions::new(setup.seats, seed),
             asked: BTreeMap::new(),
+            trials: BTreeSet::new(),
+            aborted: Vec::new(),
+            has_fixed_deadlines: surroundings.line.is_none(),
             next_call: 0,
             current: None,
             moves: Vec::new(),
@@ -208,13 +232,21 @@ impl Client {
             offline: self.offline,
         };
         self.asked.insert(call, asked);
+        if let Some(core) = self.rules.core().filter(|_| !write) {
+            core.offer_trials(true);
+        }
         Event::Submit { call, spec }
     }
 
     /// Returns the next action that the rules request.
     pub fn next_work(&mut self, client: usize, now: Micros, cluster: &Cluster, history: &mut History) -> Option<Work> {
-        while let Some(action) = self.rules.poll_action() {
+        while let Some(action) = self.next_action(now) {
             match action {
+                Action::StartAttempt { call, attempt, node, .. } if self.trials.contains(&call) => {
+                    let Some(index) = self.rules.index_of(node) else { continue };
+                    return Some(Work::Send(Request::read(client, attempt, call, index)));
+                }
+                Action::Complete { call, .. } if self.trials.remove(&call) => {}
                 Action::StartAttempt { call, attempt, node, ignore_read_index, .. } => {
                     let Some(index) = self.rules.index_of(node) else { continue };
                     let Some(asked) = self.asked.get(&call) else {
@@ -238,18 +270,8 @@ impl Client {
                 }
                 Action::StartProbe { probe, node, .. } => {
                     let Some(index) = self.rules.index_of(node) else { continue };
-                    return Some(Work::Send(Request {
-                        client,
-                        attempt: probe,
-                        call: CallId(u64::MAX),
-                        node: index,
-                        probe: true,
-                        write: false,
-                        key: None,
-                        min_index: 0,
-                        seat: None,
-                        seat_answer: None,
-                    }));
+                    let read = Request::read(client, probe, CallId(u64::MAX), index);
+                    return Some(Work::Send(Request { probe: true, ..read }));
                 }
                 Action::ForgetReadIndex => self.read_index.forget(),
                 Action::GiveUpReadIndex { freshest } => self.read_index.give_up(freshest),
@@ -257,14 +279,31 @@ impl Client {
                 Action::Complete { call, completion } => {
                     self.completed(client, call, &completion, now, cluster, history);
                 }
-                Action::AbortAttempt { .. }
-                | Action::AbortProbe { .. }
+                Action::AbortAttempt { attempt } => self.aborted.push(attempt),
+                Action::AbortProbe { .. }
                 | Action::AbortControl { .. }
                 | Action::CheckEnded { .. }
                 | Action::CheckDropped { .. } => {}
             }
         }
         None
+    }
+
+    /// Returns the next action, after submitting a trial read if one is due, as the driver does.
+    fn next_action(&mut self, now: Micros) -> Option<Action> {
+        self.rules.poll_action().or_else(|| {
+            let (core, now) = (self.rules.core()?, Timestamp::from_micros(now));
+            let (node, call) = (core.next_trial(now)?, CallId(self.next_call));
+            self.next_call += 1;
+            self.trials.insert(call);
+            core.submit_trial(call, CallSpec::READ, node, now);
+            core.poll_action()
+        })
+    }
+
+    /// Returns the attempts that the rules have cancelled since the last time.
+    pub(crate) fn take_aborted(&mut self) -> Vec<AttemptId> {
+        std::mem::take(&mut self.aborted)
     }
 
     /// Processes the log index in the answer to a health check, as the driver does.
@@ -302,7 +341,7 @@ impl Client {
         self.record_seat(client, call, &asked, completion, now, history);
         let limit = if asked.write { ms(15_000) } else { ms(10_000) };
         let slept = self.frozen_until > asked.submitted;
-        if self.keyed && waited > limit + 1 && !slept {
+        if self.keyed && self.has_fixed_deadlines && waited > limit + 1 && !slept {
             history.violation(format!("client {client}: call {} took {} ms", call.0, waited / 1_000));
         }
         if !slept {
@@ -330,6 +369,9 @@ impl Client {
                             ));
                         }
                         self.seen = self.seen.max(*index);
+                        if !asked.write && !operation.stale {
+                            history.read(asked.submitted, *index, cluster);
+                        }
                     }
                     // An error status that was returned to the caller.
                     None => operation.failed = true,

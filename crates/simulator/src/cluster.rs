@@ -8,6 +8,7 @@ use failover::{Answer, Author, CallId, Duration, Features, HealthReport, Reply, 
 
 use crate::requests::{Request, RequestId, Requests};
 use crate::seats::{Booking, SeatAnswer, Seats};
+use crate::surroundings::HealthFault;
 use crate::{Micros, ms, secs};
 
 /// The response times of a healthy node: distributed around `p50`, with a tail.
@@ -73,6 +74,7 @@ struct Node {
     up: bool,
     hung: bool,
     behaviour: NodeBehaviour,
+    health_fault: Option<HealthFault>,
     slow: u64,
     partitioned: bool,
     lag: Micros,
@@ -163,6 +165,7 @@ impl Cluster {
             up: true,
             hung: false,
             behaviour: NodeBehaviour::Normal,
+            health_fault: None,
             slow: 1,
             partitioned: false,
             lag: ms(8),
@@ -253,7 +256,11 @@ impl Cluster {
         let plain = |status: u16| Answer { status, ..Answer::default() };
         let reply = |answer: Answer| Executed::Reply { after: 500, reply: Reply::Answer(answer) };
         if request.probe {
-            return if node.behaviour == NodeBehaviour::OneWay { Executed::Nothing } else { reply(plain(200)) };
+            return match (node.behaviour, node.health_fault) {
+                (NodeBehaviour::OneWay, _) | (_, Some(HealthFault::Hangs)) => Executed::Nothing,
+                (_, Some(HealthFault::Status(status))) => reply(plain(status)),
+                (_, None) => reply(plain(200)),
+            };
         }
         match node.behaviour {
             NodeBehaviour::Normal => {}
@@ -417,6 +424,10 @@ impl Cluster {
         none
     }
 
+    pub(crate) fn set_health_fault(&mut self, node: usize, fault: Option<HealthFault>) {
+        self.nodes[node].health_fault = fault;
+    }
+
     fn change_leader(&mut self, now: Micros) {
         let others: Vec<usize> =
             (0..self.nodes.len()).filter(|index| Some(*index) != self.leader && self.can_lead(*index)).collect();
@@ -444,7 +455,7 @@ impl Cluster {
 
     /// Returns the health report in an answer.
     pub fn report_of(&mut self, request: &Request, reply: &Reply, now: Micros) -> Option<HealthReport> {
-        if !request.probe || !matches!(reply, Reply::Answer(_)) {
+        if !request.probe || !matches!(reply, Reply::Answer(Answer { status: 200, .. })) {
             return None;
         }
         let index = request.node;

@@ -70,6 +70,7 @@ pub struct History {
     pub violations: Vec<String>,
     /// The operations on seats.
     pub seats: Vec<histories::Operation>,
+    oldest_read: Micros,
     acknowledged: BTreeMap<(usize, u64), u64>,
 }
 
@@ -121,6 +122,17 @@ impl History {
             ));
         }
         let _ = once;
+    }
+
+    /// Records that a read from `submitted` was answered with the state at this log index, and not marked as old.
+    pub(crate) fn read(&mut self, submitted: Micros, index: u64, cluster: &Cluster) {
+        let first_missed = cluster.log.get(index as usize);
+        self.oldest_read = self.oldest_read.max(first_missed.map_or(0, |entry| submitted.saturating_sub(entry.at)));
+    }
+
+    /// Returns for how long the oldest state that was shown as the present one had been outdated.
+    pub fn oldest_read(&self) -> Micros {
+        self.oldest_read
     }
 
     /// Checks that no acknowledged write is missing from the log and that none was applied twice.

@@ -5,6 +5,7 @@
 //! - [`requests`]: the requests on their way between clients and nodes
 //! - [`client`]: a browser tab with the rules under test, its session and its calls
 //! - [`existing`]: the rules of the frontend that this one replaces, behind the same trait
+//! - [`surroundings`]: a [`line`] to each client, sizes of bodies, health checks that mislead, and a baseline client
 //! - [`seats`]: the seats on which calls operate when histories are checked
 //! - [`history`]: the calls and their results, and the invariants that apply to them
 //! - [`journal`]: a hash of the journals of all clients, to compare two runs
@@ -15,21 +16,26 @@ pub mod cluster;
 pub mod existing;
 pub mod history;
 pub mod journal;
+pub mod line;
+mod plain;
 pub mod requests;
 pub mod scenarios;
 pub mod seats;
+pub mod slow_lines;
+pub mod surroundings;
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use failover::random::Random;
-use failover::{CallId, Duration, Event, Policy, Reply, Timestamp};
+use failover::{AttemptId, CallId, Duration, Event, Policy, Reply, Timestamp};
 
 use client::{Client, RulesKind, Work};
 use cluster::{Cluster, Executed, Fault, Followers, Latency};
 use history::History;
 use journal::Journal;
 use requests::RequestId;
+use surroundings::{Change, Lines, Surroundings};
 
 /// The delay before a user cancels a call, for example because it was the wrong page.
 const GIVEN_UP_AFTER: Micros = ms(5);
@@ -104,8 +110,28 @@ enum Occurrence {
     Execute(RequestId),
     Reply(RequestId, Reply),
     Headers(RequestId),
-    Cancel { client: usize, call: CallId },
-    Control { client: usize, control: u64 },
+    Change(Change),
+    /// The first packets of a response reach the bottleneck of a line.
+    Response(RequestId, Option<Reply>),
+    /// A packet has passed the bottleneck of this client's line.
+    Packet(usize),
+    Acknowledgement {
+        client: usize,
+        attempt: AttemptId,
+    },
+    /// The last packets of a cancelled response have reached the bottleneck.
+    Stop {
+        client: usize,
+        attempt: AttemptId,
+    },
+    Cancel {
+        client: usize,
+        call: CallId,
+    },
+    Control {
+        client: usize,
+        control: u64,
+    },
     Thaw(usize),
     Elect,
 }
@@ -153,6 +179,8 @@ pub struct Sim {
     pub cluster: Cluster,
     pub clients: Vec<Client>,
     pub history: History,
+    surroundings: Surroundings,
+    lines: Lines,
     queue: BinaryHeap<Reverse<Due>>,
     sequence: u64,
     random: Random,
@@ -164,15 +192,21 @@ pub struct Sim {
 
 impl Sim {
     pub fn new(setup: Setup) -> Self {
+        Self::with(setup, Surroundings::default())
+    }
+
+    pub fn with(setup: Setup, surroundings: Surroundings) -> Self {
         let mut random = Random::new(setup.seed ^ 0x51_4d);
         let mut cluster = Cluster::new(setup.nodes, setup.latency, setup.followers, Random::new(random.next_u64()));
         cluster.offer_seats(setup.seats, setup.keys_ignored);
-        let clients = (0..setup.clients).map(|_| Client::new(&setup, random.next_u64())).collect();
+        let clients = (0..setup.clients).map(|_| Client::with(&setup, &surroundings, random.next_u64())).collect();
         let mut sim = Self {
             now: 0,
             cluster,
             clients,
             history: History::default(),
+            lines: Lines::new(&setup, surroundings.line),
+            surroundings,
             queue: BinaryHeap::new(),
             sequence: FIRST_AFTER_FAULTS,
             random,
@@ -182,6 +216,9 @@ impl Sim {
         };
         for index in 0..sim.setup.faults.len() {
             sim.schedule_fault(index);
+        }
+        for (at, change) in sim.surroundings.changes.clone() {
+            sim.schedule(at, Occurrence::Change(change));
         }
         for client in 0..sim.clients.len() {
             sim.tell(client, Event::Tick);
@@ -261,6 +298,11 @@ impl Sim {
                     self.tell(client, Event::HeadersCame { attempt });
                 }
             }
+            Occurrence::Change(change) => self.change(change),
+            Occurrence::Response(request, reply) => self.response_reaches_line(request, reply),
+            Occurrence::Packet(client) => self.deliver_packet(client),
+            Occurrence::Acknowledgement { client, attempt } => self.acknowledge(client, attempt),
+            Occurrence::Stop { client, attempt } => self.stop_sending(client, attempt),
             Occurrence::Cancel { client, call } => {
                 if self.clients[client].forget(call) {
                     self.tell(client, Event::Cancel { call });
@@ -268,7 +310,7 @@ impl Sim {
             }
             Occurrence::Control { client, control } => {
                 let reached = !self.clients[client].offline;
-                let control = failover::AttemptId(control);
+                let control = AttemptId(control);
                 self.tell(client, Event::ControlEnded { control, reached });
             }
             Occurrence::Thaw(client) => {
@@ -352,6 +394,11 @@ impl Sim {
         }
         let now = Timestamp::from_micros(self.now);
         self.clients[client].rules.handle(now, event);
+        self.perform(client);
+    }
+
+    /// Performs the actions that a client's rules request.
+    fn perform(&mut self, client: usize) {
         while let Some(work) = self.clients[client].next_work(client, self.now, &self.cluster, &mut self.history) {
             match work {
                 Work::Send(request) => {
@@ -361,14 +408,18 @@ impl Sim {
                         self.schedule(self.now + 300, Occurrence::Reply(request, Reply::NetworkError));
                     } else {
                         let request = self.cluster.requests.register(request, self.now);
-                        let at = self.now + self.cluster.network_time();
+                        let at = self.now + self.cluster.network_time() + self.lines.one_way(client);
                         self.schedule(at, Occurrence::Arrive(request));
                     }
                 }
                 Work::Control(control) => {
-                    self.schedule(self.now + ms(4), Occurrence::Control { client, control: control.0 });
+                    let at = self.now + ms(4) + 2 * self.lines.one_way(client);
+                    self.schedule(at, Occurrence::Control { client, control: control.0 });
                 }
             }
+        }
+        for attempt in self.clients[client].take_aborted() {
+            self.cancel_on_line(client, attempt);
         }
         if let Some(journal) = &mut self.journal {
             journal.follow(client, &*self.clients[client].rules);
@@ -397,8 +448,8 @@ impl Sim {
 
     fn execute(&mut self, request: RequestId) {
         match self.cluster.execute(request, self.now) {
-            Executed::Reply { after, reply } => self.schedule(self.now + after, Occurrence::Reply(request, reply)),
-            Executed::Headers { after } => self.schedule(self.now + after, Occurrence::Headers(request)),
+            Executed::Reply { after, reply } => self.respond(after, request, Some(reply)),
+            Executed::Headers { after } => self.respond(after, request, None),
             Executed::Again { after } => self.schedule(self.now + after, Occurrence::Execute(request)),
             Executed::Nothing => {}
         }

@@ -23,6 +23,22 @@ pub struct Request {
 }
 
 impl Request {
+    /// Creates a read that requires nothing of its node.
+    pub(crate) fn read(client: usize, attempt: AttemptId, call: CallId, node: usize) -> Self {
+        Self {
+            client,
+            attempt,
+            call,
+            node,
+            probe: false,
+            write: false,
+            key: None,
+            min_index: 0,
+            seat: None,
+            seat_answer: None,
+        }
+    }
+
     pub fn describe(&self) -> String {
         let kind = match (self.probe, self.write) {
             (true, _) => "probe",

@@ -9,6 +9,8 @@ use crate::call::{CallFailure, CallResult, Target};
 use crate::ids::{AttemptId, NodeId};
 use crate::journal::JournalEvent;
 use crate::outcome::{FailureReason, Outcome, Reply, Verdict, verdict};
+use crate::policy::{MOST_ERROR_RETRIES, QUORUM_CHECKS};
+use crate::selection::Fitness;
 use crate::snapshot::Counter;
 use crate::stats::Class;
 use crate::time::Timestamp;
@@ -21,13 +23,22 @@ const UNNAMED_CONFLICT: Outcome = Outcome::KeyInProgress { is_named: false };
 
 impl Failover {
     pub(crate) fn attempt_ended(&mut self, id: AttemptId, reply: &Reply, now: Timestamp) {
+        if *reply == Reply::Truncated {
+            self.headers_came(id, now);
+        }
         // An unknown attempt was given up already, so its answer comes too late to matter.
         let Some(mut attempt) = self.attempts.remove(&id) else { return };
-        if *reply == Reply::Truncated {
-            attempt.headers = true;
+        match (reply, attempt.transfer, self.nodes.index_of(attempt.node)) {
+            // The node of a trial, or of a transfer that needed a copy, may be slower than the line.
+            (Reply::Answer(_), Some(transfer), _) if attempt.is_trial || transfer.is_raced => {}
+            (Reply::Answer(_), Some(transfer), _) => self.measure_line(&transfer, now),
+            (Reply::Answer(_), None, _) => self.response_began(&attempt, now),
+            (_, _, Some(index)) => self.nodes[index].echo.forget(),
+            _ => {}
         }
         if let Reply::Answer(answer) = reply {
             self.network_works(now);
+            attempt.is_served = (200..300).contains(&answer.status) && !answer.malformed;
             // The node may have forwarded a write, in which case the index is the leader's and not its own.
             if let Some(index) = self.nodes.index_of(attempt.node).filter(|_| attempt.class == Class::Read) {
                 self.nodes[index].reported.has_applied(answer.raft_index);
@@ -35,6 +46,7 @@ impl Failover {
                     // The answer may be that of a reverse proxy whose node is down.
                     self.confirm_soon(index, now);
                 }
+                self.recheck_quorum(index, now);
             }
             let for_leader = self.calls.get(&attempt.call).is_some_and(|call| call.spec.target == Target::Leader);
             if for_leader && (200..300).contains(&answer.status) {
@@ -51,36 +63,48 @@ impl Failover {
         self.origins.request_returned(attempt.origin, id);
         // The call is removed first, because judging the node may start rescues, which are meant for the other calls.
         let call = if attempt.lost { None } else { self.calls.remove(&attempt.call) };
+        self.request_returned(&attempt, now);
+        let call = match call {
+            Some(trial) if trial.is_trial => return self.conclude_trial(trial, id, &attempt, outcome, now),
+            call => call,
+        };
         if let Some(call) = &call {
             self.home.caller_waited(now.since(call.submitted));
         }
-        self.request_returned(&attempt, now);
         // The request itself may cause the error. It counts against the node once another one has answered the same call.
         let is_open = self.nodes.len() > 1
             && call.as_ref().is_some_and(|call| verdict(outcome, call.spec.replay) == Verdict::OneRetryElsewhere);
         // The browser may withhold the response to a wrong password. A health check shows whether the node is alive.
-        let is_withheld = *outcome == SILENT && call.as_ref().is_some_and(|call| call.spec.sparing) && !attempt.headers;
+        let is_withheld =
+            *outcome == SILENT && call.as_ref().is_some_and(|call| call.spec.sparing) && attempt.transfer.is_none();
         if let Some(index) = self.nodes.index_of(attempt.node).filter(|_| is_withheld) {
             self.confirm_soon(index, now);
         } else if !is_open {
             self.judge_node(&attempt, outcome, now);
         }
-        let Some(mut call) = call else { return };
+        let Some(mut call) = call else {
+            if let Some((index, reason)) = self.nodes.index_of(attempt.node).zip(outcome.reason()) {
+                self.change_node(index, now, |node, cx| node.failed_alone(reason, cx));
+            }
+            return;
+        };
         if call.spec.target == Target::Leader && outcome.leaves_write_open() {
             self.home.left_write_open(attempt.node);
         }
-        if *outcome == SILENT && attempt.headers {
+        if *outcome == SILENT && attempt.transfer.is_some() {
             call.findings.broke_off = true;
         }
-        if let Outcome::Error { reason } = outcome
-            && is_open
-        {
-            call.open_error.get_or_insert((attempt, *reason));
+        let error = match outcome {
+            Outcome::Error { reason } if is_open => Some(*reason),
+            _ => outcome.unexplained_refusal().filter(|_| call.spec.read),
+        };
+        if let Some(reason) = error {
+            call.open_error.get_or_insert((attempt, reason));
         } else if let Some((earlier, reason)) = call.open_error.filter(|_| *outcome == Outcome::Delivered) {
             self.judge_node(&earlier, &Outcome::Error { reason }, now);
         }
         if *outcome == Outcome::Delivered {
-            self.confirm_suspicions(&call, now);
+            self.confirm_suspicions(&call, attempt.node, now);
         }
         let url = call
             .trace
@@ -100,10 +124,20 @@ impl Failover {
 
     /// Continues the call as the table of outcomes prescribes.
     fn follow_verdict(&mut self, mut call: Call, id: AttemptId, node: NodeId, outcome: &Outcome, now: Timestamp) {
+        // An error is the request's own once more nodes have given it than may be broken beside a majority that serves.
+        let minority = (self.nodes.len().saturating_sub(1) / 2).clamp(1, MOST_ERROR_RETRIES);
+        let is_last_opinion = call.retries.after_errors >= minority;
         match verdict(outcome, call.spec.replay) {
             // The request was sent before the node turned out to belong to another cluster, so its data is not what
             // the caller wants.
             Verdict::Return if call.spec.read && self.is_foreign(node) => {
+                call.retries.next_is_free = true;
+                self.go_on(call, now);
+            }
+            // The node has lost its quorum since the request was sent. Its answer is kept in case no better one follows.
+            Verdict::Return
+                if call.spec.read && self.may_be_outdated(node) && self.has_node_with_quorum(&call, now) =>
+            {
                 call.retries.next_is_free = true;
                 self.go_on(call, now);
             }
@@ -124,14 +158,14 @@ impl Failover {
                 self.wait(call, WaitingFor::Repetition { at, node });
             }
             Verdict::FindLeader => self.find_leader(call, node, outcome, now),
-            Verdict::OneRetryElsewhere if call.retries.error_retried && !call.live.is_empty() => self.requeue(call),
-            Verdict::OneRetryElsewhere if call.retries.error_retried => {
+            Verdict::OneRetryElsewhere if is_last_opinion && !call.live.is_empty() => self.requeue(call),
+            Verdict::OneRetryElsewhere if is_last_opinion => {
                 // An earlier attempt may have been applied, which counts for more than this answer.
                 let result = call.failure(now);
                 self.complete(call, result, now);
             }
             Verdict::OneRetryElsewhere => {
-                call.retries.error_retried = true;
+                call.retries.after_errors += 1;
                 self.go_on(call, now);
             }
             // The request named no read index and the node still reports that it is behind: this answer is final.
@@ -144,6 +178,20 @@ impl Failover {
                 self.leader_not_reached(call, node, now);
             }
             Verdict::NextNode => self.go_on(call, now),
+        }
+    }
+
+    fn has_node_with_quorum(&self, call: &Call, now: Timestamp) -> bool {
+        self.choose(call, now).is_some_and(|index| self.fitness(index, call, now) < Fitness::NoQuorum)
+    }
+
+    /// Checks a node that is being read if its word about the quorum is old. Nothing in a response shows that the node has
+    /// been cut off from its peers.
+    fn recheck_quorum(&mut self, index: usize, now: Timestamp) {
+        let node = &self.nodes[index];
+        let reports_quorum = node.reported.health.as_ref().is_some_and(|health| health.quorum.is_some());
+        if reports_quorum && !node.probes.checked_within(self.policy.health_check_interval / QUORUM_CHECKS, now) {
+            self.ask_for_probe(index, now);
         }
     }
 
@@ -164,27 +212,29 @@ impl Failover {
         }
     }
 
-    /// Records that the requests which nodes failed to answer were not at fault, because another node has answered the same
+    /// Records that the requests which failed at other nodes were not at fault, because `served_by` has answered the same
     /// call.
-    fn confirm_suspicions(&mut self, call: &Call, now: Timestamp) {
-        let unanswered = call.trace.iter().filter(|step| step.reason == Some(FailureReason::Network));
-        for step in unanswered {
-            if let Some(index) = self.nodes.iter().position(|node| node.url == step.node) {
-                self.change_node(index, now, |node, _| node.health.confirm_suspicion());
+    fn confirm_suspicions(&mut self, call: &Call, served_by: NodeId, now: Timestamp) {
+        for (url, reason) in call.trace.iter().filter_map(|step| Some((&step.node, step.reason?))) {
+            if let Some(index) = self.nodes.iter().position(|node| node.url == *url && node.id != served_by) {
+                self.change_node(index, now, |node, cx| node.failed_alone(reason, cx));
             }
         }
     }
 
     /// Applies the outcome of a request to its node.
-    fn judge_node(&mut self, attempt: &Attempt, outcome: &Outcome, now: Timestamp) {
+    pub(super) fn judge_node(&mut self, attempt: &Attempt, outcome: &Outcome, now: Timestamp) {
         let Some(index) = self.nodes.index_of(attempt.node) else { return };
-        let took = now.since(attempt.started);
+        // The time that a body takes is that of the line, and so is a wait behind another one.
+        let began = attempt.transfer.filter(|transfer| !transfer.is_raced).map_or(now, |transfer| transfer.began);
+        let took = began.since(attempt.started);
+        let is_atypical = attempt.slow || attempt.transfer.is_some_and(|transfer| transfer.has_queued);
         let blame = self.may_blame(attempt.node, outcome, now);
         // The fault may be the leader's. A health check decides whether it is this node's.
         let not_passed_on = attempt.class == Class::Write && outcome.is_not_passed_on();
         self.change_node(index, now, |node, cx| {
             if *outcome == Outcome::Delivered {
-                node.stats.request_took(attempt.class, attempt.slow, took, now, cx.policy);
+                node.stats.request_took(attempt.class, is_atypical, took, now, cx.policy);
             }
             if !blame || !attempt.is_of_epoch(node.health.epoch) {
                 return;
@@ -198,11 +248,17 @@ impl Failover {
             let timed_out = *outcome == Outcome::Failure { reason: FailureReason::TimedOut };
             if not_passed_on
                 || timed_out
+                    && !attempt.is_trial
+                    && attempt.transfer.is_none()
                     && (node.traffic.answered_since(attempt.started) || node.reported.explains_silence(attempt.class))
             {
                 node.request_counts_against_it(cx);
             } else {
-                node.request_ended(attempt.started, outcome, cx);
+                node.request_ended(attempt.started, outcome, attempt.is_served, cx);
+                // A browser withholds a whole response or none of it, and no response to a read that it has shown before.
+                if outcome.is_failure() && (attempt.transfer.is_some() || attempt.is_trial) {
+                    node.doubt_service();
+                }
             }
         });
         self.refresh_waiting(index, attempt.started);

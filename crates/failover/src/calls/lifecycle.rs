@@ -15,8 +15,12 @@ use crate::time::Timestamp;
 use crate::timers::Timer;
 
 impl Failover {
+    pub(crate) fn new_call(&self, id: CallId, spec: CallSpec, now: Timestamp) -> Call {
+        Call::new(id, spec, self.line.carried(), now, &self.policy)
+    }
+
     pub(crate) fn submit(&mut self, id: CallId, spec: CallSpec, now: Timestamp) {
-        let mut call = Call::new(id, spec, now, &self.policy);
+        let mut call = self.new_call(id, spec, now);
         if self.nodes.len() == 1 || self.requirement(now).is_some() {
             // There is no other node that could give a second opinion.
             call.tried.clear();
@@ -39,14 +43,18 @@ impl Failover {
     }
 
     /// Cancels a call at its caller's request: no node is blamed, and nothing more is sent.
-    pub(crate) fn cancel(&mut self, id: CallId) {
+    pub(crate) fn cancel(&mut self, id: CallId, now: Timestamp) {
         if let Some(call) = self.calls.remove(&id) {
-            self.abandon(&call.live);
+            self.abandon(&call.live, now);
         }
     }
 
     /// Sends the call to the next node, makes it wait, or completes it.
     pub(crate) fn go_on(&mut self, mut call: Call, now: Timestamp) {
+        if call.is_trial {
+            self.give_up(call, now);
+            return;
+        }
         if !call.live.is_empty() && !self.should_retry_elsewhere(&call, now) {
             let hold = self.shortest_hold(&call, now);
             let another_round = call.retries.rounds + 1 < self.policy.rounds || hold.is_some();
@@ -290,10 +298,10 @@ impl Failover {
         if matches!(result, CallResult::Answered { .. }) {
             self.keep_losers(&call.live, now);
         } else {
-            self.abandon(&call.live);
+            self.abandon(&call.live, now);
         }
         let waited = now.since(call.submitted);
-        if matches!(result, CallResult::Failed(_)) {
+        if matches!(result, CallResult::Failed(_)) && !call.is_trial {
             let event = JournalEvent::CallFailed { call: call.id, waited, attempts: call.attempts() };
             self.record(now, event);
         }

@@ -6,6 +6,8 @@
 //! |---|---|
 //! | `lifecycle` | what a call does next, from its submission to its completion |
 //! | `attempts` | when an attempt is silent, late or obsolete |
+//! | `transfer` | what the progress of a body means, and when a copy of it is worth its price |
+//! | `trial` | reads that show whether a node serves |
 //! | `answers` | what an outcome means for the node, and then for the call |
 //! | `choice` | which node the call is sent to |
 //! | `hedge`, `leader` | second attempts; the search for the leader |
@@ -24,6 +26,8 @@ mod lifecycle;
 mod origin;
 mod parked;
 mod recheck;
+mod transfer;
+mod trial;
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -68,8 +72,8 @@ struct Retries {
     rounds: u32,
     /// The exponent of the next back-off.
     backoffs: u32,
-    /// The single retry after an error response was made.
-    error_retried: bool,
+    /// The retries after an error response.
+    after_errors: usize,
     /// The single rescue from a node that is no longer trusted was made.
     rescued: bool,
     /// The first move, which may be free, was made.
@@ -122,6 +126,10 @@ pub(crate) struct Call {
     length: Duration,
     /// How often the deadline was extended because answers may have been waiting to be delivered.
     extensions: u32,
+    /// What the line had carried when it was submitted.
+    carried_before: u64,
+    /// Nobody waits for it: it shows whether one node serves.
+    is_trial: bool,
     /// The first attempt that was answered by an error, with that error, while it is open whether the node or the request
     /// caused it.
     open_error: Option<(Attempt, FailureReason)>,
@@ -143,7 +151,7 @@ pub(crate) struct Call {
 }
 
 impl Call {
-    pub fn new(id: CallId, spec: CallSpec, now: Timestamp, policy: &Policy) -> Self {
+    fn new(id: CallId, spec: CallSpec, carried_before: u64, now: Timestamp, policy: &Policy) -> Self {
         Self {
             id,
             spec,
@@ -151,6 +159,8 @@ impl Call {
             deadline: now + spec.deadline(policy),
             length: spec.deadline(policy),
             extensions: 0,
+            carried_before,
+            is_trial: false,
             open_error: None,
             live: Vec::new(),
             tried: spec.avoid.into_iter().collect(),
@@ -204,6 +214,13 @@ impl Call {
         self.trace.retain(|step| step.attempt != attempt);
     }
 
+    /// Records that a copy was cancelled because it was no faster. Its node may be asked again if the original stalls.
+    fn copy_cancelled(&mut self, attempt: AttemptId, node: NodeId) {
+        self.live.retain(|live| *live != attempt);
+        self.tried.retain(|tried| *tried != node);
+        (self.retries.rescued, self.retries.moved) = (false, false);
+    }
+
     /// Records the end of an attempt. `answered` means that it returned something to show to the caller if nothing
     /// better follows.
     fn attempt_ended(
@@ -250,10 +267,15 @@ impl Call {
         self.spec.replay != Replay::Once
     }
 
+    /// Returns whether the call is a read that somebody waits for, and has not been hedged.
+    fn may_be_hedged(&self) -> bool {
+        self.spec.read && !self.spec.slow && !self.spec.background && !self.is_trial && self.hedge.is_none()
+    }
+
     /// Returns whether a node that has just answered could still help the call: it may run twice, it was sent
     /// already, and it does not wait for anything else.
     fn may_be_rescued(&self) -> bool {
-        !self.retries.rescued && !self.spec.slow && self.may_run_twice() && self.waiting_for.is_none()
+        !self.retries.rescued && !self.spec.slow && !self.is_trial && self.may_run_twice() && self.waiting_for.is_none()
     }
 
     /// Returns when a waiting call is due. While an attempt is in flight, the attempt's timers apply.
@@ -334,6 +356,8 @@ impl Hash for Call {
             deadline,
             length,
             extensions,
+            carried_before,
+            is_trial,
             open_error,
             live,
             tried,
@@ -347,6 +371,6 @@ impl Hash for Call {
             waiting_for,
         } = self;
         (id, spec, deadline, length, extensions, open_error, live, tried, checked, trace).hash(state);
-        (hedge, sampled, retries, leader_search, findings, waiting_for).hash(state);
+        (carried_before, is_trial, hedge, sampled, retries, leader_search, findings, waiting_for).hash(state);
     }
 }

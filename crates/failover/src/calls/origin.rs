@@ -164,15 +164,6 @@ impl Failover {
         self.finish(now);
     }
 
-    /// Records that response headers have arrived: the request does not hang in a preflight.
-    pub(crate) fn headers_came(&mut self, id: AttemptId, now: Timestamp) {
-        let Some(attempt) = self.attempts.get_mut(&id) else { return };
-        attempt.headers = true;
-        if let Some(origin) = attempt.origin {
-            self.watch_origin(origin, now);
-        }
-    }
-
     /// Returns whether a request of this call to the node at `index` counts towards the limit of its origin.
     pub(super) fn needs_room(&self, call: &Call, index: usize) -> bool {
         call.spec.with_headers || self.origins.is_shared(self.nodes[index].origin)
@@ -193,7 +184,7 @@ impl Failover {
 
     fn origin_stalls_at(&self, origin: OriginId) -> Option<Timestamp> {
         let attempts = self.origins.out(origin).iter().filter_map(|id| self.attempts.get(id));
-        let silent = attempts.filter(|attempt| !attempt.headers && !attempt.slow);
+        let silent = attempts.filter(|attempt| attempt.transfer.is_none() && !attempt.slow);
         silent.map(|attempt| attempt.headers_due).min()
     }
 

@@ -105,7 +105,7 @@ impl Failover {
         for id in waiting {
             let Some(mut call) = self.calls.remove(&id) else { continue };
             // The single retry after an error has to go to a node that was not tried yet.
-            let retry = call.retries.error_retried;
+            let retry = call.retries.after_errors > 0;
             let helps = |node: &Node| node.may_answer() && !node.held(now) && !(retry && call.tried.contains(&node.id));
             let found = self.nodes.iter().position(helps);
             if found.is_none() && self.recheck_pending() {
@@ -154,7 +154,7 @@ impl Failover {
                 Some(index) => {
                     self.counters.add(Counter::Rescue);
                     self.home.caller_waited(now.since(call.submitted));
-                    self.free_connections(&mut call, index);
+                    self.free_connections(&mut call, index, now);
                     self.send_on(call, index, AttemptReason::Rescued, now);
                 }
                 None => self.requeue(call),

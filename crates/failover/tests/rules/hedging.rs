@@ -179,11 +179,13 @@ fn however_slow_a_node_was_a_read_waits_a_second_at_most_until_it_is_suspected()
     let mut world = World::healthy(2);
     (0..2).for_each(|node| world.nodes[node] = Behaviour::Answers { after_ms: 600 });
     (0..30).for_each(|_| drop(world.run(CallSpec::READ)));
-    world.hang(0);
-    world.hang(1);
+    world.advance(2_000);
+    let home = world.current();
+    world.hang(home);
+    world.nodes[1 - home] = Behaviour::OnlyHealthAnswers;
     world.submit(CallSpec::READ);
     world.advance(1_010);
-    assert_ne!(world.state(0), NodeState::Healthy);
+    assert_ne!(world.state(home), NodeState::Healthy);
 }
 
 #[test]

@@ -81,7 +81,8 @@ fn a_network_that_loses_everything_is_noticed_as_quickly_with_a_hundred_nodes() 
         (0..nodes).for_each(|node| world.hang(node));
         world.own_origin_answers = false;
         let mut blamed = 0;
-        for _ in 0..30 {
+        // For three seconds, the network may just be slow.
+        for _ in 0..40 {
             world.later(CallSpec::READ);
             world.advance(100);
             blamed = blamed.max((0..nodes).filter(|node| world.state(*node) == NodeState::Failed).count());

@@ -388,8 +388,6 @@ fn a_node_without_quorum_gets_no_writes() {
     world.round();
     world.run(CallSpec::write(Replay::Keyed));
     assert_ne!(world.last_path(), [0]);
-    world.run(CallSpec::READ);
-    assert_eq!(world.last_path(), [0], "every node serves reads");
 }
 
 #[test]

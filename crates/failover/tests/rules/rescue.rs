@@ -7,7 +7,11 @@ use crate::world::{Behaviour, World, answered, status};
 /// Runs `spec` while the first node hangs and each other one gives `answer` once. Returns how long the call took.
 fn waited(spec: CallSpec, answer: &Answer) -> Duration {
     let mut world = World::healthy(3);
-    let replies = || Behaviour::Replies { after_ms: 5, answer: answer.clone() };
+    // A node that cannot reach the leader still answers its health checks.
+    let replies = || match answer.status {
+        status @ 504 => Behaviour::WritesGet { status },
+        _ => Behaviour::Replies { after_ms: 5, answer: answer.clone() },
+    };
     world.nodes = vec![Behaviour::Hangs, replies(), replies()];
     let call = world.submit(spec);
     while world.path(call).len() < 3 && !world.done.contains_key(&call) {

@@ -9,7 +9,7 @@ use failover::{
 };
 
 /// The expected hash. It changes with the rules of the core, but must not depend on the platform.
-pub const EXPECTED: u64 = 0x77f76fba831a621b;
+pub const EXPECTED: u64 = 0x58ce5cbc803a2b25;
 
 /// Returns the FNV-1a hash of all actions during the sequence, and of the journal.
 pub fn hash_of_the_story() -> u64 {
