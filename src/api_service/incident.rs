@@ -19,7 +19,7 @@ pub enum IncidentKind {
     NodeFailed,
     /// Every node failed.
     Outage,
-    /// Neither a node nor the page's own origin could be reached: the user's own network failed.
+    /// Neither a node nor the page's own origin could be reached: the site's server or the user's network failed.
     Network,
     /// Nobody could book a seat. Such an incident stands beside those of the nodes.
     Stopped,
@@ -182,6 +182,8 @@ pub struct IncidentLog {
     failing: BTreeSet<Arc<str>>,
     slow: BTreeSet<Arc<str>>,
     local_fault: bool,
+    /// The nodes whose failure the core has taken back, by making them unknown.
+    cleared: BTreeSet<Arc<str>>,
     reset: bool,
     /// When the page was opened; `None` if it does not matter.
     opened_ms: Option<u64>,
@@ -234,6 +236,11 @@ impl IncidentLog {
     pub fn observe(&mut self, entry: &Entry, at_ms: u64) {
         match &entry.event {
             JournalEvent::NodeChanged { node, to, reason, .. } => {
+                if *to == NodeState::Unknown {
+                    self.cleared.insert(Arc::clone(node));
+                } else {
+                    self.cleared.remove(node);
+                }
                 if to.usable() {
                     self.failing.remove(node);
                     self.period_ended(node, at_ms);
@@ -287,9 +294,7 @@ impl IncidentLog {
             JournalEvent::LocalFaultBegan => {
                 // The nodes have just been reset to unknown, because they are not to blame.
                 self.local_fault = true;
-                if let Some(incident) = self.last.as_mut().filter(|last| last.ended_ms == Some(at_ms)) {
-                    (incident.ended_ms, incident.end) = (None, None);
-                }
+                self.take_back(at_ms);
                 if self.open().is_none() {
                     self.begin(IncidentKind::Network, "network".to_owned(), at_ms);
                 }
@@ -319,6 +324,27 @@ impl IncidentLog {
         }
         self.end_if_over(IncidentEnd::Removed, at_ms);
         self.changed = true;
+    }
+
+    /// Removes the failures that the core took back at `at_ms`. An incident that consisted of them becomes one of the
+    /// network, and one that they had reopened ends as it did before.
+    fn take_back(&mut self, at_ms: u64) {
+        let cleared = std::mem::take(&mut self.cleared);
+        let Some(incident) = self.last.as_mut().filter(|last| last.ended_ms.is_none_or(|ended| ended == at_ms)) else {
+            return;
+        };
+        incident.periods.retain(|period| period.to_ms != Some(at_ms) || !cleared.contains(&*period.node));
+        let periods = &incident.periods;
+        incident.nodes.retain(|node| !cleared.contains(&**node) || periods.iter().any(|period| period.node == *node));
+        if incident.nodes.is_empty() {
+            let failed = incident.failed;
+            let Incident { began_ms, longest_ms, .. } = *incident;
+            let cause = Some("network".to_owned());
+            *incident = Incident { cause, failed, longest_ms, ..Incident::new(IncidentKind::Network, began_ms) };
+        } else if !incident.is_open() {
+            incident.ended_ms = periods.iter().filter_map(|period| period.to_ms).max();
+            self.changed = true;
+        }
     }
 
     fn open(&mut self) -> Option<&mut Incident> {
@@ -601,5 +627,37 @@ mod tests {
         recording.node(2_000, B, NodeState::Failed);
         assert_eq!(recording.only().kind, IncidentKind::NodeFailed);
         assert_eq!(recording.only().cause.as_deref(), Some("slow"), "what it began with");
+    }
+
+    #[test]
+    fn suspicions_that_a_local_fault_takes_back_leave_one_incident_against_no_node() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Suspect);
+        recording.moved(1_000, A, 5);
+        recording.node(1_020, B, NodeState::Failed);
+        recording.event(1_020, JournalEvent::OutageBegan);
+        [A, B].into_iter().for_each(|node| recording.node(1_100, node, NodeState::Unknown));
+        recording.event(1_100, JournalEvent::LocalFaultBegan);
+        let expected = Incident { cause: Some("network".to_owned()), ..Incident::new(IncidentKind::Network, 1_000) };
+        assert_eq!(*recording.only(), Incident { longest_ms: Some(5), ..expected }, "the request did wait");
+    }
+
+    #[test]
+    fn a_local_fault_neither_prolongs_nor_clears_an_earlier_failure() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Failed);
+        recording.node(5_000, A, NodeState::Healthy);
+        [A, B].into_iter().for_each(|node| recording.node(20_000, node, NodeState::Suspect));
+        [A, B].into_iter().for_each(|node| recording.node(20_100, node, NodeState::Unknown));
+        recording.event(20_100, JournalEvent::LocalFaultBegan);
+        let all: Vec<_> = recording.incidents.iter().map(|one| (one.kind, one.nodes.len(), one.ended_ms)).collect();
+        assert_eq!(all, [(IncidentKind::NodeFailed, 1, Some(5_000)), (IncidentKind::Network, 0, None)]);
+
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Failed);
+        recording.node(20_000, B, NodeState::Suspect);
+        recording.node(20_100, B, NodeState::Unknown);
+        recording.event(20_100, JournalEvent::LocalFaultBegan);
+        assert_eq!(recording.only().nodes, [A]);
     }
 }

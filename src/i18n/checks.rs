@@ -173,3 +173,13 @@ texts! {
         clock_behind: Template<1> = t("{0} en retard"), t("{0} behind");
     }
 }
+
+texts! {
+    /// The check of the clock, when the nodes tell the time without a zone.
+    pub(crate) fn no_zone() -> NoZoneText {
+        found = "les nœuds donnent l’heure sans fuseau", "the nodes tell the time without a zone";
+        advice =
+            "Indiquez le fuseau des nœuds dans timeZone (config.json)\u{a0}: sinon, leurs heures sont lues dans celui de ce navigateur.",
+            "Set timeZone in config.json to the zone of the nodes: without it, their times are read in that of this browser.";
+    }
+}

@@ -149,3 +149,27 @@ texts! {
             "You are offline. We finish your booking as soon as you are back.";
     }
 }
+
+texts! {
+    /// Texts that say no more than the evidence allows.
+    pub(crate) fn evidence() -> EvidenceText {
+        site_unreachable = "Ce site et ses nœuds sont injoignables", "This site and its nodes cannot be reached";
+        short_site_unreachable = "Site injoignable", "Site unreachable";
+        bookings_resumed = "Les réservations ont repris.", "Bookings have resumed.";
+        /// Value: the time of day.
+        watched_until: Template<1> = t("En observation jusque vers {0}."), t("Under observation until about {0}.");
+        no_majority =
+            "Les autres ne forment pas de majorité\u{a0}: vérifiez-les, ainsi que le réseau entre eux. Rien n’est perdu.",
+            "The others form no majority: check them and the network between them. Nothing is lost.";
+        /// Value: the nodes, with the article that French requires.
+        fails_calls: Counted<1> =
+            Counted {
+                one: t("{0} répond aux contrôles, mais ses requêtes échouent."),
+                many: t("{0} répondent aux contrôles, mais leurs requêtes échouent."),
+            },
+            Counted {
+                one: t("{0} answers health checks, but fails requests."),
+                many: t("{0} answer health checks, but fail requests."),
+            };
+    }
+}

@@ -20,7 +20,7 @@ use crate::store::barrier::{Barrier, BarrierStore};
 use crate::store::cluster::ClusterStore;
 use crate::store::session::Session;
 use crate::store::situation::SituationStore;
-use crate::words::situation::{headline, health};
+use crate::words::situation::health;
 use crate::words::{self, duration, node_name, seconds_to_wait};
 
 /// The query parameter of a page that the service worker leaves to the host (`src/service_worker/worker.js`).
@@ -62,12 +62,16 @@ fn banner(situation: SituationStore, is_operator: Memo<bool>, lost: Memo<bool>) 
     let title = move || {
         tick.track();
         match (is_operator.get(), kind.get()) {
-            (true, _) => situation.now().with(|now| headline(now, api.now())),
-            (false, Kind::Offline) => texts().you_are_offline.to_owned(),
+            (false, Kind::Offline) if situation.is_device_offline() => texts().you_are_offline.to_owned(),
+            (true, _) | (false, Kind::Offline) => situation.headline(api.now()),
             (false, _) => texts().service_away.to_owned(),
         }
     };
-    let more = move || if is_operator.get() { situation.now().with(health) } else { String::new() };
+    let more = move || match kind.get() {
+        Kind::Offline if !situation.is_device_offline() => connection().local_fault_text.to_owned(),
+        _ if is_operator.get() => situation.now().with(health),
+        _ => String::new(),
+    };
     view! {
         <section class="banner" data-tone=move || kind.get().tone() aria-labelledby="situation-title" translate="no">
             <p class="banner-text" data-testid="situation" data-kind=move || kind.get().as_str()>

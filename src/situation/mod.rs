@@ -8,6 +8,7 @@
 //! - The situation is never better than the state of any single node.
 //! - A claim to lead counts only with the newest term and with a majority.
 
+pub(crate) mod circumstances;
 mod connections;
 pub mod finding;
 pub mod opinion;
@@ -33,7 +34,7 @@ use verdict::Verdict;
 /// What is the matter. Nodes are identified by their positions in the list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum News {
-    /// This device has no network: not even the host of the page can be reached.
+    /// Not even the host of the page can be reached: the site's server is down, or this device has no network.
     Offline,
     /// No node answers.
     Unreachable,
@@ -182,7 +183,21 @@ impl Situation {
     /// Evaluates what this browser knows about all nodes and, if there are few enough to ask them, what they report
     /// about each other.
     pub fn of(overview: &Overview, nodes: &[Standing], reports: Option<&Verdict>) -> Self {
-        let found = Evidence { overview, list: nodes, nodes: merged(nodes), reports };
+        Self::with_failing_calls(overview, nodes, reports, &[])
+    }
+
+    /// Like [`Situation::of`]. The nodes in `failing_calls` are alive, and therefore neither down nor out of reach.
+    pub(crate) fn with_failing_calls(
+        overview: &Overview,
+        nodes: &[Standing],
+        reports: Option<&Verdict>,
+        failing_calls: &[usize],
+    ) -> Self {
+        let mut ours = merged(nodes);
+        for node in ours.iter_mut().filter(|node| node.state.is_down() && failing_calls.contains(&node.index)) {
+            node.state = NodeState::Suspect;
+        }
+        let found = Evidence { overview, list: nodes, nodes: ours, reports, failing_calls };
         let down = found.in_state(NodeState::is_down);
         let news = found.news(&down);
         let since = match (&news, overview.mode) {
@@ -224,6 +239,8 @@ impl Situation {
         match self.kind() {
             Kind::Offline | Kind::Unreachable | Kind::Checking => false,
             Kind::Stopped => reports.is_quorum_lost(),
+            // A node that fails calls may fail the one for its report too.
+            _ if matches!(self.news, News::Irregular(_)) && !reports.from_here.is_empty() => false,
             _ => reports.may_fail.is_none() || reports.may_fail == self.may_fail,
         }
     }
@@ -242,6 +259,7 @@ struct Evidence<'a> {
     /// The nodes of this cluster, each once.
     nodes: Vec<Merged>,
     reports: Option<&'a Verdict>,
+    failing_calls: &'a [usize],
 }
 
 impl Evidence<'_> {
@@ -330,7 +348,8 @@ impl Evidence<'_> {
     fn cut(&self) -> Option<News> {
         let reports = self.reports?;
         let answers = |index: usize| self.nodes.iter().any(|node| node.index == index && node.state.usable());
-        let from_here: Vec<usize> = reports.from_here.iter().copied().filter(|node| !answers(*node)).collect();
+        let is_out_of_reach = |node: &usize| !answers(*node) && !self.failing_calls.contains(node);
+        let from_here: Vec<usize> = reports.from_here.iter().copied().filter(is_out_of_reach).collect();
         let between = reports.findings.iter().find_map(|finding| match finding {
             Finding::Split { others, .. } => {
                 let apart: Vec<usize> = others.iter().flatten().copied().filter(|node| answers(*node)).collect();

@@ -2,7 +2,7 @@
 //! lead, with the kind of situation that it is.
 
 use super::scene::Scene;
-use super::{Kind, Overview, Situation, Standing};
+use super::{Kind, News, Overview, Situation, Standing};
 use crate::api_service::failover::{Failover, NodeState, NodeUrl, Policy, Timestamp};
 
 /// What has happened to a node.
@@ -73,6 +73,10 @@ fn situation(cases: &[Case]) -> Situation {
 }
 
 fn situation_of(scene: &Scene) -> Situation {
+    with_failing_calls(scene, &[])
+}
+
+fn with_failing_calls(scene: &Scene, failing: &[usize]) -> Situation {
     let urls: Vec<NodeUrl> =
         (0..scene.observed.len()).map(|node| NodeUrl::from_normalized(format!("http://node-{node}"))).collect();
     let mut snapshot = Failover::new(&urls, Policy::default(), 1, Timestamp::ZERO).snapshot(Timestamp::ZERO);
@@ -82,7 +86,7 @@ fn situation_of(scene: &Scene) -> Situation {
         overview.count(node);
     }
     let nodes: Vec<Standing> = snapshot.nodes.iter().map(Standing::from).collect();
-    Situation::of(&overview, &nodes, Some(&scene.verdict()))
+    Situation::with_failing_calls(&overview, &nodes, Some(&scene.verdict()), failing)
 }
 
 fn all_of(nodes: usize) -> Vec<Vec<Case>> {
@@ -177,4 +181,20 @@ fn nodes_behind_a_proxy_that_died_before_the_page_was_opened_count_as_lost() {
         let found = situation_of(&scene);
         assert_eq!((found.kind(), found.may_fail), (kind, Some(0)));
     }
+}
+
+#[test]
+fn a_node_that_fails_calls_is_neither_out_of_reach_nor_lost_to_the_majority() {
+    let mut scene = Scene::new(3);
+    scene.lost_to_the_browser(2, 5_000);
+    assert_eq!(situation_of(&scene).news, News::FromHere(vec![2]));
+    let found = with_failing_calls(&scene, &[2]);
+    assert_eq!((&found.news, found.may_fail), (&News::Irregular(vec![2]), Some(1)));
+    assert!(!found.is_explained_by(&scene.verdict()));
+
+    let mut scene = Scene::new(3);
+    scene.kill(0);
+    scene.observed[2].state = NodeState::Probing;
+    assert_eq!(situation_of(&scene).news, News::Stopped);
+    assert_eq!(with_failing_calls(&scene, &[2]).news, News::Down(vec![0]));
 }

@@ -7,16 +7,20 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
+use crate::api_service::failover::Timestamp;
+use crate::situation::circumstances::{Circumstances, fails_calls};
 use crate::situation::opinion::{NodeReport, OpinionMatrix, ReportStatus};
 use crate::situation::steady::Steady;
 use crate::situation::verdict::Verdict;
 use crate::situation::{Kind, Situation};
 use crate::store::cluster::ClusterStore;
+use crate::words::situation::{details_in, headline_in, summary_in};
 
 /// A handle to the situation. It is `Copy` and available through `expect_context`.
 #[derive(Clone, Copy)]
 pub struct SituationStore {
     shown: Memo<Situation>,
+    known: Memo<Circumstances>,
     /// The last report of each node, by its address.
     reports: RwSignal<BTreeMap<Arc<str>, NodeReport>>,
     /// What the nodes report about each other; `None` while nobody asks for it.
@@ -27,13 +31,14 @@ impl SituationStore {
     /// Creates a store that follows `cluster` until the current owner is cleaned up.
     pub fn follow(api: ApiService, cluster: ClusterStore) -> Self {
         let heard = RwSignal::new(None);
+        let failing_calls = failing_calls(cluster);
         let found = Memo::new(move |_| {
-            let nodes = cluster.standings().get();
+            let (nodes, failing) = (cluster.standings().get(), failing_calls.get());
             heard.with(|heard: &Option<(OpinionMatrix, Verdict)>| {
                 // Of a large cluster, only some nodes are asked. These say nothing about the majority.
                 let all = heard.as_ref().filter(|(matrix, _)| matrix.members.len() == nodes.len());
                 let verdict = all.map(|(_, verdict)| verdict);
-                cluster.overview().with(|overview| Situation::of(overview, &nodes, verdict))
+                cluster.overview().with(|overview| Situation::with_failing_calls(overview, &nodes, verdict, &failing))
             })
         });
         let steady = StoredValue::new(Steady::default());
@@ -43,7 +48,21 @@ impl SituationStore {
             let found = found.get();
             steady.try_update_value(|steady| steady.see(found, api.now())).unwrap_or_else(Situation::unknown)
         });
-        let store = Self { shown, reports: RwSignal::default(), heard };
+        // No signal of the cluster changes when the browser goes offline during a local fault.
+        let changed = Trigger::new();
+        StoredValue::new_local(api.on_change(move || changed.notify()));
+        let known = Memo::new(move |_| {
+            shown.with(|shown| Circumstances {
+                offline: shown.kind() == Kind::Offline && {
+                    changed.track();
+                    !api.snapshot().online
+                },
+                resumed: steady.try_with_value(Steady::has_resumed).unwrap_or(false),
+                watched_until: shown.returning.iter().filter_map(|node| api.watched_until(*node)).max(),
+                failing_calls: failing_calls.get(),
+            })
+        });
+        let store = Self { shown, known, reports: RwSignal::default(), heard };
         let waits = StoredValue::new(false);
         Effect::new(move |_| {
             found.track();
@@ -85,6 +104,26 @@ impl SituationStore {
         self.part(Situation::kind)
     }
 
+    /// Returns whether the browser confirms that the network of this device is the cause.
+    pub fn is_device_offline(self) -> bool {
+        self.known.with(|known| known.offline)
+    }
+
+    /// Returns what travellers experience and why, in one line.
+    pub fn headline(self, now: Timestamp) -> String {
+        headline_in(&self.shown.get(), &self.known.get(), now)
+    }
+
+    /// Returns the reason, the consequences and the one thing to do.
+    pub fn details(self, time_of_day: impl Fn(Timestamp) -> String) -> String {
+        details_in(&self.shown.get(), &self.known.get(), time_of_day)
+    }
+
+    /// Returns the situation in two or three words. `current` is the node in use.
+    pub fn summary(self, current: Option<usize>) -> String {
+        summary_in(&self.shown.get(), &self.known.get(), current)
+    }
+
     /// Returns the last report of each node.
     pub const fn reports(self) -> RwSignal<BTreeMap<Arc<str>, NodeReport>> {
         self.reports
@@ -124,4 +163,14 @@ impl SituationStore {
             })
         })
     }
+}
+
+/// Returns the nodes that answer their health checks, but fail calls.
+fn failing_calls(cluster: ClusterStore) -> Memo<Vec<usize>> {
+    Memo::new(move |_| {
+        cluster.standings().with(|nodes| {
+            let unused = nodes.iter().filter(|node| !node.state.usable() && !node.foreign).map(|node| node.index);
+            unused.filter(|index| cluster.node(*index).is_some_and(|node| node.with(fails_calls))).collect()
+        })
+    })
 }

@@ -2,10 +2,12 @@
 //! passed in as text.
 
 use crate::api_service::failover::{NodeState, Timestamp};
-use crate::i18n::situation::{SituationText, situation as texts};
+use crate::i18n::connection::connection;
+use crate::i18n::situation::{SituationText, evidence, situation as texts};
 use crate::i18n::status::status;
 use crate::i18n::template::capitalised;
 use crate::i18n::{Lang, lang};
+use crate::situation::circumstances::Circumstances;
 use crate::situation::{Kind, News, Overview, Situation};
 use crate::words::{count, node_label, node_name, whole_seconds};
 
@@ -34,6 +36,11 @@ pub fn with_article(nodes: &[usize]) -> String {
 
 /// Returns what travellers experience and why, in one line: "Node 0 is down. Bookings continue."
 pub fn headline(situation: &Situation, now: Timestamp) -> String {
+    headline_in(situation, &Circumstances::default(), now)
+}
+
+/// Returns the [`headline`] with all that is known.
+pub(crate) fn headline_in(situation: &Situation, known: &Circumstances, now: Timestamp) -> String {
     let text = texts();
     let about = statement(text, &situation.news);
     match situation.kind() {
@@ -41,8 +48,11 @@ pub fn headline(situation: &Situation, now: Timestamp) -> String {
             let stopped = situation.since.map(|since| now.since(since)).unwrap_or_default();
             text.stopped.fill([&whole_seconds(stopped.as_secs().max(1))])
         }
-        Kind::Cut | Kind::Degraded => format!("{about}. {}", text.bookings_continue),
-        Kind::Offline | Kind::Unreachable | Kind::Misconfigured | Kind::Recovering | Kind::Checking | Kind::Ok => about,
+        Kind::Cut | Kind::Degraded | Kind::Recovering => {
+            format!("{about}. {}", if known.resumed { evidence().bookings_resumed } else { text.bookings_continue })
+        }
+        Kind::Offline if known.offline => text.offline.to_owned(),
+        Kind::Offline | Kind::Unreachable | Kind::Misconfigured | Kind::Checking | Kind::Ok => about,
     }
 }
 
@@ -59,7 +69,7 @@ pub(crate) fn gateways_lost(origins: &[String]) -> Option<String> {
 /// Returns what has happened, without a full stop.
 fn statement(text: &SituationText, news: &News) -> String {
     let form = match news {
-        News::Offline => return text.offline.to_owned(),
+        News::Offline => return evidence().site_unreachable.to_owned(),
         News::Unreachable => return text.unreachable.to_owned(),
         News::Stopped => return text.short_stopped.to_owned(),
         News::Checking => return text.checking.to_owned(),
@@ -105,12 +115,22 @@ pub fn health(situation: &Situation) -> String {
 ///
 /// `time_of_day` formats a point in time.
 pub fn details(situation: &Situation, time_of_day: impl Fn(Timestamp) -> String) -> String {
+    details_in(situation, &Circumstances::default(), time_of_day)
+}
+
+/// Returns the [`details`] with all that is known.
+pub(crate) fn details_in(
+    situation: &Situation,
+    known: &Circumstances,
+    time_of_day: impl Fn(Timestamp) -> String,
+) -> String {
     let text = texts();
     let since = situation.since.map(|since| text.since.fill([&time_of_day(since)]));
     let mut sentences: Vec<String> = Vec::new();
     let mut say = |words: &str| sentences.push(words.to_owned());
     match &situation.news {
-        News::Offline => say(text.probably_fine),
+        News::Offline if known.offline => say(text.probably_fine),
+        News::Offline => say(connection().local_fault_text),
         News::Unreachable => since.iter().for_each(|since| say(since)),
         News::Stopped => return why_stopped(text, situation),
         News::OtherCluster(_) => say(text.not_used),
@@ -126,6 +146,15 @@ pub fn details(situation: &Situation, time_of_day: impl Fn(Timestamp) -> String)
         situation.down.iter().copied().filter(|node| !situation.news.nodes().contains(node)).collect();
     if !others.is_empty() && matches!(situation.kind(), Kind::Misconfigured | Kind::Cut) {
         say(&format!("{}.", statement(text, &News::Down(others))));
+    }
+    if situation.kind() > Kind::Stopped {
+        let failing = &known.failing_calls;
+        if !failing.is_empty() {
+            say(&evidence().fails_calls.of(failing.len()).sentence([&with_article(failing)]));
+        }
+        if let (News::ComingBack(_), Some(until)) = (&situation.news, known.watched_until) {
+            say(&evidence().watched_until.fill([&time_of_day(until)]));
+        }
     }
     if let Some(spare) = margin(text, situation) {
         say(&spare);
@@ -158,9 +187,11 @@ fn why_stopped(text: &SituationText, situation: &Situation) -> String {
     }
     // With this many nodes down, there is a majority.
     let tolerated = total.saturating_sub(total / 2 + 1);
+    let is_majority_returning = !returning.is_empty() && healthy + returning.len() > total / 2;
     sentences.push(match (down.len().saturating_sub(tolerated), down.len()) {
-        (0, 0) if returning.is_empty() => text.no_agreement.to_owned(),
-        (0, _) => text.resuming.to_owned(),
+        (0, _) if is_majority_returning => text.resuming.to_owned(),
+        (0, 0) => text.no_agreement.to_owned(),
+        (0, _) => evidence().no_majority.to_owned(),
         (1, 1) => text.restart_it.to_owned(),
         (1, _) => text.restart_one.to_owned(),
         (missing, _) => text.restart_several.fill([&missing.to_string()]),
@@ -173,11 +204,17 @@ fn why_stopped(text: &SituationText, situation: &Situation) -> String {
 
 /// Returns the situation in two or three words, with the number of healthy nodes: "node 0 · 3/3", "Bookings stopped · 1/3".
 pub fn summary(situation: &Situation, current: Option<usize>) -> String {
+    summary_in(situation, &Circumstances::default(), current)
+}
+
+/// Returns the [`summary`] with all that is known.
+pub(crate) fn summary_in(situation: &Situation, known: &Circumstances, current: Option<usize>) -> String {
     let text = texts();
     let name = || capitalised(&names(&situation.news.nodes()));
     let words = match &situation.news {
         News::Well => current.map(node_name),
-        News::Offline => Some(text.short_offline.to_owned()),
+        News::Offline if known.offline => Some(text.short_offline.to_owned()),
+        News::Offline => Some(evidence().short_site_unreachable.to_owned()),
         News::Unreachable => Some(text.short_unreachable.to_owned()),
         News::Stopped => Some(text.short_stopped.to_owned()),
         News::OtherCluster(_) | News::Duplicate(..) => Some(text.short_list.to_owned()),
@@ -349,6 +386,66 @@ mod tests {
         for news in [News::Unreachable, News::Offline] {
             let short = speaking(Lang::En, || summary(&Situation { healthy: 0, ..with(news) }, Some(1)));
             assert!(short.ends_with("0/3") && !short.contains('1'), "{short}");
+        }
+    }
+
+    /// Returns the headline, the details and the short form.
+    fn told(lang: Lang, situation: &Situation, known: &Circumstances) -> String {
+        let words = || {
+            let details = details_in(situation, known, |_| "09:34".to_owned());
+            let (headline, short) =
+                (headline_in(situation, known, Timestamp::ZERO), summary_in(situation, known, None));
+            format!("{headline} | {details} | {short}")
+        };
+        speaking(lang, words).replace('\u{a0}', " ")
+    }
+
+    #[test]
+    fn the_device_is_blamed_only_when_the_browser_says_that_it_is_offline() {
+        let (situation, offline) = (with(News::Offline), Circumstances { offline: true, ..Circumstances::default() });
+        for (lang, blame, either) in [
+            (Lang::En, ["offline", "this device"], "server is down, or your connection"),
+            (Lang::Fr, ["hors ligne", "cet appareil"], "est arrêté, ou votre connexion"),
+        ] {
+            let words = told(lang, &situation, &Circumstances::default()).to_lowercase();
+            assert!(words.contains(either) && !blame.iter().any(|blame| words.contains(blame)), "{words}");
+            let words = told(lang, &situation, &offline).to_lowercase();
+            assert_eq!(blame.map(|blame| words.matches(blame).count()), [2, 2], "{words}");
+        }
+    }
+
+    #[test]
+    fn bookings_are_about_to_resume_only_when_a_majority_is_coming_back() {
+        let promises = |total, healthy, down: &[usize], returning: &[usize]| {
+            let (down, returning) = (down.to_vec(), returning.to_vec());
+            let situation = Situation { total, healthy, down, returning, ..with(News::Stopped) };
+            told(Lang::En, &situation, &Circumstances::default()).contains("about to resume")
+        };
+        assert!(promises(3, 1, &[], &[0, 2]) && promises(5, 2, &[3, 4], &[0]));
+        assert!(!promises(3, 2, &[2], &[]), "a frozen node still seems healthy");
+        assert!(!promises(3, 1, &[2], &[]), "a frozen node is suspect");
+        assert!(!promises(5, 1, &[4], &[0]), "the node that comes back is not enough");
+    }
+
+    #[test]
+    fn nodes_that_come_back_say_what_that_means_for_bookings_and_how_long_they_are_watched() {
+        let situation = with(News::ComingBack(vec![0, 2]));
+        let known = Circumstances { resumed: true, watched_until: Some(Timestamp::ZERO), ..Circumstances::default() };
+        assert_eq!(
+            told(Lang::En, &situation, &known),
+            "Nodes 0 and 2 are coming back. Bookings have resumed. | Under observation until about 09:34. | Recovering · 3/3"
+        );
+        assert!(told(Lang::Fr, &situation, &known).contains("ont repris. | En observation jusque vers 09:34."));
+        let without_a_stop = told(Lang::En, &with(News::Back(vec![1])), &Circumstances::default());
+        assert!(without_a_stop.starts_with("Node 1 is back. Bookings continue."), "{without_a_stop}");
+    }
+
+    #[test]
+    fn a_node_that_fails_calls_is_named_as_such_beside_other_news_too() {
+        let known = Circumstances { failing_calls: vec![2], ..Circumstances::default() };
+        for news in [News::Irregular(vec![2]), News::Down(vec![0])] {
+            let words = told(Lang::En, &with(news), &known);
+            assert!(words.contains("Node 2 answers health checks, but fails requests."), "{words}");
         }
     }
 }

@@ -3,14 +3,15 @@
 
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use serde_json::Value;
 
-use super::super::failover::Duration;
+use super::super::failover::{Duration, Timestamp};
 use super::super::lenient::{or_default, or_none};
 use super::super::request::{Access, Repeat};
 use super::super::transport::{Method, Response};
 use super::super::{ApiError, ApiRequest, ApiService, answer, decode};
 use super::metrics::RaftMetrics;
-use crate::time::Moment;
+use crate::time::{IsoTime, Moment, zone};
 
 /// Time limit for the request to become the leader. A node answers it once it leads, which takes the previous
 /// leader's lease and an election.
@@ -186,6 +187,16 @@ impl ApiService {
         question: usize,
         signed: bool,
     ) -> Result<NodeAnswer<ClockReading>, ApiError> {
+        Ok(self.node_clock_and_zone(index, question, signed).await?.0)
+    }
+
+    /// Like [`ApiService::node_clock`], and returns whether the zone of the node's time had to be guessed.
+    pub(crate) async fn node_clock_and_zone(
+        self,
+        index: usize,
+        question: usize,
+        signed: bool,
+    ) -> Result<(NodeAnswer<ClockReading>, bool), ApiError> {
         let access = if signed { Access::Authenticated } else { Access::Public };
         let request = ApiRequest::read(format!("/api/metrics/raft/current?question={question}"), access);
         let base = base_of(self, index)?;
@@ -196,17 +207,31 @@ impl ApiService {
         if response.as_ref().is_some_and(answer::stands_in_for_node) {
             return Err(ApiError::Unreachable { tried: 1 });
         }
+        let body = response.as_ref().and_then(|response| answer::json(&response.body, &request.path).ok());
+        let is_guessed = body.and_then(|body| body.get("timestamp")).is_some_and(is_zone_guessed);
         let answer = read::<RaftMetrics>(response, &request.path)?;
         let halfway_ms = self.wall_clock_ms(asked) + took.as_secs_f64() * 500.0;
-        Ok(match answer {
+        let reading = match answer {
             NodeAnswer::Yes(metrics) => {
                 let ahead_ms = metrics.timestamp.map(|at| at.0 - halfway_ms);
                 NodeAnswer::Yes(ClockReading { took, ahead_ms, raft: RaftPart::of(&metrics) })
             }
             NodeAnswer::Unsupported => NodeAnswer::Unsupported,
             NodeAnswer::Silent => NodeAnswer::Silent,
-        })
+        };
+        Ok((reading, is_guessed))
     }
+
+    /// Returns until when the node at `index`, which is coming back, is watched before it counts as healthy.
+    pub(crate) fn watched_until(self, index: usize) -> Option<Timestamp> {
+        self.client().driver().read(|core, _| core.watched_until(index))
+    }
+}
+
+/// Returns whether neither a time nor the site names a zone, so that it is read in the zone of the browser.
+fn is_zone_guessed(time: &Value) -> bool {
+    let has_no_zone = time.is_array() || time.as_str().and_then(IsoTime::parse).is_some_and(|time| time.has_no_zone());
+    has_no_zone && zone::site().is_none()
 }
 
 /// Returns the base URL of the node at `index`.
@@ -254,5 +279,16 @@ mod tests {
             view.peers[1],
             PeerView { node_id: Some("2".into()), state: Some("faulty".into()), ..PeerView::default() }
         );
+    }
+
+    #[test]
+    fn a_zone_is_guessed_when_neither_the_time_nor_the_site_names_one() {
+        let times =
+            serde_json::json!(["2026-05-04T08:20:00", [2026, 5, 4, 8, 20], "2026-05-04T08:20:00Z", 1_777_882_800]);
+        let guessed = || [0, 1, 2, 3].map(|place| is_zone_guessed(&times[place]));
+        assert_eq!(guessed(), [true, true, false, false]);
+        zone::set_site(Some("UTC".into()));
+        assert_eq!(guessed(), [false; 4]);
+        zone::set_site(None);
     }
 }

@@ -20,7 +20,7 @@ use crate::api_service::incident::{Incident, IncidentKind, IncidentLog, OPENING}
 use crate::api_service::{ApiService, Drill, Entry, Subscription};
 use crate::channel::Channel;
 use crate::lock::Lock;
-use crate::situation::Kind;
+use crate::situation::{Kind, Situation};
 use crate::store::situation::SituationStore;
 use connection::Connection;
 use database::Part;
@@ -69,6 +69,8 @@ struct Following {
 struct Recorder {
     log: IncidentLog,
     stop: BookingStop,
+    /// Since when this tab has seen bookings stopped.
+    stop_began: Option<Timestamp>,
     /// When this tab began to record.
     began: Timestamp,
     /// The nodes that were not compared with the log yet.
@@ -216,8 +218,15 @@ impl IncidentStore {
         }
         let subscription = api.on_change(move || self.look());
         let uncompared = api.snapshot().nodes.into_iter().map(|node| node.url).collect();
-        let recorder =
-            Recorder { log, stop, began: api.now(), uncompared, scheduled: false, _subscription: subscription };
+        let recorder = Recorder {
+            log,
+            stop,
+            stop_began: None,
+            began: api.now(),
+            uncompared,
+            scheduled: false,
+            _subscription: subscription,
+        };
         self.update(|following| following.recorder = Some(recorder));
         self.look();
     }
@@ -253,6 +262,7 @@ impl IncidentStore {
 
     /// Evaluates the new entries of the journal, and schedules the display of the result.
     fn look(self) {
+        self.take_back_stop();
         let idle = self.update(|following| {
             let Following { api, situation, recorder: Some(recorder), .. } = following else { return false };
             observe_bookings(*api, *situation, recorder);
@@ -270,6 +280,20 @@ impl IncidentStore {
                 sleep(PUBLISH_EVERY).await;
                 self.publish();
             });
+        }
+    }
+
+    /// Forgets a stop of bookings that was only the beginning of a local fault, which says nothing about the nodes.
+    fn take_back_stop(self) {
+        let began_ms = self.update(|following| {
+            let recorder = following.recorder.as_mut()?;
+            let now = following.situation.now().try_get_untracked()?;
+            let began = recorder.stop_began.take_if(|began| is_part_of_local_fault(*began, &now))?;
+            recorder.stop = BookingStop::default();
+            Some(following.api.wall_clock_ms(began) as u64)
+        });
+        if let Some(began_ms) = began_ms.flatten() {
+            spawn_local(self.forget(move |one| one.kind == IncidentKind::Stopped && one.began_ms == began_ms));
         }
     }
 
@@ -352,15 +376,19 @@ impl IncidentStore {
     async fn forget_old(self) {
         let kept = Incident::KEPT.as_millis() as f64;
         let oldest = (js_sys::Date::now() - kept).max(0.0) as u64;
-        let is_old = move |incident: &Incident| incident.began_ms < oldest;
-        let old = self.incidents.try_update(|incidents| {
-            let old: Vec<Incident> = incidents.iter().filter(|one| is_old(one)).cloned().collect();
-            incidents.retain(|one| !is_old(one));
-            old
+        self.forget(move |incident| incident.began_ms < oldest).await;
+    }
+
+    /// Deletes the incidents for which `goes` holds.
+    async fn forget(self, goes: impl Fn(&Incident) -> bool) {
+        let gone = self.incidents.try_update(|incidents| {
+            let gone: Vec<Incident> = incidents.iter().filter(|one| goes(one)).cloned().collect();
+            incidents.retain(|one| !goes(one));
+            gone
         });
         let Some(database) = self.database() else { return };
-        for incident in old.into_iter().flatten() {
-            // If this fails, the next page tries again.
+        for incident in gone.into_iter().flatten() {
+            // If this fails, a later page deletes the incident when it is old.
             let _ = database::remove(&database, &incident).await;
         }
     }
@@ -379,10 +407,17 @@ fn observe_bookings(api: ApiService, situation: SituationStore, recorder: &mut R
         }
         let since = now.since.unwrap_or_else(|| api.now());
         let nodes = down.into_iter().map(|node| node.url.to_string()).collect();
+        recorder.stop_began.get_or_insert(since);
         recorder.stop.stopped(nodes, api.wall_clock_ms(since) as u64);
     } else if now.kind() > Kind::Stopped && now.kind() != Kind::Checking {
+        recorder.stop_began = None;
         recorder.stop.possible(api.wall_clock_ms(api.now()) as u64);
     }
+}
+
+/// Returns whether there is a local fault, and the core has taken back the failures of the time `began`.
+fn is_part_of_local_fault(began: Timestamp, now: &Situation) -> bool {
+    now.kind() == Kind::Offline && now.since.is_some_and(|since| began + Policy::default().local_fault_window >= since)
 }
 
 /// Returns whether the event is the effect of a drill, which is no incident. A check that was simulated may end after the
@@ -397,4 +432,19 @@ fn is_simulated(api: ApiService, entry: &Entry) -> bool {
 #[cfg(feature = "test-hooks")]
 pub async fn kept() -> Vec<Incident> {
     database::load(&Connection::default()).await.unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::situation::News;
+
+    #[test]
+    fn only_a_stop_that_began_with_a_local_fault_is_part_of_it() {
+        let at = Timestamp::from_millis;
+        let now = |news| Situation { news, since: Some(at(10_000)), ..Situation::unknown() };
+        let is_part = |ms| is_part_of_local_fault(at(ms), &now(News::Offline));
+        assert_eq!([2_000, 9_900, 10_500].map(is_part), [false, true, true]);
+        assert!(!is_part_of_local_fault(at(10_000), &now(News::Unreachable)));
+    }
 }

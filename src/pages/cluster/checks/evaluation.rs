@@ -165,6 +165,8 @@ pub enum Measured {
         off: Duration,
         ahead: bool,
     },
+    /// The nodes tell another time than this device, in a zone that nobody names.
+    NoZone,
 }
 
 /// A check and its result.
@@ -393,9 +395,17 @@ impl Facts {
     }
 
     /// Compares this device's clock with the median of the nodes' clocks, so that a single node with a wrong clock has
-    /// no effect.
+    /// no effect. A time in a guessed zone can confirm the clock, but not refute it.
     fn clock(&self) -> Option<(Grade, Measured)> {
-        let mut ahead: Vec<f64> = self.measurements.values().filter_map(|node| node.ahead_ms).collect();
+        self.clock_by(false).or_else(|| {
+            let guessed = self.clock_by(true)?;
+            Some(if guessed.0 == Grade::Pass { guessed } else { (Grade::Unknown, Measured::NoZone) })
+        })
+    }
+
+    fn clock_by(&self, is_zone_guessed: bool) -> Option<(Grade, Measured)> {
+        let nodes = self.measurements.values().filter(|node| node.is_zone_guessed == is_zone_guessed);
+        let mut ahead: Vec<f64> = nodes.filter_map(|node| node.ahead_ms).collect();
         ahead.sort_by(f64::total_cmp);
         let ahead = *ahead.get(ahead.len() / 2)?;
         let off = span_of(ahead)?;
@@ -420,7 +430,13 @@ mod tests {
             let preflight = Some(Preflight { plain_ms: 2.0, signed_ms: 2.2 });
             (
                 index,
-                NodeMeasurement { access: Access::Open, preflight, ahead_ms: Some(12.0), raft: None, streams: Some(2) },
+                NodeMeasurement {
+                    access: Access::Open,
+                    preflight,
+                    ahead_ms: Some(12.0),
+                    streams: Some(2),
+                    ..NodeMeasurement::default()
+                },
             )
         };
         Facts {
@@ -535,5 +551,22 @@ mod tests {
         let outcomes = facts.evaluate();
         let access = outcomes.iter().find(|outcome| outcome.check == Check::Access);
         assert_eq!(access.map(|outcome| &outcome.measured), Some(&Measured::Open(2)));
+    }
+
+    #[test]
+    fn times_in_a_guessed_zone_never_blame_the_clock_of_this_device() {
+        let clock = |nodes: [(f64, bool); 3]| {
+            let mut facts = facts_of(&Scene::new(3));
+            for (node, (ahead_ms, is_zone_guessed)) in facts.measurements.values_mut().zip(nodes) {
+                *node = NodeMeasurement { ahead_ms: Some(ahead_ms), is_zone_guessed, ..*node };
+            }
+            facts.clock().map(|(grade, measured)| (grade, measured == Measured::NoZone))
+        };
+        for ahead_ms in [-3_600_000.0, 19_800_000.0, 5_000.0] {
+            assert_eq!(clock([(ahead_ms, true); 3]), Some((Grade::Unknown, true)));
+        }
+        assert_eq!(clock([(12.0, true); 3]), Some((Grade::Pass, false)));
+        assert_eq!(clock([(-3_600_000.0, true), (-3_600_000.0, true), (12.0, false)]), Some((Grade::Pass, false)));
+        assert_eq!(clock([(12.0, true), (12.0, true), (90_000.0, false)]), Some((Grade::Fail, false)));
     }
 }

@@ -67,6 +67,8 @@ pub struct NodeMeasurement {
     pub preflight: Option<Preflight>,
     /// How far the clock of the node is ahead of this device's.
     pub ahead_ms: Option<f64>,
+    /// Whether that rests on a guess of the zone in which the node tells the time.
+    pub is_zone_guessed: bool,
     pub raft: Option<RaftPart>,
     /// The number of streams that the tabs of this browser keep open to the node.
     pub streams: Option<usize>,
@@ -81,14 +83,20 @@ pub async fn measure(api: ApiService, nodes: Vec<(usize, Arc<str>)>, signed: boo
 
 async fn measure_node(api: ApiService, index: usize, url: &str, signed: bool) -> NodeMeasurement {
     let nothing = NodeMeasurement { streams: open_streams(url).await, ..NodeMeasurement::default() };
-    let first = match ask(api, index, 0, false).await {
+    let (first, is_zone_guessed) = match ask_with_zone(api, index, 0, false).await {
         Ok(first) => first,
         Err(NoReading::Silence) if browser::reach(url, REACH_LIMIT).await == Reach::Answers => {
             return NodeMeasurement { access: Access::Closed, ..nothing };
         }
         Err(_) => return nothing,
     };
-    let plain = NodeMeasurement { access: Access::Open, ahead_ms: first.ahead_ms, raft: first.raft, ..nothing };
+    let plain = NodeMeasurement {
+        access: Access::Open,
+        ahead_ms: first.ahead_ms,
+        is_zone_guessed,
+        raft: first.raft,
+        ..nothing
+    };
     if !signed {
         return plain;
     }
@@ -125,13 +133,23 @@ enum NoReading {
 
 /// Reads the clock of a node. The node's own error response counts as an answer.
 async fn ask(api: ApiService, index: usize, question: usize, signed: bool) -> Result<ClockReading, NoReading> {
+    Ok(ask_with_zone(api, index, question, signed).await?.0)
+}
+
+/// Like [`ask`], and returns whether the zone of the node's time had to be guessed.
+async fn ask_with_zone(
+    api: ApiService,
+    index: usize,
+    question: usize,
+    signed: bool,
+) -> Result<(ClockReading, bool), NoReading> {
     let asked = api.now();
-    match api.node_clock(index, question, signed).await {
-        Ok(NodeAnswer::Yes(reading)) => Ok(reading),
-        Ok(NodeAnswer::Silent) => Err(NoReading::Silence),
+    match api.node_clock_and_zone(index, question, signed).await {
+        Ok((NodeAnswer::Yes(reading), is_guessed)) => Ok((reading, is_guessed)),
+        Ok((NodeAnswer::Silent, _)) => Err(NoReading::Silence),
         Err(ApiError::Unreachable { .. }) => Err(NoReading::Proxy),
-        Ok(NodeAnswer::Unsupported) | Err(_) => {
-            Ok(ClockReading { took: api.now().since(asked), ahead_ms: None, raft: None })
+        Ok((NodeAnswer::Unsupported, _)) | Err(_) => {
+            Ok((ClockReading { took: api.now().since(asked), ahead_ms: None, raft: None }, false))
         }
     }
 }

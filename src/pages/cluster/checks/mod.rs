@@ -25,7 +25,7 @@ use crate::words::lag;
 use crate::words::state::Presentation;
 use evaluation::{Check, Facts, Grade, NodeFacts, Outcome};
 use measurements::{NodeMeasurement, measure};
-use words::{grade_word, measured, state_of, text_of};
+use words::{advice, grade_word, measured, state_of, text_of};
 
 /// A handle to the page's own measurements. It is `Copy`.
 #[derive(Clone, Copy)]
@@ -126,10 +126,7 @@ pub(super) fn twelve_checks(watch: Watch) -> impl IntoView {
         ),
         Column::name(|| checks().check, |outcome: &Outcome| text_of(checks(), outcome.check).name),
         Column::text(|| checks().found, |outcome: &Outcome| measured(&outcome.measured)),
-        Column::text(
-            || checks().advice,
-            |outcome: &Outcome| outcome.failed().then(|| text_of(checks(), outcome.check).advice),
-        ),
+        Column::text(|| checks().advice, advice),
     ];
     let row = |outcome: Signal<Outcome>, cells| {
         let check = outcome.with_untracked(|outcome| outcome.check.as_str());

@@ -1,8 +1,8 @@
 //! The wording of the checks. Pure functions.
 
-use super::evaluation::{Check, Grade, Measured, SOCKETS};
+use super::evaluation::{Check, Grade, Measured, Outcome, SOCKETS};
 use crate::api_service::failover::{Duration, NodeState};
-use crate::i18n::checks::{CheckText, ChecksText, checks};
+use crate::i18n::checks::{CheckText, ChecksText, checks, no_zone};
 use crate::i18n::situation::situation;
 use crate::i18n::status::status;
 use crate::words::situation::{names, with_article};
@@ -23,6 +23,14 @@ pub(super) const fn text_of(text: &ChecksText, check: Check) -> &CheckText {
         Check::Sockets => &text.sockets,
         Check::Margin => &text.margin,
         Check::Clock => &text.clock,
+    }
+}
+
+/// Returns what to do about an outcome; `None` if nothing needs to be done.
+pub(super) fn advice(outcome: &Outcome) -> Option<&'static str> {
+    match outcome.measured {
+        Measured::NoZone => Some(no_zone().advice),
+        _ => outcome.failed().then(|| text_of(checks(), outcome.check).advice),
     }
 }
 
@@ -54,6 +62,7 @@ pub(super) fn measured(measured: &Measured) -> String {
     };
     match measured {
         Measured::Nothing => text.nothing.to_owned(),
+        Measured::NoZone => no_zone().found.to_owned(),
         Measured::NoLeader => text.no_leader.to_owned(),
         Measured::Leader { node, term } => leads(*node, *term),
         Measured::Leaders(both) => both.map(|(node, term)| leads(node, Some(term))).join(status().separator),
@@ -109,5 +118,13 @@ mod tests {
         );
         assert_eq!(speaking(Lang::En, || text(&Measured::Leaders([(2, 8), (0, 7)]))), "node 2, term 8; node 0, term 7");
         assert_eq!(speaking(Lang::Fr, || text(&Measured::Margin(0))), "0 panne tolérée");
+    }
+
+    #[test]
+    fn times_without_a_zone_suggest_the_setting() {
+        let outcome = Outcome { check: Check::Clock, grade: Grade::Unknown, measured: Measured::NoZone };
+        for lang in [Lang::Fr, Lang::En] {
+            assert!(speaking(lang, || advice(&outcome)).is_some_and(|advice| advice.contains("timeZone")));
+        }
     }
 }
