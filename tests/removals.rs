@@ -122,3 +122,48 @@ fn a_removal_whose_response_was_lost_is_decided_by_the_list() {
         }
     }
 }
+
+/// Cancels on a backend that answers `to_cancel` and `to_delete`, and whose list is `after` once it has received a deletion.
+/// Also returns whether it has.
+fn cancellation_by_deletion(
+    to_cancel: Reaction,
+    to_delete: Reaction,
+    after: &'static str,
+) -> (Result<Removal, ApiError>, bool) {
+    let mut stage = Stage::new(1);
+    let deleted = Rc::new(Cell::new(false));
+    let noted = Rc::clone(&deleted);
+    let answer = move |request: &Request| match request.method {
+        Method::Put => to_cancel.clone(),
+        Method::Delete => {
+            noted.set(request.url.ends_with("/reservations/1"));
+            to_delete.clone()
+        }
+        _ if request.url.ends_with("/api/health") => json(200, HEALTH),
+        _ => json(200, if noted.get() { after } else { LISTED }),
+    };
+    stage.script(0, Rc::new(answer));
+    let api = stage.api;
+    api.identify(Some(Identity { user_id: "9".into(), role: "USER".into(), token: None }));
+    (stage.run(async move { api.cancel_reservation("1", Some("9")).await }), deleted.get())
+}
+
+#[test]
+fn a_backend_that_can_only_delete_frees_the_seat() {
+    let kept = r#"[{"id":1,"userId":9,"providerId":3,"vehicleId":12,"seatId":501,"status":"CANCELLED"}]"#;
+    for no_route in [json(404, NO_ROUTE), json(404, "<h1>Not found</h1>"), json(405, "")] {
+        for after in ["[]", kept] {
+            assert_eq!(cancellation_by_deletion(no_route.clone(), json(204, ""), after), (Ok(Removal::Done), true));
+        }
+    }
+    let refused = Err(ApiError::Refused { status: 404, code: None, message: None });
+    assert_eq!(cancellation_by_deletion(json(404, NO_ROUTE), json(204, ""), LISTED), (refused, true));
+}
+
+#[test]
+fn a_reservation_that_the_backend_refuses_to_cancel_is_not_deleted() {
+    for refusal in [json(403, ""), json(409, r#"{"error":"departed"}"#), json(404, NOT_FOUND)] {
+        let (result, deleted) = cancellation_by_deletion(refusal, json(204, ""), "[]");
+        assert!(result.is_err() && !deleted, "{result:?}");
+    }
+}

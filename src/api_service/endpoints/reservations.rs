@@ -130,6 +130,10 @@ pub(super) fn path_of_user(user_id: &str) -> String {
     format!("/reservations/byUser/{}", wire::path_part(user_id))
 }
 
+fn deletion(id: &str) -> ApiRequest {
+    ApiRequest::write(Method::Delete, format!("/reservations/{}", wire::path_part(id)), None, Repeat::Harmless)
+}
+
 impl ApiService {
     /// Books a seat once: with `key` if the backend honours it, otherwise with a single attempt. The key belongs to the
     /// user's action (see [`super::super::ActionKey`]) and is the same for every retry. If a successful response does
@@ -216,19 +220,25 @@ impl ApiService {
 
     /// Cancels a reservation and frees its seat. `user` selects the list that is used for verification; `None`
     /// selects all reservations that the caller may see. Returns [`Removal::GoneBefore`] when the reservation no
-    /// longer occupied a seat.
+    /// longer occupied a seat. On a backend that cannot cancel, the reservation is deleted instead.
     ///
     /// # Errors
-    /// Returns [`ApiError::Refused`] with status 404 or 405 and no code when the backend does not support
-    /// cancellation.
+    /// Returns [`ApiError::Refused`] with status 404 or 405 and no code when the backend supports neither.
     pub async fn cancel_reservation(self, id: &str, user: Option<&str>) -> Result<Removal, ApiError> {
         let path = format!("/reservations/{}/cancel", wire::path_part(id));
         let is_it = |listed: &Reservation| listed.id == id && listed.holds();
-        match self.send(ApiRequest::write(Method::Put, path, None, Repeat::Harmless)).await {
-            Ok(()) => Ok(Removal::Done),
-            Err(error) => {
-                self.removed_despite(error, async || self.reservations_seen(user).await.ok()?.has(is_it)).await
-            }
+        let is_held = async || self.reservations_seen(user).await.ok()?.has(is_it);
+        let Err(error) = self.send(ApiRequest::write(Method::Put, path, None, Repeat::Harmless)).await else {
+            return Ok(Removal::Done);
+        };
+        let no_route = match self.removed_despite(error, &is_held).await {
+            Err(error @ ApiError::Refused { status: 404 | 405, code: None, .. }) => error,
+            result => return result,
+        };
+        // Some backends keep a deleted reservation in the list as cancelled, so only the seat counts.
+        match self.removed(self.send(deletion(id)).await, &is_held).await {
+            Ok(Removal::StillListed) => Err(no_route),
+            result => result,
         }
     }
 
@@ -238,8 +248,7 @@ impl ApiService {
     /// # Errors
     /// Returns [`ApiError::Refused`] with status 404 or 405 and no code when the backend does not support deletion.
     pub async fn delete_reservation(self, id: &str, user: Option<&str>) -> Result<Removal, ApiError> {
-        let path = format!("/reservations/{}", wire::path_part(id));
-        let result = self.send(ApiRequest::write(Method::Delete, path, None, Repeat::Harmless)).await;
+        let result = self.send(deletion(id)).await;
         let is_it = |listed: &Reservation| listed.id == id;
         self.removed(result, async || self.reservations_seen(user).await.ok()?.has(is_it)).await
     }

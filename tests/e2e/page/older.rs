@@ -13,7 +13,7 @@ async fn older() -> World {
 }
 
 #[tokio::test]
-async fn a_traveller_signs_in_and_books_and_is_told_that_this_backend_cannot_cancel() {
+async fn a_traveller_signs_in_and_books_and_cancels_although_this_backend_can_only_delete() {
     let work = Work::begin_in(older().await, "user", "/user", &["vehicles", "reservations"]).await;
     let browser = &work.world.browser;
     let session = browser.run("return JSON.parse(sessionStorage['vcube.session']).token").await;
@@ -34,9 +34,8 @@ async fn a_traveller_signs_in_and_books_and_is_told_that_this_backend_cannot_can
     browser.click("[data-testid=reservation] [data-testid=cancel]").await;
     browser.wait_for_element("dialog[open]").await;
     browser.click("dialog[open] [data-testid=confirm-accept]").await;
-    let cannot = "return document.body.innerText.includes('ne permet pas d’annuler')";
-    browser.wait_for("the message that cancelling is not supported", cannot).await;
-    browser.wait_for("both reservations are still listed", two).await;
+    let one = "return document.querySelectorAll('[data-testid=reservation][data-status=CONFIRMED]').length === 1";
+    browser.wait_for("only the other reservation is listed", one).await;
     work.end().await;
 }
 
