@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 
+use crate::api_service::{ApiError, answer};
 use crate::components::field::{Field, FieldKind};
 use crate::i18n::form::FieldProblem;
 
@@ -15,7 +16,24 @@ pub type Refusals = Vec<(&'static str, FieldProblem)>;
 struct RejectedValue {
     id: &'static str,
     value: String,
-    problem: FieldProblem,
+    problem: Reason,
+}
+
+/// Why a value was rejected.
+#[derive(Clone, PartialEq)]
+enum Reason {
+    Known(FieldProblem),
+    /// A sentence, which may be that of a node.
+    Worded(String),
+}
+
+impl Reason {
+    fn text(&self) -> String {
+        match self {
+            Self::Known(problem) => problem.text(),
+            Self::Worded(words) => words.clone(),
+        }
+    }
 }
 
 /// A field of a form. Only the user or a successful submission clears its text.
@@ -74,8 +92,31 @@ impl Form {
 
     /// Displays `refusals` next to their fields and focuses the first of these. Returns whether there are none.
     pub fn accepts(self, fields: &[FormField], refusals: Refusals) -> bool {
+        self.show(fields, refusals.into_iter().map(|(id, problem)| (id, Reason::Known(problem))).collect())
+    }
+
+    /// Displays `words` next to the field with this `id`, and focuses it.
+    pub(crate) fn reject(self, fields: &[FormField], id: &'static str, words: String) {
+        self.show(fields, vec![(id, Reason::Worded(words))]);
+    }
+
+    /// Displays what a node has said about single fields next to them. `names` has the `id` of each field with its name in
+    /// the request.
+    pub(crate) fn show_answer(self, fields: &[FormField], names: &[(&'static str, &str)], error: &ApiError) {
+        let said = |field: &FormField| {
+            let mut own = names.iter().filter(|(id, _)| *id == field.id);
+            let words = own.find_map(|(_, name)| answer::about_field(error, name))?;
+            Some((field.id, Reason::Worded(words.to_owned())))
+        };
+        // The page may have been closed meanwhile.
+        if !self.rejected.is_disposed() {
+            self.show(fields, fields.iter().filter_map(said).collect());
+        }
+    }
+
+    fn show(self, fields: &[FormField], refusals: Vec<(&'static str, Reason)>) -> bool {
         let first = refusals.first().map(|(id, _)| *id);
-        let with_value = |(id, problem): (&'static str, FieldProblem)| {
+        let with_value = |(id, problem): (&'static str, Reason)| {
             let field = fields.iter().find(|field| field.id == id)?;
             Some(RejectedValue { id, value: field.value.get_untracked(), problem })
         };

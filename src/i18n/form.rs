@@ -17,6 +17,10 @@ texts! {
         ambiguous =
             "Saisissez le montant sans séparateur de milliers, par exemple 1500 ou 1,50.",
             "Enter the amount without a thousands separator, for example 1500 or 1.50.";
+        /// Value: the code of the site's currency.
+        other_currency: Template<1> =
+            t("Les prix de ce site sont en {0}. Saisissez le montant dans cette devise, en chiffres seulement."),
+            t("The prices of this site are in {0}. Enter the amount in this currency, in digits only.");
         /// Values: the least and the greatest number.
         out_of_bounds: Template<2> = t("Saisissez un nombre de {0} à {1}."), t("Enter a number from {0} to {1}.");
         not_a_time = "Saisissez une date et une heure valides.", "Enter a valid date and time.";
@@ -33,6 +37,11 @@ texts! {
         /// Value: the least number of characters.
         too_short: Template<1> = t("Au moins {0} caractères."), t("At least {0} characters.");
     }
+}
+
+/// Returns the sentence for a price that is not in the site's currency, which has this `code`.
+pub(crate) fn other_currency(code: &str) -> String {
+    problems().other_currency.fill([code])
 }
 
 /// Why the text in a field is invalid.

@@ -32,6 +32,13 @@ struct ErrorBody {
     /// The explanation in the format of RFC 9457 (`application/problem+json`).
     #[serde(deserialize_with = "lenient::or_none")]
     detail: Option<String>,
+    /// What is wrong with each field of the request. This and the next two are names that frameworks give the same list.
+    #[serde(deserialize_with = "lenient::or_none")]
+    errors: Option<Value>,
+    #[serde(deserialize_with = "lenient::or_none")]
+    field_errors: Option<Value>,
+    #[serde(deserialize_with = "lenient::or_none")]
+    violations: Option<Value>,
     #[serde(deserialize_with = "lenient::or_none")]
     leader_url: Option<String>,
     #[serde(deserialize_with = "lenient::or_none")]
@@ -80,11 +87,48 @@ impl ErrorBody {
     }
 
     fn refused(self, status: u16) -> ApiError {
-        let texts = [self.message.as_deref(), self.detail.as_deref()];
+        // Beside such a list, the message only says how long it is.
+        let lists = [&self.errors, &self.field_errors, &self.violations];
+        let by_field = lists.into_iter().flatten().flat_map(complaints).collect::<Vec<_>>().join("\n");
+        let texts = [Some(by_field.as_str()), self.message.as_deref(), self.detail.as_deref()];
         let message = texts.into_iter().flatten().find(|text| !text.trim().is_empty());
         let message = message.map(|message| bounded(message.to_owned()));
         ApiError::Refused { status, code: self.code().map(str::to_owned), message }
     }
+}
+
+/// Returns one line for each entry of a list of validation errors: `field: message`, or the message alone. The rejected
+/// value is left out, because it may be a password.
+fn complaints(list: &Value) -> Vec<String> {
+    fn first_text<'a>(entry: &'a Value, names: &[&str]) -> Option<&'a str> {
+        names.iter().find_map(|name| entry.get(name)?.as_str())
+    }
+    let line = |field: Option<&str>, entry: &Value| {
+        let message = entry.as_str().or_else(|| first_text(entry, &["defaultMessage", "message", "detail"]))?;
+        let message = message.split_whitespace().collect::<Vec<_>>().join(" ");
+        // A field may be named by its path: `request.email`, `#/email`.
+        let field = field.and_then(|path| path.rsplit(['.', '/']).next()).filter(|field| !field.is_empty());
+        let label = field.map(|field| format!("{field}{AFTER_FIELD}")).unwrap_or_default();
+        (!message.is_empty()).then(|| label + &message)
+    };
+    match list {
+        Value::Array(entries) => {
+            entries.iter().filter_map(|entry| line(first_text(entry, &["field", "pointer"]), entry)).collect()
+        }
+        Value::Object(fields) => {
+            fields.iter().filter_map(|(field, said)| line(Some(field), said.get(0).unwrap_or(said))).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// What separates the name of a field from its message.
+const AFTER_FIELD: &str = ": ";
+
+/// Returns what a node has said about one field of a request that it refused. `field` is the name in the request's JSON.
+pub fn about_field<'a>(error: &'a ApiError, field: &str) -> Option<&'a str> {
+    let ApiError::Refused { message: Some(message), .. } = error else { return None };
+    message.lines().find_map(|line| line.strip_prefix(field)?.strip_prefix(AFTER_FIELD))
 }
 
 /// Maximum length of a node's message in characters. It is kept in notices, in the monitor and in exports.
@@ -368,5 +412,35 @@ mod tests {
         assert!(classed(500, r#"{"status":500,"message":"java.x: This node is not the leader"}"#).not_leader);
         assert!(classed(503, r#"{"errors":[{"detail":"This node is not the leader."}]}"#).not_leader);
         assert!(!classed(500, r#"{"message":"This node is the leader"}"#).not_leader);
+    }
+
+    fn invalid(body: &str) -> ApiError {
+        refusal(&Response { status: 400, body: body.into(), ..Response::default() }).expect("a refusal")
+    }
+
+    #[test]
+    fn a_validation_error_has_the_message_of_its_field_in_the_format_of_any_framework() {
+        for list in [
+            r#""errors":[{"objectName":"user","field":"phone","rejectedValue":"x","defaultMessage":"too short"}]"#,
+            r##""errors":[{"pointer":"#/phone","detail":"too short"}]"##,
+            r#""errors":{"phone":["too short"]}"#,
+            r#""errors":{"phone":"too\nshort"}"#,
+            r#""fieldErrors":[{"field":"phone","message":"too short"}]"#,
+            r#""violations":[{"field":"register.user.phone","message":"too short"}]"#,
+        ] {
+            let error = invalid(&format!(r#"{{"message":"Validation failed. Error count: 1",{list}}}"#));
+            assert_eq!(error, ApiError::Refused { status: 400, code: None, message: Some("phone: too short".into()) });
+            assert_eq!((about_field(&error, "phone"), about_field(&error, "ph")), (Some("too short"), None), "{list}");
+        }
+    }
+
+    #[test]
+    fn every_field_keeps_its_message_and_a_list_without_any_leaves_the_general_one() {
+        let error = invalid(r#"{"errors":[{"field":"a","message":"x"},"y",{"field":"b","message":"z: 1"}]}"#);
+        assert_eq!((about_field(&error, "a"), about_field(&error, "b")), (Some("x"), Some("z: 1")));
+        for list in ["[]", "null", "7", r#"[{"field":"a","defaultMessage":null}]"#] {
+            let error = invalid(&format!(r#"{{"message":"No.","errors":{list}}}"#));
+            assert_eq!(error, ApiError::Refused { status: 400, code: None, message: Some("No.".into()) }, "{list}");
+        }
     }
 }

@@ -109,6 +109,19 @@ impl Registration {
         }
     }
 
+    /// Returns the `id` of each field with its name in the request.
+    fn names_in_request(self) -> [(&'static str, &'static str); 7] {
+        [
+            (self.email.id, "email"),
+            (self.password.id, "password"),
+            (self.full_name.id, "fullName"),
+            (self.contact_name.id, "contactName"),
+            (self.phone.id, "phone"),
+            (self.company.id, "companyName"),
+            (self.description.id, "description"),
+        ]
+    }
+
     /// Sends the form. Further calls are ignored while the request is in progress.
     fn submit(self, who: Applicant) {
         if self.in_progress.get_untracked() || self.checking.get_untracked() {
@@ -195,6 +208,7 @@ impl Registration {
             Err(error) => {
                 if matches!(error, ApiError::Refused { .. }) {
                     self.settled();
+                    self.form.show_answer(&self.fields(who), &self.names_in_request(), &error);
                 }
                 self.refuse(Problem::Answer(error));
             }

@@ -22,8 +22,9 @@ pub fn parse(text: &str) -> Result<Option<f64>, FieldProblem> {
 fn amount(text: &str) -> Option<(bool, String)> {
     let (first, last) = (text.find(|c: char| c.is_ascii_digit())?, text.rfind(|c: char| c.is_ascii_digit())?);
     let (before, amount, after) = (&text[..first], &text[first..=last], &text[last + 1..]);
-    // A point before the first digit belongs to the number: `.50`.
-    let (before, amount) = match before.strip_suffix(['.', ',']) {
+    // A point before the first digit belongs to the number, as in `$.50`, unless it ends an abbreviation: `Fr.15`.
+    let is_abbreviation = before.strip_suffix('.').is_some_and(|word| word.ends_with(char::is_alphabetic));
+    let (before, amount) = match before.strip_suffix(['.', ',']).filter(|_| !is_abbreviation) {
         Some(before) => (before, format!("0.{amount}")),
         None => (before, amount.to_owned()),
     };
@@ -32,6 +33,49 @@ fn amount(text: &str) -> Option<(bool, String)> {
     // The price may end with its separator: `15,- €`.
     let after = after.trim_start_matches(['.', ',', '-', '–']);
     (is_currency(&before) && is_currency(after)).then_some((is_negative, amount))
+}
+
+/// Signs and words for currencies, in capitals and without points, each with the codes that they may stand for.
+const NAMES: [(&str, &str); 19] = [
+    ("€ EURO", "EUR"),
+    ("$ DOLLAR", "USD CAD AUD NZD SGD HKD TWD"),
+    ("$ PESO", "MXN ARS CLP COP UYU"),
+    ("$ R$ REAL REAIS", "BRL"),
+    ("£ POUND LIVRE", "GBP EGP"),
+    ("F FR FRANC", "CHF XOF XAF XPF"),
+    ("SFR", "CHF"),
+    ("CFA FCFA", "XOF XAF"),
+    ("¥ 円 YEN", "JPY"),
+    ("¥ 元 YUAN", "CNY"),
+    ("₹", "INR"),
+    ("₨ RS RUPEE", "INR PKR LKR NPR MUR"),
+    ("KR", "SEK NOK DKK ISK"),
+    ("ZŁ", "PLN"),
+    ("KČ", "CZK"),
+    ("DH DIRHAM", "MAD AED"),
+    ("₩", "KRW"),
+    ("₺ TL", "TRY"),
+    ("R", "ZAR"),
+];
+
+/// Returns whether the price in `text` names no currency, or the one with this ISO 4217 `code`. An unknown word counts as
+/// another currency, because the amount alone can always be typed.
+pub fn is_in(text: &str, code: &str) -> bool {
+    let of_code = NAMES.iter().filter(|(_, codes)| codes.split(' ').any(|known| known == code));
+    let names: Vec<&str> = of_code.flat_map(|(names, _)| names.split(' ')).collect();
+    // A name may come with the code or its beginning, which is the country: `CA$`, `C$`, `$ CAD`.
+    let is_qualifier = |rest: &str| code.starts_with(rest);
+    let is_named = |word: &str| {
+        names.iter().any(|name| {
+            let after = word.strip_prefix(name);
+            after.is_some_and(|rest| is_qualifier(rest) || (name.chars().count() > 1 && rest == "S"))
+                || word.strip_suffix(name).is_some_and(is_qualifier)
+        })
+    };
+    text.split(|c: char| c.is_ascii_digit()).all(|part| {
+        let word = part.replace(|c: char| !c.is_alphabetic() && !is_symbol(c), "").to_uppercase();
+        word.is_empty() || word == code || is_named(&word)
+    })
 }
 
 /// Returns whether `text` may name a currency: `€`, `CHF`, `$ CA`, `euros`.
@@ -139,6 +183,37 @@ mod tests {
     fn a_price_is_accepted_as_it_was_filled_in() {
         for price in [33.335, 20.0, 0.125, 1_234.5, 1_200_000.0] {
             assert_eq!(parse(&written(price)), Ok(Some(price)));
+        }
+    }
+
+    #[test]
+    fn the_point_of_an_abbreviation_is_no_decimal_point() {
+        for (text, price) in [
+            ("Fr.15", 15.0),
+            ("Rs.500", 500.0),
+            ("kr.20,50", 20.5),
+            ("Rs.1,500.00", 1_500.0),
+            ("Fr.15.-", 15.0),
+            ("Fr. .50", 0.5),
+            ("$.50", 0.5),
+        ] {
+            assert_eq!(parse(text), Ok(Some(price)), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_price_in_another_currency_is_not_taken_for_one_in_that_of_the_site() {
+        for text in ["€15", "15 USD", "US$15", "15 $ US", "15 euros", "£15", "Fr.15", "$15 usd", "15k"] {
+            assert!(!is_in(text, "CAD"), "{text}");
+        }
+        for text in ["", "15", "1 200,50", "34,50 $", "CA$15", "C$15", "12,50 $ CA", "15 cad", "$15 CAD", "15 dollars"]
+        {
+            assert!(is_in(text, "CAD"), "{text}");
+        }
+        for (text, code) in
+            [("15,- €", "EUR"), ("15 euros", "EUR"), ("Fr.15", "CHF"), ("Rs.5", "INR"), ("5 HUF", "HUF")]
+        {
+            assert!(is_in(text, code) && !is_in("$15", code), "{text}");
         }
     }
 }

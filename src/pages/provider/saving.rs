@@ -6,6 +6,7 @@ use leptos::task::spawn_local;
 use super::draft::Draft;
 use super::fields::{self, FormInput};
 use super::fleet::NEW;
+use super::price;
 use super::vehicle_form::VehicleForm;
 use crate::api_service::endpoints::fleet::{Vehicle, VehicleFields};
 use crate::api_service::endpoints::wire::WireTime;
@@ -14,9 +15,24 @@ use crate::components::form::{Refusals, focus};
 use crate::components::time_field;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
-use crate::i18n::form::FieldProblem;
+use crate::i18n::form::{FieldProblem, other_currency};
 use crate::storage::{self, Area};
 use crate::time::Moment;
+
+/// The `id` of each field with its name in the request.
+const NAMES_IN_REQUEST: [(&str, &str); fields::FIELDS] = [
+    (fields::NAME, "name"),
+    (fields::DEPARTURE, "departure"),
+    (fields::DESTINATION, "destination"),
+    (fields::TIME, "departureTime"),
+    (fields::ARRIVAL, "arrivalTime"),
+    (fields::BOARDING, "boardingPoint"),
+    (fields::PRICE, "price"),
+    (fields::CAPACITY, "capacity"),
+    (fields::PLATE, "licensePlate"),
+    (fields::MAKE, "make"),
+    (fields::MODEL, "model"),
+];
 
 /// Why the vehicle could not be saved, apart from invalid fields.
 #[derive(Clone, Debug, PartialEq)]
@@ -70,7 +86,12 @@ impl VehicleForm {
         let mut refusals: Refusals = incomplete.map(|id| (id, FieldProblem::NotATime)).collect();
         let wanted = read.map_err(|invalid| refusals.extend(invalid)).ok();
         let accepted = self.form.accepts(&self.fields.get_value(), refusals);
-        wanted.filter(|_| accepted)
+        let wanted = wanted.filter(|_| accepted)?;
+        if let Some(code) = self.currency.get_value().0.filter(|code| !price::is_in(&typed.price, code)) {
+            self.form.reject(&self.fields.get_value(), fields::PRICE, other_currency(&code));
+            return None;
+        }
+        Some(wanted)
     }
 
     /// Displays what is missing before the vehicle can be published.
@@ -149,7 +170,12 @@ impl VehicleForm {
             }
             // The session has ended, which the login page reports. The draft is kept.
             Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
-            Err(error) => self.refuse(Problem::Answer(error), sent),
+            Err(error) => {
+                if self.is_open_for(sent) {
+                    self.form.show_answer(&self.fields.get_value(), &NAMES_IN_REQUEST, &error);
+                }
+                self.refuse(Problem::Answer(error), sent);
+            }
         }
         self.state.refresh();
     }

@@ -25,6 +25,7 @@ use crate::time::Moment;
 pub(super) struct VehicleForm {
     pub state: Fleet,
     pub form: Form,
+    pub currency: StoredValue<Currency>,
     /// In the order of the form.
     pub fields: StoredValue<[FormField; FIELDS]>,
     /// Whether the vehicle is published when it is saved.
@@ -71,6 +72,7 @@ impl VehicleForm {
         Self {
             state,
             form: Form::new(),
+            currency: StoredValue::new(use_context().unwrap_or_default()),
             fields: StoredValue::new(fields),
             publish: RwSignal::new(false),
             times: RwSignal::new(EditedTimes::default()),
@@ -213,8 +215,9 @@ impl VehicleForm {
                 kept.map_or_else(hint, |text| fleet().time_kept.fill([&text]))
             }
             fields::PRICE => {
-                let currency = use_context::<Currency>().unwrap_or_default();
-                let read = field.value.with(|typed| price::parse(typed)).ok().flatten();
+                let (currency, typed) = (self.currency.get_value(), field.value.get());
+                let is_in_currency = currency.0.as_ref().is_none_or(|code| price::is_in(&typed, code));
+                let read = price::parse(&typed).ok().flatten().filter(|_| is_in_currency);
                 read.map(|price| currency.price(price)).unwrap_or_default()
             }
             _ => String::new(),

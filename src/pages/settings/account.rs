@@ -101,7 +101,10 @@ impl AccountForm {
                     self.notices.success(account().saved);
                     self.problems[0].try_set(String::new());
                 }
-                Err(error) => self.refuse(0, error_text(&error)),
+                Err(error) => {
+                    self.form.show_answer(&[self.name, self.phone], &[(NAME, "name"), (PHONE, "phone")], &error);
+                    self.refuse(0, error_text(&error));
+                }
             }
             busy.try_set(false);
         });
@@ -141,7 +144,11 @@ impl AccountForm {
                 Err(ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. }) => {
                     self.refuse(1, account().unknown.to_owned());
                 }
-                Err(error) => self.refuse(1, error_text(&error)),
+                Err(error) => {
+                    let names = [(CURRENT, "currentPassword"), (NEW, "newPassword")];
+                    self.form.show_answer(&[self.current, self.new], &names, &error);
+                    self.refuse(1, error_text(&error));
+                }
             }
             busy.try_set(false);
         });
