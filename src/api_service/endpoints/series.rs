@@ -86,7 +86,7 @@ struct Point {
 }
 
 /// Parses `[{timestamp, value}]`, `[number]` or `{"0": n, …, "23": n}`. A `null` stands for a value that was not
-/// measured.
+/// measured. The oldest sample comes first, in whichever order the node wrote them.
 ///
 /// # Errors
 /// Returns an error when `value` is neither a list nor an object with hours of the day.
@@ -97,7 +97,9 @@ pub fn read_series(value: &Value) -> Result<Listed<Sample>, DecodeError> {
         return Ok(read_hours(hours));
     }
     let entries: Vec<Value> = decode::from_value(value)?;
-    Ok(Listed::read(&entries, read_sample))
+    let mut samples = Listed::read(&entries, read_sample);
+    samples.entries.sort_by(|one, other| one.at.total_cmp(&other.at));
+    Ok(samples)
 }
 
 /// Returns the hour of the day that is written as "7" or "07".
@@ -198,5 +200,21 @@ mod tests {
     fn what_is_no_series_is_an_error_of_the_whole() {
         let error = read_series(&json!(7)).err().map(|error| error.to_string()).unwrap_or_default();
         assert!(error.contains("a list"), "{error}");
+    }
+
+    #[test]
+    fn the_newest_sample_is_the_last_in_whichever_order_they_were_written() {
+        let values = |times: [Value; 3], values: [u8; 3]| {
+            let points = times.iter().zip(values).map(|(at, value)| json!({ "timestamp": at, "value": value }));
+            let samples = read_series(&points.collect()).map(|listed| listed.entries).unwrap_or_default();
+            samples.iter().filter_map(|sample| sample.value).collect::<Vec<_>>()
+        };
+        let at = |seconds: [u64; 3]| seconds.map(|second| json!(1_777_622_400_000 + second * 1_000));
+        assert_eq!(values(at([3, 2, 1]), [3, 2, 1]), [1.0, 2.0, 3.0]);
+        // A ring buffer that has wrapped around.
+        assert_eq!(values(at([3, 1, 2]), [3, 1, 2]), [1.0, 2.0, 3.0]);
+        assert_eq!(values(at([2, 2, 1]), [2, 3, 1]), [1.0, 2.0, 3.0]);
+        let zones = ["2026-05-04T09:00:00Z", "2026-05-04T10:00:00+02:00", "2026-05-04T08:30:00Z"].map(Value::from);
+        assert_eq!(values(zones, [3, 1, 2]), [1.0, 2.0, 3.0]);
     }
 }
