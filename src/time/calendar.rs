@@ -4,6 +4,8 @@ use std::fmt::{Display, Formatter, Result as FmtResult};
 
 pub(super) const DAY_MS: i64 = 86_400_000;
 const MINUTE_MS: i64 = 60_000;
+/// The last year of which a browser's `Date` has every day.
+const LAST_YEAR: i64 = 275_759;
 
 /// A day of the calendar. It is written like the value of `<input type=date>`: `2026-05-04`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -13,11 +15,12 @@ pub struct Day {
 }
 
 impl Day {
-    /// Returns `None` for a day that the calendar does not have, such as 30 February.
+    /// Returns `None` for a day that the calendar does not have, such as 30 February or one after the year 275759.
     pub fn new(year: u32, month: u32, day: u32) -> Option<Self> {
         let [year, month, day] = [year, month, day].map(i64::from);
         let number = days_since_1970(year, month, day);
-        ((1..=12).contains(&month) && date_of(number) == (year, month, day)).then_some(Self { number })
+        let exists = year <= LAST_YEAR && (1..=12).contains(&month) && date_of(number) == (year, month, day);
+        exists.then_some(Self { number })
     }
 
     /// Parses `2026-05-04`.

@@ -5,6 +5,9 @@ use std::fmt::Write;
 use super::calendar::{DAY_MS, is_digits};
 use super::{Day, LocalTime, Moment};
 
+/// Maximum number of digits after the decimal point of the seconds. Programs write up to nine.
+const MAX_DECIMALS: usize = 30;
+
 /// A time that was taken apart so that another one can be written in the same form. Accepted are a date alone, a date
 /// and time with or without seconds and fraction, and any zone in figures: `Z`, `+02:00`, `+0200`.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -38,7 +41,7 @@ impl<'a> IsoTime<'a> {
         let (second, fraction) = seconds.map_or(("", ""), |seconds| seconds.split_once('.').unwrap_or((seconds, "")));
         // A leap second is number 60.
         let second = whole(second, 60)?;
-        if parts.next().is_some() || !(fraction.is_empty() || is_digits(fraction)) {
+        if parts.next().is_some() || fraction.len() > MAX_DECIMALS || !(fraction.is_empty() || is_digits(fraction)) {
             return None;
         }
         let millis = format!("{fraction:0<3}").get(..3).and_then(|digits| digits.parse::<i64>().ok())?;
@@ -172,5 +175,17 @@ mod tests {
         ] {
             assert_eq!(IsoTime::parse(form).map(|form| form.write(other)).as_deref(), Some(written), "{form}");
         }
+    }
+
+    #[test]
+    fn a_time_beyond_what_a_clock_can_show_is_none() {
+        let endless = format!("2026-05-04T10:20:30.{}", "1".repeat(70_000));
+        for text in
+            ["4000000000-01-01T10:00", "4000000000-01-01T00:00-05:00", "4294967295-12-31", "300000-01-01", &endless]
+        {
+            assert!(IsoTime::parse(text).is_none(), "{text:.40}");
+        }
+        assert_eq!(moment("9999-12-31T23:59:59Z"), Some(253_402_300_799_000.0));
+        assert!(moment("275759-12-31T24:00").and_then(Moment::of_millis).is_some());
     }
 }
