@@ -4,7 +4,7 @@ use csv::{QuoteStyle, Terminator, WriterBuilder};
 
 use crate::i18n::status::status;
 use crate::i18n::{Lang, lang};
-use crate::time::Moment;
+use crate::time::{self, Moment};
 
 /// Formats `records` as CSV below a line of `headings`. Every text is quoted, because a spreadsheet in another language would
 /// split it at its own separator.
@@ -33,11 +33,19 @@ pub fn text(typed: &str) -> String {
     format!("{guard}{typed}")
 }
 
-/// Formats a time for a cell, on the clocks of the site: spreadsheets recognise neither a `T` nor a zone. `at` is in
-/// milliseconds since 1970.
+/// Formats a time for a cell, on the clocks of the site: spreadsheets recognise neither a `T` nor a zone, which
+/// therefore needs a column of its own. `at` is in milliseconds since 1970.
 pub fn time(at: f64) -> String {
     let local = Moment(at).local().to_string();
-    local.replace('T', " ")
+    format!("{}:{:02}", local.replace('T', " "), (at / 1_000.0).floor().rem_euclid(60.0) as u8)
+}
+
+/// Formats the zone in which a cell has the time `at`: `UTC+02:00`. Unlike the name of a zone, this also distinguishes the two
+/// hours that read the same when the clocks are put back.
+pub(crate) fn zone(at: f64) -> String {
+    let minutes = time::zone::offset_ms(Moment(at)) / 60_000;
+    let sign = if minutes < 0 { '-' } else { '+' };
+    format!("UTC{sign}{:02}:{:02}", minutes.abs() / 60, minutes.abs() % 60)
 }
 
 /// Formats a number for a cell, with the decimal mark of the language; empty for an unknown number.
@@ -62,5 +70,19 @@ mod tests {
         let record = || [number(Some(2.5)), number(None), number(Some(7.0))];
         assert_eq!(speaking(Lang::Fr, || csv(&["a", "b", "c"], [record()])), "\"a\";\"b\";\"c\"\r\n\"2,5\";\"\";7\r\n");
         assert_eq!(speaking(Lang::En, || csv(&["a", "b", "c"], [record()])), "\"a\",\"b\",\"c\"\r\n2.5,\"\",7\r\n");
+    }
+
+    #[test]
+    fn a_time_has_its_seconds_and_its_zone_tells_the_repeated_hour_apart() {
+        for (site, utc, cells) in [
+            ("UTC", "2026-12-25T22:55:03.900Z", ["2026-12-25 22:55:03", "UTC+00:00"]),
+            ("America/Toronto", "2026-12-26T03:55:08Z", ["2026-12-25 22:55:08", "UTC-05:00"]),
+            ("Europe/Paris", "2026-10-25T00:30:00Z", ["2026-10-25 02:30:00", "UTC+02:00"]),
+            ("Europe/Paris", "2026-10-25T01:30:00Z", ["2026-10-25 02:30:00", "UTC+01:00"]),
+        ] {
+            time::zone::set_site(Some(site.into()));
+            let at = Moment::parse(utc).unwrap().0;
+            assert_eq!([time(at), zone(at)], cells);
+        }
     }
 }

@@ -112,7 +112,7 @@ impl History {
         names.extend(of_each(&["Readings", "Mean", "Min", "Max"]));
         names.extend(settings().skip(SIZES).map(str::to_owned));
         names.extend(of_each(&["P95", "P99"]));
-        names.extend(["failureRate", "disturbed"].map(str::to_owned));
+        names.extend(["failureRate", "disturbed", "seenAtZone"].map(str::to_owned));
         let records = self.0.iter().map(|run| {
             let results = &run.results;
             let number = |value| spreadsheet::number(value);
@@ -139,6 +139,7 @@ impl History {
             }
             cells.push(number(failure_rate(results)));
             cells.push(run.disturbed.to_string());
+            cells.push(spreadsheet::zone(run.at));
             cells
         });
         spreadsheet::csv(&names, records)
@@ -233,6 +234,7 @@ mod tests {
     fn csv_names_every_figure_leaves_unknown_ones_empty_and_holds_no_formula() {
         let mut history = History::default();
         history.record(0.0, &results("=1+1,\"x\"", 3.0), false);
+        crate::time::zone::set_site(Some("UTC".into()));
         let csv = speaking(Lang::En, || history.to_csv(|_| "then".to_owned()));
         assert!(csv.contains("\r\n\"'=1+1,\"\"x\"\"\",\"then\""), "{csv}");
         let csv = csv.replace('"', "");
@@ -242,7 +244,7 @@ mod tests {
         assert!(head.starts_with(&format!("{first_version},")), "{head}");
         let line = lines.next().unwrap_or_default();
         assert!(line.starts_with("'=1+1,x,then,true,60,3,,,20,,97.5,,,,2,4,3,5,0,,,,0,,,,"), "{line}");
-        assert!(line.ends_with(",2.5,false"), "{line}");
+        assert!(line.ends_with(",2.5,false,UTC+00:00"), "{line}");
         assert_eq!(history.to_json(|_| "then".to_owned()).matches("vcubeLatency").count(), 1);
     }
 

@@ -3,7 +3,7 @@
 use crate::api_service::incident::{Incident, IncidentEnd};
 use crate::spreadsheet;
 
-const HEADINGS: [&str; 12] = [
+const HEADINGS: [&str; 14] = [
     "began",
     "ended",
     "duration_s",
@@ -16,6 +16,8 @@ const HEADINGS: [&str; 12] = [
     "longest_wait_ms",
     "ended_by",
     "note",
+    "began_zone",
+    "ended_zone",
 ];
 
 /// Formats incidents as CSV. `time` formats a time in milliseconds since 1970.
@@ -36,6 +38,8 @@ pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
             incident.longest_ms.map(|ms| ms.to_string()).unwrap_or_default(),
             incident.end.map_or("", IncidentEnd::as_str).to_owned(),
             spreadsheet::text(&incident.note),
+            spreadsheet::zone(incident.began_ms as f64),
+            incident.ended_ms.map(|ended| spreadsheet::zone(ended as f64)).unwrap_or_default(),
         ]
     });
     spreadsheet::csv(&HEADINGS, records)
@@ -64,9 +68,13 @@ mod tests {
             is_outage: false,
             note: "a \"test\", planned".into(),
         };
+        crate::time::zone::set_site(Some("UTC".into()));
         let written = speaking(Lang::En, || csv(&[incident], |ms| ms.to_string()));
         let row = written.lines().nth(1).unwrap_or_default().replace('"', "");
-        assert_eq!(row, "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned");
+        assert_eq!(
+            row,
+            "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned,UTC+00:00,UTC+00:00"
+        );
         assert_eq!(written.lines().next().unwrap_or_default().replace('"', ""), HEADINGS.join(","));
     }
 }
