@@ -9,6 +9,7 @@ mod lists;
 mod scripted;
 mod sessions;
 mod sharing;
+mod trials;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;

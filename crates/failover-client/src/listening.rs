@@ -86,6 +86,11 @@ impl Listening {
         sse::silence(now.since(self.silent_since), self.interval)
     }
 
+    /// Returns the length of the present silence if the stream has sent something, but too little to show its rhythm.
+    pub(crate) fn silence_without_rhythm(&self, now: Timestamp) -> Option<Duration> {
+        (self.received && self.interval.is_none()).then(|| now.since(self.silent_since))
+    }
+
     /// Returns when the last bytes were received, or when the stream was opened if there were none.
     pub fn last_heard(&self) -> Timestamp {
         self.last_heard
@@ -138,6 +143,16 @@ mod tests {
         listening.feed(BEAT, at(41_000));
         listening.feed(BEAT, at(46_000));
         assert_eq!(listening.silence(at(52_000)), Silence::Suspicious, "there is one every 5 seconds now");
+    }
+
+    #[test]
+    fn a_stream_has_no_rhythm_after_one_heartbeat_one_event_or_half_a_line() {
+        for first in [BEAT, b"data: 1\n\n", b"dat"] {
+            let mut listening = Listening::new(at(0), None);
+            assert_eq!(listening.silence_without_rhythm(at(1_000)), None);
+            listening.feed(first, at(1_000));
+            assert_eq!(listening.silence_without_rhythm(at(17_000)), Some(Duration::from_secs(16)));
+        }
     }
 
     #[test]

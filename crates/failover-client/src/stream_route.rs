@@ -14,6 +14,11 @@ pub const FIRST_BYTE: Duration = Duration::from_secs(7);
 /// comment, and one comment every 15 seconds is what the HTML standard advises.
 const FIRST_BYTE_OF_FRAMEWORKS: Duration = Duration::from_secs(17);
 
+/// The silence after which a stream whose rhythm is unknown is left: just longer than those 15 seconds. It doubles each
+/// time, at most this often, because the backend may send no heartbeats at all.
+const QUIET: Duration = Duration::from_secs(16);
+const QUIET_DOUBLINGS: u32 = 4;
+
 /// The time after which all nodes are asked again when none of them offers the stream. The cluster may be in the
 /// middle of a rolling upgrade.
 pub const ASKED_AGAIN: Duration = Duration::from_secs(60);
@@ -49,6 +54,8 @@ pub struct StreamRoute {
     without: BTreeSet<Arc<str>>,
     /// Nodes on which the stream was opened but delivered nothing.
     mute: BTreeSet<Arc<str>>,
+    /// How often a stream of unknown rhythm was left for its silence.
+    left_quiet: u32,
 }
 
 impl StreamRoute {
@@ -118,6 +125,13 @@ impl StreamRoute {
         (0..snapshot.nodes.len()).any(speaks)
     }
 
+    /// Returns whether a stream of unknown rhythm that has been `silent` for this long is left. That blames no node.
+    pub(crate) fn leaves_quiet(&mut self, silent: Duration) -> bool {
+        let leaves = silent >= QUIET * (1 << self.left_quiet.min(QUIET_DOUBLINGS));
+        self.left_quiet += u32::from(leaves);
+        leaves
+    }
+
     /// Records that the node at `url` has sent data.
     pub fn heard_from(&mut self, url: &str) {
         self.mute.remove(url);
@@ -128,6 +142,13 @@ impl StreamRoute {
 mod tests {
     use super::*;
     use failover::{Failover, Features, HealthReport, NodeUrl, Policy, Timestamp};
+
+    #[test]
+    fn a_stream_without_a_rhythm_is_left_when_it_falls_silent_and_ever_later_on_a_quiet_backend() {
+        let mut route = StreamRoute::default();
+        let mut left_after = || (1..).find(|seconds| route.leaves_quiet(Duration::from_secs(*seconds)));
+        assert_eq!([(); 6].map(|()| left_after()), [16, 32, 64, 128, 256, 256].map(Some));
+    }
 
     fn snapshot(urls: &[&'static str]) -> ClusterSnapshot {
         let urls: Vec<NodeUrl> = urls.iter().map(|url| NodeUrl::from_normalized(*url)).collect();

@@ -223,6 +223,18 @@ pub trait Transport {
         drop(on_headers);
         self.send(request)
     }
+
+    /// Sends `request` like [`Transport::send_and_tell`], and also calls `on_bytes` with the size of each part of the body
+    /// as it arrives. With a transport that never calls it, the timeout of a request includes its whole body.
+    fn send_and_follow(
+        &self,
+        request: Request,
+        on_headers: Box<dyn FnOnce()>,
+        on_bytes: Rc<dyn Fn(usize)>,
+    ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
+        drop(on_bytes);
+        self.send_and_tell(request, on_headers)
+    }
 }
 
 /// The clock, the timers and the random numbers of the environment in which the driver runs.

@@ -1,6 +1,7 @@
 //! The browser's transport: `fetch` with an `AbortController`.
 
 use std::cell::OnceCell;
+use std::rc::Rc;
 
 use futures_util::future::LocalBoxFuture;
 use gloo_net::http::{self, RequestBuilder};
@@ -43,6 +44,15 @@ impl Transport for Fetch {
         request: Request,
         on_headers: Box<dyn FnOnce()>,
     ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
+        self.send_and_follow(request, on_headers, Rc::new(|_| {}))
+    }
+
+    fn send_and_follow(
+        &self,
+        request: Request,
+        on_headers: Box<dyn FnOnce()>,
+        on_bytes: Rc<dyn Fn(usize)>,
+    ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
         Box::pin(async move {
             // Without a controller the request cannot be aborted, but it can still be sent.
             let mut guard = AbortOnDrop(AbortController::new().ok());
@@ -58,9 +68,8 @@ impl Transport for Fetch {
             let retry_after = (status >= 400).then(|| headers.get("Retry-After")).flatten();
             let index = headers.get("X-Raft-Index");
             let cacheable = is_cacheable(|name| headers.get(name));
-            // The guard is still active here, because the driver's timeout includes the body, and a body that is too
-            // long is aborted.
-            let body = match text_of(&answer, request.body_at_most).await {
+            // The guard is still active here, because the driver may give up a body, and one that is too long is aborted.
+            let body = match text_of(&answer, request.body_at_most, &*on_bytes).await {
                 Ok(text) => {
                     guard.0 = None;
                     text.into()
@@ -94,18 +103,18 @@ enum BodyError {
 ///
 /// # Errors
 /// Returns the errors of [`bytes_of`].
-async fn text_of(answer: &http::Response, most: usize) -> Result<String, BodyError> {
-    let bytes = bytes_of(answer, most).await?;
+async fn text_of(answer: &http::Response, most: usize, on_bytes: &dyn Fn(usize)) -> Result<String, BodyError> {
+    let bytes = bytes_of(answer, most, on_bytes).await?;
     let text = String::from_utf8(bytes).unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned());
     // Removes the byte order mark, like `Response.text()`, which cannot limit the length.
     Ok(text.strip_prefix('\u{feff}').map(str::to_owned).unwrap_or(text))
 }
 
-/// Reads the whole body.
+/// Reads the whole body, and calls `on_bytes` with the size of each part.
 ///
 /// # Errors
 /// Returns an error when the body breaks off or is longer than `most` bytes.
-async fn bytes_of(answer: &http::Response, most: usize) -> Result<Vec<u8>, BodyError> {
+async fn bytes_of(answer: &http::Response, most: usize, on_bytes: &dyn Fn(usize)) -> Result<Vec<u8>, BodyError> {
     let mut bytes = Vec::new();
     if let Some(body) = answer.body() {
         let reader = ReadableStreamDefaultReader::new(&body).map_err(|_| BodyError::Truncated)?;
@@ -114,6 +123,7 @@ async fn bytes_of(answer: &http::Response, most: usize) -> Result<Vec<u8>, BodyE
                 return Err(BodyError::TooLong);
             }
             bytes.extend(chunk.to_vec());
+            on_bytes(chunk.length() as usize);
         }
     }
     Ok(bytes)
@@ -243,5 +253,5 @@ pub async fn fetched(request: http::Request) -> Result<http::Response, JsValue> 
 
 /// Reads the whole body; `None` when it breaks off or exceeds the limit for bodies.
 pub async fn whole_body(answer: &http::Response) -> Option<Vec<u8>> {
-    bytes_of(answer, Request::MAX_BODY_BYTES).await.ok()
+    bytes_of(answer, Request::MAX_BODY_BYTES, &|_| {}).await.ok()
 }

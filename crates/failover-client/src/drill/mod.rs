@@ -236,8 +236,17 @@ impl Transport for FaultInjectingTransport {
         request: Request,
         on_headers: Box<dyn FnOnce()>,
     ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
+        self.send_and_follow(request, on_headers, Rc::new(|_| {}))
+    }
+
+    fn send_and_follow(
+        &self,
+        request: Request,
+        on_headers: Box<dyn FnOnce()>,
+        on_bytes: Rc<dyn Fn(usize)>,
+    ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
         let Some(kind) = self.drills.of_request(&request.url, self.runtime.now()) else {
-            return self.transport.send_and_tell(request, on_headers);
+            return self.transport.send_and_follow(request, on_headers, on_bytes);
         };
         if let Some(answer) = Self::answer_of(kind) {
             return answer;

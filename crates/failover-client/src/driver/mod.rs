@@ -6,6 +6,7 @@ mod fresh_reads;
 mod headers;
 mod listeners;
 mod requests;
+mod trials;
 mod wall_clock;
 
 use std::cell::{Cell, RefCell};
@@ -33,6 +34,7 @@ pub(crate) use requests::Paths;
 use checks::CheckWaiters;
 use fresh_reads::FreshReads;
 use listeners::Listeners;
+use trials::TrialReads;
 use wall_clock::WallClock;
 
 /// An answer as returned to the caller.
@@ -87,6 +89,7 @@ struct Shared {
     read_index: RefCell<ReadIndex>,
     shared_reads: RefCell<SharedReads>,
     fresh_reads: RefCell<FreshReads>,
+    trial_reads: RefCell<TrialReads>,
 }
 
 /// The identity on whose behalf a call is made; `None` when nobody is signed in. Two sessions of the same user are
@@ -178,13 +181,13 @@ impl Driver {
             read_index: RefCell::default(),
             shared_reads: RefCell::default(),
             fresh_reads: RefCell::default(),
+            trial_reads: RefCell::default(),
         }))
     }
 
     /// Sends `request` on behalf of `caller` to any node that can answer it. Dropping the future cancels the call.
     pub async fn call(&self, request: ApiRequest, caller: Caller) -> Result<Delivered, Option<Failed>> {
-        let number = self.0.next_call.get();
-        self.0.next_call.set(number + 1);
+        let number = self.next_number();
         let (sender, receiver) = oneshot::channel();
         let shown = self.0.read_index.borrow().newest();
         let waiter = Waiter { number, shown, sender };
@@ -210,9 +213,18 @@ impl Driver {
         }
     }
 
-    fn submit(&self, call: CallId, request: ApiRequest, caller: Caller, key: Option<ReadKey>, waiter: Waiter) {
+    fn next_number(&self) -> u64 {
+        self.0.next_call.replace(self.0.next_call.get() + 1)
+    }
+
+    fn spec_of(&self, request: &ApiRequest, caller: &Caller) -> failover::CallSpec {
         let mut spec = request.spec();
-        spec.with_headers |= !self.0.rules.headers(&request, caller.as_deref()).is_empty();
+        spec.with_headers |= !self.0.rules.headers(request, caller.as_deref()).is_empty();
+        spec
+    }
+
+    fn submit(&self, call: CallId, request: ApiRequest, caller: Caller, key: Option<ReadKey>, waiter: Waiter) {
+        let spec = self.spec_of(&request, &caller);
         if request.method != Method::Get {
             self.invalidate_shared_reads();
         }
@@ -349,6 +361,7 @@ impl Driver {
     /// Sets the identity for new calls. Calls that were submitted earlier keep theirs.
     pub fn identify(&self, identity: Option<Identity>) {
         *self.0.identity.borrow_mut() = identity.map(Rc::new);
+        self.forget_reads();
         self.invalidate_shared_reads();
     }
 
@@ -417,8 +430,12 @@ impl Driver {
         // The core is borrowed anew for each action, because an action may drop a caller whose guard calls the driver
         // again.
         loop {
-            let Some(action) = self.0.core.borrow_mut().poll_action() else { break };
-            self.perform(action);
+            let action = self.0.core.borrow_mut().poll_action();
+            match action {
+                Some(action) => self.perform(action),
+                None if self.submit_trial() => {}
+                None => break,
+            }
         }
         self.arm_timer();
         let revision = self.0.core.borrow().revision();
@@ -451,6 +468,12 @@ impl Driver {
     fn complete(&self, call: CallId, completion: Completion) {
         let Some(waiting) = self.take_call(call) else { return };
         let Completion { result, trace, waited } = completion;
+        let answer =
+            waiting.answers.iter().find(|received| result == CallResult::Answered { attempt: received.attempt });
+        self.remember_read(&waiting, answer.map(|received| received.response.status), &trace);
+        if waiting.is_trial() {
+            return;
+        }
         self.0.drills.call_ended(&trace, waited, matches!(result, CallResult::Failed(_)), self.0.runtime.now());
         let result = match result {
             CallResult::Failed(failure) => Err(Failed { failure, trace, waited }),
@@ -468,7 +491,8 @@ impl Driver {
             let mut result = result.clone();
             if let Ok(delivered) = &mut result {
                 let index = delivered.response.raft_index;
-                delivered.stale = self.0.read_index.borrow().is_older(index, waiter.shown);
+                delivered.stale = self.0.read_index.borrow().is_older(index, waiter.shown)
+                    || (waiting.request.method == Method::Get && self.0.core.borrow().may_be_outdated(delivered.node));
             }
             // An error means that the caller has just gone.
             let _ = waiter.sender.send(result);

@@ -43,9 +43,11 @@ impl Driver {
         let asked = (read && request.cache != Cache::Bypassed).then(|| request.url.clone());
         let driver = self.clone();
         let on_headers = Box::new(move || driver.event(Event::HeadersCame { attempt }));
+        let driver = self.clone();
+        let on_bytes = Rc::new(move |bytes| driver.command(|core, now| core.body_arrived(attempt, bytes, now)));
         let is_keyed = api_request.spec().replay == Replay::Keyed;
         let transport = if is_keyed { &self.0.keyed_transport } else { &self.0.transport };
-        let sending = transport.send_and_tell(request, on_headers);
+        let sending = transport.send_and_follow(request, on_headers, on_bytes);
         self.spawn_attempt(attempt, sending, move |driver, result| {
             let result = result.map(Response::or_null);
             let reply = answer::reply(&result, expected);

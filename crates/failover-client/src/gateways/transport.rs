@@ -108,9 +108,18 @@ impl Transport for GatewayTransport {
         request: Request,
         on_headers: Box<dyn FnOnce()>,
     ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
+        self.send_and_follow(request, on_headers, Rc::new(|_| {}))
+    }
+
+    fn send_and_follow(
+        &self,
+        request: Request,
+        on_headers: Box<dyn FnOnce()>,
+        on_bytes: Rc<dyn Fn(usize)>,
+    ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
         let (gateways, transport) = (self.gateways.clone(), Rc::clone(&self.gateways.0.transport));
         if !gateways.carry(&request.url) {
-            return transport.send_and_tell(request, on_headers);
+            return transport.send_and_follow(request, on_headers, on_bytes);
         }
         let is_read = request.method == Method::Get;
         let resend = if is_read { Resend::Allowed } else { self.writes };
@@ -119,7 +128,7 @@ impl Transport for GatewayTransport {
             let send = |url, heard: Box<dyn FnOnce()>| {
                 let on_headers = Rc::clone(&on_headers);
                 let both = move || [Some(heard), on_headers.take()].into_iter().flatten().for_each(|tell| tell());
-                transport.send_and_tell(Request { url, ..request.clone() }, Box::new(both))
+                transport.send_and_follow(Request { url, ..request.clone() }, Box::new(both), Rc::clone(&on_bytes))
             };
             let Routed { result, was_resent, .. } = gateways.route(&request.url, resend, &send, is_busy).await;
             match result {

@@ -49,6 +49,10 @@ pub enum Fault {
     GarbageJson,
     /// A 200 with an HTML page, like that of a captive portal.
     HtmlPage,
+    /// Health checks are forwarded, and every other request is answered with 500.
+    OnlyHealth,
+    /// Health checks are forwarded, and every other request is answered with a JSON list of this many bytes.
+    Padded(usize),
 }
 
 /// A proxy in front of one node. Dropping it closes its port.
@@ -172,6 +176,9 @@ impl Relay {
                 turned(self.fault, |now| now != Fault::Hang).await;
                 Err(Cut)
             }
+            Fault::OnlyHealth | Fault::Padded(_) if request.uri().path() == "/api/health" => {
+                self.pass_on(request, Fault::None).await
+            }
             _ if preflight => self.pass_on(request, Fault::None).await,
             Fault::HangAfterProcessing => {
                 let now = self.fault.clone();
@@ -186,7 +193,10 @@ impl Relay {
             Fault::None | Fault::CutMidBody | Fault::StallMidBody | Fault::ErrorsWithoutCors => {
                 self.pass_on(request, fault).await
             }
-            Fault::Status500 => Ok(refusal(StatusCode::INTERNAL_SERVER_ERROR, None)),
+            Fault::Padded(size) => {
+                Ok(made_up(StatusCode::OK, "application/json", format!("[{}]", " ".repeat(size.saturating_sub(2)))))
+            }
+            Fault::Status500 | Fault::OnlyHealth => Ok(refusal(StatusCode::INTERNAL_SERVER_ERROR, None)),
             Fault::Status503RetryAfter(seconds) => Ok(refusal(StatusCode::SERVICE_UNAVAILABLE, Some(seconds))),
             Fault::Status429(seconds) => Ok(refusal(StatusCode::TOO_MANY_REQUESTS, Some(seconds))),
             Fault::GarbageJson => Ok(made_up(StatusCode::OK, "application/json", "{\"status\":\"UP\",\"feat")),
@@ -283,7 +293,7 @@ fn refusal(status: StatusCode, retry_after_secs: Option<u32>) -> Response<Pieces
 }
 
 /// Creates a response of the proxy itself, which pages of any origin may read.
-fn made_up(status: StatusCode, content_type: &'static str, text: &'static str) -> Response<Pieces> {
+fn made_up(status: StatusCode, content_type: &'static str, text: impl Into<Bytes>) -> Response<Pieces> {
     let mut response = Response::new(Pieces::whole(text));
     *response.status_mut() = status;
     let headers = response.headers_mut();
@@ -301,10 +311,10 @@ impl Pieces {
         Self(mpsc::channel(1).1)
     }
 
-    fn whole(text: &'static str) -> Self {
+    fn whole(text: impl Into<Bytes>) -> Self {
         let (pieces, receiver) = mpsc::channel(1);
         // The channel is new and has room for one piece.
-        let _ = pieces.try_send(Ok(Bytes::from_static(text.as_bytes())));
+        let _ = pieces.try_send(Ok(text.into()));
         Self(receiver)
     }
 }

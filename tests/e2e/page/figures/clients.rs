@@ -61,6 +61,8 @@ enum Asked {
     Burst,
     /// Reads until one is answered after the nodes have recovered.
     Return,
+    /// One read over a slow line, which only the browser has.
+    Slowly,
     /// A single write.
     Write,
 }
@@ -77,7 +79,7 @@ const fn reads(shown: &'static str, fault: Fault, nodes: usize) -> Scenario {
     Scenario { shown, fault, nodes, asked: Asked::Reads }
 }
 
-const SCENARIOS: [Scenario; 11] = [
+const SCENARIOS: [Scenario; 13] = [
     reads("all is well", Fault::None, 0),
     reads("a node refuses connections", Fault::Refuse, 1),
     reads("a node hangs", Fault::Hang, 1),
@@ -86,6 +88,8 @@ const SCENARIOS: [Scenario; 11] = [
     reads("a node answers half a JSON text", Fault::GarbageJson, 1),
     reads("a node answers HTML with 200", Fault::HtmlPage, 1),
     reads("a node answers 500", Fault::Status500, 1),
+    reads("a node answers health checks only", Fault::OnlyHealth, 1),
+    Scenario { shown: "slow line: 123 KB at 20 KB/s", fault: Fault::Padded(123_000), nodes: 3, asked: Asked::Slowly },
     reads("two nodes hang", Fault::Hang, 2),
     Scenario { shown: "all nodes hang for 3 s", fault: Fault::Hang, nodes: 3, asked: Asked::Return },
     Scenario { shown: "50 reads at once, a node hangs", fault: Fault::Hang, nodes: 1, asked: Asked::Burst },
@@ -129,6 +133,13 @@ impl Bench {
         }
     }
 
+    /// Limits the bytes per second that the browser receives; -1 ends that.
+    async fn throttle(&self, rate: i32) {
+        let line = json!({ "offline": false, "latency": 0, "downloadThroughput": rate, "uploadThroughput": -1 });
+        self.world.browser.devtools("Network.enable", json!({})).await;
+        self.world.browser.devtools("Network.emulateNetworkConditions", line).await;
+    }
+
     async fn repetition(&self, scenario: &Scenario, subject: Subject) -> Repetition {
         self.clear().await;
         let mut runner = Runner::start(&self.world, subject, scenario.asked == Asked::Write).await;
@@ -142,6 +153,12 @@ impl Bench {
             Asked::Reads => {
                 let options = json!({ "later": LATER, "capMs": CAP_MS, "budgetMs": LATER_MS });
                 Repetition::of(&runner.ask("reads", options).await)
+            }
+            Asked::Slowly => {
+                self.throttle(20_000).await;
+                let read = runner.ask("reads", json!({ "later": 0, "capMs": CAP_MS, "budgetMs": 0 })).await;
+                self.throttle(-1).await;
+                Repetition::of(&read)
             }
             Asked::Burst => Repetition::of(&runner.ask("burst", json!({ "count": AT_ONCE, "capMs": CAP_MS })).await),
             Asked::Return => self.returned(&mut runner).await,
@@ -217,7 +234,7 @@ async fn what_faults_cost_each_client() {
         let mut measured: Vec<Measured> = SUBJECTS.iter().map(|_| Measured::default()).collect();
         for _ in 0..rounds() {
             for (subject, so_far) in SUBJECTS.iter().zip(&mut measured) {
-                if so_far.spent > TIME_BUDGET {
+                if so_far.spent > TIME_BUDGET || (scenario.asked == Asked::Slowly && !subject.in_browser) {
                     continue;
                 }
                 let began = std::time::Instant::now();
@@ -237,6 +254,7 @@ async fn what_faults_cost_each_client() {
 fn rows_of(scenario: &Scenario, measured: Vec<Measured>) -> Vec<Row> {
     let (first, later) = match scenario.asked {
         Asked::Reads => ("first read", Some("later reads")),
+        Asked::Slowly => ("one read", None),
         Asked::Burst => ("until all are answered", Some("each of them")),
         Asked::Return => ("until a read is answered", Some("later reads")),
         Asked::Write => ("applied; what the caller is told", None),

@@ -248,6 +248,15 @@ impl Follower {
         }
     }
 
+    /// Returns whether the node at `index` has lost its quorum while the one in use has not. Its heartbeats go on, but it
+    /// learns of no event.
+    fn is_cut_off(&self, index: usize) -> bool {
+        self.client.0.driver.read(|core, _| {
+            let is_outdated = |index| core.node_at(index).is_some_and(|node| core.may_be_outdated(node));
+            is_outdated(index) && core.current().is_some_and(|current| !is_outdated(current))
+        })
+    }
+
     /// Examines a silent connection. Returns the data that arrived meanwhile, or the read that is still pending.
     async fn supervise<'a>(
         &self,
@@ -266,6 +275,10 @@ impl Follower {
         }
         let held = now.since(open.since);
         if !open.listening.received() && self.route.borrow_mut().leaves_mute(&self.client.snapshot(), &open.url, held) {
+            return Err(Disconnection::Refused);
+        }
+        let is_quiet = |silent| self.route.borrow_mut().leaves_quiet(silent);
+        if open.listening.silence_without_rhythm(now).is_some_and(is_quiet) || self.is_cut_off(index) {
             return Err(Disconnection::Refused);
         }
         match open.listening.silence(now) {

@@ -1,0 +1,50 @@
+//! Tests the reads that the driver repeats to find out whether a node serves.
+
+use vcube_raft_frontend::api_service::{Access, ApiRequest, Identity};
+
+use crate::scripted::{Stage, base, healthy_with, json};
+
+fn sign_in(stage: &Stage, user: &str) {
+    stage.api.identify(Some(Identity { user_id: user.into(), role: "USER".into(), token: Some(user.into()) }));
+}
+
+/// Returns a stage on which node 0 answers health checks only, and has failed a read of Ana's.
+fn after_a_failed_read(status: u16) -> Stage {
+    let mut stage = Stage::new(3);
+    (1..3).for_each(|node| stage.script(node, healthy_with(json(200, "[]"))));
+    stage.script(0, healthy_with(json(status, "{}")));
+    sign_in(&stage, "ana");
+    let api = stage.api;
+    let read = stage.run(async move { api.fetch_with_failover(ApiRequest::read("/ana", Access::Authenticated)).await });
+    assert!(read.is_ok());
+    stage
+}
+
+/// Regression test: after 30 s, its health checks had made the node healthy again.
+#[test]
+fn a_node_that_fails_calls_returns_only_by_serving_one_although_nobody_asks() {
+    for status in [500, 502, 503] {
+        let mut stage = after_a_failed_read(status);
+        stage.advance(10_000);
+        for _ in 0..120 {
+            stage.advance(1_000);
+            assert!(!stage.api.snapshot().nodes[0].state.answers(), "{status}");
+        }
+        stage.script(0, healthy_with(json(200, "[]")));
+        stage.advance(60_000);
+        assert_eq!(stage.api.snapshot().healthy(), 3, "{status}");
+    }
+}
+
+#[test]
+fn a_read_of_one_person_is_never_repeated_for_the_next() {
+    let mut stage = after_a_failed_read(500);
+    let repeated =
+        |stage: &Stage| stage.requests().iter().filter(|sent| sent.url == format!("{}/ana", base(0))).count();
+    stage.advance(10_000);
+    let before = repeated(&stage);
+    assert!(before > 1);
+    sign_in(&stage, "bob");
+    stage.advance(120_000);
+    assert_eq!(repeated(&stage), before);
+}
