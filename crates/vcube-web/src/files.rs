@@ -83,7 +83,8 @@ impl Files {
             // A compressed copy has been taken with its file, whose name comes first.
             let Some(content) = files.remove(&name) else { continue };
             let compressed = ENCODINGS.iter().filter_map(|(ending, encoding)| {
-                Some((*encoding, Variant::new(files.remove(&format!("{name}{ending}"))?)))
+                let (name, content) = files.remove_entry(&format!("{name}{ending}"))?;
+                Some((*encoding, Variant::new(&name, content)))
             });
             let compressed = compressed.collect();
             site.insert(name.clone(), File::new(&name, content, compressed));
@@ -118,7 +119,7 @@ fn is_page(path: &str) -> bool {
 impl File {
     fn new(name: &str, content: Bytes, mut compressed: Vec<(&'static str, Variant)>) -> Self {
         if compressed.is_empty() {
-            compressed.extend(gzip(&content).map(|copy| (GZIP, copy)));
+            compressed.extend(gzip(&content).map(|copy| (GZIP, Variant::new(&format!("{name}.gz"), copy))));
         }
         let media_type = mime_guess::from_path(name).first_or_octet_stream();
         let charset = if media_type.type_() == mime_guess::mime::TEXT { "; charset=utf-8" } else { "" };
@@ -127,7 +128,7 @@ impl File {
         Self {
             media_type: media_type.unwrap_or(HeaderValue::from_static("application/octet-stream")),
             caching: HeaderValue::from_static(caching),
-            plain: Variant::new(content),
+            plain: Variant::new(name, content),
             compressed,
         }
     }
@@ -163,19 +164,25 @@ impl File {
 }
 
 impl Variant {
-    fn new(content: Bytes) -> Self {
-        let hash: String = Sha256::digest(&content)[..8].iter().map(|byte| format!("{byte:02x}")).collect();
+    fn new(name: &str, content: Bytes) -> Self {
+        // Where the name identifies the content, it is not read, so that a copy which nobody asks for stays out of memory.
+        let hash = if is_named_by_content(name) {
+            Sha256::digest(format!("{name} {}", content.len()))
+        } else {
+            Sha256::digest(&content)
+        };
+        let hash: String = hash[..8].iter().map(|byte| format!("{byte:02x}")).collect();
         let tag = HeaderValue::from_str(&format!("\"{hash}\"")).unwrap_or(HeaderValue::from_static("\"\""));
         Self { content, tag }
     }
 }
 
 /// Returns a compressed copy, if it saves at least a tenth. Images do not.
-fn gzip(content: &[u8]) -> Option<Variant> {
+fn gzip(content: &[u8]) -> Option<Bytes> {
     if (content.len() as u64) < compression::MIN_BYTES {
         return None;
     }
     let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
     let compressed = encoder.write_all(content).and_then(|()| encoder.finish()).ok()?;
-    (compressed.len() < content.len() / 10 * 9).then(|| Variant::new(compressed.into()))
+    (compressed.len() < content.len() / 10 * 9).then(|| compressed.into())
 }

@@ -168,7 +168,8 @@ async fn long_json_is_compressed_unless_it_may_contain_a_token() {
     let compressed = response.into_body().collect().await.unwrap().to_bytes();
     let mut text = String::new();
     GzDecoder::new(&compressed[..]).read_to_string(&mut text).unwrap();
-    assert!(text == list().to_string() && compressed.len() < text.len() / 10);
+    assert_eq!(text, list().to_string());
+    assert!(compressed.len() < text.len() / 10);
     assert_eq!(world.ask("POST /node/0/api/auth/login", &gzip).await.text, text);
     assert_eq!(world.ask("GET /node/0/reservations/", &[]).await.text, text);
 }
