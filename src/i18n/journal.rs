@@ -111,7 +111,7 @@ texts! {
             "ni ce site ni aucun nœud n’est joignable\u{a0}: aucun nœud mis en cause",
             "neither this site nor any node can be reached: no node is at fault";
         local_fault_ended: Template<1> =
-            t("cet appareil est de nouveau en ligne, après {0}"),
-            t("this device is back online after {0}");
+            t("ce site est de nouveau joignable, après {0}"),
+            t("this site can be reached again after {0}");
     }
 }

@@ -19,7 +19,7 @@ use crate::store::incidents::IncidentStore;
 use crate::store::notice::NoticeStore;
 use crate::store::situation::SituationStore;
 use crate::words::node_name;
-use crate::words::situation::{figures, summary};
+use crate::words::situation::figures;
 use crate::words::state::Presentation;
 
 /// Displays the number of healthy nodes and, in trouble, what is the matter. Opens the list of nodes, so that a switch takes
@@ -38,7 +38,7 @@ pub fn NodePill() -> impl IntoView {
     let button = NodeRef::<Button>::new();
     let frame = NodeRef::<Div>::new();
     let current = store.part(|overview| overview.current);
-    let words = Memo::new(move |_| situation.now().with(|now| summary(now, current.get())));
+    let words = Memo::new(move |_| situation.summary(current.get()));
     let count = Memo::new(move |_| situation.now().with(figures));
     let kind = situation.part(Situation::kind);
     let on_key = move |event: KeyboardEvent| {

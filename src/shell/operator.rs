@@ -11,14 +11,16 @@ use crate::situation::{News, Situation};
 use crate::store::alerts::Alerts;
 use crate::store::notice::NoticeStore;
 use crate::store::situation::SituationStore;
-use crate::words::situation::{headline, health};
+use crate::words::situation::health;
 
 /// Announces changes of the situation to operators who use a screen reader, and notifies those who have enabled alerts.
 /// Ends with the current owner.
 pub fn report_to_operator() {
     let (api, situation) = (expect_context::<ApiService>(), expect_context::<SituationStore>());
     let notices = expect_context::<NoticeStore>();
-    let words = move |now: &Situation| format!("{}. {}", headline(now, api.now()).trim_end_matches('.'), health(now));
+    let words = move |now: &Situation| {
+        format!("{}. {}", untrack(|| situation.headline(api.now())).trim_end_matches('.'), health(now))
+    };
     let news = situation.part(|situation| situation.news.clone());
     Effect::watch(
         move || news.get(),

@@ -13,7 +13,6 @@ use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
 use crate::store::situation::SituationStore;
-use crate::words::situation::summary;
 
 /// The name of the product in the title of the tab.
 const PRODUCT: &str = "VCube-Raft";
@@ -91,7 +90,7 @@ fn keep_title(title: Signal<String>) {
         let is_operator = session.is_some_and(|session| session.role().get() == Some(UserRole::Admin));
         let (cluster, situation) = cluster.zip(situation).filter(|_| is_operator)?;
         let current = cluster.overview().with(|overview| overview.current);
-        Some(situation.now().with(|now| summary(now, current)))
+        Some(situation.summary(current))
     });
     Effect::new(move |_| {
         let page = title.get();

@@ -14,7 +14,7 @@ use crate::situation::verdict::Verdict;
 use crate::situation::{Kind, News, Overview, Situation};
 use crate::store::cluster::ClusterStore;
 use crate::store::situation::SituationStore;
-use crate::words::situation::{details, gateways_lost, headline, health};
+use crate::words::situation::{gateways_lost, health};
 
 /// The box. Its size does not depend on the situation, so that nothing below it moves.
 #[component]
@@ -29,13 +29,14 @@ pub fn SituationBox(
     let gateways = use_lost_gateways(api, nodes_kind);
     // A lost gateway is the headline while nothing is wrong with the nodes, and a further sentence otherwise.
     let is_about_gateways = move || nodes_kind.get() == Kind::Ok && gateways.with(Option::is_some);
+    let also_lost = Memo::new(move |_| gateways.get().filter(|_| !is_about_gateways()).map(|lost| lost + " "));
     let kind = Memo::new(move |_| if is_about_gateways() { Kind::Degraded } else { nodes_kind.get() });
     let tick = use_now(1_000);
     let title = Memo::new(move |_| {
         tick.track();
         match gateways.get().filter(|_| is_about_gateways()) {
             Some(lost) => format!("{lost} {}", texts().bookings_continue),
-            None => now.with(|now| headline(now, api.now())),
+            None => situation.headline(api.now()),
         }
     });
     let status = Memo::new(move |_| now.with(health));
@@ -45,7 +46,7 @@ pub fn SituationBox(
         let explained = |verdict: &Verdict| {
             (expert && now.with(|now| now.is_explained_by(verdict))).then(|| reported(verdict, count.get()))
         };
-        let plain = || now.with(|now| details(now, |at| format::time_of_day(api.wall_clock_ms(at))));
+        let plain = || situation.details(|at| format::time_of_day(api.wall_clock_ms(at)));
         watch.verdict().with(explained).unwrap_or_else(plain)
     });
     let figure = move |read: fn(&Overview) -> Option<usize>| {
@@ -80,7 +81,7 @@ pub fn SituationBox(
                         {status}
                     </span>
                     " "
-                    {move || gateways.get().filter(|_| !is_about_gateways()).map(|lost| lost + " ")}
+                    {move || also_lost.get()}
                     <span
                         data-testid="cluster-sentence"
                         data-kind=verdict(|verdict| Some(verdict.kind().to_owned()))

@@ -93,7 +93,9 @@ impl Orders {
 
     /// Returns whether the network of this device is the cause.
     pub fn is_offline(self) -> bool {
-        self.has_local_fault.get() || !window().navigator().on_line()
+        // The browser is asked again whenever a local fault begins or ends.
+        self.has_local_fault.track();
+        !window().navigator().on_line()
     }
 
     /// Returns whether the outcome for this seat has yet to be reported.
