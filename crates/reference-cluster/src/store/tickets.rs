@@ -109,5 +109,12 @@ fn hold(expected: &ExpectedTerms, vehicle: &wire::Vehicle) -> bool {
     ];
     expected.price.as_ref().is_none_or(is_same_price)
         && expected.departure_time.as_ref().is_none_or(is_same_time)
-        && places.iter().all(|(seen, now)| seen.as_ref().is_none_or(|seen| seen == *now))
+        && places.iter().all(|(seen, now)| seen.as_ref().is_none_or(|seen| legible(seen) == legible(now)))
+}
+
+/// Returns a place as travellers read it. Spaces around it and marks of the writing direction are no change of terms.
+fn legible(place: &Option<String>) -> String {
+    let is_mark =
+        |sign: char| matches!(sign, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    place.as_deref().unwrap_or_default().replace(is_mark, "").trim().to_owned()
 }

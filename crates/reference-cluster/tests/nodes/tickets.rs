@@ -65,7 +65,7 @@ async fn a_booking_on_terms_that_no_longer_hold_is_refused_with_the_new_ones() {
     assert_eq!(book(&user, "1A", json!({ "price": "dear" })).await.status, 400);
     assert!(tickets(&user).await.is_empty());
     let in_other_words =
-        json!({ "price": 60.1, "departureTime": "2040-05-04T09:00:00+02:00", "destination": "Québec" });
+        json!({ "price": 60.1, "departureTime": "2040-05-04T09:00:00+02:00", "destination": "Québec \u{200e}" });
     assert_eq!(book(&user, "1A", in_other_words).await.status, 201);
 }
 
