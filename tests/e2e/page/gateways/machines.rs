@@ -5,6 +5,7 @@ use std::process::Stdio;
 
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use reference_cluster::harness::ports::free_port;
+use serde_json::Value;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
@@ -100,8 +101,10 @@ impl Machines {
     pub async fn bookings_of(&self, seat: &str) -> usize {
         let leader = self.cluster.wait_for_leader().await.expect("a leader");
         let client = self.cluster.client(leader).expect("a client").login_demo("user").await.expect("a session");
-        let reservations = client.reservations().await.expect("reservations are readable");
-        reservations.iter().filter(|reservation| reservation.seat_id == seat).count()
+        // The older backend has other names for the states of a reservation.
+        let answer = client.get_fresh("/reservations/byUser/user").await.expect("the leader answers");
+        let reservations: Vec<Value> = answer.json().expect("a list");
+        reservations.iter().filter(|reservation| reservation["seatId"] == seat).count()
     }
 
     fn gateway(&mut self, machine: usize) -> &mut Child {
