@@ -2,6 +2,7 @@
 //! never edited: if it no longer compiles or passes, the promise to such programs is broken.
 
 #![allow(deprecated, reason = "what is deprecated has to keep working")]
+#![allow(clippy::type_complexity, reason = "signatures are written out")]
 
 use std::cell::RefCell;
 use std::rc::Rc;

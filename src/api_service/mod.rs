@@ -20,6 +20,7 @@ pub mod action;
 pub mod booking_stop;
 pub mod browser;
 pub mod calls;
+mod clock;
 pub mod email;
 pub mod endpoints;
 pub mod export;

@@ -7,14 +7,12 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
-use crate::api_service::failover::Timestamp;
 use crate::situation::circumstances::{Circumstances, fails_calls};
 use crate::situation::opinion::{NodeReport, OpinionMatrix, ReportStatus};
 use crate::situation::steady::Steady;
 use crate::situation::verdict::Verdict;
 use crate::situation::{Kind, Situation};
 use crate::store::cluster::ClusterStore;
-use crate::words::situation::{details_in, headline_in, summary_in};
 
 /// A handle to the situation. It is `Copy` and available through `expect_context`.
 #[derive(Clone, Copy)]
@@ -109,19 +107,9 @@ impl SituationStore {
         self.known.with(|known| known.offline)
     }
 
-    /// Returns what travellers experience and why, in one line.
-    pub fn headline(self, now: Timestamp) -> String {
-        headline_in(&self.shown.get(), &self.known.get(), now)
-    }
-
-    /// Returns the reason, the consequences and the one thing to do.
-    pub fn details(self, time_of_day: impl Fn(Timestamp) -> String) -> String {
-        details_in(&self.shown.get(), &self.known.get(), time_of_day)
-    }
-
-    /// Returns the situation in two or three words. `current` is the node in use.
-    pub fn summary(self, current: Option<usize>) -> String {
-        summary_in(&self.shown.get(), &self.known.get(), current)
+    /// Returns what is known beside the situation.
+    pub(crate) fn circumstances(self) -> Circumstances {
+        self.known.get()
     }
 
     /// Returns the last report of each node.

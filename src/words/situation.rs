@@ -1,6 +1,8 @@
 //! The wording of the situation, shared by every part of the page that displays it. Pure functions; times of day are
 //! passed in as text.
 
+use leptos::prelude::Get;
+
 use crate::api_service::failover::{NodeState, Timestamp};
 use crate::i18n::connection::connection;
 use crate::i18n::situation::{SituationText, evidence, situation as texts};
@@ -9,7 +11,25 @@ use crate::i18n::template::capitalised;
 use crate::i18n::{Lang, lang};
 use crate::situation::circumstances::Circumstances;
 use crate::situation::{Kind, News, Overview, Situation};
+use crate::store::situation::SituationStore;
 use crate::words::{count, node_label, node_name, whole_seconds};
+
+impl SituationStore {
+    /// Returns what travellers experience and why, in one line.
+    pub(crate) fn headline(self, now: Timestamp) -> String {
+        headline_in(&self.now().get(), &self.circumstances(), now)
+    }
+
+    /// Returns the reason, the consequences and the one thing to do.
+    pub(crate) fn details(self, time_of_day: impl Fn(Timestamp) -> String) -> String {
+        details_in(&self.now().get(), &self.circumstances(), time_of_day)
+    }
+
+    /// Returns the situation in two or three words. `current` is the node in use.
+    pub(crate) fn summary(self, current: Option<usize>) -> String {
+        summary_in(&self.now().get(), &self.circumstances(), current)
+    }
+}
 
 /// Returns "node 0", "nodes 0 and 3" or "nodes 0, 1 and 2".
 pub fn names(nodes: &[usize]) -> String {

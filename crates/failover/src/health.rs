@@ -65,7 +65,7 @@ pub(crate) struct Health {
     /// Another node has answered the request that led to the present suspicion.
     is_confirmed: bool,
     /// The suspected node has answered a health check, and has yet to serve a call.
-    awaits_proof: bool,
+    is_unproven: bool,
 }
 
 impl Health {
@@ -82,7 +82,7 @@ impl Health {
             errors_in_a_row: 0,
             contradictions: 0,
             is_confirmed: false,
-            awaits_proof: false,
+            is_unproven: false,
         }
     }
 
@@ -99,7 +99,7 @@ impl Health {
 
     /// Returns whether the node has answered once since it failed: in an outage, the most likely node to recover.
     pub fn answered_once(&self) -> bool {
-        self.awaits_proof || matches!(self.phase, Phase::Probing { successes } if successes > 0)
+        self.is_unproven || matches!(self.phase, Phase::Probing { successes } if successes > 0)
     }
 
     /// Returns whether an attempt or check of the current epoch that began at `started` belongs to an older
@@ -153,11 +153,11 @@ impl Health {
 
     /// Handles a successful health check of a node that returns only by serving a call. The next check repeats a trial that
     /// decides nothing.
-    pub fn await_proof(&mut self, cx: &mut Context<'_>) -> NextProbe {
+    pub fn require_proof(&mut self, cx: &mut Context<'_>) -> NextProbe {
         if self.state().is_down() {
             self.enter(Phase::Probing { successes: 1 }, cx.now);
         } else {
-            self.awaits_proof = true;
+            self.is_unproven = true;
         }
         NextProbe::At(cx.now + cx.random.between(cx.policy.recheck_pause / 2, cx.policy.recheck_pause))
     }
@@ -199,7 +199,7 @@ impl Health {
         match self.phase {
             Phase::Unknown | Phase::Healthy => self.suspect(None, reason, cx),
             Phase::Recovering { .. } | Phase::Probing { .. } => self.fail(reason, cx),
-            Phase::Suspect { .. } if self.awaits_proof => self.fail(reason, cx),
+            Phase::Suspect { .. } if self.is_unproven => self.fail(reason, cx),
             Phase::Suspect { .. } | Phase::Failed => NextProbe::Unchanged,
         }
     }
@@ -322,7 +322,7 @@ impl Health {
     fn enter(&mut self, phase: Phase, now: Timestamp) {
         let before = self.state();
         self.phase = phase;
-        self.awaits_proof = false;
+        self.is_unproven = false;
         if self.state() != before && !(before.is_down() && self.state().is_down()) {
             self.since = now;
         }

@@ -414,7 +414,7 @@ impl Node {
         self.service.check_succeeded();
         if self.needs_proof(cx) {
             self.service.ask(Question::AfterFailedCalls);
-            self.transition(|health| health.await_proof(cx));
+            self.transition(|health| health.require_proof(cx));
             return;
         }
         let was_usable = self.state().usable();

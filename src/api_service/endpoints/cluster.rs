@@ -176,21 +176,11 @@ impl ApiService {
 
     /// Reads the clock of the node at `index`. As in NTP, half of the round-trip time is subtracted. `signed` also
     /// sends the token, for which a browser first sends a CORS preflight to another origin. It caches the result for
-    /// each address, and `question` makes the address unique.
+    /// each address, and `question` makes the address unique. Also returns whether the zone of the node's time was guessed.
     ///
     /// # Errors
     /// Returns the errors of [`ApiService::cluster_view`], and [`ApiError::Unreachable`] when a proxy answers in place of
     /// the node. Unlike silence, that cannot be caused by a missing permission.
-    pub async fn node_clock(
-        self,
-        index: usize,
-        question: usize,
-        signed: bool,
-    ) -> Result<NodeAnswer<ClockReading>, ApiError> {
-        Ok(self.node_clock_and_zone(index, question, signed).await?.0)
-    }
-
-    /// Like [`ApiService::node_clock`], and returns whether the zone of the node's time had to be guessed.
     pub(crate) async fn node_clock_and_zone(
         self,
         index: usize,
