@@ -40,7 +40,8 @@ impl Contract {
     /// Returns the names of the query parameters and headers of an operation.
     pub fn parameters(&self, method: &str, path: &str) -> Vec<&str> {
         let listed = self.document.pointer(&format!("{}/parameters", operation(method, path)));
-        let name = |listed: &Value| self.document.pointer(listed["$ref"].as_str()?.strip_prefix('#')?)?["name"].as_str();
+        let name =
+            |listed: &Value| self.document.pointer(listed["$ref"].as_str()?.strip_prefix('#')?)?["name"].as_str();
         listed.and_then(Value::as_array).into_iter().flatten().filter_map(name).collect()
     }
 }
