@@ -5,7 +5,7 @@
 //! - [`requests`]: the requests on their way between clients and nodes
 //! - [`client`]: a browser tab with the rules under test, its session and its calls
 //! - [`existing`]: the rules of the frontend that this one replaces, behind the same trait
-//! - [`surroundings`]: a [`line`] to each client, sizes of bodies, health checks that mislead, and a baseline client
+//! - [`surroundings`]: a [line](mod@line) to each client, sizes of bodies, health checks that mislead, and a baseline client
 //! - [`seats`]: the seats on which calls operate when histories are checked
 //! - [`history`]: the calls and their results, and the invariants that apply to them
 //! - [`journal`]: a hash of the journals of all clients, to compare two runs
