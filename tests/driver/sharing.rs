@@ -246,7 +246,7 @@ fn the_loser_of_a_hedge_is_taken_back_after_two_seconds() {
     assert_eq!(api.in_flight(), (1, 0), "the losing request continues without a caller");
     stage.advance(2_100);
     assert_eq!(stage.log.dropped.get(), 1);
-    assert_eq!(api.in_flight(), (0, 0));
+    assert_eq!(api.in_flight(), (1, 1), "only the trial of the silent node is left");
 }
 
 #[test]

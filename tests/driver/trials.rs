@@ -48,3 +48,18 @@ fn a_read_of_one_person_is_never_repeated_for_the_next() {
     stage.advance(120_000);
     assert_eq!(repeated(&stage), before);
 }
+
+/// Regression test: a node that was cut off from its peers went on showing sold seats as free.
+#[test]
+fn reads_leave_a_node_without_a_quorum_and_are_marked_when_no_other_is_left() {
+    let mut stage = Stage::new(2);
+    let api = stage.api;
+    let mut cut_off_and_read = |node| {
+        stage.script(node, std::rc::Rc::new(|_| json(200, r#"{"status":"UP","quorum":false}"#)));
+        stage.advance(31_000);
+        let read = stage.run(async move { api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await });
+        read.map(|read| (api.index_of(read.node), read.stale))
+    };
+    assert_eq!(cut_off_and_read(0), Ok((Some(1), false)));
+    assert!(matches!(cut_off_and_read(1), Ok((_, true))));
+}

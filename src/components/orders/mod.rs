@@ -23,6 +23,7 @@ use crate::api_service::{ApiService, PendingWrite, decode};
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
+use crate::store::situation::SituationStore;
 use crate::time::Moment;
 use driver::Driver;
 use ledger::Ledger;
@@ -46,7 +47,6 @@ pub struct Orders {
     notices: NoticeStore,
     /// Whether a node can be reached.
     is_online: Memo<bool>,
-    has_local_fault: Memo<bool>,
     ledger: RwSignal<Ledger>,
     driver: StoredValue<Driver>,
     problem: RwSignal<Option<Problem>>,
@@ -69,7 +69,6 @@ impl Orders {
             session,
             notices,
             is_online: cluster.part(|overview| overview.usable > 0 && overview.local_fault.is_none()),
-            has_local_fault: cluster.part(|overview| overview.local_fault.is_some()),
             ledger: RwSignal::default(),
             driver: StoredValue::new(Driver::new(Owner::current().unwrap_or_default())),
             problem: RwSignal::new(None),
@@ -93,9 +92,9 @@ impl Orders {
 
     /// Returns whether the network of this device is the cause.
     pub fn is_offline(self) -> bool {
-        // The browser is asked again whenever a local fault begins or ends.
-        self.has_local_fault.track();
-        !window().navigator().on_line()
+        // The situation follows the browser's word, which may come after the failure of the nodes.
+        use_context::<SituationStore>().is_some_and(SituationStore::is_device_offline)
+            || !window().navigator().on_line()
     }
 
     /// Returns whether the outcome for this seat has yet to be reported.

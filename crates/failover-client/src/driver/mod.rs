@@ -232,6 +232,7 @@ impl Driver {
             self.0.shared_reads.borrow_mut().began(key, call);
         }
         let waiting = PendingCall { request, caller, key, answers: Vec::new(), waiters: vec![waiter] };
+        self.remember_read(&waiting, None, &[]);
         self.0.calls.borrow_mut().insert(call, waiting);
         self.event(Event::Submit { call, spec });
     }

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use super::{Driver, PendingCall, session_of};
 use crate::request::ApiRequest;
 use crate::transport::Method;
-use failover::{CallId, NodeId, Trace};
+use failover::{CallId, NodeId, TraceStep};
 
 /// Reads of the present session that can be repeated.
 #[derive(Default)]
 pub(super) struct TrialReads {
     /// For each node, the last read that it failed and another node served: it has to serve that one to return.
     failed: BTreeMap<NodeId, ApiRequest>,
-    /// The last read that was served or, before the first, one that was not answered.
+    /// The last read that was served or, before the first, one that was asked for.
     latest: Option<ApiRequest>,
 }
 
@@ -25,8 +25,8 @@ impl TrialReads {
 }
 
 impl Driver {
-    /// Learns from a completed call what to repeat. `status` is that of its answer.
-    pub(super) fn remember_read(&self, call: &PendingCall, status: Option<u16>, trace: &Trace) {
+    /// Learns from a call what to repeat, when it is submitted and when it has completed. `status` is that of its answer.
+    pub(super) fn remember_read(&self, call: &PendingCall, status: Option<u16>, trace: &[TraceStep]) {
         let request = &call.request;
         let is_own = session_of(&call.caller) == session_of(&self.0.identity.borrow());
         if request.method != Method::Get || request.slow || !is_own {

@@ -22,8 +22,9 @@ pub(crate) use transport::{GatewayTransport, Resend};
 
 /// What is requested to check a gateway. Any status is a sign of life.
 pub(crate) const CHECK_PATH: &str = "/healthz";
-/// Timeout of a check. It only decides when a gateway is reported: requests go around it much earlier.
-const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
+/// Timeout of a check, longer than the round trip of a slow mobile line. It only decides when a gateway is reported: requests
+/// go around it much earlier.
+const CHECK_TIMEOUT: Duration = Duration::from_millis(2_500);
 /// How often a gateway that is down is checked while no requests are sent.
 const RECHECK: Duration = Duration::from_secs(10);
 

@@ -30,7 +30,7 @@ pub enum NodeBehaviour {
     Healthy = 0,
     /// The connection is accepted, but never answered.
     Hanging = 1,
-    /// The answer is a 500.
+    /// The answer is a 500, also to every other request.
     Failing = 2,
     /// The answer is a 429 with `Retry-After: 7` and `X-Raft-Index: 41`, which a page may read.
     Patient = 3,
@@ -83,7 +83,8 @@ impl ManyNodes {
             let node = Arc::new(StandIn { id: id as u64, ..StandIn::default() });
             let mut router = Router::new().route("/api/health", get(health)).with_state(Arc::clone(&node));
             if let Some(relay) = relay.clone() {
-                router = router.fallback(move |request: Request| forward(relay.clone(), request));
+                let node = Arc::clone(&node);
+                router = router.fallback(move |request: Request| forward(Arc::clone(&node), relay.clone(), request));
             }
             tasks.spawn(async move {
                 if let Err(error) = axum::serve(listener, router).await {
@@ -125,7 +126,10 @@ impl ManyNodes {
     }
 }
 
-async fn forward(relay: Relay, request: Request) -> axum::response::Response {
+async fn forward(node: Arc<StandIn>, relay: Relay, request: Request) -> axum::response::Response {
+    if node.behaviour.load(Ordering::Relaxed) == NodeBehaviour::Failing as u8 {
+        return (StatusCode::INTERNAL_SERVER_ERROR, [(ACCESS_CONTROL_ALLOW_ORIGIN, "*")], "{}").into_response();
+    }
     match relay.pass_on(request, Fault::None).await {
         Ok(response) => response.map(Body::new),
         Err(_) => (StatusCode::BAD_GATEWAY, [(ACCESS_CONTROL_ALLOW_ORIGIN, "*")]).into_response(),
