@@ -148,7 +148,8 @@ impl Upstream {
             MaybeHttpsStream::Http(plain) => Box::new(plain),
             MaybeHttpsStream::Https(secure) => Box::new(secure),
         };
-        let (sender, driver) = http1::handshake(transport).await?;
+        // Requests are short, and copying one costs less than the system's call for several buffers.
+        let (sender, driver) = http1::Builder::new().writev(false).handshake(transport).await?;
         Ok(Box::new(Connection { sender, driver: Some(driver) }))
     }
 }
