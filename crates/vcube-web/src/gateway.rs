@@ -15,7 +15,7 @@ use axum::extract::{ConnectInfo, Request, State};
 use axum::http::header::CONTENT_LENGTH;
 use axum::http::request::Parts;
 use axum::http::uri::PathAndQuery;
-use axum::http::{HeaderValue, Method};
+use axum::http::{HeaderValue, Method, StatusCode};
 use axum::response::Response;
 use axum::routing::any;
 use http_body_util::Full;
@@ -126,6 +126,7 @@ impl Gateway {
         let place = places.map(|places| places.take(Some(caller.address)).ok_or(Failure::Busy)).transpose()?;
         let may_compress =
             head.method != Method::HEAD && !route.carries_token && headers::accepts(&head.headers, "gzip");
+        let asks_about_compressed = may_compress && compression::asks_about_compressed(&head.headers);
         headers::for_node(&mut head, caller, &self.rules);
         if body.is_empty() && (head.method == Method::POST || head.method == Method::PUT) {
             // Some servers require a length with these methods (RFC 9110, 8.6).
@@ -133,7 +134,10 @@ impl Gateway {
         }
         let response = self.send(node, route, call, Request::from_parts(head, Full::new(body))).await?;
         let is_compressed = may_compress && compression::is_suitable(&response);
-        let response = self.returned(response, place)?;
+        let mut response = self.returned(response, place)?;
+        if asks_about_compressed && response.status() == StatusCode::NOT_MODIFIED {
+            compression::confirm(response.headers_mut());
+        }
         Ok(if is_compressed { Box::pin(compression::gzip(response)).await } else { response })
     }
 

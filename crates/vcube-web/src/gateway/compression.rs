@@ -4,8 +4,8 @@ use std::convert::Infallible;
 use std::future::ready;
 
 use axum::body::Body;
-use axum::http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, ETAG};
-use axum::http::{HeaderValue, Request, StatusCode};
+use axum::http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_LENGTH, ETAG, IF_NONE_MATCH, VARY};
+use axum::http::{HeaderMap, HeaderValue, Request, StatusCode};
 use axum::response::Response;
 use tower::{ServiceExt as _, service_fn};
 use tower_http::CompressionLevel;
@@ -15,6 +15,8 @@ use crate::headers;
 
 /// A shorter body fits into one packet anyway.
 pub const MIN_BYTES: u64 = 1 << 10;
+/// What precedes a weak entity tag.
+const WEAK: &str = "W/";
 
 /// Returns whether a node's response is JSON that is worth compressing, and may be changed (RFC 9110, 7.7).
 pub fn is_suitable<B: hyper::body::Body>(response: &Response<B>) -> bool {
@@ -28,12 +30,32 @@ pub fn is_suitable<B: hyper::body::Body>(response: &Response<B>) -> bool {
 
 /// Compresses a response with gzip while it is sent.
 pub async fn gzip(mut response: Response) -> Response {
-    // A tag stands for the bytes that the node has sent.
-    response.headers_mut().remove(ETAG);
+    weaken_tag(response.headers_mut());
     let mut response = Some(response);
     let node = service_fn(move |_| ready(Ok::<_, Infallible>(response.take().unwrap_or_default())));
     let mut request = Request::new(());
     request.headers_mut().insert(ACCEPT_ENCODING, HeaderValue::from_static("gzip"));
     let Ok(compressed) = Compression::new(node).quality(CompressionLevel::Fastest).oneshot(request).await;
     compressed.map(Body::new)
+}
+
+/// Returns whether a request asks about a copy that this server may have compressed.
+pub fn asks_about_compressed(request: &HeaderMap) -> bool {
+    headers::entries(request, &IF_NONE_MATCH).any(|tag| tag.starts_with(WEAK))
+}
+
+/// Gives a 304 the headers of the compressed copy that it confirms (RFC 9110, 15.4.5).
+pub fn confirm(response: &mut HeaderMap) {
+    weaken_tag(response);
+    response.append(VARY, ACCEPT_ENCODING.into());
+    response.remove(CONTENT_LENGTH);
+}
+
+/// A strong tag stands for the bytes that the node has sent. A weak one stands for their meaning, which is all that
+/// `If-None-Match` compares (RFC 9110, 8.8.3).
+fn weaken_tag(response: &mut HeaderMap) {
+    let strong = response.get(ETAG).map(HeaderValue::as_bytes).filter(|tag| !tag.starts_with(WEAK.as_bytes()));
+    if let Some(Ok(weak)) = strong.map(|tag| HeaderValue::from_bytes(&[WEAK.as_bytes(), tag].concat())) {
+        response.insert(ETAG, weak);
+    }
 }

@@ -7,6 +7,7 @@ mod alerts;
 mod capacity;
 #[cfg(unix)]
 mod certificates;
+mod conditional;
 mod ending;
 #[cfg(unix)]
 mod gateways;
