@@ -38,8 +38,9 @@ fn unit(machine: &Path, key: &str, prefix: &str) -> Command {
 #[tokio::test]
 async fn three_machines_are_set_up_and_renewed_as_the_manual_says() {
     let cluster = Cluster::start(ClusterOptions::default()).await.unwrap();
+    let site = site();
     for _ in 0..3 {
-        let (machine, address) = (site(), free_address());
+        let (machine, address) = (tempfile::tempdir().unwrap(), free_address());
         let folder = machine.path();
         fs::copy("vcube-web.service", folder.join("vcube-web.service")).unwrap();
         let archive = tempfile::tempdir().unwrap();
@@ -51,7 +52,7 @@ async fn three_machines_are_set_up_and_renewed_as_the_manual_says() {
             ("/etc/vcube", "./etc".into()),
             ("-g vcube -m 640 certificate.pem key.pem", format!("-m 640 {}/*.pem", archive.path().display())),
             ("certificate.pem", "cert.pem".into()),
-            ("0.0.0.0:443", format!("{address} --site .")),
+            ("0.0.0.0:443", format!("{address} --site {}", site.path().display())),
             ("10.0.0.10:9464", "127.0.0.1:0".into()),
             ("http://10.0.0.10:8080", cluster.url(0)),
             ("http://10.0.0.11:8080", cluster.url(1)),
