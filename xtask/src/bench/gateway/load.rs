@@ -6,6 +6,8 @@ use std::process::Command;
 
 use super::servers::{Bench, Kind, Server, Setup, beside};
 
+/// The rates are compared with that of the first.
+const KINDS: [Kind; 4] = [Kind::NginxTuned, Kind::Ours, Kind::Nginx, Kind::Caddy];
 const CALL: &str = "/node/0/api/health";
 const HEALTH: &str = r#"{"status":"UP","nodeId":0,"role":"leader","term":1,"commitIndex":42,"quorum":true}"#;
 /// The duration of a turn in seconds, and the number of requests in progress.
@@ -29,14 +31,12 @@ pub fn print(bench: &Bench, rounds: usize) -> io::Result<()> {
     let mut names = fs::read_dir(&bench.site)?.flatten().filter_map(|entry| entry.file_name().into_string().ok());
     let style =
         names.find(|name| name.ends_with(".css")).ok_or_else(|| io::Error::other("the site has no style sheet"))?;
-    println!("\n| request | server | a second | × nginx | 99 % in ms | processor µs each |\n|---|---|---|---|---|---|");
+    println!("\n| request | server | a second | × tuned nginx | 99 % in ms | processor µs each |");
+    println!("|---|---|---|---|---|---|");
     for (protocol, has_tls) in [("HTTP/1.1", false), ("HTTP/2 with TLS", true)] {
-        let for_files = [Kind::Nginx, Kind::Ours, Kind::Caddy];
-        let for_calls = [Kind::Nginx, Kind::Ours, Kind::NginxKeepAlive, Kind::Caddy];
-        for (what, path, kinds) in [("style sheet", &*format!("/{style}"), &for_files[..]), ("call", CALL, &for_calls)]
-        {
+        for (what, path) in [("style sheet", &*format!("/{style}")), ("call", CALL)] {
             let setup = Setup { node_port: node.port, has_tls, connections: 1_024 };
-            let servers = kinds.iter().map(|kind| bench.start(*kind, setup)).collect::<io::Result<Vec<_>>>()?;
+            let servers = KINDS.iter().map(|kind| bench.start(*kind, setup)).collect::<io::Result<Vec<_>>>()?;
             let round = |_| servers.iter().map(|server| turn(bench, server, has_tls, path)).collect();
             let rounds = (0..rounds).map(round).collect::<io::Result<Vec<Vec<Turn>>>>()?;
             let median = |of: &dyn Fn(&[Turn]) -> f64| {
@@ -44,7 +44,7 @@ pub fn print(bench: &Bench, rounds: usize) -> io::Result<()> {
                 values.sort_by(f64::total_cmp);
                 values[values.len() / 2]
             };
-            for (index, kind) in kinds.iter().enumerate() {
+            for (index, kind) in KINDS.iter().enumerate() {
                 println!(
                     "| {what}, {protocol} | {} | {:.0} | {:.2} | {:.1} | {:.1} |",
                     kind.name(),

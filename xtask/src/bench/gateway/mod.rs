@@ -26,7 +26,7 @@ pub fn run(workspace: &Workspace, quick: bool) -> Result<(), Failure> {
     tools::ensure_load_tools()?;
     let (site, program) = build(workspace)?;
     let bench = Bench::new(&workspace.root, site, program).map_err(failed)?;
-    load::print(&bench, if quick { 1 } else { 5 }).map_err(failed)?;
+    load::print(&bench, if quick { 1 } else { 7 }).map_err(failed)?;
     memory::print(&bench).map_err(failed)
 }
 

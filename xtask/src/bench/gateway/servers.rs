@@ -19,8 +19,8 @@ const SAMPLE_NODES: [&str; 3] = ["10.0.0.10:8080", "10.0.0.11:8080", "10.0.0.12:
 pub enum Kind {
     Ours,
     Nginx,
-    /// nginx with an `upstream` that keeps its connections to the node, which the sample does not.
-    NginxKeepAlive,
+    /// The sample, changed to keep its files open and its connections to the node.
+    NginxTuned,
     Caddy,
 }
 
@@ -29,7 +29,7 @@ impl Kind {
         match self {
             Self::Ours => "vcube-web",
             Self::Nginx => "nginx",
-            Self::NginxKeepAlive => "nginx with keepalive",
+            Self::NginxTuned => "nginx, tuned",
             Self::Caddy => "Caddy",
         }
     }
@@ -99,15 +99,18 @@ impl Bench {
                 command.args(["--tls-cert", &certificate, "--tls-key", &key].iter().filter(|_| setup.has_tls));
                 command
             }
-            Kind::Nginx | Kind::NginxKeepAlive => {
+            Kind::Nginx | Kind::NginxTuned => {
                 let protocol = if setup.has_tls { " ssl http2" } else { "" };
                 let site = self
                     .sample("nginx.conf", if kind == Kind::Nginx { &node } else { "node" })?
                     .replace("listen 443 ssl http2", &format!("listen 127.0.0.1:{port}{protocol} backlog=4096"))
                     .replace("/etc/ssl/booking.pem", &certificate)
                     .replace("/etc/ssl/booking.key", &key);
-                let site =
-                    format!("upstream node {{ server {node}; keepalive 64; keepalive_requests 1000000; }} {site}");
+                let cache = if kind == Kind::Nginx { "off" } else { "max=1000" };
+                let site = format!(
+                    "upstream node {{ server {node}; keepalive 64; keepalive_requests 1000000; }}
+                    open_file_cache {cache}; open_file_cache_errors on; {site}"
+                );
                 self.nginx(SERVER_CPU, port, setup.connections, &site)?
             }
             Kind::Caddy => {
