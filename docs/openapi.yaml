@@ -225,10 +225,11 @@ paths:
       parameters:
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/ChangedSince"
       responses:
         "200":
-          description: The vehicles
-          content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Vehicle" } } } }
+          description: The vehicles or, in answer to `changedSince`, perhaps only their changes
+          content: { application/json: { schema: { $ref: "#/components/schemas/Vehicles" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/integrated/vehicles:
     get:
@@ -241,10 +242,11 @@ paths:
       parameters:
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/ChangedSince"
       responses:
         "200":
-          description: The vehicles
-          content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Vehicle" } } } }
+          description: The vehicles or, in answer to `changedSince`, perhaps only their changes
+          content: { application/json: { schema: { $ref: "#/components/schemas/Vehicles" } } }
         default: { $ref: "#/components/responses/Error" }
     post:
       operationId: createVehicle
@@ -361,7 +363,14 @@ paths:
       operationId: listReservations
       tags: [reservations]
       summary: All reservations for administrators, their own for providers
+      description: A backend may ignore `vehicleId` and `limit`.
       parameters:
+        - { name: vehicleId, in: query, x-optional: true, schema: { type: string }, description: Only those for this vehicle. }
+        - name: limit
+          in: query
+          x-optional: true
+          description: Only so many, the newest first.
+          schema: { type: integer, minimum: 0, maximum: 1000000 }
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
       responses:
@@ -848,6 +857,14 @@ components:
       x-feature: min-index
       description: Replaces `X-Raft-Min-Index` in requests without a token, which then need no preflight.
       schema: { $ref: "#/components/schemas/LogIndex" }
+    ChangedSince:
+      name: changedSince
+      in: query
+      x-optional: true
+      description: >-
+        The `X-Raft-Index` of a list that the client has. A node that knows what has changed after it may answer with only
+        that. The application sends it if every vehicle of the list had `freeSeats`.
+      schema: { $ref: "#/components/schemas/LogIndex" }
     LastEventId:
       name: Last-Event-ID
       in: header
@@ -1136,6 +1153,15 @@ components:
         boardingPoint: { $ref: "#/components/schemas/Text" }
         arrivalTime: { $ref: "#/components/schemas/Time" }
         price: { $ref: "#/components/schemas/Number" }
+        freeSeats:
+          type: integer
+          minimum: 0
+          x-optional: true
+          description: In lists. It spares the application a request for the seats of every departure that it displays.
+        calledOff:
+          $ref: "#/components/schemas/CallOff"
+          x-optional: true
+          description: In lists, from the moment that the departure was called off until it is published again.
       examples:
         - id: v-1
           name: Express 20
@@ -1146,6 +1172,24 @@ components:
           destination: Québec
           departureTime: "2026-05-04T10:15:00Z"
           price: 34.5
+          freeSeats: 12
+    Vehicles:
+      anyOf:
+        - { type: array, items: { $ref: "#/components/schemas/Vehicle" } }
+        - type: object
+          x-optional: true
+          required: [changed, count]
+          properties:
+            changed:
+              type: array
+              items: { $ref: "#/components/schemas/Vehicle" }
+              description: Every vehicle of the list that is new or may have changed, also in its free seats.
+            count:
+              type: integer
+              minimum: 0
+              description: The length of the whole list. If the client's is longer, a vehicle has left it, and it is loaded again.
+      examples:
+        - { changed: [], count: 500 }
     VehicleFields:
       type: object
       required: [name, capacity]

@@ -4,7 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use axum::body::Bytes;
-use axum::extract::{ConnectInfo, FromRequest, FromRequestParts, OptionalFromRequestParts, Request};
+use axum::extract::{ConnectInfo, FromRequest, FromRequestParts, OptionalFromRequestParts, Query, Request};
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName};
@@ -109,6 +109,19 @@ impl FromRequestParts<App> for Reader {
         let forwarded = parts.headers.get_all(X_FORWARDED_FOR).iter().next_back().and_then(|value| value.to_str().ok());
         let last = forwarded.and_then(|list| list.rsplit(',').next()).and_then(|one| one.trim().parse().ok());
         Ok(Self(last.unwrap_or(address)))
+    }
+}
+
+/// The query of a request. One that cannot be read is refused with an error of the contract.
+pub struct Params<T>(pub T);
+
+impl<T: DeserializeOwned> FromRequestParts<App> for Params<T> {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, _: &App) -> Result<Self, ApiError> {
+        let query =
+            Query::try_from_uri(&parts.uri).map_err(|error| ApiError::Invalid(format!("The query: {error}.")))?;
+        Ok(Self(query.0))
     }
 }
 

@@ -7,13 +7,14 @@ use axum::response::Response;
 use axum::routing::{get, post};
 
 use super::error::ApiError;
-use super::extract::{Body, LoggedIn};
+use super::extract::{Body, LoggedIn, Params};
+use super::offers::{self, Wanted};
 use super::write::Write;
 use super::{App, Routes};
+use crate::auth;
 use crate::store::entry::{Action, Caller, Rider};
 use crate::store::state::{State as Agreed, VehicleRecord};
 use crate::wire::{Provider, Role, Seat, Vehicle, VehicleDraft, Withdrawal};
-use crate::{auth, clock};
 
 const NO_SUCH_VEHICLE: ApiError = ApiError::NotFound("There is no such vehicle.");
 
@@ -49,31 +50,23 @@ fn visible(state: &Agreed, record: &VehicleRecord, caller: Option<&LoggedIn>) ->
     record.vehicle.published || caller.is_some_and(|caller| inside(&caller.0))
 }
 
-/// Returns the vehicles selected by `wanted`, sorted by departure. Those without a time come last.
-fn listed(state: &Agreed, wanted: impl Fn(&VehicleRecord) -> bool) -> Vec<Vehicle> {
-    let mut found: Vec<_> =
-        state.vehicles.values().filter(|record| wanted(record)).map(|record| record.vehicle.clone()).collect();
-    let time = |vehicle: &Vehicle| vehicle.departure_time.as_deref().and_then(clock::epoch_ms).unwrap_or(i64::MAX);
-    found.sort_by_cached_key(|vehicle| (time(vehicle), vehicle.id.clone()));
-    found
-}
-
-async fn vehicles(State(app): State<App>) -> Json<Vec<Vehicle>> {
-    Json(app.state.read(|state| listed(state, |record| record.vehicle.published)))
+async fn vehicles(State(app): State<App>, Params(wanted): Params<Wanted>) -> Response {
+    offers::listed(&app, &wanted, |_, record| record.vehicle.published)
 }
 
 async fn vehicles_of(
     State(app): State<App>,
     caller: Option<LoggedIn>,
     Path(provider): Path<String>,
-) -> Result<Json<Vec<Vehicle>>, ApiError> {
-    app.state.read(|state| {
-        if !state.accounts.get(&provider).is_some_and(|account| account.role == Role::Provider) {
-            return Err(ApiError::NotFound("There is no such provider."));
-        }
-        let of_provider = |record: &VehicleRecord| record.vehicle.provider_id == provider;
-        Ok(Json(listed(state, |record| of_provider(record) && visible(state, record, caller.as_ref()))))
-    })
+    Params(wanted): Params<Wanted>,
+) -> Result<Response, ApiError> {
+    let is_provider = |state: &Agreed| state.accounts.get(&provider).is_some_and(|one| one.role == Role::Provider);
+    if !app.state.read(is_provider) {
+        return Err(ApiError::NotFound("There is no such provider."));
+    }
+    Ok(offers::listed(&app, &wanted, |state, record| {
+        record.vehicle.provider_id == provider && visible(state, record, caller.as_ref())
+    }))
 }
 
 async fn vehicle(

@@ -2,11 +2,13 @@
 
 mod admin;
 mod cluster;
+mod conditional;
 pub(crate) mod error;
 pub(crate) mod extract;
 mod fleet;
 mod identity;
 mod metrics;
+mod offers;
 mod performance;
 mod reservations;
 mod streams;
@@ -21,9 +23,9 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{Request, State};
-use axum::http::header::{AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, RETRY_AFTER};
+use axum::http::header::{AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, ETAG, IF_NONE_MATCH, RETRY_AFTER};
 use axum::http::{HeaderName, HeaderValue, Method, StatusCode};
-use axum::middleware::{Next, from_fn_with_state};
+use axum::middleware::{Next, from_fn, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use axum::routing::MethodRouter;
 use tokio::sync::watch;
@@ -116,7 +118,10 @@ pub fn routes(app: App) -> Router {
         .method_not_allowed_fallback(no_such_method)
         .layer(from_fn_with_state(app.clone(), write::to_the_leader))
         .layer(from_fn_with_state(app.clone(), freshness));
-    let routes = if app.older { older::translated(routes, app.clone()) } else { routes.layer(cors()) };
+    let routes = match app.older {
+        true => older::translated(routes, app.clone()),
+        false => routes.layer(from_fn(conditional::tagged)).layer(cors()),
+    };
     routes.with_state(app)
 }
 
@@ -136,12 +141,13 @@ fn cors() -> CorsLayer {
             AUTHORIZATION,
             CONTENT_TYPE,
             IDEMPOTENCY_KEY,
+            IF_NONE_MATCH,
             X_RAFT_MIN_INDEX,
             X_USER_ID,
             X_USER_ROLE,
             LAST_EVENT_ID,
         ])
-        .expose_headers([X_RAFT_INDEX, RETRY_AFTER])
+        .expose_headers([X_RAFT_INDEX, RETRY_AFTER, ETAG])
         .max_age(PREFLIGHT_MAX_AGE)
 }
 

@@ -1,14 +1,13 @@
 //! Performance tests, which can be started, stopped and read through any node.
 
 use axum::Json;
-use axum::extract::rejection::QueryRejection;
-use axum::extract::{Query, State};
+use axum::extract::State;
 use axum::response::Response;
 use axum::routing::{get, post};
 use serde_json::{Value, json};
 
 use super::error::ApiError;
-use super::extract::{Body, Researcher};
+use super::extract::{Body, Params, Researcher};
 use super::write::Write;
 use super::{App, Routes};
 use crate::performance::config::{OutOfBounds, WantedPreset, WantedSubscriptions, WantedTest};
@@ -52,14 +51,13 @@ async fn run(
     start(&app, write, by, wanted).await
 }
 
-type PresetQuery = Result<Query<WantedPreset>, QueryRejection>;
-
-fn preset(query: PresetQuery) -> Result<WantedPreset, ApiError> {
-    query.map(|Query(preset)| preset).map_err(|error| ApiError::Invalid(format!("The query: {error}.")))
-}
-
-async fn quick(State(app): State<App>, write: Write, by: Researcher, query: PresetQuery) -> Result<Response, ApiError> {
-    let wanted = WantedTest::quick(preset(query)?, app.peers.len());
+async fn quick(
+    State(app): State<App>,
+    write: Write,
+    by: Researcher,
+    Params(preset): Params<WantedPreset>,
+) -> Result<Response, ApiError> {
+    let wanted = WantedTest::quick(preset, app.peers.len());
     start(&app, write, by, wanted).await
 }
 
@@ -67,9 +65,9 @@ async fn stress(
     State(app): State<App>,
     write: Write,
     by: Researcher,
-    query: PresetQuery,
+    Params(preset): Params<WantedPreset>,
 ) -> Result<Response, ApiError> {
-    let wanted = WantedTest::stress(preset(query)?, app.peers.len());
+    let wanted = WantedTest::stress(preset, app.peers.len());
     start(&app, write, by, wanted).await
 }
 

@@ -4,9 +4,10 @@ use axum::Json;
 use axum::extract::{Path, State};
 use axum::response::Response;
 use axum::routing::{get, put};
+use serde::Deserialize;
 
 use super::error::ApiError;
-use super::extract::{Body, LoggedIn};
+use super::extract::{Body, LoggedIn, Params};
 use super::write::Write;
 use super::{App, Routes};
 use crate::store::entry::{Action, Rider};
@@ -24,26 +25,42 @@ pub fn routes() -> Routes {
     ]
 }
 
-/// Returns the reservations selected by `wanted`, newest first.
+/// The part of a list that a client asks for.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Excerpt {
+    vehicle_id: Option<String>,
+    limit: Option<usize>,
+}
+
+/// Returns up to `limit` of the reservations selected by `wanted`, newest first.
 fn listed(
     app: &App,
+    limit: Option<usize>,
     wanted: impl Fn(&ReservationRecord) -> bool,
     view: fn(&Agreed, &ReservationRecord) -> Ticket,
 ) -> Json<Vec<Ticket>> {
     Json(app.state.read(|state| {
         let mut found: Vec<_> = state.reservations.values().filter(|record| wanted(record)).collect();
         found.sort_by(|a, b| (b.created_ms, &b.id).cmp(&(a.created_ms, &a.id)));
-        found.into_iter().map(|record| view(state, record)).collect()
+        found.into_iter().take(limit.unwrap_or(usize::MAX)).map(|record| view(state, record)).collect()
     }))
 }
 
 /// Returns all reservations to an administrator, and those for their own vehicles to providers.
-async fn list(State(app): State<App>, LoggedIn(caller): LoggedIn) -> Result<Json<Vec<Ticket>>, ApiError> {
-    match caller.role {
-        Role::Admin => Ok(listed(&app, |_| true, Agreed::listed_view)),
-        Role::Provider => Ok(listed(&app, |record| record.provider_id == caller.id, Agreed::listed_view)),
-        Role::User | Role::Researcher => Err(ApiError::Forbidden),
+async fn list(
+    State(app): State<App>,
+    LoggedIn(caller): LoggedIn,
+    Params(Excerpt { vehicle_id, limit }): Params<Excerpt>,
+) -> Result<Json<Vec<Ticket>>, ApiError> {
+    if matches!(caller.role, Role::User | Role::Researcher) {
+        return Err(ApiError::Forbidden);
     }
+    let wanted = |record: &ReservationRecord| {
+        (caller.role == Role::Admin || record.provider_id == caller.id)
+            && vehicle_id.as_ref().is_none_or(|id| *id == record.vehicle_id)
+    };
+    Ok(listed(&app, limit, wanted, Agreed::listed_view))
 }
 
 async fn by_user(
@@ -54,7 +71,7 @@ async fn by_user(
     if caller.role != Role::Admin && caller.id != user {
         return Err(ApiError::Forbidden);
     }
-    Ok(listed(&app, |record| record.user_id == user, Agreed::ticket_view))
+    Ok(listed(&app, None, |record| record.user_id == user, Agreed::ticket_view))
 }
 
 /// Returns whether the vehicle has certainly left. This node's clock decides, which is why it is not part of the

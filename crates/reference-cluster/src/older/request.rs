@@ -98,7 +98,7 @@ fn text(value: &HeaderValue) -> String {
 }
 
 /// Fields of a vehicle that the older backend does not know.
-pub(super) const UNKNOWN_VEHICLE_FIELDS: [&str; 2] = ["boardingPoint", "arrivalTime"];
+pub(super) const UNKNOWN_VEHICLE_FIELDS: [&str; 4] = ["boardingPoint", "arrivalTime", "freeSeats", "calledOff"];
 
 /// Converts a vehicle sent to an older backend: a missing `published` means false, the price may be a text, and a
 /// time without a zone is local. Anything other than a JSON object is left for the handler to reject.

@@ -12,6 +12,8 @@ use openraft::{
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 
+use super::changes::Changes;
+use super::entry::Proposal;
 use super::state::{Reply, State};
 use super::{Disk, META, NodeId, StoreError, TypeConfig};
 use crate::clock;
@@ -30,9 +32,26 @@ struct Image {
     applied: Option<LogId<NodeId>>,
     membership: Membership,
     state: State,
+    #[serde(skip)]
+    changes: Changes,
 }
 
 impl Image {
+    /// Returns a stored image, about whose past nothing is known.
+    fn restored(self) -> Self {
+        Self { changes: Changes::after(self.index()), ..self }
+    }
+
+    fn apply(&mut self, index: u64, proposal: Proposal) -> Reply {
+        let vehicle = self.state.vehicle_of(&proposal.command.action);
+        let reply = self.state.apply_proposal(index, proposal);
+        if let Some(id) = vehicle {
+            let exists = self.state.vehicles.contains_key(&id);
+            self.changes.record(index, id, exists);
+        }
+        reply
+    }
+
     /// Returns the index of the last applied entry; 0 without any.
     fn index(&self) -> u64 {
         self.applied.map_or(0, |id| id.index)
@@ -58,6 +77,12 @@ impl SharedState {
     /// Calls `read` with the state. It must be short, because it holds a lock.
     pub fn read<T>(&self, read: impl FnOnce(&State) -> T) -> T {
         read(&self.image().state)
+    }
+
+    /// Calls `read` like [`SharedState::read`], with what has changed and with the log index of exactly this state.
+    pub(crate) fn read_with_changes<T>(&self, read: impl FnOnce(&State, &Changes, u64) -> T) -> T {
+        let image = self.image();
+        read(&image.state, &image.changes, image.index())
     }
 
     /// Returns the highest log index applied at this node.
@@ -107,7 +132,7 @@ impl Machine {
     /// # Errors
     /// Returns an error when the snapshot cannot be read.
     pub async fn new(disk: Disk, meters: Arc<Meters>) -> Result<Self, StoreError> {
-        let image: Image = disk.meta(SNAPSHOT).await?.unwrap_or_default();
+        let image = disk.meta::<Image>(SNAPSHOT).await?.unwrap_or_default().restored();
         let index = image.index();
         let shared = SharedState { image: Arc::new(RwLock::new(image)), applied: Arc::new(watch::Sender::new(index)) };
         Ok(Self { disk, shared, stored_index: Arc::new(Mutex::new(index)), meters })
@@ -178,7 +203,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
                     }
                     EntryPayload::Normal(proposal) => {
                         let proposed_ms = proposal.command.at_ms;
-                        let reply = image.state.apply_proposal(entry.log_id.index, proposal);
+                        let reply = image.apply(entry.log_id.index, proposal);
                         // A node that catches up applies entries that were committed long ago, which are not part of
                         // the present throughput.
                         if clock::now_ms().saturating_sub(proposed_ms) < FRESH_MS {
@@ -211,7 +236,7 @@ impl RaftStateMachine<TypeConfig> for Machine {
         let image: Image =
             serde_json::from_slice(&bytes).map_err(|error| StorageIOError::read_snapshot(signature.clone(), &error))?;
         self.keep(image.index(), bytes).await.map_err(|error| StorageIOError::write_snapshot(signature, &error))?;
-        *self.shared.image_mut() = image;
+        *self.shared.image_mut() = image.restored();
         self.shared.announce();
         Ok(())
     }

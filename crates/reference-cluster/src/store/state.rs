@@ -127,6 +127,9 @@ pub struct State {
     /// By the id of the reservation.
     #[serde(default)]
     pub(super) tickets: BTreeMap<String, TicketRecord>,
+    /// The departures that were called off and have not been put on sale since, by the id of the vehicle.
+    #[serde(default)]
+    pub(crate) called_off: BTreeMap<String, wire::CallOff>,
 }
 
 impl State {
@@ -148,13 +151,38 @@ impl State {
         {
             return earlier;
         }
+        let vehicle = self.vehicle_of(&command.action);
         let reply = self
             .act(index, command.at_ms, command.by.as_ref(), command.action, rider)
             .unwrap_or_else(|(status, error, message)| Reply::refused(status, error, message));
+        if let Some(id) = vehicle.filter(|id| self.vehicles.get(id).is_none_or(|record| record.vehicle.published)) {
+            self.called_off.remove(&id);
+        }
         if let Some(key) = command.key {
             self.keys.keep(command.at_ms, owner, key, &reply);
         }
         reply
+    }
+
+    /// Returns the id of the vehicle that `action` may change, itself or in its seats.
+    pub(super) fn vehicle_of(&self, action: &Action) -> Option<String> {
+        match action {
+            Action::CreateVehicle { id, .. }
+            | Action::UpdateVehicle { id, .. }
+            | Action::DeleteVehicle { id }
+            | Action::SetPublished { id, .. } => Some(id.clone()),
+            Action::Reserve { wanted, .. } => Some(wanted.vehicle_id.clone()),
+            Action::CancelReservation { id } | Action::DeleteReservation { id } => {
+                self.reservations.get(id).map(|record| record.vehicle_id.clone())
+            }
+            Action::Bootstrap(_)
+            | Action::Register(_)
+            | Action::UpdateAccount { .. }
+            | Action::SetPassword { .. }
+            | Action::InTrial { .. }
+            | Action::Trial(_)
+            | Action::Subscribe(_) => None,
+        }
     }
 
     /// Returns the reply to the earlier request of `owner` with this idempotency key.

@@ -78,6 +78,7 @@ impl State {
 
     /// Cancels every reserved seat of a vehicle, because its provider has called the departure off.
     pub(super) fn call_off(&mut self, vehicle_id: &str, call_off: &CallOff) {
+        self.called_off.insert(vehicle_id.to_owned(), call_off.clone());
         let seats = self.vehicles.get_mut(vehicle_id).into_iter().flat_map(|record| &mut record.seats);
         for id in seats.filter_map(|seat| seat.reservation.take()) {
             if let Some(record) = self.reservations.get_mut(&id) {

@@ -11,6 +11,7 @@ mod diagnosis;
 mod durability;
 mod elect;
 mod faults;
+mod lists;
 mod older;
 mod openapi;
 mod performance;
