@@ -123,9 +123,20 @@ pub fn capitalised(text: &str) -> String {
     }
     let mut letters = text.chars();
     match letters.next() {
-        Some(first) => first.to_uppercase().chain(letters).collect(),
+        Some(first) => upper_case(first) + letters.as_str(),
         None => String::new(),
     }
+}
+
+/// Asks the browser, because the table of the standard library would add 14 kB to the code that the login waits for.
+#[cfg(target_arch = "wasm32")]
+fn upper_case(letter: char) -> String {
+    js_sys::JsString::from(letter).to_upper_case().into()
+}
+
+#[cfg(not(target_arch = "wasm32"))]
+fn upper_case(letter: char) -> String {
+    letter.to_uppercase().collect()
 }
 
 #[cfg(test)]

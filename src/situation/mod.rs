@@ -21,7 +21,7 @@ pub mod steady;
 mod table;
 pub mod verdict;
 
-use std::collections::BTreeSet;
+use std::collections::BinaryHeap;
 
 pub use overview::Overview;
 pub use standing::{Leader, Standing};
@@ -303,8 +303,9 @@ impl Evidence<'_> {
     }
 
     fn since(&self, nodes: &[usize]) -> impl Iterator<Item = Timestamp> {
-        let nodes: BTreeSet<usize> = nodes.iter().copied().collect();
-        self.nodes.iter().filter(move |node| nodes.contains(&node.index)).map(|node| node.since)
+        let mut nodes = nodes.to_vec();
+        nodes.sort_unstable();
+        self.nodes.iter().filter(move |node| nodes.binary_search(&node.index).is_ok()).map(|node| node.since)
     }
 
     /// Returns the number of nodes that the majority is counted from, and the nodes that are lost to it.
@@ -325,8 +326,7 @@ impl Evidence<'_> {
     /// Returns when the node failed without which there was no majority any more.
     fn majority_lost_at(&self, down: &[usize]) -> Option<Timestamp> {
         let (size, lost) = self.voters(down);
-        let mut failed: Vec<Timestamp> = self.since(&lost).collect();
-        failed.sort_unstable();
+        let failed = self.since(&lost).collect::<BinaryHeap<Timestamp>>().into_sorted_vec();
         failed.get(size.saturating_sub(size / 2 + 1)).copied()
     }
 

@@ -1,7 +1,5 @@
 //! The configuration at run time: the values of the file, the user's changes, and the values in effect.
 
-use std::collections::BTreeSet;
-
 use leptos::prelude::*;
 use leptos_use_event_listener::use_event_listener;
 
@@ -107,8 +105,9 @@ impl SettingsStore {
     /// Returns the nodes of `config` as text if this browser uses others than those of the file; otherwise an empty text.
     /// Their order does not matter.
     pub fn own_nodes(self, config: &Config) -> String {
-        let own: BTreeSet<&NodeUrl> = config.nodes.iter().collect();
-        if self.file.with_value(|file| file.nodes.iter().collect::<BTreeSet<_>>() == own) {
+        let is_part = |part: &[NodeUrl], all: &[NodeUrl]| part.iter().all(|node| all.contains(node));
+        let is_same = |one: &[NodeUrl], other: &[NodeUrl]| one == other || is_part(one, other) && is_part(other, one);
+        if self.file.with_value(|file| is_same(&file.nodes, &config.nodes)) {
             return String::new();
         }
         config.nodes.iter().map(|node| node.as_str()).collect::<Vec<_>>().join(", ")

@@ -173,6 +173,7 @@ mod selection;
 mod service;
 mod slowness;
 pub mod snapshot;
+mod sorted;
 mod speed;
 mod state;
 pub mod stats;

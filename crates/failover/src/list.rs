@@ -11,6 +11,7 @@ use super::ids::NodeId;
 use super::journal::JournalEvent;
 use super::node::{Node, NodeState};
 use super::node_url::NodeUrl;
+use super::sorted::indexes_by;
 use super::time::Timestamp;
 
 /// The nodes, in the order of the configuration.
@@ -58,8 +59,8 @@ impl NodeList {
     /// Replaces the list by `urls`, in that order. Nodes that remain keep their state; the others are created by
     /// `new_node`. A duplicate URL counts once, at its first position. Returns the indexes of the new nodes.
     fn replace(&mut self, urls: &[NodeUrl], mut new_node: impl FnMut(NodeId, &NodeUrl) -> Node) -> Vec<usize> {
-        let mut before: BTreeMap<Arc<str>, Node> =
-            std::mem::take(&mut self.nodes).into_iter().map(|node| (Arc::clone(&node.url), node)).collect();
+        let mut before = BTreeMap::new();
+        before.extend(std::mem::take(&mut self.nodes).into_iter().map(|node| (Arc::clone(&node.url), node)));
         let mut named = BTreeSet::new();
         let mut added = Vec::new();
         for url in urls.iter().filter(|url| named.insert(url.as_str())) {
@@ -71,9 +72,7 @@ impl NodeList {
             });
             self.nodes.push(node);
         }
-        self.own_order.clear();
-        self.own_order.extend(0..self.nodes.len());
-        self.own_order.sort_by_key(|index| self.nodes[*index].rank);
+        self.own_order = indexes_by(self.nodes.iter().map(|node| node.rank)).collect();
         added
     }
 }
@@ -110,7 +109,8 @@ impl Failover {
     }
 
     pub(crate) fn replace_nodes(&mut self, urls: &[NodeUrl], now: Timestamp) {
-        let kept: BTreeSet<&str> = urls.iter().map(NodeUrl::as_str).collect();
+        let mut kept = BTreeSet::new();
+        kept.extend(urls.iter().map(NodeUrl::as_str));
         for index in (0..self.nodes.len()).rev() {
             if !kept.contains(&*self.nodes[index].url) {
                 self.drop_checks_of(index);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::event::Action;
 use super::journal::JournalEvent;
 use super::policy::READ_INDEX_SLACK;
+use super::sorted::sorted;
 use super::{Failover, NodeId, Timestamp};
 
 /// The highest Raft log index seen, and the node that reported it.
@@ -77,8 +78,8 @@ impl Failover {
         }
         let distinct =
             self.nodes.iter().filter(|node| !node.identity.is_foreign() && node.identity.same_as().is_none());
-        let mut applied: Vec<u64> = distinct.map(|node| node.reported.applied).filter(|at| *at > 0).collect();
-        applied.sort_unstable_by(|a, b| b.cmp(a));
+        let mut applied = sorted(distinct.map(|node| node.reported.applied).filter(|at| *at > 0).collect());
+        applied.reverse();
         // No log is that long, and JavaScript cannot represent larger integers exactly.
         let longest = 1 << 53;
         let bound = match applied.len() {

@@ -1,6 +1,6 @@
 //! The reads that the driver repeats when the core wants to know whether a node serves.
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 
 use super::{Driver, PendingCall, session_of};
 use crate::request::ApiRequest;
@@ -11,7 +11,7 @@ use failover::{CallId, NodeId, TraceStep};
 #[derive(Default)]
 pub(super) struct TrialReads {
     /// For each node, the last read that it failed and another node served: it has to serve that one to return.
-    failed: BTreeMap<NodeId, ApiRequest>,
+    failed: HashMap<NodeId, ApiRequest>,
     /// The last read that was served or, before the first, one that was asked for.
     latest: Option<ApiRequest>,
 }
