@@ -7,13 +7,12 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::api_service::ApiService;
-use crate::components::cluster_view::use_watch;
+use crate::components::cluster_view::{LostGateways, use_watch};
 use crate::components::glyph::Glyph;
 use crate::components::nodes_monitor::{NodeControls, SwitchConfirmation};
 use crate::hooks::use_visibility;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
-use crate::situation::Situation;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::incidents::IncidentStore;
 use crate::store::notice::NoticeStore;
@@ -38,9 +37,13 @@ pub fn NodePill() -> impl IntoView {
     let button = NodeRef::<Button>::new();
     let frame = NodeRef::<Div>::new();
     let current = store.part(|overview| overview.current);
-    let words = Memo::new(move |_| situation.summary(current.get()));
+    let gateways = LostGateways::follow(api, situation.kind());
+    let words = Memo::new(move |_| {
+        let nodes = situation.summary(current.get());
+        gateways.sentence().map_or_else(|| nodes.clone(), |lost| format!("{nodes} · {lost}"))
+    });
     let count = Memo::new(move |_| situation.now().with(figures));
-    let kind = situation.part(Situation::kind);
+    let kind = Memo::new(move |_| gateways.kind());
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" && open.get_untracked() {
             event.stop_propagation();
@@ -79,15 +82,16 @@ pub fn NodePill() -> impl IntoView {
                 </span>
             </button>
             <div id="node-pill-list" class="pill-list" tabindex="-1" hidden=move || !open.get()>
-                {move || open.get().then(|| list(store, controls))}
+                {move || open.get().then(|| list(store, controls, gateways))}
             </div>
             <SwitchConfirmation controls=controls />
         </div>
     }
 }
 
-fn list(store: ClusterStore, controls: NodeControls) -> impl IntoView {
+fn list(store: ClusterStore, controls: NodeControls, gateways: LostGateways) -> impl IntoView {
     view! {
+        <p class="pill-gateways">{move || gateways.sentence().unwrap_or_default()}</p>
         <ul class="pill-nodes" aria-label=move || monitor().pill_title>
             <For each=move || store.nodes().get() key=|node| node.url.clone() let:node>
                 {entry(store, controls, node)}

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 
-use super::use_watch;
 use super::words::{may_fail, others, sentence};
+use super::{LostGateways, use_watch};
 use crate::api_service::ApiService;
 use crate::components::reconnect::{Reconnect, is_connection_lost};
 use crate::hooks::use_now;
@@ -14,7 +14,7 @@ use crate::situation::verdict::Verdict;
 use crate::situation::{Kind, News, Overview, Situation};
 use crate::store::cluster::ClusterStore;
 use crate::store::situation::SituationStore;
-use crate::words::situation::{gateways_lost, health};
+use crate::words::situation::health;
 
 /// The box. Its size does not depend on the situation, so that nothing below it moves.
 #[component]
@@ -26,15 +26,15 @@ pub fn SituationBox(
     let (api, store) = (expect_context::<ApiService>(), expect_context::<ClusterStore>());
     let situation = expect_context::<SituationStore>();
     let (now, nodes_kind) = (situation.now(), situation.kind());
-    let gateways = use_lost_gateways(api, nodes_kind);
+    let gateways = LostGateways::follow(api, nodes_kind);
     // A lost gateway is the headline while nothing is wrong with the nodes, and a further sentence otherwise.
-    let is_about_gateways = move || nodes_kind.get() == Kind::Ok && gateways.with(Option::is_some);
-    let also_lost = Memo::new(move |_| gateways.get().filter(|_| !is_about_gateways()).map(|lost| lost + " "));
-    let kind = Memo::new(move |_| if is_about_gateways() { Kind::Degraded } else { nodes_kind.get() });
+    let also_lost =
+        Memo::new(move |_| gateways.sentence().filter(|_| !gateways.are_the_only_trouble()).map(|lost| lost + " "));
+    let kind = Memo::new(move |_| gateways.kind());
     let tick = use_now(1_000);
     let title = Memo::new(move |_| {
         tick.track();
-        match gateways.get().filter(|_| is_about_gateways()) {
+        match gateways.sentence().filter(|_| gateways.are_the_only_trouble()) {
             Some(lost) => format!("{lost} {}", texts().bookings_continue),
             None => situation.headline(api.now()),
         }
@@ -97,19 +97,6 @@ pub fn SituationBox(
             }}
         </section>
     }
-}
-
-/// Returns the sentence about gateways that cannot be reached. There is none while nothing can be reached, because the cause
-/// may be this device.
-fn use_lost_gateways(api: ApiService, kind: Memo<Kind>) -> Memo<Option<String>> {
-    let lost = RwSignal::new(api.unreachable_gateways());
-    StoredValue::new_local(api.on_change(move || {
-        let found = api.unreachable_gateways();
-        if lost.try_with_untracked(|lost| *lost != found) == Some(true) {
-            lost.set(found);
-        }
-    }));
-    Memo::new(move |_| lost.with(|lost| gateways_lost(lost)).filter(|_| kind.get() != Kind::Offline))
 }
 
 /// Returns what the nodes report: all findings, and how many more nodes may fail.

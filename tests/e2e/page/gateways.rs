@@ -144,6 +144,8 @@ impl Scene {
         }
         if part == Part::Gateway {
             self.operator.wait_for_text("#situation-title", "cannot be reached. Bookings continue.").await;
+            let pill = "[data-testid=node-pill][aria-label*='cannot be reached'] [data-kind=degraded]";
+            self.operator.wait_for_element(pill).await;
             let journal = self.operator.run_async("return await window.apiService.journal()").await;
             assert!(!journal.as_array().expect("events").iter().any(|event| event["to"] == "failed"), "{journal}");
         } else {
