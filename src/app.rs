@@ -141,10 +141,10 @@ fn App(
             <Header node_pill=|| chunks::node_pill().into_any() />
             <ConnectionBanner />
             {drill_banner()}
-            <Pages />
             <Notices has_special=site_copy.newer()>
                 <NewVersion />
             </Notices>
+            <Pages />
         </Router>
     }
 }

@@ -288,10 +288,16 @@ pub struct MenuOf {
     pub rare: Vec<AppRoute>,
 }
 
-/// Returns the menu of a role. Travellers and providers come for the pages that only they have.
+/// Returns whether users with this role use the service rather than run or study it. They see nothing of the cluster.
+pub(crate) const fn is_customer(role: UserRole) -> bool {
+    matches!(role, User | Provider)
+}
+
+/// Returns the menu of a role. Travellers and providers come for the pages that only they have, and not for measurements.
 pub fn menu_of(role: UserRole) -> MenuOf {
-    let operates = matches!(role, Admin | Researcher);
+    let operates = !is_customer(role);
     let entries = ROUTES.iter().filter(|def| def.menu == Menu::Entry && def.roles.contains(&role));
+    let entries = entries.filter(|def| operates || def.route != AppRoute::Live);
     let (main, rare): (Vec<&RouteDef>, Vec<&RouteDef>) = entries.partition(|def| operates || def.roles.len() == 1);
     let routes = |entries: Vec<&RouteDef>| entries.into_iter().map(|def| def.route).collect();
     MenuOf { main: routes(main), rare: routes(rare) }
@@ -407,8 +413,8 @@ mod tests {
         };
         assert_eq!(menu(UserRole::Admin), (vec![AppRoute::Admin, Cluster, Bookings, Live, Settings], vec![]));
         assert_eq!(menu(UserRole::Researcher), (vec![Cluster, Live, Settings], vec![]));
-        assert_eq!(menu(UserRole::User), (vec![User, Trips], vec![Live, Settings]));
-        assert_eq!(menu(UserRole::Provider), (vec![Provider], vec![Live, Settings]));
+        assert_eq!(menu(UserRole::User), (vec![User, Trips], vec![Settings]));
+        assert_eq!(menu(UserRole::Provider), (vec![Provider], vec![Settings]));
         assert_eq!(Research.tabs_for(UserRole::Admin), Some(vec![Live, Performance, Research]));
         assert_eq!((Live.tabs_for(UserRole::User), AppRoute::Node.tabs_for(UserRole::Admin)), (None, None));
     }

@@ -9,7 +9,7 @@ pub(super) const GUIDE: Guide = Guide {
     chapters: &[
         Chapter { id: "start", title: "Getting started", topics: START },
         Chapter { id: "book", title: "Booking a seat", topics: BOOK },
-        Chapter { id: "provide", title: "Offering vehicles", topics: PROVIDE },
+        Chapter { id: "provide", title: "Offering departures", topics: PROVIDE },
         Chapter { id: "operate", title: "Operating the cluster", topics: OPERATE },
         Chapter { id: "research", title: "Measuring", topics: RESEARCH },
     ],
@@ -35,9 +35,10 @@ const START: &[Topic] = &[
         id: "display",
         title: "Language, theme and keyboard",
         blocks: &[Block::List(&[
-            "Choose the language (French, English) and the theme (light, dark, system) at the top of any page. This browser remembers your choice.",
+            "Choose the language (French, English) and the theme (light, dark, system) in the menu of any page. This browser remembers your choice.",
             "Everything works with the keyboard: Tab to move on, Enter to activate, arrow keys in tabs, charts and check bars, Escape to close a dialog.",
             "The first link of every page, “Skip to content”, skips the navigation.",
+            "Messages appear one at a time, below the header. An error, or an offer to undo, waits behind a later message and returns when you close that one.",
         ])],
     },
     Topic {
@@ -114,25 +115,31 @@ const PROVIDE: &[Topic] = &[
                 "Select “Publish” to open the seats for booking.",
             ]),
             Block::Text(
-                "“Duplicate” and “Repeat” create the same departure again, for example every Friday. If the page is reloaded before you save, your input is restored.",
+                "“Duplicate” and “Repeat” create the same departure again, for example every Friday. “Repeat” skips the days that have it already, and names them. If the page is reloaded before you save, your input is restored.",
+            ),
+        ],
+    },
+    Topic {
+        id: "provide-bookings",
+        title: "Find a departure and see who travels",
+        blocks: &[
+            Block::Text(
+                "The next departures come first, twenty on a page, and past ones last. Search by town, name or plate, choose a day, or select “Past”.",
+            ),
+            Block::Text(
+                "Select a departure to open its passengers by seat, with name and phone number. You can print the list and cancel a reservation. The traveller sees it under “My trips”, but receives no message.",
             ),
         ],
     },
     Topic {
         id: "provide-change",
-        title: "Edit, unpublish or delete a departure",
+        title: "Edit, unpublish, call off or delete a departure",
         blocks: &[Block::List(&[
+            "Before a new place or time is saved, the page says how many passengers it concerns. A new price applies only to later reservations. You cannot reduce the number of seats if that would remove a booked seat.",
             "When you unpublish a departure, its existing reservations remain valid.",
-            "A departure with booked seats cannot be deleted. Cancel these reservations first.",
-            "You cannot reduce the number of seats if that would remove a booked seat.",
+            "“Call off” ends the sale and cancels every seat. Passengers read your reason on their tickets, unless the page says that the server does not pass it on. If it is interrupted, select “Finish calling off” above the list, or call the departure off again.",
+            "A departure with booked seats cannot be deleted. Call it off first.",
         ])],
-    },
-    Topic {
-        id: "provide-bookings",
-        title: "See who travels",
-        blocks: &[Block::Text(
-            "Select “Passengers” for a departure: the page shows its passengers by seat, with name and phone number, and prints the list. You can cancel a reservation. The traveller sees it under “My trips”, but receives no message.",
-        )],
     },
 ];
 
@@ -317,7 +324,7 @@ const OPERATE: &[Topic] = &[
         id: "operate-settings",
         title: "Settings",
         blocks: &[Block::Text(
-            "You can add, remove and reorder nodes; changes apply immediately. A node is tested before it is added, and a dialog reminds you that it will receive your session token. Timeouts apply immediately too. Your settings are saved in this browser and override config.json. You can reset, export and import them; an import shows the changes and asks for confirmation first.",
+            "You can add, remove and reorder nodes; changes apply immediately. A node is tested before it is added, and a dialog reminds you that it will receive your session token. The timeouts, under “Advanced”, apply immediately too. Your settings are saved in this browser and override config.json. You can reset, export and import them; an import shows the changes and asks for confirmation first.",
         )],
     },
 ];

@@ -9,7 +9,7 @@ pub(super) const GUIDE: Guide = Guide {
     chapters: &[
         Chapter { id: "start", title: "Premiers pas", topics: START },
         Chapter { id: "book", title: "Réserver une place", topics: BOOK },
-        Chapter { id: "provide", title: "Proposer des véhicules", topics: PROVIDE },
+        Chapter { id: "provide", title: "Proposer des départs", topics: PROVIDE },
         Chapter { id: "operate", title: "Exploiter le cluster", topics: OPERATE },
         Chapter { id: "research", title: "Mesurer", topics: RESEARCH },
     ],
@@ -35,9 +35,10 @@ const START: &[Topic] = &[
         id: "display",
         title: "Langue, thème et clavier",
         blocks: &[Block::List(&[
-            "Choisissez la langue (français, anglais) et le thème (clair, sombre, système) en haut de chaque page. Ce navigateur retient votre choix.",
+            "Choisissez la langue (français, anglais) et le thème (clair, sombre, système) dans le menu de chaque page. Ce navigateur retient votre choix.",
             "Tout fonctionne au clavier\u{a0}: Tab pour avancer, Entrée pour activer, les flèches dans les onglets, les graphiques et les barres de contrôles, Échap pour fermer une boîte de dialogue.",
             "Le premier lien de chaque page, «\u{a0}Aller au contenu\u{a0}», évite la navigation.",
+            "Les messages s’affichent un à un, sous l’en-tête. Une erreur, ou une offre d’annuler, attend derrière un message plus récent et revient quand vous fermez celui-ci.",
         ])],
     },
     Topic {
@@ -119,25 +120,31 @@ const PROVIDE: &[Topic] = &[
                 "Sélectionnez «\u{a0}Publier\u{a0}» pour ouvrir les places à la réservation.",
             ]),
             Block::Text(
-                "«\u{a0}Dupliquer\u{a0}» et «\u{a0}Répéter\u{a0}» créent à nouveau le même départ, par exemple chaque vendredi. Si la page est rechargée avant l’enregistrement, votre saisie est restaurée.",
+                "«\u{a0}Dupliquer\u{a0}» et «\u{a0}Répéter\u{a0}» créent à nouveau le même départ, par exemple chaque vendredi. «\u{a0}Répéter\u{a0}» ignore les jours où il existe déjà, et les nomme. Si la page est rechargée avant l’enregistrement, votre saisie est restaurée.",
+            ),
+        ],
+    },
+    Topic {
+        id: "provide-bookings",
+        title: "Trouver un départ et voir qui voyage",
+        blocks: &[
+            Block::Text(
+                "Les prochains départs viennent en premier, vingt par page, et les départs passés en dernier. Cherchez par ville, nom ou plaque, choisissez un jour, ou sélectionnez «\u{a0}Passés\u{a0}».",
+            ),
+            Block::Text(
+                "Sélectionnez un départ pour afficher ses passagers par place, avec nom et téléphone. Vous pouvez imprimer la liste et annuler une réservation. Le voyageur le voit dans «\u{a0}Mes voyages\u{a0}», mais ne reçoit pas de message.",
             ),
         ],
     },
     Topic {
         id: "provide-change",
-        title: "Modifier, ne plus publier ou supprimer un départ",
+        title: "Modifier, ne plus publier, annuler ou supprimer un départ",
         blocks: &[Block::List(&[
+            "Avant d’enregistrer un autre lieu ou une autre heure, la page indique combien de passagers sont concernés. Un nouveau prix ne vaut que pour les prochaines réservations. Vous ne pouvez pas réduire le nombre de places si cela supprime une place réservée.",
             "Quand vous cessez de publier un départ, ses réservations existantes restent valables.",
-            "Un départ dont des places sont réservées ne peut pas être supprimé. Annulez d’abord ces réservations.",
-            "Vous ne pouvez pas réduire le nombre de places si cela supprime une place réservée.",
+            "«\u{a0}Annuler le départ\u{a0}» arrête la vente et annule toutes les places. Les passagers lisent votre motif sur leur billet, sauf si la page indique que le serveur ne le transmet pas. Après une interruption, sélectionnez «\u{a0}Terminer l’annulation\u{a0}» au-dessus de la liste, ou annulez de nouveau le départ.",
+            "Un départ dont des places sont réservées ne peut pas être supprimé. Annulez-le d’abord.",
         ])],
-    },
-    Topic {
-        id: "provide-bookings",
-        title: "Voir qui voyage",
-        blocks: &[Block::Text(
-            "Sélectionnez «\u{a0}Passagers\u{a0}» pour un départ\u{a0}: la page affiche ses voyageurs par place, avec nom et téléphone, et imprime la liste. Vous pouvez annuler une réservation. Le voyageur le voit dans «\u{a0}Mes voyages\u{a0}», mais ne reçoit pas de message.",
-        )],
     },
 ];
 
@@ -331,7 +338,7 @@ const OPERATE: &[Topic] = &[
         id: "operate-settings",
         title: "Les réglages",
         blocks: &[Block::Text(
-            "Vous pouvez ajouter, retirer et réordonner des nœuds\u{a0}; les changements s’appliquent immédiatement. Un nœud est testé avant d’être ajouté, et une boîte de dialogue rappelle qu’il recevra votre jeton de session. Les délais s’appliquent immédiatement eux aussi. Vos réglages sont enregistrés dans ce navigateur et remplacent ceux de config.json. Vous pouvez les réinitialiser, les exporter et les importer\u{a0}; un import montre d’abord les changements et demande confirmation.",
+            "Vous pouvez ajouter, retirer et réordonner des nœuds\u{a0}; les changements s’appliquent immédiatement. Un nœud est testé avant d’être ajouté, et une boîte de dialogue rappelle qu’il recevra votre jeton de session. Les délais, sous «\u{a0}Avancé\u{a0}», s’appliquent immédiatement eux aussi. Vos réglages sont enregistrés dans ce navigateur et remplacent ceux de config.json. Vous pouvez les réinitialiser, les exporter et les importer\u{a0}; un import montre d’abord les changements et demande confirmation.",
         )],
     },
 ];

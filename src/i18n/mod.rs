@@ -53,6 +53,7 @@ pub mod errors;
 pub mod fleet;
 pub mod form;
 pub mod format;
+pub(crate) mod frame;
 pub mod incidents;
 pub mod journal;
 pub mod json;

@@ -9,12 +9,14 @@ use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::failover::Duration;
 use crate::api_service::failover::snapshot::Requirement;
 use crate::components::form::focus;
+use crate::components::orders::Orders;
 use crate::components::reconnect::{Reconnect, is_connection_lost};
 use crate::hooks::use_now;
 use crate::i18n::barrier::barrier as barrier_texts;
 use crate::i18n::connection::connection;
+use crate::i18n::frame::frame;
 use crate::i18n::situation::situation as texts;
-use crate::routes::{AppRoute, route_at};
+use crate::routes::{AppRoute, is_customer, route_at};
 use crate::situation::Kind;
 use crate::store::barrier::{Barrier, BarrierStore};
 use crate::store::cluster::ClusterStore;
@@ -48,7 +50,7 @@ pub fn ConnectionBanner() -> impl IntoView {
     // The content is updated every second, so it exists only while it is visible.
     view! {
         {move || match barrier.get() {
-            Some(barrier) => Some(obstacle(barrier)),
+            Some(barrier) => Some(obstacle(barrier, role.get().is_some_and(is_customer))),
             None => shown.get().then(|| banner(situation, is_operator, lost)),
         }}
         {move || required.get().map(requirement)}
@@ -57,13 +59,16 @@ pub fn ConnectionBanner() -> impl IntoView {
 
 fn banner(situation: SituationStore, is_operator: Memo<bool>, lost: Memo<bool>) -> AnyView {
     let api = expect_context::<ApiService>();
+    let orders = expect_context::<Orders>();
     let tick = use_now(1_000);
     let kind = situation.kind();
     let title = move || {
         tick.track();
         match (is_operator.get(), kind.get()) {
-            (false, Kind::Offline) if situation.is_device_offline() => texts().you_are_offline.to_owned(),
-            (true, _) | (false, Kind::Offline) => situation.headline(api.now()),
+            (true, _) => situation.headline(api.now()),
+            (false, Kind::Offline) if !situation.is_device_offline() => frame().site_unreachable.to_owned(),
+            (false, Kind::Offline) if orders.is_busy() => texts().you_are_offline.to_owned(),
+            (false, Kind::Offline) => frame().offline.to_owned(),
             (false, _) => texts().service_away.to_owned(),
         }
     };
@@ -96,9 +101,16 @@ fn banner(situation: SituationStore, is_operator: Memo<bool>, lost: Memo<bool>) 
 }
 
 /// The banner for something that keeps this page from nodes which are alive. It names the cause, which matters more than
-/// what follows from it.
-fn obstacle(barrier: Barrier) -> AnyView {
-    let advice = move || words::barrier::advice(barrier, &window().location().origin().unwrap_or_default());
+/// what follows from it. `is_plain` leaves the nodes out.
+fn obstacle(barrier: Barrier, is_plain: bool) -> AnyView {
+    let title = move || if is_plain { plain_words(barrier).0 } else { words::barrier::title(barrier) };
+    let advice = move || {
+        if is_plain {
+            plain_words(barrier).1.to_owned()
+        } else {
+            words::barrier::advice(barrier, &window().location().origin().unwrap_or_default())
+        }
+    };
     view! {
         <section
             class="banner"
@@ -108,7 +120,7 @@ fn obstacle(barrier: Barrier) -> AnyView {
             translate="no"
         >
             <p class="banner-text">
-                <strong id="barrier-title">{move || words::barrier::title(barrier)}</strong>
+                <strong id="barrier-title">{title}</strong>
                 " "
                 <span>{advice}</span>
             </p>
@@ -119,6 +131,16 @@ fn obstacle(barrier: Barrier) -> AnyView {
         </section>
     }
     .into_any()
+}
+
+/// Returns what is in the way and what to do about it, for those who know nothing of nodes.
+fn plain_words(barrier: Barrier) -> (&'static str, &'static str) {
+    match barrier {
+        Barrier::OtherOrigin => (frame().site_refused, frame().site_refused_advice),
+        Barrier::PermissionAsked => (words::barrier::title(barrier), frame().asked_advice),
+        Barrier::PermissionDenied => (words::barrier::title(barrier), frame().denied_advice),
+        Barrier::SignIn => (words::barrier::title(barrier), ""),
+    }
 }
 
 /// Renders the link that requests this page from the host, past the service worker, so that a proxy can ask the user to sign

@@ -8,8 +8,9 @@ use leptos_router::hooks::{use_location, use_navigate};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::components::disclosure::Disclosure;
 use crate::i18n::common::{CommonText, common};
+use crate::i18n::frame::frame;
 use crate::i18n::{I18n, lang};
-use crate::routes::{AppRoute, home_of, menu_of, route_at};
+use crate::routes::{AppRoute, home_of, is_customer, menu_of, route_at};
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
 use crate::store::theme::{Theme, ThemeChoice};
@@ -53,7 +54,7 @@ pub fn Header(
                 {move || (role.get() != Some(UserRole::User)).then(|| menu_button(menu))}
                 <div id="header-panel" class="header-panel" data-open=move || menu.open.get().to_string()>
                     {move || role.get().map(|role| navigation(role, path))}
-                    {help(path)} {account(session, path)}
+                    {move || (!role.get().is_some_and(is_customer)).then(|| help(path))} {account(session, path)}
                 </div>
                 {move || (role.get() == Some(UserRole::User)).then(|| tab_bar(menu, path))}
             </div>
@@ -122,7 +123,11 @@ fn menu_link(page: AppRoute, path: Memo<String>, class: &'static str) -> impl In
     };
     let name = move || {
         let is_group = role.get().is_some_and(|role| page.tabs_for(role).is_some());
-        if is_group { common().nav_measurements } else { page.words()(common()) }
+        match page {
+            _ if is_group => common().nav_measurements,
+            AppRoute::Settings if role.get().is_some_and(is_customer) => frame().account_and_settings,
+            _ => page.words()(common()),
+        }
     };
     view! {
         <a class=class href=page.path() aria-current=current>
@@ -148,14 +153,20 @@ fn help(path: Memo<String>) -> impl IntoView {
                 {move || common().help} <Caret />
             </button>
             <div id="help-panel" class="drop-panel" data-open=move || menu.open.get().to_string()>
-                <a class="nav-link" href=AppRoute::Guide.path() data-testid="guide">
-                    {move || common().nav_guide}
-                </a>
+                {guide_link()}
                 <a class="nav-link" href=AppRoute::Lab.path()>
                     {move || common().nav_lab}
                 </a>
             </div>
         </div>
+    }
+}
+
+fn guide_link() -> impl IntoView {
+    view! {
+        <a class="nav-link" href=AppRoute::Guide.path() data-testid="guide">
+            {move || common().nav_guide}
+        </a>
     }
 }
 
@@ -169,26 +180,30 @@ fn Caret() -> impl IntoView {
     }
 }
 
-/// Renders the language, the menu of the account and, for signed-in users, the button to sign out.
+/// Renders the menu of the account, the language and, for signed-in users, the button to sign out.
 fn account(session: Session, path: Memo<String>) -> impl IntoView {
     let role = session.role();
     view! {
         <div class="account" role="group" aria-label=move || common().account>
-            {language_choice()}
             {move || match role.get() {
-                Some(role) => view! { {account_menu(session, role, path)} {sign_out(session)} }.into_any(),
+                Some(role) => account_menu(session, role, path).into_any(),
                 None => theme_choice().into_any(),
             }}
+            {language_choice(role)}
+            {move || role.get().map(|_| sign_out(session))}
         </div>
     }
 }
 
-/// Renders the name of the user, which opens a menu with the theme and the pages that the role needs rarely.
+/// Renders the name of the user, which opens a menu with the pages that the role needs rarely, and the theme.
 fn account_menu(session: Session, role: UserRole, path: Memo<String>) -> impl IntoView {
     let menu = Disclosure::until_moved(path);
     let pages = menu_of(role).rare.into_iter().map(|page| menu_link(page, path, "nav-link"));
+    // Test scripts of every role follow a link to this page in the header. People find it in the advanced settings.
+    let for_scripts = || view! { <a href=AppRoute::Live.path() hidden></a> };
     view! {
         <div class="drop" node_ref=menu.frame on:keydown=menu.on_key() on:focusout=menu.on_leave()>
+            {is_customer(role).then(|| view! { <p class="account-name">{person(session)}</p> })}
             <button
                 type="button"
                 class="nav-link drop-button account-button"
@@ -201,7 +216,7 @@ fn account_menu(session: Session, role: UserRole, path: Memo<String>) -> impl In
                 {person(session)} <Caret />
             </button>
             <div id="account-panel" class="drop-panel" data-open=move || menu.open.get().to_string()>
-                {pages.collect_view()} {theme_choice()}
+                {pages.collect_view()} {is_customer(role).then(|| (guide_link(), for_scripts()))} {theme_choice()}
             </div>
         </div>
     }
@@ -231,41 +246,49 @@ fn theme_choice() -> impl IntoView {
             .collect_view()
     };
     view! {
-        <select
-            class="select-small"
-            data-testid="theme"
-            aria-label=move || common().theme
-            // The theme can also be changed on another page or in another tab.
-            prop:value=move || choice.theme().get().as_str()
-            on:change=move |event| {
-                if let Some(theme) = Theme::parse(&event_target_value(&event)) {
-                    choice.choose(theme);
+        <label class="menu-choice">
+            <span>{move || common().theme}</span>
+            <select
+                class="select-small"
+                data-testid="theme"
+                aria-label=move || common().theme
+                // The theme can also be changed on another page or in another tab.
+                prop:value=move || choice.theme().get().as_str()
+                on:change=move |event| {
+                    if let Some(theme) = Theme::parse(&event_target_value(&event)) {
+                        choice.choose(theme);
+                    }
                 }
-            }
-        >
-            {options}
-        </select>
+            >
+                {options}
+            </select>
+        </label>
     }
 }
 
-fn language_choice() -> impl IntoView {
+/// Renders the button that switches to the other language. The header of operators has room only for its tag.
+fn language_choice(role: Memo<Option<UserRole>>) -> impl IntoView {
     let i18n = expect_context::<I18n>();
-    let other = Memo::new(move |_| lang().other());
+    let other = || lang().other();
+    let label = move || match role.get() {
+        Some(role) if !is_customer(role) => other().tag().to_ascii_uppercase(),
+        _ => other().name().to_owned(),
+    };
     view! {
-        <button
-            type="button"
-            class="btn btn-small"
-            data-testid="language"
-            lang=move || other.get().tag()
-            aria-label=move || {
-                let other = other.get();
+        <div class="menu-choice">
+            <span aria-hidden="true">{move || frame().language}</span>
+            <button
+                type="button"
+                class="btn btn-small"
+                data-testid="language"
+                lang=move || other().tag()
                 // The accessible name begins with the visible label, which speech recognition relies on.
-                format!("{} – {} {}", other.tag().to_ascii_uppercase(), common().switch_language, other.name())
-            }
-            on:click=move |_| i18n.choose(other.get_untracked())
-        >
-            {move || other.get().tag().to_ascii_uppercase()}
-        </button>
+                aria-label=move || format!("{} – {} {}", label(), common().switch_language, other().name())
+                on:click=move |_| i18n.choose(untrack(other))
+            >
+                {label}
+            </button>
+        </div>
     }
 }
 

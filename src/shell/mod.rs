@@ -6,7 +6,6 @@ pub mod drill_banner;
 pub mod header;
 pub mod new_version;
 pub mod node_pill;
-mod notice_place;
 pub mod notices;
 pub mod operator;
 pub mod page;

@@ -29,16 +29,18 @@ pub fn NewVersion() -> impl IntoView {
         (copy.newer().get() && !dismissed.get()).then(|| {
             view! {
                 <div class="notice" data-testid="new-version">
-                    <p class="notice-text">{move || common().new_version}</p>
-                    <button
-                        type="button"
-                        class="btn btn-small"
-                        data-testid="new-version-reload"
-                        on:click=move |_| reload_page()
-                    >
-                        {move || common().reload}
-                    </button>
-                    {dismiss_button(move || dismissed.set(true))}
+                    <p class="notice-words notice-text">{move || common().new_version}</p>
+                    <div class="notice-buttons">
+                        <button
+                            type="button"
+                            class="btn btn-small"
+                            data-testid="new-version-reload"
+                            on:click=move |_| reload_page()
+                        >
+                            {move || common().reload}
+                        </button>
+                        {dismiss_button(move || dismissed.set(true))}
+                    </div>
                 </div>
             }
         })

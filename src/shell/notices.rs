@@ -1,4 +1,7 @@
 //! The notices of the page, and the two live regions for screen readers.
+//!
+//! A notice is a row below the header, in the room of the page's title. Like the header it stays there while the page
+//! scrolls beneath it, so nothing is ever out of reach.
 
 use std::time::Duration;
 
@@ -7,18 +10,19 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos_use_timeout_fn::use_timeout_fn;
 use wasm_bindgen::JsCast as _;
-use web_sys::HtmlElement;
+use wasm_bindgen::closure::Closure;
+use web_sys::{HtmlElement, MouseEvent};
 
-use super::notice_place::find_place;
 use crate::hooks::{focus_in_place, focused, is_repeated_click};
 use crate::i18n::common::common;
+use crate::i18n::frame::frame;
 use crate::store::notice::{Notice, NoticeKind, NoticeStore};
 
 /// How long a notice is displayed unless it needs an answer: long enough to read two sentences twice. The time begins
 /// again when the focus or the pointer leaves the notice.
 const SHOWN_FOR: Duration = Duration::from_secs(10);
 
-/// Displays the newest notice. Those that need an answer are displayed again when it is gone.
+/// Displays the newest notice. Errors, questions and offers to undo are displayed again when it is gone.
 #[component]
 pub fn Notices(
     /// Whether there is a special notice.
@@ -56,11 +60,9 @@ pub fn Notices(
         false,
     );
     let top = move || store.shown_ids().pop();
-    Effect::new(move |_| {
-        // Finding a place measures every control of the page.
-        let is_empty = store.shown_ids().is_empty() && !has_special.get();
-        let Some(section) = section.get().filter(|_| !is_empty) else { return };
-        request_animation_frame(move || find_place(&section));
+    make_room(section, move || {
+        store.shown().track();
+        has_special.track();
     });
     view! {
         <div class="visually-hidden" role="status">
@@ -85,6 +87,41 @@ pub fn Notices(
     }
 }
 
+/// Scrolls the page back by the height that the notices gain, so that they hide nothing that was in view. The page keeps
+/// its room when they go, and does not move again. `track` reads what the height depends on.
+fn make_room(section: NodeRef<html::Section>, track: impl Fn() + 'static) {
+    let (height, has_moved) = (StoredValue::new(0), StoredValue::new(false));
+    let measure = move || {
+        let Some(section) = section.try_get_untracked().flatten() else { return };
+        let before = height.get_value();
+        if let Some(page) = document().get_element_by_id("main").filter(|_| before > 0) {
+            // This fails only for an invalid name.
+            let _ = page.set_attribute("data-had-notice", "");
+        }
+        let after = section.offset_height();
+        height.set_value(after);
+        if after > before {
+            window().scroll_by_with_x_and_y(0.0, f64::from(before - after));
+            has_moved.set_value(true);
+        }
+    };
+    Effect::new(move |_| {
+        track();
+        request_animation_frame(measure);
+    });
+    // If the page moves between the two clicks of a double click, the second one would press another control.
+    let guard = Closure::<dyn Fn(MouseEvent)>::new(move |event: MouseEvent| {
+        if !is_repeated_click(&event) {
+            has_moved.try_set_value(false);
+        } else if has_moved.try_get_value() == Some(true) {
+            event.prevent_default();
+            event.stop_propagation();
+        }
+    });
+    // The listener is kept for the lifetime of the page. Adding it fails only for something that is no function.
+    let _ = window().add_event_listener_with_callback_and_bool("click", guard.into_js_value().unchecked_ref(), true);
+}
+
 fn notice_view(store: NoticeStore, notice: Notice) -> impl IntoView {
     let id = notice.id;
     let timeout = use_timeout_fn(move |()| store.dismiss(id), SHOWN_FOR.as_millis() as f64);
@@ -104,11 +141,22 @@ fn notice_view(store: NoticeStore, notice: Notice) -> impl IntoView {
         NoticeKind::Success => "notice notice-ok",
         NoticeKind::Error => "notice notice-down",
     };
+    let earlier = (!store.is_latest(id)).then(|| view! { <span class="muted">{move || frame().earlier}</span> " " });
+    let waiting = move || {
+        let behind = store.shown().with(Vec::len).saturating_sub(1);
+        if behind == 0 { String::new() } else { frame().waiting.number(behind as u64) }
+    };
+    let act = move |event: MouseEvent| {
+        // The next notice may have its button in the same place.
+        if !is_repeated_click(&event) {
+            store.act(id);
+        }
+    };
     let action = notice.action.map(|action| {
         let testid = if action.label.is_some() { "notice-action" } else { "undo" };
         let label = action.label;
         view! {
-            <button type="button" class="btn btn-small" data-testid=testid on:click=move |_| store.act(id)>
+            <button type="button" class="btn btn-small" data-testid=testid on:click=act>
                 {move || label.clone().unwrap_or_else(|| common().undo.to_owned())}
             </button>
         }
@@ -122,9 +170,13 @@ fn notice_view(store: NoticeStore, notice: Notice) -> impl IntoView {
             on:pointerenter=move |_| pause()
             on:pointerleave=move |_| resume()
         >
-            <p class="notice-text">{notice.text}</p>
-            {action}
-            {dismiss_button(move || store.dismiss(id))}
+            <p class="notice-words">
+                {earlier} <span class="notice-text">{notice.text}</span> " "
+                <span class="notice-waiting" data-testid="notices-waiting">
+                    {waiting}
+                </span>
+            </p>
+            <div class="notice-buttons">{action} {dismiss_button(move || store.dismiss(id))}</div>
         </div>
     }
 }

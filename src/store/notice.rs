@@ -17,6 +17,13 @@ pub enum NoticeKind {
     Error,
 }
 
+/// Something that an undo restores as a whole, and with it every later change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Subject {
+    Settings,
+    PreferredNode,
+}
+
 /// An action offered by a notice.
 #[derive(Clone)]
 pub struct NoticeAction {
@@ -25,11 +32,13 @@ pub struct NoticeAction {
     run: Arc<dyn Fn() + Send + Sync>,
     /// Called when the user dismisses the notice instead.
     decline: Arc<dyn Fn() + Send + Sync>,
+    /// What an undo restores as a whole.
+    subject: Option<Subject>,
 }
 
 impl NoticeAction {
     fn new(label: Option<String>, run: impl Fn() + Send + Sync + 'static) -> Self {
-        Self { label, run: Arc::new(run), decline: Arc::new(|| ()) }
+        Self { label, run: Arc::new(run), decline: Arc::new(|| ()), subject: None }
     }
 }
 
@@ -49,9 +58,16 @@ impl Notice {
         self.action.as_ref().is_some_and(|action| action.label.is_some())
     }
 
-    /// Returns whether the notice stays until it is dismissed or replaced, which applies to errors and questions.
+    /// Returns whether the notice stays until it is dismissed, which applies to errors and questions.
     pub fn stays(&self) -> bool {
         self.needs_answer() || self.kind == NoticeKind::Error
+    }
+
+    /// Returns whether the notice is displayed again after `later`. One that only informs is not, nor one that is outdated.
+    fn waits_behind(&self, later: &Self) -> bool {
+        let subject = |notice: &Self| notice.action.as_ref().and_then(|action| action.subject);
+        let is_outdated = self.text == later.text || subject(self).is_some() && subject(self) == subject(later);
+        (self.stays() || self.action.is_some()) && !is_outdated
     }
 }
 
@@ -104,6 +120,11 @@ impl NoticeStore {
         self.shown.with_untracked(|shown| shown.iter().find(|notice| notice.id == id).cloned())
     }
 
+    /// Returns whether no notice has come after this one.
+    pub(crate) fn is_latest(self, id: u64) -> bool {
+        self.next_id.get_value() == id + 1
+    }
+
     /// Displays information. The notice disappears automatically.
     pub fn info(self, text: impl Into<String>) {
         self.add(NoticeKind::Info, text.into(), None);
@@ -122,6 +143,12 @@ impl NoticeStore {
     /// Reports a completed action that `undo` reverses.
     pub fn with_undo(self, text: impl Into<String>, undo: impl Fn() + Send + Sync + 'static) {
         self.add(NoticeKind::Success, text.into(), Some(NoticeAction::new(None, undo)));
+    }
+
+    /// Reports a change of `subject` that `undo` reverses. Only the last change of a subject can be undone.
+    pub(crate) fn with_undo_of(self, subject: Subject, text: String, undo: impl Fn() + Send + Sync + 'static) {
+        let action = NoticeAction { subject: Some(subject), ..NoticeAction::new(None, undo) };
+        self.add(NoticeKind::Success, text, Some(action));
     }
 
     /// Reports a failure and offers `act` as a remedy.
@@ -232,11 +259,10 @@ impl NoticeStore {
         }
         let id = self.next_id.with_value(|id| *id);
         self.next_id.set_value(id + 1);
-        // A new notice replaces the previous ones, which may contradict it. Undoing an action after a later one could also
-        // have unexpected results. Only questions wait for their answer.
+        let notice = Notice { id, kind, text, action };
         self.shown.update(|shown| {
-            shown.retain(|notice| notice.needs_answer() && notice.text != text);
-            shown.push(Notice { id, kind, text, action });
+            shown.retain(|earlier| earlier.waits_behind(&notice));
+            shown.push(notice);
         });
     }
 }
@@ -288,15 +314,34 @@ mod tests {
     }
 
     #[test]
-    fn a_new_notice_replaces_the_previous_one_and_a_question_waits_for_its_answer() {
+    fn a_new_notice_replaces_what_only_informs_while_errors_questions_and_undos_wait_behind_it() {
         let (_owner, store) = store();
-        store.error("not saved");
+        store.error("not exported");
         store.success("saved");
-        assert_eq!(texts(store), ["saved"]);
         store.error_with_action("a booking was interrupted", "finish", || ());
-        store.with_undo("switched", || ());
+        store.with_undo("one unpublished", || ());
+        store.with_undo("another unpublished", || ());
         store.info("reset");
-        assert_eq!(texts(store), ["a booking was interrupted", "reset"]);
+        let waiting = ["not exported", "a booking was interrupted", "one unpublished", "another unpublished"];
+        assert_eq!(texts(store), [&waiting[..], &["reset"]].concat());
+        let latest: Vec<bool> = store.shown_ids().into_iter().map(|id| store.is_latest(id)).collect();
+        assert_eq!(latest, [false, false, false, false, true]);
+    }
+
+    #[test]
+    fn the_same_error_waits_only_once() {
+        let (_owner, store) = store();
+        ["too soon", "not exported", "too soon"].into_iter().for_each(|text| store.error(text));
+        assert_eq!(texts(store), ["not exported", "too soon"]);
+    }
+
+    #[test]
+    fn an_undo_that_would_also_reverse_a_later_change_is_no_longer_offered() {
+        let (_owner, store) = store();
+        store.with_undo_of(Subject::Settings, "node removed".to_owned(), || ());
+        store.with_undo_of(Subject::PreferredNode, "switched".to_owned(), || ());
+        store.with_undo_of(Subject::Settings, "timeout saved".to_owned(), || ());
+        assert_eq!(texts(store), ["switched", "timeout saved"]);
     }
 
     #[test]

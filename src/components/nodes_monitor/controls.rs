@@ -11,7 +11,7 @@ use crate::api_service::failover::{Check, ClusterSnapshot, FailureReason, NodeSt
 use crate::i18n::connection::connection;
 use crate::i18n::monitor::monitor;
 use crate::store::cluster::ClusterStore;
-use crate::store::notice::NoticeStore;
+use crate::store::notice::{NoticeStore, Subject};
 use crate::words::{check_result, node_name, seconds_to_wait};
 
 /// The information about an unhealthy node that is shown to an operator who wants to switch to it.
@@ -123,7 +123,7 @@ impl NodeControls {
         match self.api.switch_to_node(index) {
             Ok(()) => {
                 let words = monitor().switched.sentence([&self.name(index)]);
-                self.notices.with_undo(words, move || self.restore(previous.as_deref()));
+                self.notices.with_undo_of(Subject::PreferredNode, words, move || self.restore(previous.as_deref()));
             }
             Err(_) => self.notices.error(monitor().no_such_node),
         }
@@ -143,7 +143,9 @@ impl NodeControls {
     pub fn back_to_automatic(self) {
         let previous = preferred_url(&self.api.snapshot());
         self.api.clear_preference();
-        self.notices.with_undo(monitor().automatic_again.to_owned(), move || self.restore(previous.as_deref()));
+        self.notices.with_undo_of(Subject::PreferredNode, monitor().automatic_again.to_owned(), move || {
+            self.restore(previous.as_deref())
+        });
     }
 
     /// Asks for confirmation to switch to the cluster that the node at `index` reports. Does nothing for a node of

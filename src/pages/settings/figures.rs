@@ -3,13 +3,15 @@
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
-use super::panel::{SettingsPanel, section};
+use super::panel::SettingsPanel;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField};
 use crate::config::{Bounds, Config, HEALTH_CHECK_INTERVAL_MS, MONITOR_REFRESH_MS, REQUEST_TIMEOUT_MS};
 use crate::i18n::form::FieldProblem;
 use crate::i18n::format;
+use crate::i18n::frame::frame;
 use crate::i18n::settings::settings;
+use crate::routes::AppRoute;
 
 /// A setting: its field, its limits, and its place in the configuration.
 #[derive(Clone, Copy)]
@@ -29,7 +31,7 @@ impl Figure {
     }
 }
 
-/// Renders the settings. `operator` includes the refresh interval of the monitor, for users who can see the monitor.
+/// Renders the advanced settings. For an `operator` they are open, and include the refresh interval of the monitor.
 pub fn figures(panel: SettingsPanel, operator: bool) -> impl IntoView {
     let SettingsPanel { store, .. } = panel;
     let form = Form::new();
@@ -73,6 +75,7 @@ pub fn figures(panel: SettingsPanel, operator: bool) -> impl IntoView {
         form.field_with_hint(figure.field, hint)
     });
     let content = view! {
+        <h3>{move || settings().figures}</h3>
         <form
             class="card form form-wide"
             novalidate
@@ -93,7 +96,16 @@ pub fn figures(panel: SettingsPanel, operator: bool) -> impl IntoView {
         </form>
         {reload_note(panel)}
     };
-    section("figures", Signal::derive(move || settings().figures), content.into_any())
+    let live = || view! { <p><a href=AppRoute::Live.path()>{move || frame().live_figures}</a></p> };
+    view! {
+        <details class="section advanced" data-testid="figures" data-state="ready" open=operator>
+            <summary data-testid="advanced">
+                <h2>{move || frame().advanced}</h2>
+            </summary>
+            {content}
+            {(!operator).then(live)}
+        </details>
+    }
 }
 
 fn save(panel: SettingsPanel, form: Form, figures: &[Figure]) {

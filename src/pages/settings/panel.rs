@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::components::nodes_monitor::forget_interval;
 use crate::config::Config;
 use crate::i18n::settings::settings;
-use crate::store::notice::NoticeStore;
+use crate::store::notice::{NoticeStore, Subject};
 use crate::store::settings::SettingsStore;
 
 /// A handle to the shared state. It is `Copy`.
@@ -22,17 +22,15 @@ impl SettingsPanel {
         Self { store: expect_context(), notices: expect_context(), replaced: Trigger::new() }
     }
 
-    /// Applies `config`, displays the notice `said`, and offers to undo the change.
+    /// Applies `config`, displays `message`, and offers to undo the change.
     pub(super) fn take(self, config: Config, message: String) {
         let before = self.store.now();
         if config.monitor_refresh_ms != before.monitor_refresh_ms {
             // An interval chosen earlier in the monitor would take precedence.
             forget_interval();
         }
-        if !self.store.take(config) {
-            self.notices.info(settings().not_kept);
-        }
-        self.notices.with_undo(message, move || {
+        let message = if self.store.take(config) { message } else { format!("{message} {}", settings().not_kept) };
+        self.notices.with_undo_of(Subject::Settings, message, move || {
             self.store.take(before.clone());
         });
     }

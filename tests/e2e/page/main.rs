@@ -24,6 +24,7 @@ mod facts;
 mod failover;
 mod figures;
 mod first_frame;
+mod frame;
 mod gateways;
 mod header;
 mod hidden;
