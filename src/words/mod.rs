@@ -23,12 +23,17 @@ pub fn node_name(index: usize) -> String {
     status().node.fill([&node_label(index)])
 }
 
+/// Returns the name of a simulated node, which is none of those that the site names.
+pub(crate) fn numbered_node(index: usize) -> String {
+    status().node.fill([&index.to_string()])
+}
+
 /// Returns what distinguishes a node from the others: the name that the site gives it, or else its position.
 pub(crate) fn node_label(index: usize) -> String {
     topology::name_at(index).map_or_else(|| index.to_string(), |name| name.to_string())
 }
 
-/// Returns the name of the node at `url`: its index in `urls`, or its address if it has left the list.
+/// Returns the name of the node at `url` as [`node_name`] does, or its address if it has left `urls`.
 pub fn node_name_of(urls: &[Arc<str>], url: &str) -> String {
     match urls.iter().position(|known| &**known == url) {
         Some(index) => node_name(index),

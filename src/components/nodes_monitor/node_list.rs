@@ -9,6 +9,7 @@ use wasm_bindgen::JsCast;
 
 use super::node_row::{NodeRow, RowContext};
 use super::view_order::{MANY, StateFilter, ordered, window};
+use crate::config::topology;
 use crate::hooks::{use_query_value, use_set_query_value};
 use crate::i18n::format;
 use crate::i18n::monitor::{MonitorText, monitor};
@@ -133,7 +134,8 @@ impl ListState {
             let matches = |index: usize| {
                 text.is_empty()
                     || nodes[index].url.to_lowercase().contains(&text)
-                    || node_name(index).replace('\u{a0}', " ") == text
+                    || node_name(index).to_lowercase().replace('\u{a0}', " ") == text
+                    || topology::name_at(index).is_some_and(|name| name.to_lowercase().contains(&text))
                     || index.to_string() == text
             };
             let order = states.with(|states| match states.len() == nodes.len() {

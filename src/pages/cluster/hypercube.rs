@@ -9,12 +9,13 @@ use crate::components::cluster_view::Watch;
 use crate::components::cluster_view::words::heading;
 use crate::components::glyph::DIAMOND;
 use crate::components::table::{Column, Table, plain_row};
+use crate::config::topology;
 use crate::i18n::cluster::cluster;
 use crate::i18n::status::status;
 use crate::situation::opinion::{OpinionMatrix, PeerState};
-use crate::words::node_name;
 use crate::words::situation::names;
 use crate::words::state::Presentation;
+use crate::words::{NBSP, node_name};
 
 /// The content of the drawing.
 #[derive(Clone, Debug, PartialEq)]
@@ -66,6 +67,13 @@ impl Drawn {
     fn tested_by(&self, number: usize) -> Vec<usize> {
         let of = self.tests.iter().filter(|(from, _)| *from == number);
         of.filter_map(|(_, to)| self.nodes.get(*to).copied()).collect()
+    }
+
+    /// Returns the names that the numbers in the drawing stand for, which would not fit into it; `None` without any name.
+    fn key(&self) -> Option<String> {
+        let named = |index: &usize| Some(format!("{index}{NBSP}={NBSP}{}", topology::name_at(*index)?));
+        let names: Vec<String> = self.nodes.iter().filter_map(named).collect();
+        (!names.is_empty()).then(|| names.join(" · "))
     }
 
     /// Describes the drawing for screen readers.
@@ -126,6 +134,10 @@ pub(super) fn hypercube(watch: Watch) -> impl IntoView {
             {remark}
         </p>
         {move || cube.get().map(|cube| drawing(cube, drawn, replay))}
+        {move || {
+            let key = drawn.with(Drawn::key).filter(|_| cube.get().is_some());
+            key.map(|key| view! { <p class="cube-tally" translate="no" data-testid="cube-key">{key}</p> })
+        }}
         <p class="cube-tally" data-testid="tests-made">
             {tally}
         </p>

@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use super::state::Lab;
 use crate::i18n::format::decimal;
 use crate::i18n::lab::lab as text;
-use crate::words::node_name;
+use crate::words::numbered_node;
 
 /// The available speeds, in percent of real time.
 const SPEEDS: [u32; 5] = [10, 50, 100, 400, 1_600];
@@ -108,7 +108,7 @@ pub fn faults(lab: Lab) -> impl IntoView {
         let option = |index: usize| {
             view! {
                 <option value=index.to_string() selected=index == node.get_untracked()>
-                    {node_name(index)}
+                    {numbered_node(index)}
                 </option>
             }
         };

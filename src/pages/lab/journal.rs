@@ -8,7 +8,7 @@ use crate::api_service::failover::Duration;
 use crate::i18n::format::decimal;
 use crate::i18n::lab::lab as text;
 use crate::i18n::template::capitalised;
-use crate::words::{duration, node_name};
+use crate::words::{duration, numbered_node};
 
 pub fn journal(lab: Lab) -> impl IntoView {
     let empty = move || lab.lines.with(Vec::is_empty);
@@ -41,7 +41,7 @@ pub fn journal(lab: Lab) -> impl IntoView {
 
 fn sentence(what: EventKind) -> String {
     let text = text();
-    let name = |node| node_name(node);
+    let name = |node| numbered_node(node);
     let took = |ms| duration(Duration::from_millis(ms));
     let words = match what {
         EventKind::Struck { node, kind } => text.struck.fill([&name(node), text.becomes(kind)]),

@@ -12,7 +12,7 @@ use super::crowd::{ClientLayout, NODE, NodeLayout};
 use super::state::Lab;
 use crate::i18n::format::integer;
 use crate::i18n::lab::{LabText, lab as text};
-use crate::words::node_name;
+use crate::words::numbered_node;
 
 /// The radius of the arc around a node that shows how many clients consider it failed.
 const BLAME: f64 = NODE + 5.0;
@@ -235,7 +235,7 @@ fn described(frame: &Frame, view: &View) -> String {
     let one = |(index, fault): (usize, &Option<FaultKind>)| {
         let clients = integer(users(view, index) as u64);
         let state = fault.map_or(text().healthy_state, |kind| text().fault_state(kind));
-        text().described.fill([&node_name(index), state, &clients])
+        text().described.fill([&numbered_node(index), state, &clients])
     };
     frame.faults.iter().enumerate().map(one).collect::<Vec<_>>().join(" ; ")
 }

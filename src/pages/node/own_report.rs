@@ -173,8 +173,11 @@ fn others(subject: Subject, view: &NodeAnswer<ClusterView>) -> AnyView {
     };
     let column =
         |title: &'static str, cell: fn(&PeerView) -> String| Column::text(title, move |(_, peer): &Peer| cell(peer));
+    let reported = peers.clone();
+    let positions = Memo::new(move |_| positions(subject, &reported));
+    let position = move |place: usize| positions.with(|positions| positions.get(place).copied().flatten());
     let columns = vec![
-        Column::name(words.peer, move |(_, peer): &Peer| name_of(subject, peer)),
+        Column::name(words.peer, move |(place, peer): &Peer| name_of(position(*place), peer)),
         Column::text(words.peer_state, |(_, peer): &Peer| state_of(peer)),
         column(words.peer_since, |peer| peer.since.map_or_else(absent, |at| format::date_time(at.0))),
         column(words.peer_round_trip, |peer| peer.round_trip_ms.map_or_else(absent, format::milliseconds)),
@@ -208,10 +211,37 @@ fn absent() -> String {
     format::ABSENT.to_owned()
 }
 
-/// Returns the name in the list if it contains the address, otherwise the node's own name for its peer.
-fn name_of(subject: Subject, peer: &PeerView) -> String {
-    let place = |url: &String| subject.store.urls().iter().position(|known| **known == *url.trim_end_matches('/'));
-    match peer.url.as_ref().and_then(place) {
+/// Returns the position in the list of each peer. Behind a gateway only its id identifies a peer, because the nodes know each
+/// other by other addresses.
+fn positions(subject: Subject, peers: &[PeerView]) -> Vec<Option<usize>> {
+    let urls = subject.store.urls();
+    let position = |peer: &PeerView| {
+        let url = peer.url.as_deref().map(|url| url.trim_end_matches('/'));
+        let by_id = || subject.api.position_of_id(peer.node_id.as_deref()?).parse().ok();
+        urls.iter().position(|known| Some(&**known) == url).or_else(by_id).filter(|index| *index < urls.len())
+    };
+    // The id of a node becomes known together with its state.
+    let is_down = subject.store.states().with(|states| states.iter().map(|state| state.is_down()).collect::<Vec<_>>());
+    with_the_missing_one(peers.iter().map(position).collect(), &is_down, subject.index.get())
+}
+
+/// Adds the position of a node that has been down since the page was loaded, so that its id is unknown. Of several, nobody
+/// knows which is which.
+fn with_the_missing_one(mut found: Vec<Option<usize>>, is_down: &[bool], own: usize) -> Vec<Option<usize>> {
+    let unmatched = |index: &usize| *index != own && !found.contains(&Some(*index));
+    let listed: Vec<usize> = (0..is_down.len()).filter(unmatched).collect();
+    let mut unknown: Vec<_> = found.iter_mut().filter(|position| position.is_none()).collect();
+    if let ([position], &[index]) = (&mut unknown[..], &listed[..])
+        && is_down[index]
+    {
+        **position = Some(index);
+    }
+    found
+}
+
+/// Returns the name in the list, otherwise the node's own name for its peer.
+fn name_of(position: Option<usize>, peer: &PeerView) -> String {
+    match position {
         Some(index) => capitalised(&node_name(index)),
         None => peer.url.clone().filter(|url| !url.is_empty()).or_else(|| peer.node_id.clone()).unwrap_or_else(absent),
     }
@@ -226,4 +256,17 @@ fn state_of(peer: &PeerView) -> impl IntoView + use<> {
         _ => ("badge", words.unknown),
     };
     view! { <span class=class>{state}</span> }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_peer_without_a_known_id_is_named_only_if_it_can_be_no_other() {
+        assert_eq!(with_the_missing_one(vec![Some(1), None], &[false, false, true], 0), [Some(1), Some(2)]);
+        assert_eq!(with_the_missing_one(vec![Some(1), None], &[false; 3], 0), [Some(1), None], "it has yet to answer");
+        assert_eq!(with_the_missing_one(vec![None, None], &[false, true, true], 0), [None, None]);
+        assert_eq!(with_the_missing_one(vec![None, None], &[false, true], 0), [None, None], "one is not listed");
+    }
 }

@@ -1,6 +1,6 @@
 //! Three machines, each with a gateway and a node. Any part may fail while a traveller books and an operator watches.
 
-mod machines;
+pub mod machines;
 
 use std::time::Duration;
 

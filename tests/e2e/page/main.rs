@@ -37,6 +37,7 @@ mod lines;
 mod live;
 mod local_network;
 mod long_lists;
+mod node_names;
 mod node_page;
 mod offline;
 mod older;
