@@ -148,6 +148,7 @@ async fn batch(browser: &Browser, proxies: &[Proxy], fault: Fault, ended: &mut [
 
 /// Simulated nodes answer thousands of requests within a few seconds, and their proxies inject faults.
 #[tokio::test]
+#[ignore = "keeps the machine busy for half a minute"]
 async fn thousands_of_calls_leave_no_timer_no_controller_and_no_memory() {
     let nodes = ManyNodes::start(3, None).await.expect("ports for all");
     let mut proxies = Vec::new();

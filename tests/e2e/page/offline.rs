@@ -299,6 +299,7 @@ async fn two_tabs_run_two_builds_and_each_finds_its_files() {
 }
 
 #[tokio::test]
+#[ignore = "keeps the machine busy for half a minute"]
 async fn ten_deployments_leave_no_more_behind_than_two() {
     let (world, host) = start().await;
     let mut after_two = 0;

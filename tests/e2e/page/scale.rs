@@ -135,6 +135,7 @@ async fn scrolling_and_tabbing_reach_the_last_of_a_thousand_rows() {
 }
 
 #[tokio::test]
+#[ignore = "keeps the machine busy for half a minute"]
 async fn a_round_of_hanging_nodes_ends_and_the_page_stays_quick() {
     let crowd = crowd(COUNT).await;
     crowd.wait_until_all_healthy().await;

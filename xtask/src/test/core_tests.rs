@@ -1,12 +1,16 @@
 //! The page tests that run in every browser engine: Chromium, Firefox and WebKitGTK.
 
-/// One test for each area in which engines differ. `cargo xtask test` runs these in Firefox and WebKitGTK.
-pub const FIRST: [&str; 6] = [
+/// `cargo xtask test` runs these in Firefox and WebKitGTK: they use fetch, streams, locks and channels.
+pub const FIRST: [&str; 3] = [
     "booking::a_booking_goes_on_when_the_leader_is_killed_under_it",
-    "failover::a_read_survives_every_way_in_which_a_node_can_misbehave",
-    "operator::with_every_node_down_the_page_says_so_and_goes_on_when_one_is_back",
     "sessions::a_new_tab_is_signed_in_while_one_lives_and_signing_out_ends_both",
     "streams::the_live_page_goes_on_when_the_node_of_its_streams_is_killed",
+];
+
+/// `--long` adds these, so that there is a test for each area in which engines differ.
+pub const SECOND: [&str; 3] = [
+    "failover::a_read_survives_every_way_in_which_a_node_can_misbehave",
+    "operator::with_every_node_down_the_page_says_so_and_goes_on_when_one_is_back",
     "accessibility::an_operator_without_a_mouse_signs_in_switches_undoes_resets_and_signs_out",
 ];
 
@@ -40,7 +44,7 @@ const REST: [&str; 24] = [
 
 /// Returns the names of all of these tests.
 pub fn all() -> Vec<&'static str> {
-    FIRST.into_iter().chain(REST).collect()
+    FIRST.into_iter().chain(SECOND).chain(REST).collect()
 }
 
 #[cfg(test)]

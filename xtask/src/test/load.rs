@@ -42,6 +42,14 @@ impl Load {
     }
 }
 
+/// Lowers the priority of this thread, and of the programs that it starts. Only Linux has one for each thread.
+pub fn give_way() {
+    if cfg!(target_os = "linux") {
+        // If this fails, the run only takes longer.
+        let _ = rustix::process::nice(10);
+    }
+}
+
 fn admits(cores: usize, running: usize, busy_cores: Option<f64>) -> bool {
     let is_idle = busy_cores.is_some_and(|busy| busy < ROOM_BELOW * cores as f64);
     running <= cores || (is_idle && running < MOST_PER_CORE * cores)

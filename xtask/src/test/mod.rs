@@ -229,7 +229,7 @@ impl QuickSite {
 
 impl Runner<'_> {
     /// Runs each suite once. The compiler uses only one core for most of the site, so the suites that need neither the site
-    /// nor a quiet machine run meanwhile.
+    /// nor a quiet machine run meanwhile. They leave it that core, because all others wait for the site.
     fn round(&self, suites: &[Suite], reports: &mut Vec<Report>) -> Result<(), Failure> {
         let (later, meanwhile): (Vec<Suite>, Vec<Suite>) = suites.iter().partition(|suite| suite.needs_quiet());
         thread::scope(|scope| {
@@ -237,10 +237,14 @@ impl Runner<'_> {
                 // After a failure, the suite itself tries again and reports it.
                 scope.spawn(|| self.site(*suite));
             }
-            if self.options.lints() {
-                reports.push(self.lint()?);
-            }
-            self.run_suites(&meanwhile, reports)
+            let beside = scope.spawn(|| {
+                load::give_way();
+                if self.options.lints() {
+                    reports.push(self.lint()?);
+                }
+                self.run_suites(&meanwhile, reports)
+            });
+            beside.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         })?;
         self.run_suites(&later, reports)
     }
@@ -314,7 +318,7 @@ impl Runner<'_> {
         match suite {
             Suite::Release => of_releases || self.options.all,
             Suite::Firefox | Suite::Webkit if !self.options.engines && self.options.only.is_none() => {
-                core_tests::FIRST.contains(&name)
+                core_tests::FIRST.contains(&name) || (self.options.long && core_tests::SECOND.contains(&name))
             }
             Suite::Page if !self.options.engines => true,
             _ => core_tests::all().contains(&name),

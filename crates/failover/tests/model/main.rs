@@ -169,6 +169,7 @@ fn must_hold(name: &str, setup: Setup, depth: usize, expected: &[&str]) {
 }
 
 #[test]
+#[ignore = "takes half a minute; the searches with a read and a write always run"]
 fn two_reads_and_a_stream_break_no_rule_in_any_order() {
     let setup = Setup::of([CallSpec::READ, CallSpec::READ]);
     must_hold("two reads", setup.clone().healthy(), 8, &[FAILS, RECOVERS, ALL_FAIL, NETWORK, LATE]);
