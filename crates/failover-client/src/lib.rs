@@ -19,6 +19,7 @@ mod builder;
 mod calls;
 mod client;
 mod coalesce;
+mod conditional;
 mod decode;
 mod drill;
 mod driver;

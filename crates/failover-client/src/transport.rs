@@ -5,7 +5,7 @@ use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use futures_util::future::LocalBoxFuture;
+use futures_util::future::{LocalBoxFuture, TryFutureExt as _};
 use serde_json::Value;
 
 use crate::long_list::LongList;
@@ -234,6 +234,17 @@ pub trait Transport {
     ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
         drop(on_bytes);
         self.send_and_tell(request, on_headers)
+    }
+
+    /// Sends `request` like [`Transport::send_and_follow`], and also returns the `ETag` of the response. With a transport
+    /// that never returns one, no request is conditional.
+    fn send_for_tag(
+        &self,
+        request: Request,
+        on_headers: Box<dyn FnOnce()>,
+        on_bytes: Rc<dyn Fn(usize)>,
+    ) -> LocalBoxFuture<'static, Result<(Response, Option<String>), TransportError>> {
+        Box::pin(self.send_and_follow(request, on_headers, on_bytes).map_ok(|response| (response, None)))
     }
 }
 

@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::rc::Rc;
 
-use futures_util::future::LocalBoxFuture;
+use futures_util::future::{LocalBoxFuture, TryFutureExt as _};
 use gloo_net::http::{self, RequestBuilder};
 use js_sys::Uint8Array;
 use wasm_bindgen::closure::Closure;
@@ -53,6 +53,15 @@ impl Transport for Fetch {
         on_headers: Box<dyn FnOnce()>,
         on_bytes: Rc<dyn Fn(usize)>,
     ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
+        Box::pin(self.send_for_tag(request, on_headers, on_bytes).map_ok(|(response, _)| response))
+    }
+
+    fn send_for_tag(
+        &self,
+        request: Request,
+        on_headers: Box<dyn FnOnce()>,
+        on_bytes: Rc<dyn Fn(usize)>,
+    ) -> LocalBoxFuture<'static, Result<(Response, Option<String>), TransportError>> {
         Box::pin(async move {
             // Without a controller the request cannot be aborted, but it can still be sent.
             let mut guard = AbortOnDrop(AbortController::new().ok());
@@ -78,7 +87,7 @@ impl Transport for Fetch {
                 Err(BodyError::Truncated) => return Err(TransportError::Truncated),
             };
             let took = measured_from.and_then(|began_ms| measured(&url, began_ms));
-            Ok(Response { kept: cacheable, took, ..response(status, body, retry_after, index) })
+            Ok((Response { kept: cacheable, took, ..response(status, body, retry_after, index) }, headers.get("ETag")))
         })
     }
 }

@@ -10,7 +10,7 @@ mod trials;
 mod wall_clock;
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::rc::Rc;
 
 use futures_channel::oneshot;
@@ -18,6 +18,7 @@ use futures_util::future::{AbortHandle, Either, LocalBoxFuture, abortable, selec
 
 use crate::address;
 use crate::coalesce::{ReadKey, SharedReads};
+use crate::conditional::ConditionalTransport;
 use crate::drill::{Drills, FaultInjectingTransport};
 use crate::gateways::{GatewayTransport, Gateways, Resend};
 use crate::request::ApiRequest;
@@ -72,6 +73,7 @@ struct Shared {
     /// The transport of writes with an idempotency key, which may be sent again through another gateway.
     keyed_transport: Rc<dyn Transport>,
     gateways: Gateways,
+    conditional: ConditionalTransport,
     runtime: Rc<dyn Runtime>,
     wall_clock: RefCell<WallClock>,
     drills: Rc<Drills>,
@@ -79,9 +81,9 @@ struct Shared {
     paths: Paths,
     core: RefCell<Failover>,
     next_call: Cell<u64>,
-    calls: RefCell<BTreeMap<CallId, PendingCall>>,
+    calls: RefCell<HashMap<CallId, PendingCall>>,
     /// The requests and health checks in flight.
-    tasks: RefCell<BTreeMap<AttemptId, AbortHandle>>,
+    tasks: RefCell<HashMap<AttemptId, AbortHandle>>,
     timer: RefCell<Option<(Timestamp, AbortHandle)>>,
     checks: RefCell<CheckWaiters>,
     listeners: Rc<Listeners>,
@@ -156,7 +158,9 @@ impl Driver {
         let drills = Rc::new(Drills::default());
         let listeners = Rc::<Listeners>::default();
         let notified = Rc::clone(&listeners);
-        let gateways = Gateways::new(transport.into(), Rc::clone(&runtime), Box::new(move || notified.notify_all()));
+        let conditional = ConditionalTransport::new(transport.into());
+        let gateways =
+            Gateways::new(Rc::new(conditional.clone()), Rc::clone(&runtime), Box::new(move || notified.notify_all()));
         let layered = |writes| -> Rc<dyn Transport> {
             let routed = Rc::new(GatewayTransport { gateways: gateways.clone(), writes });
             Rc::new(FaultInjectingTransport::new(routed, Rc::clone(&drills), Rc::clone(&runtime)))
@@ -165,6 +169,7 @@ impl Driver {
             transport: layered(Resend::Never),
             keyed_transport: layered(Resend::Allowed),
             gateways,
+            conditional,
             runtime,
             wall_clock: RefCell::default(),
             drills,
@@ -363,6 +368,7 @@ impl Driver {
     pub fn identify(&self, identity: Option<Identity>) {
         *self.0.identity.borrow_mut() = identity.map(Rc::new);
         self.forget_reads();
+        self.0.conditional.forget_personal();
         self.invalidate_shared_reads();
     }
 
