@@ -22,12 +22,16 @@ const TIME_SLICE: Duration = Duration::from_millis(8);
 /// The number of entries between two readings of the clock.
 const ENTRIES_PER_READING: usize = 64;
 
+type ReadEntry<T> = fn(&Value) -> Result<T, decode::DecodeError>;
+
 /// A successful answer.
 pub(super) struct Answer {
     pub body: Body,
     pub node: NodeId,
     /// The requested path.
     pub path: Rc<str>,
+    /// The log index of the node's state, if it reports one.
+    pub index: Option<u64>,
     /// Whether this page has already shown a newer state of the cluster.
     pub outdated: bool,
 }
@@ -51,19 +55,21 @@ impl ApiService {
     /// Sends `request` and parses the answer as a list. Every 4xx is an error here. Entries that cannot be parsed are
     /// omitted, counted, and recorded for the export.
     pub fn fetch_list<T: DeserializeOwned + 'static>(self, request: ApiRequest) -> Call<Listed<T>> {
-        Box::pin(async move {
-            let answer = self.answer(request).await?;
-            let listed: Listed<T> = match &answer.body {
-                Body::LongList(list) => self.read_in_slices(list).await?,
-                _ => answer.read()?,
-            };
-            self.note_unreadable(&answer.path, listed.unreadable.as_ref());
-            Ok(Listed { outdated: answer.outdated, ..listed })
-        })
+        Box::pin(async move { self.read_list(&self.answer(request).await?, decode::from_value).await })
+    }
+
+    /// Parses an answer as [`ApiService::fetch_list`] does, each entry with `read`.
+    pub(super) async fn read_list<T>(self, answer: &Answer, read: ReadEntry<T>) -> Result<Listed<T>, ApiError> {
+        let listed = match &answer.body {
+            Body::LongList(list) => self.read_in_slices(list, read).await?,
+            _ => Listed::read(&answer.read::<Vec<Value>>()?, |_, entry| read(entry)),
+        };
+        self.note_unreadable(&answer.path, listed.unreadable.as_ref());
+        Ok(Listed { outdated: answer.outdated, ..listed })
     }
 
     /// Parses the entries without blocking the page. If the user signs out meanwhile, the call counts as cancelled.
-    async fn read_in_slices<T: DeserializeOwned>(self, list: &LongList) -> Result<Listed<T>, ApiError> {
+    async fn read_in_slices<T>(self, list: &LongList, read: ReadEntry<T>) -> Result<Listed<T>, ApiError> {
         let caller = self.client().driver().caller();
         let total = list.entries().len();
         let mut listed = Listed::with_capacity(total);
@@ -73,7 +79,7 @@ impl ApiService {
                 self.yield_now().await;
                 slice_ends = self.now() + TIME_SLICE;
             }
-            listed.push(decode::from_text(entry), index, total);
+            listed.push(decode::from_text(entry).and_then(|entry| read(&entry)), index, total);
         }
         // What the caller does with so many entries takes time too.
         self.yield_now().await;
@@ -107,7 +113,7 @@ impl ApiService {
     pub(super) async fn answer(self, request: ApiRequest) -> Result<Answer, ApiError> {
         let path = Rc::clone(&request.path);
         let Delivered { response, node, stale: outdated, .. } = self.accepted(request).await?;
-        Ok(Answer { body: response.body, node, path, outdated })
+        Ok(Answer { body: response.body, node, path, index: response.raft_index, outdated })
     }
 
     /// Sends `request` and turns a 4xx into an error.

@@ -51,6 +51,7 @@ pub use site_config::Options;
 
 use endpoints::auth::UserRole;
 use endpoints::listed::{Unreadable, UnreadableLists};
+use endpoints::offers::FollowedLists;
 use endpoints::wire::path_part;
 use prefetch::Prefetched;
 use transport::{Runtime, Transport};
@@ -63,6 +64,7 @@ const ORIGIN_CHECK_PATH: &str = "/config.json";
 struct Service {
     client: Client,
     prefetched: Cell<Option<Prefetched>>,
+    followed: RefCell<FollowedLists>,
     unreadable: RefCell<UnreadableLists>,
     unreadable_listeners: RefCell<Vec<UnreadableListener>>,
 }
@@ -139,6 +141,7 @@ impl ApiService {
         let service = Rc::new(Service {
             client,
             prefetched: Cell::new(None),
+            followed: RefCell::default(),
             unreadable: RefCell::default(),
             unreadable_listeners: RefCell::default(),
         });
@@ -210,6 +213,7 @@ impl ApiService {
     /// Sets the identity for new calls, or `None` after logout. Calls in flight keep the identity with which they
     /// were submitted.
     pub fn identify(self, identity: Option<Identity>) {
+        self.service().followed.take();
         self.client().set_identity(identity);
     }
 

@@ -14,6 +14,7 @@ pub mod glyph;
 pub mod icon;
 pub mod nodes_monitor;
 pub mod orders;
+pub(crate) mod plain;
 pub mod print;
 pub mod reconnect;
 pub mod recovery;

@@ -8,9 +8,8 @@ use crate::i18n::booking::booking;
 
 /// Sorts `reservations`, newest first, and removes duplicates, which a node may send.
 pub fn newest_first(reservations: Vec<Reservation>) -> Vec<Reservation> {
-    let time = |reservation: &Reservation| reservation.created_at.map_or(0.0, |at| at.0);
     let mut listed = unique_by(reservations, |reservation| reservation.id.clone());
-    listed.sort_by(|a, b| time(b).total_cmp(&time(a)).then_with(|| b.id.cmp(&a.id)));
+    listed.sort_by(Reservation::newer_first);
     listed
 }
 

@@ -27,6 +27,13 @@ impl Excerpt {
         self.limit.try_get_untracked().unwrap_or(self.step)
     }
 
+    /// Displays at least `limit` entries.
+    pub(crate) fn extend_to(self, limit: usize) {
+        if limit > self.limit_untracked() {
+            self.limit.set(limit);
+        }
+    }
+
     /// Renders the button that displays more of a list with `count` entries. It is hidden when all are displayed. Its test
     /// hook is `id`.
     pub fn button(self, id: &'static str, count: impl Fn() -> usize + Send + Sync + 'static) -> impl IntoView {

@@ -28,6 +28,7 @@ pub use polling::{Polling, use_polling};
 pub use presence::{open_streams, use_presence};
 pub use query::{use_query_value, use_query_values, use_set_query_value, value_in};
 pub use refresh::PageRefresh;
+pub(crate) use remote::use_paced;
 pub use remote::{Freshness, Remote, RequestState, use_partial, use_remote};
 pub use scoped::scoped;
 pub use stream::{StreamNotice, StreamState, use_stream};

@@ -43,6 +43,18 @@ where
     Fut: Future<Output = ()> + 'static,
 {
     let pause_ms = pause_ms.into();
+    use_polling_paced(pause_ms, move || pause_ms.get_untracked(), poll)
+}
+
+/// Like [`use_polling`], with the pause that `next_pause_ms` returns after each run. A change of `setting` ends a pause.
+pub(super) fn use_polling_paced<Fut>(
+    setting: Signal<u32>,
+    next_pause_ms: impl Fn() -> u32 + 'static,
+    poll: impl Fn() -> Fut + 'static,
+) -> Polling
+where
+    Fut: Future<Output = ()> + 'static,
+{
     let visible = use_visibility();
     let notify = Notify::default();
     let polling = Polling { notify: StoredValue::new_local(notify.clone()), running: RwSignal::new(false) };
@@ -52,7 +64,7 @@ where
     // The pause ends early when its length changes, when the page becomes visible again, and when a refresh of the
     // page is requested. The first run of the effect is not a change.
     Effect::new(move |before: Option<(u32, bool, Option<u32>)>| {
-        let now = (pause_ms.get(), visible.get(), page.map(PageRefresh::asked));
+        let now = (setting.get(), visible.get(), page.map(PageRefresh::asked));
         if before.is_some_and(|before| before != now) {
             changed.notify();
         }
@@ -73,7 +85,7 @@ where
             if polling.running.try_set(false).is_some() {
                 return;
             }
-            match pause_ms.get_untracked() {
+            match next_pause_ms() {
                 0 => notify.notified().await,
                 pause => {
                     select(TimeoutFuture::new(pause), pin!(notify.notified())).await;

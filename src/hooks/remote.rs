@@ -6,8 +6,9 @@ use std::pin::pin;
 use futures_util::future::{Either, select};
 use leptos::prelude::*;
 
+use super::Polling;
+use super::polling::use_polling_paced;
 use super::wake::Notify;
-use super::{Polling, use_polling};
 use crate::api_service::endpoints::listed::{Partial, Unreadable};
 use crate::api_service::{ApiError, ApiService};
 use crate::store::cluster::ClusterStore;
@@ -147,7 +148,7 @@ impl<T: Send + Sync> Remote<T> {
     }
 }
 
-/// Calls `fetch` periodically, as [`use_polling`] does, and stores its result. A failed call keeps the previous data.
+/// Calls `fetch` periodically, as [`use_polling`](super::use_polling) does, and stores its result. A failed call keeps the previous data.
 /// A 401 ends the session. After a failure, the call is repeated as soon as a node is usable again.
 ///
 /// # Panics
@@ -173,6 +174,18 @@ where
     T: PartialEq + Send + Sync + 'static,
     Fut: Future<Output = Result<Partial<T>, ApiError>> + 'static,
 {
+    use_paced(move |_| pause_ms, fetch)
+}
+
+/// Like [`use_partial`], with a pause in milliseconds that depends on the last known data.
+pub(crate) fn use_paced<T, Fut>(
+    pause_ms: impl Fn(Option<&T>) -> u32 + 'static,
+    fetch: impl Fn(ApiService) -> Fut + 'static,
+) -> Remote<T>
+where
+    T: PartialEq + Send + Sync + 'static,
+    Fut: Future<Output = Result<Partial<T>, ApiError>> + 'static,
+{
     let (api, session) = (expect_context::<ApiService>(), expect_context::<Session>());
     let value = RwSignal::new(None::<T>);
     let (error, since) = (RwSignal::new(None), RwSignal::new(None));
@@ -180,7 +193,11 @@ where
     let freshness = Memo::new(move |_| Freshness::of(value.with(Option::is_some), error.with(Option::is_some)));
     let restarted = Notify::default();
     let restarts = StoredValue::new_local(restarted.clone());
-    let polling = use_polling(pause_ms, move || {
+    // After a failure, the pause is that of missing data: a long one would leave the error standing.
+    let next_pause_ms = move || {
+        value.with_untracked(|value| pause_ms(value.as_ref().filter(|_| error.with_untracked(Option::is_none))))
+    };
+    let polling = use_polling_paced(Signal::stored(0), next_pause_ms, move || {
         restarted.clear();
         let (asked, restarted) = (fetch(api), restarted.clone());
         async move {

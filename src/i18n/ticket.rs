@@ -6,6 +6,10 @@ use super::texts;
 texts! {
     /// Returns the texts about orders and tickets.
     pub(crate) fn ticket() -> TicketText {
+        /// Value: the number of departures whose free seats are known.
+        partly_sorted: Template<1> =
+            t("Les {0} prochains départs sont triés par places libres. Précisez la recherche pour en comparer d’autres."),
+            t("The next {0} departures are sorted by free seats. Narrow the search to compare others.");
         /// Value: the labels of the seats.
         stopped: Counted<1> =
             Counted {

@@ -2,6 +2,7 @@
 
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
+mod changes;
 mod credentials;
 mod drill;
 mod gateways;

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 use futures_executor::{LocalPool, LocalSpawner};
-use futures_util::future::LocalBoxFuture;
+use futures_util::future::{LocalBoxFuture, TryFutureExt as _};
 use futures_util::task::LocalSpawnExt;
 use vcube_raft_frontend::api_service::failover::{Duration, NodeUrl, Policy, Timestamp};
 use vcube_raft_frontend::api_service::transport::{Request, Response, Runtime, Transport, TransportError};
@@ -18,8 +18,19 @@ pub type Script = Rc<dyn Fn(&Request) -> Reaction>;
 
 #[derive(Clone, Debug)]
 pub enum Reaction {
-    Answer { after_ms: u64, response: Response },
-    Fail { after_ms: u64, error: TransportError },
+    Answer {
+        after_ms: u64,
+        response: Response,
+    },
+    /// An answer with an `ETag`.
+    Tagged {
+        tag: &'static str,
+        response: Response,
+    },
+    Fail {
+        after_ms: u64,
+        error: TransportError,
+    },
     Hang,
 }
 
@@ -129,6 +140,15 @@ impl Drop for CountDrop {
 
 impl Transport for ScriptedTransport {
     fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
+        Box::pin(self.send_for_tag(request, Box::new(|| {}), Rc::new(|_| {})).map_ok(|(response, _)| response))
+    }
+
+    fn send_for_tag(
+        &self,
+        request: Request,
+        _: Box<dyn FnOnce()>,
+        _: Rc<dyn Fn(usize)>,
+    ) -> LocalBoxFuture<'static, Result<(Response, Option<String>), TransportError>> {
         let scripts = self.scripts.borrow();
         let script = scripts.iter().find(|(base, _)| request.url.starts_with(base.as_str())).map(|(_, script)| script);
         let reaction = script.map_or(Reaction::Fail { after_ms: 0, error: TransportError::Network }, |s| s(&request));
@@ -141,8 +161,9 @@ impl Transport for ScriptedTransport {
             let result = match reaction {
                 Reaction::Answer { after_ms, response } => {
                     clock.sleep(Duration::from_millis(after_ms)).await;
-                    Ok(response)
+                    Ok((response, None))
                 }
+                Reaction::Tagged { tag, response } => Ok((response, Some(tag.to_owned()))),
                 Reaction::Fail { after_ms, error } => {
                     clock.sleep(Duration::from_millis(after_ms)).await;
                     Err(error)

@@ -11,6 +11,7 @@ use super::super::transport::Method;
 use super::super::{ApiError, ApiRequest, ApiService, Call};
 use super::auth::encode;
 use super::listed::Listed;
+use super::offers::vehicles_in;
 use super::removal::Removal;
 use super::wire::{self, WireTime};
 use crate::time::Moment;
@@ -120,7 +121,7 @@ pub struct VehicleFields {
 
 const VEHICLES: &str = "/api/integrated/vehicles";
 
-fn vehicle_path(id: &str, rest: &str) -> String {
+pub(super) fn vehicle_path(id: &str, rest: &str) -> String {
     format!("{VEHICLES}/{}{rest}", wire::path_part(id))
 }
 
@@ -147,7 +148,7 @@ impl ApiService {
     }
 
     pub fn vehicles(self) -> Call<Listed<Vehicle>> {
-        self.fetch_list(vehicles_request())
+        Box::pin(async move { Ok(self.offers().await?.with_entries(vehicles_in)) })
     }
 
     /// Returns a vehicle that the caller offers or has reserved. The request is authenticated, because the vehicle may
@@ -158,8 +159,8 @@ impl ApiService {
 
     /// Returns every vehicle of a provider, published or not.
     pub fn vehicles_of(self, provider_id: &str) -> Call<Listed<Vehicle>> {
-        let path = format!("/api/integrated/providers/{}/vehicles", wire::path_part(provider_id));
-        self.fetch_list(ApiRequest::read(path, Access::Authenticated))
+        let offers = self.offers_of(provider_id);
+        Box::pin(async move { Ok(offers.await?.with_entries(vehicles_in)) })
     }
 
     pub fn seats(self, vehicle_id: &str) -> Call<Listed<Seat>> {

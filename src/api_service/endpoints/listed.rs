@@ -32,7 +32,7 @@ pub struct Unreadable {
 
 impl<T> Listed<T> {
     /// Parses each of `values` separately. `read` receives the index, but does not include it in its errors.
-    pub(super) fn read(values: &[Value], read: impl Fn(usize, &Value) -> Result<T, DecodeError>) -> Self {
+    pub(crate) fn read(values: &[Value], read: impl Fn(usize, &Value) -> Result<T, DecodeError>) -> Self {
         let mut listed = Self::with_capacity(values.len());
         for (index, value) in values.iter().enumerate() {
             listed.push(read(index, value), index, values.len());
@@ -75,6 +75,11 @@ impl<T> Listed<T> {
     pub fn map<U>(self, make: impl FnOnce(Vec<T>) -> U) -> Partial<U> {
         let (entries, list) = self.split();
         list.map(|()| make(entries))
+    }
+
+    /// Returns this list with the entries that `make` derives from its own.
+    pub(crate) fn with_entries<U>(self, make: impl FnOnce(Vec<T>) -> Vec<U>) -> Listed<U> {
+        Listed { entries: make(self.entries), unreadable: self.unreadable, outdated: self.outdated }
     }
 
     /// Separates the entries from what is known about the list.

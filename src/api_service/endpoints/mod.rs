@@ -6,10 +6,12 @@
 pub mod accounts;
 pub mod admin;
 pub mod auth;
+pub(crate) mod call_off;
 pub mod cluster;
 pub mod fleet;
 pub mod listed;
 pub mod metrics;
+pub(crate) mod offers;
 pub mod performance;
 pub mod removal;
 pub mod reservations;

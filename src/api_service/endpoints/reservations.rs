@@ -1,5 +1,6 @@
 //! Reservations: book, list, cancel.
 
+use std::cmp::Ordering;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize, Serializer};
@@ -89,6 +90,12 @@ impl Reservation {
         self.passenger_name.as_deref().map(str::trim).filter(|name| !name.is_empty()).unwrap_or(&self.user_id)
     }
 
+    /// Orders reservations by their age. Those without a time come last.
+    pub(crate) fn newer_first(&self, other: &Self) -> Ordering {
+        let time = |reservation: &Self| reservation.created_at.map_or(0.0, |at| at.0);
+        time(other).total_cmp(&time(self)).then_with(|| other.id.cmp(&self.id))
+    }
+
     /// Returns whether it is a reservation of this seat. Some backends number the seats of every vehicle from 1.
     pub fn is_of(&self, vehicle_id: &str, seat_id: &str) -> bool {
         self.vehicle_id == vehicle_id && self.seat_id == seat_id
@@ -124,7 +131,7 @@ struct BookingBody<'a> {
     expected: Option<Terms<'a>>,
 }
 
-const RESERVATIONS: &str = "/reservations/";
+pub(super) const RESERVATIONS: &str = "/reservations/";
 
 pub(super) fn path_of_user(user_id: &str) -> String {
     format!("/reservations/byUser/{}", wire::path_part(user_id))

@@ -8,8 +8,8 @@ use super::super::{ApiRequest, ApiService, Call, lenient};
 use super::auth::UserRole;
 use super::fleet::{Provider, Vehicle};
 use super::listed::Listed;
-use super::reservations::{Reservation, ReservationStatus, path_of_user};
-use super::wire::WireTime;
+use super::reservations::{RESERVATIONS, Reservation, ReservationStatus, path_of_user};
+use super::wire::{WireTime, path_part};
 use crate::time::Moment;
 
 /// A reservation with its optional fields. One that cannot be parsed counts as missing.
@@ -120,6 +120,27 @@ impl ApiService {
     /// Returns the reservations of a user with their optional fields.
     pub(crate) fn tickets_of(self, user_id: &str) -> Call<Listed<Ticket>> {
         self.fetch_list(ApiRequest::read(path_of_user(user_id), Access::Authenticated))
+    }
+
+    /// Returns those of the [`ApiService::reservations`] that are for one vehicle, also if the backend ignores the query.
+    pub(crate) fn reservations_of_vehicle(self, vehicle_id: &str) -> Call<Listed<Ticket>> {
+        let (path, id) = (format!("{RESERVATIONS}?vehicleId={}", path_part(vehicle_id)), vehicle_id.to_owned());
+        Box::pin(async move {
+            let mut listed: Listed<Ticket> = self.fetch_list(ApiRequest::read(path, Access::Authenticated)).await?;
+            listed.entries.retain(|ticket| ticket.reservation.vehicle_id == id);
+            Ok(listed)
+        })
+    }
+
+    /// Returns the `limit` newest of the [`ApiService::reservations`], newest first, also if the backend ignores the query.
+    pub(crate) fn latest_reservations(self, limit: usize) -> Call<Listed<Ticket>> {
+        let path = format!("{RESERVATIONS}?limit={limit}");
+        Box::pin(async move {
+            let mut listed: Listed<Ticket> = self.fetch_list(ApiRequest::read(path, Access::Authenticated)).await?;
+            listed.entries.sort_by(|a, b| a.reservation.newer_first(&b.reservation));
+            listed.entries.truncate(limit);
+            Ok(listed)
+        })
     }
 }
 

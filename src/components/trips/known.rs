@@ -1,12 +1,14 @@
 //! Looks up the vehicles in which a traveller has reserved seats.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use futures_util::future::join_all;
 
 use super::trip::Trip;
 use crate::api_service::endpoints::fleet::Vehicle;
-use crate::api_service::{ApiError, ApiService};
+use crate::api_service::endpoints::offers::{pause_for, vehicles_in};
+use crate::api_service::{ApiError, ApiService, Timestamp};
 use crate::components::seat_labels::AT_A_TIME;
 use crate::time::Moment;
 
@@ -20,6 +22,8 @@ pub struct Known {
     offers: Vec<Vehicle>,
     /// The vehicles that are not on offer; `None` for one that no longer exists.
     others: BTreeMap<String, Option<Vehicle>>,
+    /// When the list of offers is worth requesting again.
+    offers_due: Option<Timestamp>,
 }
 
 impl Known {
@@ -29,6 +33,16 @@ impl Known {
         let now = Moment::now();
         let is_to_come = |vehicle: &Vehicle| vehicle.leaves_at().is_some_and(|at| at > now);
         self.others.retain(|_, vehicle| !vehicle.as_ref().is_some_and(is_to_come));
+    }
+
+    /// Requests the vehicles on offer, the less often the longer their list is.
+    pub async fn load_offers(&mut self, api: ApiService) {
+        if self.offers_due.is_none_or(|due| due <= api.now())
+            && let Ok(listed) = api.offers().await
+        {
+            self.offers_due = Some(api.now() + Duration::from_millis(pause_for(&listed.entries, 0).into()));
+            self.set_offers(vehicles_in(listed.entries));
+        }
     }
 
     /// Returns whether the nodes have said that the vehicle no longer exists, or that the traveller may not see it.

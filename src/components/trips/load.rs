@@ -94,13 +94,10 @@ impl Loader {
     }
 
     async fn look_up_vehicles(self, trips: &mut [Trip], records: &Records, offers: Option<Vec<Vehicle>>) {
-        let offers = match offers {
-            Some(offers) => Some(offers),
-            None => self.api.vehicles().await.ok().map(|listed| listed.entries),
-        };
         let mut known = self.known.try_get_value().unwrap_or_default();
-        if let Some(offers) = offers {
-            known.set_offers(offers);
+        match offers {
+            Some(offers) => known.set_offers(offers),
+            None => known.load_offers(self.api).await,
         }
         known.look_up(self.api, trips).await;
         let is_missing = trips.iter().any(|trip| trip.vehicle.is_none());

@@ -10,6 +10,7 @@ use super::free_seats::FreeSeats;
 use super::search::{Direction, Offer, Search, Sort};
 use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::api_service::endpoints::listed::Partial;
+use crate::api_service::endpoints::offers::{Offer as OnSale, pause_for, vehicles_in};
 use crate::api_service::endpoints::reservations::NewReservation;
 use crate::api_service::{ApiError, ApiService};
 use crate::components::orders::{Orders, WantedSeat};
@@ -17,20 +18,31 @@ use crate::components::seats::{SeatPlan, vehicle_name};
 use crate::components::trips::trip::in_sight;
 use crate::components::trips::{MyTrips, Trip};
 use crate::components::unique::unique_by;
-use crate::hooks::{Remote, use_clock, use_partial, use_query_value, use_query_values};
+use crate::hooks::{Remote, use_clock, use_paced, use_partial, use_query_value, use_query_values};
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
 use crate::time::{Day, Moment};
 
-/// The refresh interval in milliseconds. Departures rarely change.
+/// The shortest refresh interval of the departures and their numbers of free seats, in milliseconds.
 const VEHICLES_PAUSE_MS: u32 = 30_000;
 /// The refresh interval in milliseconds, within which a seat reserved by another user is displayed as taken.
 const SEATS_PAUSE_MS: u32 = 5_000;
 
 /// Returns the published vehicles without duplicates.
-fn on_offer(mut vehicles: Vec<Vehicle>) -> Vec<Vehicle> {
-    vehicles.retain(|vehicle| vehicle.published);
-    unique_by(vehicles, |vehicle| vehicle.id.clone())
+fn on_offer(mut listed: Vec<OnSale>) -> Vec<OnSale> {
+    listed.retain(|listed| listed.vehicle.published);
+    unique_by(listed, |listed| listed.vehicle.id.clone())
+}
+
+/// Follows the vehicles on offer, beginning with those that were requested during the login.
+fn use_vehicles() -> Remote<Vec<OnSale>> {
+    let vehicles = use_paced(
+        |listed: Option<&Vec<OnSale>>| pause_for(listed.map_or(&[], Vec::as_slice), VEHICLES_PAUSE_MS),
+        |api| async move { Ok(api.offers().await?.map(on_offer)) },
+    );
+    let prefetched = expect_context::<ApiService>().take_prefetched_vehicles();
+    vehicles.value().set(prefetched.map(|all| on_offer(all.into_iter().map(OnSale::from).collect())));
+    vehicles
 }
 
 /// Returns whether the vehicle is known not to be on offer.
@@ -44,7 +56,7 @@ async fn is_withdrawn(api: ApiService, vehicle_id: &str) -> bool {
 pub struct Booking {
     session: Session,
     notices: NoticeStore,
-    pub vehicles: Remote<Vec<Vehicle>>,
+    pub vehicles: Remote<Vec<OnSale>>,
     /// The present time.
     pub now: Signal<Moment>,
     /// The search criteria, which are copied to the URL after the user has stopped typing.
@@ -66,8 +78,7 @@ impl Booking {
     pub fn new() -> Self {
         let vehicle_id = use_query_value("vehicle");
         let navigate = use_navigate();
-        let vehicles = use_partial(VEHICLES_PAUSE_MS, |api| async move { Ok(api.vehicles().await?.map(on_offer)) });
-        vehicles.value().set(expect_context::<ApiService>().take_prefetched_vehicles().map(on_offer));
+        let vehicles = use_vehicles();
         let plan = use_partial(SEATS_PAUSE_MS, move |api| {
             let chosen = vehicle_id.get_untracked();
             async move {
@@ -84,14 +95,15 @@ impl Booking {
         });
         Effect::watch(move || vehicle_id.get(), move |_, _, _| plan.restart(), false);
         let now = use_clock();
-        let trips = MyTrips::new(move || vehicles.value().try_get_untracked().flatten(), |next, _, _| in_sight(next))
-            .with_companies();
-        let free = FreeSeats::new(plan);
+        let on_sale = move || vehicles.value().try_get_untracked().flatten().map(vehicles_in);
+        let trips = MyTrips::new(on_sale, |next, _, _| in_sight(next)).with_companies();
+        let free = FreeSeats::new(vehicles, plan);
         let offers = Memo::new(move |_| {
             let now = now.get();
             let has_left = |vehicle: &Vehicle| vehicle.leaves_at().is_some_and(|at| at < now);
             vehicles.value().with(|vehicles| {
-                let offered = vehicles.iter().flatten().filter(|vehicle| !has_left(vehicle));
+                let offered =
+                    vehicles.iter().flatten().map(|listed| &listed.vehicle).filter(|vehicle| !has_left(vehicle));
                 offered.map(|vehicle| (offer(vehicle, trips), vehicle.clone())).collect::<Vec<_>>()
             })
         });
@@ -141,7 +153,7 @@ impl Booking {
     /// Returns the selected vehicle if it is on offer, even if it has left.
     pub fn chosen_vehicle(self) -> Option<Vehicle> {
         let id = self.vehicle_id.get()?;
-        self.vehicles.value().with(|vehicles| vehicles.iter().flatten().find(|vehicle| vehicle.id == id).cloned())
+        self.vehicles.value().with(|all| Some(all.iter().flatten().find(|one| one.vehicle.id == id)?.vehicle.clone()))
     }
 
     /// Returns whether the selected vehicle has left, so that its seats cannot be booked any more.
@@ -305,10 +317,10 @@ mod tests {
     fn a_vehicle_that_a_node_sends_twice_is_one_departure_and_a_hidden_one_is_none() {
         let vehicle = |id: &str, name: &str, published: bool| {
             let body = serde_json::json!({ "id": id, "name": name, "providerId": "p", "published": published });
-            serde_json::from_value(body).unwrap()
+            OnSale::from(serde_json::from_value::<Vehicle>(body).unwrap())
         };
         let sent = [("1", "a", true), ("2", "c", false), ("1", "b", true), ("3", "d", true)];
         let shown = on_offer(sent.map(|(id, name, published)| vehicle(id, name, published)).to_vec());
-        assert_eq!(shown.iter().map(|vehicle: &Vehicle| vehicle.name.as_str()).collect::<Vec<_>>(), ["a", "d"]);
+        assert_eq!(shown.iter().map(|listed| listed.vehicle.name.as_str()).collect::<Vec<_>>(), ["a", "d"]);
     }
 }

@@ -4,13 +4,15 @@ use leptos::html::Li;
 use leptos::prelude::*;
 
 use super::booking::Booking;
+use super::free_seats::SORTED_AT_MOST;
+use super::place::PlaceInList;
 use super::search::{Direction, Offer, Search, Sort, days_near};
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::components::seats::vehicle_name;
 use crate::components::section::{continue_at, data_section};
 use crate::components::show_more::Excerpt;
 use crate::components::trips::changes;
-use crate::hooks::{focus_in_place, focused, keep_focus};
+use crate::hooks::keep_focus;
 use crate::i18n::booking::booking;
 use crate::i18n::format::{self, Currency};
 use crate::i18n::ticket::ticket;
@@ -40,21 +42,27 @@ fn grouped(found: Vec<(Offer, Vehicle)>, sort: Sort) -> Vec<Group> {
     groups
 }
 
+/// Returns the ids of the departures in the order of time, which does not depend on their free seats.
+fn soonest(found: &[(Offer, Vehicle)]) -> Vec<String> {
+    let mut found: Vec<&(Offer, Vehicle)> = found.iter().collect();
+    found.sort_by(|(a, vehicle), (b, other)| Search::default().order(a, b).then_with(|| vehicle.id.cmp(&other.id)));
+    found.into_iter().map(|(_, vehicle)| vehicle.id.clone()).collect()
+}
+
 pub fn departures(state: Booking) -> impl IntoView {
     let vehicles = state.vehicles;
-    let place = keep_place(state);
-    provide_context(place);
     let excerpt = Excerpt::new(STEP);
+    provide_context(PlaceInList::keep(state, excerpt));
     let on_any_day = Memo::new(move |_| state.found(Direction::Wanted));
     let found = Memo::new(move |_| {
         let search = state.search.get();
         on_any_day.with(|all| all.iter().filter(|(offer, _)| search.is_on_day(offer)).cloned().collect::<Vec<_>>())
     });
+    let is_by_seats = Memo::new(move |_| state.search.with(|search| search.sort == Sort::FreeSeats));
     Effect::new(move |_| {
-        let is_wanted = state.search.with(|search| search.sort == Sort::FreeSeats);
-        let ids = found.with(|found| found.iter().map(|(_, vehicle)| vehicle.id.clone()).collect());
-        state.free.order_by(if is_wanted { ids } else { Vec::new() });
+        state.free.order_by(if is_by_seats.get() { found.with(|found| soonest(found)) } else { Vec::new() })
     });
+    let is_partly_sorted = move || is_by_seats.get() && state.free.sorts_only_some_of(found.with(Vec::len));
     let groups = Memo::new(move |_| {
         let sort = state.search.with(|search| search.sort);
         grouped(found.with(|found| excerpt.of(found)), sort)
@@ -70,6 +78,9 @@ pub fn departures(state: Booking) -> impl IntoView {
         <p data-testid="none-found" hidden=move || !none_found.get()>
             {move || state.search.with(none_found_words)}
         </p>
+        <p class="muted" data-testid="partly-sorted" hidden=move || !is_partly_sorted()>
+            {move || ticket().partly_sorted.number(SORTED_AT_MOST as u64)}
+        </p>
         <For each=days key=Clone::clone let:day>
             {group_view(state, found, groups, day)}
         </For>
@@ -78,33 +89,6 @@ pub fn departures(state: Booking) -> impl IntoView {
         {other_direction(state, on_any_day)}
     };
     data_section("vehicles", || booking().vehicles.to_owned(), vehicles, content)
-}
-
-/// Where the traveller was in the list when a departure was chosen: the scroll position, and the row.
-#[derive(Clone, Copy)]
-struct PlaceInList(StoredValue<Option<(f64, Option<web_sys::HtmlElement>)>, LocalStorage>);
-
-/// Returns to the place in the list when no departure is chosen any more.
-fn keep_place(state: Booking) -> PlaceInList {
-    let place = PlaceInList(StoredValue::new_local(None));
-    let is_chosen = Memo::new(move |_| state.vehicle_id.with(Option::is_some));
-    let restore = move || {
-        if let Some((top, row)) = place.0.try_get_value().flatten() {
-            window().scroll_to_with_x_and_y(0.0, top);
-            row.iter().for_each(focus_in_place);
-        }
-    };
-    // The list is displayed again, and the router has scrolled, by the next frame.
-    Effect::watch(
-        move || is_chosen.get(),
-        move |is_chosen, _, _| {
-            if !is_chosen {
-                request_animation_frame(restore)
-            }
-        },
-        false,
-    );
-    place
 }
 
 /// Renders the departures that go the other way, if there is none in the direction of the search.
@@ -244,7 +228,7 @@ fn departure(state: Booking, with_day: bool, direction: Direction, vehicle: Vehi
     let place = use_context::<PlaceInList>();
     let choose = move |_| {
         if let Some(place) = place {
-            place.0.set_value(Some((window().scroll_y().unwrap_or_default(), focused())));
+            place.leave_by_row();
         }
         continue_at("seats-title");
     };

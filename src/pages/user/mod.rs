@@ -4,6 +4,7 @@ mod booking;
 mod departures;
 mod free_seats;
 mod order;
+mod place;
 mod search;
 mod search_form;
 mod seat_map;
