@@ -34,7 +34,7 @@ texts! {
         publish = "Publier", "Publish";
         unpublish = "Ne plus publier", "Unpublish";
         delete = "Supprimer", "Delete";
-        /// Values: an action and the vehicle concerned. This is the accessible name of a button that would be ambiguous
+        /// Values: an action and the departure concerned. This is the accessible name of a button that would be ambiguous
         /// out of context.
         about: Template<2> = t("{0}\u{a0}: {1}"), t("{0}: {1}");
 
@@ -47,39 +47,39 @@ texts! {
         deleted: Template<1> = t("{0} a été supprimé."), t("{0} has been deleted.");
         already_gone: Template<1> = t("{0} n’existait déjà plus."), t("{0} had already been deleted.");
         still_listed: Template<1> =
-            t("Le serveur a confirmé la suppression de {0}, mais ce véhicule est toujours dans la liste. Réessayez plus tard."),
-            t("The server confirmed the deletion of {0}, but this vehicle is still in the list. Try again later.");
+            t("Le serveur a confirmé la suppression de {0}, mais ce départ est toujours dans la liste. Réessayez plus tard."),
+            t("The server confirmed the deletion of {0}, but this departure is still in the list. Try again later.");
         cannot_delete =
-            "Ce serveur ne permet pas de supprimer un véhicule. Vous pouvez cesser de le publier.",
-            "This server does not support deleting vehicles. You can unpublish it instead.";
+            "Ce serveur ne permet pas de supprimer un départ. Vous pouvez cesser de le publier.",
+            "This server does not support deleting departures. You can unpublish it instead.";
         unknown: Template<1> =
             t("La requête pour {0} est restée sans réponse\u{a0}: elle a peut-être été appliquée, peut-être pas."),
             t("The request for {0} got no response: it may or may not have been applied.");
         check = "Recharger mes départs", "Reload my departures";
         seats_reserved: Template<1> =
-            t("{0} a des places réservées. Annulez d’abord ces réservations, puis supprimez le véhicule."),
-            t("{0} has booked seats. Cancel these reservations first, then delete the vehicle.");
+            t("{0} a des places réservées. Annulez d’abord ce départ, puis supprimez-le."),
+            t("{0} has booked seats. Call the departure off first, then delete it.");
         delete_title: Template<1> = t("Supprimer {0}\u{a0}?"), t("Delete {0}?");
         delete_effect =
-            "Le véhicule et ses places seront supprimés pour tout le monde. Cette action est irréversible.",
-            "The vehicle and its seats will be deleted for everyone. This cannot be undone.";
+            "Le départ et ses places seront supprimés pour tout le monde. Cette action est irréversible.",
+            "The departure and its seats will be deleted for everyone. This cannot be undone.";
         delete_reserved: fn(u32) -> String =
             |count| {
                 if count == 1 {
-                    "1 place est réservée\u{a0}: annulez cette réservation avant de supprimer le véhicule.".to_owned()
+                    "1 place est réservée\u{a0}: annulez cette réservation avant de supprimer le départ.".to_owned()
                 } else {
-                    format!("{count} places sont réservées\u{a0}: annulez ces réservations avant de supprimer le véhicule.")
+                    format!("{count} places sont réservées\u{a0}: annulez ces réservations avant de supprimer le départ.")
                 }
             },
             |count| {
                 if count == 1 {
-                    "1 seat is booked: cancel this reservation before you delete the vehicle.".to_owned()
+                    "1 seat is booked: cancel this reservation before you delete the departure.".to_owned()
                 } else {
-                    format!("{count} seats are booked: cancel these reservations before you delete the vehicle.")
+                    format!("{count} seats are booked: cancel these reservations before you delete the departure.")
                 }
             };
-        delete_yes = "Supprimer le véhicule", "Delete vehicle";
-        delete_no = "Conserver", "Keep vehicle";
+        delete_yes = "Supprimer le départ", "Delete departure";
+        delete_no = "Conserver", "Keep departure";
 
         create_title = "Nouveau départ", "New departure";
         edit_title: Template<1> = t("Modifier {0}"), t("Edit {0}");
@@ -90,8 +90,8 @@ texts! {
         plate = "Immatriculation", "License plate";
         capacity = "Nombre de places", "Number of seats";
         capacity_hint: Template<2> =
-            t("De {0} à {1}. Les places sont créées avec le véhicule."),
-            t("From {0} to {1}. Seats are created with the vehicle.");
+            t("De {0} à {1}. Les places sont créées avec le départ."),
+            t("From {0} to {1}. Seats are created with the departure.");
         departure = "De", "From";
         destination = "À", "To";
         time = "Heure de départ", "Departure time";
@@ -103,12 +103,12 @@ texts! {
         publish_now =
             "Publier\u{a0}: le trajet, l’heure et le prix sont alors obligatoires",
             "Publish, which requires route, time and price";
-        /// Values: the vehicle, and the fields that the backend has not stored.
+        /// Values: the departure, and the fields that the backend has not stored.
         not_kept: Template<2> =
             t("{0} a été enregistré, mais ce serveur ne conserve pas\u{a0}: {1}."),
             t("{0} has been saved, but this server does not store: {1}.");
         created_published: Template<1> = t("{0} a été créé et publié."), t("{0} has been created and published.");
-        on_offer = "Véhicules publiés", "Published vehicles";
+        on_offer = "Publiés", "Published";
         all_seats = "Total des places", "Total seats";
         taken_seats = "Places réservées", "Booked seats";
         create = "Créer le départ", "Create departure";
@@ -124,22 +124,22 @@ texts! {
             "There was no response: the departure may or may not have been saved. Check before trying again.";
         checking = "Vérification en cours…", "Checking…";
         not_there =
-            "Cette modification n’apparaît pas encore dans vos véhicules. Vérifiez de nouveau, ou renvoyez le formulaire.",
-            "This change does not appear in your vehicles yet. Check again, or submit the form again.";
+            "Cette modification n’apparaît pas encore dans vos départs. Vérifiez de nouveau, ou renvoyez le formulaire.",
+            "This change does not appear in your departures yet. Check again, or submit the form again.";
         capacity_reserved =
             "Ce nombre supprimerait une place réservée. Annulez d’abord cette réservation, ou gardez plus de places.",
             "This number would remove a booked seat. Cancel that reservation first, or keep more seats.";
         gone =
-            "Ce véhicule n’existe plus ou ne vous appartient pas.",
-            "This vehicle no longer exists or does not belong to you.";
+            "Ce départ n’existe plus ou ne vous appartient pas.",
+            "This departure no longer exists or does not belong to you.";
 
         seats: Template<1> = t("Places\u{a0}: {0}"), t("Seats: {0}");
-        close_seats = "Fermer les places", "Close seats";
+        close_seats = "Fermer", "Close";
         /// For a seat that is taken, but not by a passenger of this list.
         nobody = "Aucun passager connu pour cette place.", "No known passenger for this seat.";
-        reservations = "Réservations", "Reservations";
+        reservations = "Dernières réservations", "Latest reservations";
         passengers_of: Template<1> = t("Passagers\u{a0}: {0}"), t("Passengers: {0}");
-        show_all = "Voir les réservations de tous les départs", "Show reservations of all departures";
+        show_all = "Voir les dernières réservations de tous les départs", "Show the latest reservations of all departures";
         seat = "Place", "Seat";
         phone = "Téléphone", "Phone";
         reserved_on = "Réservée le", "Booked on";
@@ -148,10 +148,10 @@ texts! {
             "No reservations yet. The list updates automatically.";
         client = "Passager", "Passenger";
         cancel_effect =
-            "La place redevient disponible pour tout le monde. L’application ne prévient pas le client.",
-            "The seat becomes available to everyone. The application does not notify the customer.";
+            "La place redevient disponible pour tout le monde. L’application ne prévient pas le passager.",
+            "The seat becomes available to everyone. The application does not notify the passenger.";
 
-        /// Value: the vehicle.
+        /// Value: the departure.
         repeat_title: Template<1> = t("Répéter\u{a0}: {0}"), t("Repeat: {0}");
         repeat_on = "Chaque semaine le", "Every week on";
         repeat_until = "Jusqu’au", "Until";
@@ -163,7 +163,7 @@ texts! {
             t("Sans {0}\u{a0}: les horloges sont avancées et cette heure n’existe pas."),
             t("Without {0}: the clocks are put forward, and this time does not exist.");
         too_many: Template<1> = t("Au plus {0} départs à la fois."), t("At most {0} departures at once.");
-        /// Values: the number of departures and the vehicle.
+        /// Values: the number of departures and their name.
         repeated: Counted<2> =
             Counted { one: t("{0} départ a été créé\u{a0}: {1}."), many: t("{0} départs ont été créés\u{a0}: {1}.") },
             Counted { one: t("{0} departure has been created: {1}."), many: t("{0} departures have been created: {1}.") };

@@ -30,6 +30,7 @@
 //! | event log | journal des événements | what this browser has seen; "log" alone is that of Raft |
 //! | failure drill | exercice de panne | |
 //! | provider, customer | prestataire, client | |
+//! | departure, call off | départ, annuler le départ | what a provider sells; "vehicle" is only the bus |
 //! | book a seat, reservation | réserver une place, réservation | the verb and the noun |
 //! | sign in, sign out | se connecter, se déconnecter | |
 //!
@@ -48,6 +49,7 @@ pub mod cluster;
 pub mod common;
 pub mod config;
 pub mod connection;
+pub(crate) mod departures;
 pub mod drill;
 pub mod errors;
 pub mod fleet;

@@ -205,7 +205,7 @@ pub fn not_kept(vehicle: &Vehicle, fields: &VehicleFields) -> Vec<&'static str> 
 }
 
 /// Compares two times regardless of their format. Free text is compared as it is.
-fn is_same_time(there: Option<&WireTime>, here: Option<&WireTime>) -> bool {
+pub fn is_same_time(there: Option<&WireTime>, here: Option<&WireTime>) -> bool {
     let text = |time: Option<&WireTime>| time.map(WireTime::to_string).unwrap_or_default();
     match (there.and_then(WireTime::moment), here.and_then(WireTime::moment)) {
         (Some(there), Some(here)) => there == here,

@@ -1,46 +1,59 @@
-//! The provider's page: departures, their seats and passengers, and figures about them.
+//! The provider's page: departures by day, their passengers, and the forms that create, edit and repeat them.
 
+mod actions;
+mod address;
 mod bookings;
+mod call_off;
+mod changes;
+mod departures;
 mod draft;
 mod fields;
 mod fleet;
+mod listing;
 mod passengers;
 mod price;
+mod questions;
 mod repeat;
 mod repeat_form;
+mod row;
+mod row_actions;
 mod saving;
 mod seat_list;
 mod summary;
-mod vehicle_columns;
+mod toolbar;
 mod vehicle_form;
-mod vehicles;
+mod warning;
 
 use leptos::prelude::*;
 
 use crate::i18n::fleet::fleet;
 use crate::shell::page::Page;
 use fleet::Fleet;
-use passengers::passengers;
-use repeat_form::repeat_form;
-use seat_list::seat_list;
-use summary::summary;
-use vehicle_form::vehicle_form;
-use vehicles::{new_vehicle, vehicles};
 
 #[component]
 pub fn ProviderPage() -> impl IntoView {
     let state = Fleet::new();
     view! {
         <Page name="provider" title=Signal::derive(|| fleet().title.to_owned())>
-            {new_vehicle(state)}
-            {vehicle_form(state)}
-            {repeat_form(state)}
-            {vehicles(state)}
-            <div class="on-board" data-chosen=move || state.vehicle_id.with(Option::is_some).to_string()>
-                {seat_list(state)}
-                {passengers(state)}
-            </div>
-            {summary(state)}
+            <div class="fleet-head">{summary::summary(state)} {toolbar::new_departure(state)}</div>
+            {vehicle_form::vehicle_form(state)}
+            {repeat_form::repeat_form(state)}
+            {departures::departures(state)}
+            {passengers::latest(state)}
+            {questions::dialog(state)}
         </Page>
+    }
+}
+
+#[cfg(test)]
+mod samples {
+    use crate::api_service::endpoints::fleet::Vehicle;
+
+    /// Returns a departure from Lyon to Paris that `leaves` at a time as a node writes it.
+    pub fn vehicle(id: &str, leaves: Option<&str>) -> Vehicle {
+        let body = serde_json::json!({
+            "id": id, "providerId": "p", "departure": "Lyon", "destination": "Paris", "departureTime": leaves, "price": 0
+        });
+        serde_json::from_value(body).unwrap()
     }
 }

@@ -1,127 +1,142 @@
-//! The passenger list of the selected departure, by seat, or the reservations for all departures, newest first.
+//! The passenger list of the open departure, by seat, and the latest reservations of all departures.
 
 use leptos::prelude::*;
-use leptos_router::components::A;
 
 use super::bookings::SeatBooking;
-use super::fleet::{Fleet, link};
-use crate::components::dialog::Dialog;
+use super::fleet::{Fleet, title};
+use super::questions::Question;
 use crate::components::print::print_around;
 use crate::components::reservations::status_badge;
-use crate::components::seats::{label_order, vehicle_name};
-use crate::components::section::data_section;
+use crate::components::section::{data_section, lead_to};
 use crate::components::table::{Column, Table};
 use crate::components::trips::trip::reference;
 use crate::i18n::booking::booking;
+use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
-use crate::i18n::format;
 use crate::i18n::trips::trips;
+use crate::i18n::{format, times};
 
-/// Sorts the reservations of a departure by seat. Those that hold no seat come last.
-fn by_seat(mut bookings: Vec<SeatBooking>) -> Vec<SeatBooking> {
-    bookings.sort_by_cached_key(|booked| {
-        (!booked.reservation.holds(), label_order(&booked.seat), booked.reservation.id.clone())
-    });
-    bookings
-}
-
-pub fn passengers(state: Fleet) -> impl IntoView {
-    let remote = state.bookings;
-    let asked = RwSignal::new(None::<SeatBooking>);
-    let is_chosen = Memo::new(move |_| state.vehicle_id.with(Option::is_some));
+/// Renders the whole list of the open departure, because the driver takes it along. `subject` is its route and day.
+pub fn on_board(state: Fleet, name: Signal<String>, subject: Signal<String>) -> impl IntoView {
+    let shown = state.bookings.shown;
     let entries = Memo::new(move |_| {
-        remote.value().with(|all| {
-            let all = all.iter().flatten();
-            // The list of one departure is complete, because the driver takes it along.
-            match state.vehicle_id.get() {
-                Some(vehicle) => {
-                    by_seat(all.filter(|booked| booked.reservation.vehicle_id == vehicle).cloned().collect())
-                }
-                None => state.excerpt.of(all),
-            }
-        })
+        let opened = state.opened.get();
+        let is_own = |booked: &&SeatBooking| opened.as_ref() == Some(&booked.reservation.vehicle_id);
+        shown.value().with(|all| all.iter().flatten().filter(is_own).cloned().collect::<Vec<_>>())
     });
-    let count = move || if is_chosen.get() { 0 } else { remote.value().with(|all| all.as_ref().map_or(0, Vec::len)) };
-    let title = move || match state.vehicle_id.get() {
-        Some(vehicle) => fleet().passengers_of.fill([&state.name_of(&vehicle)]),
-        None => fleet().reservations.to_owned(),
-    };
-    let departure = move || {
-        let id = state.vehicle_id.get()?;
-        let parts = [state.vehicle(&id).as_ref().map(vehicle_name), state.departure_of(&id)];
-        Some(parts.into_iter().flatten().collect::<Vec<_>>().join(" · "))
-    };
-    let empty = Memo::new(move |_| entries.with(Vec::is_empty));
-    let row = |booked: Signal<SeatBooking>, cells| {
-        let status = move || booked.with(|booked| booked.reservation.status.as_str().to_owned());
-        view! { <tr data-testid="reservation" data-status=status>{cells}</tr> }.into_any()
-    };
     let content = view! {
-        <p class="passengers-tools" hidden=move || !is_chosen.get()>
-            <span class="muted">{departure}</span>
+        <p class="passengers-tools">
+            <span class="passengers-subject">{subject}</span>
             <button
                 type="button"
                 class="btn btn-small"
                 data-testid="print-passengers"
-                hidden=empty
+                hidden=move || entries.with(Vec::is_empty)
                 on:click=|event| print_around(&event, ".section")
             >
                 {move || trips().print}
             </button>
-            <A href=move || link(None, state.edited.get().as_deref()) scroll=false attr:data-testid="show-all">
-                {move || fleet().show_all}
-            </A>
         </p>
+        {table(state, entries, None)}
+    };
+    data_section("reservations", move || fleet().passengers_of.fill([&name.get()]), shown, content)
+}
+
+/// Renders the latest reservations, or the link to them while a departure is open.
+pub fn latest(state: Fleet) -> impl IntoView {
+    let (shown, excerpt) = (state.bookings.shown, state.bookings.excerpt);
+    let is_open = Memo::new(move |_| state.opened.with(Option::is_some));
+    move || {
+        if is_open.get() {
+            return view! {
+                <a
+                    href=move || state.here().opening(None).link()
+                    data-noscroll
+                    data-testid="show-all"
+                    on:click=|_| lead_to("reservations-title")
+                >
+                    {move || fleet().show_all}
+                </a>
+            }
+            .into_any();
+        }
+        let entries = Memo::new(move |_| shown.value().with(|all| excerpt.of(all.iter().flatten())));
+        let count = move || shown.value().with(|all| all.as_ref().map_or(0, Vec::len));
+        let departure = Column::text(|| departures().departure, move |booked: &SeatBooking| departure(state, booked));
+        let content = view! {
+            {table(state, entries, Some(departure))}
+            {excerpt.button_then("show-more", count, move || shown.refresh())}
+        };
+        data_section("reservations", || fleet().reservations.to_owned(), shown, content).into_any()
+    }
+}
+
+fn table(state: Fleet, entries: Memo<Vec<SeatBooking>>, departure: Option<Column<SeatBooking>>) -> impl IntoView {
+    let booked_on = |booked: &SeatBooking| {
+        let at = booked.reservation.created_at;
+        view! { <span class="booked-on">{at.map_or_else(|| format::ABSENT.to_owned(), |at| format::date_time(at.0))}</span> }
+    };
+    let columns = [
+        Some(Column::name(|| fleet().seat, seat)),
+        Some(Column::text(|| fleet().client, passenger)),
+        Some(Column::text(|| fleet().phone, phone)),
+        departure,
+        Some(Column::text(|| fleet().reserved_on, booked_on)),
+        Some(Column::text(
+            view! { <span class="visually-hidden">{move || fleet().actions}</span> },
+            move |booked: &SeatBooking| cancel_button(state, booked),
+        )),
+    ];
+    let row = |booked: Signal<SeatBooking>, cells| {
+        let status = move || booked.with(|booked| booked.reservation.status.as_str().to_owned());
+        view! { <tr data-testid="reservation" data-status=status>{cells}</tr> }.into_any()
+    };
+    let columns: Vec<_> = columns.into_iter().flatten().collect();
+    view! {
         <Table
-            columns=columns(state, asked)
+            columns=columns
             rows=entries
             key=|booked| (booked.reservation.id.clone(), booked.seat.clone())
             row=row
-            class="table-cards"
+            class="passengers"
+            label=Signal::derive(|| fleet().show_seats.to_owned())
         >
-            <p>{|| fleet().no_reservations}</p>
+            <p class="muted">{|| fleet().no_reservations}</p>
         </Table>
-        {state.excerpt.button_then("show-more", count, move || remote.refresh())}
-        {cancel_dialog(state, asked)}
-    };
-    data_section("reservations", title, remote, content)
+    }
 }
 
-fn columns(state: Fleet, asked: RwSignal<Option<SeatBooking>>) -> Vec<Column<SeatBooking>> {
-    vec![
-        Column::name(|| fleet().seat, seat),
-        Column::text(
-            || fleet().client,
-            |booked: &SeatBooking| {
-                view! {
-                    <span class="client">
-                        <bdi data-testid="passenger-name">{booked.reservation.passenger().to_owned()}</bdi>
-                        <span class="row-note" data-testid="trip-reference">
-                            {reference(&booked.reservation)}
-                        </span>
-                    </span>
-                }
-            },
-        ),
-        Column::text(|| fleet().phone, phone),
-        Column::text(
-            || fleet().vehicle,
-            move |booked: &SeatBooking| {
-                let vehicle = &booked.reservation.vehicle_id;
-                view! {
-                    {state.name_of(vehicle)}
-                    <span class="row-note">{state.departure_of(vehicle)}</span>
-                }
-            },
-        ),
-        Column::text(
-            || fleet().reserved_on,
-            |booked: &SeatBooking| {
-                booked.reservation.created_at.map_or_else(|| format::ABSENT.to_owned(), |at| format::date_time(at.0))
-            },
-        ),
-        Column::text(|| fleet().actions, move |booked: &SeatBooking| cancel_button(state, asked, booked)),
-    ]
+fn passenger(SeatBooking { reservation, .. }: &SeatBooking) -> impl IntoView + use<> {
+    view! {
+        <span class="client">
+            <bdi data-testid="passenger-name">{reservation.passenger().to_owned()}</bdi>
+            " "
+            <span class="muted" data-testid="trip-reference">
+                {reference(reservation)}
+            </span>
+        </span>
+    }
+}
+
+/// Renders the link to the departure of a reservation, unless it has been deleted.
+fn departure(state: Fleet, booked: &SeatBooking) -> impl IntoView + use<> {
+    let id = booked.reservation.vehicle_id.clone();
+    let known = id.clone();
+    // The link keeps the focus when other departures change.
+    let words = Memo::new(move |_| state.vehicle(&known).map(|bus| (title(&bus), bus.leaves_at().map(times::short))));
+    move || {
+        let id = id.clone();
+        match words.get() {
+            Some((name, leaves)) => view! {
+                <a href=move || state.here().opening(Some(&id)).link() data-noscroll class="booked-departure">
+                    <bdi>{name}</bdi>
+                    <span class="muted">{leaves.map(|leaves| format!(" · {leaves}"))}</span>
+                </a>
+            }
+            .into_any(),
+            None => view! { <span class="booked-departure muted">{format::ABSENT}</span> }.into_any(),
+        }
+    }
 }
 
 /// Renders the seat, and the status of the reservation unless it is confirmed.
@@ -143,7 +158,7 @@ fn phone(booked: &SeatBooking) -> impl IntoView + use<> {
     view! { <span data-testid="passenger-phone">{number}</span> }
 }
 
-fn cancel_button(state: Fleet, asked: RwSignal<Option<SeatBooking>>, booked: &SeatBooking) -> impl IntoView + use<> {
+fn cancel_button(state: Fleet, booked: &SeatBooking) -> impl IntoView + use<> {
     booked.reservation.holds().then(|| {
         let (id, booked) = (booked.reservation.id.clone(), booked.clone());
         let busy = Memo::new(move |_| state.cancelling.contains(&id));
@@ -157,60 +172,10 @@ fn cancel_button(state: Fleet, asked: RwSignal<Option<SeatBooking>>, booked: &Se
                 data-testid="cancel"
                 aria-label=about
                 aria-busy=move || busy.get().then_some("true")
-                on:click=move |_| asked.set(Some(booked.clone()))
+                on:click=move |_| state.question.set(Some(Question::Cancel(booked.clone())))
             >
                 {move || if busy.get() { booking().cancelling } else { booking().cancel }}
             </button>
         }
     })
-}
-
-/// Renders the confirmation before a seat of another person is cancelled.
-fn cancel_dialog(state: Fleet, asked: RwSignal<Option<SeatBooking>>) -> impl IntoView {
-    let vehicle = move |booked: &SeatBooking| state.name_of(&booked.reservation.vehicle_id);
-    let open = Memo::new(move |_| asked.with(Option::is_some));
-    let title = Memo::new(move |_| {
-        let words = |booked: &SeatBooking| booking().cancel_title.of(1).fill([&booked.seat, &vehicle(booked)]);
-        asked.with(|asked| asked.as_ref().map_or_else(String::new, words))
-    });
-    let accept = move |()| {
-        if let Some(booked) = asked.get_untracked() {
-            asked.set(None);
-            state.cancel(&booked, untrack(|| vehicle(&booked)));
-        }
-    };
-    view! {
-        <Dialog
-            open=open
-            title=title
-            on_cancel=Callback::new(move |()| asked.set(None))
-            on_accept=Callback::new(accept)
-            no=Signal::derive(|| booking().cancel_no.to_owned())
-            yes=Signal::derive(|| booking().cancel_yes.to_owned())
-            dangerous=true
-        >
-            <p>{move || fleet().cancel_effect}</p>
-        </Dialog>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_passenger_list_is_in_the_order_of_the_seats_and_names_those_who_sit_there() {
-        let booked = |seat: &str, status: &str, name: Option<&str>| {
-            let body = serde_json::json!({
-                "id": seat, "userId": "u-676b", "providerId": "p", "vehicleId": "v", "seatId": seat, "status": status,
-                "passengerName": name
-            });
-            SeatBooking { reservation: serde_json::from_value(body).unwrap(), seat: seat.to_owned() }
-        };
-        let all =
-            [booked("10A", "COMMITTED", Some("Ana")), booked("1A", "CANCELLED", None), booked("2B", "PENDING", None)];
-        let list = by_seat(all.to_vec());
-        assert_eq!(list.iter().map(|booked| booked.seat.as_str()).collect::<Vec<_>>(), ["2B", "10A", "1A"]);
-        assert_eq!((list[0].reservation.passenger(), list[1].reservation.passenger()), ("u-676b", "Ana"));
-    }
 }

@@ -1,11 +1,13 @@
 //! Repeats a departure on other days, at the same time on the clocks of the site. Pure.
 
 use crate::api_service::endpoints::fleet::{Vehicle, VehicleFields};
+use crate::api_service::endpoints::offers::Offer;
 use crate::api_service::endpoints::wire::WireTime;
+use crate::components::plain::plain;
 use crate::time::{Day, LocalTime, Moment, Occurs};
 
-/// Maximum number of departures to create at once.
-pub const MOST: usize = 60;
+/// Maximum number of departures to create at once, each with a request: every day of four weeks.
+pub const MOST: usize = 28;
 
 /// The days of a week, Monday first.
 pub type Weekdays = [bool; 7];
@@ -17,10 +19,63 @@ pub fn weekday(day: Day) -> usize {
     usize::try_from(monday.rem_euclid(7)).unwrap_or_default()
 }
 
-/// Returns the days after `first`, up to and including `last`, that are among `weekdays`.
-pub fn days(first: Day, last: Day, weekdays: Weekdays) -> Vec<Day> {
-    let after = (1..=last.since(first)).map(|days| first.plus(days));
-    after.filter(|day| weekdays[weekday(*day)]).take(MOST + 1).collect()
+/// What repeating a departure comes to.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Plan {
+    /// The departures to create. If there are more than [`MOST`], the plan ends with the first one too many.
+    pub new: Vec<Repeated>,
+    /// The days that have this departure already.
+    pub existing: Vec<Day>,
+    /// The days on which the clocks skip its time.
+    pub skipped: Vec<Day>,
+}
+
+impl Plan {
+    /// Plans `vehicle` on the `weekdays` after its own day, up to and including `last`, but not in the past. `all` are the
+    /// provider's departures.
+    pub fn of(vehicle: &Vehicle, all: &[Offer], weekdays: Weekdays, last: Day, now: Moment) -> Self {
+        let mut plan = Self::default();
+        let Some(leaves) = vehicle.leaves_at().map(Moment::local).filter(|_| weekdays.contains(&true)) else {
+            return plan;
+        };
+        let arrives = vehicle.arrives_at().map(Moment::local);
+        let alike = all.iter().map(|offer| &offer.vehicle).filter(|other| is_alike(vehicle, other));
+        // Compared on the clocks and to the minute, as travellers read them.
+        let times = alike.filter_map(Vehicle::leaves_at).map(Moment::local);
+        let taken: Vec<Day> = times.filter(|at| at.time_of_day() == leaves.time_of_day()).map(LocalTime::day).collect();
+        let first = leaves.day().max(now.day().plus(-1));
+        let days = (1..=last.since(first)).map(|days| first.plus(days));
+        for day in days.filter(|day| weekdays[weekday(*day)]) {
+            match on_day(leaves, arrives, day) {
+                Some(times) if times.leaves <= now => {}
+                Some(_) if taken.contains(&day) => plan.existing.push(day),
+                Some(times) => plan.new.push(times),
+                None => plan.skipped.push(day),
+            }
+            if plan.new.len() > MOST {
+                break;
+            }
+        }
+        plan
+    }
+}
+
+/// Returns the times for a copy of `vehicle`: the first day after its own and after today that does not have it yet.
+pub fn next_free(vehicle: &Vehicle, all: &[Offer], now: Moment) -> Option<Repeated> {
+    let last = vehicle.leaves_at()?.day().max(now.day()).plus(all.len() as i64 + 2);
+    Plan::of(vehicle, all, [true; 7], last, now).new.into_iter().find(|times| times.leaves.day() > now.day())
+}
+
+/// Returns whether two departures at the same time would be the same one twice. A second bus on the route is not.
+fn is_alike(one: &Vehicle, other: &Vehicle) -> bool {
+    let letters = |text: Option<&str>| plain(text.unwrap_or_default()).replace(' ', "");
+    let route = |vehicle: &Vehicle| match [&vehicle.departure, &vehicle.destination].map(|end| letters(end.as_deref()))
+    {
+        [from, to] if from.is_empty() && to.is_empty() => [letters(Some(&vehicle.name)), to],
+        route => route,
+    };
+    let plate = |vehicle: &Vehicle| Some(letters(vehicle.license_plate.as_deref())).filter(|plate| !plate.is_empty());
+    route(one) == route(other) && plate(one).zip(plate(other)).is_none_or(|(one, other)| one == other)
 }
 
 /// The moment of a departure on another day, and that of its arrival.
@@ -31,7 +86,7 @@ pub struct Repeated {
 }
 
 /// Returns the times of a departure on `day`; `None` if the clocks skip its time of day then.
-pub fn on_day(leaves: LocalTime, arrives: Option<LocalTime>, day: Day) -> Option<Repeated> {
+fn on_day(leaves: LocalTime, arrives: Option<LocalTime>, day: Day) -> Option<Repeated> {
     let days = day.since(leaves.day());
     let at = match leaves.on(day).occurs() {
         Occurs::Once(at) | Occurs::Twice { first: at, .. } => at,
@@ -65,6 +120,7 @@ pub fn fields(vehicle: &Vehicle, times: Repeated) -> VehicleFields {
 
 #[cfg(test)]
 mod tests {
+    use super::super::samples::vehicle;
     use super::*;
     use crate::time::zone;
 
@@ -72,16 +128,74 @@ mod tests {
         Day::parse(text).unwrap()
     }
 
+    const MONDAYS: Weekdays = [true, false, false, false, false, false, false];
+
+    fn leaving(at: &str) -> Vehicle {
+        Vehicle { license_plate: Some("FLV 020".into()), ..vehicle(at, Some(at)) }
+    }
+
+    fn offers(all: &[Vehicle]) -> Vec<Offer> {
+        all.iter().map(|vehicle| Offer { vehicle: vehicle.clone(), free_seats: None, called_off: None }).collect()
+    }
+
+    fn now() -> Moment {
+        Moment::parse("2026-03-01T00:00Z").unwrap()
+    }
+
+    /// Repeats the first of `all`, and returns the new and the existing days of the month.
+    fn planned(all: &[Vehicle], weekdays: Weekdays, last: &str) -> (Vec<u32>, Vec<u32>) {
+        zone::set_site(Some("Europe/Paris".into()));
+        let plan = Plan::of(&all[0], &offers(all), weekdays, day(last), now());
+        let of_month = |day: Day| day.midnight().components()[2];
+        let new = plan.new.iter().map(|times| of_month(times.leaves.day())).collect();
+        (new, plan.existing.into_iter().map(of_month).collect())
+    }
+
     #[test]
     fn a_departure_is_repeated_on_the_chosen_days_of_the_week() {
         // 4 May 2026 is a Monday.
-        let mut weekdays = [false; 7];
-        assert!(days(day("2026-05-04"), day("2026-06-04"), weekdays).is_empty());
-        (weekdays[0], weekdays[4]) = (true, true);
-        let found = days(day("2026-05-04"), day("2026-05-18"), weekdays);
-        assert_eq!(found, ["2026-05-08", "2026-05-11", "2026-05-15", "2026-05-18"].map(day));
-        assert!(days(day("2026-05-04"), day("2026-05-01"), [true; 7]).is_empty());
-        assert_eq!(days(day("2026-05-04"), day("2126-05-01"), [true; 7]).len(), MOST + 1);
+        let all = [leaving("2026-05-04T08:20Z")];
+        assert!(planned(&all, [false; 7], "2026-06-04").0.is_empty());
+        assert_eq!(planned(&all, [true, false, false, false, true, false, false], "2026-05-18").0, [8, 11, 15, 18]);
+        assert!(planned(&all, [true; 7], "2026-05-01").0.is_empty());
+        assert_eq!(planned(&all, [true; 7], "2126-05-01").0.len(), MOST + 1);
+    }
+
+    /// Regression test: a departure that was repeated twice over the same weeks was on sale twice.
+    #[test]
+    fn days_that_have_the_departure_are_left_out_whichever_of_them_is_repeated() {
+        let mondays = ["2026-05-04T08:20Z", "2026-05-11T08:20Z", "2026-05-25T10:20:30+02:00"].map(leaving);
+        assert_eq!(planned(&mondays, MONDAYS, "2026-06-01"), (vec![18, 1], vec![11, 25]));
+        let copy = Vehicle { name: "Copie".into(), departure: Some("LYON ".into()), ..mondays[1].clone() };
+        let unnumbered = Vehicle { license_plate: None, ..mondays[2].clone() };
+        assert_eq!(planned(&[copy, unnumbered], MONDAYS, "2026-06-01"), (vec![18, 1], vec![25]));
+    }
+
+    #[test]
+    fn a_departure_is_recognised_by_the_clocks_when_they_change() {
+        let spring = ["2026-03-23T09:20Z", "2026-03-30T08:20Z", "2026-04-06T09:20Z"].map(leaving);
+        assert_eq!(planned(&spring, MONDAYS, "2026-04-06"), (vec![6], vec![30]));
+        let second_half_past_two = ["2026-10-24T00:30Z", "2026-10-25T01:30Z"].map(leaving);
+        assert_eq!(planned(&second_half_past_two, [true; 7], "2026-10-26"), (vec![26], vec![25]));
+    }
+
+    #[test]
+    fn another_time_another_direction_and_a_second_bus_are_other_departures() {
+        let same = leaving("2026-05-11T08:20Z");
+        let all = [
+            leaving("2026-05-04T08:20Z"),
+            leaving("2026-05-11T08:21Z"),
+            Vehicle { departure: same.destination.clone(), destination: same.departure.clone(), ..same.clone() },
+            Vehicle { license_plate: Some("FLV 021".into()), ..same },
+        ];
+        assert_eq!(planned(&all, MONDAYS, "2026-05-11"), (vec![11], vec![]));
+    }
+
+    #[test]
+    fn existing_days_do_not_count_towards_the_limit_and_a_copy_begins_after_them() {
+        let all: Vec<Vehicle> = (1..=31).map(|day| leaving(&format!("2026-05-{day:02}T08:20Z"))).collect();
+        assert_eq!(planned(&all, [true; 7], "2026-06-02").0, [1, 2]);
+        assert_eq!(next_free(&all[0], &offers(&all), now()).map(|times| times.leaves.day()), Some(day("2026-06-01")));
     }
 
     #[test]

@@ -1,15 +1,20 @@
 //! The form that repeats a departure on other days.
 
+use std::sync::Arc;
+
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::fleet::{Fleet, title};
-use super::repeat::{self, MOST, Repeated, Weekdays};
+use super::fleet::{Fleet, route_and_day, title};
+use super::repeat::{self, MOST, Plan, Weekdays};
+use super::row::opener_id;
+use super::row_actions::repeat_id;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::components::form::focus;
 use crate::components::section::section;
+use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
 use crate::i18n::times;
@@ -27,11 +32,14 @@ struct RepeatForm {
     until: RwSignal<String>,
     in_progress: RwSignal<bool>,
     problem: RwSignal<String>,
+    /// The departure that failed last, with its idempotency key: it may be created yet.
+    unsure: StoredValue<Option<(Moment, Arc<str>)>>,
 }
 
 /// Renders the form while `?repeat=` specifies a departure with a time.
 pub fn repeat_form(state: Fleet) -> impl IntoView {
-    let vehicle = Memo::new(move |_| state.repeated.get().and_then(|id| state.vehicle(&id)).map(|vehicle| vehicle.id));
+    let vehicle =
+        Memo::new(move |_| state.address.get().repeat.and_then(|id| state.vehicle(&id)).map(|vehicle| vehicle.id));
     move || {
         let vehicle = vehicle.get().and_then(|id| untrack(|| state.vehicle(&id)))?;
         let first = vehicle.leaves_at()?.day();
@@ -45,6 +53,7 @@ pub fn repeat_form(state: Fleet) -> impl IntoView {
             until: RwSignal::new(until),
             in_progress: RwSignal::new(false),
             problem: RwSignal::new(String::new()),
+            unsure: StoredValue::new(None),
         };
         request_animation_frame(|| focus("repeat-until"));
         Some(form.view())
@@ -52,69 +61,77 @@ pub fn repeat_form(state: Fleet) -> impl IntoView {
 }
 
 impl RepeatForm {
-    /// Returns the departures to create, and the days on which the clocks skip the time of departure. Days of the past
-    /// are left out.
-    fn wanted(self) -> (Vec<Repeated>, Vec<Day>) {
-        let Some(until) = Day::parse(&self.until.get()) else { return Default::default() };
-        let weekdays = self.weekdays.get();
-        let now = Moment::now();
-        self.vehicle.with_value(|vehicle| {
-            let Some(leaves) = vehicle.leaves_at() else { return Default::default() };
-            let (leaves, arrives) = (leaves.local(), vehicle.arrives_at().map(Moment::local));
-            let first = leaves.day().max(now.day().plus(-1));
-            let (mut times, mut skipped) = (Vec::new(), Vec::new());
-            for day in repeat::days(first, until, weekdays) {
-                match repeat::on_day(leaves, arrives, day) {
-                    Some(repeated) if repeated.leaves > now && day != leaves.day() => times.push(repeated),
-                    Some(_) => {}
-                    None => skipped.push(day),
-                }
-            }
-            (times, skipped)
-        })
+    /// Returns what the form would create beside the departures that the page knows.
+    fn plan(self) -> Plan {
+        let Some(until) = Day::parse(&self.until.get()) else { return Plan::default() };
+        let (vehicle, weekdays) = (self.vehicle.read_value(), self.weekdays.get());
+        self.state.with_offers(|all| Plan::of(&vehicle, all, weekdays, until, Moment::now()))
     }
 
-    /// Creates the departures one after the other, each with its own idempotency key.
     fn submit(self) {
-        let (wanted, _) = untrack(|| self.wanted());
-        if self.in_progress.get_untracked() || wanted.is_empty() || wanted.len() > MOST {
+        let planned = untrack(|| self.plan());
+        let Some(until) = Day::parse(&self.until.get_untracked()) else { return };
+        if self.in_progress.get_untracked() || !(1..=MOST).contains(&planned.new.len()) {
             return;
         }
         self.in_progress.set(true);
         self.problem.set(String::new());
-        let vehicle = self.vehicle.get_value();
+        let (state, vehicle, weekdays) = (self.state, self.vehicle.get_value(), self.weekdays.get_untracked());
         spawn_local(async move {
-            let state = self.state;
-            let (total, mut made) = (wanted.len(), 0);
-            let mut problem = None;
-            for times in wanted {
-                let key = state.api.new_idempotency_key();
-                let result = state.api.create_vehicle(&repeat::fields(&vehicle, times), &key).await;
-                match state.session.checked(result) {
-                    Ok(()) => made += 1,
-                    Err(error) => {
-                        problem = Some((times, error));
-                        break;
-                    }
+            // Another tab, or an attempt that was interrupted, may have created some of them.
+            let result = match state.session.checked(state.api.offers_of(&vehicle.provider_id).await) {
+                Ok(all) => {
+                    let mut plan = Plan::of(&vehicle, &all.entries, weekdays, until, Moment::now());
+                    plan.new.retain(|times| planned.new.contains(times));
+                    self.create(&vehicle, &plan).await.map(|()| plan)
                 }
-            }
-            state.refresh();
+                Err(error) => Err(words_for(&error)),
+            };
+            state.offers.refresh();
             self.in_progress.try_set(false);
-            match problem {
-                None => {
-                    state.notices.success(fleet().repeated.of(made).fill([&made.to_string(), &title(&vehicle)]));
-                    state.go(None, None);
+            match result {
+                Ok(Plan { new, existing, .. }) => {
+                    let made = fleet().repeated.of(new.len()).fill([&new.len().to_string(), &title(&vehicle)]);
+                    state
+                        .notices
+                        .success([made].into_iter().chain(existing_days(&existing)).collect::<Vec<_>>().join(" "));
+                    self.close();
                 }
-                Some((_, ApiError::Unauthorized { .. } | ApiError::Cancelled)) => {}
-                Some((times, error)) => {
-                    let counts = [made.to_string(), total.to_string()];
-                    let day = times::departure(times.leaves);
-                    let words = fleet().repeated_in_part.fill([&counts[0], &counts[1], &day, &error_text(&error)]);
+                Err(Some(words)) if self.problem.is_disposed() => state.notices.error(words),
+                Err(Some(words)) => {
                     state.notices.alert_only(words.clone());
-                    self.problem.try_set(words);
+                    self.problem.set(words);
                 }
+                Err(None) => {}
             }
         });
+    }
+
+    /// Creates the departures one after the other, each with its own idempotency key.
+    ///
+    /// # Errors
+    /// Returns the sentence about the first one that failed, like [`words_for`].
+    async fn create(self, vehicle: &Vehicle, plan: &Plan) -> Result<(), Option<String>> {
+        let Fleet { api, session, .. } = self.state;
+        for (made, times) in plan.new.iter().enumerate() {
+            let unsure = self.unsure.try_get_value().flatten().filter(|(leaves, _)| *leaves == times.leaves);
+            let key = unsure.map_or_else(|| api.new_idempotency_key(), |(_, key)| key);
+            if let Err(error) = session.checked(api.create_vehicle(&repeat::fields(vehicle, *times), &key).await) {
+                let is_refused = matches!(error, ApiError::Refused { .. });
+                self.unsure.try_set_value((!is_refused).then_some((times.leaves, key)));
+                let (made, total, day) = (made.to_string(), plan.new.len().to_string(), times::departure(times.leaves));
+                return Err(words_for(&error).map(|why| fleet().repeated_in_part.fill([&made, &total, &day, &why])));
+            }
+        }
+        Ok(())
+    }
+
+    /// Closes the form, unless another one has replaced it. The focus returns to the departure.
+    fn close(self) {
+        let Some(id) = self.vehicle.try_with_value(|vehicle| vehicle.id.clone()) else { return };
+        self.state.go(|here| here.without_form(Some(&id)));
+        // On a phone, a closed row has no buttons.
+        request_animation_frame(move || [opener_id(&id), repeat_id(&id)].iter().for_each(|id| focus(id)));
     }
 
     fn view(self) -> impl IntoView {
@@ -134,24 +151,24 @@ impl RepeatForm {
                 </label>
             }
         };
-        let wanted = Memo::new(move |_| {
-            let (times, skipped) = self.wanted();
-            (times.len(), skipped)
-        });
+        let plan = Memo::new(move |_| self.plan());
+        let count = move || plan.with(|plan| plan.new.len());
         let summary = move || {
-            wanted.with(|(count, skipped)| {
-                let days = skipped.iter().map(|day| times::day(*day)).collect::<Vec<_>>().join(", ");
-                let skipped = (!skipped.is_empty()).then(|| fleet().skipped_days.fill([&days]));
-                let too_many = (*count > MOST).then(|| fleet().too_many.fill([&MOST.to_string()]));
-                skipped.into_iter().chain(too_many).collect::<Vec<_>>().join(" ")
+            plan.with(|Plan { new, existing, skipped }| {
+                let skipped = (!skipped.is_empty()).then(|| fleet().skipped_days.fill([&listed(skipped)]));
+                let too_many = (new.len() > MOST).then(|| fleet().too_many.fill([&MOST.to_string()]));
+                [existing_days(existing), skipped, too_many].into_iter().flatten().collect::<Vec<_>>().join(" ")
             })
         };
-        let words = move || match (self.in_progress.get(), wanted.with(|(count, _)| *count)) {
+        let words = move || match (self.in_progress.get(), count()) {
             (true, _) => fleet().saving.to_owned(),
+            (false, count) if !(1..=MOST).contains(&count) => departures().create_some.to_owned(),
             (false, count) => fleet().repeat_times.of(count).fill([&count.to_string()]),
         };
-        let cannot = move || wanted.with(|(count, _)| *count == 0 || *count > MOST);
+        let cannot = move || !(1..=MOST).contains(&count());
+        let subject = move || self.vehicle.with_value(route_and_day);
         let content = view! {
+            <p class="muted form-subject">{subject}</p>
             <form
                 class="card form"
                 data-testid="repeat-form"
@@ -175,7 +192,9 @@ impl RepeatForm {
                         on:input=move |event| self.until.set(event_target_value(&event))
                     />
                 </label>
-                <p class="field-note">{summary}</p>
+                <p class="repeat-summary" role="status" data-testid="repeat-summary">
+                    {summary}
+                </p>
                 <p class="form-problem" hidden=move || self.problem.with(String::is_empty)>
                     {self.problem}
                 </p>
@@ -189,12 +208,33 @@ impl RepeatForm {
                     >
                         {words}
                     </button>
-                    <button type="button" class="btn" on:click=move |_| self.state.go(None, None)>
+                    <button type="button" class="btn" on:click=move |_| self.close()>
                         {move || fleet().give_up}
                     </button>
                 </div>
             </form>
         };
         section("repeat", Signal::derive(move || fleet().repeat_title.fill([&name])), content.into_any())
+    }
+}
+
+/// Returns the sentence about an error; `None` if the session has ended, which the login page reports, or the call was
+/// cancelled.
+fn words_for(error: &ApiError) -> Option<String> {
+    (!matches!(error, ApiError::Unauthorized { .. } | ApiError::Cancelled)).then(|| error_text(error))
+}
+
+/// Returns the sentence that names the days that have the departure already, if there are any.
+fn existing_days(days: &[Day]) -> Option<String> {
+    (!days.is_empty()).then(|| departures().existing_days.of(days.len()).fill([&listed(days)]))
+}
+
+/// Names the first days and, if there are many, the last one.
+fn listed(days: &[Day]) -> String {
+    const NAMED: usize = 8;
+    let first = days.iter().take(NAMED).map(|day| times::day(*day)).collect::<Vec<_>>().join(", ");
+    match days.get(NAMED..).and_then(<[Day]>::last) {
+        Some(last) => format!("{first} … {}", times::day(*last)),
+        None => first,
     }
 }

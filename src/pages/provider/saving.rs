@@ -1,18 +1,23 @@
 //! Sends the form of a departure, and finds out what became of it.
 
+use futures_util::future::join;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
+use super::address::NEW;
 use super::draft::Draft;
 use super::fields::{self, FormInput};
-use super::fleet::NEW;
-use super::price;
 use super::vehicle_form::VehicleForm;
-use crate::api_service::endpoints::fleet::{Vehicle, VehicleFields};
+use super::warning::Warning;
+use super::{changes, price};
+use crate::api_service::endpoints::fleet::{Seat, Vehicle, VehicleFields};
+use crate::api_service::endpoints::offers::Offer;
 use crate::api_service::endpoints::wire::WireTime;
 use crate::api_service::{ActionKey, ApiError, ApiService, decode};
 use crate::components::form::{Refusals, focus};
+use crate::components::seats::SeatPlan;
 use crate::components::time_field;
+use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
 use crate::i18n::form::{FieldProblem, other_currency};
@@ -72,9 +77,8 @@ impl VehicleForm {
     /// Returns any time that the nodes wrote, whose form the time of a new vehicle takes.
     fn time_of_node(self) -> Option<WireTime> {
         let is_time = |time: &WireTime| time.moment().is_some();
-        self.state.vehicles.value().with_untracked(|vehicles| {
-            vehicles.iter().flatten().filter_map(|vehicle| vehicle.departure_time.clone()).find(is_time)
-        })
+        let time = |all: &[Offer]| all.iter().filter_map(|offer| offer.vehicle.departure_time.clone()).find(is_time);
+        untrack(|| self.state.with_offers(time))
     }
 
     /// Reads the form for this provider, and displays invalid fields.
@@ -100,8 +104,9 @@ impl VehicleForm {
         self.read(&untrack(|| self.typed()), &provider, false);
     }
 
-    /// Sends the form. Further calls are ignored while the request is in progress.
-    pub fn submit(self) {
+    /// Sends the form. Further calls are ignored while the request is in progress. A change that concerns passengers is
+    /// sent only once it is `confirmed`.
+    pub fn submit(self, confirmed: bool) {
         if self.in_progress.get_untracked() || self.checking.get_untracked() {
             return;
         }
@@ -110,11 +115,11 @@ impl VehicleForm {
         };
         let typed = untrack(|| self.typed());
         let listed = untrack(|| self.state.vehicle(&vehicle));
-        let is_on_sale = listed.is_some_and(|known| known.published);
+        let is_on_sale = listed.as_ref().is_some_and(|known| known.published);
         let Some(mut fields) = self.read(&typed, &provider, is_on_sale) else { return };
         let (api, is_new, like) = (self.state.api, vehicle == NEW, self.time_of_node());
-        let id = |vehicle: &Vehicle| vehicle.id.clone();
-        let known = self.state.vehicles.value().with_untracked(|all| all.iter().flatten().map(id).collect());
+        let known =
+            untrack(|| self.state.with_offers(|all| all.iter().map(|offer| offer.vehicle.id.clone()).collect()));
         let publish = self.publish.get_untracked();
         fields.published = publish || is_on_sale;
         let initial = self.initial.get_value();
@@ -122,13 +127,22 @@ impl VehicleForm {
         self.in_progress.set(true);
         spawn_local(async move {
             // The vehicle may have been changed elsewhere since the form was opened.
-            let present = if is_new { None } else { api.own_vehicle(&vehicle).await.ok() };
-            if let Some(present) = present {
-                let (as_typed, times) = fields::filled_in(&present);
+            let (present, seats) = if is_new {
+                (None, None)
+            } else {
+                let (present, seats) = join(api.own_vehicle(&vehicle), api.own_seats(&vehicle)).await;
+                (present.ok(), seats.ok().map(|seats| SeatPlan::new(vehicle.clone(), seats.entries).seats))
+            };
+            if let Some(present) = &present {
+                let (as_typed, times) = fields::filled_in(present);
                 let typed = typed.clone().rebased(&initial, as_typed);
                 if let Ok(merged) = fields::read(&typed, &provider, &times, like.as_ref(), None) {
                     fields = VehicleFields { published: publish || present.published, ..merged };
                 }
+            }
+            if present.or(listed).is_some_and(|before| self.holds_back(&before, &fields, seats.as_deref(), confirmed)) {
+                self.in_progress.try_set(false);
+                return;
             }
             let content = (&vehicle, &fields);
             // If the provider has left the page meanwhile, the vehicle is saved nevertheless.
@@ -148,6 +162,32 @@ impl VehicleForm {
             self.saved(self.state.session.checked(result), &sent, stored.as_ref());
             self.in_progress.try_set(false);
         });
+    }
+
+    /// Returns whether the edit must not be sent yet, and displays why: it would remove a booked seat, or it concerns
+    /// passengers. If the form was closed meanwhile, the draft remains.
+    fn holds_back(self, before: &Vehicle, fields: &VehicleFields, seats: Option<&[Seat]>, confirmed: bool) -> bool {
+        let is_open = self.filled_for.try_get_untracked().flatten().as_ref() == Some(&before.id);
+        let lost = seats.filter(|_| fields.capacity < before.capacity);
+        let lost = lost.and_then(|seats| changes::lost_seat(seats, fields.capacity));
+        let passengers = match seats {
+            Some(seats) => Some(seats.iter().filter(|seat| !seat.available).count()),
+            None if is_open => untrack(|| self.state.taken_of(&before.id)).map(|taken| taken as usize),
+            None => None,
+        };
+        let changes = changes::on_tickets(before, fields);
+        if lost.is_none() && (confirmed || changes.is_empty() || passengers == Some(0)) {
+            return false;
+        }
+        if !is_open {
+            self.state.notices.error(departures().not_saved.fill([&fields.name]));
+        } else if let Some((seat, least)) = lost {
+            let words = departures().keep_seats.fill([&seat.label, &least.to_string()]);
+            self.form.reject(&self.fields.get_value(), fields::CAPACITY, words);
+        } else {
+            self.warning.set(Some(Warning { passengers, changes }));
+        }
+        true
     }
 
     /// Reports the result. The input is cleared only after a success.
@@ -177,7 +217,7 @@ impl VehicleForm {
                 self.refuse(Problem::Answer(error), sent);
             }
         }
-        self.state.refresh();
+        self.state.offers.refresh();
     }
 
     /// Returns whether the form still displays the vehicle that was sent. Another one may have been opened, or the page
@@ -219,7 +259,7 @@ impl VehicleForm {
             // The provider has continued to edit the vehicle while it was saved.
             self.initial.set_value(sent.typed.clone());
         } else {
-            self.close();
+            self.close(stored.map(|stored| stored.id.as_str()));
         }
     }
 
@@ -243,22 +283,24 @@ impl VehicleForm {
         self.checking.set(true);
         spawn_local(async move {
             let state = self.state;
-            let result = state.session.checked(state.api.vehicles_of(&sent.fields.provider_id).await);
+            let result = state.session.checked(state.api.offers_of(&sent.fields.provider_id).await);
             if self.checking.try_set(false).is_some() {
                 return;
             }
             match result {
-                Ok(vehicles) => match vehicles.entries.iter().find(|vehicle| sent.is(vehicle)) {
-                    Some(stored) => {
-                        self.action.try_update_value(ActionKey::settled);
-                        self.succeeded(&sent, Some(stored));
+                Ok(offers) => {
+                    match offers.entries.iter().map(|offer| &offer.vehicle).find(|vehicle| sent.is(vehicle)) {
+                        Some(stored) => {
+                            self.action.try_update_value(ActionKey::settled);
+                            self.succeeded(&sent, Some(stored));
+                        }
+                        None => self.refuse(Problem::NotThere, &sent),
                     }
-                    None => self.refuse(Problem::NotThere, &sent),
-                },
+                }
                 Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
                 Err(error) => self.refuse(Problem::Answer(error), &sent),
             }
-            state.refresh();
+            state.offers.refresh();
         });
     }
 }
@@ -275,9 +317,9 @@ impl Sent {
 
     /// Returns the vehicle as the nodes have stored it.
     async fn stored(&self, api: ApiService) -> Option<Vehicle> {
-        let listed = api.vehicles_of(&self.fields.provider_id).await.ok()?;
+        let listed = api.offers_of(&self.fields.provider_id).await.ok()?;
         let is_it = |vehicle: &Vehicle| self.is_same(vehicle) && vehicle.name.trim() == self.fields.name;
-        listed.entries.into_iter().find(is_it)
+        listed.entries.into_iter().map(|offer| offer.vehicle).find(is_it)
     }
 
     /// Sends the time again if the node stored it without its zone ([`WireTime::lost_the_zone_of`]), in the form that this

@@ -1,10 +1,9 @@
-//! The seats of the selected departure where they are in the bus. A taken seat says who sits there.
+//! The seats of the open departure where they are in the bus. A taken seat says who sits there.
 
 use leptos::prelude::*;
-use leptos_router::components::A;
 
 use super::bookings::SeatBooking;
-use super::fleet::{Fleet, link};
+use super::fleet::Fleet;
 use crate::api_service::endpoints::fleet::Seat;
 use crate::components::seats::{Place, SeatPlan, places};
 use crate::components::section::data_section;
@@ -12,16 +11,13 @@ use crate::components::trips::trip::reference;
 use crate::i18n::booking::booking;
 use crate::i18n::fleet::fleet;
 
-/// Renders nothing while no vehicle is selected.
-pub fn seat_list(state: Fleet) -> impl IntoView {
-    let title = move || {
-        let name = state.vehicle_id.get().map(|id| state.name_of(&id)).unwrap_or_default();
-        fleet().seats.fill([&name])
-    };
+pub fn seat_list(state: Fleet, name: Signal<String>) -> impl IntoView {
+    // The seat whose passenger is displayed.
+    let selected = RwSignal::new(None::<String>);
     let seats = Memo::new(move |_| {
-        let chosen = state.vehicle_id.get().unwrap_or_default();
+        let chosen = state.opened.get().unwrap_or_default();
         let of_chosen = |plan: &SeatPlan| if plan.vehicle_id == chosen { plan.seats.clone() } else { Vec::new() };
-        state.plan.value().with(|plan| plan.as_ref().map(of_chosen).unwrap_or_default())
+        state.bookings.plan.value().with(|plan| plan.as_ref().map(of_chosen).unwrap_or_default())
     });
     let summary = move || {
         let (free, total) = seats.with(|seats| (seats.iter().filter(|seat| seat.available).count(), seats.len()));
@@ -37,33 +33,22 @@ pub fn seat_list(state: Fleet) -> impl IntoView {
         </p>
         <ul class="seats seats-list">
             <For each=placed key=Clone::clone let:seat>
-                {seat_view(state, seats, seat)}
+                {seat_view(selected, seats, seat)}
             </For>
         </ul>
         <p class="seat-passenger" role="status" data-testid="seat-passenger">
-            {move || state.seat_id.get().map(|seat| about_seat(state, &seat))}
-        </p>
-        <p>
-            <A
-                href=move || link(None, state.edited.get().as_deref())
-                scroll=false
-                attr:class="btn btn-small"
-                attr:data-testid="close-seats"
-            >
-                {move || fleet().close_seats}
-            </A>
+            {move || selected.get().map(|seat| about_seat(state, &seat))}
         </p>
     };
-    let section = data_section("seats", title, state.plan, content);
-    view! { <div hidden=move || state.vehicle_id.with(Option::is_none)>{section}</div> }
+    data_section("seats", move || fleet().seats.fill([&name.get()]), state.bookings.plan, content)
 }
 
 /// Returns a text such as "2A: Louis Bouchard · +1 418 555 0100 · K7QF2M".
 fn about_seat(state: Fleet, seat_id: &str) -> String {
-    let vehicle_id = state.vehicle_id.get().unwrap_or_default();
+    let vehicle_id = state.opened.get().unwrap_or_default();
     let is_it =
         |SeatBooking { reservation, .. }: &&SeatBooking| reservation.is_of(&vehicle_id, seat_id) && reservation.holds();
-    let booked = state.bookings.value().with(|all| all.iter().flatten().find(is_it).cloned());
+    let booked = state.bookings.shown.value().with(|all| all.iter().flatten().find(is_it).cloned());
     let Some(booked) = booked else { return fleet().nobody.to_owned() };
     let parts = [
         Some(booked.reservation.passenger().to_owned()),
@@ -74,7 +59,11 @@ fn about_seat(state: Fleet, seat_id: &str) -> String {
     fleet().about.fill([&booked.seat, &parts.join(" · ")])
 }
 
-fn seat_view(state: Fleet, seats: Memo<Vec<Seat>>, (id, label, place): (String, String, Place)) -> impl IntoView {
+fn seat_view(
+    selected: RwSignal<Option<String>>,
+    seats: Memo<Vec<Seat>>,
+    (id, label, place): (String, String, Place),
+) -> impl IntoView {
     let (own, this, pressed) = (id.clone(), id.clone(), id.clone());
     let available = Memo::new(move |_| seats.with(|seats| seats.iter().any(|seat| seat.id == own && seat.available)));
     let words = move || if available.get() { booking().free } else { booking().taken };
@@ -91,8 +80,8 @@ fn seat_view(state: Fleet, seats: Memo<Vec<Seat>>, (id, label, place): (String, 
                 type="button"
                 class="seat-input"
                 disabled=available
-                aria-pressed=move || state.seat_id.with(|seat| seat.as_ref() == Some(&pressed)).to_string()
-                on:click=move |_| state.seat_id.set(Some(this.clone()))
+                aria-pressed=move || selected.with(|seat| seat.as_ref() == Some(&pressed)).to_string()
+                on:click=move |_| selected.set(Some(this.clone()))
             >
                 <span class="visually-hidden">{label.clone()} " " {words}</span>
             </button>

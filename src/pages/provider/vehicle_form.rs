@@ -4,17 +4,21 @@
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
+use super::address::NEW;
 use super::draft::Draft;
 use super::fields::{self, EditedTimes, FIELDS, FormInput};
-use super::fleet::{Fleet, NEW, title};
+use super::fleet::{Fleet, route_and_day, title};
+use super::row::opener_id;
+use super::row_actions::edit_id;
 use super::saving::{Problem, Sent};
-use super::vehicle_columns::edit_id;
-use super::vehicles::NEW_VEHICLE;
+use super::toolbar::NEW_VEHICLE;
+use super::warning::{Warning, warning_dialog};
 use super::{price, repeat};
 use crate::api_service::ActionKey;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField, focus};
 use crate::components::time_field;
+use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
 use crate::i18n::format::Currency;
 use crate::storage::{self, Area};
@@ -37,6 +41,8 @@ pub(super) struct VehicleForm {
     pub filled_for: RwSignal<Option<String>>,
     restored: RwSignal<bool>,
     pub problem: RwSignal<Option<Problem>>,
+    /// What the passengers would see, while the provider is asked to confirm it.
+    pub warning: RwSignal<Option<Warning>>,
     pub in_progress: RwSignal<bool>,
     pub checking: RwSignal<bool>,
     pub action: StoredValue<ActionKey, LocalStorage>,
@@ -80,6 +86,7 @@ impl VehicleForm {
             filled_for: RwSignal::new(None),
             restored: RwSignal::new(false),
             problem: RwSignal::new(None),
+            warning: RwSignal::new(None),
             in_progress: RwSignal::new(false),
             checking: RwSignal::new(false),
             action: StoredValue::new_local(ActionKey::default()),
@@ -102,14 +109,12 @@ impl VehicleForm {
         if id != NEW {
             return self.state.vehicle(id).map(|vehicle| fields::filled_in(&vehicle));
         }
-        let Some(like) = self.state.like.get() else { return Some(Default::default()) };
+        let Some(like) = self.state.address.with(|address| address.like.clone()) else {
+            return Some(Default::default());
+        };
         let vehicle = self.state.vehicle(&like)?;
         let (typed, _) = fields::filled_in(&vehicle);
-        // The next day is the most likely one for a copy of a departure.
-        let times = vehicle.leaves_at().map(Moment::local).and_then(|leaves| {
-            let next = leaves.day().max(Moment::now().day()).plus(1);
-            repeat::on_day(leaves, vehicle.arrives_at().map(Moment::local), next)
-        });
+        let times = self.state.with_offers(|all| repeat::next_free(&vehicle, all, Moment::now()));
         let text = |at: Option<Moment>| at.map(|at| at.local().to_string()).unwrap_or_default();
         let time = text(times.map(|times| times.leaves));
         let arrival = text(times.and_then(|times| times.arrives));
@@ -128,12 +133,13 @@ impl VehicleForm {
             return;
         };
         let Some((typed, times)) = self.content_for(&id) else { return };
-        let is_copy = id == NEW && self.state.like.get_untracked().is_some();
+        let is_copy = id == NEW && self.state.address.with_untracked(|address| address.like.is_some());
         let draft = self.draft_of(&id).filter(|_| !is_copy);
         self.restored.set(draft.is_some());
         self.initial.set_value(if is_copy { FormInput::default() } else { typed.clone() });
         self.times.set(times);
         self.problem.set(None);
+        self.warning.set(None);
         let is_to_be_sold = self.state.to_publish.try_update(Option::take).flatten().as_ref() == Some(&id);
         self.publish.set(is_to_be_sold || draft.as_ref().is_some_and(|draft| draft.publish));
         // The vehicle may have been changed elsewhere since the draft was stored.
@@ -167,17 +173,22 @@ impl VehicleForm {
         storage::write(Area::Tab, &key, &draft.to_json());
     }
 
-    /// Closes the form and deletes the draft. The focus returns to where the form was opened.
-    pub fn close(self) {
+    /// Closes the form and deletes the draft. The list goes to the departure that was edited or `created`, and the focus
+    /// returns to where the form was opened.
+    pub fn close(self, created: Option<&str>) {
         let vehicle = self.filled_for.try_get_untracked().flatten();
         self.filled_for.try_set(None);
         if let (Some(provider), Some(vehicle)) = (self.state.session.user_id(), &vehicle) {
             storage::remove(Area::Tab, &Draft::key_of(&provider, vehicle));
         }
-        self.state.close_form();
-        let opener = vehicle.filter(|id| id != NEW).map_or_else(|| NEW_VEHICLE.to_owned(), |id| edit_id(&id));
+        let edited = vehicle.filter(|id| id != NEW);
+        self.state.go(|here| here.without_form(edited.as_deref().or(created)));
         // The form is removed from the page after the router has navigated.
-        request_animation_frame(move || focus(&opener));
+        request_animation_frame(move || match edited {
+            // On a phone, a closed row has no buttons.
+            Some(id) => [opener_id(&id), edit_id(&id)].iter().for_each(|id| focus(id)),
+            None => focus(NEW_VEHICLE),
+        });
     }
 
     pub fn is_for_new(self) -> bool {
@@ -197,7 +208,7 @@ impl VehicleForm {
 
     /// Returns whether the vehicle in the URL does not belong to the provider.
     fn is_gone(self) -> bool {
-        let known = self.state.vehicles.value().with(Option::is_some);
+        let known = self.state.offers.value().with(Option::is_some);
         let there = |id: String| id == NEW || self.state.vehicle(&id).is_some();
         known && !self.state.edited.get().is_some_and(there)
     }
@@ -226,6 +237,7 @@ impl VehicleForm {
 
     fn view(self) -> impl IntoView {
         let gone = Memo::new(move |_| self.is_gone());
+        let subject = move || self.state.vehicle(&self.state.edited.get()?).as_ref().map(route_and_day);
         let fields = self
             .fields
             .get_value()
@@ -233,6 +245,7 @@ impl VehicleForm {
         view! {
             <section class="section" data-testid="vehicle-section" aria-labelledby="vehicle-form-title">
                 <h2 id="vehicle-form-title">{move || self.title()}</h2>
+                <p class="muted form-subject">{subject}</p>
                 <p class="section-note" hidden=move || !gone.get()>
                     {move || fleet().gone}
                 </p>
@@ -244,7 +257,7 @@ impl VehicleForm {
                     data-testid="vehicle-form"
                     on:submit=move |event: SubmitEvent| {
                         event.prevent_default();
-                        self.submit();
+                        self.submit(false);
                     }
                     on:beforeinput=move |event| {
                         // A new vehicle has no form any more once it is saved, so what is typed until then would be lost.
@@ -260,6 +273,7 @@ impl VehicleForm {
                     {self.publish_choice()}
                     {self.answers(gone)}
                 </form>
+                {warning_dialog(self)}
             </section>
         }
     }
@@ -296,8 +310,15 @@ impl VehicleForm {
             (false, true) => fleet().create,
             (false, false) => fleet().save,
         };
+        let passengers = move || {
+            let taken = self.state.taken_of(&self.state.edited.get()?).filter(|taken| *taken > 0)?;
+            Some(departures().has_passengers.of(taken as usize).number(taken.into()))
+        };
         view! {
             <div class="form-end">
+                <p class="form-passengers" data-testid="vehicle-passengers">
+                    {passengers}
+                </p>
                 <p class="form-problem" data-testid="vehicle-error" hidden=move || error.with(String::is_empty)>
                     {error}
                 </p>
@@ -321,7 +342,7 @@ impl VehicleForm {
                     >
                         {move || if checking.get() { fleet().checking } else { fleet().check }}
                     </button>
-                    <button type="button" class="btn" data-testid="vehicle-close" on:click=move |_| self.close()>
+                    <button type="button" class="btn" data-testid="vehicle-close" on:click=move |_| self.close(None)>
                         {move || fleet().give_up}
                     </button>
                 </div>

@@ -68,7 +68,8 @@ async fn a_traveller_with_200_trips_loads_the_seats_in_view_and_prints_a_whole_t
 async fn a_provider_with_200_departures_loads_the_seats_in_view_and_prints_every_passenger() {
     let world = with_full_buses("provider").await;
     let row = |number: u32| format!("[data-testid=reservation]:nth-child({number})");
-    world.browser.wait_for_element("[data-testid=vehicle]:nth-child(200)").await;
+    world.browser.wait_for_element("[data-testid=vehicle]:nth-child(20):last-child").await;
+    world.browser.wait_for_text("[data-testid=page-range]", "1–20 sur 200").await;
     world.browser.wait_for_text(&row(20), "1A").await;
     assert_eq!(seat_lists(&world).await, 20);
     world.browser.click("[data-testid=reservations] [data-testid=show-more]").await;

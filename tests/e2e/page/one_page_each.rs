@@ -84,7 +84,7 @@ async fn a_provider_can_unpublish_a_vehicle_after_its_node_was_killed() {
     let row = format!("[data-testid=vehicle][data-vehicle-id='{id}']");
     browser.click(&format!("{row} [data-testid=unpublish]")).await;
     browser.wait_for_element(&format!("{row}[data-published=false]")).await;
-    work.wait_until_asked("/reservations/").await;
+    work.wait_until_asked("/api/integrated/providers/provider/vehicles").await;
     work.end().await;
 }
 

@@ -1,0 +1,118 @@
+//! Texts of the provider's list of departures, of calling one off, and of changes that concern passengers.
+
+use super::template::{Counted, Template, t};
+use super::texts;
+
+texts! {
+    /// The texts beside those of [`super::fleet`].
+    pub(crate) fn departures() -> DepartureText {
+        departure = "Départ", "Departure";
+        search = "Rechercher un départ", "Search departures";
+        search_example = "Rechercher\u{a0}: ville, nom, plaque", "Search by town, name or plate";
+        day = "Jour du départ", "Day of departure";
+        all = "Tous", "All";
+        past = "Passés", "Past";
+        found: Counted<1> =
+            Counted { one: t("{0} départ trouvé"), many: t("{0} départs trouvés") },
+            Counted { one: t("{0} departure found"), many: t("{0} departures found") };
+        no_match = "Aucun départ ne correspond.", "No departure matches.";
+        show_all = "Voir tous les départs", "Show all departures";
+        today = "Aujourd’hui", "Today";
+        tomorrow = "Demain", "Tomorrow";
+        gone_by = "Passés", "Past";
+        undated = "Sans date", "Without a date";
+        pages = "Pages des départs", "Pages of departures";
+        /// Values: the first and the last departure of a page, and the number on all pages.
+        range: Template<3> = t("{0}–{1} sur {2}"), t("{0}–{1} of {2}");
+        previous = "Précédents", "Previous";
+        next = "Suivants", "Next";
+
+        call_off = "Annuler le départ", "Call off";
+        called_off = "annulé", "called off";
+        call_off_title: Template<1> = t("Annuler le départ {0}\u{a0}?"), t("Call off {0}?");
+        not_deletable =
+            "Un départ qui a des passagers ne peut pas être supprimé. Vous pouvez l’annuler.",
+            "A departure with passengers cannot be deleted. You can call it off.";
+        call_off_effect: Counted<1> =
+            Counted {
+                one: t("La vente s’arrête et {0} passager perd sa place. Cette action est irréversible."),
+                many: t("La vente s’arrête et {0} passagers perdent leur place. Cette action est irréversible."),
+            },
+            Counted {
+                one: t("The sale ends and {0} passenger loses their seat. This cannot be undone."),
+                many: t("The sale ends and {0} passengers lose their seats. This cannot be undone."),
+            };
+        call_off_nobody = "La vente s’arrête. Aucune place n’est réservée.", "The sale ends. No seat is booked.";
+        call_off_anybody =
+            "La vente s’arrête et tous les passagers perdent leur place. Cette action est irréversible.",
+            "The sale ends and all passengers lose their seats. This cannot be undone.";
+        reason = "Motif", "Reason";
+        reason_hint =
+            "Les passagers le lisent sur leur billet. Ils ne reçoivent pas de message.",
+            "Passengers read it on their tickets. They receive no message.";
+        reason_unsure =
+            "Ce serveur ne le transmet peut-être pas aux passagers. Prévenez-les vous-même.",
+            "This server may not pass it on to the passengers. Tell them yourself.";
+        reason_too_long: Template<1> = t("Au plus {0} caractères."), t("At most {0} characters.");
+        /// Value: the departure.
+        calling_off: Template<1> = t("Annulation en cours\u{a0}: {0}…"), t("Calling off {0}…");
+        /// Values: the departure, and how many of how many seats are cancelled.
+        progress: Template<3> =
+            t("Annulation en cours\u{a0}: {0}. Places annulées\u{a0}: {1} sur {2}…"),
+            t("Calling off {0}. Seats cancelled: {1} of {2}…");
+        called_off_with_reason: Template<1> =
+            t("{0} est annulé. Ses passagers en lisent le motif sur leur billet."),
+            t("{0} is called off. Its passengers read the reason on their tickets.");
+        called_off_without_reason: Template<1> =
+            t("{0} est annulé, ses places aussi. Ce serveur ne transmet pas le motif\u{a0}: prévenez les passagers."),
+            t("{0} is called off and its seats are cancelled. This server does not pass the reason on: tell the passengers.");
+        called_off_empty: Template<1> =
+            t("{0} est annulé\u{a0}: il n’est plus en vente et aucune place n’est réservée."),
+            t("{0} is called off: it is no longer on sale, and no seat is booked.");
+        /// Value: the departure.
+        unfinished: Template<1> =
+            t("L’annulation n’est pas terminée\u{a0}: {0}."), t("Calling off is not finished: {0}.");
+        seats_left: Counted<1> =
+            Counted { one: t("{0} place est encore réservée."), many: t("{0} places sont encore réservées.") },
+            Counted { one: t("{0} seat is still booked."), many: t("{0} seats are still booked.") };
+        finish = "Terminer l’annulation", "Finish calling off";
+        leave = "En rester là", "Leave as it is";
+
+        has_passengers: Counted<1> =
+            Counted {
+                one: t("{0} passager a réservé ce départ. Un nouveau prix ne vaut que pour les prochaines réservations."),
+                many: t("{0} passagers ont réservé ce départ. Un nouveau prix ne vaut que pour les prochaines réservations."),
+            },
+            Counted {
+                one: t("{0} passenger has booked this departure. A new price applies only to later reservations."),
+                many: t("{0} passengers have booked this departure. A new price applies only to later reservations."),
+            };
+        concerns: Counted<1> =
+            Counted {
+                one: t("Cette modification concerne {0} passager"),
+                many: t("Cette modification concerne {0} passagers"),
+            },
+            Counted { one: t("This change concerns {0} passenger"), many: t("This change concerns {0} passengers") };
+        may_concern = "Cette modification peut concerner des passagers", "This change may concern passengers";
+        arrival = "Heure d’arrivée", "Arrival time";
+        boarding = "Lieu d’embarquement", "Boarding point";
+        on_tickets =
+            "La modification s’inscrit sur les billets. Aucun message n’est envoyé.",
+            "The change is written on the tickets. No message is sent.";
+        not_told = "Aucun message n’est envoyé\u{a0}: prévenez les passagers.", "No message is sent: tell the passengers.";
+        back_to_form = "Revenir au formulaire", "Back to the form";
+        /// Values: the last booked seat, and the least number of seats that includes it.
+        keep_seats: Template<2> =
+            t("La place {0} est réservée\u{a0}: gardez au moins {1} places."),
+            t("Seat {0} is booked: keep at least {1} seats.");
+        not_saved: Template<1> =
+            t("{0} n’a pas été enregistré, car des passagers sont concernés. Rouvrez le formulaire pour terminer."),
+            t("{0} has not been saved, because passengers are concerned. Open the form again to finish.");
+
+        create_some = "Créer les départs", "Create departures";
+        /// Value: the days.
+        existing_days: Counted<1> =
+            Counted { one: t("Existe déjà, donc ignoré\u{a0}: {0}."), many: t("Existent déjà, donc ignorés\u{a0}: {0}.") },
+            Counted { one: t("Skipped, because it exists already: {0}."), many: t("Skipped, because they exist already: {0}.") };
+    }
+}

@@ -1,0 +1,199 @@
+//! Calls a departure off, and remembers in the tab that it did until the work is known to be done.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use serde::{Deserialize, Serialize};
+
+use super::actions::is_unsupported;
+use super::fleet::{Fleet, find, route_and_day, title};
+use crate::api_service::endpoints::call_off::CalledOff;
+use crate::api_service::{ApiError, decode};
+use crate::i18n::booking::booking;
+use crate::i18n::departures::departures;
+use crate::i18n::errors::error_text;
+use crate::i18n::fleet::fleet;
+use crate::storage::{self, Area};
+use crate::store::session::DRAFTS;
+
+/// A call-off that was begun.
+#[derive(Clone, Deserialize, PartialEq, Serialize)]
+struct Begun {
+    vehicle: String,
+    reason: String,
+    /// While seats are cancelled one by one: how many of how many.
+    #[serde(skip)]
+    progress: Option<(usize, usize)>,
+    /// Why it was interrupted, if this page has seen it.
+    #[serde(skip)]
+    problem: Option<ApiError>,
+}
+
+/// A handle to the call-offs that are not known to be complete. It is `Copy`.
+#[derive(Clone, Copy)]
+pub struct CallOffs {
+    key: StoredValue<String>,
+    begun: RwSignal<Vec<Begun>>,
+}
+
+impl CallOffs {
+    pub fn new(provider: &str) -> Self {
+        let key = format!("{DRAFTS}call-offs.{provider}");
+        let begun = storage::read(Area::Tab, &key).and_then(|kept| decode::from_text(&kept).ok());
+        Self { key: StoredValue::new(key), begun: RwSignal::new(begun.unwrap_or_default()) }
+    }
+
+    /// Returns the reason with which the departure was to be called off.
+    pub fn reason(self, vehicle: &str) -> Option<String> {
+        self.of(vehicle).map(|begun| begun.reason)
+    }
+
+    pub fn forget(self, vehicle: &str) {
+        self.store(|all| all.retain(|begun| begun.vehicle != vehicle));
+    }
+
+    fn of(self, vehicle: &str) -> Option<Begun> {
+        self.begun.with(|all| all.iter().find(|begun| begun.vehicle == vehicle).cloned())
+    }
+
+    fn begin(self, vehicle: &str, reason: &str) {
+        self.store(|all| {
+            all.retain(|begun| begun.vehicle != vehicle);
+            all.push(Begun { vehicle: vehicle.to_owned(), reason: reason.to_owned(), progress: None, problem: None });
+        });
+    }
+
+    fn note(self, vehicle: &str, change: impl FnOnce(&mut Begun)) {
+        self.begun.try_update(|all| all.iter_mut().find(|begun| begun.vehicle == vehicle).map(change));
+    }
+
+    /// Does nothing after the page was closed: the next one finds out what is left to do.
+    fn store(self, change: impl FnOnce(&mut Vec<Begun>)) {
+        self.begun.try_update(|all| {
+            change(all);
+            let key = self.key.get_value();
+            match serde_json::to_string(all) {
+                Ok(text) if !all.is_empty() => storage::write(Area::Tab, &key, &text),
+                _ => storage::remove(Area::Tab, &key),
+            }
+        });
+    }
+}
+
+impl Fleet {
+    /// Ends the sale of a departure and cancels its seats, after the user has confirmed it.
+    pub fn call_off(self, id: String, reason: String) {
+        let name = untrack(|| self.name_of(&id));
+        if !self.busy.begin(&id) {
+            return;
+        }
+        let call_offs = self.call_offs;
+        call_offs.begin(&id, &reason);
+        spawn_local(async move {
+            let progress = |done, total| call_offs.note(&id, |begun| begun.progress = Some((done, total)));
+            let text = departures();
+            match self.session.checked(self.api.call_off(&id, &reason, progress).await) {
+                Ok(result) => {
+                    call_offs.forget(&id);
+                    match result {
+                        CalledOff::WithReason => self.notices.success(text.called_off_with_reason.fill([&name])),
+                        CalledOff::WithoutPassengers => self.notices.success(text.called_off_empty.fill([&name])),
+                        CalledOff::WithoutReason => self.notices.success(text.called_off_without_reason.fill([&name])),
+                    }
+                }
+                // The session has ended, which the login page reports, or the call was cancelled.
+                Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
+                Err(error) => {
+                    let words = format!("{} {}", text.unfinished.fill([&name]), why(&error));
+                    // On this page, the error stays beside the button that finishes the work.
+                    if call_offs.begun.is_disposed() {
+                        self.notices.error(words)
+                    } else {
+                        self.notices.alert_only(words)
+                    }
+                    call_offs.note(&id, |begun| (begun.progress, begun.problem) = (None, Some(error)));
+                }
+            }
+            self.refresh();
+            self.busy.end(&id);
+        });
+    }
+
+    /// Returns whether the departure is neither on sale nor booked; `None` while that is unknown.
+    fn is_cleared(self, id: &str) -> Option<bool> {
+        self.offers.value().with(|all| match find(all.as_ref()?, id) {
+            Some(offer) => Some(!offer.vehicle.published && self.bookings.taken(offer)? == 0),
+            None => Some(true),
+        })
+    }
+}
+
+fn why(error: &ApiError) -> String {
+    // Some backends let only the passenger free a seat.
+    let cannot = is_unsupported(error) || matches!(error, ApiError::Refused { status: 403, .. });
+    if cannot { booking().cannot_cancel.to_owned() } else { error_text(error) }
+}
+
+/// Renders a line for each call-off that is in progress or was interrupted, on whichever page its departure is.
+pub fn unfinished(state: Fleet) -> impl IntoView {
+    let ids: Memo<Vec<String>> =
+        Memo::new(move |_| state.call_offs.begun.with(|all| all.iter().map(|one| one.vehicle.clone()).collect()));
+    view! {
+        <For each=move || ids.get() key=Clone::clone let:id>
+            {line(state, StoredValue::new(id))}
+        </For>
+    }
+}
+
+fn line(state: Fleet, id: StoredValue<String>) -> impl IntoView {
+    let busy = Memo::new(move |_| state.busy.contains(&id.read_value()));
+    let cleared = Memo::new(move |_| state.is_cleared(&id.read_value()));
+    // The request may have been applied although its response was lost.
+    Effect::new(move |_| {
+        if !busy.get() && cleared.get() == Some(true) {
+            if let Some(vehicle) = untrack(|| state.vehicle(&id.read_value())) {
+                state.notices.success(departures().called_off_empty.fill([&title(&vehicle)]));
+            }
+            state.call_offs.forget(&id.get_value());
+        }
+    });
+    let words = move || {
+        let (begun, vehicle) = (state.call_offs.of(&id.read_value())?, state.vehicle(&id.read_value())?);
+        let (text, name) = (departures(), fleet().about.fill([&title(&vehicle), &route_and_day(&vehicle)]));
+        Some(match (busy.get(), begun.progress) {
+            (true, Some((done, total))) => text.progress.fill([&name, &done.to_string(), &total.to_string()]),
+            (true, None) => text.calling_off.fill([&name]),
+            (false, _) => {
+                let left = state.taken_of(&vehicle.id).filter(|left| *left > 0);
+                let left = left.map(|left| text.seats_left.of(left as usize).number(left.into()));
+                let parts = [Some(text.unfinished.fill([&name])), left, begun.problem.as_ref().map(why)];
+                parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
+            }
+        })
+    };
+    let finish = move |_| {
+        let reason = untrack(|| state.call_offs.reason(&id.read_value()));
+        state.call_off(id.get_value(), reason.unwrap_or_default());
+    };
+    view! {
+        <div
+            class="section-note call-off-note"
+            data-testid="call-off-note"
+            data-running=move || busy.get().to_string()
+            hidden=move || !busy.get() && cleared.get() != Some(false)
+        >
+            <p>{words}</p>
+            <button type="button" class="btn btn-small" data-testid="call-off-finish" hidden=busy on:click=finish>
+                {move || departures().finish}
+            </button>
+            <button
+                type="button"
+                class="btn btn-small btn-quiet"
+                data-testid="call-off-leave"
+                hidden=busy
+                on:click=move |_| state.call_offs.forget(&id.get_value())
+            >
+                {move || departures().leave}
+            </button>
+        </div>
+    }
+}
