@@ -16,6 +16,8 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The interval between two checks of a condition.
 const PAUSE: Duration = Duration::from_millis(50);
+/// A long wait checks less often, because each check takes milliseconds of processor time from the tests beside it.
+const LONGEST_PAUSE: Duration = Duration::from_millis(200);
 
 /// The appearance of the browser.
 #[derive(Clone, Copy, Debug)]
@@ -116,16 +118,16 @@ impl Browser {
 
     /// Waits until `script` (the body of a function) returns a truthy value, and returns it.
     pub async fn wait_for(&self, what: &str, script: &str) -> Value {
-        let deadline = Instant::now() + TIMEOUT;
+        let began = Instant::now();
         loop {
             let found = self.client.execute(script, vec![]).await;
             match found {
                 Ok(value) if truthy(&value) => return value,
-                _ if Instant::now() > deadline => {
+                _ if began.elapsed() > TIMEOUT => {
                     let text = self.text_of_page().await;
                     panic!("waited {TIMEOUT:?} for: {what}\nlast: {found:?}\nthe page says:\n{text}");
                 }
-                _ => tokio::time::sleep(PAUSE).await,
+                _ => tokio::time::sleep((began.elapsed() / 8).clamp(PAUSE, LONGEST_PAUSE)).await,
             }
         }
     }
