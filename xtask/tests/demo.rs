@@ -103,7 +103,7 @@ impl Drop for Demo {
 }
 
 #[test]
-#[ignore = "needs trunk, and minutes: `cargo xtask test` runs it as a suite of its own"]
+#[ignore = "needs trunk, and minutes: `cargo xtask test --only demo` runs it"]
 fn a_page_whose_server_crashes_is_served_again_typed_failures_happen_and_ctrl_c_ends_all_of_it() {
     let mut demo = Demo::start();
     demo.wait_for("the address of the application", FIRST_START, |line| {

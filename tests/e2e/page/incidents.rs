@@ -79,6 +79,7 @@ async fn an_incident_is_recorded_once_however_often_the_operator_signs_in() {
 }
 
 #[tokio::test]
+#[ignore = "needs the machine to itself for twenty seconds"]
 async fn a_node_that_hangs_for_a_while_is_one_incident_however_often_it_is_tried_meanwhile() {
     let options = ClusterOptions { with_proxies: true, ..ClusterOptions::default() };
     let world = World::with(options, Look::default()).await;

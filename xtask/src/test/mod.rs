@@ -71,8 +71,9 @@ pub struct Options {
     /// Checks formatting, clippy and the documentation first, as a run of all suites does anyway.
     #[arg(long)]
     lint: bool,
-    /// Includes tests that take minutes: page tests of endurance and of idle behaviour, a deeper exhaustive search through
-    /// the interleavings of the failover core's events, Schemathesis against a node, and the site exactly as it is released.
+    /// Includes tests that take minutes: the demo, page tests of endurance and of idle behaviour, a deeper exhaustive search
+    /// through the interleavings of the failover core's events, Schemathesis against a node, and the site exactly as it is
+    /// released.
     #[arg(long)]
     long: bool,
     /// Runs every page test on the release build too, not only those that need one. A filter does the same.
@@ -94,6 +95,7 @@ impl Options {
         match self.only {
             Some(only) => only == suite,
             None if self.engines => suite == Suite::Page || suite.is_other_browser(),
+            None if suite == Suite::Demo => self.long,
             None => self.filter.is_none() || !(suite.is_other_browser() || suite.is_of_servers()),
         }
     }
@@ -251,6 +253,10 @@ impl Runner<'_> {
 
     /// Runs the suites. Their tests share one queue, so that no core waits for the last test of a suite.
     fn run_suites(&self, suites: &[Suite], reports: &mut Vec<Report>) -> Result<(), Failure> {
+        // These come first, because they can use only the one core that the compiler of the site leaves.
+        if suites.contains(&Suite::Browser) {
+            reports.push(self.browser().or_else(|failure| broken(Suite::Browser, failure))?);
+        }
         let queued: Vec<Suite> = suites.iter().copied().filter(|suite| *suite != Suite::Browser).collect();
         if !queued.is_empty() {
             println!("\n── {} tests ──", queued.iter().map(|suite| suite.name()).collect::<Vec<_>>().join(", "));
@@ -272,9 +278,6 @@ impl Runner<'_> {
             let outcomes: Vec<_> = outcomes.extract_if(.., |outcome| outcome.suite == suite).collect();
             durations.store(&outcomes);
             reports.push(Report::of(suite.name(), runner::counts(&outcomes, skipped), outcomes));
-        }
-        if suites.contains(&Suite::Browser) {
-            reports.push(self.browser().or_else(|failure| broken(Suite::Browser, failure))?);
         }
         Ok(())
     }

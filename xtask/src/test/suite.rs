@@ -20,7 +20,7 @@ pub enum Suite {
     Spring,
     /// The page behind nginx and Caddy with the samples in `docs`.
     Proxies,
-    /// `cargo xtask demo`, including a crash of the server for the page.
+    /// `cargo xtask demo`, including a crash of the server for the page. Runs only on request, or with `--long`.
     Demo,
     /// The release build as loaded by a browser: pages in chunks, and a site that the browser stores.
     Release,
