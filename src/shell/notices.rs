@@ -33,23 +33,23 @@ pub fn Notices(
 ) -> impl IntoView {
     let store = expect_context::<NoticeStore>();
     let section = NodeRef::<html::Section>::new();
-    // The element that had the focus before a notice received it.
+    // Where the focus was in the page. Tab may lead from there through the header to a notice.
     let previous = StoredValue::new_local(None::<HtmlElement>);
-    let note_previous = move |event: FocusEvent| {
-        let from = event.related_target().and_then(|from| from.dyn_into::<HtmlElement>().ok());
-        let is_notice =
-            |from: &HtmlElement| section.get_untracked().is_some_and(|section| section.contains(Some(from)));
-        if !from.as_ref().is_some_and(is_notice) {
-            previous.set_value(from);
+    let remember = move |element: HtmlElement| {
+        if matches!(element.closest("main"), Ok(Some(_))) {
+            previous.try_set_value(Some(element));
         }
+    };
+    let note_previous = move |event: FocusEvent| {
+        event.related_target().and_then(|from| from.dyn_into().ok()).into_iter().for_each(remember);
     };
     // A notice that is dismissed or acted upon takes the focus away with its button.
     Effect::watch(
         move || store.shown_ids(),
         move |_, _, _| {
             request_animation_frame(move || {
-                if focused().is_some() {
-                    return;
+                if let Some(element) = focused() {
+                    return remember(element);
                 }
                 let previous = previous.try_update_value(Option::take).flatten();
                 if let Some(previous) = previous.filter(|previous| previous.is_connected()) {
@@ -59,7 +59,7 @@ pub fn Notices(
         },
         false,
     );
-    let top = move || store.shown_ids().pop();
+    let top = Memo::new(move |_| store.shown_ids().pop());
     make_room(section, move || {
         store.shown().track();
         has_special.track();
@@ -77,12 +77,10 @@ pub fn Notices(
             aria-label=move || common().notices
             on:focusin=note_previous
         >
-            <div class="notices-special" hidden=move || top().is_some()>
+            <div class="notices-special" hidden=move || top.get().is_some()>
                 {children()}
             </div>
-            <For each=top key=|id| *id let:id>
-                {store.notice(id).map(|notice| notice_view(store, notice))}
-            </For>
+            {move || top.get().and_then(|id| store.notice(id)).map(|notice| untrack(|| notice_view(store, notice)))}
         </section>
     }
 }
@@ -124,7 +122,13 @@ fn make_room(section: NodeRef<html::Section>, track: impl Fn() + 'static) {
 
 fn notice_view(store: NoticeStore, notice: Notice) -> impl IntoView {
     let id = notice.id;
-    let timeout = use_timeout_fn(move |()| store.dismiss(id), SHOWN_FOR.as_millis() as f64);
+    let expire = move |()| {
+        // The focus or the pointer may have been here since the previous notice.
+        if !matches!(document().query_selector(".notice:hover, .notice:focus-within"), Ok(Some(_))) {
+            store.dismiss(id);
+        }
+    };
+    let timeout = use_timeout_fn(expire, SHOWN_FOR.as_millis() as f64);
     let (start, stop) = (timeout.start, timeout.stop);
     let stays = notice.stays();
     let run = move || {
@@ -134,8 +138,9 @@ fn notice_view(store: NoticeStore, notice: Notice) -> impl IntoView {
     };
     run();
     let (run, stop) = (StoredValue::new_local(run), StoredValue::new_local(stop));
-    let resume = move || run.with_value(|run| run());
-    let pause = move || stop.with_value(|stop| stop());
+    // The browser reports that the focus has left while it removes the notice.
+    let resume = move || run.try_with_value(|run| run()).unwrap_or_default();
+    let pause = move || stop.try_with_value(|stop| stop()).unwrap_or_default();
     let class = match notice.kind {
         NoticeKind::Info => "notice",
         NoticeKind::Success => "notice notice-ok",

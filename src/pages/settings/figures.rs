@@ -98,13 +98,15 @@ pub fn figures(panel: SettingsPanel, operator: bool) -> impl IntoView {
     };
     let live = || view! { <p><a href=AppRoute::Live.path()>{move || frame().live_figures}</a></p> };
     view! {
-        <details class="section advanced" data-testid="figures" data-state="ready" open=operator>
-            <summary data-testid="advanced">
-                <h2>{move || frame().advanced}</h2>
-            </summary>
-            {content}
-            {(!operator).then(live)}
-        </details>
+        <section class="section" data-testid="figures" data-state="ready" aria-labelledby="figures-title">
+            <details class="advanced" open=operator>
+                <summary data-testid="advanced">
+                    <h2 id="figures-title">{move || frame().advanced}</h2>
+                </summary>
+                {content}
+                {(!operator).then(live)}
+            </details>
+        </section>
     }
 }
 
