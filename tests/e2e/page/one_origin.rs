@@ -12,10 +12,11 @@ use tokio::sync::watch;
 use vcube_web::{Configuration, Files, Server};
 
 use crate::browser::{Browser, Look};
+use crate::offline::wait_until_kept;
 use crate::world::dist;
 
 /// Signs in at the site, kills the node in use, and books a seat.
-async fn book_while_a_node_dies(site: &str, cluster: &Cluster) {
+async fn book_while_a_node_dies(site: &str, cluster: &Cluster) -> Browser {
     const FREE_SEAT: &str = "[data-testid=seat][data-available=true]";
     let browser = Browser::start(Look::default()).await;
     let account = demo_account("user").expect("a demo account");
@@ -31,6 +32,7 @@ async fn book_while_a_node_dies(site: &str, cluster: &Cluster) {
     browser.click(FREE_SEAT).await;
     browser.click("[data-testid=reserve]").await;
     browser.wait_for_element(&format!("[data-seat-id='{seat}'][data-mine=true]")).await;
+    browser
 }
 
 #[tokio::test]
@@ -52,6 +54,7 @@ async fn vcube_web_works_after_an_installation_with_cargo() {
     let folder = tempfile::tempdir().expect("a folder outside the repository");
     let repository = Path::new("../..").canonicalize().expect("the repository");
     let mut cargo = Command::new("cargo");
+    cargo.env("PATH", without_web_tools(&folder.path().join("programs")));
     cargo.args(["install", "--locked", "--git", &format!("file://{}", repository.display()), "vcube-web", "--root"]);
     run(cargo.arg(folder.path()), folder.path()).await;
     try_out(&folder.path().join("bin/vcube-web")).await;
@@ -70,18 +73,38 @@ async fn vcube_web_works_after_its_archive_was_unpacked() {
     try_out(&folder.path().join("vcube-web")).await;
 }
 
+/// Links every program on the PATH into `folder`, except Node.js and the tools for WebAssembly.
+fn without_web_tools(folder: &Path) -> &Path {
+    std::fs::create_dir(folder).expect("a folder for the links");
+    let path = std::env::var_os("PATH").expect("a PATH");
+    for program in std::env::split_paths(&path).flat_map(std::fs::read_dir).flatten().flatten() {
+        let name = program.file_name().to_string_lossy().into_owned();
+        if !["node", "npm", "npx", "trunk", "wasm-"].iter().any(|tool| name.starts_with(tool)) {
+            // Of two programs with one name the first counts.
+            let _ = std::os::unix::fs::symlink(program.path(), folder.join(name));
+        }
+    }
+    folder
+}
+
 async fn run(command: &mut Command, folder: &Path) {
     let status = command.current_dir(folder).status().await.expect("the command starts");
     assert!(status.success(), "{command:?}: {status}");
 }
 
-/// Uses the program on its own: without a PATH or any other variable.
+/// Uses the program on its own: without a PATH or any other variable. Its site has to open after it has ended.
 async fn try_out(program: &Path) {
     let cluster = Cluster::start(ClusterOptions::default()).await.expect("a cluster with a leader");
     let address = format!("127.0.0.1:{}", free_port().expect("a free port"));
     let mut command = Command::new(program);
     command.env_clear().args(["--listen", &address]).stdout(Stdio::null()).kill_on_drop(true);
     command.args(cluster.urls().iter().flat_map(|url| ["--node", url]));
-    let _running = command.spawn().expect("the program starts");
-    book_while_a_node_dies(&format!("http://{address}"), &cluster).await;
+    let mut running = command.spawn().expect("the program starts");
+    let browser = book_while_a_node_dies(&format!("http://{address}"), &cluster).await;
+    wait_until_kept(&browser).await;
+    running.kill().await.expect("the program runs");
+    for page in ["guide", "user"] {
+        browser.goto(&format!("http://{address}/{page}")).await;
+        browser.wait_for_element(&format!("main[data-page={page}]")).await;
+    }
 }
