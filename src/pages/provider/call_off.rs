@@ -8,6 +8,7 @@ use super::actions::is_unsupported;
 use super::fleet::{Fleet, find, route_and_day, title};
 use crate::api_service::endpoints::call_off::CalledOff;
 use crate::api_service::{ApiError, decode};
+use crate::components::section::continue_at;
 use crate::i18n::booking::booking;
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
@@ -173,6 +174,11 @@ fn line(state: Fleet, id: StoredValue<String>) -> impl IntoView {
     let finish = move |_| {
         let reason = untrack(|| state.call_offs.reason(&id.read_value()));
         state.call_off(id.get_value(), reason.unwrap_or_default());
+        continue_at("vehicles-title");
+    };
+    let leave = move |_| {
+        state.call_offs.forget(&id.get_value());
+        continue_at("vehicles-title");
     };
     view! {
         <div
@@ -190,7 +196,7 @@ fn line(state: Fleet, id: StoredValue<String>) -> impl IntoView {
                 class="btn btn-small btn-quiet"
                 data-testid="call-off-leave"
                 hidden=busy
-                on:click=move |_| state.call_offs.forget(&id.get_value())
+                on:click=leave
             >
                 {move || departures().leave}
             </button>

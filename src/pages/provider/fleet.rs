@@ -22,7 +22,7 @@ use crate::store::session::Session;
 use crate::time::Moment;
 
 /// The interval in milliseconds at which the page asks what has changed, and so notices a new reservation.
-pub const CHANGES_PAUSE_MS: u32 = 5_000;
+pub const CHANGES_PAUSE_MS: u32 = 6_000;
 /// The shortest refresh interval in milliseconds of a list without counts, which changes only by the provider's own actions.
 const PLAIN_LIST_PAUSE_MS: u32 = 30_000;
 

@@ -23,6 +23,7 @@ mod summary;
 mod toolbar;
 mod vehicle_form;
 mod warning;
+mod whole_list;
 
 use leptos::prelude::*;
 
@@ -47,7 +48,15 @@ pub fn ProviderPage() -> impl IntoView {
 
 #[cfg(test)]
 mod samples {
+    use super::bookings::SeatBooking;
     use crate::api_service::endpoints::fleet::Vehicle;
+
+    pub fn booked(vehicle: &str, seat: &str, status: &str) -> SeatBooking {
+        let body = serde_json::json!({
+            "id": seat, "userId": "u", "providerId": "p", "vehicleId": vehicle, "seatId": seat, "status": status
+        });
+        SeatBooking { reservation: serde_json::from_value(body).unwrap(), seat: seat.to_owned() }
+    }
 
     /// Returns a departure from Lyon to Paris that `leaves` at a time as a node writes it.
     pub fn vehicle(id: &str, leaves: Option<&str>) -> Vehicle {

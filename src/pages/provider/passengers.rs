@@ -172,7 +172,7 @@ fn cancel_button(state: Fleet, booked: &SeatBooking) -> impl IntoView + use<> {
                 data-testid="cancel"
                 aria-label=about
                 aria-busy=move || busy.get().then_some("true")
-                on:click=move |_| state.question.set(Some(Question::Cancel(booked.clone())))
+                on:click=move |_| state.question.set(Some(Question::Cancel(Box::new(booked.clone()))))
             >
                 {move || if busy.get() { booking().cancelling } else { booking().cancel }}
             </button>

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 
 use super::bookings::SeatBooking;
 use super::fleet::{Fleet, route_and_day};
+use super::row::opener_id;
 use crate::api_service::endpoints::call_off::MAX_REASON_CHARS;
 use crate::api_service::endpoints::offers::are_counted;
 use crate::components::dialog::Dialog;
@@ -26,7 +27,7 @@ pub enum Question {
         vehicle: String,
         instead: bool,
     },
-    Cancel(SeatBooking),
+    Cancel(Box<SeatBooking>),
 }
 
 impl Question {
@@ -122,9 +123,12 @@ impl Asking {
             Some(Question::Delete(vehicle)) => state.delete(vehicle),
             Some(Question::CallOff { vehicle, .. }) => {
                 let Some(reason) = self.read_reason() else { return };
+                // The button that opened the dialog is about to disappear.
+                let opener = opener_id(&vehicle);
+                request_animation_frame(move || focus(&opener));
                 state.call_off(vehicle, reason);
             }
-            Some(Question::Cancel(booked)) => state.cancel(booked),
+            Some(Question::Cancel(booked)) => state.cancel(*booked),
             None => {}
         }
         state.question.set(None);

@@ -76,5 +76,8 @@ async fn a_provider_with_200_departures_loads_the_seats_in_view_and_prints_every
     world.browser.wait_for_text(&row(40), "1A").await;
     world.open(&format!("/provider?vehicle=v-{:032}", 0)).await;
     world.browser.wait_for_text(&row(60), "15D").await;
+    world.browser.resize(320, 640).await;
+    let height = world.browser.run("return document.documentElement.scrollHeight").await;
+    assert!(height.as_u64().is_some_and(|height| height <= 8_000), "{height} px");
     assert_eq!(printed(&world, "print-passengers").await.matches("Louis Bouchard").count(), 60);
 }
