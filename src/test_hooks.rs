@@ -13,7 +13,7 @@ use crate::api_service::browser::stream::{self, StreamEvent};
 use crate::api_service::failover::{AttemptReason, Duration, Trace, Unsendable};
 use crate::api_service::transport::Method;
 use crate::api_service::{Access, ApiError, ApiRequest, ApiService, Delivered, DrillKind, Repeat, export, sse};
-use crate::store::incidents;
+use crate::pages::chunks;
 
 /// Defines `window.apiService`. If the browser does not allow it, the page works without it.
 pub fn install(api: ApiService) {
@@ -61,8 +61,9 @@ pub fn install(api: ApiService) {
     );
     method2(&hooks, "incidents", |_, _| {
         future_to_promise(async {
-            let text = serde_json::to_string(&incidents::kept().await);
-            Ok(text.ok().and_then(|text| JSON::parse(&text).ok()).unwrap_or(JsValue::NULL))
+            let text =
+                chunks::incidents_as_json().await.map_err(|_| Error::new("the code for operators did not load"))?;
+            Ok(JSON::parse(&text).unwrap_or(JsValue::NULL))
         })
     });
     method2(&hooks, "panic", |message, _| panic!("{}", message.as_string().unwrap_or_default()));

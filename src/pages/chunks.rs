@@ -215,6 +215,21 @@ fn make_offer(offer: Offer, writes: Vec<PendingWrite>) -> Result<(), Missing> {
     Ok(())
 }
 
+#[cfg(feature = "test-hooks")]
+#[cfg_attr(
+    feature = "split",
+    leptos::wasm_split::wasm_split(operate, wasm_split_path = ::leptos::wasm_split, fallible)
+)]
+fn read_incidents() -> Result<futures_util::future::LocalBoxFuture<'static, String>, Missing> {
+    Ok(crate::store::incidents::kept().map(|kept| serde_json::to_string(&kept).unwrap_or_default()).boxed_local())
+}
+
+/// Returns the stored incidents as JSON, for test scripts. The code for it is loaded with that for operators.
+#[cfg(feature = "test-hooks")]
+pub(crate) async fn incidents_as_json() -> Result<String, Missing> {
+    Ok(from_chunk!(read_incidents())?.await)
+}
+
 /// Renders the page of a route, immediately if its code is available.
 pub fn page(route: AppRoute) -> impl IntoView {
     let title = move || route.words()(common());
