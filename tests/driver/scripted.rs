@@ -22,6 +22,8 @@ pub enum Reaction {
         after_ms: u64,
         response: Response,
     },
+    /// An answer whose bytes are reported, as a browser does.
+    Followed(Response),
     /// An answer with an `ETag`.
     Tagged {
         tag: &'static str,
@@ -147,7 +149,7 @@ impl Transport for ScriptedTransport {
         &self,
         request: Request,
         _: Box<dyn FnOnce()>,
-        _: Rc<dyn Fn(usize)>,
+        on_bytes: Rc<dyn Fn(usize)>,
     ) -> LocalBoxFuture<'static, Result<(Response, Option<String>), TransportError>> {
         let scripts = self.scripts.borrow();
         let script = scripts.iter().find(|(base, _)| request.url.starts_with(base.as_str())).map(|(_, script)| script);
@@ -161,6 +163,11 @@ impl Transport for ScriptedTransport {
             let result = match reaction {
                 Reaction::Answer { after_ms, response } => {
                     clock.sleep(Duration::from_millis(after_ms)).await;
+                    Ok((response, None))
+                }
+                Reaction::Followed(response) => {
+                    clock.sleep(Duration::from_millis(5)).await;
+                    on_bytes(response.body.to_string().len());
                     Ok((response, None))
                 }
                 Reaction::Tagged { tag, response } => Ok((response, Some(tag.to_owned()))),

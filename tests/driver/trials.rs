@@ -1,8 +1,10 @@
 //! Tests the reads that the driver repeats to find out whether a node serves.
 
+use vcube_raft_frontend::api_service::failover::Duration;
+use vcube_raft_frontend::api_service::transport::Response;
 use vcube_raft_frontend::api_service::{Access, ApiRequest, Identity};
 
-use crate::scripted::{Stage, base, healthy_with, json};
+use crate::scripted::{Reaction, Stage, base, healthy_with, json};
 
 fn sign_in(stage: &Stage, user: &str) {
     stage.api.identify(Some(Identity { user_id: user.into(), role: "USER".into(), token: Some(user.into()) }));
@@ -62,4 +64,37 @@ fn reads_leave_a_node_without_a_quorum_and_are_marked_when_no_other_is_left() {
     };
     assert_eq!(cut_off_and_read(0), Ok((Some(1), false)));
     assert!(matches!(cut_off_and_read(1), Ok((_, true))));
+}
+
+/// Regression test: one such read made all nodes count as failed, and was repeated at them for good.
+#[test]
+fn a_read_that_no_node_serves_blames_none_and_is_not_repeated() {
+    for (status, body) in [(302, ""), (304, ""), (501, "{}"), (200, "a,b\n1,2")] {
+        let mut stage = Stage::new(3);
+        (0..3).for_each(|node| stage.script(node, healthy_with(json(status, body))));
+        for _ in 0..3 {
+            assert!(stage.run(stage.api.fetch_with_failover(ApiRequest::read("/odd", Access::Public))).is_err());
+            assert_eq!(stage.api.snapshot().healthy(), 3, "{status}");
+        }
+        stage.script(0, healthy_with(json(502, "")));
+        (1..3).for_each(|node| stage.script(node, healthy_with(json(200, "[]"))));
+        stage.log.requests.take();
+        stage.api.mark_node_as_failed(0).expect("a node");
+        stage.advance(60_000);
+        assert!(stage.requests().is_empty(), "{status}");
+    }
+}
+
+/// Regression test: the body of each refusal counted as progress, and the read took 30 s.
+#[test]
+fn a_read_that_is_refused_again_and_again_ends_by_its_deadline() {
+    for status in [429, 503] {
+        let retry_after = Some(Duration::from_secs(2));
+        let refusal = Response { status, body: r#"{"error":"busy"}"#.into(), retry_after, ..Response::default() };
+        let mut stage = Stage::new(3);
+        (0..3).for_each(|node| stage.script(node, healthy_with(Reaction::Followed(refusal.clone()))));
+        let result = stage.start(stage.api.fetch_with_failover(ApiRequest::read("/busy", Access::Public)));
+        stage.advance(10_100);
+        assert!(result.borrow().is_some(), "{status}");
+    }
 }

@@ -53,7 +53,7 @@
 //! | 503 | held; checked unless it says so itself | next node | next node | next node only if the node itself says so |
 //! | 429 | held | next node | next node | report |
 //! | 425 | stale | next node; finally the freshest node | – | – |
-//! | a redirect | an error; of a write, none | next node | next node, same key | outcome unknown |
+//! | a redirect; 501 to a read | an error once another node serves the read; of a write, none | next node | next node, same key | outcome unknown |
 //! | 409 `key_in_progress`, or without a code after an earlier attempt | none | – | ask again | – |
 //! | the browser refuses to send it | none | report | report | report |
 //! | 2xx, other 4xx | alive | return | return | return |

@@ -239,6 +239,11 @@ impl Outcome {
         matches!(self, Self::Redirected { .. } | Self::Failure { reason: FailureReason::Status(502 | 504) })
     }
 
+    /// Returns whether every healthy node may answer one path like this: it has moved, or is not implemented.
+    pub(crate) fn may_be_about_the_path(&self) -> bool {
+        matches!(self, Self::Redirected { .. } | Self::Failure { reason: FailureReason::Status(501) })
+    }
+
     /// Returns whether somebody other than the node says that no work is accepted: the node may be dead.
     pub(crate) fn may_be_a_proxys(&self) -> bool {
         matches!(self, Self::Draining { author: Author::Framework | Author::Unknown, .. })

@@ -386,6 +386,19 @@ impl Default for Policy {
 }
 
 impl Policy {
+    /// Returns this policy with another timeout for an attempt, and with the limits that depend on it: a read has time for at
+    /// least two attempts, a write for three.
+    #[must_use]
+    pub fn with_attempt_timeout(self, attempt_timeout: Duration) -> Self {
+        Self {
+            attempt_timeout,
+            read_deadline: self.read_deadline.max(attempt_timeout.saturating_mul(2)),
+            write_deadline: self.write_deadline.max(attempt_timeout.saturating_mul(3)),
+            probe_timeout: self.probe_timeout.min(attempt_timeout),
+            ..self
+        }
+    }
+
     /// Checks every relation between the constants.
     ///
     /// # Errors

@@ -17,6 +17,12 @@ pub enum NodeState {
     Recovering,
 }
 
+impl std::fmt::Display for NodeState {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
 impl NodeState {
     /// Every state, from the best to the worst, followed by that of a node about which nothing is known.
     pub const ALL: [Self; 6] =

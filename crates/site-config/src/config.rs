@@ -155,17 +155,10 @@ impl Config {
 
     /// Returns the default policy adjusted to this configuration.
     pub fn policy(&self) -> Policy {
-        let shipped = Policy::default();
-        let attempt_timeout = Duration::from_millis(u64::from(self.request_timeout_ms));
         Policy {
             order: self.order,
-            attempt_timeout,
-            // Longer attempts need longer calls: a read has time for at least two attempts, a write for three.
-            read_deadline: shipped.read_deadline.max(attempt_timeout * 2),
-            write_deadline: shipped.write_deadline.max(attempt_timeout * 3),
-            probe_timeout: shipped.probe_timeout.min(attempt_timeout),
             health_check_interval: Duration::from_millis(u64::from(self.health_check_interval_ms)),
-            ..shipped
+            ..Policy::default().with_attempt_timeout(Duration::from_millis(u64::from(self.request_timeout_ms)))
         }
     }
 }

@@ -477,7 +477,7 @@ impl Driver {
         let Completion { result, trace, waited } = completion;
         let answer =
             waiting.answers.iter().find(|received| result == CallResult::Answered { attempt: received.attempt });
-        self.remember_read(&waiting, answer.map(|received| received.response.status), &trace);
+        self.remember_read(&waiting, answer.map(|received| &received.response), &trace);
         if waiting.is_trial() {
             return;
         }

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::{Driver, PendingCall, session_of};
 use crate::request::ApiRequest;
-use crate::transport::Method;
+use crate::transport::{Method, Response};
 use failover::{CallId, NodeId, TraceStep};
 
 /// Reads of the present session that can be repeated.
@@ -25,18 +25,22 @@ impl TrialReads {
 }
 
 impl Driver {
-    /// Learns from a call what to repeat, when it is submitted and when it has completed. `status` is that of its answer.
-    pub(super) fn remember_read(&self, call: &PendingCall, status: Option<u16>, trace: &[TraceStep]) {
+    /// Learns from a call what to repeat, when it is submitted and when it has completed.
+    pub(super) fn remember_read(&self, call: &PendingCall, answer: Option<&Response>, trace: &[TraceStep]) {
         let request = &call.request;
         let is_own = session_of(&call.caller) == session_of(&self.0.identity.borrow());
         if request.method != Method::Get || request.slow || !is_own {
             return;
         }
         let (mut reads, mut core) = (self.0.trial_reads.borrow_mut(), self.0.core.borrow_mut());
-        match status {
+        let is_malformed = answer.is_some_and(|answer| !request.expected.admits(&answer.body));
+        match answer.map(|answer| answer.status) {
             Some(429) => {}
             Some(400..=499) => reads.forget(&request.path),
-            Some(200..=299) if call.is_trial() => {}
+            Some(200..=399 | 501) if call.is_trial() => {}
+            // No node has given a better answer, so none would.
+            Some(300..=399 | 501) => reads.forget(&request.path),
+            Some(200..=299) if is_malformed => reads.forget(&request.path),
             Some(200..=299) => {
                 let failed = trace.iter().filter(|step| step.reason.is_some() || step.ended_after.is_none());
                 let nodes = failed.filter_map(|step| core.node_at(core.find(&step.node)?.0));

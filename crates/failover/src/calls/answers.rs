@@ -38,6 +38,7 @@ impl Failover {
         }
         if let Reply::Answer(answer) = reply {
             self.network_works(now);
+            self.restore_deadline(&attempt, now);
             attempt.is_served = (200..300).contains(&answer.status) && !answer.malformed;
             // The node may have forwarded a write, in which case the index is the leader's and not its own.
             if let Some(index) = self.nodes.index_of(attempt.node).filter(|_| attempt.class == Class::Read) {
@@ -73,7 +74,10 @@ impl Failover {
         }
         // The request itself may cause the error. It counts against the node once another one has answered the same call.
         let is_open = self.nodes.len() > 1
-            && call.as_ref().is_some_and(|call| verdict(outcome, call.spec.replay) == Verdict::OneRetryElsewhere);
+            && call.as_ref().is_some_and(|call| {
+                verdict(outcome, call.spec.replay) == Verdict::OneRetryElsewhere
+                    || (call.spec.read && outcome.may_be_about_the_path())
+            });
         // The browser may withhold the response to a wrong password. A health check shows whether the node is alive.
         let is_withheld =
             *outcome == SILENT && call.as_ref().is_some_and(|call| call.spec.sparing) && attempt.transfer.is_none();
@@ -94,10 +98,7 @@ impl Failover {
         if *outcome == SILENT && attempt.transfer.is_some() {
             call.findings.broke_off = true;
         }
-        let error = match outcome {
-            Outcome::Error { reason } if is_open => Some(*reason),
-            _ => outcome.unexplained_refusal().filter(|_| call.spec.read),
-        };
+        let error = if is_open { outcome.reason() } else { outcome.unexplained_refusal().filter(|_| call.spec.read) };
         if let Some(reason) = error {
             call.open_error.get_or_insert((attempt, reason));
         } else if let Some((earlier, reason)) = call.open_error.filter(|_| *outcome == Outcome::Delivered) {
@@ -173,6 +174,16 @@ impl Failover {
                 if *outcome == Outcome::Stale && call.findings.ignore_read_index && call.live.is_empty() =>
             {
                 self.answer(call, id, now);
+            }
+            // Another round would bring the same answer.
+            Verdict::NextNode
+                if call.spec.read
+                    && outcome.may_be_about_the_path()
+                    && call.live.is_empty()
+                    && self.choose(&call, now).is_none() =>
+            {
+                let result = call.failure(now);
+                self.complete(call, result, now);
             }
             Verdict::NextNode if call.spec.target == Target::Leader && outcome.is_not_passed_on() => {
                 self.leader_not_reached(call, node, now);

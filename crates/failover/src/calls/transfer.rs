@@ -38,10 +38,12 @@ pub(super) struct Transfer {
     has_won: bool,
     /// A download was arriving while its headers were waited for.
     pub has_queued: bool,
+    /// The deadline of its call when it began.
+    deadline_before: Option<Timestamp>,
 }
 
 impl Transfer {
-    fn new(now: Timestamp, carried_before: u64, has_queued: bool) -> Self {
+    fn new(now: Timestamp, carried_before: u64, has_queued: bool, deadline_before: Option<Timestamp>) -> Self {
         Self {
             began: now,
             last: now,
@@ -53,6 +55,7 @@ impl Transfer {
             is_raced: false,
             has_won: false,
             has_queued,
+            deadline_before,
         }
     }
 
@@ -132,7 +135,8 @@ impl Failover {
                 transfer.bytes_before_rival = transfer.bytes;
             }
         }
-        let transfer = Transfer::new(now, self.line.carried(), self.has_flowed_since(attempt.started));
+        let deadline = self.calls.get(&attempt.call).map(|call| call.deadline);
+        let transfer = Transfer::new(now, self.line.carried(), self.has_flowed_since(attempt.started), deadline);
         let review_at = (!attempt.slow && !attempt.lost).then(|| now + self.usual_pause(&transfer));
         self.change_attempt(id, |attempt| attempt.transfer_began(transfer, review_at));
         if let Some(index) = self.nodes.index_of(attempt.node) {
@@ -176,6 +180,17 @@ impl Failover {
             if let Some(at) = call.due().filter(|at| Some(*at) != due) {
                 self.timers.set(at, Timer::Call(*id));
             }
+        }
+    }
+
+    /// Takes back the time that a short response has earned its call. Otherwise a call that is refused again and again would
+    /// never reach its deadline.
+    pub(super) fn restore_deadline(&mut self, attempt: &Attempt, now: Timestamp) {
+        let before = attempt.transfer.filter(|transfer| !transfer.is_download(now) && !attempt.lost);
+        if let Some(before) = before.and_then(|transfer| transfer.deadline_before)
+            && let Some(call) = self.calls.get_mut(&attempt.call).filter(|call| call.live.len() == 1)
+        {
+            call.deadline = before;
         }
     }
 
