@@ -77,6 +77,27 @@ fn a_write_reaches_the_leader_whose_gateway_is_dead_or_frozen_and_only_the_gatew
 }
 
 #[test]
+fn the_leader_is_reached_around_a_gateway_that_lives_but_reaches_no_node_and_a_dead_node_is_asked_for_twice() {
+    let without = |path: &'static str| -> Script {
+        Rc::new(move |request| match request.url.contains(path) {
+            true => json(502, r#"{"error":"node_unreachable"}"#),
+            false => working(request),
+        })
+    };
+    let mut stage = stage();
+    stage.script_url(GATEWAYS[0], without("/node/"));
+    let (result, took_ms, _) = write(&mut stage, Repeat::NeedsKey);
+    assert!(result.is_ok() && took_ms < 100, "{result:?} after {took_ms} ms");
+    stage.advance(60_000);
+    assert!(!blames_a_node(&stage));
+
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, without("/node/2/")));
+    stage.log.requests.take();
+    assert!(stage.run(stage.api.probe_node(2)).is_ok_and(|check| check.is_some_and(|check| check.result.is_err())));
+    assert_eq!(stage.log.requests.take().iter().filter(|request| request.url.contains("/node/2/")).count(), 2);
+}
+
+#[test]
 fn a_write_without_a_key_is_not_sent_again_when_its_gateway_dies_with_it() {
     let mut stage = stage();
     let is_dead = std::cell::Cell::new(false);

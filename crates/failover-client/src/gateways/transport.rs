@@ -18,6 +18,26 @@ pub(crate) enum Resend {
     Never,
 }
 
+/// What a gateway may answer in place of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum OwnAnswer {
+    /// It is full, and has not passed the request on.
+    Busy,
+    /// Its connection to the node has failed, which may be the fault of either.
+    NodeUnreachable,
+}
+
+impl OwnAnswer {
+    fn of(response: &Response) -> Option<Self> {
+        let code = || response.body.json()?.get("error")?.as_str();
+        match response.status {
+            503 if code() == Some("gateway_busy") => Some(Self::Busy),
+            502 if code() == Some("node_unreachable") => Some(Self::NodeUnreachable),
+            _ => None,
+        }
+    }
+}
+
 /// The result of a request, and how it came about.
 pub(crate) struct Routed<T> {
     pub result: Result<T, TransportError>,
@@ -36,14 +56,22 @@ impl Gateways {
         url.starts_with('/') && self.are_configured()
     }
 
-    /// Sends a request to `url` through the first gateway that responds and is not full (`is_busy`).
-    pub async fn route<T>(&self, url: &str, resend: Resend, send: Send<'_, T>, is_busy: fn(&T) -> bool) -> Routed<T> {
+    /// Sends a request to `url` through the first gateway that responds and is not full. If that one cannot reach the node,
+    /// a second one is asked.
+    pub async fn route<T>(
+        &self,
+        url: &str,
+        resend: Resend,
+        send: Send<'_, T>,
+        own_answer: fn(&T) -> Option<OwnAnswer>,
+    ) -> Routed<T> {
         if !self.carry(url) {
             return Routed { result: send(url.to_owned(), Box::new(|| {})).await, gateway: None, was_resent: false };
         }
         self.check_due();
         let mut untried = self.read(|list| list.order_for(url));
         let mut routed = Routed { result: Err(TransportError::Network), gateway: None, was_resent: false };
+        let mut wants_second_opinion = resend == Resend::Allowed;
         // A gateway that is down is tried last, because it may be back.
         while let Some(gateway) = self.read(|list| list.first_up(&untried)).or(untried.first().copied()) {
             untried.retain(|other| *other != gateway);
@@ -72,7 +100,18 @@ impl Gateways {
             let goes_on = match &ended {
                 Some(Ok(response)) => {
                     self.heard(gateway);
-                    is_busy(response)
+                    match own_answer(response) {
+                        Some(OwnAnswer::Busy) => true,
+                        Some(OwnAnswer::NodeUnreachable) => {
+                            // The page's own origin, which comes last, may be this very gateway.
+                            let has_another =
+                                self.read(|list| list.first_up(&untried).is_some_and(|next| next < list.len()));
+                            let asks = std::mem::take(&mut wants_second_opinion) && has_another;
+                            routed.was_resent |= asks;
+                            asks
+                        }
+                        None => false,
+                    }
                 }
                 Some(Err(TransportError::Unsendable(_))) => false,
                 Some(Err(_)) => !self.responds(gateway).await && may_move(),
@@ -130,17 +169,13 @@ impl Transport for GatewayTransport {
                 let both = move || [Some(heard), on_headers.take()].into_iter().flatten().for_each(|tell| tell());
                 transport.send_and_follow(Request { url, ..request.clone() }, Box::new(both), Rc::clone(&on_bytes))
             };
-            let Routed { result, was_resent, .. } = gateways.route(&request.url, resend, &send, is_busy).await;
+            let Routed { result, was_resent, .. } = gateways.route(&request.url, resend, &send, OwnAnswer::of).await;
             match result {
+                Ok(response) if OwnAnswer::of(&response) == Some(OwnAnswer::NodeUnreachable) => Ok(response),
                 // A refusal says nothing about the first copy, so the core has to apply its rules for a lost write.
                 Ok(response) if was_resent && !is_read && response.status >= 300 => Err(TransportError::Network),
                 result => result,
             }
         })
     }
-}
-
-/// Returns whether the gateway is full, and has not passed the request on.
-fn is_busy(response: &Response) -> bool {
-    response.status == 503 && response.body.json().is_some_and(|body| body["error"] == "gateway_busy")
 }

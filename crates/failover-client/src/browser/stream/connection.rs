@@ -105,7 +105,7 @@ impl Connection {
                 Some(DrillKind::Status500 | DrillKind::Status503) => Err(Disconnection::Refused),
                 Some(DrillKind::Slow) | None => {
                     let send = |url, _| send_with_auth_fallback(client, url, last_id.clone()).boxed_local();
-                    let routed = gateways.route(&address::at(base, path), Resend::Allowed, &send, |_| false).await;
+                    let routed = gateways.route(&address::at(base, path), Resend::Allowed, &send, |_| None).await;
                     routed.result.map(|sent| (sent, routed.gateway)).map_err(|_| Disconnection::Unreachable)
                 }
             }
