@@ -892,6 +892,7 @@ components:
 
         - 503 with the code `not_leader`, `leaderId` and `leaderUrl`: the write was not applied and belongs to the leader.
         - 429 or 503 with `Retry-After`: the node is overloaded or shutting down.
+        - 304 to `If-None-Match`, without a body, is no error: the list with this `ETag` is unchanged.
         - 425: the node has not applied the required log index yet.
         - 409 with the code `key_in_progress`: the first attempt with this idempotency key is still running.
         - 422 with the code `key_reused`: the idempotency key belongs to another request.
@@ -921,7 +922,13 @@ components:
       type: object
       required: [error, message]
       properties:
-        error: { type: string, description: A code such as `not_found`. }
+        error:
+          type: string
+          description: >-
+            A code: any word of lower-case letters and underscores. Besides those that operations name, the reference nodes use
+            `invalid`, `unauthorized`, `forbidden`, `not_found`, `method_not_allowed`, `too_large`, `too_slow`, `out_of_bounds`,
+            `too_many_attempts`, `too_many_streams`, `email_taken`, `id_taken`, `seat_taken`, `seats_reserved`, `not_published`,
+            `unknown_user`, `wrong_provider`, `index_not_reached`, `no_leader` and `outcome_unknown`.
         message: { type: string, description: A sentence for the user. }
         leaderId: { $ref: "#/components/schemas/OptionalId" }
         leaderUrl: { $ref: "#/components/schemas/Text" }

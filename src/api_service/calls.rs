@@ -118,7 +118,7 @@ impl ApiService {
 
     /// Sends `request` and turns a 4xx into an error.
     pub(super) async fn accepted(self, request: ApiRequest) -> Result<Delivered, ApiError> {
-        self.client().send(request).await
+        self.client().accepted(request).await
     }
 
     /// Sends `request` and ignores the body of the answer, because the status is sufficient.

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-use failover::{Failover, NodeUrl, Policy};
+use failover::{Duration, Failover, NodeUrl, Policy};
 
 use crate::address::{self, UrlProblem};
 use crate::client::{Client, SessionCheck};
 use crate::driver::{Driver, HeaderRules, Identity, Paths};
-use crate::extra_headers::ExtraHeaders;
+use crate::extra_headers::{ExtraHeaders, HeaderProblem};
 use crate::transport::{Runtime, Transport};
 
 /// The options of a [`Client`]. Only the nodes have no default.
@@ -20,6 +20,7 @@ pub struct Builder {
     rules: HeaderRules,
     paths: Paths,
     idempotency_keys: Option<bool>,
+    event_ids: Option<bool>,
     session_check: Option<SessionCheck>,
 }
 
@@ -81,6 +82,7 @@ impl Builder {
             rules: HeaderRules { legacy_identity: Some(false), extra: ExtraHeaders::default() },
             paths: Paths::default(),
             idempotency_keys: None,
+            event_ids: None,
             session_check: None,
         }
     }
@@ -98,12 +100,19 @@ impl Builder {
         Ok(Self { gateways: gateways.collect::<Result<_, _>>()?, ..self })
     }
 
-    /// Sets the timeouts, intervals and limits. The default allows 5 s for an attempt and checks each node every 30 s.
+    /// Sets for how long a node may be silent before an attempt is given up, and the deadlines of calls with it. The default
+    /// is 5 s.
+    pub fn timeout(self, timeout: Duration) -> Self {
+        Self { policy: self.policy.with_attempt_timeout(timeout), ..self }
+    }
+
+    /// Sets all timeouts, intervals and limits. They depend on each other: [`Policy::check`] says whether they fit.
     pub fn policy(self, policy: Policy) -> Self {
         Self { policy, ..self }
     }
 
-    /// Sets the path at which a node answers 2xx while it works. The default is `/api/health`.
+    /// Sets the path at which a node answers while it works. The default is `/api/health`. Even a 4xx shows that a node is
+    /// alive.
     pub fn health_path(mut self, path: &str) -> Self {
         self.paths.health = address::rooted(path).into();
         self
@@ -116,7 +125,16 @@ impl Builder {
         self
     }
 
-    /// Adds these headers to every request to a node, including streams and health checks.
+    /// Adds a header to every request to a node, including streams and health checks.
+    ///
+    /// # Errors
+    /// Returns why a page cannot send it.
+    pub fn header(self, name: &str, value: &str) -> Result<Self, HeaderProblem> {
+        let headers = self.rules.extra.and(name, value)?;
+        Ok(self.headers(headers))
+    }
+
+    /// Replaces the headers of [`Builder::header`].
     pub fn headers(mut self, headers: ExtraHeaders) -> Self {
         self.rules.extra = headers;
         self
@@ -133,6 +151,13 @@ impl Builder {
     /// they do if their health response lists `idempotency-key` among its `features`.
     pub fn idempotency_keys(self, choice: Option<bool>) -> Self {
         Self { idempotency_keys: choice, ..self }
+    }
+
+    /// Sets whether every node gives an event of a stream the same id, so that a stream can continue at another node with
+    /// `Last-Event-ID`. With the default, `None`, they do if their health response lists `event-id` among its `features`.
+    /// Otherwise ids are dropped, and a new connection reports a gap.
+    pub fn event_ids(self, choice: Option<bool>) -> Self {
+        Self { event_ids: choice, ..self }
     }
 
     /// Names a path that a user may always read. Some frameworks confuse 401 and 403; after either, this path is requested
@@ -161,7 +186,7 @@ impl Builder {
         let core = Failover::new(&self.nodes, self.policy, seed, runtime.now());
         let driver = Driver::with_paths(core, transport, runtime, self.rules, self.paths);
         driver.gateways().configure(&self.gateways, &self.nodes);
-        Client::new(driver, self.idempotency_keys, self.session_check)
+        Client::new(driver, self.idempotency_keys, self.event_ids, self.session_check)
     }
 }
 
@@ -176,5 +201,13 @@ mod tests {
         assert_eq!(refused(&[]).as_deref(), Some("the list of nodes is empty: name at least one"));
         let message = refused(&["http://a", "http://ana:secret@b"]).unwrap_or_default();
         assert!(message.starts_with("entry 1 of the list: ") && !message.contains("secret"), "{message}");
+    }
+
+    #[test]
+    fn a_timeout_moves_the_deadlines_with_it_and_a_header_is_checked() -> Result<(), Box<dyn std::error::Error>> {
+        let builder = Client::builder(["http://a"])?.timeout(Duration::from_secs(20)).header("X-Key", "1")?;
+        assert_eq!((builder.policy.check(), builder.policy.read_deadline), (Ok(()), Duration::from_secs(40)));
+        assert_eq!(builder.header("x-key", "2").err(), Some(HeaderProblem::Twice));
+        Ok(())
     }
 }

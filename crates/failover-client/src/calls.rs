@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 
 use crate::driver::{Caller, Failed, is_for};
 use crate::pending::PendingWrite;
-use crate::request::{Access, ApiRequest, Repeat};
+use crate::request::{Access, ApiRequest, Expected, Repeat};
 use crate::transport::Method;
 use crate::{ApiError, Client, Delivered, answer, decode, second_opinion};
 
@@ -59,16 +59,23 @@ impl Client {
         let client = self.clone();
         Box::pin(async move {
             let path = Rc::clone(&request.path);
-            let body = client.send(request).await?.response.body;
+            let body = client.accepted(request).await?.response.body;
             decode::from_value(answer::json(&body, &path)?).map_err(|error| ApiError::unreadable(&path, &error))
         })
     }
 
-    /// Sends `request` and returns the answer without parsing it.
+    /// Sends `request` and returns the answer without parsing it. A write may be answered with a text or an empty body.
     ///
     /// # Errors
     /// Returns the errors described in [`ApiError`], including every 4xx.
     pub async fn send(&self, request: ApiRequest) -> Result<Delivered, ApiError> {
+        let needs_no_json = request.method != Method::Get && request.expected == Expected::Json;
+        self.accepted(if needs_no_json { request.any_text() } else { request }).await
+    }
+
+    /// Sends `request` exactly as it is, and turns a refusal into an error.
+    #[doc(hidden)]
+    pub async fn accepted(&self, request: ApiRequest) -> Result<Delivered, ApiError> {
         let delivered = self.fetch_with_failover(request).await?;
         answer::refusal(&delivered.response).map_or(Ok(delivered), Err)
     }

@@ -22,6 +22,7 @@ pub struct Client(pub(crate) Rc<State>);
 pub(crate) struct State {
     pub driver: Driver,
     pub idempotency_keys: Option<bool>,
+    pub event_ids: Option<bool>,
     pub session_check: Option<SessionCheck>,
     pub pending: RefCell<PendingWrites>,
     /// The node that issued the present token, if known.
@@ -33,10 +34,16 @@ pub(crate) struct State {
 }
 
 impl Client {
-    pub(crate) fn new(driver: Driver, idempotency_keys: Option<bool>, session_check: Option<SessionCheck>) -> Self {
+    pub(crate) fn new(
+        driver: Driver,
+        idempotency_keys: Option<bool>,
+        event_ids: Option<bool>,
+        session_check: Option<SessionCheck>,
+    ) -> Self {
         Self(Rc::new(State {
             driver,
             idempotency_keys,
+            event_ids,
             session_check,
             pending: RefCell::default(),
             issuer: Cell::new(None),

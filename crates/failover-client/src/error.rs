@@ -27,9 +27,9 @@ pub enum ApiError {
     OutcomeUnknown { node: Option<Arc<str>> },
     /// 401: wrong credentials at login, or an expired session for any other call.
     Unauthorized { message: Option<String> },
-    /// Another 4xx, with the node's own message. `message` must be displayed as text, never as HTML.
+    /// Another 4xx, or a 2xx whose body has `"success": false`, with the node's own message. `message` must be displayed as text, never as HTML.
     Refused { status: u16, code: Option<String>, message: Option<String> },
-    /// A 5xx, also after the retries.
+    /// A 5xx or a redirect, also after the retries.
     Server { status: u16 },
     /// 429, or 503 with Retry-After: the cluster asks clients to wait.
     Throttled { wait: Option<Duration> },

@@ -108,15 +108,23 @@ impl ExtraHeaders {
     /// # Errors
     /// Returns the name of each rejected header with the reason.
     pub fn new(headers: impl IntoIterator<Item = (String, String)>) -> Result<Self, Vec<(String, HeaderProblem)>> {
-        let (mut taken, mut problems) = (Vec::<(Arc<str>, Arc<str>)>::new(), Vec::new());
+        let (mut taken, mut problems) = (Self::default(), Vec::new());
         for (name, value) in headers {
-            let twice = taken.iter().any(|(known, _)| known.eq_ignore_ascii_case(&name));
-            match problem_of(&name, &value).or_else(|| twice.then_some(HeaderProblem::Twice)) {
-                Some(problem) => problems.push((name, problem)),
-                None => taken.push((name.into(), value.into())),
+            match taken.and(&name, &value) {
+                Ok(more) => taken = more,
+                Err(problem) => problems.push((name, problem)),
             }
         }
-        if problems.is_empty() { Ok(Self(taken.into())) } else { Err(problems) }
+        if problems.is_empty() { Ok(taken) } else { Err(problems) }
+    }
+
+    /// Returns these headers and one more.
+    pub(crate) fn and(&self, name: &str, value: &str) -> Result<Self, HeaderProblem> {
+        let twice = self.0.iter().any(|(known, _)| known.eq_ignore_ascii_case(name));
+        match problem_of(name, value).or_else(|| twice.then_some(HeaderProblem::Twice)) {
+            Some(problem) => Err(problem),
+            None => Ok(Self(self.0.iter().cloned().chain([(name.into(), value.into())]).collect())),
+        }
     }
 
     /// Returns whether there is no header.

@@ -154,6 +154,11 @@ impl<'de> Deserializer<'de> for Lenient<'de> {
         }
     }
 
+    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
+        let Value::Object(fields) = self.0 else { return self.deserialize_any(visitor) };
+        visitor.visit_map(MapDeserializer::new(fields.iter().map(|(name, value)| (Key(name), Lenient(value)))))
+    }
+
     fn deserialize_newtype_struct<V: Visitor<'de>>(self, _: &'static str, visitor: V) -> Result<V::Value, Error> {
         visitor.visit_newtype_struct(self)
     }
@@ -180,7 +185,55 @@ impl<'de> Deserializer<'de> for Lenient<'de> {
         self.0.deserialize_enum(name, variants, visitor)
     }
 
-    serde::forward_to_deserialize_any! { bytes byte_buf unit unit_struct tuple tuple_struct map ignored_any }
+    serde::forward_to_deserialize_any! { bytes byte_buf unit unit_struct tuple tuple_struct ignored_any }
+}
+
+/// The key of a map. JSON writes even a number as a text there.
+struct Key<'a>(&'a str);
+
+impl<'de> Key<'de> {
+    fn visit_number<V: Visitor<'de>>(self, visitor: V, read: fn(Number) -> Number) -> Result<V::Value, Error> {
+        match serde_json::from_str(self.0).map(read) {
+            Ok(number) => number.deserialize_any(visitor),
+            Err(_) => self.deserialize_any(visitor),
+        }
+    }
+}
+
+impl<'de> Deserializer<'de> for Key<'de> {
+    type Error = Error;
+
+    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
+        visitor.visit_borrowed_str(self.0)
+    }
+
+    numbers! { whole => deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 deserialize_i128 }
+    numbers! { whole => deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128 }
+
+    fn deserialize_newtype_struct<V: Visitor<'de>>(self, _: &'static str, visitor: V) -> Result<V::Value, Error> {
+        visitor.visit_newtype_struct(self)
+    }
+
+    fn deserialize_enum<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        _: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Error> {
+        visitor.visit_enum(self.0.into_deserializer())
+    }
+
+    serde::forward_to_deserialize_any! {
+        bool f32 f64 char str string bytes byte_buf option unit unit_struct seq tuple tuple_struct map struct identifier ignored_any
+    }
+}
+
+impl<'de> IntoDeserializer<'de, Error> for Key<'de> {
+    type Deserializer = Self;
+
+    fn into_deserializer(self) -> Self {
+        self
+    }
 }
 
 /// Creates an error that states what `value` is and what was expected.
@@ -227,6 +280,12 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn the_keys_of_a_map_may_be_numbers() {
+        let map = std::collections::BTreeMap::<u32, String>::deserialize(Lenient(&json!({ "12": 7 })));
+        assert_eq!(map.ok(), Some([(12, "7".to_owned())].into()));
+    }
 
     #[derive(Debug, Default, Deserialize, PartialEq)]
     #[serde(rename_all = "camelCase", default)]

@@ -41,6 +41,7 @@ mod trial;
 mod writes;
 
 pub use failover;
+pub use failover::{NodeState, Policy};
 
 pub use address::{UrlProblem, node_url, path_segment};
 #[cfg(feature = "browser")]

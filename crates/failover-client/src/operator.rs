@@ -98,12 +98,12 @@ impl Client {
     }
 
     /// Returns whether the events of the node at `url` have ids; `None` if it has not reported its features.
-    fn event_ids_of(&self, url: &str) -> Option<bool> {
+    pub(crate) fn event_ids_of(&self, url: &str) -> Option<bool> {
         let features = |core: &Failover| {
             let (index, ..) = core.find(url)?;
             core.reported_features_of(core.node_at(index)?)
         };
-        self.0.driver.read(|core, _| features(core)).map(|features| features.event_id)
+        self.0.event_ids.or_else(|| self.0.driver.read(|core, _| features(core)).map(|features| features.event_id))
     }
 
     /// Returns the interval between heartbeats that the node at `url` promises; `None` for one that has not reported that

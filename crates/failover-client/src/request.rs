@@ -117,7 +117,7 @@ impl ApiRequest {
         }
     }
 
-    /// Sends the request without the caller's identity.
+    /// Makes the request [`Access::Public`]. A write is then sent without the caller's identity.
     pub fn public(self) -> Self {
         Self { access: Access::Public, ..self }
     }

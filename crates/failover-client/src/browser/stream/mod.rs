@@ -161,7 +161,7 @@ impl Follower {
     async fn connect(&self, node: &NodeSnapshot) -> Ended {
         let health = node.health.as_ref();
         self.resume.borrow_mut().cluster_is(health.and_then(|health| health.cluster_id.as_deref()));
-        let resumes = health.is_some_and(|health| health.features.event_id);
+        let resumes = self.client.event_ids_of(&node.url) == Some(true);
         let last_id = self.resume.borrow().last_id().filter(|_| resumes).map(str::to_owned);
         let resumed = last_id.is_some();
         let keeps_waiting = |waited| self.waits_for_headers(&node.url, waited);
