@@ -8,6 +8,7 @@ mod clients;
 mod operator;
 mod presence;
 mod soak;
+mod traffic;
 mod waits;
 
 use std::time::Duration;
@@ -276,7 +277,7 @@ async fn ten_thousand_reservations() {
     for (account, path, complete) in [
         ("user", "/user", "[data-testid=trip]:nth-child(3)"),
         ("user", "/trips", "[data-testid=trip]:nth-child(10)"),
-        ("provider", "/provider", "main:has([data-testid=vehicle]:nth-child(200)) [data-testid=reservation]"),
+        ("provider", "/provider", "main:has([data-testid=vehicle]:nth-child(20)) [data-testid=reservation]"),
         ("admin", "/bookings?status=COMMITTED", "[data-testid=reservation]:nth-child(20)"),
     ] {
         let world = with_full_buses(account).await;

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use reference_cluster::harness::client::Client;
+use reference_cluster::harness::cluster::ClusterOptions;
 use reference_cluster::wire::{NewReservation, Reservation};
 use serde_json::Value;
 
-use crate::browser::js;
+use crate::browser::{Look, js};
 use crate::figures::print_figure;
 use crate::world::{World, epoch_ms};
 
@@ -121,9 +122,8 @@ async fn heard(world: &World) -> Vec<ReceivedEvents> {
     all.collect()
 }
 
-async fn a_stream_goes_on(how: How) {
-    let world = World::start().await;
-    let mut booker = Booker::new(&world).await;
+/// Opens the stream of reservations, whose events the page collects.
+async fn listen(world: &World) {
     world.open_and_settle("/login").await;
     world
         .browser
@@ -133,6 +133,12 @@ async fn a_stream_goes_on(how: How) {
         )
         .await;
     world.browser.wait_for("the stream's first event", "return window.heard.length > 0").await;
+}
+
+async fn a_stream_goes_on(how: How) {
+    let world = World::start().await;
+    let mut booker = Booker::new(&world).await;
+    listen(&world).await;
     for _ in 0..BOOKINGS / 3 {
         booker.book(None).await;
     }
@@ -185,6 +191,25 @@ async fn a_stream_goes_on_when_its_node_is_killed_and_every_booking_is_told_once
 #[tokio::test]
 async fn a_stream_goes_on_when_its_node_hangs_and_every_booking_is_told_once() {
     a_stream_goes_on(How::Stopped).await;
+}
+
+#[tokio::test]
+async fn a_stream_leaves_a_node_that_is_cut_off_from_its_peers_although_its_heartbeats_go_on() {
+    let world = World::with(ClusterOptions { with_links: true, ..ClusterOptions::default() }, Look::default()).await;
+    let mut booker = Booker::new(&world).await;
+    listen(&world).await;
+    let alone = usize::try_from(heard(&world).await[0].node).unwrap();
+    for peer in (0..world.cluster.len()).filter(|peer| *peer != alone) {
+        world.cluster.cut(alone, peer).unwrap();
+        world.cluster.cut(peer, alone).unwrap();
+    }
+    booker.book(Some(alone)).await;
+    // The checks, which otherwise take half a minute, are what tells the page about the quorum.
+    let is_told = format!(
+        "window.apiService.performHealthCheck(); return window.heard.some(event => event.data?.reservation?.id === {})",
+        js(&booker.booked[0])
+    );
+    world.browser.wait_for("the booking from another node", &is_told).await;
 }
 
 /// Records the states of the three streams on the live page with their times, whenever they change.
