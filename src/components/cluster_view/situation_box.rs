@@ -46,7 +46,11 @@ pub fn SituationBox(
         let explained = |verdict: &Verdict| {
             (expert && now.with(|now| now.is_explained_by(verdict))).then(|| reported(verdict, count.get()))
         };
-        let plain = || situation.details(|at| format::time_of_day(api.wall_clock_ms(at)));
+        // How many nodes may fail says nothing about a machine that also has the last gateway.
+        let plain = || match gateways.are_the_only_trouble() {
+            true => texts().gateway_advice.to_owned(),
+            false => situation.details(|at| format::time_of_day(api.wall_clock_ms(at))),
+        };
         watch.verdict().with(explained).unwrap_or_else(plain)
     });
     let figure = move |read: fn(&Overview) -> Option<usize>| {

@@ -144,6 +144,7 @@ impl Scene {
         }
         if part == Part::Gateway {
             self.operator.wait_for_text("#situation-title", "cannot be reached. Bookings continue.").await;
+            self.operator.wait_for_text(SITUATION, "Check the machine").await;
             let pill = "[data-testid=node-pill][aria-label*='cannot be reached'] [data-kind=degraded]";
             self.operator.wait_for_element(pill).await;
             let journal = self.operator.run_async("return await window.apiService.journal()").await;
