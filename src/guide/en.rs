@@ -324,7 +324,7 @@ const OPERATE: &[Topic] = &[
         id: "operate-settings",
         title: "Settings",
         blocks: &[Block::Text(
-            "You can add, remove and reorder nodes; changes apply immediately. A node is tested before it is added, and a dialog reminds you that it will receive your session token. The timeouts, under “Advanced”, apply immediately too. Your settings are saved in this browser and override config.json. You can reset, export and import them; an import shows the changes and asks for confirmation first.",
+            "You can add, remove and reorder nodes; changes apply immediately. A node is tested before it is added, and a dialog reminds you that it will receive your session token. Timeouts apply immediately too, and are under “Advanced”. Your settings are saved in this browser and override config.json. You can reset, export and import them; an import shows the changes and asks for confirmation first.",
         )],
     },
 ];

@@ -338,7 +338,7 @@ const OPERATE: &[Topic] = &[
         id: "operate-settings",
         title: "Les réglages",
         blocks: &[Block::Text(
-            "Vous pouvez ajouter, retirer et réordonner des nœuds\u{a0}; les changements s’appliquent immédiatement. Un nœud est testé avant d’être ajouté, et une boîte de dialogue rappelle qu’il recevra votre jeton de session. Les délais, sous «\u{a0}Avancé\u{a0}», s’appliquent immédiatement eux aussi. Vos réglages sont enregistrés dans ce navigateur et remplacent ceux de config.json. Vous pouvez les réinitialiser, les exporter et les importer\u{a0}; un import montre d’abord les changements et demande confirmation.",
+            "Vous pouvez ajouter, retirer et réordonner des nœuds\u{a0}; les changements s’appliquent immédiatement. Un nœud est testé avant d’être ajouté, et une boîte de dialogue rappelle qu’il recevra votre jeton de session. Les délais s’appliquent immédiatement eux aussi, et se trouvent sous «\u{a0}Avancé\u{a0}». Vos réglages sont enregistrés dans ce navigateur et remplacent ceux de config.json. Vous pouvez les réinitialiser, les exporter et les importer\u{a0}; un import montre d’abord les changements et demande confirmation.",
         )],
     },
 ];
