@@ -31,6 +31,20 @@ groups:
         annotations:
           summary: "Bookings have stopped: no gateway answers."
 
+      - alert: VCubeGatewayNotReady
+        expr: vcube_gateway_ready == 0
+        for: 15s
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway {{ $labels.instance }} reaches no node that can serve: its /readyz says why."
+
+      - alert: VCubeGatewayMissesNode
+        expr: vcube_node_up == 0 and on (node) vcube_node_up == 1 and on (instance) vcube_gateway_ready == 1
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway {{ $labels.instance }} does not reach node {{ $labels.node }}, which others reach."
+
       - alert: VCubeGatewayFull
         expr: increase(vcube_refusals_total[5m]) > 0
         labels: { severity: warning }
@@ -42,3 +56,9 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The certificate of {{ $labels.instance }} has less than 14 days left."
+
+      - alert: VCubeCertificateExpired
+        expr: vcube_certificate_expiry_timestamp_seconds < time()
+        labels: { severity: critical }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} has expired: browsers refuse this gateway."

@@ -12,7 +12,7 @@ use std::time::Duration;
 use axum::http::uri::{Authority, Scheme};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
 use serde_json::{Map, Value};
-use site_config::{Environment, FIELDS, Site};
+use site_config::{Environment, FIELDS, GatewayProblem, Site, UnknownField};
 
 use crate::gateway::PREFIX;
 use crate::headers::Rules;
@@ -117,6 +117,15 @@ impl Configuration {
         self.nodes.iter().enumerate().map(|(index, node)| (path_of(index), node.to_string()))
     }
 
+    /// Returns the hosts at which people reach the site or a gateway with HTTPS.
+    pub(crate) fn secure_hosts(&self) -> Vec<String> {
+        let addresses = self.gateways.iter().chain(&self.origins).filter_map(|origin| NodeAddress::parse(origin));
+        addresses
+            .filter(|address| address.scheme == Scheme::HTTPS)
+            .map(|address| address.authority.host().to_owned())
+            .collect()
+    }
+
     /// Returns what the log and the metrics call each node: its name, or else its index.
     pub(crate) fn labels(&self) -> impl Iterator<Item = String> {
         self.names.iter().enumerate().map(|(index, name)| name.clone().unwrap_or_else(|| index.to_string()))
@@ -140,7 +149,11 @@ impl fmt::Display for NodeAddress {
 
 /// Parses the public address of a gateway or of the site, and returns it as browsers write it in `Origin`.
 pub(crate) fn origin(text: &str) -> Result<String, &'static str> {
-    site_config::gateway_url(text).map_err(|_| "expected an address without a path, such as https://a.booking.example")
+    site_config::gateway_url(text).map_err(|problem| match (problem, site_config::node_url(text)) {
+        (GatewayProblem::NotAnOrigin, Ok(_)) => "expected an address without a path, such as https://a.booking.example",
+        (GatewayProblem::NotAnOrigin, _) => "it has to begin with https:// or http://, as in https://a.booking.example",
+        _ => "expected only a valid host and optionally a port, as in https://a.booking.example:8443",
+    })
 }
 
 fn path_of(index: usize) -> String {
@@ -153,17 +166,30 @@ fn read(path: &Path) -> Result<Map<String, Value>, ConfigurationError> {
         .map_err(|source| ConfigurationError::NotJson { path: path.to_owned(), source })
 }
 
-/// Reads the settings as the page will. Returns them with warnings, or the reasons for which they are refused. A misspelt
-/// field is one, because its value would be missing.
+/// Reads the settings as the page will. Returns them with warnings, or the reasons for which they are refused. Another
+/// spelling of a field is one, because its value would be missing. A name that only resembles a field may be meant so.
 fn check(settings: &Map<String, Value>) -> Result<(Site, Vec<String>), Vec<String>> {
     let (misspelt, foreign): (Vec<_>, Vec<_>) =
         site_config::unknown_fields(settings).into_iter().partition(|field| field.meant.is_some());
-    let warnings = foreign.iter().map(|field| format!("{field} It is not published.")).collect();
+    let warnings = foreign.iter().map(about_foreign).collect();
     let misspelt = misspelt.iter().map(ToString::to_string);
     match site_config::read(&Value::Object(settings.clone()).to_string(), Environment::native(false)) {
         Ok(site) if misspelt.len() == 0 => Ok((site, warnings)),
         read => Err(read.err().iter().flatten().map(ToString::to_string).chain(misspelt).collect()),
     }
+}
+
+fn about_foreign(field: &UnknownField) -> String {
+    let similar = FIELDS.iter().find(|known| is_slip(&field.name.to_lowercase(), &known.to_lowercase()));
+    let question = similar.map(|known| format!(" Did you mean “{known}”?")).unwrap_or_default();
+    format!("{field} It is not published.{question}")
+}
+
+/// Returns whether two names differ in one place only, of two letters at most.
+fn is_slip(a: &str, b: &str) -> bool {
+    let start = a.bytes().zip(b.bytes()).take_while(|(a, b)| a == b).count();
+    let end = a.bytes().skip(start).rev().zip(b.bytes().skip(start).rev()).take_while(|(a, b)| a == b).count();
+    a.len().max(b.len()) - start - end <= 2
 }
 
 /// Splits `NAME=URL`. The path of a URL may contain `=` too.
@@ -290,6 +316,15 @@ mod tests {
         let made = with_file(&["http://a"], r#"{"apiKey":"secret"}"#).unwrap();
         assert_eq!(made.text, r#"{"nodes":["/node/0"]}"#);
         assert!(matches!(&made.warnings[..], [only] if only.contains("apiKey") && !only.contains("secret")));
+    }
+
+    #[test]
+    fn a_slip_in_the_name_of_a_field_gets_a_suggestion() {
+        let warning = |name: &str| with_file(&["http://a"], format!(r#"{{"{name}":1}}"#)).unwrap().warnings.concat();
+        for (slip, meant) in [("curency", "currency"), ("timeZoen", "timeZone"), ("Contactt", "contact")] {
+            assert!(warning(slip).ends_with(&format!("Did you mean “{meant}”?")), "{}", warning(slip));
+        }
+        assert!(warning("comment").ends_with("It is not published."));
     }
 
     #[test]

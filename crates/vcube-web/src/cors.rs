@@ -1,5 +1,7 @@
 //! Lets a page that one gateway has served call the others. The gateway answers for all nodes, which see no other origin.
 
+mod strangers;
+
 use axum::http::header::{
     ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN,
     ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE, ACCESS_CONTROL_REQUEST_HEADERS,
@@ -13,6 +15,7 @@ use crate::Configuration;
 use crate::failure::Failure;
 use crate::headers;
 use crate::proxies::Caller;
+use strangers::Strangers;
 
 const METHODS: &str = "GET, POST, PUT, DELETE";
 /// A page reads the same headers through every gateway.
@@ -22,28 +25,34 @@ const MAX_AGE: &str = "7200";
 const TIMING_ALLOW_ORIGIN: HeaderName = HeaderName::from_static("timing-allow-origin");
 
 /// The origins at which people open the site.
-pub struct Cors(Vec<HeaderValue>);
+pub struct Cors {
+    origins: Vec<HeaderValue>,
+    has_gateways: bool,
+    strangers: Strangers,
+}
 
 impl Cors {
     /// Returns `None` for a site with a single origin.
     pub fn of(configuration: &Configuration) -> Option<Self> {
         let origins = configuration.gateways.iter().chain(&configuration.origins);
         let origins: Vec<HeaderValue> = origins.filter_map(|origin| origin.parse().ok()).collect();
-        (!origins.is_empty()).then_some(Self(origins))
+        let has_gateways = !configuration.gateways.is_empty();
+        (!origins.is_empty()).then(|| Self { origins, has_gateways, strangers: Strangers::default() })
     }
 
     /// Returns the origin of a request if it is one of the site.
     pub fn allowed(&self, headers: &HeaderMap) -> Option<HeaderValue> {
         let origin = headers.get(ORIGIN)?;
-        self.0.iter().find(|allowed| *allowed == origin).cloned()
+        self.origins.iter().find(|allowed| *allowed == origin).cloned()
     }
 
     /// Answers a preflight, and a call from a foreign page. Any other call loses its origin and goes on.
     pub fn intercept(&self, head: &mut Parts, caller: Caller) -> Option<Response> {
-        if !head.headers.contains_key(ORIGIN) {
-            return None;
-        }
+        let origin = head.headers.get(ORIGIN)?;
         if self.allowed(&head.headers).is_none() && !headers::is_from_this_site(head, caller) {
+            self.strangers.report(&String::from_utf8_lossy(origin.as_bytes()), |origin| {
+                format!("Refused a page at {origin}; if it is yours, add it to --origin, or correct --gateway.")
+            });
             return Some(Failure::ForeignOrigin.response());
         }
         if head.method == Method::OPTIONS && head.headers.contains_key(ACCESS_CONTROL_REQUEST_METHOD) {
@@ -51,6 +60,16 @@ impl Cors {
         }
         head.headers.remove(ORIGIN);
         None
+    }
+
+    /// Logs a page that starts under a name that is not listed. If no listed gateway exists, none would refuse and log it.
+    pub fn note_start(&self, head: &Parts, caller: Caller) {
+        let Some(host) = headers::public_host(head, caller).filter(|_| self.has_gateways) else { return };
+        if !self.origins.iter().any(|origin| headers::is_origin_of(origin, host)) {
+            self.strangers.report(host, |host| {
+                format!("The site was opened at {host}, which is not listed; add it to --origin, or correct --gateway.")
+            });
+        }
     }
 
     /// Replaces what a node has said about origins. `origin` is the result of [`Cors::allowed`].

@@ -110,10 +110,12 @@ impl Files {
 }
 
 /// Returns whether a path without a file is that of a page, which the application creates. Only names of files contain
-/// a dot, and a call that was meant for a node must not receive a page.
+/// a dot, and neither a call that was meant for a node nor a misdirected probe must receive a page.
 fn is_page(path: &str) -> bool {
     let is_call = ["/node/", "/api/", "/reservations/"].iter().any(|calls| path.starts_with(calls));
-    !is_call && !path.rsplit('/').next().unwrap_or_default().contains('.')
+    let first = path.trim_start_matches('/').split('/').next().unwrap_or_default();
+    let is_probe = ["healthz", "readyz", "metrics"].iter().any(|probe| first.eq_ignore_ascii_case(probe));
+    !is_call && !is_probe && !path.rsplit('/').next().unwrap_or_default().contains('.')
 }
 
 impl File {

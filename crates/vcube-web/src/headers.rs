@@ -69,11 +69,15 @@ pub fn for_client(headers: &mut HeaderMap) {
 
 /// Returns whether a request names the site that it is addressed to as its origin.
 pub fn is_from_this_site(head: &Parts, caller: Caller) -> bool {
-    let origin = head.headers.get(ORIGIN).and_then(|origin| origin.to_str().ok()?.split_once("://"));
+    head.headers.get(ORIGIN).zip(public_host(head, caller)).is_some_and(|(origin, host)| is_origin_of(origin, host))
+}
+
+/// Returns whether an origin has this host and port.
+pub fn is_origin_of(origin: &HeaderValue, host: &str) -> bool {
+    let origin = origin.to_str().ok().and_then(|origin| origin.split_once("://"));
     origin.is_some_and(|(scheme, origin)| {
         let default_port = if scheme == "https" { ":443" } else { ":80" };
-        let is_origin = |host: &str| origin.eq_ignore_ascii_case(host.strip_suffix(default_port).unwrap_or(host));
-        public_host(head, caller).is_some_and(is_origin)
+        origin.eq_ignore_ascii_case(host.strip_suffix(default_port).unwrap_or(host))
     })
 }
 
@@ -119,7 +123,7 @@ fn last_entry<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Option<&'a str> 
 }
 
 /// Returns the host that the browser has addressed.
-fn public_host(head: &Parts, caller: Caller) -> Option<&str> {
+pub fn public_host(head: &Parts, caller: Caller) -> Option<&str> {
     let forwarded = if caller.is_forwarded { last_entry(&head.headers, &X_FORWARDED_HOST) } else { None };
     forwarded.or_else(|| request::host(head)).filter(|host| !host.is_empty())
 }

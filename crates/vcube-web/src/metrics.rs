@@ -12,7 +12,7 @@ use prometheus_client::registry::Registry;
 use crate::node::{Node, ROLES};
 use crate::server::Shared;
 
-pub const MEDIA_TYPE: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+pub const MEDIA_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 type Labels = Vec<(&'static str, String)>;
 
@@ -36,7 +36,16 @@ pub fn text(shared: &Shared, certificate_end: Option<i64>) -> Result<String, fmt
     registry.register("refusals", "Connections and calls refused at the limit", ConstCounter::new(usage.refused));
     let mut text = String::new();
     encode(&mut text, &registry)?;
-    Ok(text)
+    Ok(in_prometheus_format(&text))
+}
+
+/// Converts OpenMetrics, which `promtool` does not read. It differs here only in describing a counter without its `_total`.
+fn in_prometheus_format(text: &str) -> String {
+    let counters = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.strip_suffix(" counter"));
+    counters.fold(text.to_owned(), |text, name| {
+        text.replace(&format!("# HELP {name} "), &format!("# HELP {name}_total "))
+            .replace(&format!("# TYPE {name} "), &format!("# TYPE {name}_total "))
+    })
 }
 
 /// Registers what is known about the nodes. What a node has not reported has no sample.

@@ -98,7 +98,9 @@ impl Node {
         let (label, address) = (&self.label, &self.upstream.address);
         match change {
             Some(Ok(())) => tracing::info!("Node {label} ({address}) is up."),
-            Some(Err(problem)) => tracing::warn!("Node {label} ({address}) {problem}."),
+            Some(Err(problem)) => {
+                tracing::warn!("Node {label} ({address}) {problem}. It is checked at {address}{HEALTH_PATH}")
+            }
             None => {}
         }
     }

@@ -18,7 +18,6 @@ use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
 use crate::proxies::TrustedProxies;
 use crate::server::places::MAX_REFUSALS;
 use crate::server::{MAX_CONNECTIONS, Options};
-use crate::tls::Certificate;
 use crate::{Configuration, Server, upstream};
 use arguments::Arguments;
 use supervisor::Supervisor;
@@ -57,10 +56,9 @@ pub fn main(site: &'static [(&'static str, &'static [u8])]) -> ExitCode {
 /// Returns all that is wrong. It opens no port, so that it can run beside the server.
 fn check(arguments: &Arguments, site: Site) -> Vec<Error> {
     let (files, configuration) = (arguments.files(site), arguments.configuration().map_err(Error::from));
-    let mut problems = Vec::new();
-    for warning in configuration.iter().flat_map(|configuration| &configuration.warnings) {
-        let _ = writeln!(io::stderr(), "vcube-web: warning: {warning}");
-    }
+    let mut problems = Vec::from_iter(arguments.check_ports().err());
+    let (mut warnings, hosts) =
+        configuration.as_ref().map(|read| (read.warnings.clone(), read.secure_hosts())).unwrap_or_default();
     match (files, configuration) {
         (Ok(files), Ok(configuration)) => {
             problems.extend(max_connections(arguments, &configuration).err());
@@ -69,11 +67,23 @@ fn check(arguments: &Arguments, site: Site) -> Vec<Error> {
         (files, configuration) => problems.extend(files.err().into_iter().chain(configuration.err())),
     }
     match arguments.certificate() {
-        Ok(certificate) => problems.extend(certificate.as_ref().and_then(Certificate::problem).map(Error::from)),
-        Err(error) => problems.push(error.into()),
+        Ok(Some(certificate)) => {
+            problems.extend(certificate.problem().map(Error::from));
+            warnings.extend(certificate.warnings(&hosts));
+        }
+        Ok(None) => {}
+        Err(error) => problems.push(error),
+    }
+    for warning in &warnings {
+        let _ = writeln!(io::stderr(), "vcube-web: warning: {warning}");
     }
     if problems.is_empty() {
-        let _ = writeln!(io::stdout(), "The options, the configuration and the certificate, if any, can be used.");
+        let verdict = if warnings.is_empty() {
+            "The options, the configuration and the certificate, if any, can be used."
+        } else {
+            "The program would start, but the site may not work as intended: see the warnings."
+        };
+        let _ = writeln!(io::stdout(), "{verdict}");
     }
     problems
 }
@@ -97,6 +107,7 @@ fn start_log() -> WorkerGuard {
 
 async fn run(arguments: Arguments, site: Site) -> Result<(), Error> {
     let signals = Signals::new()?;
+    arguments.check_ports()?;
     let (files, configuration, certificate) =
         (arguments.files(site)?, arguments.configuration()?, arguments.certificate()?);
     configuration.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));

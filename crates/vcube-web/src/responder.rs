@@ -27,6 +27,8 @@ const MAX_CHECK_AGE: Duration = Duration::from_secs(5);
 
 pub struct Responder {
     pub gateway: Gateway,
+    /// The certificate should cover one of these.
+    pub secure_hosts: Vec<String>,
     files: Files,
     siblings: Siblings,
     cors: Option<Cors>,
@@ -55,7 +57,7 @@ impl Responder {
             configuration.gateways.iter().fold(PAGE_POLICY.to_owned(), |policy, next| format!("{policy} {next}"));
         let page_policy = HeaderValue::try_from(policy).map_err(io::Error::other)?;
         let (siblings, cors) = (Siblings::of(configuration)?, Cors::of(configuration));
-        Ok(Self { gateway, files, siblings, cors, page_policy, is_secure })
+        Ok(Self { gateway, secure_hosts: configuration.secure_hosts(), files, siblings, cors, page_policy, is_secure })
     }
 
     /// Answers a request that has come from `peer`.
@@ -70,6 +72,9 @@ impl Responder {
         }
         if head.method != Method::GET && head.method != Method::HEAD {
             return Failure::WrongMethod(HeaderValue::from_static("GET, HEAD")).response();
+        }
+        if let Some(cors) = self.cors.as_ref().filter(|_| head.uri.path() == "/config.json") {
+            cors.note_start(&head, caller);
         }
         let mut response = match head.uri.path() {
             "/healthz" => state(StatusCode::OK, "ok".into()),

@@ -9,14 +9,15 @@ use ipnet::IpNet;
 
 use super::{Error, Site};
 use crate::configuration::{self, ConfigurationError, Sources};
-use crate::tls::{Certificate, TlsError};
+use crate::tls::{Certificate, advice};
 use crate::{Configuration, Files, proxies};
 
 /// Serves the VCube-Raft application and the nodes of its cluster under one origin.
 #[derive(Parser)]
 #[command(version, after_help = "Example: vcube-web --node http://10.0.0.1:8080 --node http://10.0.0.2:8080")]
 pub struct Arguments {
-    /// The address of a node, in order of preference, optionally with a name for operators. Repeat it for each node.
+    /// The address of a node, optionally with a name for operators. Repeat it for each node; the first is preferred. With
+    /// --gateway, the order must be the same on all gateways.
     #[arg(long = "node", value_name = "[NAME=]URL", required_unless_present = "config")]
     nodes: Vec<String>,
     /// The public address of a gateway. Repeat it for each one, including this one, in the same order on all.
@@ -76,8 +77,26 @@ impl Arguments {
         Ok(configuration)
     }
 
-    pub fn certificate(&self) -> Result<Option<Certificate>, TlsError> {
+    pub fn certificate(&self) -> Result<Option<Certificate>, Error> {
         let files = self.tls_cert.as_ref().zip(self.tls_key.as_ref());
-        files.map(|(certificate, key)| Certificate::load(certificate, key)).transpose()
+        let Some((certificate, key)) = files else { return Ok(None) };
+        Ok(Some(Certificate::load(certificate, key).map_err(|error| advice::explain(&error, certificate, key))?))
+    }
+
+    /// Checks that both ports can be open at once, without opening them.
+    pub fn check_ports(&self) -> Result<(), Error> {
+        let (public, Some(private)) = (self.listen, self.metrics_listen) else { return Ok(()) };
+        let includes =
+            |a: SocketAddr, b: SocketAddr| a.ip() == b.ip() || (a.ip().is_unspecified() && a.is_ipv4() == b.is_ipv4());
+        if public.port() != 0
+            && public.port() == private.port()
+            && (includes(public, private) || includes(private, public))
+        {
+            return Err(format!(
+                "--listen {public} and --metrics-listen {private} overlap: give the metrics another port"
+            )
+            .into());
+        }
+        Ok(())
     }
 }

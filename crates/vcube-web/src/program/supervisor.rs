@@ -53,12 +53,13 @@ impl Supervisor {
 
     /// Reads the certificate and the configuration again. A broken one does not keep the other from being applied.
     fn reload(&self) {
-        if let Err(error) = self.renew() {
-            tracing::error!("The previous certificate stays in use: {error}");
-        }
         match self.reconfigure() {
             Ok(()) => tracing::info!("The configuration was reloaded."),
             Err(error) => tracing::error!("The previous configuration stays in use: {error}"),
+        }
+        // The certificate has to fit the names of the new configuration.
+        if let Err(error) = self.renew() {
+            tracing::error!("The previous certificate stays in use: {error}");
         }
     }
 
@@ -66,6 +67,12 @@ impl Supervisor {
         let Some(certificate) = self.arguments.certificate()? else { return Ok(()) };
         if let Some(problem) = certificate.problem() {
             return Err(problem.into());
+        }
+        let hosts = &self.server.responder().secure_hosts;
+        let previous_fits =
+            locked(&self.certificate).as_ref().is_some_and(|previous| previous.mismatch(hosts).is_none());
+        if let Some(mismatch) = certificate.mismatch(hosts).filter(|_| previous_fits) {
+            return Err(mismatch.into());
         }
         self.server.renew(certificate.acceptor.clone());
         *locked(&self.certificate) = Some(certificate);
@@ -82,10 +89,11 @@ impl Supervisor {
     async fn check_regularly(&self) {
         let mut ticks = interval(CHECK_EVERY);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let mut logged = None;
+        let (mut logged, mut warned) = (None, Vec::new());
         loop {
             ticks.tick().await;
-            let gateway = &self.server.responder().gateway;
+            let responder = self.server.responder();
+            let gateway = &responder.gateway;
             // A silent node does not delay the checks of the others.
             for node in gateway.nodes.iter().filter(|node| !node.is_being_checked()) {
                 tokio::spawn(gateway.check(node, Duration::ZERO));
@@ -95,6 +103,10 @@ impl Supervisor {
                 tracing::error!("{new}");
             }
             logged = problem;
+            let warnings = locked(&self.certificate).as_ref().map(|in_use| in_use.warnings(&responder.secure_hosts));
+            let warnings = warnings.unwrap_or_default();
+            warnings.iter().filter(|warning| !warned.contains(*warning)).for_each(|new| tracing::warn!("{new}"));
+            warned = warnings;
         }
     }
 }

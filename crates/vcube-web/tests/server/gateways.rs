@@ -3,6 +3,7 @@
 use std::fs;
 
 use axum::Router;
+use rustix::process::Signal;
 
 use crate::running::{Running, free_address};
 use crate::world::{SCRIPT, dead, echo, listen, node, site};
@@ -87,4 +88,21 @@ async fn during_an_upgrade_each_gateway_serves_the_files_of_both_builds() {
     }
     let nowhere = old.ask("GET /app-0000000000000000/app.js", &[]).await;
     assert_eq!((nowhere.status.as_u16(), nowhere.header("cache-control")), (404, "no-store"));
+}
+
+#[tokio::test]
+async fn an_address_that_is_not_listed_is_logged_once_and_strangers_cannot_fill_the_log() {
+    let gateway = Running::start(&format!("--node http://{} {SITE}", dead().await));
+    for host in ["booking.example", "b.example:80", "www.example", "www.example"] {
+        gateway.ask("GET /config.json", &[("host", host)]).await;
+    }
+    for number in [0, 0].into_iter().chain(1..70) {
+        gateway.ask("GET /node/0/api/health", &[("origin", &format!("http://{number}.example"))]).await;
+    }
+    gateway.process.signal(Signal::HUP);
+    gateway.wait_for_log("The configuration was reloaded").await;
+    let log = gateway.log();
+    let lines =
+        ["opened at www.example", "Refused a page at http://0.example;", "add it to --origin", "opened at", "Further"];
+    assert_eq!(lines.map(|line| log.matches(line).count()), [1, 1, 64, 1, 1], "{log}");
 }

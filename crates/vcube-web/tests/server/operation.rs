@@ -61,6 +61,43 @@ async fn without_any_visitor_each_change_of_a_node_is_logged_once_and_measured()
 }
 
 #[tokio::test]
+async fn every_sample_is_described_under_its_own_name() {
+    let gateway = Running::start(&format!("--node http://{} --metrics-listen 127.0.0.1:0", dead().await));
+    let metrics = gateway.metrics().await;
+    assert!(metrics.contains("# TYPE vcube_calls_total counter\n"), "{metrics}");
+    for name in metrics.lines().filter(|line| !line.starts_with('#')).filter_map(|line| line.split(['{', ' ']).next()) {
+        assert!(metrics.contains(&format!("# HELP {name} ")), "{name}");
+    }
+}
+
+#[tokio::test]
+async fn a_probe_at_a_wrong_path_fails() {
+    let world = World::start(&[echo().await]).await;
+    for path in ["/readyz/", "/healthz/", "/metrics", "/metrics/", "//readyz", "/Healthz", "/healthz/live"] {
+        assert_eq!(world.ask(&format!("GET {path}"), &[]).await.status, 404, "{path}");
+    }
+}
+
+#[tokio::test]
+async fn the_log_shows_the_whole_address_of_a_failed_check_and_visitors_do_not_see_it() {
+    let node = node(Router::new()).await;
+    let gateway = Running::start(&format!("--node http://{node}/api"));
+    gateway.wait_for_log(&format!("http://{node}/api/api/health")).await;
+    assert!(!gateway.ask("GET /readyz", &[]).await.text.contains(&node.to_string()));
+}
+
+#[test]
+fn check_does_not_approve_what_it_has_warned_about() {
+    let options = "--check --site . --node http://127.0.0.1:9 --gateway http://a.example --origin https://b.example";
+    let folder = site();
+    let output = program().args(options.split(' ')).current_dir(&folder).output().unwrap();
+    assert!(
+        output.status.success() && String::from_utf8_lossy(&output.stdout).contains("see the warnings"),
+        "{output:?}"
+    );
+}
+
+#[tokio::test]
 async fn a_log_that_cannot_be_written_holds_up_no_call() {
     let mut gateway = Running::start_with(&format!("--node http://{}", dead().await), site(), |command| {
         command.stderr(Stdio::piped());
@@ -141,6 +178,10 @@ async fn check_says_all_that_is_wrong_and_works_beside_the_running_server() {
         ("--config settings --tls-cert no.pem --tls-key no.pem", &["“currency”", "“timeZone”", "no.pem"][..]),
         ("--gateway https://a.example/booking", &["--gateway", "without a path"]),
         ("--gateway http://a.example --gateway http://a.example", &["http://a.example"]),
+        ("--gateway 127.0.43.1:18500", &["begin with https://"]),
+        ("--origin https://a.example:99999", &["valid host and optionally a port"]),
+        (&format!("--metrics-listen {address}"), &["another port"]),
+        (&format!("--metrics-listen 0.0.0.0:{}", address.port()), &["another port"]),
         ("--trusted-proxies proxy", &["--trusted-proxies"]),
     ];
     for (options, expected) in wrong {

@@ -72,3 +72,38 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: The certificate of a has less than 14 days left. }
+
+  - name: a gateway lives and reaches no node, or not all that others reach
+    interval: 5s
+    input_series:
+      - { series: 'vcube_gateway_ready{instance="a"}', values: 0x20 }
+      - { series: 'vcube_gateway_ready{instance="b"}', values: 1 0 1x18 }
+      - { series: 'vcube_gateway_ready{instance="c"}', values: 1x20 }
+      - { series: 'vcube_node_up{instance="a",node="0"}', values: 0x20 }
+      - { series: 'vcube_node_up{instance="b",node="0"}', values: 1x20 }
+      - { series: 'vcube_node_up{instance="c",node="0"}', values: 0x20 }
+      - { series: 'vcube_node_up{instance="c",node="1"}', values: 0x20 }
+    alert_rule_test:
+      - { eval_time: 5s, alertname: VCubeGatewayNotReady }
+      - eval_time: 20s
+        alertname: VCubeGatewayNotReady
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The gateway a reaches no node that can serve: its /readyz says why." }
+      - eval_time: 40s
+        alertname: VCubeGatewayMissesNode
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: c, node: "0" }
+            exp_annotations: { summary: "The gateway c does not reach node 0, which others reach." }
+
+  - name: a certificate has expired
+    interval: 5s
+    input_series:
+      - { series: 'vcube_certificate_expiry_timestamp_seconds{instance="a"}', values: 30x10 }
+    alert_rule_test:
+      - { eval_time: 20s, alertname: VCubeCertificateExpired }
+      - eval_time: 40s
+        alertname: VCubeCertificateExpired
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations: { summary: "The certificate of a has expired: browsers refuse this gateway." }
