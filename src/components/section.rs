@@ -54,12 +54,12 @@ fn section_frame(
 ) -> impl IntoView {
     let (error, since, freshness, running) = (data.error(), data.since(), data.freshness(), data.running());
     let situation = use_context::<SituationStore>().map(SituationStore::kind);
+    let is_outage = move || situation.is_some_and(|kind| matches!(kind.get(), Kind::Offline | Kind::Unreachable));
     let note = Memo::new(move |_| {
-        let is_outage = situation.is_some_and(|kind| matches!(kind.get(), Kind::Offline | Kind::Unreachable));
         let why = error.with(|error| error.as_ref().map(error_text)).unwrap_or_default();
         match (freshness.get(), since.get()) {
             // The page says already that nothing responds.
-            (Freshness::Stale, Some(at)) if is_outage => common().data_of.fill([&format::time_of_day(at)]),
+            (Freshness::Stale, Some(at)) if is_outage() => common().data_of.fill([&format::time_of_day(at)]),
             (Freshness::Stale, Some(at)) => {
                 format!("{} {why}", common().stale_since.fill([&format::time_of_day(at)]))
             }
@@ -82,7 +82,7 @@ fn section_frame(
             aria-labelledby=title_id.clone()
         >
             <h2 id=title_id.clone()>{title}</h2>
-            <div class="section-note" hidden=move || !troubled()>
+            <div class="section-note" class:in-outage=is_outage hidden=move || !troubled()>
                 <p>{note}</p>
                 <button
                     type="button"

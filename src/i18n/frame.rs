@@ -15,6 +15,8 @@ texts! {
         /// Value: the number of notices behind the displayed one.
         waiting: Template<1> = t("({0} en attente)"), t("({0} more waiting)");
         offline = "Vous êtes hors ligne.", "You are offline.";
+        /// Value: date and time.
+        tickets_of: Template<1> = t("Dernière mise à jour\u{a0}: {0}."), t("Last updated: {0}.");
         site_unreachable = "Ce site est injoignable.", "This site cannot be reached.";
         site_refused = "Le service n’accepte pas cette adresse", "The service does not accept this address";
         site_refused_advice = "Prévenez le responsable de ce site.", "Please tell whoever runs this site.";

@@ -48,8 +48,8 @@ texts! {
                 many: t("The requests had been sent before the stop: seats {0} are booked."),
             };
         stopped_by_sign_out =
-            "La déconnexion a arrêté une réservation en cours. Si sa demande était déjà partie, la place figure dans «\u{a0}Mes voyages\u{a0}».",
-            "Signing out stopped a booking in progress. If its request had been sent already, the seat is under “My trips”.";
+            "La déconnexion a arrêté une réservation en cours. La place n’est pas réservée, sauf si sa demande est parvenue au service\u{a0}: elle figure alors dans «\u{a0}Mes voyages\u{a0}».",
+            "Signing out stopped a booking in progress. The seat is not booked, unless its request has reached the service: then it is under “My trips”.";
         cancelled_since: Counted<1> =
             Counted {
                 one: t("La place {0} a été réservée, puis annulée."),
@@ -87,8 +87,11 @@ texts! {
             Counted { one: t("Seat {0} is requested, not confirmed yet"), many: t("Seats {0} are requested, not confirmed yet") };
         see_ticket = "Voir mon billet", "See my ticket";
 
-        /// Values: a day and its year.
-        day_of_year: Template<2> = t("{0} {1}"), t("{0}, {1}");
+        /// Value: day and time.
+        departure_of: Template<1> = t("Départ du {0}."), t("Departure of {0}.");
+        cancel_late =
+            "L’heure du départ est passée. Si l’autocar est en retard, vous ne pourrez plus y monter avec une place annulée.",
+            "The time of departure has passed. If the bus is late, you can no longer board it with a cancelled seat.";
         /// Values: a time, and its day if that is not the day of the departure.
         time_on_day: Template<2> = t("{0} le {1}"), t("{0} on {1}");
         /// Read aloud before a value that is struck through.
@@ -96,6 +99,12 @@ texts! {
         boarding = "Départ\u{a0}:", "Leaves from:";
         arrival = "arrivée", "arrives";
         unknown_departure = "Départ qui n’est plus proposé", "Departure that is no longer offered";
+        /// Value: a list of the next three.
+        changed_since_booking: Template<1> =
+            t("Modifié depuis votre réservation\u{a0}: {0}."), t("Changed since you booked: {0}.");
+        the_route = "le trajet", "the route";
+        the_boarding_point = "le lieu de départ", "the boarding point";
+        the_arrival = "l’arrivée", "the arrival";
         other_changes =
             "La compagnie a modifié le trajet, le lieu de départ ou l’arrivée.",
             "The company has changed the route, the boarding point or the arrival.";

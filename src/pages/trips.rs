@@ -10,6 +10,7 @@ use crate::components::trips::card::{earlier_line, trip_cards};
 use crate::components::trips::{MyTrips, Trip};
 use crate::i18n::trips::trips;
 use crate::routes::AppRoute;
+use crate::shell::connection_banner::connection_line;
 use crate::shell::page::Page;
 
 #[component]
@@ -33,6 +34,7 @@ pub fn TripsPage() -> impl IntoView {
     };
     view! {
         <Page name="trips" title=Signal::derive(|| trips().title.to_owned())>
+            {connection_line(state.all.request().since())}
             {order_problem(orders)}
             {order_progress(orders)}
             {data_section("trips", || trips().next.to_owned(), state.all, content)}

@@ -16,12 +16,14 @@ use crate::i18n::barrier::barrier as barrier_texts;
 use crate::i18n::connection::connection;
 use crate::i18n::frame::frame;
 use crate::i18n::situation::situation as texts;
+use crate::i18n::times;
 use crate::routes::{AppRoute, is_customer, route_at};
 use crate::situation::Kind;
 use crate::store::barrier::{Barrier, BarrierStore};
 use crate::store::cluster::ClusterStore;
 use crate::store::session::Session;
 use crate::store::situation::SituationStore;
+use crate::time::Moment;
 use crate::words::situation::health;
 use crate::words::{self, duration, node_name, seconds_to_wait};
 
@@ -38,7 +40,8 @@ pub fn ConnectionBanner() -> impl IntoView {
     let has_box = Memo::new(move |_| {
         let route = path.with(|path| route_at(path));
         let operates = role.get().is_some_and(|role| AppRoute::Cluster.is_open_to(role));
-        operates && matches!(route, Some(AppRoute::Admin | AppRoute::Cluster))
+        let has_line = route == Some(AppRoute::Trips) && role.get() == Some(UserRole::User);
+        has_line || (operates && matches!(route, Some(AppRoute::Admin | AppRoute::Cluster)))
     });
     let is_operator = Memo::new(move |_| role.get() == Some(UserRole::Admin));
     let lost = store.part(is_connection_lost);
@@ -57,6 +60,37 @@ pub fn ConnectionBanner() -> impl IntoView {
     }
 }
 
+/// Renders what a traveller sees above the tickets in place of the banner: one line, with the time at which they were
+/// `updated`. The tickets are what matters at the door of a bus, and the page reconnects by itself.
+pub(crate) fn connection_line(updated: Signal<Option<f64>>) -> impl IntoView {
+    let lost = expect_context::<ClusterStore>().part(is_connection_lost);
+    let (situation, barrier) = (expect_context::<SituationStore>(), expect_context::<BarrierStore>());
+    let role = expect_context::<Session>().role();
+    let shown = Memo::new(move |_| lost.get() && role.get() == Some(UserRole::User) && barrier.get().is_none());
+    let line = move || {
+        view! {
+            <p class="connection-line muted" data-testid="connection-lost">
+                <span data-testid="situation" data-kind=move || situation.kind().get().as_str()>
+                    {move || plain_title(situation, false)}
+                </span>
+                " "
+                {move || updated.get().map(|at| frame().tickets_of.fill([&times::short(Moment(at))]))}
+            </p>
+        }
+    };
+    move || shown.get().then(line)
+}
+
+/// Returns that nothing can be reached, for those who know nothing of nodes.
+fn plain_title(situation: SituationStore, is_booking: bool) -> &'static str {
+    match situation.kind().get() {
+        Kind::Offline if !situation.is_device_offline() => frame().site_unreachable,
+        Kind::Offline if is_booking => texts().you_are_offline,
+        Kind::Offline => frame().offline,
+        _ => texts().service_away,
+    }
+}
+
 fn banner(situation: SituationStore, is_operator: Memo<bool>, lost: Memo<bool>) -> AnyView {
     let api = expect_context::<ApiService>();
     let orders = expect_context::<Orders>();
@@ -64,12 +98,10 @@ fn banner(situation: SituationStore, is_operator: Memo<bool>, lost: Memo<bool>) 
     let kind = situation.kind();
     let title = move || {
         tick.track();
-        match (is_operator.get(), kind.get()) {
-            (true, _) => situation.headline(api.now()),
-            (false, Kind::Offline) if !situation.is_device_offline() => frame().site_unreachable.to_owned(),
-            (false, Kind::Offline) if orders.is_busy() => texts().you_are_offline.to_owned(),
-            (false, Kind::Offline) => frame().offline.to_owned(),
-            (false, _) => texts().service_away.to_owned(),
+        if is_operator.get() {
+            situation.headline(api.now())
+        } else {
+            plain_title(situation, orders.is_busy()).to_owned()
         }
     };
     let more = move || match kind.get() {

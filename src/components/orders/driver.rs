@@ -8,12 +8,12 @@ use leptos::task::spawn_local;
 use super::Orders;
 use super::ledger::{Effects, Ledger, OrderId};
 use super::order::{Action, Event, Holder, Key, Request};
+use super::problem::stopped_by_sign_out;
 use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::api_service::endpoints::listed::Listed;
 use crate::api_service::endpoints::reservations::{NewReservation, Reservation};
 use crate::api_service::{ApiError, decode};
 use crate::components::seats::vehicle_name;
-use crate::i18n::ticket::ticket;
 use crate::storage::{self, Area};
 use crate::store::belongings;
 use crate::store::session::Ending;
@@ -72,6 +72,10 @@ impl Orders {
         self.follow_session();
         let Some(user) = self.user() else { return };
         let before = self.ledger.with_untracked(Ledger::to_stored);
+        let change = |ledger: &mut Ledger| {
+            ledger.set_offline(!window().navigator().on_line());
+            change(ledger)
+        };
         let Some(Effects { actions, outcomes }) = self.ledger.try_update(change) else { return };
         // Stored first, so that no request leaves of which a reloaded page would not know.
         let after = self.ledger.with_untracked(Ledger::to_stored);
@@ -101,7 +105,7 @@ impl Orders {
         if self.session.ending().get_untracked() != Ending::LoggedOut {
             store(&user, &open);
         } else if !open.is_empty() {
-            self.notices.info(ticket().stopped_by_sign_out);
+            self.notices.error(stopped_by_sign_out(&open));
         }
     }
 

@@ -23,6 +23,7 @@ pub struct Effects {
 pub struct Ledger {
     orders: Vec<(OrderId, Order)>,
     next_id: OrderId,
+    is_offline: bool,
 }
 
 impl Ledger {
@@ -37,6 +38,12 @@ impl Ledger {
     /// Returns the order that is being booked.
     pub fn active(&self) -> Option<&Order> {
         self.orders().find(|order| !order.request().is_stopped)
+    }
+
+    /// Records whether the browser says that it is offline.
+    pub fn set_offline(&mut self, is_offline: bool) {
+        self.is_offline = is_offline;
+        self.orders.iter_mut().for_each(|(_, order)| order.set_offline(is_offline));
     }
 
     /// Starts an order, unless another one is being booked. It takes over those of its seats that a stopped order is
@@ -98,6 +105,7 @@ impl Ledger {
     fn add(&mut self, mut order: Order) -> Vec<(OrderId, Action)> {
         let id = self.next_id;
         self.next_id += 1;
+        order.set_offline(self.is_offline);
         let actions = order.advance();
         self.orders.push((id, order));
         actions.into_iter().map(|action| (id, action)).collect()

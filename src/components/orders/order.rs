@@ -4,6 +4,7 @@
 //!
 //! - No request for a seat is sent after [`Event::Stop`].
 //! - A request that may have been applied is sent again only with an idempotency key that the nodes honour.
+//! - While the browser is offline, a booking is sent only after a node has answered a read.
 //! - Every seat ends in the order's [`Outcome`], which also names those whose request may still arrive.
 
 use std::sync::Arc;
@@ -100,7 +101,8 @@ enum Stage {
     Ended(Result<Reservation, NotBooked>),
 }
 
-/// Nodes without idempotency keys do not compare terms either, so the page does before it sends anything.
+/// Nodes without idempotency keys do not compare terms either, so the page does before it sends anything. It also does
+/// while the browser is offline: a read that fails leaves no doubt about the seats, unlike a booking that fails.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum TermsCheck {
     Due,
@@ -122,6 +124,8 @@ pub struct Order {
     /// One entry for each seat of the request.
     progress: Vec<Progress>,
     terms: TermsCheck,
+    /// The browser's word. Nodes on the same machine may answer nevertheless.
+    is_offline: bool,
     is_paused: bool,
     /// The number of pauses so far.
     pauses: u32,
@@ -131,7 +135,8 @@ impl Order {
     /// Creates an order that does nothing before [`Order::advance`].
     pub fn new(request: Request) -> Self {
         let progress = vec![Progress { stage: Stage::Due(Task::Send), repeats: 0 }; request.seats.len()];
-        let mut order = Self { request, progress, terms: TermsCheck::Done, is_paused: false, pauses: 0 };
+        let mut order =
+            Self { request, progress, terms: TermsCheck::Done, is_offline: false, is_paused: false, pauses: 0 };
         order.doubt_terms();
         order
     }
@@ -165,7 +170,15 @@ impl Order {
 
     /// Returns whether the order has had to wait for the network or for the cluster.
     pub const fn has_waited(&self) -> bool {
-        self.pauses > 0
+        self.pauses > 0 || (self.is_offline && !matches!(self.terms, TermsCheck::Done))
+    }
+
+    /// Records whether the browser says that it is offline.
+    pub fn set_offline(&mut self, is_offline: bool) {
+        let was_offline = std::mem::replace(&mut self.is_offline, is_offline);
+        if is_offline && !was_offline {
+            self.doubt_terms();
+        }
     }
 
     /// Returns the seats whose outcome is not known yet.
@@ -274,7 +287,8 @@ impl Order {
 
     /// Records that the terms may have changed since they were last seen.
     fn doubt_terms(&mut self) {
-        if !self.request.is_keyed && self.request.seen.is_some() && self.terms == TermsCheck::Done {
+        if (self.is_offline || !self.request.is_keyed) && self.request.seen.is_some() && self.terms == TermsCheck::Done
+        {
             self.terms = TermsCheck::Due;
         }
     }

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use super::Orders;
+use super::order::Request;
 use super::outcome::{NotBooked, Outcome};
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::auth::UserRole;
@@ -17,6 +18,8 @@ use crate::i18n::errors::error_text;
 use crate::i18n::format::Currency;
 use crate::i18n::template::Counted;
 use crate::i18n::ticket::ticket;
+use crate::i18n::times;
+use crate::i18n::trips::trips;
 
 /// Seats that are not booked, and those of the same order that are.
 #[derive(Clone, Debug, PartialEq)]
@@ -65,6 +68,23 @@ fn problems(outcome: &Outcome, changes: Option<String>) -> Vec<String> {
         sentences.push(ticket().booked_before_stop.of(held.len()).fill([&labels(&held)]));
     }
     sentences
+}
+
+/// Returns what has become of the `open` orders at sign-out, after which nothing can be looked up.
+pub(super) fn stopped_by_sign_out(open: &[Request]) -> String {
+    let seats = open.iter().flat_map(|order| &order.seats);
+    if seats.clone().any(|seat| seat.was_sent) {
+        return ticket().stopped_by_sign_out.to_owned();
+    }
+    reason(&NotBooked::Stopped, &seats.map(|seat| seat.label.clone()).collect::<Vec<_>>())
+}
+
+/// Returns route, time and seats of an order; `None` if it knows only ids.
+fn summary(request: &Request) -> Option<String> {
+    let at = request.seen.as_ref()?.leaves_at().map(times::short);
+    let labels: Vec<&str> = request.seats.iter().map(|seat| seat.label.as_str()).collect();
+    let seats = trips().seats.of(labels.len()).fill([&labels.join(", ")]);
+    Some([request.departure.clone()].into_iter().chain(at).chain([seats]).collect::<Vec<_>>().join(" · "))
 }
 
 /// Replaces the ids of seats with the labels of `seats`.
@@ -177,6 +197,15 @@ impl Orders {
         }
     }
 
+    /// Keeps problems out of the notices while the current owner exists, which has to display them.
+    pub(crate) fn report_problems_here(self) {
+        self.viewers.update_value(|viewers| *viewers += 1);
+        on_cleanup(move || {
+            self.viewers.try_update_value(|viewers| *viewers -= 1);
+            self.dismiss_problem();
+        });
+    }
+
     /// Forgets the outcome of the last order, because the traveller goes on.
     pub(crate) fn dismiss_outcome(self) {
         self.dismiss_problem();
@@ -203,12 +232,17 @@ impl Orders {
 
 /// Renders why seats are not booked. If others of the same order are, the traveller can keep or cancel them.
 pub fn order_problem(orders: Orders) -> impl IntoView {
-    let Orders { problem, viewers, .. } = orders;
-    viewers.update_value(|viewers| *viewers += 1);
-    on_cleanup(move || {
-        viewers.try_update_value(|viewers| *viewers -= 1);
-        orders.dismiss_problem();
-    });
+    orders.report_problems_here();
+    problem_note(orders)
+}
+
+/// Renders the problem and the progress of orders while `is_here`, for a page that has called
+/// [`Orders::report_problems_here`] and has several places for them.
+pub(crate) fn order_notes(orders: Orders, is_here: Memo<bool>) -> impl IntoView {
+    move || is_here.get().then(|| (problem_note(orders), order_progress(orders)))
+}
+
+fn problem_note(orders: Orders) -> impl IntoView {
     let choice = move |problem: Problem| {
         let (count, seats) = (problem.booked.len(), labels(&problem.booked));
         let text = booking();
@@ -227,7 +261,7 @@ pub fn order_problem(orders: Orders) -> impl IntoView {
         }
     };
     move || {
-        problem.get().map(|problem| {
+        orders.problem.get().map(|problem| {
             view! {
                 <div class="section-note" data-testid="reserve-problem">
                     <p>{problem.words.clone()}</p>
@@ -241,6 +275,7 @@ pub fn order_problem(orders: Orders) -> impl IntoView {
 /// Renders what an order waits for, with the button that stops it, and what a stopped one has yet to find out.
 pub(crate) fn order_progress(orders: Orders) -> impl IntoView {
     let waiting = Memo::new(move |_| orders.is_waiting());
+    let wanted = Memo::new(move |_| orders.ledger.with(|ledger| summary(ledger.active()?.request())));
     let unknown = Memo::new(move |_| {
         orders.ledger.with(|ledger| {
             let stopped = ledger.orders().filter(|order| order.request().is_stopped);
@@ -256,7 +291,11 @@ pub(crate) fn order_progress(orders: Orders) -> impl IntoView {
     };
     view! {
         <div class="section-note reserve-waits" data-testid="reserve-waits" hidden=move || !waiting.get()>
-            <p>{move || if orders.is_offline() { booking().waits_offline } else { booking().waits }}</p>
+            <p>
+                <b class="reserve-wanted">{move || wanted.get()}</b>
+                " "
+                {move || if orders.is_offline() { booking().waits_offline } else { booking().waits }}
+            </p>
             <button type="button" class="btn btn-small" data-testid="stop-waiting" on:click=stop>
                 {move || booking().stop_waiting}
             </button>

@@ -35,6 +35,8 @@ enum Step {
     SessionExpires,
     SignOut,
     Network(bool),
+    /// The browser says whether it is offline, rightly or not.
+    BrowserOffline(bool),
     AnotherBooks(usize),
     CancelElsewhere(usize),
     PriceChanges,
@@ -94,6 +96,7 @@ struct World {
     ledger: Ledger,
     cluster: Cluster,
     is_offline: bool,
+    is_browser_offline: bool,
     running: Vec<(OrderId, Action)>,
     late: Vec<Sent>,
     presses: u32,
@@ -128,14 +131,20 @@ impl World {
             }
             Step::SignOut => {
                 self.forbid_requests();
-                // The login page says that an order was stopped, and that its seats may be booked.
-                for seat in self.ledger.suspend().into_iter().flat_map(|order| order.seats) {
+                // The login page says that an order was stopped, and that its seats may be booked if a request has left.
+                let seats: Vec<_> = self.ledger.suspend().into_iter().flat_map(|order| order.seats).collect();
+                let may_be_booked = seats.iter().any(|seat| seat.was_sent);
+                for seat in seats {
                     self.asked.remove(&seat.label);
-                    self.told.insert(seat.label);
+                    self.told.extend(may_be_booked.then_some(seat.label));
                 }
                 self.reload(Vec::new());
             }
             Step::Network(is_on) => self.is_offline = !is_on,
+            Step::BrowserOffline(is_offline) => {
+                self.is_browser_offline = is_offline;
+                self.ledger.set_offline(is_offline);
+            }
             Step::AnotherBooks(seat) if !self.cluster.held.contains_key(&seat.to_string()) => {
                 self.cluster.taken.insert(seat.to_string());
             }
@@ -178,6 +187,7 @@ impl World {
     fn reload(&mut self, stored: Vec<Request>) {
         self.running.clear();
         self.ledger = Ledger::default();
+        self.ledger.set_offline(self.is_browser_offline);
         let effects = self.ledger.restore(decode::from_text(&serde_json::to_string(&stored).unwrap()).unwrap(), 0.0);
         self.follow(effects);
     }
@@ -276,6 +286,7 @@ fn step() -> impl Strategy<Value = Step> {
         2 => Just(Step::Stop),
         3 => prop_oneof![Just(Step::Reload), Just(Step::SessionExpires), Just(Step::SignOut)],
         2 => any::<bool>().prop_map(Step::Network),
+        2 => any::<bool>().prop_map(Step::BrowserOffline),
         1 => (0..SEATS).prop_map(Step::AnotherBooks),
         3 => (0..SEATS).prop_map(Step::CancelElsewhere),
         1 => Just(Step::PriceChanges),
@@ -324,6 +335,20 @@ fn eight_seats_that_are_stopped_offline_are_not_booked() {
             run(is_keyed, [Step::Network(false), Step::Book(u8::MAX)].into_iter().chain(failures).chain([Step::Stop]));
         assert!(world.cluster.held.is_empty() && world.told.is_empty() && world.asked.is_empty());
     }
+}
+
+#[test]
+fn an_order_that_is_made_and_stopped_while_the_browser_is_offline_ends_at_once_without_a_doubt() {
+    let mut world = World::new(true);
+    let failures = vec![Step::Finish(0, Fate::Answered); 4];
+    let steps = [Step::Network(false), Step::BrowserOffline(true), Step::Book(u8::MAX), Step::Reload];
+    steps.into_iter().chain(failures).chain([Step::Stop]).for_each(|step| world.step(step));
+    assert!(world.asked.is_empty() && world.told.is_empty());
+}
+
+#[test]
+fn nodes_that_answer_an_offline_browser_book_its_seats() {
+    assert_eq!(run(true, [Step::BrowserOffline(true), Step::Book(3)]).confirmed.len(), 2);
 }
 
 #[test]

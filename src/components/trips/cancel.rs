@@ -12,6 +12,8 @@ use crate::config::SiteTexts;
 use crate::i18n::booking::booking;
 use crate::i18n::config::site_text;
 use crate::i18n::errors::error_text;
+use crate::i18n::ticket::ticket;
+use crate::i18n::times;
 use crate::i18n::trips::trips;
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
@@ -51,6 +53,14 @@ impl MyTrips {
                 self.cancel(wanted);
             }
         };
+        let leaves_at = Memo::new(move |_| {
+            let reference = asked.with(|asked| Some(asked.as_ref()?.reference.clone()))?;
+            self.all.value().with(|all| all.iter().flatten().find(|trip| trip.reference() == reference)?.leaves_at())
+        });
+        let effect = move || match leaves_at.get() {
+            Some(at) if at < self.now.get() => ticket().cancel_late,
+            _ => booking().cancel_effect,
+        };
         let site = use_context::<SiteTexts>().unwrap_or_default();
         view! {
             <Dialog
@@ -61,7 +71,9 @@ impl MyTrips {
                 no=Signal::derive(|| booking().cancel_no.to_owned())
                 yes=Signal::derive(|| booking().cancel_yes.to_owned())
             >
-                <p>{move || booking().cancel_effect}</p>
+                <p data-testid="cancel-effect">
+                    {move || leaves_at.get().map(|at| ticket().departure_of.fill([&times::departure(at)]))} " " {effect}
+                </p>
                 <p class="muted">{move || site_text(site.terms.as_ref())}</p>
             </Dialog>
         }

@@ -129,11 +129,16 @@ fn about(card: Card) -> impl IntoView {
         company.into_iter().chain(vehicle).collect::<Vec<_>>().join(" · ")
     };
     let zone = move || card.has(changes::day).then(|| booking().times_in.fill([&times::zone_name()]));
+    // The top of a disrupted trip has the contact already.
+    let is_disrupted = move || {
+        card.trip.with(|trip| card.record.with(|record| record.disruption(trip, card.state.now.get()).is_some()))
+    };
     view! {
         <p class="trip-boarding" hidden=move || !card.has(changes::boarding_point)>
             {move || words().boarding} " " {card.value(changes::boarding_point)}
         </p>
         <p class="muted trip-about">{vehicle}</p>
+        <p class="muted trip-about" hidden=is_disrupted>{contact_link(card.record)}</p>
         <p class="muted trip-about">{zone}</p>
     }
 }
@@ -259,7 +264,6 @@ fn foot(card: Card) -> impl IntoView {
         </p>
         {updated}
         <div class="trip-on-paper">
-            <p>{contact_link(record)}</p>
             <p data-testid="trip-terms">{move || site_text(site.terms.as_ref())}</p>
         </div>
     }

@@ -18,7 +18,7 @@ pub fn day(vehicle: &Vehicle) -> Option<String> {
 
 /// Adds its year to the `words` for a day.
 pub fn with_year(words: &str, day: Day) -> String {
-    ticket().day_of_year.fill([words, day.to_string().split('-').next().unwrap_or_default()])
+    format!("{words} {}", day.to_string().split('-').next().unwrap_or_default())
 }
 
 /// Returns the time of departure, or the provider's free text, such as "every morning".
@@ -41,6 +41,16 @@ pub fn route(vehicle: &Vehicle) -> Option<String> {
 
 pub fn boarding_point(vehicle: &Vehicle) -> Option<String> {
     vehicle.boarding_point.clone().filter(|point| !point.trim().is_empty())
+}
+
+/// Returns the sentence that says which of route, boarding point and arrival are not as `booked`; `None` if all are.
+pub fn since_booking(booked: &Vehicle, now: &Vehicle) -> Option<String> {
+    let text = ticket();
+    let values: [(Value, &str); 3] =
+        [(route, text.the_route), (boarding_point, text.the_boarding_point), (arrival, text.the_arrival)];
+    let changed = values.into_iter().filter(|(value, _)| value(booked) != value(now));
+    let names: Vec<&str> = changed.map(|(_, name)| name).collect();
+    (!names.is_empty()).then(|| text.changed_since_booking.fill([&names.join(", ")]))
 }
 
 /// Returns the sentence that offers the terms of `now` to a traveller who chose those of `seen`; `None` if they read the same.

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::card::Card;
 use super::record::{Disruption, Record};
 use super::seen::Change;
-use super::{Trip, ticket};
+use super::{Trip, changes, ticket};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::i18n::ticket::ticket as words;
 use crate::i18n::times;
@@ -28,8 +28,8 @@ pub(super) fn news(card: Card) -> impl IntoView {
     let confirm = move |_| trip.with_untracked(|trip| state.update_seen(|seen| seen.confirm(trip)));
     move || {
         let (disruption, unread) = (disruption.get(), unread.get());
-        let changes =
-            trip.with(|trip| unread.iter().filter_map(|change| change_words(trip, change)).collect::<Vec<_>>());
+        let sentence = |change| trip.with(|trip| record.with(|record| change_words(trip, record, change)));
+        let changes: Vec<String> = unread.iter().filter_map(sentence).collect();
         let is_off = disruption.as_ref().is_some_and(|disruption| *disruption != Disruption::Withdrawn);
         let reason = match &disruption {
             Some(Disruption::CalledOff(call_off)) => call_off.reason.clone().filter(|reason| !reason.trim().is_empty()),
@@ -71,13 +71,18 @@ fn disruption_words(disruption: &Disruption) -> &'static str {
 }
 
 /// Returns the sentence about a change; `None` for one that its disruption says.
-fn change_words(trip: &Trip, change: &Change) -> Option<String> {
+fn change_words(trip: &Trip, record: &Record, change: &Change) -> Option<String> {
     let text = trips();
     match change {
         Change::Time(before) => {
             Some(text.new_time.fill([&times::departure(trip.leaves_at()?), &times::departure(*before)]))
         }
-        Change::Details => Some(words().other_changes.to_owned()),
+        Change::Details => {
+            let both = record.booked.as_ref().zip(trip.vehicle.as_ref());
+            let named = both.and_then(|(booked, now)| changes::since_booking(booked, now));
+            // A change may have been taken back.
+            named.or_else(|| Some(words().other_changes.to_owned()))
+        }
         Change::Withdrawn => None,
         Change::SeatsGone(labels) => Some(text.seats_gone.of(labels.len()).fill([&labels.join(", ")])),
     }

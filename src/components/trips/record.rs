@@ -72,9 +72,13 @@ impl Record {
         }
     }
 
-    /// Returns the total for the held seats; `None` if there is none.
+    /// Returns the total for the held seats or, without any, for those that others have cancelled; `None` if there is none.
     pub fn fare(&self, trip: &Trip) -> Option<Fare> {
-        let total: Option<f64> = trip.held().map(|seat| self.prices.get(&seat.reservation.id)).sum();
+        let is_lost = trip.held().next().is_none() && (self.called_off.is_some() || self.last_cancelled_by.is_some());
+        let counts =
+            |seat: &&BookedSeat| seat.reservation.holds() || (is_lost && self.canceller(seat) != Some(UserRole::User));
+        let total: Option<f64> =
+            trip.seats.iter().filter(counts).map(|seat| self.prices.get(&seat.reservation.id)).sum();
         match total {
             Some(total) => (total > 0.0).then_some(Fare::AsBooked(total)),
             None => trip.price().map(Fare::Present),
@@ -147,6 +151,8 @@ pub(super) mod tests {
         assert_eq!(fare(&[cancelled, at(json!(91)), at(json!(100))]), Some(Fare::AsBooked(191.0)));
         assert_eq!(fare(&[at(json!(91)), json!({})]), Some(Fare::Present(356.0)));
         assert_eq!(fare(&[at(Value::Null)]), None, "a seat without a price gets none later");
+        let by = |role: &str| with(at(json!(91)), json!({ "status": "CANCELLED", "cancelledBy": role }));
+        assert_eq!([fare(&[by("USER"), by("PROVIDER")]), fare(&[by("USER")])], [Some(Fare::AsBooked(91.0)), None]);
     }
 
     #[test]

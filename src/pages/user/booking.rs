@@ -122,6 +122,8 @@ impl Booking {
             seat_ids: chosen_seats(),
             navigate: Callback::new(move |(to, options): (String, NavigateOptions)| navigate(&to, options)),
         };
+        state.orders.report_problems_here();
+        Effect::watch(move || vehicle_id.get(), move |_, _, _| state.orders.dismiss_problem(), false);
         Effect::new(move |_| state.deselect_taken());
         Effect::watch(move || state.orders.settled(), move |_, _, _| state.refresh(), false);
         state
@@ -154,6 +156,11 @@ impl Booking {
     pub fn chosen_vehicle(self) -> Option<Vehicle> {
         let id = self.vehicle_id.get()?;
         self.vehicles.value().with(|all| Some(all.iter().flatten().find(|one| one.vehicle.id == id)?.vehicle.clone()))
+    }
+
+    /// Returns whether a vehicle is selected and its seats have been loaded.
+    pub fn displays_seats(self) -> bool {
+        self.vehicle_id.with(Option::is_some) && self.plan.value().with(Option::is_some)
     }
 
     /// Returns whether the selected vehicle has left, so that its seats cannot be booked any more.

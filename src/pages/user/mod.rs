@@ -12,6 +12,7 @@ mod seat_map;
 use leptos::prelude::*;
 use leptos_router::components::A;
 
+use crate::components::orders::problem::order_notes;
 use crate::components::section::data_section;
 use crate::components::trips::Trip;
 use crate::components::trips::card::trip_cards;
@@ -30,6 +31,8 @@ pub fn UserPage() -> impl IntoView {
     let is_chosen = Memo::new(move |_| state.vehicle_id.with(Option::is_some));
     view! {
         <Page name="user" title=Signal::derive(|| booking().title.to_owned())>
+            // Otherwise they are in the bar below the seats.
+            {order_notes(state.orders, Memo::new(move |_| !state.displays_seats()))}
             <div class="booking" data-chosen=move || is_chosen.get().to_string()>
                 {search_form(state)}
                 <div class="booking-departures">{departures(state)}</div>

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::booking::Booking;
 use crate::api_service::endpoints::reservations::ReservationStatus;
-use crate::components::orders::problem::{Confirmation, order_problem, order_progress};
+use crate::components::orders::problem::{Confirmation, order_notes};
 use crate::components::trips::cancel::labels;
 use crate::components::trips::trip::reference;
 use crate::config::SiteTexts;
@@ -55,8 +55,7 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
     let site = use_context::<SiteTexts>().unwrap_or_default();
     view! {
         <div class="reserve-dock">
-            {order_problem(orders)}
-            {order_progress(orders)}
+            {order_notes(orders, Memo::new(move |_| state.displays_seats()))}
             {move || confirmation.get().map(confirmation_bar)}
             <div class="reserve-bar" hidden=move || !has_seats.get() || state.has_left() || confirmation.with(Option::is_some)>
                 <p class="reserve-about">

@@ -10,9 +10,11 @@ use super::order::order_bar;
 use crate::api_service::endpoints::fleet::Seat;
 use crate::components::seats::{Place, SeatPlan, places, vehicle_name};
 use crate::components::section::data_section;
+use crate::components::trips::changes;
 use crate::hooks::is_shortcut;
 use crate::i18n::booking::booking;
 use crate::i18n::times;
+use crate::i18n::trips::trips;
 
 /// Renders the seats while a departure is selected.
 pub fn seat_map(state: Booking) -> impl IntoView {
@@ -71,6 +73,7 @@ fn seats_section(state: Booking) -> impl IntoView {
     };
     let has_seats = Memo::new(move |_| seats.with(|seats| !seats.is_empty()));
     let content = view! {
+        <p class="seats-about" data-testid="seats-about">{move || about(state)}</p>
         <p class="muted" data-testid="seats-summary">
             {move || summary(state, seats)}
         </p>
@@ -96,6 +99,17 @@ fn seats_section(state: Booking) -> impl IntoView {
         {order_bar(state, has_seats)}
     };
     data_section("seats", title, state.plan, content)
+}
+
+/// Returns the boarding point, the arrival and the company of the selected vehicle.
+fn about(state: Booking) -> Option<String> {
+    let vehicle = state.chosen_vehicle()?;
+    let parts = [
+        changes::boarding_point(&vehicle).map(|point| trips().boarding.fill([&point])),
+        changes::arrival(&vehicle).map(|at| trips().arrival.fill([&at])),
+        state.trips.company_of(&vehicle.provider_id),
+    ];
+    Some(parts.into_iter().flatten().collect::<Vec<_>>().join(" · "))
 }
 
 fn summary(state: Booking, seats: Memo<Vec<Seat>>) -> String {

@@ -13,6 +13,7 @@ use crate::world::{World, log_in};
 pub const CONFIRMATION: &str = "[data-testid=booking-confirmation]";
 const TRIP: &str = "[data-testid=trip]";
 const PROBLEM: &str = "[data-testid=reserve-problem]";
+const WAITS: &str = "[data-testid=reserve-waits]:not([hidden])";
 const RESERVE: &str = "[data-testid=reserve]:not([aria-disabled])";
 const VEHICLE: &str = "/api/integrated/vehicles/v-mtl-qc";
 
@@ -84,6 +85,65 @@ async fn eight_seats_that_are_stopped_offline_are_not_booked_and_can_be_booked_a
     world.browser.click(RESERVE).await;
     world.browser.wait_for_text(CONFIRMATION, &EIGHT.join(", ")).await;
     assert_eq!((held(&world).await, world.browser.count("[data-testid=notice]").await), (8, 0));
+}
+
+/// Returns a world in which two seats were ordered without a network.
+async fn ordered_offline() -> World {
+    let world = one_node(false).await;
+    world.log_in("user").await;
+    choose(&world, &["2A", "2B"]).await;
+    set_offline(&world.browser, true).await;
+    world.browser.click(RESERVE).await;
+    world.browser.wait_for_text(WAITS, "places 2A, 2B").await;
+    world
+}
+
+#[tokio::test]
+async fn signing_out_says_that_an_order_made_offline_is_not_booked() {
+    let world = ordered_offline().await;
+    world.browser.click("[data-testid=logout]").await;
+    world.browser.wait_for_text("[data-testid=notice]", "les places 2A, 2B ne sont pas réservées").await;
+}
+
+#[tokio::test]
+async fn a_waiting_order_can_be_stopped_after_a_reload_that_gets_no_departures() {
+    let world = ordered_offline().await;
+    let browser = &world.browser;
+    browser.resize(360, 740).await;
+    // The site still loads, and the browser still says that it is offline.
+    world.cluster.kill(0).unwrap();
+    browser.before_every_page("Object.defineProperty(Navigator.prototype, 'onLine', { get: () => false })").await;
+    browser.run("Object.defineProperty(Navigator.prototype, 'onLine', { get: () => false })").await;
+    set_offline(browser, false).await;
+    for path in ["/trips", "/user", "/user?vehicle=v-mtl-qc"] {
+        world.open(path).await;
+        browser.wait_for_text(&format!("main > {WAITS}"), "Montréal → Québec").await;
+        browser.wait_for_element("[data-testid=connection-lost]").await;
+    }
+    browser.click("[data-testid=stop-waiting]").await;
+    browser.wait_for_text(PROBLEM, "les places 2A, 2B ne sont pas réservées").await;
+    assert!(!text(browser, PROBLEM).await.contains("déjà"), "no request has left");
+}
+
+#[tokio::test]
+async fn the_ticket_of_a_late_bus_names_its_change_warns_before_a_cancellation_and_stays_in_sight_offline() {
+    let world = one_node(false).await;
+    let browser = &world.browser;
+    browser.resize(360, 740).await;
+    book_elsewhere(&world, "v-mtl-qc", "2A").await;
+    change(&world, json!({ "boardingPoint": "Quai 9" })).await;
+    world.log_in("user").await;
+    choose(&world, &["2B"]).await;
+    browser.wait_for_text("[data-testid=seats-about]", "Quai 9").await;
+    browser.wait_for_text("[data-testid=trip-news]", "réservation\u{a0}: le lieu de départ.").await;
+    change(&world, json!({ "departureTime": clock::iso(clock::now_ms() - 20 * 60_000) })).await;
+    world.open("/trips").await;
+    browser.click("[data-testid=cancel]").await;
+    browser.wait_for_text("[data-testid=cancel-effect]", "L’heure du départ est passée").await;
+    browser.click("[data-testid=confirm-cancel]").await;
+    set_offline(browser, true).await;
+    browser.wait_for_text("[data-testid=connection-lost]", "hors ligne. Dernière mise à jour").await;
+    assert_eq!(browser.count(".banner").await, 0);
 }
 
 #[tokio::test]
