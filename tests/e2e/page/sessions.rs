@@ -136,12 +136,14 @@ async fn what_one_person_left_unfinished_is_finished_for_that_person_and_for_nob
     let seat = book_while_every_node_hangs(&world).await;
     world.browser.reload().await;
     world.browser.wait_for_element("[data-testid=reserve-waits]:not([hidden])").await;
+    // Simulates the end of the session without signing out, which would discard unfinished actions.
+    world.browser.run("sessionStorage.removeItem('vcube.session')").await;
+    // The page is left before the nodes answer, because it would finish the booking.
+    world.open("/login").await;
     for node in 0..3 {
         world.cluster.resume(node).unwrap();
     }
     world.cluster.wait_for_leader().await.unwrap();
-    // Simulates the end of the session without signing out, which would discard unfinished actions.
-    world.browser.run("sessionStorage.removeItem('vcube.session')").await;
     world.log_in("user2").await;
     world.browser.wait_for_element("main[data-page=user] [data-testid=vehicles][data-state=ready]").await;
     assert_eq!(world.browser.count("[data-testid=notice]").await, 0, "another user's booking is not mentioned");
