@@ -370,7 +370,7 @@ paths:
           in: query
           x-optional: true
           description: Only so many, the newest first.
-          schema: { type: integer, minimum: 0, maximum: 1000000 }
+          schema: { type: integer, minimum: 0, maximum: 65535 }
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
       responses:

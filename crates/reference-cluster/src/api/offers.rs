@@ -13,7 +13,20 @@ use crate::wire::{CallOff, Vehicle};
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Wanted {
-    changed_since: Option<u64>,
+    changed_since: Option<LogIndex>,
+}
+
+/// A log index within the range of the contract, which is that of a signed number.
+#[derive(Clone, Copy, Deserialize)]
+#[serde(try_from = "i64")]
+struct LogIndex(u64);
+
+impl TryFrom<i64> for LogIndex {
+    type Error = std::num::TryFromIntError;
+
+    fn try_from(index: i64) -> Result<Self, Self::Error> {
+        index.try_into().map(Self)
+    }
 }
 
 /// A vehicle in a list.
@@ -42,7 +55,8 @@ enum List {
 pub(super) fn listed(app: &App, wanted: &Wanted, is_listed: impl Fn(&State, &VehicleRecord) -> bool) -> Response {
     let (list, index) = app.state.read_with_changes(|state, changes, index| {
         let all = state.vehicles.values().filter(|record| is_listed(state, record));
-        let list = match wanted.changed_since.filter(|since| *since <= index && changes.reach_back_to(*since)) {
+        let since = wanted.changed_since.map(|LogIndex(since)| since);
+        let list = match since.filter(|since| *since <= index && changes.reach_back_to(*since)) {
             Some(since) => List::Changes {
                 changed: offers(state, all.clone().filter(|record| changes.has_changed(&record.vehicle.id, since))),
                 count: all.count(),

@@ -30,20 +30,20 @@ pub fn routes() -> Routes {
 #[serde(rename_all = "camelCase")]
 struct Excerpt {
     vehicle_id: Option<String>,
-    limit: Option<usize>,
+    limit: Option<u16>,
 }
 
 /// Returns up to `limit` of the reservations selected by `wanted`, newest first.
 fn listed(
     app: &App,
-    limit: Option<usize>,
+    limit: Option<u16>,
     wanted: impl Fn(&ReservationRecord) -> bool,
     view: fn(&Agreed, &ReservationRecord) -> Ticket,
 ) -> Json<Vec<Ticket>> {
     Json(app.state.read(|state| {
         let mut found: Vec<_> = state.reservations.values().filter(|record| wanted(record)).collect();
         found.sort_by(|a, b| (b.created_ms, &b.id).cmp(&(a.created_ms, &a.id)));
-        found.into_iter().take(limit.unwrap_or(usize::MAX)).map(|record| view(state, record)).collect()
+        found.into_iter().take(limit.map_or(usize::MAX, usize::from)).map(|record| view(state, record)).collect()
     }))
 }
 
