@@ -7,6 +7,8 @@ texts! {
     /// The texts beside those of [`super::fleet`].
     pub(crate) fn departures() -> DepartureText {
         departure = "Départ", "Departure";
+        /// Stands for the name of a departure that is unknown.
+        nameless = "ce départ", "this departure";
         search = "Rechercher un départ", "Search departures";
         search_example = "Rechercher\u{a0}: ville, nom, plaque", "Search by town, name or plate";
         day = "Jour du départ", "Day of departure";
@@ -46,6 +48,13 @@ texts! {
         call_off_anybody =
             "La vente s’arrête et tous les passagers perdent leur place. Cette action est irréversible.",
             "The sale ends and all passengers lose their seats. This cannot be undone.";
+        call_off_only_sale =
+            "La vente s’arrête, mais ce serveur laisse les places réservées. Prévenez les passagers.",
+            "The sale ends, but this server leaves the seats booked. Tell the passengers.";
+        again_title: Template<1> = t("Remettre {0} en vente\u{a0}?"), t("Put {0} on sale again?");
+        again_effect =
+            "Ce départ a été annulé. Ses anciens passagers ne retrouvent pas leur place, et leur billet reste annulé.",
+            "This departure was called off. Its former passengers do not get their seats back, and their tickets stay cancelled.";
         reason = "Motif", "Reason";
         reason_hint =
             "Les passagers le lisent sur leur billet. Ils ne reçoivent pas de message.",

@@ -6,8 +6,10 @@ use serde::{Deserialize, Serialize};
 
 use super::actions::is_unsupported;
 use super::fleet::{Fleet, find, route_and_day, title};
+use super::row::opener_id;
 use crate::api_service::endpoints::call_off::CalledOff;
 use crate::api_service::{ApiError, decode};
+use crate::components::form::focus;
 use crate::components::section::continue_at;
 use crate::i18n::booking::booking;
 use crate::i18n::departures::departures;
@@ -34,13 +36,24 @@ struct Begun {
 pub struct CallOffs {
     key: StoredValue<String>,
     begun: RwSignal<Vec<Begun>>,
+    /// Whether the backend has refused to let this provider free a seat.
+    is_refused: RwSignal<bool>,
 }
 
 impl CallOffs {
     pub fn new(provider: &str) -> Self {
         let key = format!("{DRAFTS}call-offs.{provider}");
         let begun = storage::read(Area::Tab, &key).and_then(|kept| decode::from_text(&kept).ok());
-        Self { key: StoredValue::new(key), begun: RwSignal::new(begun.unwrap_or_default()) }
+        Self {
+            key: StoredValue::new(key),
+            begun: RwSignal::new(begun.unwrap_or_default()),
+            is_refused: RwSignal::new(false),
+        }
+    }
+
+    /// Returns whether calling off is known to end only the sale.
+    pub fn leave_seats_booked(self) -> bool {
+        self.is_refused.get()
     }
 
     /// Returns the reason with which the departure was to be called off.
@@ -104,7 +117,10 @@ impl Fleet {
                 // The session has ended, which the login page reports, or the call was cancelled.
                 Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
                 Err(error) => {
-                    let words = format!("{} {}", text.unfinished.fill([&name]), why(&error));
+                    let words = format!("{} {}", text.unfinished.fill([&name]), why(&error).unwrap_or_default());
+                    if cannot_cancel(&error) {
+                        call_offs.is_refused.try_set(true);
+                    }
                     // On this page, the error stays beside the button that finishes the work.
                     if call_offs.begun.is_disposed() {
                         self.notices.error(words)
@@ -128,16 +144,36 @@ impl Fleet {
     }
 }
 
-fn why(error: &ApiError) -> String {
-    // Some backends let only the passenger free a seat.
-    let cannot = is_unsupported(error) || matches!(error, ApiError::Refused { status: 403, .. });
-    if cannot { booking().cannot_cancel.to_owned() } else { error_text(error) }
+/// Some backends let only the passenger free a seat.
+fn cannot_cancel(error: &ApiError) -> bool {
+    is_unsupported(error) || matches!(error, ApiError::Refused { status: 403, .. })
 }
 
-/// Renders a line for each call-off that is in progress or was interrupted, on whichever page its departure is.
-pub fn unfinished(state: Fleet) -> impl IntoView {
-    let ids: Memo<Vec<String>> =
-        Memo::new(move |_| state.call_offs.begun.with(|all| all.iter().map(|one| one.vehicle.clone()).collect()));
+/// Returns what an error adds to the fact that a call-off is not finished.
+fn why(error: &ApiError) -> Option<String> {
+    match error {
+        ApiError::OutcomeUnknown { .. } => None,
+        error if cannot_cancel(error) => Some(booking().cannot_cancel.to_owned()),
+        error => Some(error_text(error)),
+    }
+}
+
+fn is_listed(state: Fleet, id: &str) -> bool {
+    state.listing.with(|listing| listing.entries.iter().any(|entry| entry.offer.vehicle.id == id))
+}
+
+/// Renders the line of a departure's call-off while it is in progress or interrupted.
+pub fn at_row(state: Fleet, id: StoredValue<String>) -> impl IntoView {
+    let is_begun = Memo::new(move |_| state.call_offs.of(&id.read_value()).is_some());
+    move || is_begun.get().then(|| line(state, id))
+}
+
+/// Renders those lines for the departures that are not on this page of the list.
+pub fn elsewhere(state: Fleet) -> impl IntoView {
+    let ids: Memo<Vec<String>> = Memo::new(move |_| {
+        let begun = state.call_offs.begun.read();
+        begun.iter().map(|one| one.vehicle.clone()).filter(|id| !is_listed(state, id)).collect()
+    });
     view! {
         <For each=move || ids.get() key=Clone::clone let:id>
             {line(state, StoredValue::new(id))}
@@ -166,20 +202,26 @@ fn line(state: Fleet, id: StoredValue<String>) -> impl IntoView {
             (false, _) => {
                 let left = state.taken_of(&vehicle.id).filter(|left| *left > 0);
                 let left = left.map(|left| text.seats_left.of(left as usize).number(left.into()));
-                let parts = [Some(text.unfinished.fill([&name])), left, begun.problem.as_ref().map(why)];
+                let parts = [Some(text.unfinished.fill([&name])), left, begun.problem.as_ref().and_then(why)];
                 parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
             }
         })
     };
+    // Both buttons disappear when they are pressed.
+    let move_focus = move || match untrack(|| is_listed(state, &id.read_value())) {
+        true => focus(&opener_id(&id.read_value())),
+        false => continue_at("vehicles-title"),
+    };
     let finish = move |_| {
+        move_focus();
         let reason = untrack(|| state.call_offs.reason(&id.read_value()));
         state.call_off(id.get_value(), reason.unwrap_or_default());
-        continue_at("vehicles-title");
     };
     let leave = move |_| {
+        move_focus();
         state.call_offs.forget(&id.get_value());
-        continue_at("vehicles-title");
     };
+    let cannot_finish = move || busy.get() || state.call_offs.leave_seats_booked();
     view! {
         <div
             class="section-note call-off-note"
@@ -188,7 +230,7 @@ fn line(state: Fleet, id: StoredValue<String>) -> impl IntoView {
             hidden=move || !busy.get() && cleared.get() != Some(false)
         >
             <p>{words}</p>
-            <button type="button" class="btn btn-small" data-testid="call-off-finish" hidden=busy on:click=finish>
+            <button type="button" class="btn btn-small" data-testid="call-off-finish" hidden=cannot_finish on:click=finish>
                 {move || departures().finish}
             </button>
             <button

@@ -25,7 +25,7 @@ pub fn departures(state: Fleet) -> impl IntoView {
         move || is_filtered().then(|| text().found.of(total.get()).fill([&format::integer(total.get() as u64)]));
     let entries = move || state.listing.with(|listing| listing.entries.clone());
     let content = view! {
-        {call_off::unfinished(state)}
+        {call_off::elsewhere(state)}
         {move || is_gone().then(|| view! { <p class="section-note">{move || fleet().gone}</p> })}
         <p class="fleet-empty" hidden=move || !has_none.get()>
             {move || fleet().no_vehicles}

@@ -16,6 +16,7 @@ use crate::api_service::endpoints::offers::{Offer, are_counted, pause_for};
 use crate::components::seats::{self, vehicle_name};
 use crate::components::unique::unique_by;
 use crate::hooks::{InProgress, Remote, use_clock, use_paced, value_in};
+use crate::i18n::departures::departures;
 use crate::i18n::{format, times};
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
@@ -110,7 +111,7 @@ impl Fleet {
 
     /// Returns the name of the departure with this id.
     pub fn name_of(self, id: &str) -> String {
-        self.vehicle(id).as_ref().map_or_else(|| id.to_owned(), title)
+        self.vehicle(id).as_ref().map_or_else(|| departures().nameless.to_owned(), title)
     }
 
     /// Returns the number of booked seats of the departure with this id; `None` while it is unknown.

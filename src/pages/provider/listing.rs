@@ -41,14 +41,14 @@ pub struct Listing {
 impl Listing {
     pub fn of(offers: &[Offer], address: &Address, now: Moment) -> Self {
         let filter = &address.filter;
-        let words = plain(&filter.words);
+        let words = Words::read(&filter.words);
         let start = |day: Day| day.midnight().occurs().moment();
         let span = filter.day.map(|day| start(day)..start(day.plus(1)));
         let is_in_view = |offer: &Offer| address.in_view() == Some(&offer.vehicle.id);
         let is_listed = |(leaves, offer): &(Option<Moment>, &Offer)| {
             let is_in_time = span.as_ref().is_none_or(|span| leaves.is_some_and(|at| span.contains(&at)))
                 && (!filter.only_past || leaves.is_some_and(|at| at < now));
-            is_in_view(offer) || (is_in_time && has_words(&offer.vehicle, &words))
+            is_in_view(offer) || (is_in_time && words.describe(&offer.vehicle))
         };
         let mut listed: Vec<_> =
             offers.iter().map(|offer| (offer.vehicle.leaves_at(), offer)).filter(is_listed).collect();
@@ -83,14 +83,38 @@ fn rank(leaves: Option<Moment>, now: Moment) -> (u8, i64) {
     }
 }
 
-/// Returns whether each of the [`plain`] `words` begins a word of the departure's texts.
-fn has_words(vehicle: &Vehicle, words: &str) -> bool {
-    if words.trim().is_empty() {
-        return true;
+/// What was typed into the search, as [`plain`] texts.
+enum Words {
+    Anywhere(String),
+    /// A route as the list writes it, with an arrow.
+    Route(String, String),
+}
+
+impl Words {
+    fn read(typed: &str) -> Self {
+        match typed.split_once(['→', '>']) {
+            Some((from, to)) => Self::Route(plain(from), plain(to)),
+            None => Self::Anywhere(plain(typed)),
+        }
     }
-    let Vehicle { name, departure, destination, boarding_point, license_plate, make, model, .. } = vehicle;
-    let texts = [departure, destination, boarding_point, license_plate, make, model].into_iter().flatten();
-    let text = texts.chain([name]).map(|text| plain(text)).collect::<Vec<_>>().join(" ");
+
+    fn describe(&self, vehicle: &Vehicle) -> bool {
+        let Vehicle { name, departure, destination, boarding_point, license_plate, make, model, .. } = vehicle;
+        match self {
+            Self::Route(from, to) => begin_words(from, departure.iter()) && begin_words(to, destination.iter()),
+            Self::Anywhere(words) if words.trim().is_empty() => true,
+            Self::Anywhere(words) => {
+                let compact_plate = license_plate.as_ref().map(|plate| plate.replace([' ', '-'], ""));
+                let texts = [departure, destination, boarding_point, license_plate, &compact_plate, make, model];
+                begin_words(words, texts.into_iter().flatten().chain([name]))
+            }
+        }
+    }
+}
+
+/// Returns whether each of the `words` begins a word of the `texts`.
+fn begin_words<'a>(words: &str, texts: impl Iterator<Item = &'a String>) -> bool {
+    let text = texts.map(|text| plain(text)).collect::<Vec<_>>().join(" ");
     words.split_whitespace().all(|word| text.split_whitespace().any(|known| known.starts_with(word)))
 }
 
@@ -143,6 +167,7 @@ mod tests {
         offers[1].vehicle.license_plate = Some("FLV 020".into());
         let found = |words: &str| shown(&offers, Filter { words: words.into(), ..Filter::default() });
         assert_eq!([found("RIVIERES lyo"), found("flv"), found("flv trois"), found("yon")], ["|a", "|b", "", ""]);
+        assert_eq!([found("flv020"), found("Lyon → Trois"), found("trois -> lyon")], ["|b", "|a", ""]);
     }
 
     #[test]

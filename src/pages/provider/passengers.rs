@@ -170,6 +170,7 @@ fn cancel_button(state: Fleet, booked: &SeatBooking) -> impl IntoView + use<> {
                 type="button"
                 class="btn btn-small btn-quiet btn-destroys"
                 data-testid="cancel"
+                hidden=move || state.call_offs.leave_seats_booked()
                 aria-label=about
                 aria-busy=move || busy.get().then_some("true")
                 on:click=move |_| state.question.set(Some(Question::Cancel(Box::new(booked.clone()))))

@@ -1,4 +1,4 @@
-//! The confirmations before a departure is deleted or called off, and before a reservation is cancelled.
+//! The confirmations before a departure is deleted, called off or put on sale after that, and before a reservation is cancelled.
 
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
@@ -27,13 +27,15 @@ pub enum Question {
         vehicle: String,
         instead: bool,
     },
+    /// The departure was called off.
+    Publish(String),
     Cancel(Box<SeatBooking>),
 }
 
 impl Question {
     fn vehicle(&self) -> &str {
         match self {
-            Self::Delete(vehicle) | Self::CallOff { vehicle, .. } => vehicle,
+            Self::Delete(vehicle) | Self::Publish(vehicle) | Self::CallOff { vehicle, .. } => vehicle,
             Self::Cancel(booked) => &booked.reservation.vehicle_id,
         }
     }
@@ -45,6 +47,7 @@ impl Question {
             Self::CallOff { .. } => {
                 (departures().call_off_title.fill([name]), fleet().delete_no, departures().call_off)
             }
+            Self::Publish(_) => (departures().again_title.fill([name]), departures().leave, fleet().publish),
             Self::Cancel(booked) => {
                 (booking().cancel_title.of(1).fill([&booked.seat, name]), booking().cancel_no, booking().cancel_yes)
             }
@@ -75,6 +78,7 @@ pub fn dialog(state: Fleet) -> impl IntoView {
         question.get().map(|asked| match asked {
             Question::Delete(_) => view! { <p>{move || fleet().delete_effect}</p> }.into_any(),
             Question::CallOff { vehicle, instead } => asking.call_off_form(vehicle, instead).into_any(),
+            Question::Publish(_) => view! { <p>{move || departures().again_effect}</p> }.into_any(),
             Question::Cancel(booked) => view! {
                 <p>
                     <bdi>{booked.reservation.passenger().to_owned()}</bdi>
@@ -128,6 +132,7 @@ impl Asking {
                 request_animation_frame(move || focus(&opener));
                 state.call_off(vehicle, reason);
             }
+            Some(Question::Publish(id)) => untrack(|| state.vehicle(&id)).iter().for_each(|bus| state.publish(bus)),
             Some(Question::Cancel(booked)) => state.cancel(*booked),
             None => {}
         }
@@ -151,6 +156,7 @@ impl Asking {
         let state = self.state;
         let effect = move || match state.taken_of(&vehicle) {
             Some(0) => departures().call_off_nobody.to_owned(),
+            _ if state.call_offs.leave_seats_booked() => departures().call_off_only_sale.to_owned(),
             Some(taken) => departures().call_off_effect.of(taken as usize).number(taken.into()),
             None => departures().call_off_anybody.to_owned(),
         };

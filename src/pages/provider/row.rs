@@ -3,6 +3,7 @@
 use leptos::html::Li;
 use leptos::prelude::*;
 
+use super::call_off;
 use super::fleet::{Fleet, route, route_and_day, title};
 use super::listing::{Entry, Group};
 use super::passengers::on_board;
@@ -68,12 +69,13 @@ pub fn row(state: Fleet, first: Entry) -> impl IntoView {
                 {opener(state, offer, is_open)} <span class="fleet-state">{move || offer.with(sale)}</span>
                 {occupancy(state, offer)} <span class="fleet-price">{price}</span> {actions(state, offer, has_left)}
             </div>
+            {call_off::at_row(state, id)}
             {move || is_open.get().then(|| panel(state, offer))}
         </li>
     }
 }
 
-fn is_called_off(offer: &Offer) -> bool {
+pub fn is_called_off(offer: &Offer) -> bool {
     offer.called_off.is_some() && !offer.vehicle.published
 }
 

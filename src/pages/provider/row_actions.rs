@@ -6,6 +6,7 @@ use leptos::prelude::*;
 use super::address::Address;
 use super::fleet::{Fleet, route_and_day, title};
 use super::questions::Question;
+use super::row::is_called_off;
 use crate::api_service::endpoints::offers::Offer;
 use crate::components::icon::Icon;
 use crate::hooks::is_repeated_click;
@@ -52,7 +53,8 @@ pub fn actions(state: Fleet, offer: Memo<Offer>, has_left: Memo<bool>) -> impl I
     let is_published = move || offer.with(|offer| offer.vehicle.published);
     let has_time = move || offer.with(|offer| offer.vehicle.leaves_at().is_some());
     let is_booked = move || offer.with(|offer| state.bookings.taken(offer)) != Some(0);
-    let can_be_called_off = move || is_booked() || (is_published() && !has_left.get());
+    let can_be_called_off =
+        move || (is_booked() && !state.call_offs.leave_seats_booked()) || (is_published() && !has_left.get());
     let sale = move || match is_published() {
         true => Action("unpublish", PAUSE, fleet().unpublish),
         false => Action("publish", PLAY, fleet().publish),
@@ -61,6 +63,8 @@ pub fn actions(state: Fleet, offer: Memo<Offer>, has_left: Memo<bool>) -> impl I
         let vehicle = offer.get_untracked().vehicle;
         if vehicle.published {
             state.set_published(id.get_value(), title(&vehicle), false)
+        } else if offer.with_untracked(is_called_off) {
+            state.question.set(Some(Question::Publish(vehicle.id)))
         } else {
             state.publish(&vehicle)
         }

@@ -7,7 +7,7 @@ use leptos::prelude::*;
 use super::address::NEW;
 use super::draft::Draft;
 use super::fields::{self, EditedTimes, FIELDS, FormInput};
-use super::fleet::{Fleet, route_and_day, title};
+use super::fleet::{Fleet, route_and_day};
 use super::row::opener_id;
 use super::row_actions::edit_id;
 use super::saving::{Problem, Sent};
@@ -198,10 +198,7 @@ impl VehicleForm {
     fn title(self) -> String {
         let text = fleet();
         match self.state.edited.get() {
-            Some(id) if id != NEW => {
-                let name = self.state.vehicle(&id).as_ref().map(title);
-                text.edit_title.fill([&name.unwrap_or(id)])
-            }
+            Some(id) if id != NEW => text.edit_title.fill([&self.state.name_of(&id)]),
             _ => text.create_title.to_owned(),
         }
     }

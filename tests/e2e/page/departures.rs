@@ -125,6 +125,9 @@ async fn a_departure_with_passengers_is_called_off_in_place_of_being_deleted_alt
     let tickets = list(&user, "/reservations/byUser/user").await;
     let reasons: Vec<&Value> = tickets.iter().map(|ticket| &ticket["calledOff"]["reason"]).collect();
     assert_eq!(reasons, ["Tempête de neige"; 2]);
+    browser.click(&format!("{ROW} [data-testid=publish]")).await;
+    browser.wait_for_text("dialog[open]", "ne retrouvent pas leur place").await;
+    browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     browser.click(&format!("{ROW} [data-testid=delete]")).await;
     browser.wait_for_text(ACCEPT, "Supprimer le départ").await;
 }
@@ -166,7 +169,7 @@ async fn a_backend_that_only_ends_the_sale_has_its_seats_cancelled_one_by_one_al
     browser.click(&format!("{ROW} [data-testid=call-off]")).await;
     browser.wait_for_element("#call-off-reason:focus").await;
     browser.type_into("#call-off-reason", &format!("Panne{ENTER}")).await;
-    browser.wait_for_text("[data-testid=call-off-note]", "1 sur 3").await;
+    browser.wait_for_text(&format!("{ROW} [data-testid=call-off-note]"), "1 sur 3").await;
     turn(browser, "").await;
     browser.reload().await;
     browser.wait_for_text("[data-testid=call-off-note]", "2 places sont encore réservées").await;
@@ -188,6 +191,11 @@ async fn without_counts_a_new_passenger_appears_at_the_open_row_and_no_reason_is
     browser.wait_for_text(&format!("{ROW} [data-testid=occupancy]"), "1 prise").await;
     browser.click(&format!("{ROW} [data-testid=call-off]")).await;
     browser.wait_for_text("dialog[open]", "Prévenez-les vous-même").await;
+    browser.type_into("#call-off-reason", &format!("Panne{ENTER}")).await;
+    let note = format!("{ROW} [data-testid=call-off-note][data-running=false]");
+    browser.wait_for_text(&note, "1 place est encore réservée").await;
+    browser.wait_for_element(&format!("{note} [data-testid=call-off-finish][hidden]")).await;
+    browser.wait_for_element(&format!("{ROW}[data-published=false] [data-testid=call-off][hidden]")).await;
 }
 
 #[tokio::test]
