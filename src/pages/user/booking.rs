@@ -10,7 +10,7 @@ use super::free_seats::FreeSeats;
 use super::search::{Direction, Offer, Search, Sort};
 use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::api_service::endpoints::listed::Partial;
-use crate::api_service::endpoints::offers::{Offer as OnSale, pause_for, vehicles_in};
+use crate::api_service::endpoints::offers::{Offer as OnSale, are_counted, pause_for, vehicles_in};
 use crate::api_service::endpoints::reservations::NewReservation;
 use crate::api_service::{ApiError, ApiService};
 use crate::components::orders::{Orders, WantedSeat};
@@ -25,6 +25,8 @@ use crate::time::{Day, Moment};
 
 /// The shortest refresh interval of the departures and their numbers of free seats, in milliseconds.
 const VEHICLES_PAUSE_MS: u32 = 30_000;
+/// That interval while only changes are requested, and no seats.
+const CHANGES_PAUSE_MS: u32 = 10_000;
 /// The refresh interval in milliseconds, within which a seat reserved by another user is displayed as taken.
 const SEATS_PAUSE_MS: u32 = 5_000;
 
@@ -35,11 +37,13 @@ fn on_offer(mut listed: Vec<OnSale>) -> Vec<OnSale> {
 }
 
 /// Follows the vehicles on offer, beginning with those that were requested during the login.
-fn use_vehicles() -> Remote<Vec<OnSale>> {
-    let vehicles = use_paced(
-        |listed: Option<&Vec<OnSale>>| pause_for(listed.map_or(&[], Vec::as_slice), VEHICLES_PAUSE_MS),
-        |api| async move { Ok(api.offers().await?.map(on_offer)) },
-    );
+fn use_vehicles(chosen: Memo<Option<String>>) -> Remote<Vec<OnSale>> {
+    let pause_ms = move |listed: Option<&Vec<OnSale>>| match listed {
+        Some(listed) if are_counted(listed) && chosen.with_untracked(Option::is_none) => CHANGES_PAUSE_MS,
+        Some(listed) => pause_for(listed, VEHICLES_PAUSE_MS),
+        None => VEHICLES_PAUSE_MS,
+    };
+    let vehicles = use_paced(pause_ms, |api| async move { Ok(api.offers().await?.map(on_offer)) });
     let prefetched = expect_context::<ApiService>().take_prefetched_vehicles();
     vehicles.value().set(prefetched.map(|all| on_offer(all.into_iter().map(OnSale::from).collect())));
     vehicles
@@ -78,7 +82,7 @@ impl Booking {
     pub fn new() -> Self {
         let vehicle_id = use_query_value("vehicle");
         let navigate = use_navigate();
-        let vehicles = use_vehicles();
+        let vehicles = use_vehicles(vehicle_id);
         let plan = use_partial(SEATS_PAUSE_MS, move |api| {
             let chosen = vehicle_id.get_untracked();
             async move {

@@ -39,8 +39,9 @@ impl PlaceInList {
     /// Returns to the place whenever the list is displayed again.
     pub fn keep(state: Booking, excerpt: Excerpt) -> Self {
         let place = Self { state, session: expect_context(), excerpt, row: StoredValue::new_local(None) };
-        let is_displayed =
-            Memo::new(move |_| state.vehicle_id.with(Option::is_none) && state.vehicles.value().with(Option::is_some));
+        // The rows have their final height only with the names of their companies.
+        let is_complete = move || state.vehicles.value().with(Option::is_some) && state.trips.has_companies();
+        let is_displayed = Memo::new(move |_| state.vehicle_id.with(Option::is_none) && is_complete());
         let is_restored = StoredValue::new(false);
         Effect::new(move |_| {
             is_restored.set_value(false);
