@@ -26,11 +26,13 @@ async fn single_numbers_of_a_running_test_become_a_series_and_only_a_run_that_wa
 }
 
 #[tokio::test]
+#[ignore = "long: the same with another form of the status"]
 async fn a_run_is_followed_by_the_word_of_its_status() {
     follow_a_run(json!({ "status": "RUNNING" }), json!({ "status": "COMPLETED" })).await;
 }
 
 #[tokio::test]
+#[ignore = "long: the same with another form of the status"]
 async fn a_run_is_followed_by_its_progress() {
     follow_a_run(json!({ "testId": 7, "progress": 40 }), json!({ "testId": 7, "progress": 100 })).await;
 }
