@@ -182,6 +182,11 @@ impl NoticeStore {
         self.background.update_value(|background| background.waiting = None);
     }
 
+    /// Removes the errors that ask nothing.
+    pub(crate) fn remove_errors(self) {
+        self.shown.update(|shown| shown.retain(|notice| notice.kind != NoticeKind::Error || notice.needs_answer()));
+    }
+
     /// Removes a notice without running its action.
     pub fn dismiss(self, id: u64) {
         if let Some(action) = self.remove(id) {
@@ -326,6 +331,16 @@ mod tests {
         assert_eq!(texts(store), [&waiting[..], &["reset"]].concat());
         let latest: Vec<bool> = store.shown_ids().into_iter().map(|id| store.is_latest(id)).collect();
         assert_eq!(latest, [false, false, false, false, true]);
+    }
+
+    #[test]
+    fn removing_errors_leaves_questions_and_information() {
+        let (_owner, store) = store();
+        store.error("seat 2A is not booked");
+        store.error_with_action("a booking was interrupted", "finish", || ());
+        store.success("registered");
+        store.remove_errors();
+        assert_eq!(texts(store), ["a booking was interrupted", "registered"]);
     }
 
     #[test]

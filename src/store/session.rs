@@ -224,6 +224,9 @@ impl Session {
         let account = Account { session: Some(self.api.new_idempotency_key().to_string()), ..account };
         if self.user_id().is_some_and(|before| before != account.user_id) {
             self.notices.end_session();
+        } else if self.user_id().is_none() {
+            // One of them may name the seats that the last user has given up by signing out.
+            self.notices.remove_errors();
         }
         // Otherwise this user's next tab would be signed in as the previous one.
         belongings::forget_kept();
