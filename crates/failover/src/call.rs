@@ -24,7 +24,7 @@ pub enum Target {
 pub struct CallSpec {
     pub replay: Replay,
     pub target: Target,
-    /// The call is a GET: it may be hedged, and its latency counts towards that of reads.
+    /// The call changes nothing: it may be hedged, and its latency counts towards that of reads.
     pub read: bool,
     /// Servers may count every attempt against the user, as they do with failed logins. The call is therefore repeated less
     /// often.

@@ -36,6 +36,7 @@ impl Failover {
             page,
             outage,
             recheck,
+            election,
             local_fault,
             slowness,
             membership,
@@ -47,7 +48,7 @@ impl Failover {
             revision: _,
         } = self;
         (nodes, view, home, choices, calls, attempts).hash(state);
-        (budgets, origins, probes, page, outage, recheck).hash(state);
+        (budgets, origins, probes, page, outage, recheck, election).hash(state);
         (line, has_trials, local_fault, slowness, membership).hash(state);
     }
 }

@@ -2,8 +2,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
+use std::time::Duration;
 
-use super::calls::{Attempt, Budgets, Call, Origins, Recheck};
+use super::call::CallSpec;
+use super::calls::{Attempt, Budgets, Call, Election, Origins, Recheck};
 use super::controls::Choices;
 use super::event::{Action, Event};
 use super::health::Context;
@@ -54,6 +56,7 @@ pub struct Failover {
     pub(crate) page: Page,
     pub(crate) outage: Outage,
     pub(crate) recheck: Recheck,
+    pub(crate) election: Election,
     pub(crate) local_fault: LocalFault,
     pub(crate) slowness: Slowness,
     pub(crate) membership: Membership,
@@ -87,6 +90,7 @@ impl Failover {
             page: Page::default(),
             outage: Outage::default(),
             recheck: Recheck::default(),
+            election: Election::default(),
             local_fault: LocalFault::default(),
             slowness: Slowness::default(),
             membership: Membership::default(),
@@ -106,7 +110,7 @@ impl Failover {
     pub fn handle(&mut self, now: Timestamp, event: Event) {
         self.notice_late_wakeup(now);
         match event {
-            Event::Submit { call, spec } => self.submit(call, spec, now),
+            Event::Submit { call, spec } => self.submit(self.new_call(call, spec, now), now),
             Event::Cancel { call } => self.cancel(call, now),
             Event::AttemptEnded { attempt, reply } => self.attempt_ended(attempt, &reply, now),
             Event::ProbeEnded { probe, reply, report } => self.probe_ended(probe, &reply, report, now),
@@ -117,6 +121,17 @@ impl Failover {
             Event::Tick => {}
             Event::Visibility { visible } => self.visibility_changed(visible, now),
         }
+        self.finish(now);
+    }
+
+    /// Submits a call that has `timeout` for all its attempts together, in place of the policy's deadline. No attempt is
+    /// given up earlier because of [`Policy::attempt_timeout`].
+    ///
+    /// A slow read is then a *long poll*: its timeout blames no node. Its node is checked meanwhile, and it moves if that fails.
+    pub fn submit_with_timeout(&mut self, call: CallId, spec: CallSpec, timeout: Duration, now: Timestamp) {
+        self.notice_late_wakeup(now);
+        let call = self.new_call(call, CallSpec { deadline: Some(timeout), ..spec }, now);
+        self.submit(call.with_attempts_of_up_to(timeout), now);
         self.finish(now);
     }
 
@@ -212,6 +227,7 @@ impl Failover {
                 Timer::Control => self.control_is_due(now),
                 Timer::Requirement => self.requirement_ended(now),
                 Timer::Measurement => self.measurement_is_due(now),
+                Timer::Election => self.settle_election(now),
             }
         }
     }
@@ -232,6 +248,7 @@ impl Failover {
             Timer::Control => self.local_fault.due().any(|due| due == at),
             Timer::Requirement => self.choices.required_until() == Some(at),
             Timer::Measurement => self.slowness.due() == Some(at),
+            Timer::Election => self.election.due() == Some(at),
         }
     }
 
@@ -240,6 +257,7 @@ impl Failover {
         self.settle_local_fault(now);
         self.settle_outage(now);
         self.settle_recheck(now);
+        self.settle_election(now);
         self.settle_first_checks(now);
         self.release_parked(now);
         self.settle_leader(now);

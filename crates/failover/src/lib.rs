@@ -65,6 +65,10 @@
 //! to another node, at most once. As long as one node is usable, suspect and failed nodes receive only health
 //! checks and trial reads.
 //!
+//! Where reads need a leader, no node serves them during an election. If a node was lost a moment ago, such reads wait, and
+//! one at a time is sent again until one is served (`calls::election`). When no node is usable, one that responds is asked
+//! before one that does not (`reach`).
+//!
 //! # The line, and what a node serves
 //!
 //! A wait counts against a node only as far as the line does not explain it (`line`), and a response that is arriving is
@@ -115,7 +119,7 @@
 //! | time, randomness, constants | [`time`], `timers`, [`random`], [`policy`] |
 //! | **a node**: everything known about one node | [`node`] |
 //! | … its state, with every transition of the diagram above | `state`, `health` |
-//! | … its check schedule, its own reports, its measurements | `probe_schedule`, `lease`, [`report`], [`stats`], [`latency`], `load`, `traffic`, `flapping`, `speed`, `tally`, `service`, `echo` |
+//! | … its check schedule, its own reports, its measurements | `probe_schedule`, `lease`, [`report`], [`stats`], [`latency`], `load`, `traffic`, `flapping`, `speed`, `tally`, `service`, `echo`, `reach` |
 //! | **the nodes**: the list, their addresses | `list`, [`node_url`] |
 //! | … how suitable each is and why, and which is in use | `selection`, [`explain`], `home` |
 //! | … which cluster they belong to, and which addresses are one node | `identity` |
@@ -167,6 +171,7 @@ mod presence;
 mod probe_schedule;
 mod probing;
 pub mod random;
+mod reach;
 pub mod read_index;
 pub mod report;
 mod selection;

@@ -180,7 +180,7 @@ impl Failover {
         self.witness_indexes().map(|index| &self.nodes[index])
     }
 
-    fn witness_indexes(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn witness_indexes(&self) -> impl Iterator<Item = usize> {
         self.nodes.own_order.iter().copied().take(self.policy.eager_nodes).chain(self.home())
     }
 }

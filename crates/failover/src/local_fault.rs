@@ -46,6 +46,8 @@ pub(crate) struct LocalFault {
     last_failure: Option<(NodeId, Timestamp)>,
     /// When a control fetch last succeeded.
     control_worked: Option<Timestamp>,
+    /// When the last local fault ended.
+    ended: Option<Timestamp>,
 }
 
 impl LocalFault {
@@ -65,6 +67,11 @@ impl LocalFault {
     /// Returns whether the user's own network is suspected or known to be down.
     pub fn is_suspected(&self) -> bool {
         self.stage != Stage::Quiet
+    }
+
+    /// Returns whether a local fault, which is over now, explains this outcome of something that was sent at `started`.
+    pub fn explains(&self, outcome: &Outcome, started: Timestamp) -> bool {
+        may_be_the_network(outcome) && self.ended.is_some_and(|ended| started < ended)
     }
 
     /// Returns when the control fetch in flight times out, and when the next one is due.
@@ -199,7 +206,7 @@ impl Failover {
     }
 
     fn local_fault_ended(&mut self, since: Timestamp, now: Timestamp) {
-        self.local_fault.stage = Stage::Quiet;
+        (self.local_fault.stage, self.local_fault.ended) = (Stage::Quiet, Some(now));
         self.record(now, JournalEvent::LocalFaultEnded { lasted: now.since(since) });
         for index in 0..self.nodes.len() {
             let jitter = self.random.between(Duration::ZERO, self.policy.visible_jitter);

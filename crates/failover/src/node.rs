@@ -64,6 +64,8 @@ pub(crate) struct Node {
     pub held_until: Option<Timestamp>,
     /// When the node last asked for that.
     held_since: Option<Timestamp>,
+    /// That was a 503 which named neither a reason of the node nor a time.
+    is_hold_unexplained: bool,
     /// The core's revision when the node's snapshot last changed.
     pub changed_at: u64,
     /// Number of journal lines about failed requests since the node's state last changed.
@@ -107,11 +109,12 @@ impl Hash for Node {
             identity,
             held_until,
             held_since,
+            is_hold_unexplained,
             changed_at: _,
             journal_lines: _,
         } = self;
         (id, origin, health, service, probes, echo, reported, stats).hash(state);
-        (traffic, flapping, speed, tally, identity, held_until, held_since).hash(state);
+        (traffic, flapping, speed, tally, identity, held_until, held_since, is_hold_unexplained).hash(state);
     }
 }
 
@@ -135,6 +138,7 @@ impl Node {
             identity: Identity::default(),
             held_until: None,
             held_since: None,
+            is_hold_unexplained: false,
             changed_at: 0,
             journal_lines: 0,
         }
@@ -183,6 +187,15 @@ impl Node {
     /// Returns whether the node asked for no requests (429, 503) and that time has not passed.
     pub fn held(&self, now: Timestamp) -> bool {
         self.held_until.is_some_and(|until| until > now)
+    }
+
+    /// Returns whether the node is held for a 503 that an election may explain.
+    pub fn is_held_without_reason(&self, now: Timestamp) -> bool {
+        self.held(now) && self.is_hold_unexplained
+    }
+
+    pub fn end_hold(&mut self) {
+        self.held_until = None;
     }
 
     /// Returns whether an attempt has been waiting for longer than the hedging delay, with no success of the node
@@ -245,7 +258,9 @@ impl Node {
             Outcome::Stale => self.reported.stale_until(cx.now + cx.policy.stale_hold),
             Outcome::Throttled { asked } | Outcome::Draining { asked, .. } => {
                 self.traffic.latest_ended(false);
+                let was_explained = self.held(cx.now) && !self.is_hold_unexplained;
                 self.hold(*asked, cx);
+                self.is_hold_unexplained = !was_explained && asked.is_none() && outcome.may_be_a_proxys();
             }
             Outcome::Redirected { status } => {
                 self.request_counts_against_it(cx);
@@ -441,6 +456,11 @@ impl Node {
         self.stats.checks.back().is_some_and(|check| check.result.is_ok())
     }
 
+    /// Returns when the check in flight began or, without one, when the last one ended.
+    pub fn latest_check_at(&self) -> Option<Timestamp> {
+        self.probes.in_flight.map(|probe| probe.started).or(self.probes.last_ended)
+    }
+
     /// Returns whether the node has ever answered a health check with a report.
     pub fn has_reported(&self) -> bool {
         self.reported.health.is_some()
@@ -520,7 +540,7 @@ impl Node {
         };
         let until = cx.now + cx.random.between(low, high);
         self.held_until = self.held_until.max(Some(until));
-        self.held_since = Some(cx.now);
+        (self.held_since, self.is_hold_unexplained) = (Some(cx.now), false);
         self.probes.follow(NextProbe::By(until));
     }
 

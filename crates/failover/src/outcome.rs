@@ -132,6 +132,15 @@ pub struct Answer {
     pub took: Option<Duration>,
 }
 
+impl Answer {
+    /// Returns whether a node answers a read like this while its cluster has no leader: with an error that names neither
+    /// a reason of its own nor a time to wait.
+    pub(crate) fn may_be_due_to_election(&self) -> bool {
+        let is_unexplained = self.author != Author::Node && self.retry_after.is_none();
+        self.not_leader || (matches!(self.status, 500 | 502..=504) && is_unexplained)
+    }
+}
+
 /// The class of a response. Routing depends on nothing else.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
@@ -267,10 +276,11 @@ impl Outcome {
         matches!(self, Self::Draining { author: Author::Node, .. })
     }
 
-    /// Returns whether a write may have been applied although the node did not confirm it.
-    pub(crate) fn may_have_been_applied(&self) -> bool {
+    /// Returns whether a write may have been applied although the node did not confirm it. An error may have occurred
+    /// afterwards: a node that loses its quorum answers 500, and the next leader commits the write.
+    pub fn may_have_been_applied(&self) -> bool {
         match self {
-            Self::Failure { .. } | Self::KeyInProgress { .. } | Self::Redirected { .. } => true,
+            Self::Failure { .. } | Self::Error { .. } | Self::KeyInProgress { .. } | Self::Redirected { .. } => true,
             Self::Draining { .. } => !self.nothing_applied(),
             _ => false,
         }

@@ -9,6 +9,7 @@ pub use identity::IdentityPolicy;
 pub use slowness::SlownessPolicy;
 pub use success::SuccessPolicy;
 
+pub(crate) mod election;
 mod identity;
 pub(crate) mod line;
 mod slowness;

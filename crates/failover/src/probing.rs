@@ -122,7 +122,7 @@ impl Failover {
         let node = self.nodes[index].id;
         let heard = now.since(probe.started);
         let took = measured.map_or(heard, |measured| measured.min(heard));
-        let may_blame = self.may_blame(node, outcome, now);
+        let may_blame = !self.local_fault.explains(outcome, probe.started) && self.may_blame(node, outcome, now);
         let usual = self.nodes[index].stats.answered_checks().take(ANSWERS_REMEMBERED).map(|(_, took)| took).min();
         if answered {
             self.echo_came(index, probe.started, took);

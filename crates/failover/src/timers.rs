@@ -35,6 +35,8 @@ pub(crate) enum Timer {
     Requirement,
     /// The next probes that compare a slow home with other nodes are due.
     Measurement,
+    /// The reads that may wait for an election are looked at.
+    Election,
 }
 
 /// The heap of timers.

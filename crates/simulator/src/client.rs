@@ -13,6 +13,7 @@ use crate::existing::Existing;
 use crate::history::{History, Operation};
 use crate::plain::Plain;
 use crate::requests::Request;
+use crate::retry_loop::RetryLoop;
 use crate::seats::{Booking, SeatActions, SeatAnswer, SeatCall};
 use crate::surroundings::Surroundings;
 use crate::{Micros, Setup, ms};
@@ -158,6 +159,9 @@ impl Client {
         let ids = (0..setup.nodes).map(|index| core.node_at(index)).collect();
         let rules: Box<dyn Rules> = match (setup.rules, core.node_at(0).filter(|_| surroundings.is_plain)) {
             (_, Some(node)) => Box::new(Plain::new(node)),
+            _ if surroundings.is_loop => {
+                Box::new(RetryLoop::new((0..setup.nodes).filter_map(|index| core.node_at(index)).collect()))
+            }
             (RulesKind::Core, None) => Box::new(core),
             (RulesKind::Existing, None) => Box::new(Existing::new(&core, setup.nodes)),
         };

@@ -8,7 +8,7 @@ use failover::{Answer, Author, CallId, Duration, Features, HealthReport, Reply, 
 
 use crate::requests::{Request, RequestId, Requests};
 use crate::seats::{Booking, SeatAnswer, Seats};
-use crate::surroundings::HealthFault;
+use crate::surroundings::{HealthFault, Reads};
 use crate::{Micros, ms, secs};
 
 /// The response times of a healthy node: distributed around `p50`, with a tail.
@@ -153,6 +153,9 @@ pub struct Cluster {
     term: u64,
     latency: Latency,
     followers: Followers,
+    reads: Reads,
+    /// When the last leader was lost, and whether it was killed.
+    leader_lost: (Micros, bool),
     random: Random,
     /// The number of requests that reached each node, and of the health checks among them.
     pub received: Vec<u64>,
@@ -188,6 +191,8 @@ impl Cluster {
             term: 1,
             latency,
             followers,
+            reads: Reads::Local,
+            leader_lost: (0, false),
             random,
             received: vec![0; count],
             urls: (0..count).map(|index| Arc::from(url(index))).collect(),
@@ -198,6 +203,10 @@ impl Cluster {
     pub fn offer_seats(&mut self, count: usize, keys_ignored: bool) {
         self.seats = Seats::free(count);
         self.keys_ignored = keys_ignored;
+    }
+
+    pub(crate) fn read_like(&mut self, reads: Reads) {
+        self.reads = reads;
     }
 
     /// Removes a request whose answer has been delivered.
@@ -245,6 +254,9 @@ impl Cluster {
 
     pub fn execute(&mut self, id: RequestId, now: Micros) -> Executed {
         let Some(request) = self.requests.get(id).cloned() else { return Executed::Nothing };
+        if let Some(executed) = self.without_leader(id, &request, now) {
+            return executed;
+        }
         let node = &mut self.nodes[request.node];
         if !node.up {
             return Executed::Nothing;
@@ -277,6 +289,31 @@ impl Cluster {
             (NodeBehaviour::Stall, Executed::Reply { after, .. }) => Executed::Headers { after },
             (NodeBehaviour::OneWay, Executed::Reply { .. }) => Executed::Nothing,
             (_, executed) => executed,
+        }
+    }
+
+    /// Returns what a node does with a read or a health check that needs a leader and has found none.
+    fn without_leader(&mut self, id: RequestId, request: &Request, now: Micros) -> Option<Executed> {
+        if self.reads == Reads::Local || request.write || !self.nodes[request.node].is_connected() {
+            return None;
+        }
+        let (waited, is_leaderless) = (self.requests.waited(id, now), self.needs_election(now));
+        let (lost_at, was_killed) = self.leader_lost;
+        let is_lost = is_leaderless || now - waited < self.leader_since;
+        let after = |wait: Micros, status| {
+            let reply = Reply::Answer(Answer { status, ..Answer::default() });
+            Some(Executed::Reply { after: wait.saturating_sub(waited), reply })
+        };
+        match (self.reads, request.probe) {
+            _ if !is_lost => None,
+            (Reads::Forwarded, true) | (Reads::Local, _) | (Reads::Serializable, false) => None,
+            (_, true) => after(secs(1), 503),
+            (Reads::Forwarded, false) if was_killed => after(0, 500),
+            (Reads::Forwarded, false) => Some(Executed::Nothing),
+            (Reads::Proposed, false) => after(secs(7), 500),
+            (Reads::Held, false) if is_leaderless => Some(Executed::Again { after: ms(10) }),
+            (Reads::Held, false) if now - waited < lost_at + ms(200) => after(0, 503),
+            (Reads::Held, false) => None,
         }
     }
 
@@ -392,6 +429,9 @@ impl Cluster {
             Fault::Offline { .. } | Fault::Freeze { .. } => return none,
         };
         self.applied(index, now);
+        if self.leader == Some(index) {
+            self.leader_lost = (now, matches!(fault, Fault::Kill(_)));
+        }
         let node = &mut self.nodes[index];
         node.good_since = None;
         match fault {
@@ -456,6 +496,9 @@ impl Cluster {
     /// Returns the health report in an answer.
     pub fn report_of(&mut self, request: &Request, reply: &Reply, now: Micros) -> Option<HealthReport> {
         if !request.probe || !matches!(reply, Reply::Answer(Answer { status: 200, .. })) {
+            return None;
+        }
+        if self.reads != Reads::Local {
             return None;
         }
         let index = request.node;

@@ -5,7 +5,8 @@
 //! - [`requests`]: the requests on their way between clients and nodes
 //! - [`client`]: a browser tab with the rules under test, its session and its calls
 //! - [`existing`]: the rules of the frontend that this one replaces, behind the same trait
-//! - [`surroundings`]: a [line](mod@line) to each client, sizes of bodies, health checks that mislead, and a baseline client
+//! - [`surroundings`]: a [line](mod@line) to each client, sizes of bodies, health checks that mislead, reads that need
+//!   a leader, and two baseline clients
 //! - [`seats`]: the seats on which calls operate when histories are checked
 //! - [`history`]: the calls and their results, and the invariants that apply to them
 //! - [`journal`]: a hash of the journals of all clients, to compare two runs
@@ -19,6 +20,7 @@ pub mod journal;
 pub mod line;
 mod plain;
 pub mod requests;
+mod retry_loop;
 pub mod scenarios;
 pub mod seats;
 pub mod slow_lines;
@@ -199,6 +201,7 @@ impl Sim {
         let mut random = Random::new(setup.seed ^ 0x51_4d);
         let mut cluster = Cluster::new(setup.nodes, setup.latency, setup.followers, Random::new(random.next_u64()));
         cluster.offer_seats(setup.seats, setup.keys_ignored);
+        cluster.read_like(surroundings.reads);
         let clients = (0..setup.clients).map(|_| Client::with(&setup, &surroundings, random.next_u64())).collect();
         let mut sim = Self {
             now: 0,
@@ -358,7 +361,7 @@ impl Sim {
                     self.schedule(at, Occurrence::Execute(request));
                 }
                 if self.cluster.needs_election(self.now) {
-                    let at = self.now + self.cluster.election_time();
+                    let at = self.now + self.surroundings.election.unwrap_or_else(|| self.cluster.election_time());
                     self.schedule(at, Occurrence::Elect);
                 }
             }

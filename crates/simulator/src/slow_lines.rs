@@ -48,6 +48,7 @@ impl Download {
             is_plain,
             has_one_origin: self.has_one_origin,
             changes: vec![(self.after.saturating_sub(ms(1)), Change::Line(self.line))],
+            ..Surroundings::default()
         };
         let mut sim = Sim::with(setup, surroundings);
         sim.run_until(self.after);

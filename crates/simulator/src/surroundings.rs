@@ -19,10 +19,35 @@ pub struct Surroundings {
     pub body_bytes: u64,
     /// The clients send one plain request for each call, instead of following their rules.
     pub is_plain: bool,
+    /// The clients read with a loop of ten lines, instead of following their rules.
+    pub is_loop: bool,
+    pub reads: Reads,
+    /// The time from the loss of a leader to the election of the next, in place of a random one below a second.
+    pub election: Option<Micros>,
     /// The nodes are behind one reverse proxy, so that they share the connections to one origin.
     pub has_one_origin: bool,
     /// What changes during the run, and when.
     pub changes: Vec<(Micros, Change)>,
+}
+
+/// What a node does with a read while there is no leader. Except with [`Reads::Local`], health checks report nothing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Reads {
+    /// It serves it from its own state.
+    #[default]
+    Local,
+    /// It answers 500 if the leader was killed, and otherwise goes on waiting for it. Its health check succeeds. Consul
+    /// does this.
+    Forwarded,
+    /// It loses the read, and answers 500 after seven seconds. Its health check fails after one. etcd does this with its
+    /// older interface.
+    Proposed,
+    /// It holds the read until the election ends, and then answers 503 to those from its first 200 ms. Its health check
+    /// fails after a second. etcd does this.
+    Held,
+    /// It serves it from its own state, and its health check fails, as with the serializable reads of etcd.
+    Serializable,
 }
 
 /// A change of the surroundings.

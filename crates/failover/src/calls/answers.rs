@@ -53,10 +53,19 @@ impl Failover {
             if for_leader && (200..300).contains(&answer.status) {
                 self.home.wrote(attempt.node);
             }
+            if let Some(call) = self.calls.get_mut(&attempt.call) {
+                call.election.met_failure |= answer.may_be_due_to_election();
+            }
         }
         let is_repetition = self.calls.get(&attempt.call).is_some_and(Call::may_be_running);
         let outcome = if is_repetition { Outcome::of_repetition(reply) } else { Outcome::of(reply) };
+        let had_waited = self.calls.get(&attempt.call).is_some_and(|call| call.election.has_waited);
         self.judge(id, attempt, &outcome, matches!(reply, Reply::Answer(_)), now);
+        if outcome != Outcome::Delivered {
+            self.watch_read(attempt.call, now);
+        } else if attempt.class == Class::Read && !self.is_foreign(attempt.node) {
+            self.release_stuck_reads(&attempt, had_waited, now);
+        }
     }
 
     /// Applies the outcome of an attempt to its node and then to its call.
@@ -99,12 +108,14 @@ impl Failover {
             call.findings.broke_off = true;
         }
         let error = if is_open { outcome.reason() } else { outcome.unexplained_refusal().filter(|_| call.spec.read) };
-        if let Some(reason) = error {
+        if call.election.has_waited {
+            // Until the election ended, no node could have done better.
+        } else if let Some(reason) = error {
             call.open_error.get_or_insert((attempt, reason));
         } else if let Some((earlier, reason)) = call.open_error.filter(|_| *outcome == Outcome::Delivered) {
             self.judge_node(&earlier, &Outcome::Error { reason }, now);
         }
-        if *outcome == Outcome::Delivered {
+        if *outcome == Outcome::Delivered && !call.election.has_waited {
             self.confirm_suspicions(&call, attempt.node, now);
         }
         let url = call
@@ -158,8 +169,16 @@ impl Failover {
                 let at = now + self.backoff(&mut call);
                 self.wait(call, WaitingFor::Repetition { at, node });
             }
+            // The next poll decides where it is sent.
+            _ if call.election.has_waited && call.live.is_empty() && *outcome != Outcome::Stale => {
+                self.give_up_or_await_election(call, now);
+            }
+            _ if call.election.has_waited && *outcome != Outcome::Stale => self.requeue(call),
             Verdict::FindLeader => self.find_leader(call, node, outcome, now),
             Verdict::OneRetryElsewhere if is_last_opinion && !call.live.is_empty() => self.requeue(call),
+            Verdict::OneRetryElsewhere if is_last_opinion && call.election.met_failure && call.spec.read => {
+                self.give_up_or_await_election(call, now);
+            }
             Verdict::OneRetryElsewhere if is_last_opinion => {
                 // An earlier attempt may have been applied, which counts for more than this answer.
                 let result = call.failure(now);
@@ -240,7 +259,7 @@ impl Failover {
         let began = attempt.transfer.filter(|transfer| !transfer.is_raced).map_or(now, |transfer| transfer.began);
         let took = began.since(attempt.started);
         let is_atypical = attempt.slow || attempt.transfer.is_some_and(|transfer| transfer.has_queued);
-        let blame = self.may_blame(attempt.node, outcome, now);
+        let blame = !self.local_fault.explains(outcome, attempt.started) && self.may_blame(attempt.node, outcome, now);
         // The fault may be the leader's. A health check decides whether it is this node's.
         let not_passed_on = attempt.class == Class::Write && outcome.is_not_passed_on();
         self.change_node(index, now, |node, cx| {

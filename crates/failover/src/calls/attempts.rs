@@ -25,6 +25,7 @@ pub(crate) struct Attempt {
     pub(super) class: Class,
     /// The endpoint of its call is declared slow.
     pub(super) slow: bool,
+    is_long_poll: bool,
     pub(super) started: Timestamp,
     /// It is the attempt of a trial read.
     pub(super) is_trial: bool,
@@ -104,7 +105,7 @@ impl Failover {
         let id = self.attempt_ids.issue();
         let class = call.spec.class();
         let left = call.deadline.since(now);
-        let timeout = self.policy.attempt_timeout.min(left);
+        let timeout = call.attempt_timeout(&self.policy).min(left);
         call.sent(id, &self.nodes[index], why, now);
         let (hedge_at, needs_room) = (self.hedge_at(&call, index, now), self.needs_room(&call, index));
         let node = &mut self.nodes[index];
@@ -118,13 +119,17 @@ impl Failover {
             epoch: node.health.epoch,
             class,
             slow: call.spec.slow,
+            is_long_poll: call.is_long_poll(),
             started: now,
             is_trial: call.is_trial,
             timeout_at: now + timeout,
             extensions: 0,
             silent_at: (!call.spec.slow).then_some(now + silence),
             hedge_at,
-            review_at: (!call.spec.slow && node.usable()).then_some(now + silence / 2),
+            review_at: match call.spec.slow {
+                true => call.is_long_poll().then_some(now + silence),
+                false => node.usable().then_some(now + silence / 2),
+            },
             origin: needs_room.then_some(node.origin),
             transfer: None,
             is_served: false,
@@ -149,6 +154,9 @@ impl Failover {
 
     /// Handles the timers of an attempt: review, hedge, silence and timeout.
     pub(crate) fn attempt_is_due(&mut self, id: AttemptId, now: Timestamp) {
+        if let Some(attempt) = self.attempts.get(&id) {
+            self.watch_read(attempt.call, now);
+        }
         self.excuse_by_line(id, now);
         let Some(attempt) = self.attempts.get_mut(&id) else { return };
         let due = |at: &mut Option<Timestamp>| at.take_if(|at| *at <= now).is_some();
@@ -162,6 +170,7 @@ impl Failover {
         }
         match attempt.transfer {
             Some(_) if review => self.review_transfer(id, now),
+            None if review && attempt.is_long_poll => self.check_while_waiting(id, &attempt, now),
             None if review => self.seek_witness(attempt.node, attempt.started, now),
             _ => {}
         }
@@ -174,6 +183,17 @@ impl Failover {
         if let Some(attempt) = self.attempts.get(&id) {
             self.timers.set(attempt.due(), Timer::Attempt(id));
         }
+    }
+
+    /// Checks the node of a read that waits on purpose, now and then: only that tells a long wait from a node that hangs.
+    fn check_while_waiting(&mut self, id: AttemptId, attempt: &Attempt, now: Timestamp) {
+        let pause = self.policy.attempt_timeout;
+        let quiet_since = attempt.started.max(now.saturating_sub(pause / 2));
+        let index = self.nodes.index_of(attempt.node);
+        if let Some(index) = index.filter(|index| !self.nodes[*index].traffic.answered_since(quiet_since)) {
+            self.ask_for_probe(index, now);
+        }
+        self.change_attempt(id, |attempt| attempt.review_at(now + pause));
     }
 
     /// Changes an attempt, and sets its timer if that has moved.
@@ -198,12 +218,13 @@ impl Failover {
                 usual.unwrap_or_default().min(now.since(attempt.started)).max(self.allowance(self.round_trip(now)));
             attempt.silent_at = self.excused_until(attempt.node, attempt.started, limit, now).or(attempt.silent_at);
         }
-        if let Some(deadline) = self.calls.get(&attempt.call).map(|call| call.deadline)
+        if let Some((deadline, timeout)) =
+            self.calls.get(&attempt.call).map(|call| (call.deadline, call.attempt_timeout(&self.policy)))
             && attempt.timeout_at <= now
             && !attempt.lost
         {
             let quiet_since = attempt.transfer.map_or(attempt.started, |transfer| transfer.last);
-            let until = self.excused_until(attempt.node, quiet_since, self.policy.attempt_timeout, now);
+            let until = self.excused_until(attempt.node, quiet_since, timeout, now);
             attempt.timeout_at = until.map_or(now, |until| until.min(deadline));
         }
         self.attempts.insert(id, attempt);
@@ -236,8 +257,8 @@ impl Failover {
             self.release(id, &attempt, now);
             return;
         }
-        if now.since(attempt.started) < self.policy.probe_timeout {
-            // The call's deadline cut the attempt short: too little time to draw a conclusion about the node.
+        if now.since(attempt.started) < self.policy.probe_timeout || attempt.is_long_poll {
+            // The call's deadline cut the attempt short, or it waited on purpose: nothing follows about the node.
             attempt.epoch = attempt.epoch.wrapping_sub(1);
         }
         if let Some(index) = self.nodes.index_of(attempt.node) {

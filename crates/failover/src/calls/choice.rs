@@ -93,7 +93,7 @@ impl Failover {
     fn best_of_all(&self, call: &Call, now: Timestamp) -> Option<usize> {
         let limit = self.worst_allowed(call);
         let in_turn = self.asks_in_turn();
-        let mut best: Option<((bool, Fitness, usize), usize)> = None;
+        let mut best: Option<((bool, bool, Fitness, usize), usize)> = None;
         let mut second = None;
         for index in self.sequence() {
             let node = &self.nodes[index];
@@ -106,8 +106,11 @@ impl Failover {
             } else {
                 0
             };
-            let rank = (self.was_asked_by_another_address(index, call), self.fitness(index, call, now), turn);
-            if rank.1 > limit {
+            // Without a majority, the health check of a node fails although it may still serve reads.
+            let is_mute = self.view.usable == 0 && !node.reach().responds();
+            let fitness = self.fitness(index, call, now);
+            let rank = (self.was_asked_by_another_address(index, call), is_mute, fitness, turn);
+            if fitness > limit {
                 continue;
             }
             match best {

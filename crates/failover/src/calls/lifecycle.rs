@@ -19,8 +19,7 @@ impl Failover {
         Call::new(id, spec, self.line.carried(), now, &self.policy)
     }
 
-    pub(crate) fn submit(&mut self, id: CallId, spec: CallSpec, now: Timestamp) {
-        let mut call = self.new_call(id, spec, now);
+    pub(crate) fn submit(&mut self, mut call: Call, now: Timestamp) {
         if self.nodes.len() == 1 || self.requirement(now).is_some() {
             // There is no other node that could give a second opinion.
             call.tried.clear();
@@ -120,14 +119,14 @@ impl Failover {
         if self.recheck_pending() && !alone {
             self.wait_for_recheck(call);
         } else if self.attempts_exhausted(&call) || alone || self.nodes.is_empty() {
-            self.give_up(call, now);
+            self.give_up_or_await_election(call, now);
         } else if call.leader_search.paused && self.view.usable > 0 {
             // The nodes are healthy but none of them leads: an election will produce a leader, possibly the previous
             // one.
             call.tried.clear();
             self.wait_for_leader(call, now);
         } else if out_of_rounds {
-            self.give_up(call, now);
+            self.give_up_or_await_election(call, now);
         } else {
             self.pause_for_round(call, hold, now);
         }

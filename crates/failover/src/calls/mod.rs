@@ -11,6 +11,7 @@
 //! | `answers` | what an outcome means for the node, and then for the call |
 //! | `choice` | which node the call is sent to |
 //! | `hedge`, `leader` | second attempts; the search for the leader |
+//! | `election` | reads that no node serves because the leader was lost |
 //! | `origin`, `recheck`, `parked`, `first_check` | calls that wait for a connection, for a recheck, for any node, or for the
 //! health check that precedes a write |
 
@@ -19,6 +20,7 @@ mod attempts;
 mod audit;
 mod budget;
 mod choice;
+mod election;
 mod first_check;
 mod hedge;
 mod leader;
@@ -35,6 +37,7 @@ use std::time::Duration;
 
 pub(crate) use attempts::Attempt;
 pub(crate) use budget::Budgets;
+pub(crate) use election::Election;
 pub use origin::OpenStream;
 pub(crate) use origin::Origins;
 pub(crate) use recheck::Recheck;
@@ -45,6 +48,7 @@ use crate::node::Node;
 use crate::outcome::{FailureReason, Outcome, Replay};
 use crate::policy::Policy;
 use crate::time::Timestamp;
+use election::ElectionWait;
 
 /// What a call without an attempt in flight waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -63,6 +67,8 @@ enum WaitingFor {
     Recheck,
     /// Waits until a health check shows whether this node is alive.
     Check(NodeId),
+    /// Waits until a poll or another read is served, or until it is known that there is no election.
+    Election,
 }
 
 /// The retries that a call has made and may still make.
@@ -113,6 +119,11 @@ struct Findings {
     no_leader: bool,
     /// This node may have applied the write without confirming it.
     maybe_applied: Option<Arc<str>>,
+    /// This node answered the write with an error, which may have occurred after it was applied, and another attempt has
+    /// followed.
+    erred_earlier: Option<Arc<str>>,
+    /// This node answered the latest attempt like that.
+    erred_last: Option<Arc<str>>,
 }
 
 /// A call in flight.
@@ -124,6 +135,8 @@ pub(crate) struct Call {
     deadline: Timestamp,
     /// How long the call may take, not counting time in which the machine sleeps.
     length: Duration,
+    /// For how long an attempt may be silent at least, whatever the policy says.
+    least_attempt_timeout: Duration,
     /// How often the deadline was extended because answers may have been waiting to be delivered.
     extensions: u32,
     /// What the line had carried when it was submitted.
@@ -147,6 +160,7 @@ pub(crate) struct Call {
     retries: Retries,
     leader_search: LeaderSearch,
     findings: Findings,
+    election: ElectionWait,
     waiting_for: Option<WaitingFor>,
 }
 
@@ -158,6 +172,7 @@ impl Call {
             submitted: now,
             deadline: now + spec.deadline(policy),
             length: spec.deadline(policy),
+            least_attempt_timeout: Duration::ZERO,
             extensions: 0,
             carried_before,
             is_trial: false,
@@ -171,8 +186,23 @@ impl Call {
             retries: Retries::default(),
             leader_search: LeaderSearch::default(),
             findings: Findings::default(),
+            election: ElectionWait::default(),
             waiting_for: None,
         }
+    }
+
+    pub fn with_attempts_of_up_to(self, timeout: Duration) -> Self {
+        Self { least_attempt_timeout: timeout, ..self }
+    }
+
+    /// Returns whether it is a read whose node waits on purpose, for as long as its caller has said.
+    fn is_long_poll(&self) -> bool {
+        self.spec.read && self.spec.slow && !self.least_attempt_timeout.is_zero()
+    }
+
+    /// Returns for how long one of its attempts may be silent.
+    fn attempt_timeout(&self, policy: &Policy) -> Duration {
+        policy.attempt_timeout.max(self.least_attempt_timeout)
     }
 
     /// Records that an attempt was sent to `node`.
@@ -238,8 +268,11 @@ impl Call {
         if answered {
             found.last_answer = Some(attempt);
         }
-        if outcome.may_have_been_applied() && self.spec.replay != Replay::Repeatable {
-            found.maybe_applied = Some(Arc::clone(node));
+        let open_at = (outcome.may_have_been_applied() && self.spec.replay != Replay::Repeatable).then_some(node);
+        found.erred_earlier = found.erred_last.take().or(found.erred_earlier.take());
+        match outcome {
+            Outcome::Error { .. } => found.erred_last = open_at.cloned(),
+            _ => found.maybe_applied = open_at.cloned().or(found.maybe_applied.take()),
         }
         self.live.retain(|live| *live != attempt);
         if let Some(step) = self.trace.iter_mut().find(|step| step.attempt == attempt) {
@@ -275,7 +308,8 @@ impl Call {
     /// Returns whether a node that has just answered could still help the call: it may run twice, it was sent
     /// already, and it does not wait for anything else.
     fn may_be_rescued(&self) -> bool {
-        !self.retries.rescued && !self.spec.slow && !self.is_trial && self.may_run_twice() && self.waiting_for.is_none()
+        let may_be_left = !self.spec.slow || self.is_long_poll();
+        !self.retries.rescued && may_be_left && !self.is_trial && self.may_run_twice() && self.waiting_for.is_none()
     }
 
     /// Returns when a waiting call is due. While an attempt is in flight, the attempt's timers apply.
@@ -284,9 +318,11 @@ impl Call {
             WaitingFor::Until(at) | WaitingFor::Leader(at) | WaitingFor::Repetition { at, .. } => {
                 Some(at.min(self.deadline))
             }
-            WaitingFor::Connection(_) | WaitingFor::AnyNode | WaitingFor::Recheck | WaitingFor::Check(_) => {
-                Some(self.deadline)
-            }
+            WaitingFor::Connection(_)
+            | WaitingFor::AnyNode
+            | WaitingFor::Recheck
+            | WaitingFor::Check(_)
+            | WaitingFor::Election => Some(self.deadline),
         }
     }
 
@@ -322,7 +358,9 @@ impl Call {
     /// Returns the result of a call that no attempt can answer any more.
     fn failure(&self, now: Timestamp) -> CallResult {
         let found = &self.findings;
-        if let Some(node) = &found.maybe_applied {
+        // An error is returned as it is, but no later response may deny that the write was applied before it.
+        let erred = found.erred_earlier.as_ref().filter(|_| found.erred_last.is_none());
+        if let Some(node) = found.maybe_applied.as_ref().or(erred) {
             return CallResult::Failed(CallFailure::OutcomeUnknown { node: Arc::clone(node) });
         }
         if found.no_leader {
@@ -355,6 +393,7 @@ impl Hash for Call {
             submitted: _,
             deadline,
             length,
+            least_attempt_timeout,
             extensions,
             carried_before,
             is_trial,
@@ -368,9 +407,11 @@ impl Hash for Call {
             retries,
             leader_search,
             findings,
+            election,
             waiting_for,
         } = self;
         (id, spec, deadline, length, extensions, open_error, live, tried, checked, trace).hash(state);
         (carried_before, is_trial, hedge, sampled, retries, leader_search, findings, waiting_for).hash(state);
+        (least_attempt_timeout, election).hash(state);
     }
 }

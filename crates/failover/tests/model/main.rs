@@ -197,6 +197,15 @@ fn without_the_rule_of_stale_generation_a_healthy_node_is_blamed_and_the_search_
     assert!(story.len() <= 6, "the search finds the shortest counterexample");
 }
 
+/// Regression test: a check from the time of a local fault was held against its node once the fault had ended.
+#[test]
+fn nothing_from_the_time_of_a_local_fault_is_blamed_on_a_node_afterwards() {
+    let once = Setup { odd: true, ..Setup::of([CallSpec::write(Replay::Once), CallSpec::write(Replay::Keyed)]) };
+    let mut setup = once.down();
+    setup.before.extend([Step::Submit, Step::Sleep, Step::Wake, Step::ControlEnds { reached: false }]);
+    must_hold("after a sleep without a network", setup, 4, &[]);
+}
+
 #[test]
 fn odd_answers_cancellations_and_a_sleep_break_no_rule_in_any_order() {
     let read = Setup { odd: true, ..Setup::of([CallSpec::READ, CallSpec::write(Replay::Keyed)]) };

@@ -5,6 +5,7 @@
 mod backends;
 mod controls;
 mod determinism;
+mod elections;
 mod generations;
 mod hedging;
 mod identity;

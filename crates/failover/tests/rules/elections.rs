@@ -1,0 +1,102 @@
+//! Reads that no node serves for a while, calls with a timeout of their own, and errors that leave a write open.
+
+use failover::{CallFailure, CallId, CallSpec, Duration, NodeState, Replay};
+
+use crate::world::{Behaviour, World, answered, denies, failure, status};
+
+/// Returns three nodes that answer their health checks, and every request with 500.
+fn erring() -> World {
+    let mut world = World::healthy(3);
+    world.nodes.fill(Behaviour::OnlyHealthIsWell);
+    world
+}
+
+fn is_served(world: &World, call: CallId) -> bool {
+    world.done.get(&call).is_some_and(|done| done.trace.last().is_some_and(|last| last.reason.is_none()))
+}
+
+fn submit_within(world: &mut World, spec: CallSpec, timeout_ms: u64) -> CallId {
+    let call = CallId(1_000);
+    world.command(|core, now| core.submit_with_timeout(call, spec, Duration::from_millis(timeout_ms), now));
+    call
+}
+
+#[test]
+fn a_read_that_gets_errors_after_a_node_was_lost_is_served_when_the_election_ends() {
+    for lost in 0..3 {
+        let mut world = erring();
+        world.kill(lost);
+        let call = world.submit(CallSpec::READ);
+        world.advance(3_000);
+        assert!(!world.done.contains_key(&call) && world.path(call).len() <= 16, "{:?}", world.path(call));
+        (0..3).filter(|node| *node != lost).for_each(|node| world.revive(node));
+        world.advance(650);
+        assert!(is_served(&world, call), "{lost}");
+        assert_eq!(world.snapshot().healthy(), 2, "the errors are not held against the others");
+    }
+}
+
+#[test]
+fn an_error_of_a_cluster_that_is_whole_is_returned_after_one_check_of_the_node_that_was_not_asked() {
+    let mut world = erring();
+    let checks = world.probes.len();
+    let completion = world.run(CallSpec::READ);
+    assert!(answered(&completion) && completion.waited < Duration::from_millis(30), "{completion:?}");
+    assert_eq!((world.last_path().len(), world.probes.len() - checks), (2, 1));
+}
+
+#[test]
+fn an_error_is_returned_at_once_when_the_loss_of_a_node_is_long_past() {
+    let mut world = World::healthy(3);
+    world.kill(2);
+    world.round();
+    world.advance(25_000);
+    world.nodes[..2].fill(Behaviour::OnlyHealthIsWell);
+    assert!(world.run(CallSpec::READ).waited < Duration::from_millis(300));
+}
+
+#[test]
+fn a_timeout_of_its_own_ends_a_call_sooner_or_lets_it_take_longer() {
+    let mut world = World::healthy(3);
+    world.nodes.fill(Behaviour::ReadsTake { after_ms: 12_000 });
+    let call = submit_within(&mut world, CallSpec::READ, 30);
+    world.advance(30);
+    assert_eq!(world.done.remove(&call).as_ref().and_then(failure), Some(CallFailure::TimedOut));
+    assert_eq!(world.snapshot().healthy(), 3);
+    submit_within(&mut world, CallSpec::READ, 20_000);
+    world.advance(12_000);
+    assert!(world.done.get(&call).is_some_and(answered), "{:?}", world.done);
+}
+
+#[test]
+fn a_long_poll_is_not_hedged_and_its_timeout_blames_no_node() {
+    let mut world = World::healthy(3);
+    world.nodes[0] = Behaviour::ReadsTake { after_ms: 90_000 };
+    let call = submit_within(&mut world, CallSpec { slow: true, ..CallSpec::READ }, 60_000);
+    world.advance(60_000);
+    assert_eq!((failure(&world.done[&call]), world.path(call)), (Some(CallFailure::TimedOut), vec![0]));
+    assert!(world.events("node-changed").len() == 3 && world.state(0) == NodeState::Healthy);
+}
+
+#[test]
+fn a_long_poll_leaves_a_node_that_hangs() {
+    let mut world = World::healthy(3);
+    world.nodes[0] = Behaviour::ReadsTake { after_ms: 90_000 };
+    let call = submit_within(&mut world, CallSpec { slow: true, ..CallSpec::READ }, 60_000);
+    world.advance(20_000);
+    world.hang(0);
+    world.advance(6_500);
+    assert!(is_served(&world, call), "{:?}", world.path(call));
+}
+
+/// Regression test: the caller was told that nothing was applied.
+#[test]
+fn a_write_that_got_an_error_stays_open_although_the_other_nodes_deny_being_the_leader() {
+    let mut world = World::healthy(3);
+    world.nodes = vec![status(500), denies(), denies()];
+    let call = world.submit(CallSpec::write(Replay::Keyed));
+    world.advance(6);
+    world.nodes[0] = denies();
+    world.advance(15_000);
+    assert!(matches!(failure(&world.done[&call]), Some(CallFailure::OutcomeUnknown { .. })), "{:?}", world.done[&call]);
+}
