@@ -55,7 +55,7 @@ impl Cors {
             });
             return Some(Failure::ForeignOrigin.response());
         }
-        if head.method == Method::OPTIONS && head.headers.contains_key(ACCESS_CONTROL_REQUEST_METHOD) {
+        if is_preflight(head) {
             return Some(preflight(&head.headers));
         }
         head.headers.remove(ORIGIN);
@@ -83,6 +83,10 @@ impl Cors {
             headers.remove(ACCESS_CONTROL_ALLOW_ORIGIN);
         }
     }
+}
+
+pub fn is_preflight(head: &Parts) -> bool {
+    head.method == Method::OPTIONS && head.headers.contains_key(ACCESS_CONTROL_REQUEST_METHOD)
 }
 
 /// Allows the headers that were asked for, because the page may belong to a newer build than this gateway.

@@ -6,12 +6,12 @@ use std::task::{Context, Poll};
 use axum::body::{Body, Bytes};
 use axum::http::header::CONNECTION;
 use axum::http::{HeaderValue, Request, Response, Version};
-use hyper::body::{Frame, Incoming, SizeHint};
+use hyper::body::{Body as _, Frame, Incoming, SizeHint};
 
 use super::Shared;
 use super::visitor::Exchange;
 use crate::failure::Failure;
-use crate::request;
+use crate::{cors, request};
 
 /// The body of a response. Its exchange lasts until it has been sent.
 pub struct ResponseBody {
@@ -24,7 +24,9 @@ pub async fn answer(shared: &Shared, exchange: Exchange, request: Request<Incomi
     let responder = shared.responder();
     let (head, body) = request.into_parts();
     let (version, origin) = (head.version, responder.allowed_origin(&head.headers));
-    let body = if exchange.is_admitted { request::read(&head, body).await } else { Err(Failure::Busy) };
+    // A browser reports a refused preflight like a dead node, and would never see the 503 that sends it to another gateway.
+    let is_served = exchange.is_admitted || (origin.is_some() && cors::is_preflight(&head) && body.is_end_stream());
+    let body = if is_served { request::read(&head, body).await } else { Err(Failure::Busy) };
     let is_last = exchange.is_last || body.is_err();
     let mut response = match body {
         Ok(body) => responder.respond(shared, exchange.address(), head, body).await,
