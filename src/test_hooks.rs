@@ -1,8 +1,10 @@
 //! `window.apiService`: access to the service for test scripts. Only available with the feature `test-hooks`.
 
 use std::cell::RefCell;
-use std::rc::Rc;
 
+use failover_client::http::Response;
+use failover_client::{RequestBuilder, vcube};
+use futures_util::FutureExt as _;
 use js_sys::{Array, Error, Function, JSON, Object, Promise, Reflect};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
@@ -10,9 +12,8 @@ use wasm_bindgen_futures::future_to_promise;
 use web_sys::{AbortSignal, Headers};
 
 use crate::api_service::browser::stream::{self, StreamEvent};
-use crate::api_service::failover::{AttemptReason, Duration, Trace, Unsendable};
-use crate::api_service::transport::Method;
-use crate::api_service::{Access, ApiError, ApiRequest, ApiService, Delivered, DrillKind, Repeat, export, sse};
+use crate::api_service::failover::{AttemptReason, Duration, TraceStep, Unsendable};
+use crate::api_service::{ApiError, ApiService, DrillKind, export, sse};
 use crate::pages::chunks;
 
 /// Defines `window.apiService`. If the browser does not allow it, the page works without it.
@@ -175,53 +176,59 @@ fn index_of(value: &JsValue) -> Option<usize> {
 }
 
 async fn fetch_with_failover(api: ApiService, path: String, options: JsValue) -> Result<JsValue, ApiError> {
-    let path = if path.starts_with('/') { path } else { format!("/{path}") };
     let method = option(&options, "method").and_then(|text| text.as_string()).unwrap_or_else(|| "GET".to_owned());
-    let method = Method::parse(&method.to_ascii_uppercase()).ok_or_else(|| {
-        let message = format!("method {method}: use GET, POST, PUT or DELETE");
-        ApiError::Refused { status: 405, code: None, message: Some(message) }
-    })?;
-    let body = option(&options, "body").map(|body| match body.as_string() {
-        Some(text) => text,
-        None => JSON::stringify(&body).map(String::from).unwrap_or_default(),
-    });
-    let idempotent = option(&options, "idempotent").and_then(|value| value.as_bool());
-    let mut request = match method {
-        Method::Get => ApiRequest::read(path, Access::Authenticated),
-        Method::Delete => ApiRequest::write(method, path, body, Repeat::Harmless),
-        Method::Post | Method::Put => ApiRequest::write(method, path, body, Repeat::NeedsKey),
+    let method = method.to_ascii_uppercase();
+    let is_read = matches!(&*method, "GET" | "HEAD");
+    let mut request = api.client().request(&method, &path);
+    if method != "HEAD" {
+        request = request.validate(vcube::is_json);
+    }
+    if let Some(body) = option(&options, "body").filter(|_| !is_read) {
+        let text = body.as_string().unwrap_or_else(|| JSON::stringify(&body).map(String::from).unwrap_or_default());
+        request = request.header("Content-Type", "application/json").body(text);
+    }
+    request = match option(&options, "idempotent").and_then(|value| value.as_bool()) {
+        Some(false) => request.once(),
+        Some(true) if !is_read => request.idempotency_key(&api.new_idempotency_key()),
+        None if method == "DELETE" => request.idempotent(),
+        _ => request,
     };
-    request.idempotent(idempotent, || api.new_idempotency_key());
-    add_headers(&mut request, option(&options, "headers"))?;
+    if let Some(timeout) = option(&options, "timeoutMs") {
+        let timeout =
+            timeout.as_f64().filter(|ms| *ms > 0.0).and_then(|ms| Duration::try_from_secs_f64(ms / 1_000.0).ok());
+        let message = Some("timeoutMs: give a number of milliseconds above 0".to_owned());
+        request = request.timeout(timeout.ok_or(ApiError::Refused { status: 400, code: None, message })?);
+    }
+    let request = with_headers(request, option(&options, "headers"))?;
     let started = api.now();
-    let call = api.fetch_with_failover(request);
-    let delivered = match option(&options, "signal").and_then(|signal| signal.dyn_into::<AbortSignal>().ok()) {
+    let call = request.send().map(vcube::delivered);
+    let response = match option(&options, "signal").and_then(|signal| signal.dyn_into::<AbortSignal>().ok()) {
         None => call.await?,
         Some(signal) => until_aborted(call, &signal).await?,
     };
-    Ok(answer(api, &delivered, api.now().since(started).as_millis()))
+    Ok(answer(api, &response, api.now().since(started).as_millis()))
 }
 
 /// Adds what `fetch` would take: an object, a list of pairs, or `Headers`.
-fn add_headers(request: &mut ApiRequest, headers: Option<JsValue>) -> Result<(), ApiError> {
-    let Some(headers) = headers else { return Ok(()) };
+fn with_headers(mut request: RequestBuilder, headers: Option<JsValue>) -> Result<RequestBuilder, ApiError> {
+    let Some(headers) = headers else { return Ok(request) };
     // The constructor takes each of them.
     let headers = Headers::new_with_headers(headers.unchecked_ref())
         .map_err(|_| ApiError::Unsendable { what: Unsendable::Header })?;
     for entry in Array::from(&headers).iter() {
         let pair = Array::from(&entry);
         if let (Some(name), Some(value)) = (pair.get(0).as_string(), pair.get(1).as_string()) {
-            request.headers.push((Rc::from(name), Rc::from(value)));
+            request = request.header(&name, &value);
         }
     }
-    Ok(())
+    Ok(request)
 }
 
 /// Awaits the call until the script aborts it. Dropping the call cancels it.
 async fn until_aborted(
-    call: impl Future<Output = Result<Delivered, ApiError>>,
+    call: impl Future<Output = Result<Response, ApiError>>,
     signal: &AbortSignal,
-) -> Result<Delivered, ApiError> {
+) -> Result<Response, ApiError> {
     if signal.aborted() {
         return Err(ApiError::Cancelled);
     }
@@ -240,25 +247,25 @@ async fn until_aborted(
     result
 }
 
-fn answer(api: ApiService, delivered: &Delivered, ms: u128) -> JsValue {
-    let response = &delivered.response;
-    let text = response.body.to_string();
+fn answer(api: ApiService, response: &Response, ms: u128) -> JsValue {
+    let text = vcube::body(response).to_string();
+    let node = response.node_id().and_then(|node| api.index_of(node));
     let body = JSON::parse(&text).unwrap_or_else(|_| JsValue::from_str(&text));
     object(&[
-        ("status", JsValue::from_f64(f64::from(response.status))),
+        ("status", JsValue::from_f64(f64::from(response.status()))),
         ("body", body),
-        ("node", api.index_of(delivered.node).map_or(JsValue::NULL, |index| JsValue::from_f64(index as f64))),
-        ("index", response.raft_index.map_or(JsValue::NULL, |index| JsValue::from_f64(index as f64))),
-        ("stale", JsValue::from_bool(delivered.stale)),
-        ("attempts", JsValue::from_f64(delivered.trace.len() as f64)),
+        ("node", node.map_or(JsValue::NULL, |index| JsValue::from_f64(index as f64))),
+        ("index", vcube::log_index(response).map_or(JsValue::NULL, |index| JsValue::from_f64(index as f64))),
+        ("stale", JsValue::from_bool(response.is_stale())),
+        ("attempts", JsValue::from_f64(response.attempts().len() as f64)),
         ("ms", JsValue::from_f64(ms as f64)),
-        ("trace", trace(&delivered.trace).into()),
+        ("trace", trace(response.attempts()).into()),
     ])
 }
 
 /// Describes each attempt in one line: its node and reason, start and end in milliseconds after the start of the
 /// call, and its result.
-fn trace(steps: &Trace) -> Array {
+fn trace(steps: &[TraceStep]) -> Array {
     let lines = steps.iter().map(|step| {
         let ended = step.ended_after.map_or_else(|| "…".to_owned(), |at| at.as_millis().to_string());
         let result = step.reason.map_or_else(String::new, |reason| format!(" {}", export::reason_word(reason)));

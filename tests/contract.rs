@@ -8,7 +8,7 @@
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
 #[allow(dead_code)]
-#[path = "driver/scripted.rs"]
+#[path = "service/scripted.rs"]
 mod scripted;
 
 use std::fs;

@@ -4,16 +4,16 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use failover_client::RequestBuilder;
+use failover_client::vcube::{self, Body};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::driver::is_for;
 use super::endpoints::listed::{Listed, Unreadable};
 use super::failover::{Duration, NodeId};
 use super::long_list::LongList;
 use super::pending::WithUsers;
-use super::transport::Body;
-use super::{ApiError, ApiRequest, ApiService, Delivered, PendingWrite, WriteStore, answer, decode};
+use super::{ApiError, ApiService, PendingWrite, WriteStore, answer, decode};
 
 pub use failover_client::Call;
 
@@ -27,7 +27,7 @@ type ReadEntry<T> = fn(&Value) -> Result<T, decode::DecodeError>;
 /// A successful answer.
 pub(super) struct Answer {
     pub body: Body,
-    pub node: NodeId,
+    pub node: Option<NodeId>,
     /// The requested path.
     pub path: Rc<str>,
     /// The log index of the node's state, if it reports one.
@@ -37,6 +37,16 @@ pub(super) struct Answer {
 }
 
 impl Answer {
+    /// Sends `request`. Every 4xx is an error here, and so is a success that says it is none.
+    pub async fn to(request: RequestBuilder) -> Result<Self, ApiError> {
+        let response = request.send().await?;
+        if let Some(refusal) = vcube::refusal(&response) {
+            return Err(refusal);
+        }
+        let (body, index, path) = (vcube::body(&response), vcube::log_index(&response), response.path().into());
+        Ok(Self { body, node: response.node_id(), path, index, outdated: response.is_stale() })
+    }
+
     pub fn json(&self) -> Result<&Value, ApiError> {
         answer::json(&self.body, &self.path)
     }
@@ -46,19 +56,34 @@ impl Answer {
     }
 }
 
+/// Requires a success to be JSON. Anything else, such as the page of a proxy, is an error of its node.
+pub(super) fn as_json(request: RequestBuilder) -> RequestBuilder {
+    request.validate(vcube::is_json)
+}
+
+/// Accepts a text or an empty body as well, because the status is sufficient, but no web page.
+pub(super) fn as_text(request: RequestBuilder) -> RequestBuilder {
+    request.validate(vcube::is_no_page)
+}
+
+/// Sends `request` and parses the answer as a `T`.
+pub(super) fn load<T: DeserializeOwned + 'static>(request: RequestBuilder) -> Call<T> {
+    Box::pin(async move { Answer::to(as_json(request)).await?.read() })
+}
+
+/// Sends `request` and ignores the body of the answer.
+pub(super) async fn submit(request: RequestBuilder) -> Result<(), ApiError> {
+    Answer::to(as_text(request)).await.map(drop)
+}
+
 impl ApiService {
-    /// Sends `request` and parses the answer as a `T`. Every 4xx is an error here.
-    pub fn fetch<T: DeserializeOwned + 'static>(self, request: ApiRequest) -> Call<T> {
-        self.client().fetch(request)
+    /// Sends `request` and parses the answer as a list. Entries that cannot be parsed are omitted, counted, and recorded for
+    /// the export.
+    pub(super) fn load_list<T: DeserializeOwned + 'static>(self, request: RequestBuilder) -> Call<Listed<T>> {
+        Box::pin(async move { self.read_list(&Answer::to(as_json(request)).await?, decode::from_value).await })
     }
 
-    /// Sends `request` and parses the answer as a list. Every 4xx is an error here. Entries that cannot be parsed are
-    /// omitted, counted, and recorded for the export.
-    pub fn fetch_list<T: DeserializeOwned + 'static>(self, request: ApiRequest) -> Call<Listed<T>> {
-        Box::pin(async move { self.read_list(&self.answer(request).await?, decode::from_value).await })
-    }
-
-    /// Parses an answer as [`ApiService::fetch_list`] does, each entry with `read`.
+    /// Parses an answer as [`ApiService::load_list`] does, each entry with `read`.
     pub(super) async fn read_list<T>(self, answer: &Answer, read: ReadEntry<T>) -> Result<Listed<T>, ApiError> {
         let listed = match &answer.body {
             Body::LongList(list) => self.read_in_slices(list, read).await?,
@@ -70,7 +95,7 @@ impl ApiService {
 
     /// Parses the entries without blocking the page. If the user signs out meanwhile, the call counts as cancelled.
     async fn read_in_slices<T>(self, list: &LongList, read: ReadEntry<T>) -> Result<Listed<T>, ApiError> {
-        let caller = self.client().driver().caller();
+        let is_same_user = self.client().same_user();
         let total = list.entries().len();
         let mut listed = Listed::with_capacity(total);
         let mut slice_ends = self.now();
@@ -83,12 +108,12 @@ impl ApiService {
         }
         // What the caller does with so many entries takes time too.
         self.yield_now().await;
-        if is_for(&self.client().driver().caller(), &caller, false) { Ok(listed) } else { Err(ApiError::Cancelled) }
+        if is_same_user() { Ok(listed) } else { Err(ApiError::Cancelled) }
     }
 
     /// Lets the browser handle input and draw, between two steps of a long computation.
     pub async fn yield_now(self) {
-        self.client().driver().sleep(Duration::from_millis(1)).await;
+        self.client().sleep(Duration::from_millis(1)).await;
     }
 
     /// Records which part of the last answer for the list at `path` could not be parsed.
@@ -109,27 +134,9 @@ impl ApiService {
         self.service().unreadable_listeners.borrow_mut().push(Rc::new(listener));
     }
 
-    /// Sends `request` and returns the answer without parsing it. Every 4xx is an error here.
-    pub(super) async fn answer(self, request: ApiRequest) -> Result<Answer, ApiError> {
-        let path = Rc::clone(&request.path);
-        let Delivered { response, node, stale: outdated, .. } = self.accepted(request).await?;
-        Ok(Answer { body: response.body, node, path, index: response.raft_index, outdated })
-    }
-
-    /// Sends `request` and turns a 4xx into an error.
-    pub(super) async fn accepted(self, request: ApiRequest) -> Result<Delivered, ApiError> {
-        self.client().accepted(request).await
-    }
-
-    /// Sends `request` and ignores the body of the answer, because the status is sufficient.
-    pub async fn send(self, request: ApiRequest) -> Result<(), ApiError> {
-        self.accepted(request.any_text()).await.map(drop)
-    }
-
     /// Adds the idempotency key of the user's action to `request`, if the nodes honour such keys.
-    pub(super) fn keyed(self, request: ApiRequest, key: &Arc<str>) -> ApiRequest {
-        let idempotency_key = self.repeats_writes().then(|| Arc::clone(key));
-        ApiRequest { idempotency_key, ..request }
+    pub(super) fn keyed(self, request: RequestBuilder, key: &str) -> RequestBuilder {
+        if self.repeats_writes() { request.idempotency_key(key) } else { request }
     }
 
     /// Returns 128 random bits in hexadecimal, as the key of one user action.
@@ -173,7 +180,7 @@ impl ApiService {
     }
 
     /// Records the node that issued the present token: a 401 from this node is final.
-    pub(super) fn token_issued_by(self, node: NodeId) {
-        self.client().set_token_issuer(node);
+    pub(super) fn token_issued_by(self, node: Option<NodeId>) {
+        node.into_iter().for_each(|node| self.client().set_token_issuer(node));
     }
 }

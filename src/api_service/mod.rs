@@ -1,26 +1,37 @@
 //! The one module through which pages fetch: calls to the cluster with timeouts, and with failover between all nodes.
 //!
+//! # The way of one request
+//!
+//! 1. A page calls a typed method, such as `api.seats(id)`.
+//! 2. That method, in [`endpoints`], describes the request: `client.get(path).public()`.
+//! 3. `calls` sends it, turns a refusal into an [`ApiError`], and parses the body.
+//! 4. [`failover_client`] adds the token and the idempotency key, and asks the rules in [`failover`] which node to try, when to
+//!    try a second one, and when to give up: by default after 5 s of silence.
+//! 5. Each attempt is one `fetch`, which is aborted once nobody waits for it.
+//!
 //! ```no_run
-//! use vcube_raft_frontend::api_service::{Access, ApiRequest, browser};
+//! use std::time::Duration;
+//!
+//! use vcube_raft_frontend::api_service::browser;
 //! use vcube_raft_frontend::config::Config;
 //!
 //! # async fn page() -> Result<(), Box<dyn std::error::Error>> {
 //! let api = browser::connect(|seed| Config::default().options(seed)); // Pages take it from their context.
 //! let vehicles = api.vehicles().await?; // A typed call, answered by any node that is alive.
-//! let health = api.fetch_with_failover(ApiRequest::read("/api/health", Access::Public)).await?;
+//! let status = api.client().get("/api/raft/status").timeout(Duration::from_secs(2)).send().await?; // Any other request.
 //! api.switch_to_node(1)?; // One of the operator's controls.
 //! # Ok(()) }
 //! ```
 //!
-//! [`ApiService`] begins with the seven methods of the React frontend. It is the general [`failover_client`] together with
-//! this application's contract: the typed calls in [`endpoints`], the event streams in [`browser::stream`], and the record
-//! of failures in [`incident`] and [`export`].
+//! [`ApiService`] begins with the seven methods of the React frontend. The event streams are in [`browser::stream`], and the
+//! record of failures in [`incident`] and [`export`].
 
 pub mod action;
 pub mod booking_stop;
 pub mod browser;
 pub mod calls;
 mod clock;
+mod compat;
 pub mod email;
 pub mod endpoints;
 pub mod export;
@@ -32,7 +43,8 @@ mod prefetch;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use failover_client::{Builder, Client};
+use failover_client::http::{Runtime, Transport};
+use failover_client::{Builder, Client, Protocol};
 
 pub use ::failover;
 pub use action::ActionKey;
@@ -54,7 +66,6 @@ use endpoints::listed::{Unreadable, UnreadableLists};
 use endpoints::offers::FollowedLists;
 use endpoints::wire::path_part;
 use prefetch::Prefetched;
-use transport::{Runtime, Transport};
 
 /// The path of a node's health check.
 const HEALTH_PATH: &str = "/api/health";
@@ -84,7 +95,8 @@ pub struct ApiService(usize);
 /// The seven methods of the React frontend's `apiService`.
 impl ApiService {
     /// Sends `request` to any node that can answer it, within the request's deadline. Retries, too, carry the
-    /// identity of the user who is signed in now.
+    /// identity of the user who is signed in now. For a timeout of its own, any method or the headers of the response, make
+    /// the request with [`ApiService::client`].
     ///
     /// # Errors
     /// Returns the errors described in [`ApiError`], except that a 4xx response counts as delivered.
@@ -128,18 +140,25 @@ impl ApiService {
 
 impl ApiService {
     /// Creates the service. Its health checks begin with [`Self::start_checks`] or with the first call.
-    pub fn new(options: Options, transport: Box<dyn Transport>, runtime: Box<dyn Runtime>) -> Self {
-        let client = Builder::new(options.nodes)
+    pub fn with_transport(
+        options: Options,
+        transport: impl Transport + 'static,
+        runtime: impl Runtime + 'static,
+    ) -> Self {
+        Self::build(options, |builder, seed| builder.build_idle(Rc::new(transport), Rc::new(runtime), seed))
+    }
+
+    fn build(options: Options, finish: impl FnOnce(Builder, u64) -> Client) -> Self {
+        let builder = Builder::new(options.nodes)
             .policy(options.policy)
-            .health_path(HEALTH_PATH)
+            .protocol(Protocol::vcube_raft())
             .origin_check_path(ORIGIN_CHECK_PATH)
             .headers(options.headers)
             .identity_headers(options.legacy_identity_headers)
             .idempotency_keys(options.idempotency_keys)
-            .session_check(own_list)
-            .build_on(transport, runtime, options.seed);
+            .session_check(own_list);
         let service = Rc::new(Service {
-            client,
+            client: finish(builder, options.seed),
             prefetched: Cell::new(None),
             followed: RefCell::default(),
             unreadable: RefCell::default(),
@@ -160,7 +179,8 @@ impl ApiService {
         SERVICES.with_borrow(|services| Rc::clone(&services[self.0]))
     }
 
-    fn client(self) -> Client {
+    /// Returns the client, for a request that has no method of its own.
+    pub fn client(self) -> Client {
         self.service().client.clone()
     }
 
@@ -171,12 +191,12 @@ impl ApiService {
 
     /// Returns the changes since the revision of an earlier result, or everything for revision 0.
     pub fn changes_since(self, revision: u64) -> failover::Changes {
-        self.client().driver().read(|core, now| core.changes_since(revision, now))
+        self.client().changes_since(revision)
     }
 
     /// Returns the number of events recorded in the journal. When it has changed, the journal has changed.
     pub fn journal_length(self) -> u64 {
-        self.client().driver().read(|core, _| core.recorded())
+        self.client().recorded()
     }
 
     /// Calls `listener` after every change that a snapshot or the journal shows, until the returned subscription is
@@ -240,7 +260,7 @@ impl ApiService {
 
     /// Returns the number of requests and of calls in flight, for tests that look for leaks.
     pub fn in_flight(self) -> (usize, usize) {
-        self.client().driver().in_flight()
+        self.client().in_flight()
     }
 }
 

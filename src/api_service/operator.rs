@@ -9,7 +9,7 @@ use super::failover::{Candidate, Check, Duration, NodeId, NodeState, NodeUrl, Po
 impl ApiService {
     /// Restores the preferred node of an earlier visit, which does not count as a failover.
     pub fn restore_preference(self, index: usize) -> Result<(), SwitchError> {
-        self.client().driver().command(|core, now| core.restore_preference(index, now))
+        self.client().restore_preference(index)
     }
 
     /// Returns to the automatic choice of the node.
@@ -30,17 +30,17 @@ impl ApiService {
 
     /// Switches the page to the cluster that this node reports.
     pub fn follow_cluster(self, index: usize) -> Result<(), SwitchError> {
-        self.client().driver().command(|core, now| core.follow_cluster(index, now))
+        self.client().follow_cluster(index)
     }
 
     /// Restores the cluster that the page belonged to before a reload.
     pub fn resume_cluster(self, cluster: &str) {
-        self.client().driver().command(|core, now| core.resume_cluster(cluster, now));
+        self.client().resume_cluster(cluster);
     }
 
     /// Returns the cluster that the page belongs to; `None` while no node has reported one.
     pub fn cluster(self) -> Option<Arc<str>> {
-        self.client().driver().read(|core, _| core.cluster().cloned())
+        self.client().cluster()
     }
 
     /// Replaces the list of nodes. Nodes that remain keep their state, new ones are checked, and requests in flight
@@ -84,7 +84,7 @@ impl ApiService {
 
     /// Returns the URL of the node that the operator chose; `None` while the choice is automatic.
     pub fn preferred_url(self) -> Option<Arc<str>> {
-        self.client().driver().read(|core, _| core.preferred_url().cloned())
+        self.client().preferred_url()
     }
 
     /// Returns the index of the node at `url`, its state, and when it entered that state.
@@ -94,13 +94,13 @@ impl ApiService {
 
     /// Returns the index of `node` in the list; `None` when it was removed.
     pub fn index_of(self, node: NodeId) -> Option<usize> {
-        self.client().driver().read(|core, _| core.index_of(node))
+        self.client().index_of(node)
     }
 
     /// Sets whether this page checks the nodes once a minute while it is hidden, for alerts. At most one tab should
     /// do so.
     pub fn watch_while_hidden(self, watch: bool) {
-        self.client().driver().command(|core, now| core.watch_while_hidden(watch, now));
+        self.client().watch_while_hidden(watch);
     }
 
     /// Simulates a failure of the node for this page only, for a time from [`Drill::SHORTEST`] to [`Drill::LONGEST`].
@@ -125,18 +125,19 @@ impl ApiService {
     /// other, which differ from the positions when the list was reordered. Without any health report that names an id,
     /// the ids are taken for positions.
     pub fn position_of_id(self, id: &str) -> String {
-        self.client().driver().read(|core, _| match core.reported_ids().position(|own| own == Some(id)) {
+        let ids = self.client().reported_ids();
+        match ids.iter().position(|own| own.as_deref() == Some(id)) {
             Some(index) => index.to_string(),
-            None if core.reported_ids().flatten().next().is_some() => format!("id {id}"),
+            None if ids.iter().any(Option::is_some) => format!("id {id}"),
             None => id.to_owned(),
-        })
+        }
     }
 
     /// Returns whether a drill may still affect the state of a node. After its end, the node is checked again at growing
     /// intervals.
     pub fn has_effects_of_drills(self) -> bool {
         const RECOVERY: Duration = Duration::from_secs(45);
-        self.client().driver().drills().is_recent(self.now(), RECOVERY)
+        self.client().has_recent_drill(RECOVERY)
     }
 
     /// Returns the active drills, in the order in which they began.

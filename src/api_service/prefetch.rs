@@ -1,11 +1,12 @@
 //! The departures, requested while a traveller types a password, so that the next page opens with them.
 
+use failover_client::vcube::Body;
+
 use super::ApiService;
-use super::calls::Answer;
-use super::endpoints::fleet::{Vehicle, vehicles_request};
+use super::calls::{Answer, as_json};
+use super::endpoints::fleet::{VEHICLES, Vehicle};
 use super::endpoints::listed::Listed;
 use super::failover::{Duration, Features, Timestamp};
-use super::transport::Body;
 
 /// For how long the answer is displayed: as long as the search page keeps its own list.
 const MAX_AGE: Duration = Duration::from_secs(30);
@@ -20,12 +21,12 @@ impl ApiService {
     /// Requests the departures, if the nodes report features of the contract, in which they are public. Another backend
     /// may refuse everything before a login, in a way that a browser cannot tell from a failure.
     pub async fn prefetch_vehicles(self) {
-        let features = self.client().driver().read(|core, _| core.features());
+        let features = self.client().features();
         if features.unwrap_or_default() == Features::default() {
             return;
         }
         // The page that needs them asks again, and reports what goes wrong.
-        if let Ok(answer) = self.answer(vehicles_request()).await {
+        if let Ok(answer) = Answer::to(as_json(self.client().get(VEHICLES).public())).await {
             self.service().prefetched.set(Some(Prefetched { answer, at: self.now() }));
         }
     }

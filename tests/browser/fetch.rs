@@ -73,7 +73,7 @@ impl Drop for FetchReplaced {
 
 #[wasm_bindgen_test]
 async fn dropping_a_request_aborts_its_fetch() {
-    let _replaced = FetchReplaced::by("/?dropped=", "() => new Promise(() => {})");
+    let _replaced = FetchReplaced::by("/?dropped", "() => new Promise(() => {})");
     let sending = Fetch.send(get(&format!("{}/?dropped", origin())));
     let Either::Right((_, sending)) = select(sending, Page::default().sleep(Duration::ZERO)).await else {
         panic!("nothing answers");
@@ -85,11 +85,11 @@ async fn dropping_a_request_aborts_its_fetch() {
 
 #[wasm_bindgen_test]
 async fn a_request_is_for_its_node_alone_and_says_what_it_has_to_say() {
-    let _replaced = FetchReplaced::by("/login?a=1&b=%C3%A9+x", "() => Promise.resolve(new Response('{}'))");
+    let _replaced = FetchReplaced::by("/login?a=1+2&b=%C3%A9%20x&c", "() => Promise.resolve(new Response('{}'))");
     let headers = vec![("Content-Type".into(), "application/json".into())];
     let request =
         Request { method: Method::Post, headers, body: Some("{\"x\":1}".into()), cache: Cache::Allowed, ..get("") };
-    let url = format!("{}/login?a=1&b=%C3%A9%20x", origin());
+    let url = format!("{}/login?a=1+2&b=%C3%A9%20x&c", origin());
     let answer = Fetch.send(Request { url, ..request }).await.expect("a response");
     assert!(answer.body.json().is_some());
     let sent = FetchReplaced::seen(
@@ -113,11 +113,11 @@ async fn a_body_that_would_fill_the_memory_is_not_read_to_its_end() {
 #[wasm_bindgen_test]
 async fn what_a_wrapper_of_fetch_throws_and_what_the_browser_will_not_send_is_an_error_and_no_panic() {
     {
-        let _replaced = FetchReplaced::by("/?thrown=", "() => Promise.reject('a text and no error')");
+        let _replaced = FetchReplaced::by("/?thrown", "() => Promise.reject('a text and no error')");
         assert_eq!(Fetch.send(get(&format!("{}/?thrown", origin()))).await, Err(TransportError::Network));
     }
     {
-        let _replaced = FetchReplaced::by("/?nothing=", "() => Promise.resolve(undefined)");
+        let _replaced = FetchReplaced::by("/?nothing", "() => Promise.resolve(undefined)");
         assert_eq!(Fetch.send(get(&format!("{}/?nothing", origin()))).await, Err(TransportError::Network));
     }
     let headers = vec![("X-User-Id".into(), "☃".into())];

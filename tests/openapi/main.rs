@@ -6,7 +6,7 @@ mod calls;
 mod document;
 mod schemas;
 #[allow(dead_code)]
-#[path = "../driver/scripted.rs"]
+#[path = "../service/scripted.rs"]
 mod scripted;
 
 use std::collections::BTreeSet;

@@ -6,7 +6,8 @@ use vcube_raft_frontend::api_service::Identity;
 use vcube_raft_frontend::api_service::transport::{Request, Response, TransportError};
 
 use crate::BOOKED;
-use crate::scripted::{HEALTH, Reaction, Stage, json};
+use crate::Stage;
+use crate::scripted::{HEALTH, Reaction, json};
 
 fn node(answer: impl Fn(&Request) -> Reaction + 'static) -> Stage {
     let script =

@@ -6,7 +6,8 @@ use serde_json::Value;
 use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity};
 
 use crate::BOOKED;
-use crate::scripted::{Script, Stage, healthy_with, json};
+use crate::Stage;
+use crate::scripted::{Script, healthy_with, json};
 
 /// Starts a node that answers a signed-in user with 2,000 reservations, followed by `end`.
 fn with_long_list(end: &str) -> Stage {

@@ -137,6 +137,26 @@ pub fn path_segment(text: &str) -> String {
     if matches!(text, "." | "..") {
         return format!("{text}%20");
     }
+    encoded(text)
+}
+
+/// Returns why a browser would request another address than `path` below the base URL of a node, if it would.
+pub(crate) fn path_problem(path: &str) -> Option<&'static str> {
+    let segments = path.split('?').next().unwrap_or_default();
+    let is_dots = |segment: &str| matches!(&*segment.to_ascii_lowercase().replace("%2e", "."), "." | "..");
+    if path.contains('#') {
+        Some("a browser does not send # and what follows it: write it as %23")
+    } else if path.contains(|c: char| c.is_ascii_control()) || path.ends_with(' ') || segments.contains('\\') {
+        Some("a browser drops or replaces control characters, backslashes and a final space: percent-encode them")
+    } else if path.starts_with("//") || segments.split('/').any(is_dots) {
+        Some("a browser resolves // at the beginning, . and .. to another address")
+    } else {
+        None
+    }
+}
+
+/// Percent-encodes everything in `text` that has a meaning in a URL.
+pub(crate) fn encoded(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for byte in text.bytes() {
         match byte {

@@ -1,14 +1,16 @@
 //! The options of a client, with their defaults.
 
 use std::fmt;
+use std::rc::Rc;
 
 use failover::{Duration, Failover, NodeUrl, Policy};
 
 use crate::address::{self, UrlProblem};
 use crate::client::{Client, SessionCheck};
-use crate::driver::{Driver, HeaderRules, Identity, Paths};
+use crate::driver::{Driver, HeaderRules, Identity};
 use crate::extra_headers::{ExtraHeaders, HeaderProblem};
-use crate::transport::{Runtime, Transport};
+use crate::http::{Response, Runtime, Transport};
+use crate::{Classification, Health, Protocol};
 
 /// The options of a [`Client`]. Only the nodes have no default.
 #[derive(Clone, Debug)]
@@ -18,7 +20,8 @@ pub struct Builder {
     gateways: Vec<String>,
     policy: Policy,
     rules: HeaderRules,
-    paths: Paths,
+    pub(crate) protocol: Protocol,
+    origin_check_path: Rc<str>,
     idempotency_keys: Option<bool>,
     event_ids: Option<bool>,
     session_check: Option<SessionCheck>,
@@ -80,7 +83,8 @@ impl Builder {
             gateways: Vec::new(),
             policy: Policy::default(),
             rules: HeaderRules { legacy_identity: Some(false), extra: ExtraHeaders::default() },
-            paths: Paths::default(),
+            protocol: default_protocol(),
+            origin_check_path: "/".into(),
             idempotency_keys: None,
             event_ids: None,
             session_check: None,
@@ -101,7 +105,7 @@ impl Builder {
     }
 
     /// Sets for how long a node may be silent before an attempt is given up, and the deadlines of calls with it. The default
-    /// is 5 s.
+    /// is 5 s. [`RequestBuilder::timeout`](crate::RequestBuilder::timeout) limits one call.
     pub fn timeout(self, timeout: Duration) -> Self {
         Self { policy: self.policy.with_attempt_timeout(timeout), ..self }
     }
@@ -111,17 +115,27 @@ impl Builder {
         Self { policy, ..self }
     }
 
-    /// Sets the path at which a node answers while it works. The default is `/api/health`. Even a 4xx shows that a node is
-    /// alive.
-    pub fn health_path(mut self, path: &str) -> Self {
-        self.paths.health = address::rooted(path).into();
-        self
+    /// Sets what the cluster's responses and health checks mean. By default, responses are judged by their status alone, and
+    /// the nodes are checked at `/api/health`, where even a 404 shows that one is alive and a report of VCube-Raft is
+    /// understood.
+    pub fn protocol(self, protocol: Protocol) -> Self {
+        Self { protocol, ..self }
+    }
+
+    /// Sets the [health check](Protocol::health_check) of the protocol.
+    pub fn health_check(self, path: &str, judge: impl Fn(&Response) -> Health + 'static) -> Self {
+        Self { protocol: self.protocol.health_check(path, judge), ..self }
+    }
+
+    /// Sets how the protocol [classifies](Protocol::classify) responses.
+    pub fn classify(self, classify: impl Fn(&Response) -> Classification + 'static) -> Self {
+        Self { protocol: self.protocol.classify(classify), ..self }
     }
 
     /// Sets the path on the page's own origin that is requested when no node answers. Any response, even a 404, shows that
     /// the fault is not with this device. The default is `/`; a small file is cheaper.
     pub fn origin_check_path(mut self, path: &str) -> Self {
-        self.paths.origin_check = address::rooted(path).into();
+        self.origin_check_path = address::rooted(path).into();
         self
     }
 
@@ -135,6 +149,7 @@ impl Builder {
     }
 
     /// Replaces the headers of [`Builder::header`].
+    #[doc(hidden)]
     pub fn headers(mut self, headers: ExtraHeaders) -> Self {
         self.rules.extra = headers;
         self
@@ -142,19 +157,20 @@ impl Builder {
 
     /// Sets whether requests carry `X-User-Id` and `X-User-Role`. With `None` they do when the identity has no token. The
     /// default is `Some(false)`.
+    #[doc(hidden)]
     pub fn identity_headers(mut self, choice: Option<bool>) -> Self {
         self.rules.legacy_identity = choice;
         self
     }
 
-    /// Sets whether the nodes honour `Idempotency-Key`, without which a write is never sent twice. With the default, `None`,
-    /// they do if their health response lists `idempotency-key` among its `features`.
+    /// Sets whether the nodes honour `Idempotency-Key`. If they do, every write is given one, and may be sent again. With the
+    /// default, `None`, they do if a health report of VCube-Raft says so.
     pub fn idempotency_keys(self, choice: Option<bool>) -> Self {
         Self { idempotency_keys: choice, ..self }
     }
 
     /// Sets whether every node gives an event of a stream the same id, so that a stream can continue at another node with
-    /// `Last-Event-ID`. With the default, `None`, they do if their health response lists `event-id` among its `features`.
+    /// `Last-Event-ID`. With the default, `None`, they do if a health report of VCube-Raft says so.
     /// Otherwise ids are dropped, and a new connection reports a gap.
     pub fn event_ids(self, choice: Option<bool>) -> Self {
         Self { event_ids: choice, ..self }
@@ -162,32 +178,50 @@ impl Builder {
 
     /// Names a path that a user may always read. Some frameworks confuse 401 and 403; after either, this path is requested
     /// to find out whether the session has ended. By default the status is believed.
+    #[doc(hidden)]
     pub fn session_check(self, path_for: fn(&Identity) -> String) -> Self {
         Self { session_check: Some(path_for), ..self }
     }
 
-    /// Creates the client on the browser's `fetch`, clock and random numbers, and starts its health checks. It follows the
-    /// page's visibility and the state of the network.
+    /// Creates the client on the browser's `fetch`, clock and random numbers, in a page or a worker, and starts its health
+    /// checks. It follows the page's visibility and the state of the network.
+    ///
+    /// Outside a browser its requests fail as [`Unsendable`](crate::ErrorKind::Unsendable): use [`Builder::build_with`].
     #[cfg(feature = "browser")]
     pub fn build(self) -> Client {
-        use crate::browser::{Fetch, Page, follow_network, follow_visibility};
-        let page = Page::default();
-        let seed = page.random() as u64;
-        let client = self.build_on(Box::new(Fetch), Box::new(page), seed);
-        follow_network(&client);
-        follow_visibility(&client);
+        use crate::browser::{self, Fetch, Page};
+        if !cfg!(target_arch = "wasm32") {
+            return browser::without_browser(self);
+        }
+        let client = self.build_with(Fetch, Page::default());
+        browser::follow_network(&client);
+        browser::follow_visibility(&client);
+        client
+    }
+
+    /// Creates the client on any transport and clock, such as those of a [test](crate#in-a-native-test), and starts its
+    /// health checks.
+    pub fn build_with(self, transport: impl Transport + 'static, runtime: impl Runtime + 'static) -> Client {
+        let seed = runtime.random() as u64;
+        let client = self.build_idle(Rc::new(transport), Rc::new(runtime), seed);
         client.start_checks();
         client
     }
 
-    /// Creates the client on any transport and clock. `seed` determines every random choice of the failover core.
+    /// Creates the client without starting its health checks. `seed` determines every random choice of the failover core.
     #[doc(hidden)]
-    pub fn build_on(self, transport: Box<dyn Transport>, runtime: Box<dyn Runtime>, seed: u64) -> Client {
+    pub fn build_idle(self, transport: Rc<dyn Transport>, runtime: Rc<dyn Runtime>, seed: u64) -> Client {
         let core = Failover::new(&self.nodes, self.policy, seed, runtime.now());
-        let driver = Driver::with_paths(core, transport, runtime, self.rules, self.paths);
+        let driver = Driver::create(core, transport, runtime, self.rules, self.protocol, self.origin_check_path);
         driver.gateways().configure(&self.gateways, &self.nodes);
         Client::new(driver, self.idempotency_keys, self.event_ids, self.session_check)
     }
+}
+
+/// Returns the protocol of a client that is given none.
+fn default_protocol() -> Protocol {
+    let Protocol { health_path, health, .. } = Protocol::vcube_raft();
+    Protocol { health_path, health, ..Protocol::http() }
 }
 
 #[cfg(test)]

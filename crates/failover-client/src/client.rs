@@ -4,9 +4,10 @@ use std::cell::{Cell, RefCell};
 use std::fmt;
 use std::rc::Rc;
 
-use failover::{ClusterSnapshot, Entry, Event, Failover, NodeId, NodeUrl, Timestamp};
+use failover::{ClusterSnapshot, Duration, Entry, Event, Failover, NodeId, NodeUrl, Timestamp};
+use futures_util::future::LocalBoxFuture;
 
-use crate::driver::{Driver, Identity, Subscription};
+use crate::driver::{Caller, Driver, Identity, Subscription, is_for};
 use crate::pending::PendingWrites;
 
 /// Returns a path that this user may always read.
@@ -31,6 +32,8 @@ pub(crate) struct State {
     pub identity_was_accepted: Cell<bool>,
     /// Whether these nodes serve public data only to those who say who they are.
     pub requires_identity: Cell<bool>,
+    /// `false` if the client was built for a browser where there is none.
+    pub has_transport: Cell<bool>,
 }
 
 impl Client {
@@ -49,6 +52,7 @@ impl Client {
             issuer: Cell::new(None),
             identity_was_accepted: Cell::new(false),
             requires_identity: Cell::new(false),
+            has_transport: Cell::new(true),
         }))
     }
 
@@ -92,6 +96,26 @@ impl Client {
         self.0.driver.identify(identity);
     }
 
+    /// Records the node that issued the present token. A 401 from this node is final, whereas that of another node has to
+    /// be confirmed by a second one.
+    #[doc(hidden)]
+    pub fn set_token_issuer(&self, node: NodeId) {
+        self.0.issuer.set(Some(node));
+    }
+
+    /// Returns a function that says whether the user who is signed in now still is, for work that takes several steps.
+    #[doc(hidden)]
+    pub fn same_user(&self) -> impl Fn() -> bool + use<> {
+        let (driver, caller): (_, Caller) = (self.0.driver.clone(), self.0.driver.caller());
+        move || is_for(&driver.caller(), &caller, false)
+    }
+
+    /// Resolves after `duration` on the client's clock.
+    #[doc(hidden)]
+    pub fn sleep(&self, duration: Duration) -> LocalBoxFuture<'static, ()> {
+        self.0.driver.sleep(duration)
+    }
+
     /// Returns whether a node has accepted the present identity for a call.
     pub fn identity_was_accepted(&self) -> bool {
         self.0.identity_was_accepted.get()
@@ -129,12 +153,6 @@ impl Client {
         if let Some(node) = node {
             self.0.driver.event(Event::StreamLost { node, heard });
         }
-    }
-
-    /// Returns the driver, which gives access to the whole failover core.
-    #[doc(hidden)]
-    pub fn driver(&self) -> &Driver {
-        &self.0.driver
     }
 }
 

@@ -7,16 +7,18 @@
 
 use std::rc::Rc;
 
-use crate::request::{Access, ApiRequest, Expected};
-use crate::transport::Method;
+use crate::call::{Access, CallRequest};
+use crate::http::Headers;
 use failover::CallId;
 
 /// Two reads with equal keys are identical.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ReadKey {
     path: Rc<str>,
-    headers: Vec<(Rc<str>, Rc<str>)>,
-    expected: Expected,
+    headers: Headers,
+    /// The address of the function that validates the response.
+    validation: Option<usize>,
+    max_body_bytes: usize,
     generation: u64,
     /// The newest log index that the page had shown. The answer to a read from before a newer state was shown may be older
     /// than that state.
@@ -32,13 +34,15 @@ pub(crate) struct SharedReads {
 
 impl SharedReads {
     /// Returns the key of a read that can be shared; `None` for every other request.
-    pub fn key(&self, request: &ApiRequest, shown: u64) -> Option<ReadKey> {
-        let shared =
-            request.method == Method::Get && request.access == Access::Authenticated && request.avoid.is_none();
+    pub fn key(&self, request: &CallRequest, shown: u64) -> Option<ReadKey> {
+        let is_usual = request.avoid.is_none() && request.timeout.is_none() && !request.is_streamed;
+        let is_personal_get = &*request.method == "GET" && request.access == Access::Authenticated;
+        let shared = is_usual && is_personal_get && request.protocol.conventions.shares_reads();
         shared.then(|| ReadKey {
             path: Rc::clone(&request.path),
             headers: request.headers.clone(),
-            expected: request.expected,
+            validation: request.validate.map(|validate| validate as usize),
+            max_body_bytes: request.max_body_bytes,
             generation: self.generation,
             shown,
         })

@@ -9,52 +9,26 @@ use std::rc::Rc;
 
 use futures_util::future::LocalBoxFuture;
 
-use crate::transport::{Body, Method, Request, Response, Transport, TransportError};
+use crate::http::{Conditional, Headers, Incoming, Payload, Request, Response, Transport, TransportError};
 use failover::NodeUrl;
 
-const IF_NONE_MATCH: &str = "If-None-Match";
 const NOT_MODIFIED: u16 = 304;
 /// Maximum number of copies. The one that was used longest ago goes first.
 const MAX_COPIES: usize = 12;
 
-type Sending = LocalBoxFuture<'static, Result<Response, TransportError>>;
-type Headers = Vec<(Rc<str>, Rc<str>)>;
-
-/// What a list is asked for with, except for the log index, on which its content does not depend.
+/// What a list is asked for with.
 #[derive(PartialEq, Eq)]
 struct Resource {
+    /// The origin that the request goes to; `None` for that of the page, to which every header may be sent.
+    other_origin: Option<String>,
     url: String,
     headers: Headers,
-}
-
-impl Resource {
-    fn of(request: &Request) -> Self {
-        let url =
-            request.url.rsplit_once("minIndex=").map_or(&*request.url, |(url, _)| url.trim_end_matches(['?', '&']));
-        let headers = request.headers.iter().filter(|(name, _)| &**name != "X-Raft-Min-Index").cloned().collect();
-        Self { url: url.to_owned(), headers }
-    }
-
-    /// Returns the origin; `None` for that of the page, to which every header may be sent.
-    fn other_origin(&self) -> Option<String> {
-        (!self.url.starts_with('/')).then(|| NodeUrl::from_normalized(&self.url).origin().to_owned())
-    }
-
-    /// Returns whether a copy of `body` saves more than it costs. A conditional request to another origin needs a
-    /// preflight every time.
-    fn is_worth_a_copy(&self, body: &Body) -> bool {
-        match body {
-            Body::LongList(_) => true,
-            Body::Json(value) => value.is_array() && self.other_origin().is_none(),
-            Body::Other(_) | Body::TooLong => false,
-        }
-    }
 }
 
 struct ListCopy {
     of: Resource,
     tag: Rc<str>,
-    body: Body,
+    body: Rc<Payload>,
 }
 
 #[derive(Default)]
@@ -67,14 +41,14 @@ struct Memory {
 }
 
 impl Memory {
-    fn keep(&mut self, of: Resource, tag: Option<Rc<str>>, body: &Body) {
+    fn keep(&mut self, of: Resource, tag: Option<Rc<str>>, body: &Rc<Payload>) {
         self.copies.retain(|copy| copy.of != of);
-        let is_refused = of.other_origin().is_some_and(|origin| self.allows_header.get(&origin) == Some(&false));
-        if let Some(tag) = tag.filter(|_| of.is_worth_a_copy(body) && !is_refused) {
+        let is_refused = of.other_origin.as_ref().is_some_and(|origin| self.allows_header.get(origin) == Some(&false));
+        if let Some(tag) = tag.filter(|_| !is_refused) {
             if self.copies.len() == MAX_COPIES {
                 self.copies.remove(0);
             }
-            self.copies.push(ListCopy { of, tag, body: body.clone() });
+            self.copies.push(ListCopy { of, tag, body: Rc::clone(body) });
         }
     }
 }
@@ -97,70 +71,49 @@ impl ConditionalTransport {
         memory.copies.retain(|copy| copy.of.headers.is_empty());
         memory.session += 1;
     }
+}
 
-    fn read(&self, request: Request, on_headers: Box<dyn FnOnce()>, on_bytes: Rc<dyn Fn(usize)>) -> Sending {
-        let (Self { inner, memory }, resource) = (self.clone(), Resource::of(&request));
-        let session = memory.borrow().session;
-        let copy = memory
-            .borrow()
-            .copies
-            .iter()
-            .find(|copy| copy.of == resource)
-            .map(|copy| (Rc::clone(&copy.tag), copy.body.clone()));
-        // The origin of which this request finds out whether it allows the header.
-        let untried = resource
-            .other_origin()
-            .filter(|origin| copy.is_some() && !memory.borrow().allows_header.contains_key(origin));
-        let mut first = request.clone();
-        first.headers.extend(copy.as_ref().map(|(tag, _)| (IF_NONE_MATCH.into(), Rc::clone(tag))));
-        let on_headers = Rc::new(RefCell::new(Some(on_headers)));
-        let send = move |request| {
-            let on_headers = Rc::clone(&on_headers);
-            let tell = move || on_headers.take().into_iter().for_each(|tell| tell());
-            inner.send_for_tag(request, Box::new(tell), Rc::clone(&on_bytes))
+impl Transport for ConditionalTransport {
+    fn send(&self, mut request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
+        let Some(Conditional { resource: (url, headers), is_worth_a_copy }) = request.conditional.take() else {
+            return self.inner.send(request);
         };
-        let sending = send(first);
+        let other_origin =
+            (!request.url.starts_with('/')).then(|| NodeUrl::from_normalized(&request.url).origin().to_owned());
+        let (Self { inner, memory }, resource) = (self.clone(), Resource { other_origin, url, headers });
+        let known = memory.borrow();
+        let session = known.session;
+        let copy = known.copies.iter().find(|copy| copy.of == resource);
+        let copy = copy.map(|copy| (Rc::clone(&copy.tag), Rc::clone(&copy.body)));
+        // The origin of which this request finds out whether it allows the header.
+        let untried = resource.other_origin.clone();
+        let untried = untried.filter(|origin| copy.is_some() && !known.allows_header.contains_key(origin));
+        drop(known);
+        let mut first = request.clone();
+        first.headers.extend(copy.as_ref().map(|(tag, _)| ("If-None-Match".into(), Rc::clone(tag))));
+        let sending = inner.send(first);
         Box::pin(async move {
             let mut result = sending.await;
             if let Some(origin) = untried {
                 // A browser does not tell a refused preflight from a node that is down.
                 let is_allowed = !matches!(result, Err(TransportError::Network));
                 if !is_allowed {
-                    result = send(request).await;
+                    result = inner.send(request).await;
                 }
                 if result.is_ok() {
                     memory.borrow_mut().allows_header.insert(origin, is_allowed);
                 }
             }
-            let (mut response, tag) = result?;
-            let mut tag = tag.map(Rc::from);
-            if let Some((known, body)) = copy.filter(|_| response.status == NOT_MODIFIED) {
-                (response.status, response.body, tag) = (200, body, Some(known));
-            }
-            if response.status == 200 && memory.borrow().session == session {
-                memory.borrow_mut().keep(resource, tag, &response.body);
-            }
-            Ok(response)
+            Ok(result?.on_complete(move |response: &mut Response| {
+                let mut tag = response.header("ETag").map(Rc::from);
+                if let Some((known, body)) = copy.filter(|_| response.status == NOT_MODIFIED) {
+                    (response.status, response.payload, tag) = (200, body, Some(known));
+                }
+                if response.status == 200 && memory.borrow().session == session {
+                    let tag = tag.filter(|_| is_worth_a_copy(response, resource.other_origin.is_some()));
+                    memory.borrow_mut().keep(resource, tag, &response.payload);
+                }
+            }))
         })
-    }
-}
-
-impl Transport for ConditionalTransport {
-    /// Sends a request unchanged. These are the health checks and other requests to a single node.
-    fn send(&self, request: Request) -> Sending {
-        self.inner.send(request)
-    }
-
-    fn send_and_tell(&self, request: Request, on_headers: Box<dyn FnOnce()>) -> Sending {
-        self.inner.send_and_tell(request, on_headers)
-    }
-
-    fn send_and_follow(&self, request: Request, on_headers: Box<dyn FnOnce()>, on_bytes: Rc<dyn Fn(usize)>) -> Sending {
-        let is_conditional = request.headers.iter().any(|(name, _)| name.eq_ignore_ascii_case(IF_NONE_MATCH));
-        if request.method == Method::Get && !is_conditional {
-            self.read(request, on_headers, on_bytes)
-        } else {
-            self.inner.send_and_follow(request, on_headers, on_bytes)
-        }
     }
 }

@@ -1,123 +1,176 @@
-//! The errors of calls in terms that can be shown to a user. Routing uses its own classification
-//! (`failover::Outcome`).
+//! Why a call has no result.
 
 use std::fmt;
-use std::sync::Arc;
+use std::rc::Rc;
 
-use crate::decode::DecodeError;
-use crate::transport::Request;
-use failover::{Duration, Unsendable};
+use failover::{CallFailure, Duration, FailureReason, Trace, TraceStep, Unsendable};
 
-/// Why a call returned no result.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "the comment of a variant explains its fields")]
-pub enum ApiError {
-    /// No node could be reached in `tried` attempts.
-    Unreachable { tried: u32 },
-    /// The nodes are alive, but the browser withholds their response to this call, probably because it is an error response
-    /// without CORS headers.
-    Withheld,
-    /// The browser refuses to send the call to any node, because of a header or another part of it.
-    Unsendable { what: Unsendable },
-    /// The deadline of the call passed without an answer.
-    TimedOut { waited: Duration },
-    /// Until the deadline, none of the nodes that answered was the leader. Nothing was applied.
+use crate::http::Response;
+
+/// Why a call has no result, with the last response to it and what became of a write.
+#[derive(Clone)]
+pub struct Error(pub(crate) Box<Details>);
+
+#[derive(Clone)]
+pub(crate) struct Details {
+    pub kind: ErrorKind,
+    /// Why the core has ended the call; `None` if it has chosen `response` as the answer.
+    pub failure: Option<CallFailure>,
+    pub response: Option<Response>,
+    pub may_have_applied: bool,
+    /// Whether the request may be sent any number of times.
+    pub is_repeatable: bool,
+    pub trace: Trace,
+    pub elapsed: Duration,
+    why: Option<Rc<str>>,
+}
+
+/// The kind of an [`Error`]. It does not say whether a write was applied: [`Error::may_have_applied`] does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ErrorKind {
+    /// The request cannot be sent as it was given, to any node.
+    Unsendable,
+    /// No node could be reached. A browser reports a response that CORS forbids in the same way.
+    Unreachable,
+    /// The time for the call has passed.
+    TimedOut,
+    /// Every node that responded said that it is not the leader.
     NoLeader,
-    /// A write was sent, but it is unknown whether it was applied. `node` is where it was sent last.
-    OutcomeUnknown { node: Option<Arc<str>> },
-    /// 401: wrong credentials at login, or an expired session for any other call.
-    Unauthorized { message: Option<String> },
-    /// Another 4xx, or a 2xx whose body has `"success": false`, with the node's own message. `message` must be displayed as text, never as HTML.
-    Refused { status: u16, code: Option<String>, message: Option<String> },
-    /// A 5xx or a redirect, also after the retries.
-    Server { status: u16 },
-    /// 429, or 503 with Retry-After: the cluster asks clients to wait.
-    Throttled { wait: Option<Duration> },
-    /// The answer violates the contract. `path` is the endpoint, and `detail` names the field.
-    Decode { path: String, detail: String },
-    /// The only node that the operator allows could not serve the call, and no other was asked.
-    RequiredNode { node: Arc<str> },
-    /// The list of nodes is empty.
-    NoNodes,
-    /// The caller cancelled the call, or the session in which it was submitted has ended.
+    /// The last response was a 5xx, a 429, a redirect or otherwise not final, and there was no other node to ask.
+    Status,
+    /// The body of a success is not what was expected.
+    InvalidBody,
+    /// The body, or one line of a stream, exceeds the limit of the request.
+    TooLarge,
+    /// A stream has broken off, or its node has failed.
+    Interrupted,
+    /// The user on whose behalf the call was made has signed out.
     Cancelled,
 }
 
-impl ApiError {
-    /// Creates the error for an answer from `path` that cannot be parsed.
-    pub fn unreadable(path: &str, error: &DecodeError) -> Self {
-        Self::Decode { path: path.to_owned(), detail: error.to_string() }
+impl Error {
+    /// Returns the kind of the error.
+    pub fn kind(&self) -> ErrorKind {
+        self.0.kind
     }
 
-    /// Returns whether the cluster reports that the item does not exist. This requires the contract's error code,
-    /// since a 404 alone may also mean a missing route.
-    pub fn is_gone(&self) -> bool {
-        matches!(self, Self::Refused { status: 404, code: Some(code), .. } if code == "not_found")
+    /// Returns the last response to the call, also a 5xx; `None` if there was none.
+    pub fn response(&self) -> Option<&Response> {
+        self.0.response.as_ref()
     }
 
-    /// Creates the error for an answer from `path` that is a web page, truncated or empty.
-    pub fn not_json(path: &str) -> Self {
-        Self::Decode { path: path.to_owned(), detail: "the body is not JSON".to_owned() }
+    /// Returns whether the call was a write that may have been applied, or may still be.
+    ///
+    /// This is `false` only if nothing was sent, or if every attempt has a response which proves the contrary: a 4xx, or one
+    /// that is classified as [`Unavailable`](crate::Classification::Unavailable) or
+    /// [`NotLeader`](crate::Classification::NotLeader). A 5xx proves nothing, and neither does a refused connection, which a
+    /// browser does not tell from one that broke after the request.
+    pub fn may_have_applied(&self) -> bool {
+        self.0.may_have_applied
     }
 
-    /// Creates the error for an answer from `path` that exceeds the limit for bodies.
-    pub fn too_long(path: &str) -> Self {
-        let detail = format!("the body is longer than {} MiB", Request::MAX_BODY_BYTES >> 20);
-        Self::Decode { path: path.to_owned(), detail }
+    /// Returns every attempt of the call, in the order in which they began.
+    pub fn attempts(&self) -> &[TraceStep] {
+        &self.0.trace
     }
 
-    /// Returns a stable name for scripts and exports.
-    pub const fn class(&self) -> &'static str {
-        match self {
-            Self::Unreachable { .. } | Self::Withheld => "Unreachable",
-            Self::Unsendable { .. } => "Unsendable",
-            Self::TimedOut { .. } => "TimedOut",
-            // Every node rejected the call with a 5xx because it is not the leader.
-            Self::NoLeader => "Server",
-            Self::OutcomeUnknown { .. } => "OutcomeUnknown",
-            Self::Unauthorized { .. } => "Unauthorized",
-            Self::Refused { .. } => "Refused",
-            Self::Server { .. } => "Server",
-            Self::Throttled { .. } => "Throttled",
-            Self::Decode { .. } => "Decode",
-            Self::RequiredNode { .. } => "RequiredNode",
-            Self::NoNodes => "NoNodes",
-            Self::Cancelled => "Cancelled",
-        }
+    pub(crate) fn new(kind: ErrorKind) -> Self {
+        Self(Box::new(Details {
+            kind,
+            failure: None,
+            response: None,
+            may_have_applied: false,
+            is_repeatable: true,
+            trace: Trace::new(),
+            elapsed: Duration::ZERO,
+            why: None,
+        }))
+    }
+
+    pub(crate) fn unsendable(what: Unsendable, why: impl Into<Rc<str>>) -> Self {
+        Self::of_failure(CallFailure::Unsendable(what), Trace::new(), Duration::ZERO).because(why)
+    }
+
+    /// Creates the error for a response that has ended its call.
+    pub(crate) fn of_response(kind: ErrorKind, response: Response) -> Self {
+        let (mut error, source) = (Self::new(kind), &response.source);
+        (error.0.may_have_applied, error.0.elapsed) = (source.may_have_applied, source.elapsed);
+        (error.0.trace, error.0.response) = (source.trace.clone(), Some(response));
+        error
+    }
+
+    pub(crate) fn of_failure(failure: CallFailure, trace: Trace, elapsed: Duration) -> Self {
+        let kind = match (&failure, trace.last().and_then(|step| step.reason)) {
+            (CallFailure::Unsendable(_), _) => ErrorKind::Unsendable,
+            (CallFailure::NoLeader, _) => ErrorKind::NoLeader,
+            (CallFailure::TimedOut, _) => ErrorKind::TimedOut,
+            (CallFailure::OutcomeUnknown { .. }, Some(FailureReason::Status(_) | FailureReason::Draining)) => {
+                ErrorKind::Status
+            }
+            (CallFailure::OutcomeUnknown { .. }, reason) if reason != Some(FailureReason::Network) => {
+                ErrorKind::TimedOut
+            }
+            _ => ErrorKind::Unreachable,
+        };
+        let mut error = Self::new(kind);
+        (error.0.failure, error.0.trace, error.0.elapsed) = (Some(failure), trace, elapsed);
+        error
+    }
+
+    pub(crate) fn because(mut self, why: impl Into<Rc<str>>) -> Self {
+        self.0.why = Some(why.into());
+        self
+    }
+
+    /// Returns the response with which the call has ended, as opposed to one of an earlier attempt.
+    pub(crate) fn answer(&self) -> Option<&Response> {
+        self.response().filter(|_| self.0.failure.is_none())
     }
 }
 
-impl std::error::Error for ApiError {}
+impl std::error::Error for Error {}
 
-/// An English description for logs and scripts.
-impl fmt::Display for ApiError {
+/// An English description, without the values of headers and without bodies.
+impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Unreachable { tried } => write!(f, "no node could be reached ({tried} attempts)"),
-            Self::Withheld => {
-                f.write_str("the nodes respond, but the browser withholds the response (no CORS headers?)")
+        let Details { kind, failure, response, may_have_applied, trace, elapsed, why, .. } = &*self.0;
+        match (kind, failure) {
+            (_, Some(CallFailure::NoNodes)) => f.write_str("the list of nodes is empty"),
+            (_, Some(CallFailure::Withheld)) => {
+                f.write_str("the nodes are alive, but the browser withholds their responses: check their CORS headers")
             }
-            Self::Unsendable { what: Unsendable::Header } => f.write_str("the browser refuses a header of the request"),
-            Self::Unsendable { what: Unsendable::Request } => f.write_str("the browser refuses to make the request"),
-            Self::TimedOut { waited } => write!(f, "no answer within {} ms", waited.as_millis()),
-            Self::NoLeader => f.write_str("no leader found; nothing was applied"),
-            Self::OutcomeUnknown { node: Some(node) } => {
-                write!(f, "the write may or may not have been applied; it was last sent to {node}")
+            (_, Some(CallFailure::RequiredNode { node })) => {
+                write!(f, "{node} is pinned, and could not serve the call")
             }
-            Self::OutcomeUnknown { node: None } => f.write_str("the write may or may not have been applied"),
-            Self::Unauthorized { message } => write!(f, "unauthorized: {}", message.as_deref().unwrap_or("401")),
-            Self::Refused { status, message, .. } => {
-                write!(f, "refused with status {status}: {}", message.as_deref().unwrap_or("no reason given"))
+            (ErrorKind::Unsendable, _) => f.write_str("the request cannot be sent"),
+            (ErrorKind::Unreachable, _) => {
+                write!(
+                    f,
+                    "no response after {} attempt(s): the nodes are down, or CORS forbids the request",
+                    trace.len()
+                )
             }
-            Self::Server { status } => write!(f, "the cluster answered with status {status}"),
-            Self::Throttled { wait: Some(wait) } => write!(f, "asked to wait {} s", wait.as_secs()),
-            Self::Throttled { wait: None } => f.write_str("asked to wait"),
-            Self::Decode { path, detail } => write!(f, "{path}: the answer is not as agreed: {detail}"),
-            Self::RequiredNode { node } => {
-                write!(f, "{node} could not serve the call; it is required, so no other node was asked")
-            }
-            Self::NoNodes => f.write_str("the list of nodes is empty"),
-            Self::Cancelled => f.write_str("cancelled"),
+            (ErrorKind::TimedOut, _) => write!(f, "no result within {} ms", elapsed.as_millis()),
+            (ErrorKind::NoLeader, _) => f.write_str("no leader was found"),
+            (ErrorKind::Status, _) => f.write_str("the request was not served"),
+            (ErrorKind::InvalidBody, _) => f.write_str("the body is not as expected"),
+            (ErrorKind::TooLarge, _) => f.write_str("the body exceeds the limit: see max_body_bytes"),
+            (ErrorKind::Interrupted, _) => f.write_str("the stream was interrupted"),
+            (ErrorKind::Cancelled, _) => f.write_str("the user has signed out"),
+        }?;
+        if let Some(why) = why {
+            write!(f, ": {why}")?;
         }
+        if let Some(response) = response {
+            write!(f, " (status {} from {})", response.status(), response.node())?;
+        }
+        if *may_have_applied { f.write_str("; the write may have been applied") } else { Ok(()) }
+    }
+}
+
+impl fmt::Debug for Error {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Error").field("kind", &self.0.kind).field("message", &self.to_string()).finish()
     }
 }

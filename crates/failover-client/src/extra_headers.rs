@@ -5,7 +5,7 @@ use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::driver::is_header_value;
+use crate::http::is_token;
 
 /// The names and values of the headers. `Debug` shows only the names, because a value may be a secret that must not
 /// appear in logs and exports.
@@ -110,7 +110,8 @@ impl ExtraHeaders {
     pub fn new(headers: impl IntoIterator<Item = (String, String)>) -> Result<Self, Vec<(String, HeaderProblem)>> {
         let (mut taken, mut problems) = (Self::default(), Vec::new());
         for (name, value) in headers {
-            match taken.and(&name, &value) {
+            let is_own = name.eq_ignore_ascii_case("authorization");
+            match if is_own { Err(HeaderProblem::Own) } else { taken.and(&name, &value) } {
                 Ok(more) => taken = more,
                 Err(problem) => problems.push((name, problem)),
             }
@@ -138,17 +139,27 @@ impl ExtraHeaders {
     }
 }
 
+/// Returns whether `text` is valid as a header value without encoding.
+pub fn is_header_value(text: &str) -> bool {
+    let is_held = |letter: char| matches!(letter, ' '..='~' | '\u{a0}'..='\u{ff}');
+    text.chars().all(is_held) && text.trim() == text
+}
+
+/// Returns whether a browser would drop the header from a request without a word.
+pub(crate) fn is_forbidden(name: &str) -> bool {
+    let lower = name.to_ascii_lowercase();
+    FORBIDDEN.contains(&&*lower) || lower.starts_with("proxy-") || lower.starts_with("sec-")
+}
+
 fn problem_of(name: &str, value: &str) -> Option<HeaderProblem> {
-    // The characters of an HTTP token.
-    let is_letter = |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
-    if name.is_empty() || !name.bytes().all(is_letter) {
+    if !is_token(name) {
         return Some(HeaderProblem::Name);
     }
-    let lower = name.to_ascii_lowercase();
-    if FORBIDDEN.contains(&&*lower) || lower.starts_with("proxy-") || lower.starts_with("sec-") {
+    if is_forbidden(name) {
         return Some(HeaderProblem::Forbidden);
     }
-    if OWN.contains(&&*lower) {
+    // A token that is no Bearer token may be the same for all requests.
+    if OWN.contains(&&*name.to_ascii_lowercase()) && !name.eq_ignore_ascii_case("authorization") {
         return Some(HeaderProblem::Own);
     }
     let is_value = !value.is_empty() && value.len() <= MAX_CHARS && is_header_value(value);

@@ -2,42 +2,48 @@
 //!
 //! # Code map
 //!
-//! In dependency order: [`failover`] (the pure rules) → `transport` (the interface to the outside world) → `driver`
-//! (connects the two; with coalesced reads, `drill`s and `gateways`) → `client` (the handle, with its `calls`, its pending `writes` and
-//! the `operator`'s controls). `answer` extracts what routing depends on, and `decode` parses the rest. `sse` parses event
-//! streams, `listening` monitors them, and `stream_route` selects their node. Only `browser` and, for the browser's `URL`,
-//! `address` use browser APIs.
+//! A request goes from `request_builder` to `calls` (its key and its user) and to the `driver`, which asks [`failover`] (the
+//! pure rules) where to send it. Each attempt passes through the `drill`s, the `gateways` and the `conditional` reads to the
+//! one method of [`http::Transport`]. All this knows only HTTP: what a response means, the driver asks the [`Protocol`], of
+//! which `vcube` is one.
+//!
+//! `lines` reads a response as a stream. `sse` parses event streams, `listening` monitors them, and `stream_route` selects
+//! their node. `compat` keeps the interface of earlier releases. Only `browser` and, for the browser's `URL`, `address` use
+//! browser APIs.
 
 #![warn(missing_docs)]
 #![cfg_attr(not(feature = "browser"), allow(dead_code, reason = "streams need a browser"))]
 
 mod address;
-mod answer;
 #[cfg(feature = "browser")]
 mod browser;
 mod builder;
+mod call;
 mod calls;
 mod client;
 mod coalesce;
+mod compat;
 mod conditional;
-mod decode;
 mod drill;
 mod driver;
 mod error;
 mod extra_headers;
 mod gateways;
-mod lenient;
+pub mod http;
+mod lines;
 mod listening;
-mod long_list;
 mod operator;
 mod pending;
-mod request;
+mod protocol;
+mod request_builder;
 mod retry_after;
-mod second_opinion;
 mod sse;
 mod stream_route;
-mod transport;
+#[cfg(not(target_arch = "wasm32"))]
+mod testing;
 mod trial;
+#[doc(hidden)]
+pub mod vcube;
 mod writes;
 
 pub use failover;
@@ -49,26 +55,20 @@ pub use browser::SessionStore;
 #[cfg(feature = "browser")]
 pub use browser::stream::{Stream, StreamEvent};
 pub use builder::{BuildError, Builder};
-pub use calls::Call;
 pub use client::Client;
 pub use drill::{Drill, DrillError, DrillImpact, DrillKind};
-pub use driver::{Delivered, Identity, Subscription};
-pub use error::ApiError;
-pub use extra_headers::{ExtraHeaders, HeaderProblem};
+pub use driver::{Identity, Subscription};
+pub use error::{Error, ErrorKind};
+pub use extra_headers::HeaderProblem;
+pub use lines::Lines;
 pub use pending::{PendingWrite, WriteStore};
-pub use request::{Access, ApiRequest, Expected, Repeat};
+pub use protocol::{Classification, Health, Protocol};
+pub use request_builder::RequestBuilder;
 pub use sse::SseEvent;
-pub use transport::{Body, Method, Response};
+#[cfg(not(target_arch = "wasm32"))]
+pub use testing::VirtualTime;
 
-/// The layers below [`Client`], for the VCube-Raft frontend, whose `api_service` offers them under these names.
 #[doc(hidden)]
-pub mod internal {
-    macro_rules! expose {
-        ($($module:ident)*) => { $(pub mod $module { pub use crate::$module::*; })* };
-    }
-
-    expose!(address answer decode drill driver error extra_headers lenient listening long_list pending request);
-    expose!(retry_after sse stream_route transport trial);
-    #[cfg(feature = "browser")]
-    expose!(browser);
-}
+pub use compat::{Access, ApiRequest, Body, Call, Delivered, Expected, Method, Repeat, Response, internal};
+#[doc(hidden)]
+pub use {extra_headers::ExtraHeaders, vcube::error::ApiError};

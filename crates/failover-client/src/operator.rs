@@ -6,8 +6,8 @@ use crate::Client;
 use crate::drill::{Drill, DrillError, DrillImpact, DrillKind};
 use crate::sse::HEARTBEAT;
 use failover::{
-    Candidate, Check, Duration, Failover, NodeSnapshot, NodeState, NodeUrl, Policy, SwitchError, Target, Timestamp,
-    TooSoon,
+    Candidate, Changes, Check, Duration, Failover, Features, NodeId, NodeSnapshot, NodeState, NodeUrl, Policy,
+    SwitchError, Target, Timestamp, TooSoon,
 };
 
 impl Client {
@@ -153,5 +153,67 @@ impl Client {
     /// Returns the active drills, in the order in which they began.
     pub fn drills(&self) -> Vec<Drill> {
         self.0.driver.drills().active(self.now())
+    }
+}
+
+/// What the operator's pages of the VCube-Raft frontend need besides. Each method is that of [`Failover`] with the same name.
+#[doc(hidden)]
+impl Client {
+    pub fn changes_since(&self, revision: u64) -> Changes {
+        self.0.driver.read(|core, now| core.changes_since(revision, now))
+    }
+
+    pub fn recorded(&self) -> u64 {
+        self.0.driver.read(|core, _| core.recorded())
+    }
+
+    pub fn features(&self) -> Option<Features> {
+        self.0.driver.read(|core, _| core.features())
+    }
+
+    pub fn reported_ids(&self) -> Vec<Option<String>> {
+        self.0.driver.read(|core, _| core.reported_ids().map(|id| id.map(str::to_owned)).collect())
+    }
+
+    pub fn index_of(&self, node: NodeId) -> Option<usize> {
+        self.0.driver.read(|core, _| core.index_of(node))
+    }
+
+    pub fn watched_until(&self, index: usize) -> Option<Timestamp> {
+        self.0.driver.read(|core, _| core.watched_until(index))
+    }
+
+    pub fn preferred_url(&self) -> Option<Arc<str>> {
+        self.0.driver.read(|core, _| core.preferred_url().cloned())
+    }
+
+    pub fn restore_preference(&self, index: usize) -> Result<(), SwitchError> {
+        self.0.driver.command(|core, now| core.restore_preference(index, now))
+    }
+
+    pub fn cluster(&self) -> Option<Arc<str>> {
+        self.0.driver.read(|core, _| core.cluster().cloned())
+    }
+
+    pub fn follow_cluster(&self, index: usize) -> Result<(), SwitchError> {
+        self.0.driver.command(|core, now| core.follow_cluster(index, now))
+    }
+
+    pub fn resume_cluster(&self, cluster: &str) {
+        self.0.driver.command(|core, now| core.resume_cluster(cluster, now));
+    }
+
+    pub fn watch_while_hidden(&self, watch: bool) {
+        self.0.driver.command(|core, now| core.watch_while_hidden(watch, now));
+    }
+
+    /// Returns the number of requests, including health checks, and of calls in flight, for tests that look for leaks.
+    pub fn in_flight(&self) -> (usize, usize) {
+        self.0.driver.in_flight()
+    }
+
+    /// Returns whether a drill is active or ended less than `within` ago.
+    pub fn has_recent_drill(&self, within: Duration) -> bool {
+        self.0.driver.drills().is_recent(self.now(), within)
     }
 }

@@ -2,16 +2,17 @@
 //! idempotency key.
 //!
 //! Only authenticated writes with an idempotency key are stored. Without a key they could not be repeated safely, and
-//! the bodies of public writes contain passwords. Each write belongs to the user who made it.
+//! the bodies of public writes contain passwords. The stored form has room for a JSON body and for no header. Each write belongs to the user who made it.
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::decode;
-use crate::request::{Access, ApiRequest, Repeat};
-use crate::transport::Method;
+use crate::Protocol;
+use crate::call::{Access, CallRequest, Repeat};
+use crate::http::is_token;
+use crate::vcube::decode;
 
 /// Maximum number of stored writes. No user has more in progress at once.
 const MAX_KEPT: usize = 20;
@@ -20,6 +21,8 @@ const MAX_KEPT: usize = 20;
 /// write a second time (the reference cluster remembers keys for a day), and users who return later look at the
 /// present state anyway.
 const OFFERED_FOR_MS: f64 = 3_600_000.0;
+
+const JSON: (&str, &str) = ("Content-Type", "application/json");
 
 /// A write that was sent but not answered.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
@@ -40,15 +43,21 @@ pub struct PendingWrite {
 
 impl PendingWrite {
     /// Creates the pending write for a `request` of `user`, if it can be stored.
-    pub fn of(request: &ApiRequest, user: &str, now_ms: f64) -> Option<Self> {
+    pub(crate) fn of_call(request: &CallRequest, user: &str, now_ms: f64) -> Option<Self> {
         let key = request.idempotency_key.as_deref()?;
-        let kept = request.access == Access::Authenticated && request.repeat == Repeat::NeedsKey;
+        let body = request.body.as_deref().map(std::str::from_utf8).transpose().ok()?;
+        let is_whole = match (body, &request.headers[..]) {
+            (None, []) => true,
+            (_, [(name, value)]) => name.eq_ignore_ascii_case(JSON.0) && value.starts_with(JSON.1),
+            _ => false,
+        };
+        let kept = is_whole && request.access == Access::Authenticated && request.repeat == Repeat::NeedsKey;
         kept.then(|| Self {
             user: user.to_owned(),
             key: key.to_owned(),
-            method: request.method.as_str().to_owned(),
+            method: request.method.to_string(),
             path: request.path.to_string(),
-            body: request.body.as_deref().map(str::to_owned),
+            body: body.map(str::to_owned),
             since_ms: now_ms,
         })
     }
@@ -64,12 +73,14 @@ impl PendingWrite {
     }
 
     /// Creates the request that repeats this write with its original key; `None` when the stored data is not a write.
-    pub fn request(&self) -> Option<ApiRequest> {
-        let method = Method::parse(&self.method).filter(|method| *method != Method::Get)?;
-        let path = Some(self.path.as_str()).filter(|path| path.starts_with('/'))?;
-        let mut request = ApiRequest::write(method, path, self.body.clone(), Repeat::NeedsKey);
-        request.idempotency_key = Some(self.key.as_str().into());
-        Some(request)
+    pub(crate) fn call(&self, protocol: Protocol) -> Option<CallRequest> {
+        let request = CallRequest {
+            headers: self.body.iter().map(|_| (JSON.0.into(), JSON.1.into())).collect(),
+            body: self.body.as_ref().map(|body| body.as_bytes().into()),
+            idempotency_key: Some(self.key.as_str().into()),
+            ..CallRequest::new(&self.method, &self.path, protocol)
+        };
+        (is_token(&self.method) && !request.is_read && self.path.starts_with('/')).then_some(request)
     }
 }
 
@@ -165,6 +176,7 @@ mod tests {
     use std::rc::Rc;
 
     use super::*;
+    use crate::{ApiRequest, Method};
 
     #[derive(Clone, Default)]
     struct Memory(Rc<RefCell<Option<String>>>);

@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use futures_util::future::{Either, select};
+use futures_util::future::{Either, LocalBoxFuture, select};
 
-use crate::answer;
-use crate::transport::{Request, Runtime, Transport};
+use crate::address;
+use crate::http::{Request, Response, Runtime, Transport, TransportError};
+use crate::vcube::{HEALTH_PATH, answer};
 use failover::{Duration, NodeUrl, Role};
 
 /// The result of a test.
@@ -24,10 +25,24 @@ pub enum NodeTest {
 }
 
 /// Tests the node at `url`. The list of nodes does not change.
-pub async fn test_node(transport: &dyn Transport, runtime: &dyn Runtime, url: &NodeUrl, timeout: Duration) -> NodeTest {
-    let request = Request::health(url.as_str());
+pub(crate) async fn test_node(
+    transport: &dyn Transport,
+    runtime: &dyn Runtime,
+    url: &NodeUrl,
+    timeout: Duration,
+) -> NodeTest {
+    let request = Request::health_check(address::at(url.as_str(), HEALTH_PATH), Vec::new());
+    judge(request.exchange(transport), runtime, timeout).await
+}
+
+/// Waits for the response to a test, and evaluates it.
+pub(crate) async fn judge(
+    receiving: LocalBoxFuture<'static, Result<Response, TransportError>>,
+    runtime: &dyn Runtime,
+    timeout: Duration,
+) -> NodeTest {
     let started = runtime.now();
-    let result = match select(transport.send(request), runtime.sleep(timeout)).await {
+    let result = match select(receiving, runtime.sleep(timeout)).await {
         Either::Left((result, _)) => result,
         Either::Right(_) => return NodeTest::TimedOut { waited: timeout },
     };
@@ -45,20 +60,19 @@ mod tests {
     use std::future::{pending, ready};
 
     use futures_util::FutureExt;
-    use futures_util::future::LocalBoxFuture;
 
     use super::*;
-    use crate::transport::{Response, TransportError};
+    use crate::http::Incoming;
     use failover::Timestamp;
 
     /// A transport that answers immediately or never, and a runtime whose timers fire immediately.
     struct Scene(Option<Result<Response, TransportError>>);
 
     impl Transport for Scene {
-        fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
+        fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
             assert_eq!((request.url.as_str(), request.headers.len()), ("http://a/api/health", 0));
             match self.0.clone() {
-                Some(result) => Box::pin(ready(result)),
+                Some(result) => Box::pin(ready(result.map(Incoming::from))),
                 None => Box::pin(pending()),
             }
         }
@@ -91,7 +105,7 @@ mod tests {
     }
 
     fn response(status: u16, body: &str) -> Option<Result<Response, TransportError>> {
-        Some(Ok(Response { status, body: body.into(), ..Response::default() }))
+        Some(Ok(Incoming::new(status, body).unread()))
     }
 
     #[test]

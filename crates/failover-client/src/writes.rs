@@ -1,7 +1,8 @@
 //! The writes of the signed-in user that have no answer yet.
 
+use crate::call::CallRequest;
 use crate::pending::{PendingWrite, WriteStore};
-use crate::{ApiError, Client};
+use crate::{ApiError, Client, Protocol, vcube};
 
 impl Client {
     /// Stores pending writes in `store` from now on, and offers those that it already contains again.
@@ -30,11 +31,12 @@ impl Client {
         if self.0.driver.caller().is_none_or(|caller| caller.user_id != write.user) {
             return Err(ApiError::Cancelled);
         }
-        let Some(request) = write.request() else {
+        let Some(request) = write.call(Protocol::vcube_raft()) else {
             self.discard_write(&write.key);
             return Err(ApiError::Cancelled);
         };
-        self.send(request.any_text()).await.map(drop)
+        let request = CallRequest { validate: Some(vcube::is_no_page), ..request };
+        vcube::refusal(&self.execute(request, self.0.driver.caller()).await?).map_or(Ok(()), Err)
     }
 
     /// Discards a pending write that the user no longer wants.

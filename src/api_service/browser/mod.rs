@@ -3,6 +3,7 @@
 mod own_file;
 pub mod stream;
 
+use failover_client::http::Runtime;
 use failover_client::internal::browser as client;
 
 #[doc(hidden)]
@@ -10,7 +11,6 @@ pub use client::{Fetch, Page, Reach, local_network, pause, test_node};
 pub use own_file::own_file;
 
 use super::failover::Duration;
-use super::transport::Runtime;
 use super::{ApiService, HEALTH_PATH, Options, address};
 
 /// The key of the pending writes in the tab's session storage.
@@ -20,7 +20,7 @@ const PENDING_WRITES: &str = "vcube-raft.pending-writes";
 pub fn connect(options: impl FnOnce(u64) -> Options) -> ApiService {
     let page = Page::default();
     let seed = page.random() as u64;
-    let api = ApiService::new(options(seed), Box::new(Fetch), Box::new(page));
+    let api = ApiService::with_transport(options(seed), Fetch, page);
     api.keep_writes_in(Box::new(client::SessionStore(PENDING_WRITES)));
     client::follow_network(&api.client());
     api

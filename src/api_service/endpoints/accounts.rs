@@ -3,10 +3,8 @@
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::super::request::{Access, Repeat};
-use super::super::transport::Method;
-use super::super::{ApiError, ApiRequest, ApiService, Call};
-use super::auth::encode;
+use super::super::calls::{Answer, as_json, load};
+use super::super::{ApiError, ApiService, Call};
 
 /// The account of the signed-in user.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
@@ -35,18 +33,17 @@ const PASSWORD: &str = "/api/auth/password";
 impl ApiService {
     /// Returns whether the nodes let users change their own account.
     pub fn offers_accounts(self) -> bool {
-        self.client().driver().read(|core, _| core.features()).is_some_and(|features| features.account)
+        self.client().features().is_some_and(|features| features.account)
     }
 
     pub fn own_account(self) -> Call<OwnAccount> {
-        self.fetch(ApiRequest::read(ACCOUNT, Access::Authenticated))
+        load(self.client().get(ACCOUNT))
     }
 
     /// # Errors
     /// Returns [`ApiError::Refused`] with the node's message for a value that it does not accept.
     pub async fn change_account(self, change: &AccountChange) -> Result<OwnAccount, ApiError> {
-        let body = encode(ACCOUNT, change)?;
-        self.fetch(ApiRequest::write(Method::Put, ACCOUNT, Some(body), Repeat::Harmless)).await
+        load(self.client().put(ACCOUNT).json(change).idempotent()).await
     }
 
     /// Changes the password, which ends every token that was issued before. Returns the token that replaces the caller's.
@@ -54,10 +51,9 @@ impl ApiService {
     /// # Errors
     /// Returns [`ApiError::Refused`] with the code `wrong_password` if `current` is wrong.
     pub async fn change_password(self, current: &str, new: &str) -> Result<Option<String>, ApiError> {
-        let body = json!({ "currentPassword": current, "newPassword": new }).to_string();
+        let body = json!({ "currentPassword": current, "newPassword": new });
         // Unlike other writes, it is not stored until it is answered, because it contains passwords.
-        let request = ApiRequest::write(Method::Post, PASSWORD, Some(body), Repeat::Harmless);
-        let answer = self.answer(request).await?;
+        let answer = Answer::to(as_json(self.client().post(PASSWORD).json(&body).idempotent())).await?;
         let issuer = answer.node;
         let PasswordAnswer { token } = answer.read()?;
         if token.is_some() {

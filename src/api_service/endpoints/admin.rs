@@ -3,8 +3,8 @@
 use futures_util::future::{join4, try_join_all};
 use serde::Deserialize;
 
-use super::super::request::Access;
-use super::super::{ApiError, ApiRequest, ApiService, Call};
+use super::super::calls::load;
+use super::super::{ApiError, ApiService, Call};
 use super::auth::UserRole;
 use super::fleet::{Provider, Vehicle};
 use super::listed::Listed;
@@ -77,13 +77,13 @@ const MAX_PROVIDERS_ASKED: usize = 50;
 
 impl ApiService {
     pub fn users(self) -> Call<Listed<User>> {
-        self.fetch_list(ApiRequest::read("/api/admin/users", Access::Authenticated))
+        self.load_list(self.client().get("/api/admin/users"))
     }
 
     /// Returns the server's statistics or, if it provides none, those derived from its lists.
     pub fn admin_stats(self) -> Call<AdminStats> {
         Box::pin(async move {
-            match self.fetch(ApiRequest::read("/api/admin/stats", Access::Authenticated)).await {
+            match load(self.client().get("/api/admin/stats")).await {
                 Err(error @ ApiError::Refused { status: 404 | 405, .. }) => self.counted_stats().await.ok_or(error),
                 answer => answer,
             }
@@ -113,7 +113,7 @@ impl ApiService {
     }
 
     pub fn top_providers(self) -> Call<Listed<TopProvider>> {
-        self.fetch_list(ApiRequest::read("/api/admin/charts/top-providers", Access::Authenticated))
+        self.load_list(self.client().get("/api/admin/charts/top-providers"))
     }
 }
 

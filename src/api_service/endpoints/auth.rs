@@ -3,13 +3,13 @@
 use std::fmt;
 use std::sync::Arc;
 
+use failover_client::RequestBuilder;
 use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::json;
 
-use super::super::request::Repeat;
-use super::super::transport::Method;
-use super::super::{ApiError, ApiRequest, ApiService, decode, email};
+use super::super::calls::{Answer, as_json, as_text};
+use super::super::{ApiError, ApiService, Target, decode, email};
 
 /// A user's role, which determines what the user may do. Parsed without regard to case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -131,15 +131,10 @@ impl ApiService {
     }
 
     async fn login_as(self, email: &str, password: &str) -> Result<Login, ApiError> {
-        let body = json!({ "email": email, "password": password }).to_string();
-        let request = ApiRequest {
-            // Every node can verify a password.
-            target: super::super::failover::Target::AnyNode,
-            // Too many wrong passwords lock an account.
-            sparing: true,
-            ..ApiRequest::write(Method::Post, LOGIN, Some(body), Repeat::Harmless).public()
-        };
-        let answer = match self.answer(request).await {
+        let request = self.client().post(LOGIN).json(&json!({ "email": email, "password": password }));
+        // Every node can verify a password, and too many wrong ones lock an account.
+        let request = request.public().idempotent().target(Target::AnyNode).rate_limited();
+        let answer = match Answer::to(as_json(request)).await {
             // Some frameworks answer 403 to a wrong password.
             Err(
                 ApiError::Refused { status: 200..=299, message: None, .. }
@@ -167,7 +162,7 @@ impl ApiService {
     /// the account was created.
     pub async fn register_user(self, registration: UserRegistration, key: &Arc<str>) -> Result<(), ApiError> {
         let registration = UserRegistration { email: email::for_node(&registration.email), ..registration };
-        self.register(REGISTER_USER, encode(REGISTER_USER, &registration)?, key).await
+        self.register(self.client().post(REGISTER_USER).json(&registration), key).await
     }
 
     /// Creates the account of a provider.
@@ -176,24 +171,15 @@ impl ApiService {
     /// Returns the errors of [`ApiService::register_user`].
     pub async fn register_provider(self, registration: ProviderRegistration, key: &Arc<str>) -> Result<(), ApiError> {
         let registration = ProviderRegistration { email: email::for_node(&registration.email), ..registration };
-        self.register(REGISTER_PROVIDER, encode(REGISTER_PROVIDER, &registration)?, key).await
+        self.register(self.client().post(REGISTER_PROVIDER).json(&registration), key).await
     }
 
-    async fn register(self, path: &'static str, body: String, key: &Arc<str>) -> Result<(), ApiError> {
-        let request = ApiRequest::write(Method::Post, path, Some(body), Repeat::NeedsKey).public();
-        let answer = self.accepted(self.keyed(request.any_text(), key)).await?;
-        let body = answer.response.body.json().filter(|body| !body.is_null());
+    async fn register(self, request: RequestBuilder, key: &str) -> Result<(), ApiError> {
+        let answer = Answer::to(as_text(self.keyed(request.public(), key))).await?;
+        let body = answer.body.json().filter(|body| !body.is_null());
         match body.map(decode::from_value::<RegistrationAnswer>) {
-            Some(Err(error)) => Err(ApiError::unreadable(path, &error)),
+            Some(Err(error)) => Err(ApiError::unreadable(&answer.path, &error)),
             Some(Ok(_)) | None => Ok(()),
         }
     }
-}
-
-/// Serialises a request body.
-///
-/// # Errors
-/// Returns an error for a value that JSON cannot represent, such as a map whose keys are not strings.
-pub(super) fn encode<T: Serialize>(path: &str, body: &T) -> Result<String, ApiError> {
-    serde_json::to_string(body).map_err(|error| ApiError::Decode { path: path.to_owned(), detail: error.to_string() })
 }

@@ -2,9 +2,8 @@
 
 use serde_json::json;
 
-use super::super::request::Repeat;
-use super::super::transport::Method;
-use super::super::{ApiError, ApiRequest, ApiService};
+use super::super::calls::submit;
+use super::super::{ApiError, ApiService};
 use super::fleet::vehicle_path;
 use super::listed::Listed;
 use super::removal::PAUSES;
@@ -36,9 +35,9 @@ impl ApiService {
         reason: &str,
         progress: impl Fn(usize, usize),
     ) -> Result<CalledOff, ApiError> {
-        let body = json!({ "callOff": { "reason": reason } }).to_string();
+        let body = json!({ "callOff": { "reason": reason } });
         let path = vehicle_path(id, "/unpublish");
-        self.send(ApiRequest::write(Method::Post, path, Some(body), Repeat::Harmless)).await?;
+        submit(self.client().post(&path).json(&body).idempotent()).await?;
         let tickets = self.present_reservations(id).await?;
         let held: Vec<&Ticket> = tickets.iter().filter(|ticket| ticket.reservation.holds()).collect();
         for (done, ticket) in held.iter().enumerate() {
@@ -57,7 +56,7 @@ impl ApiService {
     /// Returns all reservations of a vehicle, from a node that is not known to be behind.
     async fn present_reservations(self, vehicle_id: &str) -> Result<Vec<Ticket>, ApiError> {
         for pause in PAUSES {
-            self.client().driver().sleep(pause).await;
+            self.client().sleep(pause).await;
             match self.reservations_of_vehicle(vehicle_id).await? {
                 // An entry that cannot be read may hold a seat.
                 Listed { unreadable: Some(left_out), .. } => {

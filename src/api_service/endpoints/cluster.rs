@@ -1,15 +1,16 @@
 //! What one node reports about itself and the other nodes, and the request to become the leader. These calls go to
 //! one particular node only.
 
+use failover_client::RequestBuilder;
+use failover_client::http::Response;
+use failover_client::vcube;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::super::failover::{Duration, Timestamp};
+use super::super::failover::{Duration, NodeSnapshot, Timestamp};
 use super::super::lenient::{or_default, or_none};
-use super::super::request::{Access, Repeat};
-use super::super::transport::{Method, Response};
-use super::super::{ApiError, ApiRequest, ApiService, answer, decode};
+use super::super::{ApiError, ApiService, answer, decode};
 use super::metrics::RaftMetrics;
 use crate::time::{IsoTime, Moment, zone};
 
@@ -167,11 +168,8 @@ impl ApiService {
     /// when nothing was changed; [`ApiError::Cancelled`] when the list has no such node; and the errors of any other
     /// rejection.
     pub async fn elect(self, index: usize) -> Result<NodeAnswer<Elected>, ApiError> {
-        // Repeating the request is harmless: the node answers that it already leads or is already a candidate.
-        let request = ApiRequest::write(Method::Post, "/api/cluster/elect", None, Repeat::Harmless);
-        let base = base_of(self, index)?;
-        let answered = self.client().driver().send_to(&base, &request, ELECT_LIMIT).await;
-        read(answered.and_then(Result::ok), &request.path)
+        let path = "/api/cluster/elect";
+        read(response_of(self, index, self.client().post(path).timeout(ELECT_LIMIT)).await?, path)
     }
 
     /// Reads the clock of the node at `index`. As in NTP, half of the round-trip time is subtracted. `signed` also
@@ -187,19 +185,20 @@ impl ApiService {
         question: usize,
         signed: bool,
     ) -> Result<(NodeAnswer<ClockReading>, bool), ApiError> {
-        let access = if signed { Access::Authenticated } else { Access::Public };
-        let request = ApiRequest::read(format!("/api/metrics/raft/current?question={question}"), access);
-        let base = base_of(self, index)?;
+        let path = format!("/api/metrics/raft/current?question={question}");
+        let request = self.client().get(&path).timeout(CLOCK_LIMIT);
+        if node_at(self, index)?.foreign {
+            return Ok((NodeAnswer::Silent, false));
+        }
         let asked = self.now();
-        let answered = self.client().driver().send_to(&base, &request, CLOCK_LIMIT).await;
+        let response = response_of(self, index, if signed { request } else { request.public() }).await?;
         let took = self.now().since(asked);
-        let response = answered.and_then(Result::ok);
-        if response.as_ref().is_some_and(answer::stands_in_for_node) {
+        if response.as_ref().is_some_and(vcube::stands_in_for_node) {
             return Err(ApiError::Unreachable { tried: 1 });
         }
-        let body = response.as_ref().and_then(|response| answer::json(&response.body, &request.path).ok());
-        let is_guessed = body.and_then(|body| body.get("timestamp")).is_some_and(is_zone_guessed);
-        let answer = read::<RaftMetrics>(response, &request.path)?;
+        let body = response.as_ref().map(vcube::body);
+        let is_guessed = body.as_ref().and_then(|body| body.json()?.get("timestamp")).is_some_and(is_zone_guessed);
+        let answer = read::<RaftMetrics>(response, &path)?;
         let halfway_ms = self.wall_clock_ms(asked) + took.as_secs_f64() * 500.0;
         let reading = match answer {
             NodeAnswer::Yes(metrics) => {
@@ -214,7 +213,7 @@ impl ApiService {
 
     /// Returns until when the node at `index`, which is coming back, is watched before it counts as healthy.
     pub(crate) fn watched_until(self, index: usize) -> Option<Timestamp> {
-        self.client().driver().read(|core, _| core.watched_until(index))
+        self.client().watched_until(index)
     }
 }
 
@@ -224,27 +223,32 @@ fn is_zone_guessed(time: &Value) -> bool {
     has_no_zone && zone::site().is_none()
 }
 
-/// Returns the base URL of the node at `index`.
-fn base_of(api: ApiService, index: usize) -> Result<String, ApiError> {
-    api.snapshot().nodes.get(index).map(|node| node.url.to_string()).ok_or(ApiError::Cancelled)
+fn node_at(api: ApiService, index: usize) -> Result<NodeSnapshot, ApiError> {
+    api.snapshot().nodes.into_iter().nth(index).ok_or(ApiError::Cancelled)
+}
+
+/// Sends `request` to the node at `index` only. Returns its response, whatever the status; `None` if there is none.
+async fn response_of(api: ApiService, index: usize, request: RequestBuilder) -> Result<Option<Response>, ApiError> {
+    node_at(api, index)?;
+    Ok(request.node(index).send().await.map_or_else(|error| error.response().cloned(), Some))
 }
 
 async fn ask_node<T: DeserializeOwned>(api: ApiService, index: usize, path: &str) -> Result<NodeAnswer<T>, ApiError> {
-    let base = base_of(api, index)?;
-    let answered = api.client().driver().ask(&base, path).await;
-    read(answered.and_then(Result::ok).filter(|response| !answer::stands_in_for_node(response)), path)
+    let response = response_of(api, index, api.client().get(path).public()).await?;
+    read(response.filter(|response| !vcube::stands_in_for_node(response)), path)
 }
 
 /// Parses a node's answer from `path`; a `response` of `None` means that there was no answer.
 fn read<T: DeserializeOwned>(response: Option<Response>, path: &str) -> Result<NodeAnswer<T>, ApiError> {
     let Some(response) = response else { return Ok(NodeAnswer::Silent) };
-    if matches!(response.status, 404 | 405) {
+    if matches!(response.status(), 404 | 405) {
         return Ok(NodeAnswer::Unsupported);
     }
-    if let Some(refusal) = answer::refusal(&response) {
+    if let Some(refusal) = vcube::refusal(&response) {
         return Err(refusal);
     }
-    let value = answer::json(&response.body, path)?;
+    let body = vcube::body(&response);
+    let value = answer::json(&body, path)?;
     decode::from_value(value).map(NodeAnswer::Yes).map_err(|error| ApiError::unreadable(path, &error))
 }
 

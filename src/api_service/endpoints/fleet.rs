@@ -1,15 +1,12 @@
 //! Providers, vehicles and seats.
 
-use std::rc::Rc;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+use super::super::calls::{load, submit};
 use super::super::lenient;
-use super::super::request::{Access, Repeat};
-use super::super::transport::Method;
-use super::super::{ApiError, ApiRequest, ApiService, Call};
-use super::auth::encode;
+use super::super::{ApiError, ApiService, Call};
 use super::listed::Listed;
 use super::offers::vehicles_in;
 use super::removal::Removal;
@@ -119,7 +116,7 @@ pub struct VehicleFields {
     pub published: bool,
 }
 
-const VEHICLES: &str = "/api/integrated/vehicles";
+pub(crate) const VEHICLES: &str = "/api/integrated/vehicles";
 
 pub(super) fn vehicle_path(id: &str, rest: &str) -> String {
     format!("{VEHICLES}/{}{rest}", wire::path_part(id))
@@ -137,14 +134,9 @@ impl Vehicle {
     }
 }
 
-/// Returns the request for the vehicles on offer.
-pub(crate) fn vehicles_request() -> ApiRequest {
-    ApiRequest::read(VEHICLES, Access::Public)
-}
-
 impl ApiService {
     pub fn providers(self) -> Call<Listed<Provider>> {
-        self.fetch_list(ApiRequest::read("/api/integrated/providers", Access::Public))
+        self.load_list(self.client().get("/api/integrated/providers").public())
     }
 
     pub fn vehicles(self) -> Call<Listed<Vehicle>> {
@@ -154,7 +146,7 @@ impl ApiService {
     /// Returns a vehicle that the caller offers or has reserved. The request is authenticated, because the vehicle may
     /// not be published.
     pub fn own_vehicle(self, id: &str) -> Call<Vehicle> {
-        self.fetch(ApiRequest::read(vehicle_path(id, ""), Access::Authenticated))
+        load(self.client().get(&vehicle_path(id, "")))
     }
 
     /// Returns every vehicle of a provider, published or not.
@@ -164,17 +156,16 @@ impl ApiService {
     }
 
     pub fn seats(self, vehicle_id: &str) -> Call<Listed<Seat>> {
-        self.fetch_list(ApiRequest::read(vehicle_path(vehicle_id, "/seats"), Access::Public))
+        self.load_list(self.client().get(&vehicle_path(vehicle_id, "/seats")).public())
     }
 
-    /// Returns the number of free seats, as an addition to a list of vehicles ([`ApiRequest::background`]).
+    /// Returns the number of free seats, as an addition to a list of vehicles: it is not requested while no node answers.
     ///
     /// # Errors
     /// Returns [`ApiError::Decode`] also when only some of the seats can be parsed.
     pub async fn free_seats(self, vehicle_id: &str) -> Result<usize, ApiError> {
-        let request = ApiRequest::read(vehicle_path(vehicle_id, "/seats"), Access::Public);
-        let path = Rc::clone(&request.path);
-        let seats: Listed<Seat> = self.fetch_list(ApiRequest { background: true, ..request }).await?;
+        let path = vehicle_path(vehicle_id, "/seats");
+        let seats: Listed<Seat> = self.load_list(self.client().get(&path).public().background()).await?;
         match seats.unreadable {
             Some(unreadable) => Err(ApiError::unreadable(&path, &unreadable.first)),
             None => Ok(seats.entries.iter().filter(|seat| seat.available).count()),
@@ -183,7 +174,7 @@ impl ApiService {
 
     /// Returns the seats of a vehicle like [`ApiService::own_vehicle`].
     pub fn own_seats(self, vehicle_id: &str) -> Call<Listed<Seat>> {
-        self.fetch_list(ApiRequest::read(vehicle_path(vehicle_id, "/seats"), Access::Authenticated))
+        self.load_list(self.client().get(&vehicle_path(vehicle_id, "/seats")))
     }
 
     /// Creates a vehicle with its seats, published only if the fields say so. Where the nodes honour `key`, repeating
@@ -194,9 +185,7 @@ impl ApiService {
     /// Returns [`ApiError::Refused`] with the node's message, or [`ApiError::OutcomeUnknown`] when it is unknown
     /// whether the vehicle was created.
     pub async fn create_vehicle(self, fields: &VehicleFields, key: &Arc<str>) -> Result<(), ApiError> {
-        let body = encode(VEHICLES, fields)?;
-        let request = ApiRequest::write(Method::Post, VEHICLES, Some(body), Repeat::NeedsKey);
-        self.send(self.keyed(request, key)).await
+        submit(self.keyed(self.client().post(VEHICLES).json(fields), key)).await
     }
 
     /// Changes a vehicle of the caller. The idempotency key prevents a late repeat from undoing a more recent change.
@@ -205,10 +194,7 @@ impl ApiService {
     /// Returns the errors of [`ApiService::create_vehicle`], and status 409 when the change would remove a reserved
     /// seat.
     pub async fn update_vehicle(self, id: &str, fields: &VehicleFields, key: &Arc<str>) -> Result<(), ApiError> {
-        let path = vehicle_path(id, "");
-        let body = encode(&path, fields)?;
-        let request = ApiRequest::write(Method::Put, path, Some(body), Repeat::NeedsKey);
-        self.send(self.keyed(request, key)).await
+        submit(self.keyed(self.client().put(&vehicle_path(id, "")).json(fields), key)).await
     }
 
     /// Deletes a vehicle of `provider_id`.
@@ -217,8 +203,7 @@ impl ApiService {
     /// Returns [`ApiError::Refused`] with status 409 when a seat is reserved, and with 404 or 405 and no code when
     /// the backend does not support deletion.
     pub async fn delete_vehicle(self, id: &str, provider_id: &str) -> Result<Removal, ApiError> {
-        let request = ApiRequest::write(Method::Delete, vehicle_path(id, ""), None, Repeat::Harmless);
-        let result = self.send(request).await;
+        let result = submit(self.client().delete(&vehicle_path(id, "")).idempotent()).await;
         let is_it = |listed: &Vehicle| listed.id == id;
         self.removed(result, async || self.vehicles_of(provider_id).await.ok()?.has(is_it)).await
     }
@@ -226,6 +211,6 @@ impl ApiService {
     /// Publishes or unpublishes a vehicle.
     pub async fn set_vehicle_published(self, id: &str, published: bool) -> Result<(), ApiError> {
         let path = vehicle_path(id, if published { "/publish" } else { "/unpublish" });
-        self.send(ApiRequest::write(Method::Post, path, None, Repeat::Harmless)).await
+        submit(self.client().post(&path).idempotent()).await
     }
 }

@@ -2,9 +2,9 @@
 
 use serde::Deserialize;
 
+use super::super::calls::load;
 use super::super::lenient;
-use super::super::request::Access;
-use super::super::{ApiRequest, ApiService, Call, Target};
+use super::super::{ApiService, Call, Target};
 use crate::time::Moment;
 
 /// Raft metrics, as counted by the node that answered.
@@ -47,18 +47,16 @@ pub struct DashboardMetrics {
 
 impl ApiService {
     pub fn raft_metrics(self) -> Call<RaftMetrics> {
-        self.fetch(ApiRequest::read("/api/metrics/raft/current", Access::Public))
+        load(self.client().get("/api/metrics/raft/current").public())
     }
 
     /// Returns the metrics of the leader. A follower counts the reservations that it forwards only as redirected.
     pub fn reservation_metrics(self) -> Call<ReservationMetrics> {
-        let request = ApiRequest::read("/api/metrics/reservations/current", Access::Public);
-        self.fetch(ApiRequest { target: Target::Leader, ..request })
+        load(self.client().get("/api/metrics/reservations/current").public().target(Target::Leader))
     }
 
     /// Returns the metrics of the leader, like [`ApiService::reservation_metrics`].
     pub fn dashboard_metrics(self) -> Call<DashboardMetrics> {
-        let request = ApiRequest::read("/api/metrics/dashboard", Access::Public);
-        self.fetch(ApiRequest { target: Target::Leader, ..request })
+        load(self.client().get("/api/metrics/dashboard").public().target(Target::Leader))
     }
 }

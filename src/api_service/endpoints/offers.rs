@@ -3,13 +3,14 @@
 
 use std::rc::Rc;
 
+use failover_client::RequestBuilder;
+use failover_client::vcube::Body;
 use serde_json::Value;
 
+use super::super::calls::{Answer, as_json};
 use super::super::decode::DecodeError;
-use super::super::request::Access;
-use super::super::transport::Body;
-use super::super::{ApiError, ApiRequest, ApiService, Call, decode};
-use super::fleet::{Vehicle, vehicles_request};
+use super::super::{ApiError, ApiService, Call, decode};
+use super::fleet::{VEHICLES, Vehicle};
 use super::listed::Listed;
 use super::tickets::CallOff;
 use super::wire;
@@ -102,22 +103,26 @@ fn changed(offers: &[Offer], changes: &Value) -> Option<Vec<Offer>> {
 impl ApiService {
     /// Returns the vehicles on offer.
     pub(crate) fn offers(self) -> Call<Listed<Offer>> {
-        Box::pin(self.follow(vehicles_request()))
+        Box::pin(self.follow(VEHICLES.into(), RequestBuilder::public))
     }
 
     /// Returns every vehicle of a provider, published or not.
     pub(crate) fn offers_of(self, provider_id: &str) -> Call<Listed<Offer>> {
         let path = format!("/api/integrated/providers/{}/vehicles", wire::path_part(provider_id));
-        Box::pin(self.follow(ApiRequest::read(path, Access::Authenticated)))
+        Box::pin(self.follow(path.into(), |request| request))
     }
 
-    async fn follow(self, whole: ApiRequest) -> Result<Listed<Offer>, ApiError> {
-        let path = Rc::clone(&whole.path);
+    /// Reads the list at `path`, or only its changes if it is known. `access` says who may read it.
+    async fn follow(
+        self,
+        path: Rc<str>,
+        access: fn(RequestBuilder) -> RequestBuilder,
+    ) -> Result<Listed<Offer>, ApiError> {
+        let whole = as_json(access(self.client().get(&path)));
         let known = self.service().followed.borrow().find(&path);
-        let asked = known
-            .as_ref()
-            .map_or_else(|| Rc::clone(&path), |known| format!("{path}?changedSince={}", known.index).into());
-        let mut answer = self.answer(ApiRequest { path: asked, ..whole.clone() }).await?;
+        let asked =
+            known.as_ref().map_or_else(|| whole.clone(), |known| whole.clone().query("changedSince", known.index));
+        let mut answer = Answer::to(asked).await?;
         if let (Some(known), Body::Json(changes)) = (known, &answer.body)
             && changes.is_object()
         {
@@ -129,7 +134,7 @@ impl ApiService {
                 }
                 return Ok(listed);
             }
-            answer = self.answer(whole).await?;
+            answer = Answer::to(whole).await?;
         }
         answer.path = Rc::clone(&path);
         let listed = self.read_list(&answer, Offer::read).await?;

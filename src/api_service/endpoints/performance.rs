@@ -3,14 +3,13 @@
 
 mod results;
 
+use failover_client::RequestBuilder;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::super::calls::Answer;
+use super::super::calls::{Answer, as_json, submit};
 use super::super::lenient;
-use super::super::request::{Access, Repeat};
-use super::super::transport::Method;
-use super::super::{ApiError, ApiRequest, ApiService};
+use super::super::{ApiError, ApiService};
 pub use results::{GuessedUnits, Measure, Rate, TestResults};
 
 const ROOT: &str = "/api/performance-test/";
@@ -108,7 +107,7 @@ impl ApiService {
     /// # Errors
     /// Returns [`ApiError::Refused`] with status 409 when a test is already running.
     pub async fn run_test(self, configuration: &TestConfiguration) -> Result<(), ApiError> {
-        self.post("run", Some(configuration), Repeat::NeedsKey).await
+        submit(self.command("run", Some(configuration))).await
     }
 
     /// Starts a short test of the size given by `configuration`.
@@ -116,7 +115,7 @@ impl ApiService {
     /// # Errors
     /// Returns the errors of [`ApiService::run_test`].
     pub async fn quick_test(self, configuration: &TestConfiguration) -> Result<(), ApiError> {
-        self.post(&preset("quick-test", configuration), None, Repeat::NeedsKey).await
+        submit(self.command(&preset("quick-test", configuration), None)).await
     }
 
     /// Starts a stress test of the size given by `configuration`.
@@ -124,11 +123,11 @@ impl ApiService {
     /// # Errors
     /// Returns the errors of [`ApiService::run_test`].
     pub async fn stress_test(self, configuration: &TestConfiguration) -> Result<(), ApiError> {
-        self.post(&preset("stress-test", configuration), None, Repeat::NeedsKey).await
+        submit(self.command(&preset("stress-test", configuration), None)).await
     }
 
     pub async fn stop_test(self) -> Result<(), ApiError> {
-        self.post("stop", None, Repeat::Harmless).await
+        submit(self.command("stop", None).idempotent()).await
     }
 
     pub async fn test_status(self) -> Result<TestStatus, ApiError> {
@@ -151,11 +150,11 @@ impl ApiService {
 
     /// Starts to create subscriptions, independently of any test.
     pub async fn start_subscriptions(self, configuration: &TestConfiguration) -> Result<(), ApiError> {
-        self.post("subscriptions/start", Some(configuration), Repeat::Harmless).await
+        submit(self.command("subscriptions/start", Some(configuration)).idempotent()).await
     }
 
     pub async fn stop_subscriptions(self) -> Result<(), ApiError> {
-        self.post("subscriptions/stop", None, Repeat::Harmless).await
+        submit(self.command("subscriptions/stop", None).idempotent()).await
     }
 
     /// Returns whether subscriptions are being created; `None` for a backend without this feature.
@@ -164,14 +163,16 @@ impl ApiService {
     }
 
     async fn ask(self, what: &str) -> Result<Answer, ApiError> {
-        self.answer(ApiRequest::read(format!("{ROOT}{what}"), Access::Authenticated)).await
+        Answer::to(as_json(self.client().get(&format!("{ROOT}{what}")))).await
     }
 
-    async fn post(self, what: &str, body: Option<&TestConfiguration>, repeat: Repeat) -> Result<(), ApiError> {
-        let body = body.map(|configuration| configuration.to_json().to_string());
-        let request = ApiRequest::write(Method::Post, format!("{ROOT}{what}"), body, repeat);
+    fn command(self, what: &str, body: Option<&TestConfiguration>) -> RequestBuilder {
         // A node may create the providers and seats of a test before it answers.
-        self.send(ApiRequest { slow: true, ..request }).await
+        let request = self.client().post(&format!("{ROOT}{what}")).slow();
+        match body {
+            Some(configuration) => request.json(&configuration.to_json()),
+            None => request,
+        }
     }
 }
 

@@ -1,7 +1,6 @@
 //! The result of a removal. It is verified before it is reported, because a server without the route answers 404 too,
 //! and some servers claim to have removed what they still list.
 
-use super::super::driver::{Caller, is_for};
 use super::super::failover::Duration;
 use super::super::{ApiError, ApiService};
 
@@ -33,10 +32,10 @@ impl ApiService {
         if let Err(error) = result {
             return self.removed_despite(error, is_listed).await;
         }
-        let caller = self.client().driver().caller();
+        let is_same_user = self.client().same_user();
         // If the item is not listed, or if that cannot be verified, the answer is accepted.
         let gone = self.is_gone_from_the_list(is_listed).await;
-        self.concerns(&caller)?;
+        concerns_user(is_same_user())?;
         Ok(if gone { Removal::Done } else { Removal::StillListed })
     }
 
@@ -50,7 +49,7 @@ impl ApiService {
         error: ApiError,
         is_listed: impl AsyncFn() -> Option<bool>,
     ) -> Result<Removal, ApiError> {
-        let caller = self.client().driver().caller();
+        let is_same_user = self.client().same_user();
         let removal = match &error {
             error if error.is_gone() => Removal::GoneBefore,
             ApiError::Refused { status: 404, code: None, .. } => Removal::GoneBefore,
@@ -64,22 +63,22 @@ impl ApiService {
         } else {
             is_listed().await == Some(false)
         };
-        self.concerns(&caller)?;
+        concerns_user(is_same_user())?;
         if gone { Ok(removal) } else { Err(error) }
-    }
-
-    /// Returns [`ApiError::Cancelled`] if `caller` has signed out, because the result concerns nobody else.
-    fn concerns(self, caller: &Caller) -> Result<(), ApiError> {
-        if is_for(&self.client().driver().caller(), caller, false) { Ok(()) } else { Err(ApiError::Cancelled) }
     }
 
     async fn is_gone_from_the_list(self, is_listed: impl AsyncFn() -> Option<bool>) -> bool {
         for pause in PAUSES {
-            self.client().driver().sleep(pause).await;
+            self.client().sleep(pause).await;
             if is_listed().await != Some(true) {
                 return true;
             }
         }
         false
     }
+}
+
+/// Returns [`ApiError::Cancelled`] if the user has signed out, because the result concerns nobody else.
+fn concerns_user(is_same_user: bool) -> Result<(), ApiError> {
+    if is_same_user { Ok(()) } else { Err(ApiError::Cancelled) }
 }

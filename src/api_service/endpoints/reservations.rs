@@ -3,12 +3,11 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
+use failover_client::RequestBuilder;
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::super::request::{Access, Repeat};
-use super::super::transport::Method;
-use super::super::{ApiError, ApiRequest, ApiService, Call, decode, lenient};
-use super::auth::encode;
+use super::super::calls::{Answer, as_text, submit};
+use super::super::{ApiError, ApiService, Call, decode, lenient};
 use super::listed::Listed;
 use super::removal::{PAUSES, Removal};
 use super::tickets::Terms;
@@ -137,10 +136,6 @@ pub(super) fn path_of_user(user_id: &str) -> String {
     format!("/reservations/byUser/{}", wire::path_part(user_id))
 }
 
-fn deletion(id: &str) -> ApiRequest {
-    ApiRequest::write(Method::Delete, format!("/reservations/{}", wire::path_part(id)), None, Repeat::Harmless)
-}
-
 impl ApiService {
     /// Books a seat once: with `key` if the backend honours it, otherwise with a single attempt. The key belongs to the
     /// user's action (see [`super::super::ActionKey`]) and is the same for every retry. If a successful response does
@@ -161,11 +156,13 @@ impl ApiService {
         expected: Option<Terms<'_>>,
         key: Option<&Arc<str>>,
     ) -> Result<Reservation, ApiError> {
-        let body = encode(RESERVATIONS, &BookingBody { reservation: &reservation, expected })?;
-        let request = ApiRequest::write(Method::Post, RESERVATIONS, Some(body), Repeat::NeedsKey).any_text();
-        let unreadable = match self.accepted(ApiRequest { idempotency_key: key.cloned(), ..request }).await {
-            Ok(delivered) => {
-                let made = delivered.response.body.json();
+        let mut request = self.client().post(RESERVATIONS).json(&BookingBody { reservation: &reservation, expected });
+        if let Some(key) = key {
+            request = request.idempotency_key(key);
+        }
+        let unreadable = match Answer::to(as_text(request)).await {
+            Ok(answer) => {
+                let made = answer.body.json();
                 match made.map(decode::from_value) {
                     Some(Ok(made)) => return Ok(made),
                     // A body without an id is not a reservation, so its format does not matter.
@@ -196,7 +193,7 @@ impl ApiService {
         let is_it = |made: &Reservation| made.is_of(&wanted.vehicle_id, &wanted.seat_id) && made.holds();
         let mut found = Ok(None);
         for pause in PAUSES {
-            self.client().driver().sleep(pause).await;
+            self.client().sleep(pause).await;
             match self.reservations_of(&wanted.user_id).await {
                 Err(ApiError::Cancelled) => return Err(ApiError::Cancelled),
                 Err(error) => found = found.and(Err(error)),
@@ -212,12 +209,16 @@ impl ApiService {
     }
 
     pub fn reservations_of(self, user_id: &str) -> Call<Listed<Reservation>> {
-        self.fetch_list(ApiRequest::read(path_of_user(user_id), Access::Authenticated))
+        self.load_list(self.client().get(&path_of_user(user_id)))
     }
 
     /// Returns all reservations for the role ADMIN, and those for the caller's own vehicles for PROVIDER.
     pub fn reservations(self) -> Call<Listed<Reservation>> {
-        self.fetch_list(ApiRequest::read(RESERVATIONS, Access::Authenticated))
+        self.load_list(self.client().get(RESERVATIONS))
+    }
+
+    fn deletion(self, id: &str) -> RequestBuilder {
+        self.client().delete(&format!("/reservations/{}", wire::path_part(id))).idempotent()
     }
 
     /// Returns the reservations of `user`, or all that the caller may see.
@@ -235,7 +236,7 @@ impl ApiService {
         let path = format!("/reservations/{}/cancel", wire::path_part(id));
         let is_it = |listed: &Reservation| listed.id == id && listed.holds();
         let is_held = async || self.reservations_seen(user).await.ok()?.has(is_it);
-        let Err(error) = self.send(ApiRequest::write(Method::Put, path, None, Repeat::Harmless)).await else {
+        let Err(error) = submit(self.client().put(&path).idempotent()).await else {
             return Ok(Removal::Done);
         };
         let no_route = match self.removed_despite(error, &is_held).await {
@@ -243,7 +244,7 @@ impl ApiService {
             result => return result,
         };
         // Some backends keep a deleted reservation in the list as cancelled, so only the seat counts.
-        match self.removed(self.send(deletion(id)).await, &is_held).await {
+        match self.removed(submit(self.deletion(id)).await, &is_held).await {
             Ok(Removal::StillListed) => Err(no_route),
             result => result,
         }
@@ -255,7 +256,7 @@ impl ApiService {
     /// # Errors
     /// Returns [`ApiError::Refused`] with status 404 or 405 and no code when the backend does not support deletion.
     pub async fn delete_reservation(self, id: &str, user: Option<&str>) -> Result<Removal, ApiError> {
-        let result = self.send(deletion(id)).await;
+        let result = submit(self.deletion(id)).await;
         let is_it = |listed: &Reservation| listed.id == id;
         self.removed(result, async || self.reservations_seen(user).await.ok()?.has(is_it)).await
     }

@@ -4,9 +4,9 @@ use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
+use super::super::calls::{Answer, as_json};
 use super::super::decode::{self, DecodeError};
-use super::super::request::Access;
-use super::super::{ApiError, ApiRequest, ApiService, Target};
+use super::super::{ApiError, ApiService, Target};
 use super::listed::Listed;
 use crate::time::Moment;
 
@@ -59,13 +59,8 @@ impl Series {
         }
     }
 
-    const fn access(self) -> Access {
-        match self {
-            Self::AdminReservations | Self::AdminProcessing | Self::AdminConsensus | Self::AdminHours => {
-                Access::Authenticated
-            }
-            _ => Access::Public,
-        }
+    const fn is_public(self) -> bool {
+        !matches!(self, Self::AdminReservations | Self::AdminProcessing | Self::AdminConsensus | Self::AdminHours)
     }
 }
 
@@ -130,8 +125,8 @@ fn read_sample(index: usize, entry: &Value) -> Result<Sample, DecodeError> {
 impl ApiService {
     /// Returns the series, oldest sample first.
     pub async fn series(self, series: Series) -> Result<Listed<Sample>, ApiError> {
-        let request = ApiRequest::read(series.path(), series.access());
-        let answer = self.answer(ApiRequest { target: series.target(), ..request }).await?;
+        let request = self.client().get(series.path()).target(series.target());
+        let answer = Answer::to(as_json(if series.is_public() { request.public() } else { request })).await?;
         let listed = read_series(answer.json()?).map_err(|error| ApiError::unreadable(series.path(), &error))?;
         self.note_unreadable(series.path(), listed.unreadable.as_ref());
         Ok(listed)

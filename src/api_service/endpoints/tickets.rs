@@ -3,8 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::super::request::Access;
-use super::super::{ApiRequest, ApiService, Call, lenient};
+use super::super::{ApiService, Call, lenient};
 use super::auth::UserRole;
 use super::fleet::{Provider, Vehicle};
 use super::listed::Listed;
@@ -119,14 +118,14 @@ impl Provider {
 impl ApiService {
     /// Returns the reservations of a user with their optional fields.
     pub(crate) fn tickets_of(self, user_id: &str) -> Call<Listed<Ticket>> {
-        self.fetch_list(ApiRequest::read(path_of_user(user_id), Access::Authenticated))
+        self.load_list(self.client().get(&path_of_user(user_id)))
     }
 
     /// Returns those of the [`ApiService::reservations`] that are for one vehicle, also if the backend ignores the query.
     pub(crate) fn reservations_of_vehicle(self, vehicle_id: &str) -> Call<Listed<Ticket>> {
         let (path, id) = (format!("{RESERVATIONS}?vehicleId={}", path_part(vehicle_id)), vehicle_id.to_owned());
         Box::pin(async move {
-            let mut listed: Listed<Ticket> = self.fetch_list(ApiRequest::read(path, Access::Authenticated)).await?;
+            let mut listed: Listed<Ticket> = self.load_list(self.client().get(&path)).await?;
             listed.entries.retain(|ticket| ticket.reservation.vehicle_id == id);
             Ok(listed)
         })
@@ -136,7 +135,7 @@ impl ApiService {
     pub(crate) fn latest_reservations(self, limit: usize) -> Call<Listed<Ticket>> {
         let path = format!("{RESERVATIONS}?limit={limit}");
         Box::pin(async move {
-            let mut listed: Listed<Ticket> = self.fetch_list(ApiRequest::read(path, Access::Authenticated)).await?;
+            let mut listed: Listed<Ticket> = self.load_list(self.client().get(&path)).await?;
             listed.entries.sort_by(|a, b| a.reservation.newer_first(&b.reservation));
             listed.entries.truncate(limit);
             Ok(listed)

@@ -1,11 +1,12 @@
 //! Access control: sends the same requests with and without the user's token, and displays the answers.
 
+use failover_client::vcube;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::failover::Duration;
-use crate::api_service::{Access, ApiError, ApiRequest, ApiService};
+use crate::api_service::{ApiError, ApiService};
 use crate::components::chart::words;
 use crate::components::section::section;
 use crate::components::table::{Column, Table};
@@ -53,9 +54,9 @@ fn may(role: Option<UserRole>, probe: &Probe) -> bool {
 }
 
 async fn find_out(api: ApiService, role: Option<UserRole>, probe: &Probe) -> Finding {
-    let access = if role.is_some() { Access::Authenticated } else { Access::Anonymous };
-    let answer = api.fetch_with_failover(ApiRequest::read(probe.path, access)).await;
-    let answer = answer.map(|delivered| (delivered.response.status, delivered.waited));
+    let request = api.client().get(probe.path).validate(vcube::is_json);
+    let answer = vcube::delivered(if role.is_some() { request } else { request.anonymous() }.send().await);
+    let answer = answer.map(|response| (response.status(), response.elapsed()));
     Finding { path: probe.path, role, expected: may(role, probe), answer }
 }
 

@@ -4,9 +4,9 @@
 use std::error::Error;
 use std::time::Duration;
 
-use failover_client::{Access, ApiRequest, Client};
+use failover_client::http::Response;
+use failover_client::{Client, Protocol};
 use gloo_timers::future::sleep;
-use serde_json::Value;
 
 /// The nodes, unless the address of the page names others: `/#http://a:1,http://b:2`.
 const NODES: &str = "http://localhost:8080,http://localhost:8081,http://localhost:8082";
@@ -21,7 +21,8 @@ fn main() {
 
 async fn run() -> Result<(), Box<dyn Error>> {
     let hash = web_sys::window().and_then(|window| window.location().hash().ok()).unwrap_or_default();
-    let client = Client::builder(hash.strip_prefix('#').unwrap_or(NODES).split(','))?.build();
+    let client =
+        Client::builder(hash.strip_prefix('#').unwrap_or(NODES).split(','))?.protocol(Protocol::vcube_raft()).build();
 
     let watched = client.clone();
     let _subscription = client.on_change(move || {
@@ -32,7 +33,7 @@ async fn run() -> Result<(), Box<dyn Error>> {
 
     let (mut answered, mut failed) = (0_u64, 0_u64);
     loop {
-        match client.fetch::<Value>(ApiRequest::read("/api/raft/status", Access::Public)).await {
+        match client.get("/api/raft/status").send().await.and_then(Response::error_for_status) {
             Ok(_) => answered += 1,
             Err(_) => failed += 1,
         }

@@ -32,6 +32,7 @@
 //! - `BroadcastChannel`, Web Locks and streamed bodies are available in all three, also over HTTP on loopback
 //!   addresses.
 
+mod absent;
 mod fetch;
 pub mod local_network;
 mod runtime;
@@ -41,30 +42,33 @@ use std::cell::Cell;
 use std::rc::Rc;
 
 use futures_util::future::{Either, select};
-use wasm_bindgen::JsCast;
+use gloo_net::http::RequestBuilder;
 use wasm_bindgen::closure::Closure;
+use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{AbortController, RequestCache, RequestMode, RequestRedirect, SecurityPolicyViolationEvent};
 
+pub(crate) use absent::without_browser;
 pub use fetch::{AbortOnDrop, Fetch, fetched, whole_body};
 pub use runtime::Page;
 
-use crate::transport::Runtime;
+use crate::http::Runtime;
 use crate::trial::{self, NodeTest};
 use crate::{Client, WriteStore};
 use failover::{Duration, NodeUrl};
-use fetch::builder;
 
 /// Forwards the browser's online and offline events to the client for the lifetime of the page.
 pub fn follow_network(client: &Client) {
-    let Some(window) = web_sys::window() else { return };
-    if !window.navigator().on_line() {
+    let is_online =
+        runtime::global("navigator").and_then(|navigator| js_sys::Reflect::get(&navigator, &"onLine".into()).ok());
+    if is_online == Some(JsValue::FALSE) {
         client.set_online(false);
     }
+    let scope: web_sys::EventTarget = js_sys::global().unchecked_into();
     for (event, online) in [("online", true), ("offline", false)] {
         let client = client.clone();
         let listener = Closure::<dyn Fn()>::new(move || client.set_online(online)).into_js_value();
         // Without the listener only a hint is missing, which no rule depends on.
-        let _ = window.add_event_listener_with_callback(event, listener.unchecked_ref());
+        let _ = scope.add_event_listener_with_callback(event, listener.unchecked_ref());
     }
 }
 
@@ -154,7 +158,8 @@ const VIOLATION: &str = "securitypolicyviolation";
 async fn reach_unless_forbidden(url: &str, timeout: Duration) -> Reach {
     let guard = AbortOnDrop(AbortController::new().ok());
     // A `no-cors` request has to follow redirects.
-    let request = builder(url, guard.0.as_ref())
+    let request = RequestBuilder::new(url)
+        .abort_signal(guard.0.as_ref().map(AbortController::signal).as_ref())
         .cache(RequestCache::NoStore)
         .mode(RequestMode::NoCors)
         .redirect(RequestRedirect::Follow)

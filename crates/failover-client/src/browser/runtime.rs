@@ -6,14 +6,19 @@ use futures_util::future::LocalBoxFuture;
 use gloo_timers::future::TimeoutFuture;
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::transport::Runtime;
+use crate::http::Runtime;
 use failover::{Duration, Timestamp};
 
-pub(super) fn performance() -> Option<web_sys::Performance> {
-    web_sys::window()?.performance()
+/// Returns a property of the global object, which a page and a worker both have.
+pub(super) fn global(name: &str) -> Option<JsValue> {
+    js_sys::Reflect::get(&js_sys::global(), &JsValue::from_str(name)).ok().filter(JsValue::is_object)
 }
 
-/// The runtime provided by the page.
+pub(super) fn performance() -> Option<web_sys::Performance> {
+    global("performance").map(JsCast::unchecked_into)
+}
+
+/// The runtime of a page or a worker.
 #[derive(Debug)]
 pub struct Page {
     performance: Option<web_sys::Performance>,
@@ -55,9 +60,7 @@ impl Runtime for Page {
 
     fn random(&self) -> u128 {
         let mut bytes = [0_u8; 16];
-        let crypto = js_sys::Reflect::get(&js_sys::global(), &JsValue::from_str("crypto"));
-        let filled = crypto
-            .ok()
+        let filled = global("crypto")
             .and_then(|crypto| crypto.dyn_into::<web_sys::Crypto>().ok())
             .is_some_and(|crypto| crypto.get_random_values_with_u8_array(&mut bytes).is_ok());
         if filled {

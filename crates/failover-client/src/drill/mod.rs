@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use futures_util::future::LocalBoxFuture;
 
-use super::transport::{Request, Response, Runtime, Transport, TransportError};
+use crate::http::{Incoming, Request, Runtime, Transport, TransportError};
 use failover::{Timestamp, Trace};
 
 pub use observation::Observation;
@@ -192,73 +192,34 @@ fn is_under(url: &str, base: &str) -> bool {
     url.strip_prefix(base).is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', '?', '#']))
 }
 
-/// A transport that simulates the failures of the active drills.
-pub struct FaultInjectingTransport {
-    transport: Rc<dyn Transport>,
-    drills: Rc<Drills>,
-    runtime: Rc<dyn Runtime>,
+/// A transport that simulates the failures of the active drills. Nothing is sent to a node that appears to be dead, hanging
+/// or faulty, so that it cannot apply a write.
+pub(crate) struct DrillTransport {
+    pub transport: Rc<dyn Transport>,
+    pub drills: Rc<Drills>,
+    pub runtime: Rc<dyn Runtime>,
 }
 
-impl FaultInjectingTransport {
-    /// Wraps `transport`.
-    pub fn new(transport: Rc<dyn Transport>, drills: Rc<Drills>, runtime: Rc<dyn Runtime>) -> Self {
-        Self { transport, drills, runtime }
-    }
-
-    /// Returns the simulated response; `None` when the request is sent. Nothing is sent to a node that appears to be
-    /// dead, hanging or faulty, so that it cannot apply a write.
-    fn answer_of(kind: DrillKind) -> Option<LocalBoxFuture<'static, Result<Response, TransportError>>> {
-        match kind {
-            DrillKind::Dead => Some(Box::pin(async { Err(TransportError::Network) })),
-            DrillKind::Hung => Some(Box::pin(std::future::pending())),
-            DrillKind::Status500 => Some(Box::pin(async { Ok(Self::error(500)) })),
-            DrillKind::Status503 => Some(Box::pin(async { Ok(Self::error(503)) })),
-            DrillKind::Slow => None,
+impl Transport for DrillTransport {
+    fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
+        const ERROR: &str = r#"{"error":"drill","message":"This node fails in a drill"}"#;
+        match self.drills.of_request(&request.url, self.runtime.now()) {
+            None => self.transport.send(request),
+            Some(DrillKind::Dead) => Box::pin(async { Err(TransportError::Network) }),
+            Some(DrillKind::Hung) => Box::pin(std::future::pending()),
+            Some(DrillKind::Status500) => Box::pin(async { Ok(Incoming::new(500, ERROR)) }),
+            Some(DrillKind::Status503) => Box::pin(async { Ok(Incoming::new(503, ERROR)) }),
+            Some(DrillKind::Slow) => {
+                let (sending, runtime) =
+                    (self.transport.send(Request { progress: None, ..request }), Rc::clone(&self.runtime));
+                Box::pin(async move {
+                    let result = sending.await;
+                    runtime.sleep(DrillKind::DELAY).await;
+                    Ok(result?
+                        .on_complete(|response| response.took = response.took.map(|took| took + DrillKind::DELAY)))
+                })
+            }
         }
-    }
-
-    fn error(status: u16) -> Response {
-        Response {
-            status,
-            body: r#"{"error":"drill","message":"This node fails in a drill"}"#.into(),
-            ..Response::default()
-        }
-    }
-}
-
-impl Transport for FaultInjectingTransport {
-    fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
-        self.send_and_tell(request, Box::new(|| {}))
-    }
-
-    fn send_and_tell(
-        &self,
-        request: Request,
-        on_headers: Box<dyn FnOnce()>,
-    ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
-        self.send_and_follow(request, on_headers, Rc::new(|_| {}))
-    }
-
-    fn send_and_follow(
-        &self,
-        request: Request,
-        on_headers: Box<dyn FnOnce()>,
-        on_bytes: Rc<dyn Fn(usize)>,
-    ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
-        let Some(kind) = self.drills.of_request(&request.url, self.runtime.now()) else {
-            return self.transport.send_and_follow(request, on_headers, on_bytes);
-        };
-        if let Some(answer) = Self::answer_of(kind) {
-            return answer;
-        }
-        // The delay applies to the headers as well.
-        let sending = self.transport.send(request);
-        let runtime = Rc::clone(&self.runtime);
-        Box::pin(async move {
-            let answered = sending.await;
-            runtime.sleep(DrillKind::DELAY).await;
-            answered.map(|response| Response { took: response.took.map(|took| took + DrillKind::DELAY), ..response })
-        })
     }
 }
 

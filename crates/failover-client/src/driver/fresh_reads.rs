@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::transport::Cache;
+use crate::http::Cache;
 
 /// Maximum number of remembered addresses. Beyond it all are forgotten, which only costs another revalidation of
 /// each.

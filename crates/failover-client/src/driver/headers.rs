@@ -1,12 +1,12 @@
-//! The headers of a request: the caller's identity, the idempotency key, the type of the body.
+//! The headers of a request: the caller's identity, the idempotency key, and those of the deployment.
 
 use std::borrow::Cow;
 use std::rc::Rc;
 
 use crate::address::path_segment;
-use crate::extra_headers::ExtraHeaders;
-use crate::request::{Access, ApiRequest};
-use crate::transport::Method;
+use crate::call::{Access, CallRequest};
+use crate::extra_headers::{ExtraHeaders, is_header_value};
+use crate::http::{Headers, header_in};
 
 /// The identity of the signed-in user. Its `Debug` output omits the token, to keep it out of logs.
 #[derive(Clone, PartialEq, Eq)]
@@ -54,30 +54,27 @@ impl HeaderRules {
         })
     }
 
-    /// Returns the headers of `request` on behalf of `identity`: those of the call, followed by those of the service.
-    pub(super) fn headers(&self, request: &ApiRequest, identity: Option<&Identity>) -> Vec<(Rc<str>, Rc<str>)> {
+    /// Returns the headers of `request` on behalf of `identity`: its own, followed by those of the client with other names.
+    pub(super) fn headers(&self, request: &CallRequest, identity: Option<&Identity>) -> Headers {
+        let bearer = identity.filter(|_| request.access == Access::Authenticated).and_then(Identity::bearer);
+        let key = request.idempotency_key.as_deref().map(|key| ("Idempotency-Key".into(), key.into()));
+        let caller = self.caller(identity.filter(|_| sends_identity(request)));
         let mut headers = request.headers.clone();
-        if request.body.is_some() {
-            headers.push(("Content-Type".into(), "application/json".into()));
+        for (name, value) in bearer.into_iter().chain(key).chain(caller).chain(self.extra.of_request()) {
+            if header_in(&headers, &name).is_none() {
+                headers.push((name, value));
+            }
         }
-        headers.extend(identity.filter(|_| request.access == Access::Authenticated).and_then(Identity::bearer));
-        if let Some(key) = &request.idempotency_key {
-            headers.push(("Idempotency-Key".into(), Rc::from(&**key)));
-        }
-        if sends_identity(request) {
-            headers.extend(self.caller(identity));
-        }
-        headers.extend(self.extra.of_request());
         headers
     }
 }
 
 /// Returns whether the older backend needs to know the caller. It does for everything except a login or a
 /// registration, which have no user yet.
-fn sends_identity(request: &ApiRequest) -> bool {
+fn sends_identity(request: &CallRequest) -> bool {
     match request.access {
         Access::Authenticated => true,
-        Access::Public => request.method == Method::Get,
+        Access::Public => request.is_read,
         Access::Anonymous => false,
     }
 }
@@ -87,20 +84,16 @@ fn header_value(text: &str) -> Cow<'_, str> {
     if is_header_value(text) { text.into() } else { path_segment(text).into() }
 }
 
-/// Returns whether `text` is valid as a header value without encoding.
-pub fn is_header_value(text: &str) -> bool {
-    let is_held = |letter: char| matches!(letter, ' '..='~' | '\u{a0}'..='\u{ff}');
-    text.chars().all(is_held) && text.trim() == text
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::request::Repeat;
+    use crate::ApiRequest;
+    use crate::{Method, Repeat};
 
     fn names(legacy_identity: Option<bool>, token: Option<&str>, request: &ApiRequest) -> Vec<String> {
         let identity = Identity { user_id: "u-7".into(), role: "USER".into(), token: token.map(str::to_owned) };
-        let headers = HeaderRules { legacy_identity, ..HeaderRules::default() }.headers(request, Some(&identity));
+        let headers =
+            HeaderRules { legacy_identity, ..HeaderRules::default() }.headers(&request.clone().into(), Some(&identity));
         headers.iter().map(|(name, _)| name.to_string()).collect()
     }
 

@@ -6,6 +6,8 @@ mod fresh_reads;
 mod headers;
 mod listeners;
 mod requests;
+mod results;
+mod socket;
 mod trials;
 mod wall_clock;
 
@@ -14,71 +16,43 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 use futures_channel::oneshot;
-use futures_util::future::{AbortHandle, Either, LocalBoxFuture, abortable, select};
+use futures_util::future::{AbortHandle, LocalBoxFuture, abortable};
 
-use crate::address;
+use crate::call::CallRequest;
 use crate::coalesce::{ReadKey, SharedReads};
 use crate::conditional::ConditionalTransport;
-use crate::drill::{Drills, FaultInjectingTransport};
-use crate::gateways::{GatewayTransport, Gateways, Resend};
-use crate::request::ApiRequest;
-use crate::transport::{Cache, Method, Request, Response, Runtime, Transport, TransportError};
-use failover::{
-    Action, AttemptId, CallFailure, CallId, CallResult, Check, Completion, Duration, Event, Failover, NodeId,
-    Timestamp, Trace, read_index::ReadIndex,
-};
+use crate::drill::{DrillTransport, Drills};
+use crate::gateways::Gateways;
+use crate::http::{Response, Runtime, Transport};
+use crate::{Error, ErrorKind, Protocol};
+use failover::{Action, AttemptId, CallId, Check, Duration, Event, Failover, NodeId, Timestamp, read_index::ReadIndex};
 
-pub use headers::{HeaderRules, Identity, is_header_value};
+pub use headers::{HeaderRules, Identity};
 pub use listeners::Subscription;
-pub(crate) use requests::Paths;
+pub(crate) use socket::Socket;
 
 use checks::CheckWaiters;
 use fresh_reads::FreshReads;
 use listeners::Listeners;
+use results::Received;
 use trials::TrialReads;
 use wall_clock::WallClock;
-
-/// An answer as returned to the caller.
-#[derive(Clone, Debug)]
-pub struct Delivered {
-    /// The response, whose body is complete.
-    pub response: Response,
-    /// The node that sent it.
-    pub node: NodeId,
-    /// Every attempt of the call.
-    pub trace: Trace,
-    /// How long the call took.
-    pub waited: Duration,
-    /// Whether the answer is older than something that this page has already shown, because every node was behind.
-    pub stale: bool,
-}
-
-/// A call that ended without an answer.
-#[derive(Clone, Debug)]
-pub struct Failed {
-    /// Why there is no answer.
-    pub failure: CallFailure,
-    /// Every attempt of the call.
-    pub trace: Trace,
-    /// How long the call took.
-    pub waited: Duration,
-}
 
 /// A handle to the driver. Clones refer to the same driver.
 #[derive(Clone)]
 pub struct Driver(Rc<Shared>);
 
 struct Shared {
-    transport: Rc<dyn Transport>,
-    /// The transport of writes with an idempotency key, which may be sent again through another gateway.
-    keyed_transport: Rc<dyn Transport>,
+    /// Passes a request through the drills, the gateways and the copies of lists, in this order.
+    transport: DrillTransport,
     gateways: Gateways,
     conditional: ConditionalTransport,
     runtime: Rc<dyn Runtime>,
     wall_clock: RefCell<WallClock>,
-    drills: Rc<Drills>,
     rules: HeaderRules,
-    paths: Paths,
+    protocol: Protocol,
+    /// The path of the control fetch, on the page's own origin.
+    origin_check_path: Rc<str>,
     core: RefCell<Failover>,
     next_call: Cell<u64>,
     calls: RefCell<HashMap<CallId, PendingCall>>,
@@ -100,7 +74,7 @@ pub type Caller = Option<Rc<Identity>>;
 
 /// A call in flight. Several callers may wait for the same one.
 struct PendingCall {
-    request: ApiRequest,
+    request: CallRequest,
     /// The identity at the time of submission. Every attempt carries it, even if another session has begun since.
     caller: Caller,
     /// The key by which other callers find the call to join it.
@@ -116,13 +90,7 @@ struct Waiter {
     number: u64,
     /// The newest log index that the page had seen when the caller asked.
     shown: u64,
-    sender: oneshot::Sender<Result<Delivered, Failed>>,
-}
-
-struct Received {
-    attempt: AttemptId,
-    node: NodeId,
-    response: Response,
+    sender: oneshot::Sender<Result<Response, Error>>,
 }
 
 /// Leaves the call when its caller's future is dropped.
@@ -143,38 +111,33 @@ impl Drop for CancelOnDrop {
 
 impl Driver {
     /// Creates a driver for `core`. Its first health checks start with the first event.
-    pub fn new(core: Failover, transport: Box<dyn Transport>, runtime: Box<dyn Runtime>, rules: HeaderRules) -> Self {
-        Self::with_paths(core, transport, runtime, rules, Paths::default())
-    }
-
-    pub(crate) fn with_paths(
+    pub(crate) fn create(
         core: Failover,
-        transport: Box<dyn Transport>,
-        runtime: Box<dyn Runtime>,
+        transport: Rc<dyn Transport>,
+        runtime: Rc<dyn Runtime>,
         rules: HeaderRules,
-        paths: Paths,
+        protocol: Protocol,
+        origin_check_path: Rc<str>,
     ) -> Self {
-        let runtime: Rc<dyn Runtime> = runtime.into();
-        let drills = Rc::new(Drills::default());
         let listeners = Rc::<Listeners>::default();
         let notified = Rc::clone(&listeners);
-        let conditional = ConditionalTransport::new(transport.into());
+        let conditional = ConditionalTransport::new(transport);
         let gateways =
             Gateways::new(Rc::new(conditional.clone()), Rc::clone(&runtime), Box::new(move || notified.notify_all()));
-        let layered = |writes| -> Rc<dyn Transport> {
-            let routed = Rc::new(GatewayTransport { gateways: gateways.clone(), writes });
-            Rc::new(FaultInjectingTransport::new(routed, Rc::clone(&drills), Rc::clone(&runtime)))
+        let transport = DrillTransport {
+            transport: Rc::new(gateways.clone()),
+            drills: Rc::default(),
+            runtime: Rc::clone(&runtime),
         };
         Self(Rc::new(Shared {
-            transport: layered(Resend::Never),
-            keyed_transport: layered(Resend::Allowed),
+            transport,
             gateways,
             conditional,
             runtime,
             wall_clock: RefCell::default(),
-            drills,
             rules,
-            paths,
+            protocol,
+            origin_check_path,
             core: RefCell::new(core),
             next_call: Cell::new(0),
             calls: RefCell::default(),
@@ -191,7 +154,7 @@ impl Driver {
     }
 
     /// Sends `request` on behalf of `caller` to any node that can answer it. Dropping the future cancels the call.
-    pub async fn call(&self, request: ApiRequest, caller: Caller) -> Result<Delivered, Option<Failed>> {
+    pub(crate) async fn send(&self, request: CallRequest, caller: Caller) -> Result<Response, Error> {
         let number = self.next_number();
         let (sender, receiver) = oneshot::channel();
         let shown = self.0.read_index.borrow().newest();
@@ -211,26 +174,21 @@ impl Driver {
         }
         let result = receiver.await;
         guard.done = true;
-        match result {
-            Ok(result) => result.map_err(Some),
-            // The driver has dropped the call without an answer, which means that it was cancelled.
-            Err(oneshot::Canceled) => Err(None),
-        }
+        // If the driver has dropped the call without an answer, it was cancelled.
+        result.unwrap_or_else(|_| Err(Error::new(ErrorKind::Cancelled)))
     }
 
     fn next_number(&self) -> u64 {
         self.0.next_call.replace(self.0.next_call.get() + 1)
     }
 
-    fn spec_of(&self, request: &ApiRequest, caller: &Caller) -> failover::CallSpec {
-        let mut spec = request.spec();
-        spec.with_headers |= !self.0.rules.headers(request, caller.as_deref()).is_empty();
-        spec
+    fn spec_of(&self, request: &CallRequest, caller: &Caller) -> failover::CallSpec {
+        request.spec(!self.0.rules.headers(request, caller.as_deref()).is_empty())
     }
 
-    fn submit(&self, call: CallId, request: ApiRequest, caller: Caller, key: Option<ReadKey>, waiter: Waiter) {
-        let spec = self.spec_of(&request, &caller);
-        if request.method != Method::Get {
+    fn submit(&self, call: CallId, request: CallRequest, caller: Caller, key: Option<ReadKey>, waiter: Waiter) {
+        let (spec, timeout) = (self.spec_of(&request, &caller), request.timeout);
+        if !request.is_read {
             self.invalidate_shared_reads();
         }
         if let Some(key) = key.clone() {
@@ -239,7 +197,10 @@ impl Driver {
         let waiting = PendingCall { request, caller, key, answers: Vec::new(), waiters: vec![waiter] };
         self.remember_read(&waiting, None, &[]);
         self.0.calls.borrow_mut().insert(call, waiting);
-        self.event(Event::Submit { call, spec });
+        match timeout {
+            Some(timeout) => self.command(|core, now| core.submit_with_timeout(call, spec, timeout, now)),
+            None => self.event(Event::Submit { call, spec }),
+        }
     }
 
     /// Removes one of the callers that wait for a call. The call is cancelled when the last one has gone.
@@ -262,7 +223,7 @@ impl Driver {
         if let Some(key) = &waiting.key {
             self.0.shared_reads.borrow_mut().ended(key);
         }
-        if waiting.request.method != Method::Get {
+        if !waiting.request.is_read {
             self.invalidate_shared_reads();
         }
         Some(waiting)
@@ -294,46 +255,6 @@ impl Driver {
         node.is_some_and(|node| core.is_foreign(node))
     }
 
-    /// Sends a read without a token to the node at `base`, whatever its state. Returns `None` when there is no answer in
-    /// time.
-    pub async fn ask(&self, base: &str, path: &str) -> Option<Result<Response, TransportError>> {
-        let timeout = self.0.core.borrow().policy().attempt_timeout;
-        let headers = if self.is_foreign(base) { Vec::new() } else { self.standing_headers(false) };
-        let request = Request::simple(address::at(base, path)).with_headers(headers);
-        match select(self.0.transport.send(request), self.0.runtime.sleep(timeout)).await {
-            Either::Left((result, _)) => Some(result),
-            Either::Right(_) => None,
-        }
-    }
-
-    /// Sends a request of the signed-in user to the node at `base` only. Returns `None` when there is no answer within
-    /// `limit`, or when the node belongs to another cluster and is not asked. A failure does not affect the node's state.
-    pub async fn send_to(
-        &self,
-        base: &str,
-        request: &ApiRequest,
-        limit: Duration,
-    ) -> Option<Result<Response, TransportError>> {
-        if self.is_foreign(base) {
-            return None;
-        }
-        if request.method != Method::Get {
-            self.invalidate_shared_reads();
-        }
-        let headers = self.0.rules.headers(request, self.0.identity.borrow().as_deref());
-        let sent = Request {
-            method: request.method,
-            headers,
-            body: request.body.clone(),
-            cache: Cache::Allowed,
-            ..Request::simple(address::at(base, &request.path))
-        };
-        match select(self.0.transport.send(sent), self.0.runtime.sleep(limit)).await {
-            Either::Left((result, _)) => Some(result),
-            Either::Right(_) => None,
-        }
-    }
-
     /// Resolves when each of `nodes` has been checked once more, with the check that ended last.
     pub async fn checks_of(&self, nodes: impl IntoIterator<Item = NodeId>) -> Option<Check> {
         let nodes: Vec<NodeId> = nodes.into_iter().filter(|node| self.0.core.borrow().probe_expected(*node)).collect();
@@ -351,7 +272,11 @@ impl Driver {
 
     /// Returns the drills, which simulate failures for this page.
     pub fn drills(&self) -> &Drills {
-        &self.0.drills
+        &self.0.transport.drills
+    }
+
+    pub(crate) fn protocol(&self) -> &Protocol {
+        &self.0.protocol
     }
 
     pub(crate) fn gateways(&self) -> &Gateways {
@@ -360,7 +285,7 @@ impl Driver {
 
     /// Starts or ends a drill, and notifies the listeners.
     pub fn change_drills(&self, change: impl FnOnce(&Drills)) {
-        change(&self.0.drills);
+        change(self.drills());
         self.0.listeners.notify_all();
     }
 
@@ -452,7 +377,7 @@ impl Driver {
     fn perform(&self, action: Action) {
         match action {
             Action::StartAttempt { call, attempt, node, url, ignore_read_index } => {
-                self.start_attempt(call, attempt, node, &url, ignore_read_index);
+                self.start_attempt(call, attempt, node, url, ignore_read_index);
             }
             Action::StartProbe { probe, node, url } => self.start_probe(probe, node, &url),
             Action::StartControl { control } => self.start_control(control),
@@ -469,40 +394,6 @@ impl Driver {
             Action::CheckEnded { node, check } => self.0.checks.borrow_mut().ended(node, Some(check)),
             Action::CheckDropped { node } => self.0.checks.borrow_mut().ended(node, None),
             Action::Complete { call, completion } => self.complete(call, completion),
-        }
-    }
-
-    fn complete(&self, call: CallId, completion: Completion) {
-        let Some(waiting) = self.take_call(call) else { return };
-        let Completion { result, trace, waited } = completion;
-        let answer =
-            waiting.answers.iter().find(|received| result == CallResult::Answered { attempt: received.attempt });
-        self.remember_read(&waiting, answer.map(|received| &received.response), &trace);
-        if waiting.is_trial() {
-            return;
-        }
-        self.0.drills.call_ended(&trace, waited, matches!(result, CallResult::Failed(_)), self.0.runtime.now());
-        let result = match result {
-            CallResult::Failed(failure) => Err(Failed { failure, trace, waited }),
-            CallResult::Answered { attempt } => {
-                let chosen = waiting.answers.into_iter().find(|received| received.attempt == attempt);
-                match chosen {
-                    Some(Received { node, response, .. }) => {
-                        Ok(Delivered { response, node, trace, waited, stale: false })
-                    }
-                    None => Err(Failed { failure: CallFailure::Unreachable, trace, waited }),
-                }
-            }
-        };
-        for waiter in waiting.waiters {
-            let mut result = result.clone();
-            if let Ok(delivered) = &mut result {
-                let index = delivered.response.raft_index;
-                delivered.stale = self.0.read_index.borrow().is_older(index, waiter.shown)
-                    || (waiting.request.method == Method::Get && self.0.core.borrow().may_be_outdated(delivered.node));
-            }
-            // An error means that the caller has just gone.
-            let _ = waiter.sender.send(result);
         }
     }
 

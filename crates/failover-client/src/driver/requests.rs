@@ -1,29 +1,21 @@
 //! The requests that the core asks for: attempts of calls, health checks, and the control fetch from the page's own origin.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
-use futures_util::future::{LocalBoxFuture, abortable};
+use failover::{
+    AttemptId, AttemptReason, CallFailure, CallId, CallResult, Completion, Duration, Event, FailureReason, NodeId,
+    Replay, Reply, TraceStep, Unsendable,
+};
+use futures_util::future::{Either, LocalBoxFuture, abortable, select};
 
-use super::{Driver, PendingCall, Received};
-use crate::request::{Access, ApiRequest, Expected};
-use crate::transport::{Body, Cache, DEFAULT_HEALTH_PATH, Method, Request, Response, TransportError};
-use crate::{address, answer, gateways};
-use failover::{AttemptId, CallId, Event, NodeId, Replay};
+use super::results::result_of;
+use super::{Caller, Driver, PendingCall};
+use crate::call::{Access, CallRequest};
+use crate::http::{Cache, Headers, Request, Resend, Response, Transport as _, TransportError};
+use crate::{Error, address, gateways};
 
-/// The paths that the driver requests by itself.
-#[derive(Clone, Debug)]
-pub(crate) struct Paths {
-    /// The health check, on each node.
-    pub health: Rc<str>,
-    /// The control fetch, on the page's own origin.
-    pub origin_check: Rc<str>,
-}
-
-impl Default for Paths {
-    fn default() -> Self {
-        Self { health: DEFAULT_HEALTH_PATH.into(), origin_check: "/".into() }
-    }
-}
+type Receiving = LocalBoxFuture<'static, Result<Response, TransportError>>;
 
 impl Driver {
     pub(super) fn start_attempt(
@@ -31,37 +23,115 @@ impl Driver {
         call: CallId,
         attempt: AttemptId,
         node: NodeId,
-        url: &str,
+        url: Arc<str>,
         ignore_read_index: bool,
     ) {
         let waiting = |waiting: &PendingCall| (waiting.request.clone(), waiting.caller.clone());
-        let Some((api_request, caller)) = self.0.calls.borrow().get(&call).map(waiting) else { return };
-        let expected = api_request.expected;
-        let read = api_request.method == Method::Get;
-        let headers = self.0.rules.headers(&api_request, caller.as_deref());
-        let request = self.request_to(&api_request, headers, node, url, ignore_read_index);
-        let asked = (read && request.cache != Cache::Bypassed).then(|| request.url.clone());
+        let Some((asked, caller)) = self.0.calls.borrow().get(&call).map(waiting) else { return };
+        let mut request = request_to(&url, &asked, self.0.rules.headers(&asked, caller.as_deref()));
+        if asked.is_read {
+            let min_index = self.min_index_for(node).filter(|_| !ignore_read_index);
+            asked.protocol.conventions.prepare_read(&mut request, &asked, min_index);
+        }
         let driver = self.clone();
-        let on_headers = Box::new(move || driver.event(Event::HeadersCame { attempt }));
-        let driver = self.clone();
-        let on_bytes = Rc::new(move |bytes| driver.command(|core, now| core.body_arrived(attempt, bytes, now)));
-        let is_keyed = api_request.spec().replay == Replay::Keyed;
-        let transport = if is_keyed { &self.0.keyed_transport } else { &self.0.transport };
-        let sending = transport.send_and_follow(request, on_headers, on_bytes);
-        self.spawn_attempt(attempt, sending, move |driver, result| {
-            let result = result.map(Response::or_null);
-            let reply = answer::reply(&result, expected);
-            if let Ok(response) = result {
-                if let Some(url) = asked.filter(|_| response.status < 300) {
-                    driver.0.fresh_reads.borrow_mut().answered(&url, response.is_cacheable());
-                }
-                driver.saw_index(node, response.raft_index, read && response.status < 300);
+        request.progress = Some(Rc::new(move |bytes| match bytes {
+            0 => driver.event(Event::HeadersCame { attempt }),
+            _ => driver.command(|core, now| core.body_arrived(attempt, bytes, now)),
+        }));
+        self.spawn_attempt(attempt, self.transmit(request, asked.is_streamed), move |driver, result| {
+            let reply = result.map_or_else(reply_of, |mut response| {
+                (response.source.node, response.source.node_url) = (Some(node), Some(url));
+                let received = driver.receive(&asked, attempt, response);
+                let answer = received.answer.clone();
+                driver.saw_index(node, answer.raft_index, asked.is_read && answer.status < 300);
                 if let Some(waiting) = driver.0.calls.borrow_mut().get_mut(&call) {
-                    waiting.answers.push(Received { attempt, node, response });
+                    waiting.answers.push(received);
                 }
-            }
+                Reply::Answer(answer)
+            });
             driver.event(Event::AttemptEnded { attempt, reply });
         });
+    }
+
+    /// Sends a request once to the node at `index`, past the core, so that a failure does not affect the node's state.
+    pub(crate) async fn send_to_node(
+        &self,
+        index: usize,
+        asked: &CallRequest,
+        caller: &Caller,
+    ) -> Result<Response, Error> {
+        let url = self.read(|core, now| core.snapshot(now).nodes.get(index).map(|node| Arc::clone(&node.url)));
+        let url = url.ok_or_else(|| Error::unsendable(Unsendable::Request, "the list has no node at this index"))?;
+        self.send_to_url(url, asked, caller).await
+    }
+
+    pub(crate) async fn send_to_url(
+        &self,
+        url: Arc<str>,
+        asked: &CallRequest,
+        caller: &Caller,
+    ) -> Result<Response, Error> {
+        // Another cluster learns nothing about the user or the deployment.
+        let headers = match (self.is_foreign(&url), asked.access) {
+            (true, Access::Authenticated) => {
+                return Err(Error::unsendable(Unsendable::Request, "the node belongs to another cluster"));
+            }
+            (true, _) => asked.headers.clone(),
+            (false, _) => self.0.rules.headers(asked, caller.as_deref()),
+        };
+        if !asked.is_read {
+            self.invalidate_shared_reads();
+        }
+        let (began, attempt) = (self.now(), AttemptId(0));
+        let timeout = asked.timeout.unwrap_or_else(|| self.read(|core, _| core.policy().attempt_timeout));
+        let receiving = self.transmit(request_to(&url, asked, headers), asked.is_streamed);
+        let mut answers = Vec::new();
+        let (result, reason) = match select(receiving, self.sleep(timeout)).await {
+            Either::Left((Ok(mut response), _)) => {
+                response.source.node = self.read(|core, _| core.node_at(core.find(&url)?.0));
+                response.source.node_url = Some(Arc::clone(&url));
+                answers.push(self.receive(asked, attempt, response));
+                (CallResult::Answered { attempt }, None)
+            }
+            Either::Left((Err(TransportError::Unsendable(what)), _)) => {
+                (CallResult::Failed(CallFailure::Unsendable(what)), None)
+            }
+            Either::Left((Err(_), _)) => (CallResult::Failed(CallFailure::Unreachable), Some(FailureReason::Network)),
+            Either::Right(_) => (CallResult::Failed(CallFailure::TimedOut), Some(FailureReason::TimedOut)),
+        };
+        let waited = self.now().since(began);
+        let (why, started_after) = (AttemptReason::First, Duration::ZERO);
+        let trace = vec![TraceStep { attempt, node: url, why, started_after, ended_after: Some(waited), reason }];
+        result_of(asked, &answers, Completion { result, trace, waited })
+    }
+
+    /// Sends a request, and reads its response unless the caller reads a success as a stream.
+    fn transmit(&self, mut request: Request, is_streamed: bool) -> Receiving {
+        // A request with headers must not bypass the cache, because it would bypass that of preflights too.
+        let url = (request.cache == Cache::Bypassed && !request.headers.is_empty()).then(|| request.url.clone());
+        if let Some(url) = &url {
+            request.cache = self.0.fresh_reads.borrow().cache_for(url);
+        }
+        let (driver, most, progress) = (self.clone(), request.max_body_bytes, request.progress.clone());
+        let sending = self.0.transport.send(request);
+        Box::pin(async move {
+            let incoming = sending.await?;
+            if is_streamed && incoming.head.is_success() {
+                return Ok(incoming.unread());
+            }
+            let response = incoming.read(most, progress).await?;
+            if let Some(url) = url.filter(|_| response.is_success()) {
+                driver.0.fresh_reads.borrow_mut().answered(&url, response.is_cacheable());
+            }
+            Ok(response)
+        })
+    }
+
+    /// Returns the log index that a read has to require of `node`, which may be behind what this page has seen.
+    fn min_index_for(&self, node: NodeId) -> Option<u64> {
+        let core = self.0.core.borrow();
+        let wanted = self.0.read_index.borrow().wanted_from(node);
+        wanted.filter(|index| core.applied_by(node) < *index && core.features_of(node).min_index)
     }
 
     /// Records the log index of an answer if it is plausible.
@@ -79,19 +149,21 @@ impl Driver {
     pub(super) fn start_probe(&self, probe: AttemptId, node: NodeId, url: &str) {
         let is_foreign = self.0.core.borrow().is_foreign(node);
         let headers = if is_foreign { Vec::new() } else { self.0.rules.extra.of_request().collect() };
-        let request = Request::health_at(url, &self.0.paths.health).with_headers(headers);
-        self.spawn_attempt(probe, self.0.transport.send(request), move |driver, result| {
-            // A report is short, and a web page comes from a proxy, not from the node.
-            let result = result.and_then(|response| match response.body {
-                Body::TooLong => Err(TransportError::Truncated),
-                _ => Ok(response),
-            });
-            let reply = answer::reply(&result, Expected::NoPage);
-            let response = result.ok();
-            let is_text = response.as_ref().is_some_and(|response| matches!(response.body, Body::Other(_)));
-            // After a full report, a text comes from a proxy.
-            let is_news = !is_text || driver.0.core.borrow().reported_features_of(node).is_none();
-            let report = response.as_ref().filter(|_| is_news).and_then(answer::health_report);
+        let request = Request::health_check(address::at(url, &self.0.protocol.health_path), headers);
+        let url = Arc::from(url);
+        self.spawn_attempt(probe, request.exchange(&self.0.transport), move |driver, result| {
+            let (reply, report) = match result {
+                // A report is short.
+                Ok(response) if response.payload.is_too_large => (Reply::Truncated, None),
+                Ok(mut response) => {
+                    driver.read_retry_after(&mut response);
+                    (response.source.node, response.source.node_url) = (Some(node), Some(url));
+                    let has_reported = driver.0.core.borrow().reported_features_of(node).is_some();
+                    let (answer, report) = (driver.0.protocol.health)(&response, has_reported);
+                    (Reply::Answer(answer), report)
+                }
+                Err(error) => (reply_of(error), None),
+            };
             let applied = report.as_ref().and_then(|report| report.last_applied);
             driver.event(Event::ProbeEnded { probe, reply, report });
             // Only the report shows whether the node belongs to this cluster.
@@ -104,12 +176,12 @@ impl Driver {
     /// Fetches a small file from the page's own origin, bypassing every cache. Any response will do, even a 404. With
     /// gateways, that of any gateway will do, because the one that served the page may be gone.
     pub(super) fn start_control(&self, control: AttemptId) {
-        let request = Request::simple(if self.0.gateways.are_configured() {
+        let request = Request::get(if self.0.gateways.are_configured() {
             gateways::CHECK_PATH
         } else {
-            &self.0.paths.origin_check
+            &self.0.origin_check_path
         });
-        self.spawn_attempt(control, self.0.transport.send(request), move |driver, result| {
+        self.spawn_attempt(control, request.exchange(&self.0.transport), move |driver, result| {
             let reached = !matches!(result, Err(TransportError::Network));
             driver.event(Event::ControlEnded { control, reached });
         });
@@ -119,7 +191,7 @@ impl Driver {
     fn spawn_attempt(
         &self,
         id: AttemptId,
-        sending: LocalBoxFuture<'static, Result<Response, TransportError>>,
+        sending: Receiving,
         ended: impl FnOnce(&Self, Result<Response, TransportError>) + 'static,
     ) {
         let (sending, handle) = abortable(sending);
@@ -133,38 +205,29 @@ impl Driver {
             }
         }));
     }
+}
 
-    /// Builds the request for this node, with the read index among its `headers` if required.
-    fn request_to(
-        &self,
-        request: &ApiRequest,
-        mut headers: Vec<(Rc<str>, Rc<str>)>,
-        node: NodeId,
-        base: &str,
-        ignore_read_index: bool,
-    ) -> Request {
-        let mut url = address::at(base, &request.path);
-        let wanted = self.0.read_index.borrow().wanted_from(node);
-        if let Some(index) = wanted
-            && request.method == Method::Get
-            && !ignore_read_index
-            && self.0.core.borrow().applied_by(node) < index
-            && self.0.core.borrow().features_of(node).min_index
-        {
-            match request.access {
-                Access::Authenticated => headers.push(("X-Raft-Min-Index".into(), index.to_string().into())),
-                Access::Public | Access::Anonymous => {
-                    let joint = if url.contains('?') { '&' } else { '?' };
-                    url.push_str(&format!("{joint}minIndex={index}"));
-                }
-            }
-        }
-        let cache = match request.method {
-            Method::Get if headers.is_empty() => Cache::Bypassed,
-            Method::Get => self.0.fresh_reads.borrow().cache_for(&url),
-            _ => Cache::Allowed,
-        };
-        let body = request.body.clone();
-        Request { method: request.method, url, headers, body, cache, body_at_most: Request::MAX_BODY_BYTES }
+/// Builds the request for the node at `base`. No cache answers a read.
+fn request_to(base: &str, asked: &CallRequest, headers: Headers) -> Request {
+    Request {
+        method: Rc::clone(&asked.method),
+        headers,
+        body: asked.body.clone(),
+        cache: if matches!(&*asked.method, "GET" | "HEAD") { Cache::Bypassed } else { Cache::Allowed },
+        max_body_bytes: asked.max_body_bytes,
+        resend: match asked.replay() {
+            Replay::Repeatable if asked.is_read => Resend::Read,
+            Replay::Keyed => Resend::Keyed,
+            Replay::Repeatable | Replay::Once => Resend::Never,
+        },
+        ..Request::get(address::at(base, &asked.path))
+    }
+}
+
+fn reply_of(error: TransportError) -> Reply {
+    match error {
+        TransportError::Network => Reply::NetworkError,
+        TransportError::Unsendable(what) => Reply::Unsendable(what),
+        TransportError::Truncated => Reply::Truncated,
     }
 }

@@ -2,18 +2,17 @@
 
 use std::collections::HashMap;
 
-use super::{Driver, PendingCall, session_of};
-use crate::request::ApiRequest;
-use crate::transport::{Method, Response};
+use super::{Driver, PendingCall, Received, session_of};
+use crate::call::{CallRequest, Repeat};
 use failover::{CallId, NodeId, TraceStep};
 
 /// Reads of the present session that can be repeated.
 #[derive(Default)]
 pub(super) struct TrialReads {
     /// For each node, the last read that it failed and another node served: it has to serve that one to return.
-    failed: HashMap<NodeId, ApiRequest>,
+    failed: HashMap<NodeId, CallRequest>,
     /// The last read that was served or, before the first, one that was asked for.
-    latest: Option<ApiRequest>,
+    latest: Option<CallRequest>,
 }
 
 impl TrialReads {
@@ -26,15 +25,17 @@ impl TrialReads {
 
 impl Driver {
     /// Learns from a call what to repeat, when it is submitted and when it has completed.
-    pub(super) fn remember_read(&self, call: &PendingCall, answer: Option<&Response>, trace: &[TraceStep]) {
+    pub(super) fn remember_read(&self, call: &PendingCall, answer: Option<&Received>, trace: &[TraceStep]) {
         let request = &call.request;
         let is_own = session_of(&call.caller) == session_of(&self.0.identity.borrow());
-        if request.method != Method::Get || request.slow || !is_own {
+        // A read with a timeout of its own may be one that takes long.
+        let is_usual = request.repeat == Repeat::Harmless && !request.is_slow && request.timeout.is_none();
+        if !request.is_read || !is_usual || !is_own {
             return;
         }
         let (mut reads, mut core) = (self.0.trial_reads.borrow_mut(), self.0.core.borrow_mut());
-        let is_malformed = answer.is_some_and(|answer| !request.expected.admits(&answer.body));
-        match answer.map(|answer| answer.status) {
+        let is_malformed = answer.is_some_and(|received| received.answer.malformed);
+        match answer.map(|received| received.answer.status) {
             Some(429) => {}
             Some(400..=499) => reads.forget(&request.path),
             Some(200..=399 | 501) if call.is_trial() => {}

@@ -12,7 +12,7 @@ const MIN_PATIENCE: Duration = Duration::from_millis(100);
 /// On a slow network, those waits are this multiple of the round trip, up to a limit that keeps both within a second.
 const PATIENCE_FACTOR: u32 = 2;
 const MAX_PATIENCE: Duration = Duration::from_millis(500);
-/// While requests are sent, a gateway that is down is checked this often, and one that carries none of them that often.
+/// While requests are sent, a gateway that is down or full is checked this often, and one that carries none of them that often.
 const RECHECK_DOWN: Duration = Duration::from_secs(1);
 const RECHECK_IDLE: Duration = Duration::from_secs(30);
 
@@ -23,6 +23,8 @@ pub(super) enum State {
     Up,
     /// Its check is still waiting, whereas another gateway has responded. Requests go around it.
     Bypassed,
+    /// It has said that it is full. A browser shows its refusal of a preflight like a dead node, so requests go around it.
+    Busy,
     /// Its check has failed.
     Down,
 }
@@ -120,7 +122,7 @@ impl GatewayList {
         let is_due = |index: &usize| {
             let gateway = &self.gateways[*index];
             let age = now.since(gateway.heard.map_or(gateway.checked, |heard| heard.max(gateway.checked)));
-            age >= if gateway.state == State::Down { RECHECK_DOWN } else { RECHECK_IDLE }
+            age >= if matches!(gateway.state, State::Down | State::Busy) { RECHECK_DOWN } else { RECHECK_IDLE }
         };
         // The page's own origin matters only while no gateway is up.
         let needs_own = (0..self.len()).all(|gateway| self.state(gateway) != State::Up);
@@ -143,6 +145,12 @@ impl GatewayList {
         (gateway.state, gateway.heard) = (State::Up, Some(now));
     }
 
+    /// Records that the gateway has refused a request because it is full.
+    pub fn found_busy(&mut self, gateway: usize, now: Timestamp) {
+        let gateway = &mut self.gateways[gateway];
+        (gateway.state, gateway.heard) = (State::Busy, Some(now));
+    }
+
     /// Records that a check begins. Returns `false` if one is in flight already.
     pub fn begin_check(&mut self, gateway: usize) -> bool {
         !std::mem::replace(&mut self.gateways[gateway].is_checking, true)
@@ -156,13 +164,11 @@ impl GatewayList {
     }
 
     /// Records the end of the check which `began`.
-    pub fn end_check(&mut self, gateway: usize, began: Timestamp, responded: bool, now: Timestamp) {
+    pub fn end_check(&mut self, gateway: usize, began: Timestamp, state: State, now: Timestamp) {
         let gateway = &mut self.gateways[gateway];
-        (gateway.is_checking, gateway.checked) = (false, now);
-        if responded {
-            (gateway.state, gateway.heard, gateway.check_took) = (State::Up, Some(now), Some(now.since(began)));
-        } else {
-            gateway.state = State::Down;
+        (gateway.is_checking, gateway.checked, gateway.state) = (false, now, state);
+        if state != State::Down {
+            (gateway.heard, gateway.check_took) = (Some(now), Some(now.since(began)));
         }
     }
 }

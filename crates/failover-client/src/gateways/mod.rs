@@ -15,12 +15,13 @@ use failover::{Duration, NodeUrl, Timestamp};
 use futures_channel::oneshot;
 use futures_util::future::{Either, select};
 
-use crate::transport::{Request, Runtime, Transport};
+use crate::address;
+use crate::http::{Request, Runtime, Transport};
 use list::{GatewayList, State};
 
-pub(crate) use transport::{GatewayTransport, Resend};
+use transport::OwnAnswer;
 
-/// What is requested to check a gateway. Any status is a sign of life.
+/// What is requested to check a gateway. Any status is a sign of life, unless the gateway says that it is full.
 pub(crate) const CHECK_PATH: &str = "/healthz";
 /// Timeout of a check, longer than the round trip of a slow mobile line. It only decides when a gateway is reported: requests
 /// go around it much earlier.
@@ -64,7 +65,7 @@ impl Gateways {
         self.read(|list| list.down().map(|gateway| list.origin(gateway).to_string()).collect())
     }
 
-    /// Checks the gateway, and returns whether it responds.
+    /// Checks the gateway, and returns whether it responds and has room.
     pub async fn responds(&self, gateway: usize) -> bool {
         self.check(gateway, true);
         self.until(|list| !list.is_checking(gateway) || list.state(gateway) != State::Up && list.has_route()).await;
@@ -101,15 +102,19 @@ impl Gateways {
 
     async fn run_check(self, gateway: usize, compare: bool) {
         let (began, origin) = (self.now(), self.read(|list| list.origin(gateway)));
-        let request = Request::health_at(&origin, CHECK_PATH);
+        let request = Request::health_check(address::at(&origin, CHECK_PATH), Vec::new());
         let expires = async {
             select(pin!(self.bypass_when_overtaken(gateway, began, compare)), self.0.runtime.sleep(CHECK_TIMEOUT))
                 .await;
         };
-        let responded = matches!(select(self.0.transport.send(request), pin!(expires)).await, Either::Left((Ok(_), _)));
+        let state = match select(request.exchange(&*self.0.transport), pin!(expires)).await {
+            Either::Left((Ok(response), _)) if OwnAnswer::of(&response) == Some(OwnAnswer::Busy) => State::Busy,
+            Either::Left((Ok(_), _)) => State::Up,
+            _ => State::Down,
+        };
         let ended = self.now();
-        self.update(|list| list.end_check(gateway, began, responded, ended));
-        if !responded && !origin.is_empty() {
+        self.update(|list| list.end_check(gateway, began, state, ended));
+        if state == State::Down && !origin.is_empty() {
             self.0.runtime.sleep(RECHECK).await;
             if self.read(|list| list.is_down_since_check_at(gateway, ended)) {
                 self.check(gateway, false);

@@ -2,11 +2,12 @@
 
 use std::rc::Rc;
 
-use vcube_raft_frontend::api_service::failover::NodeUrl;
-use vcube_raft_frontend::api_service::transport::{Method, Request};
-use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity, Repeat};
+use failover_client::failover::NodeUrl;
+use failover_client::internal::transport::{Method, Request};
+use failover_client::{Access, ApiError, ApiRequest, Identity, Repeat};
 
-use crate::scripted::{HEALTH, Reaction, Script, Stage, base, json};
+use crate::Stage;
+use crate::scripted::{HEALTH, Reaction, Script, base, json};
 
 const FORBIDDEN: &str = r#"{"timestamp":1,"status":403,"error":"Forbidden","path":"/"}"#;
 
@@ -21,15 +22,15 @@ fn healthy(answer: impl Fn(&Request) -> Reaction + 'static) -> Script {
 
 /// Starts two nodes that answer like this to a signed-in user.
 fn signed_in(answer: impl Fn(&Request) -> Reaction + Clone + 'static) -> Stage {
-    let stage = Stage::with_scripts(2, [0, 1].map(|node| (node, healthy(answer.clone()))), |_| {});
+    let stage = Stage::with_scripts(2, [0, 1].map(|node| (node, healthy(answer.clone()))));
     let identity = Identity { user_id: "ana".into(), role: "USER".into(), token: Some("t".into()) };
-    stage.api.identify(Some(identity));
+    stage.api.set_identity(Some(identity));
     stage
 }
 
 fn read(stage: &mut Stage, access: Access) -> Result<(), ApiError> {
     let api = stage.api;
-    stage.run(async move { api.send(ApiRequest::read("/api/integrated/vehicles", access)).await })
+    stage.run(async move { api.send(ApiRequest::read("/api/integrated/vehicles", access)).await.map(drop) })
 }
 
 /// Regression test: the session ended, and the login led to the same refusal.
@@ -71,7 +72,7 @@ fn a_403_without_a_reason_ends_the_session_if_even_the_users_own_list_is_refused
     let mut stage = signed_in(move |request| json(if own(request) { 200 } else { 401 }, FORBIDDEN));
     let api = stage.api;
     let booking = ApiRequest::write(Method::Post, "/reservations/", Some("{}".into()), Repeat::NeedsKey);
-    let refused = stage.run(async move { api.send(booking).await });
+    let refused = stage.run(async move { api.send(booking).await.map(drop) });
     assert!(matches!(refused, Err(ApiError::Refused { status: 403, .. })), "the session is valid: {refused:?}");
 
     let mut stage = signed_in(|_| json(403, r#"{"error":"forbidden","message":"Administrators only."}"#));

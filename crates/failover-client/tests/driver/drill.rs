@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
-use vcube_raft_frontend::api_service::failover::{Duration, NodeState};
-use vcube_raft_frontend::api_service::{Access, ApiRequest, ApiService, Drill, DrillError, DrillKind};
+use failover_client::failover::{Duration, NodeState};
+use failover_client::{Access, ApiRequest, Client, Drill, DrillError, DrillKind};
 
-use super::scripted::{Stage, base};
+use crate::Stage;
+use crate::scripted::base;
 
 const LENGTH: Duration = Drill::SHORTEST;
 
-async fn read(api: ApiService) -> bool {
+async fn read(api: &Client) -> bool {
     api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await.is_ok()
 }
 

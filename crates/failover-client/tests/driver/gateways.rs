@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
-use vcube_raft_frontend::api_service::failover::{NodeState, NodeUrl};
-use vcube_raft_frontend::api_service::transport::{Method, Request, TransportError};
-use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity, Repeat};
+use failover_client::failover::{NodeState, NodeUrl};
+use failover_client::internal::transport::{Method, Request, TransportError};
+use failover_client::{Access, ApiError, ApiRequest, Identity, Repeat};
 
-use crate::header;
-use crate::scripted::{HEALTH, Reaction, Script, Stage, json};
+use crate::Stage;
+use crate::scripted::header;
+use crate::scripted::{HEALTH, Reaction, Script, json};
 
 const GATEWAYS: [&str; 3] = ["http://a.test", "http://b.test", "http://c.test"];
 const REFUSED: Reaction = Reaction::Fail { after_ms: 1, error: TransportError::Network };
@@ -26,11 +27,11 @@ fn working(request: &Request) -> Reaction {
 
 fn stage() -> Stage {
     let nodes = ["/node/0", "/node/1", "/node/2"].map(NodeUrl::from_normalized);
-    let mut stage = Stage::with(0, |_| {});
+    let mut stage = Stage::new(0);
     GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(working)));
     stage.api.use_gateways(&GATEWAYS.map(String::from), &nodes);
     stage.api.set_nodes(&nodes);
-    stage.api.identify(Some(Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) }));
+    stage.api.set_identity(Some(Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) }));
     stage.advance(3_000);
     stage
 }
@@ -38,7 +39,7 @@ fn stage() -> Stage {
 /// Sends a write, and returns its result, its duration in milliseconds, and the copies that were sent.
 fn write(stage: &mut Stage, repeat: Repeat) -> (Result<(), ApiError>, u64, Vec<Request>) {
     let (api, began) = (stage.api, stage.api.now());
-    let result = stage.run(api.send(ApiRequest::write(Method::Post, "/x", Some("{}".into()), repeat)));
+    let result = stage.run(api.send(ApiRequest::write(Method::Post, "/x", Some("{}".into()), repeat))).map(drop);
     let copies = stage.requests().into_iter().filter(|request| request.method == Method::Post).collect();
     (result, api.now().since(began).as_millis() as u64, copies)
 }
@@ -144,6 +145,21 @@ fn a_gateway_that_is_full_passes_even_a_write_without_a_key_to_the_next() {
     let (result, _, copies) = write(&mut stage, Repeat::Never);
     assert_eq!((result, copies.last().map(|copy| &*copy.url)), (Ok(()), Some("http://b.test/node/0/x")));
     assert!(!blames_a_node(&stage));
+}
+
+/// Regression test: the browser reports its refusal of the preflight like a dead node, and no booking was made in 45 s.
+#[test]
+fn a_write_goes_around_a_full_gateway_that_refuses_even_the_preflight() {
+    for repeat in [Repeat::NeedsKey, Repeat::Never] {
+        let mut stage = stage();
+        let full = |request: &Request| {
+            if request.headers.is_empty() { json(503, r#"{"error":"gateway_busy"}"#) } else { REFUSED }
+        };
+        stage.script_url(GATEWAYS[0], Rc::new(full));
+        let (result, took_ms, _) = write(&mut stage, repeat);
+        assert!(result.is_ok() && took_ms < 100, "{repeat:?}: {result:?} after {took_ms} ms");
+        assert!(!blames_a_node(&stage) && stage.api.unreachable_gateways().is_empty());
+    }
 }
 
 #[test]

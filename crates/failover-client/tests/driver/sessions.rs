@@ -4,14 +4,15 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use vcube_raft_frontend::api_service::transport::{Method, Request, TransportError};
-use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity, Repeat};
+use failover_client::internal::transport::{Method, Request, TransportError};
+use failover_client::{Access, ApiError, ApiRequest, Identity, Repeat};
 
-use crate::scripted::{HEALTH, Reaction, Script, Stage, healthy_with, json};
+use crate::Stage;
+use crate::scripted::{HEALTH, Reaction, Script, healthy_with, json};
 
 fn sign_in(stage: &Stage, user: &str, token: &str) {
     let identity = Identity { user_id: user.into(), role: "USER".into(), token: Some(token.into()) };
-    stage.api.identify(Some(identity));
+    stage.api.set_identity(Some(identity));
 }
 
 fn booking() -> ApiRequest {
@@ -74,16 +75,16 @@ fn a_late_401_of_an_earlier_session_is_none_of_the_present_one() {
         stage.script(0, healthy_with(json(401, "{}")));
         sign_in(&stage, user, "t");
         let api = stage.api;
-        let asked = stage.start(async move { api.send(ApiRequest::read("/x", Access::Authenticated)).await });
+        let asked = stage.start(async move { api.send(ApiRequest::read("/x", Access::Authenticated)).await.map(drop) });
         stage.advance(1);
         match next {
             Some(next) => sign_in(&stage, next, "t"),
-            None => api.identify(None),
+            None => api.set_identity(None),
         }
         stage.advance(100);
         assert_eq!(*asked.borrow(), Some(Err(ApiError::Cancelled)), "then {next:?}");
         if next.is_some() {
-            let own = stage.run(async move { api.send(ApiRequest::read("/x", Access::Authenticated)).await });
+            let own = stage.run(async move { api.send(ApiRequest::read("/x", Access::Authenticated)).await.map(drop) });
             assert!(matches!(own, Err(ApiError::Unauthorized { .. })), "a 401 of the new session counts");
         }
     }
@@ -94,7 +95,7 @@ fn whoever_signed_in_anew_is_told_what_came_of_an_earlier_call_of_theirs() {
     let mut stage = Stage::new(1);
     sign_in(&stage, "ana", "t1");
     let api = stage.api;
-    let asked = stage.start(async move { api.send(ApiRequest::read("/x", Access::Authenticated)).await });
+    let asked = stage.start(async move { api.send(ApiRequest::read("/x", Access::Authenticated)).await.map(drop) });
     stage.advance(1);
     sign_in(&stage, "ana", "t2");
     stage.advance(100);
@@ -107,7 +108,7 @@ fn an_unfinished_write_is_there_for_its_person_alone_and_nobody_else_can_send_it
     stage.script(0, healthy_with(Reaction::Fail { after_ms: 1, error: TransportError::Network }));
     sign_in(&stage, "ana", "of-ana");
     let api = stage.api;
-    let ended: Rc<RefCell<Option<_>>> = stage.start(async move { api.send(booking()).await });
+    let ended: Rc<RefCell<Option<_>>> = stage.start(async move { api.send(booking()).await.map(drop) });
     stage.advance(1);
     assert_eq!((api.pending_writes().len(), api.unfinished_writes().len()), (1, 0), "a caller still waits");
     stage.advance(120_000);

@@ -3,15 +3,16 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use vcube_raft_frontend::api_service::failover::Target;
-use vcube_raft_frontend::api_service::transport::{Cache, Method, Response, TransportError};
-use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity, PendingWrite, Repeat, WriteStore};
+use failover_client::failover::Target;
+use failover_client::internal::transport::{Cache, Method, Response, TransportError};
+use failover_client::{Access, ApiError, ApiRequest, Identity, PendingWrite, Repeat, WriteStore};
 
-use crate::scripted::{HEALTH, Reaction, Script, Stage, base, healthy_with, json};
+use crate::Stage;
+use crate::scripted::{HEALTH, Reaction, Script, base, healthy_with, json};
 
 fn identify(stage: &Stage) {
     let identity = Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) };
-    stage.api.identify(Some(identity));
+    stage.api.set_identity(Some(identity));
 }
 
 fn private(path: &str) -> ApiRequest {
@@ -67,7 +68,7 @@ fn a_read_after_a_write_does_not_join_one_from_before_it() {
 fn a_text_in_place_of_a_health_report_erases_nothing() {
     let mut stage = Stage::new(1);
     let features = |stage: &Stage| {
-        let node = stage.api.nodes_health_status().remove(0);
+        let node = stage.api.snapshot().nodes.remove(0);
         node.health.map(|health| health.features.idempotency_key)
     };
     stage.advance(100);
@@ -112,7 +113,7 @@ fn a_401_of_a_node_that_did_not_issue_the_token_is_confirmed_by_a_second_one() {
     assert_eq!(stage.requests().len(), 2);
 
     (1..3).for_each(|node| stage.script(node, healthy_with(json(401, r#"{"message":"over"}"#))));
-    let result: Result<(), ApiError> = stage.run(async move { api.send(private("/x")).await });
+    let result: Result<(), ApiError> = stage.run(async move { api.send(private("/x")).await.map(drop) });
     assert_eq!(result, Err(ApiError::Unauthorized { message: Some("over".into()) }));
 }
 
@@ -122,31 +123,13 @@ fn a_401_of_a_node_that_did_not_issue_the_token_is_confirmed_by_a_second_one() {
 fn a_refusal_from_an_address_that_never_reported_its_health_is_confirmed_by_a_node_that_did() {
     for status in [401, 403, 404] {
         let proxy: Script = Rc::new(move |_| json(status, "<html>"));
-        let mut stage = Stage::with_scripts(3, [(0, proxy)], |_| {});
+        let mut stage = Stage::with_scripts(3, [(0, proxy)]);
         let api = stage.api;
         let read = ApiRequest::read("/x", Access::Public);
         let result = stage.run(async move { api.fetch_with_failover(read).await });
         assert_eq!(result.map(|delivered| delivered.response.status), Ok(200), "{status}");
         assert_eq!(stage.requests().len(), 2, "{status}");
     }
-}
-
-#[test]
-fn a_401_of_the_issuer_ends_the_session_at_once() {
-    let mut stage = Stage::new(3);
-    let login = json(200, r#"{"success":true,"role":"USER","userId":3,"token":"t"}"#);
-    let script: Script = Rc::new(move |request| match request.url.rsplit('/').next() {
-        Some("health") => json(200, HEALTH),
-        Some("login") => login.clone(),
-        _ => json(401, "{}"),
-    });
-    stage.script(0, script);
-    let api = stage.api;
-    assert!(stage.run(async move { api.login("a@b", "x").await }).is_ok());
-    identify(&stage);
-    let result: Result<(), ApiError> = stage.run(async move { api.send(private("/x")).await });
-    assert!(matches!(result, Err(ApiError::Unauthorized { .. })));
-    assert_eq!(stage.requests().len(), 2, "the login and a single request");
 }
 
 #[derive(Clone, Default)]
@@ -167,7 +150,7 @@ fn a_write_under_way_is_offered_again_after_a_reload_and_goes_out_with_its_own_k
     let memory = Memory::default();
     let mut before = Stage::new(1);
     identify(&before);
-    before.api.keep_writes_in(Box::new(memory.clone()));
+    before.api.store_writes_in(Box::new(memory.clone()));
     before.script(0, healthy_with(Reaction::Hang));
     let api = before.api;
     before.start(async move {
@@ -181,14 +164,14 @@ fn a_write_under_way_is_offered_again_after_a_reload_and_goes_out_with_its_own_k
     let mut after = Stage::new(1);
     after.script(0, healthy_with(json(201, "{}")));
     identify(&after);
-    after.api.keep_writes_in(Box::new(memory.clone()));
+    after.api.store_writes_in(Box::new(memory.clone()));
     let api = after.api;
     let pending = api.pending_writes();
     assert_eq!(pending.len(), 1);
     let write = pending[0].clone();
     assert!(after.run(async move { api.resume_write(&write).await }).is_ok());
     let again = after.requests()[0].clone();
-    let key = |request: &vcube_raft_frontend::api_service::transport::Request| {
+    let key = |request: &failover_client::internal::transport::Request| {
         request.headers.iter().find(|(name, _)| &**name == "Idempotency-Key").map(|(_, value)| value.to_string())
     };
     assert_eq!((key(&again), &again.body), (key(&sent), &sent.body));
@@ -202,7 +185,7 @@ fn a_write_that_was_answered_is_not_kept_whatever_the_answer() {
     let mut stage = Stage::new(1);
     identify(&stage);
     let memory = Memory::default();
-    stage.api.keep_writes_in(Box::new(memory.clone()));
+    stage.api.store_writes_in(Box::new(memory.clone()));
     stage.script(0, healthy_with(json(409, r#"{"error":"taken"}"#)));
     let api = stage.api;
     let write = ApiRequest::write(Method::Post, "/reservations/", Some("{}".into()), Repeat::NeedsKey);
@@ -256,7 +239,7 @@ fn whoever_waits_for_a_check_of_a_node_that_is_taken_out_is_not_left_waiting() {
     let api = stage.api;
     let check = stage.start(async move { api.probe_node(1).await });
     stage.advance(10);
-    let first = [vcube_raft_frontend::api_service::failover::NodeUrl::from_normalized(base(0))];
+    let first = [failover_client::failover::NodeUrl::from_normalized(base(0))];
     api.set_nodes(&first);
     stage.advance(10);
     assert_eq!(*check.borrow(), Some(Ok(None)));

@@ -1,13 +1,14 @@
 //! Tests the reads that the driver repeats to find out whether a node serves.
 
-use vcube_raft_frontend::api_service::failover::Duration;
-use vcube_raft_frontend::api_service::transport::Response;
-use vcube_raft_frontend::api_service::{Access, ApiRequest, Identity};
+use failover_client::failover::Duration;
+use failover_client::internal::transport::Response;
+use failover_client::{Access, ApiRequest, Identity};
 
-use crate::scripted::{Reaction, Stage, base, healthy_with, json};
+use crate::Stage;
+use crate::scripted::{Reaction, base, healthy_with, json};
 
 fn sign_in(stage: &Stage, user: &str) {
-    stage.api.identify(Some(Identity { user_id: user.into(), role: "USER".into(), token: Some(user.into()) }));
+    stage.api.set_identity(Some(Identity { user_id: user.into(), role: "USER".into(), token: Some(user.into()) }));
 }
 
 /// Returns a stage on which node 0 answers health checks only, and has failed a read of Ana's.

@@ -1,21 +1,22 @@
 //! One connection of an event stream: a request whose response does not end.
 
+use std::cell::RefCell;
+use std::future::poll_fn;
 use std::pin::pin;
-use std::rc::Rc;
 
-use futures_util::FutureExt;
 use futures_util::future::{Either, select};
-use gloo_net::http::Response;
+use futures_util::stream::StreamExt as _;
 use gloo_timers::future::TimeoutFuture;
-use web_sys::{AbortController, ReadableStreamDefaultReader};
 
-use super::super::fetch::{self, AbortOnDrop};
+use crate::browser::Fetch;
 use crate::drill::DrillKind;
-use crate::gateways::{Gateways, Resend};
+use crate::driver::Socket;
+use crate::gateways::Gateways;
+use crate::http::{Cache, Headers, Incoming, Parts, REDIRECTED, Request};
 use crate::stream_route::Head;
-use crate::transport::{Cache, Request, TransportError};
-use crate::{Client, address, second_opinion};
-use failover::{Duration, OpenStream};
+use crate::vcube::session::is_refusal;
+use crate::{Client, address};
+use failover::Duration;
 
 /// How often a connection whose response headers have not arrived is examined. Some frameworks send them with the first
 /// event only.
@@ -36,30 +37,6 @@ pub(super) enum Disconnection {
     NotOffered,
 }
 
-/// Reserves one of the few connections that a browser opens per origin, until it is dropped. The failover core sends
-/// correspondingly fewer requests to that origin.
-struct Socket {
-    client: Client,
-    /// Returned to the core on drop.
-    stream: Option<OpenStream>,
-}
-
-impl Socket {
-    fn taken(client: &Client, index: usize) -> Option<Self> {
-        let node = client.0.driver.read(|core, _| core.node_at(index))?;
-        let stream = client.0.driver.command(|core, _| core.stream_opened(node))?;
-        Some(Self { client: client.clone(), stream: Some(stream) })
-    }
-}
-
-impl Drop for Socket {
-    fn drop(&mut self) {
-        if let Some(stream) = self.stream.take() {
-            self.client.0.driver.command(|core, now| core.stream_closed(stream, now));
-        }
-    }
-}
-
 /// The next part of a connection.
 pub(super) enum Chunk {
     Bytes(Vec<u8>),
@@ -68,13 +45,12 @@ pub(super) enum Chunk {
 
 /// A stream whose response headers have arrived. Dropping it closes the connection.
 pub(super) struct Connection {
-    reader: ReadableStreamDefaultReader,
+    parts: RefCell<Parts>,
     gateways: Gateways,
     /// The gateway that carries the stream, if any.
     gateway: Option<usize>,
-    // Both are held until the connection ends, however that happens.
+    /// It is held until the connection ends, however that happens.
     _socket: Option<Socket>,
-    _guard: AbortOnDrop,
 }
 
 impl Connection {
@@ -96,37 +72,31 @@ impl Connection {
             // The request may carry the user's identity, which another cluster must not receive.
             return Err(Disconnection::Refused);
         }
-        let socket = Socket::taken(client, index);
-        let gateways = client.0.driver.gateways();
+        let driver = &client.0.driver;
+        let socket = driver.read(|core, _| core.node_at(index)).and_then(|node| Socket::take(driver, node));
         let sending = async {
             match drilled(client, base) {
                 Some(DrillKind::Hung) => std::future::pending().await,
                 Some(DrillKind::Dead) => Err(Disconnection::Unreachable),
                 Some(DrillKind::Status500 | DrillKind::Status503) => Err(Disconnection::Refused),
-                Some(DrillKind::Slow) | None => {
-                    let send = |url, _| send_with_auth_fallback(client, url, last_id.clone()).boxed_local();
-                    let routed = gateways.route(&address::at(base, path), Resend::Allowed, &send, |_| None).await;
-                    routed.result.map(|sent| (sent, routed.gateway)).map_err(|_| Disconnection::Unreachable)
-                }
+                Some(DrillKind::Slow) | None => send_with_auth_fallback(client, address::at(base, path), last_id).await,
             }
         };
         let (began, mut sending) = (client.now(), Box::pin(sending));
-        let ((response, guard), gateway) = loop {
+        let (incoming, gateway) = loop {
             match select(sending, TimeoutFuture::new(EXAMINED_MS)).await {
                 Either::Left((response, _)) => break response?,
                 Either::Right((_, unanswered)) if keeps_waiting(client.now().since(began)) => sending = unanswered,
                 Either::Right(_) => return Err(Disconnection::Unreachable),
             }
         };
-        let kind = response.headers().get("Content-Type");
-        match Head::of(response.status(), kind.as_deref()) {
+        match Head::of(incoming.head.status, incoming.head.header("Content-Type")) {
             Head::Stream => {}
             Head::NotNow => return Err(Disconnection::Refused),
             Head::NotOffered => return Err(Disconnection::NotOffered),
         }
-        let reader = response.body().and_then(|body| ReadableStreamDefaultReader::new(&body).ok());
-        let reader = reader.ok_or(Disconnection::NotOffered)?;
-        Ok(Self { reader, gateways: gateways.clone(), gateway, _socket: socket, _guard: guard })
+        let parts = RefCell::new(incoming.parts.ok_or(Disconnection::NotOffered)?);
+        Ok(Self { parts, gateways: driver.gateways().clone(), gateway, _socket: socket })
     }
 
     /// Waits for the next bytes or the end of the connection.
@@ -137,14 +107,15 @@ impl Connection {
                 None => std::future::pending().await,
             }
         };
-        let read = match select(pin!(fetch::next_chunk(&self.reader)), pin!(gateway_lost)).await {
+        let part = poll_fn(|context| self.parts.borrow_mut().poll_next_unpin(context));
+        let read = match select(part, pin!(gateway_lost)).await {
             Either::Left((read, _)) => read,
             Either::Right(_) => return Chunk::Over(Disconnection::Refused),
         };
         match read {
-            Ok(Some(bytes)) => Chunk::Bytes(bytes.to_vec()),
-            Ok(None) => Chunk::Over(Disconnection::Ended),
-            Err(_) => Chunk::Over(Disconnection::Broken),
+            Some(Ok(bytes)) => Chunk::Bytes(bytes),
+            None => Chunk::Over(Disconnection::Ended),
+            Some(Err(_)) => Chunk::Over(Disconnection::Broken),
         }
     }
 
@@ -156,27 +127,30 @@ impl Connection {
 }
 
 /// Sends the request for a stream, and repeats it with the user's token if it was refused without.
+/// Also returns the gateway that carries it.
 async fn send_with_auth_fallback(
     client: &Client,
     url: String,
     last_id: Option<String>,
-) -> Result<(Response, AbortOnDrop), TransportError> {
-    let guard = AbortOnDrop(AbortController::new().ok());
-    let has_token = client.0.driver.caller().is_some_and(|caller| caller.token.is_some());
+) -> Result<(Incoming, Option<usize>), Disconnection> {
+    let driver = &client.0.driver;
+    let has_token = driver.caller().is_some_and(|caller| caller.token.is_some());
     let send = async |with_token| {
-        let carried = client.0.driver.standing_headers(with_token);
-        fetch::send(&request(url.clone(), last_id.clone(), carried), guard.0.as_ref())
-            .await
-            .map_err(|_| TransportError::Network)
+        let request = request(url.clone(), last_id.clone(), driver.standing_headers(with_token));
+        match driver.gateways().route(request, &Fetch).await {
+            (Ok(incoming), gateway) if incoming.head.status != REDIRECTED => Ok((incoming, gateway)),
+            _ => Err(Disconnection::Unreachable),
+        }
     };
     let wanted = client.0.requires_identity.get();
-    let response = send(wanted).await?;
-    if wanted || !has_token || !second_opinion::is_refusal(response.status()) {
-        return Ok((response, guard));
+    let sent = send(wanted).await?;
+    if wanted || !has_token || !is_refusal(sent.0.head.status) {
+        return Ok(sent);
     }
-    let response = send(true).await?;
-    client.0.requires_identity.set(!second_opinion::is_refusal(response.status()));
-    Ok((response, guard))
+    drop(sent);
+    let sent = send(true).await?;
+    client.0.requires_identity.set(!is_refusal(sent.0.head.status));
+    Ok(sent)
 }
 
 /// Returns the kind of the present drill of the node at `base`, if any.
@@ -203,11 +177,11 @@ pub(super) fn broken_by_drill(client: &Client, base: &str) -> Option<Disconnecti
 }
 
 /// Without `last_id` and `carried` headers this is a simple request, which needs no CORS preflight that could hang.
-fn request(url: String, last_id: Option<String>, carried: Vec<(Rc<str>, Rc<str>)>) -> Request {
+fn request(url: String, last_id: Option<String>, carried: Headers) -> Request {
     let simple = last_id.is_none() && carried.is_empty();
     let mut headers = carried;
     headers.push(("Accept".into(), "text/event-stream".into()));
     headers.extend(last_id.map(|id| ("Last-Event-ID".into(), id.into())));
     let cache = if simple { Cache::Bypassed } else { Cache::Allowed };
-    Request { headers, cache, ..Request::simple(url) }
+    Request { headers, cache, ..Request::get(url) }
 }

@@ -7,12 +7,12 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::error::ApiError;
-use crate::lenient;
-use crate::request::Expected;
-use crate::transport::{Body, Response, TransportError};
-use crate::{address, decode};
-use failover::{Answer, Author, Features, HealthReport, Reply, Role};
+use super::error::ApiError;
+use super::{Body, body, decode, is_no_page, lenient, log_index};
+use crate::address;
+use crate::http::Response;
+use crate::protocol::by_status;
+use failover::{Answer, Author, Features, HealthReport, Role};
 
 /// The message of the older backend when a write reaches a node that is not the leader.
 const OLDER_NOT_LEADER: &str = "This node is not the leader";
@@ -154,29 +154,17 @@ fn parsed<T: DeserializeOwned + Default>(body: &Body) -> T {
 }
 
 /// Converts a response into the form that the core evaluates.
-pub(crate) fn reply(result: &Result<Response, TransportError>, expected: Expected) -> Reply {
-    let response = match result {
-        Ok(response) => response,
-        Err(TransportError::Network) => return Reply::NetworkError,
-        Err(TransportError::Unsendable(what)) => return Reply::Unsendable(*what),
-        Err(TransportError::Truncated) => return Reply::Truncated,
-    };
-    let mut answer = Answer {
-        status: response.status,
-        retry_after: response.retry_after,
-        raft_index: response.raft_index,
-        took: response.took,
-        ..Answer::default()
-    };
+pub(super) fn of_call(response: &Response) -> Answer {
+    let mut answer = Answer { raft_index: log_index(response), ..by_status(response) };
     match response.status {
-        200..=299 => answer.malformed = !expected.admits(&response.body),
         409 | 421 | 429 | 500..=599 => {
-            answer.author = author(&response.body);
-            let body: ErrorBody = parsed(&response.body);
+            let whole = body(response);
+            answer.author = author(&whole);
+            let body: ErrorBody = parsed(&whole);
             let code = body.code();
             answer.key_in_progress = response.status == 409 && code == Some("key_in_progress");
             answer.not_leader = (matches!(response.status, 421 | 503) && code == Some("not_leader"))
-                || (response.status >= 500 && names_no_leader(&response.body));
+                || (response.status >= 500 && names_no_leader(&whole));
             if answer.not_leader {
                 let url = body.leader_url.and_then(|url| address::node_url(&url).ok());
                 answer.leader_url = url.map(|url| Arc::from(url.as_str()));
@@ -185,7 +173,14 @@ pub(crate) fn reply(result: &Result<Response, TransportError>, expected: Expecte
         }
         _ => {}
     }
-    Reply::Answer(answer)
+    answer
+}
+
+/// Evaluates a health check. A web page comes from a proxy, not from the node, and so does a text after a full report.
+pub(super) fn of_health_check(response: &Response, has_reported: bool) -> (Answer, Option<HealthReport>) {
+    let answer = Answer { malformed: response.is_success() && !is_no_page(response), ..of_call(response) };
+    let is_news = !has_reported || !matches!(body(response), Body::Other(_));
+    (answer, health_report(response).filter(|_| is_news))
 }
 
 /// Returns who has written an error response.
@@ -199,7 +194,7 @@ pub(crate) fn author(body: &Body) -> Author {
 
 /// Returns whether a proxy has probably answered in place of a node that it cannot reach.
 pub fn stands_in_for_node(response: &Response) -> bool {
-    response.status >= 300 && author(&response.body).stands_in_for_node(response.status)
+    response.status >= 300 && author(&body(response)).stands_in_for_node(response.status)
 }
 
 /// Returns whether the older backend's message occurs anywhere in the body, however its framework has wrapped it.
@@ -222,19 +217,20 @@ fn names_no_leader(body: &Body) -> bool {
 /// Returns the error to show to the user; `None` for a success. The older backend rejects some requests with status
 /// 200 and a body with `success: false` and a message.
 pub fn refusal(response: &Response) -> Option<ApiError> {
+    let whole = body(response);
     match response.status {
         status @ 200..=299 => {
-            let body: ErrorBody = parsed(&response.body);
+            let body: ErrorBody = parsed(&whole);
             (body.success == Some(false)).then(|| body.refused(status))
         }
-        401 => Some(ApiError::Unauthorized { message: parsed::<ErrorBody>(&response.body).message.map(bounded) }),
+        401 => Some(ApiError::Unauthorized { message: parsed::<ErrorBody>(&whole).message.map(bounded) }),
         429 => Some(ApiError::Throttled { wait: response.retry_after }),
         503 if response.retry_after.is_some() => Some(ApiError::Throttled { wait: response.retry_after }),
         status @ (300..=399 | 500..=599) => Some(ApiError::Server { status }),
-        403 if matches!(&response.body, Body::Other(text) if text.contains(ORIGIN_REFUSED)) => {
+        403 if matches!(&whole, Body::Other(text) if text.contains(ORIGIN_REFUSED)) => {
             Some(ApiError::Refused { status: 403, code: Some(ORIGIN_NOT_ALLOWED.to_owned()), message: None })
         }
-        status => Some(parsed::<ErrorBody>(&response.body).refused(status)),
+        status => Some(parsed::<ErrorBody>(&whole).refused(status)),
     }
 }
 
@@ -253,14 +249,15 @@ pub(crate) fn health_report(response: &Response) -> Option<HealthReport> {
     if !(200..300).contains(&response.status) {
         return None;
     }
-    match &response.body {
+    let whole = body(response);
+    match &whole {
         Body::Json(_) => {}
         // The page of a proxy, or of a site that answers every path.
         Body::Other(text) if text.trim_start().starts_with('<') => return None,
         Body::LongList(_) | Body::TooLong => return None,
         Body::Other(_) => return Some(HealthReport::default()),
     }
-    let body: HealthBody = parsed(&response.body);
+    let body: HealthBody = parsed(&whole);
     let features = body.features.unwrap_or_default();
     let named = |feature: &str| features.iter().any(|name| name == feature);
     Some(HealthReport {
@@ -286,12 +283,12 @@ pub(crate) fn health_report(response: &Response) -> Option<HealthReport> {
 mod tests {
     use super::*;
 
+    fn response(status: u16, body: &str) -> Response {
+        crate::http::Incoming::new(status, body).unread()
+    }
+
     fn classed(status: u16, body: &str) -> Answer {
-        let response = Response { status, body: body.into(), ..Response::default() };
-        match reply(&Ok(response), Expected::Json) {
-            Reply::Answer(answer) => answer,
-            other => panic!("{other:?}"),
-        }
+        of_call(&response(status, body))
     }
 
     #[test]
@@ -324,22 +321,22 @@ mod tests {
 
     #[test]
     fn a_success_that_is_a_web_page_is_malformed() {
-        assert!(classed(200, "<!doctype html><title>404</title>").malformed);
-        assert!(!classed(200, "[]").malformed);
+        assert!(!super::super::is_json(&response(200, "<!doctype html><title>404</title>")));
+        assert!(super::super::is_json(&response(200, "[]")));
     }
 
     #[test]
     fn the_older_health_body_tells_nothing_and_is_no_failure() {
-        let response = Response { status: 200, body: r#"{"status":"UP"}"#.into(), ..Response::default() };
+        let response = response(200, r#"{"status":"UP"}"#);
         assert_eq!(health_report(&response), Some(HealthReport::default()));
-        let page = Response { status: 200, body: "<html>".into(), ..Response::default() };
+        let page = self::response(200, "<html>");
         assert_eq!(health_report(&page), None);
     }
 
     #[test]
     fn one_field_of_a_health_answer_that_cannot_be_read_leaves_the_others() {
         let body = r#"{"role":"LEADER","term":"7","nodeId":[2],"quorum":"yes","features":["min-index",7]}"#;
-        let response = Response { status: 200, body: body.into(), ..Response::default() };
+        let response = response(200, body);
         let report = health_report(&response).unwrap_or_default();
         assert_eq!(
             (report.role, report.term, report.node_id, report.quorum),
@@ -353,7 +350,7 @@ mod tests {
     #[test]
     fn nodes_call_themselves_and_their_leader_by_a_number_or_by_a_name() {
         let named = |body: &str| {
-            let response = Response { status: 200, body: body.into(), ..Response::default() };
+            let response = response(200, body);
             let report = health_report(&response).unwrap_or_default();
             [report.node_id, report.leader_id, report.cluster_id].map(|name| name.map(|name| name.to_string()))
         };
@@ -366,7 +363,7 @@ mod tests {
     fn what_is_kept_of_a_text_of_a_node_has_an_end() {
         let long = "é".repeat(100_000);
         let body = format!(r#"{{"clusterId":"{long}","version":"1","error":"x","message":"{long}"}}"#);
-        let response = |status| Response { status, body: body.as_str().into(), ..Response::default() };
+        let response = |status| response(status, &body);
         let report = health_report(&response(200)).unwrap_or_default();
         assert_eq!(report.cluster_id.map(|id| id.chars().count()), Some(MAX_TEXT_CHARS + 1));
         assert_eq!(report.version.as_deref(), Some("1"));
@@ -376,7 +373,7 @@ mod tests {
 
     #[test]
     fn the_name_that_a_framework_gives_a_status_is_no_code() {
-        let refused = |status, body: &str| refusal(&Response { status, body: body.into(), ..Response::default() });
+        let refused = |status, body: &str| refusal(&response(status, body));
         let code = |code: Option<&str>| {
             let code = code.map(str::to_owned);
             Some(ApiError::Refused { status: 404, code, message: None })
@@ -388,7 +385,7 @@ mod tests {
 
     #[test]
     fn a_success_that_says_it_is_none_is_a_refusal_in_the_words_of_the_server() {
-        let refused = |body: &str| refusal(&Response { status: 200, body: body.into(), ..Response::default() });
+        let refused = |body: &str| refusal(&response(200, body));
         let message = Some("password too short".to_owned());
         let expected = Some(ApiError::Refused { status: 200, code: None, message });
         assert_eq!(refused(r#"{"success":false,"message":"password too short"}"#), expected);
@@ -398,7 +395,7 @@ mod tests {
     /// Regression test: whoever signed in behind a proxy was told that the role does not allow this.
     #[test]
     fn a_backend_that_does_not_allow_the_origin_of_the_page_is_recognised() {
-        let refused = |body: &str| refusal(&Response { status: 403, body: body.into(), ..Response::default() });
+        let refused = |body: &str| refusal(&response(403, body));
         let code = |error| match error {
             Some(ApiError::Refused { code, .. }) => code,
             other => panic!("{other:?}"),
@@ -415,7 +412,7 @@ mod tests {
     }
 
     fn invalid(body: &str) -> ApiError {
-        refusal(&Response { status: 400, body: body.into(), ..Response::default() }).expect("a refusal")
+        refusal(&response(400, body)).expect("a refusal")
     }
 
     #[test]

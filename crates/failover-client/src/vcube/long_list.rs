@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-use crate::lenient;
+use super::lenient;
 
 /// The length in bytes from which a list is long. Parsing less takes a few milliseconds.
 const MIN_BYTES: usize = 64 << 10;

@@ -5,7 +5,7 @@ use std::fmt;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::lenient::{self, Lenient};
+use super::lenient::{self, Lenient};
 
 /// Maximum length of a reason in characters. It may quote what a node sent.
 const MAX_REASON_CHARS: usize = 200;

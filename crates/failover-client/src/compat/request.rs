@@ -1,33 +1,16 @@
-//! The specification of a call, as declared by an endpoint before a node is chosen.
+//! The earlier description of a call, as a struct with public fields.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::transport::{Body, Method};
-use failover::{CallSpec, NodeId, Replay, Target};
+use failover::{NodeId, Target};
 
-/// Whether a call is authenticated.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Access {
-    /// The nodes serve the request to everybody. It carries an identity only where they refuse it without.
-    Public,
-    /// The request never carries an identity.
-    Anonymous,
-    /// The request carries the token. It is sent only to nodes of the list.
-    Authenticated,
-}
+use super::transport::Method;
+use crate::call::CallRequest;
+use crate::http::header_in;
+use crate::{Protocol, vcube};
 
-/// How a write is protected against being applied twice.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Repeat {
-    /// Applying the write twice has the same effect as applying it once.
-    Harmless,
-    /// The write is applied at most once with an idempotency key that the backend honours. Without one it is sent
-    /// only once.
-    NeedsKey,
-    /// The write is sent only once, whatever the backend honours.
-    Never,
-}
+pub use crate::call::{Access, Repeat};
 
 /// The required body of a successful response. Anything else, such as the error page of a proxy, does not count as a
 /// success, and another node is asked.
@@ -40,17 +23,6 @@ pub enum Expected {
     NoPage,
     /// Any body, even a web page.
     Anything,
-}
-
-impl Expected {
-    pub(crate) fn admits(self, body: &Body) -> bool {
-        match (self, body) {
-            // No other node would give a shorter answer.
-            (_, Body::Json(_) | Body::LongList(_) | Body::TooLong) | (Self::Anything, Body::Other(_)) => true,
-            (Self::NoPage, Body::Other(text)) => !text.trim_start().starts_with('<'),
-            (Self::Json, Body::Other(_)) => false,
-        }
-    }
 }
 
 /// A call as specified by an endpoint.
@@ -145,23 +117,33 @@ impl ApiRequest {
             Some(false) => self.repeat = Repeat::Never,
         }
     }
+}
 
-    pub(crate) fn spec(&self) -> CallSpec {
-        let replay = match (self.repeat, &self.idempotency_key) {
-            (Repeat::Harmless, None) => Replay::Repeatable,
-            (Repeat::Harmless | Repeat::NeedsKey, Some(_)) => Replay::Keyed,
-            (Repeat::NeedsKey, None) | (Repeat::Never, _) => Replay::Once,
-        };
-        CallSpec {
-            replay,
-            target: self.target,
-            read: self.method == Method::Get,
-            sparing: self.sparing,
-            slow: self.slow,
-            background: self.background,
-            with_headers: self.access == Access::Authenticated || self.body.is_some() || !self.headers.is_empty(),
-            avoid: self.avoid,
-            deadline: None,
+impl From<ApiRequest> for CallRequest {
+    /// Such a request has always been read by the rules of VCube-Raft, whatever the client was built with.
+    fn from(earlier: ApiRequest) -> Self {
+        let mut headers = earlier.headers;
+        if earlier.body.is_some() && header_in(&headers, "Content-Type").is_none() {
+            headers.push(("Content-Type".into(), "application/json".into()));
+        }
+        Self {
+            headers,
+            body: earlier.body.map(|body| body.as_bytes().into()),
+            is_read: earlier.method == Method::Get,
+            access: earlier.access,
+            repeat: earlier.repeat,
+            target: earlier.target,
+            is_rate_limited: earlier.sparing,
+            is_slow: earlier.slow,
+            is_background: earlier.background,
+            idempotency_key: earlier.idempotency_key,
+            avoid: earlier.avoid,
+            validate: match earlier.expected {
+                Expected::Json => Some(vcube::is_json),
+                Expected::NoPage => Some(vcube::is_no_page),
+                Expected::Anything => None,
+            },
+            ..Self::new(earlier.method.as_str(), &earlier.path, Protocol::vcube_raft())
         }
     }
 }

@@ -1,0 +1,98 @@
+//! The contract of VCube-Raft, as a [`Protocol`]: its error codes and health reports (`answer`), its log indexes, its sessions
+//! (`session`), and JSON that is read with tolerance (`body`, `decode`, `lenient`).
+
+pub(crate) mod answer;
+mod body;
+pub(crate) mod decode;
+pub(crate) mod error;
+pub(crate) mod lenient;
+pub(crate) mod long_list;
+pub(crate) mod session;
+
+use std::rc::Rc;
+
+use futures_util::future::LocalBoxFuture;
+
+pub use answer::{refusal, stands_in_for_node};
+pub use body::{Body, body, is_json, is_no_page};
+
+use crate::call::{Access, CallRequest};
+use crate::driver::Caller;
+use crate::http::{Conditional, Request, Response};
+use crate::protocol::Conventions;
+use crate::{ApiError, Client, Error, ErrorKind, Protocol};
+
+pub(crate) const HEALTH_PATH: &str = "/api/health";
+/// The header with the log index that a node had applied.
+pub(crate) const LOG_INDEX: &str = "X-Raft-Index";
+
+impl Protocol {
+    /// Returns the protocol of a VCube-Raft cluster: its error codes, health reports, log indexes and sessions. Equal reads
+    /// share a request, and a list with an `ETag` is read again with `If-None-Match`.
+    pub fn vcube_raft() -> Self {
+        Self {
+            health_path: HEALTH_PATH.into(),
+            health: Rc::new(answer::of_health_check),
+            classify: Rc::new(answer::of_call),
+            conventions: &VcubeRaft,
+        }
+    }
+}
+
+/// Returns the log index of the state that a response shows, if its node reports one.
+pub fn log_index(response: &Response) -> Option<u64> {
+    response.header(LOG_INDEX)?.parse().ok()
+}
+
+/// Returns the response with which a call has ended if it is a 2xx or any 4xx, and otherwise the error for the user.
+///
+/// # Errors
+/// Returns every other error of the call.
+pub fn delivered(result: Result<Response, Error>) -> Result<Response, ApiError> {
+    result.or_else(|error| match error.answer() {
+        Some(response) if (400..500).contains(&response.status) || error.kind() == ErrorKind::TooLarge => {
+            Ok(response.clone())
+        }
+        _ => Err(error.into()),
+    })
+}
+
+struct VcubeRaft;
+
+impl Conventions for VcubeRaft {
+    fn send<'a>(
+        &self,
+        client: &'a Client,
+        request: CallRequest,
+        caller: &'a Caller,
+    ) -> LocalBoxFuture<'a, Result<Response, Error>> {
+        Box::pin(session::send(client, request, caller))
+    }
+
+    fn prepare_read(&self, request: &mut Request, call: &CallRequest, min_index: Option<u64>) {
+        if request.method() == "GET" && !call.is_streamed && request.header("If-None-Match").is_none() {
+            let resource = (request.url.clone(), request.headers.clone());
+            request.conditional = Some(Conditional { resource, is_worth_a_copy });
+        }
+        let Some(index) = min_index else { return };
+        if call.access == Access::Authenticated {
+            request.headers.push(("X-Raft-Min-Index".into(), index.to_string().into()));
+        } else {
+            // A header would need a preflight.
+            let joint = if request.url.contains('?') { '&' } else { '?' };
+            request.url.push_str(&format!("{joint}minIndex={index}"));
+        }
+    }
+
+    fn shares_reads(&self) -> bool {
+        true
+    }
+}
+
+fn is_worth_a_copy(response: &Response, is_of_other_origin: bool) -> bool {
+    match body(response) {
+        Body::LongList(_) => true,
+        Body::Json(value) => value.is_array() && !is_of_other_origin,
+        Body::Other(_) | Body::TooLong => false,
+    }
+}
