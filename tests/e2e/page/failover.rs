@@ -43,6 +43,17 @@ async fn end_reading(world: &World, what: &str) {
 }
 
 #[tokio::test]
+async fn a_call_of_a_script_has_a_timeout_of_its_own() {
+    let world = World::start().await;
+    world.log_in("user").await;
+    (0..3).for_each(|node| world.cluster.pause(node).expect("the node runs"));
+    let ask = "return await window.apiService.fetchWithFailover('/api/raft/status', {timeoutMs: 300}).catch(error => [error.name, error.message])";
+    let error = world.browser.run_async(ask).await;
+    let waited_ms: String = error[1].as_str().unwrap_or_default().chars().filter(char::is_ascii_digit).collect();
+    assert!(error[0] == "TimedOut" && waited_ms.parse().is_ok_and(|ms: u32| (300..3_000).contains(&ms)), "{error}");
+}
+
+#[tokio::test]
 async fn no_read_fails_when_the_node_in_use_is_killed_stopped_and_comes_back() {
     let world = World::start().await;
     world.open("/login").await;

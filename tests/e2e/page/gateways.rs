@@ -27,6 +27,20 @@ async fn a_seat_is_booked_when_the_gateway_of_the_page_and_the_leader_is_killed_
     }
 }
 
+/// Regression test: its 503 to the preflight looked like a dead leader, and no seat was booked in 45 s.
+#[tokio::test]
+#[ignore = "takes half a minute"]
+async fn a_seat_is_booked_within_two_seconds_when_the_gateway_of_the_leader_is_full() {
+    let mut scene = Scene::start(ClusterOptions { writes: Writes::Hint, ..ClusterOptions::default() }).await;
+    scene.operator.goto("about:blank").await;
+    log_in(&scene.traveller, &scene.machines.url((scene.home + 1) % 3), "user").await;
+    let seat = scene.choose_seat().await;
+    let _streams = scene.machines.fill_gateway(scene.home).await;
+    let took = scene.book(&seat).await;
+    println!("the leader's gateway is full: booked in {} ms", took.as_millis());
+    assert!(took <= TARGET && scene.machines.bookings_of(&seat).await == 1, "{took:?}");
+}
+
 #[tokio::test]
 #[ignore = "takes minutes"]
 async fn a_seat_is_booked_within_two_seconds_whichever_part_of_a_machine_fails() {

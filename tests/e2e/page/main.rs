@@ -60,6 +60,7 @@ mod single_numbers;
 mod site_time;
 mod spring;
 mod stored;
+mod stores;
 mod streams;
 mod surroundings;
 mod tickets;

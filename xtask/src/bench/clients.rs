@@ -1,4 +1,5 @@
-//! Compares the application's client with other HTTP clients under the same faults in the same run.
+//! Compares the application's client with other HTTP clients under the same faults in the same run, and with a loop of
+//! ten lines before etcd and Consul.
 
 use std::fs;
 
@@ -17,13 +18,14 @@ const ROUNDS_VARIABLE: &str = "VCUBE_CLIENTS_ROUNDS";
 const ROUNDS: &str = "5";
 const ROUNDS_QUICK: &str = "3";
 
-/// Installs and bundles the clients, creates a release build of the application, and prints a table.
+/// Installs and bundles the clients, creates a release build of the application, and prints the tables.
 ///
 /// # Errors
 /// Returns an error when Node, npm or another tool is missing, when a build fails, or when nothing could be measured.
 pub fn run(workspace: &Workspace, quick: bool) -> Result<(), Failure> {
     // This comes first, because it fails immediately if something is missing.
     let clients = tools::clients(workspace)?;
+    tools::ensure_etcd()?;
     let sources = workspace.root.join("xtask").join("clients");
     let folder = workspace.target.join("page-tests").join("clients");
     fs::create_dir_all(&folder).map_err(Failure::file("create", &folder))?;

@@ -41,7 +41,8 @@ enum Kind {
     Cost,
     /// The page in Chromium with real nodes.
     Page,
-    /// The application's client compared with others, in Chromium with real nodes. Runs only on request.
+    /// The application's client compared with others, in Chromium with real nodes, and with a plain loop before etcd and, if
+    /// it is on PATH, Consul. Runs only on request.
     Clients,
     /// The resource use of the browser and the nodes, measured with ten open tabs during an hour of repeated outages.
     /// Runs only on request.

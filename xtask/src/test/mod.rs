@@ -334,6 +334,9 @@ impl Runner<'_> {
         if suite == Suite::Native && self.options.long {
             tools::ensure_prometheus()?;
         }
+        if suite == Suite::Page && self.options.long {
+            tools::ensure_etcd()?;
+        }
         let site = if suite.is_of_pages() { Some(self.site(suite)?) } else { None };
         let wanted = |name: &String| self.options.filter.as_ref().is_none_or(|filter| name.contains(filter.as_str()));
         let mut tests = Vec::new();

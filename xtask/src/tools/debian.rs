@@ -1,10 +1,15 @@
 //! Installs browsers, servers and other programs from Debian's packages.
 
+use std::collections::BTreeSet;
 use std::fs;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::failure::Failure;
 use crate::process;
+
+/// The folder with a link for each service that systemd starts at boot.
+const ENABLED_SERVICES: &str = "/etc/systemd/system/multi-user.target.wants";
 
 /// Packages that are installed together.
 pub struct DebianPackages {
@@ -30,7 +35,7 @@ impl DebianPackages {
         if is_installed() { Ok(()) } else { Err(self.missing("apt-get installed it, but it was not found afterwards")) }
     }
 
-    /// Installs the packages with apt-get.
+    /// Installs the packages with apt-get. A server among them is for tests, and does not stay enabled as a service.
     ///
     /// # Errors
     /// Returns an error when this is not Debian, when the user is not root, or when apt-get fails.
@@ -40,7 +45,11 @@ impl DebianPackages {
         }
         println!("{}: installing with apt-get, about {} MB", self.what, self.megabytes);
         self.apt(&["update"])?;
-        self.apt(&[&["install", "--yes", "--no-install-recommends"][..], self.names].concat())
+        let before = entries_of(Path::new(ENABLED_SERVICES));
+        let installed = self.apt(&[&["install", "--yes", "--no-install-recommends"][..], self.names].concat());
+        // An installation that fails may have enabled something too.
+        entries_of(Path::new(ENABLED_SERVICES)).difference(&before).try_for_each(|link| disable(link))?;
+        installed
     }
 
     /// Returns the error that states what is missing, why, and how to install it.
@@ -63,6 +72,22 @@ impl DebianPackages {
         let advice = format!("run `apt-get update && apt-get install {names}` manually and read its output");
         process::run(&format!("installing {}", self.what), &mut command, &advice)
     }
+}
+
+fn entries_of(folder: &Path) -> BTreeSet<PathBuf> {
+    fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
+}
+
+/// Disables the service that `link` enables, for systemd and for the older init scripts. Upgrades keep it so.
+fn disable(link: &Path) -> Result<(), Failure> {
+    let name = link.file_stem().unwrap_or_default().to_string_lossy();
+    fs::remove_file(link).map_err(Failure::file("remove", link))?;
+    if Path::new("/etc/init.d").join(&*name).exists() {
+        let advice = format!("run `update-rc.d {name} disable` manually, or {name} starts at the next boot");
+        process::run(&format!("disabling {name}"), Command::new("update-rc.d").args([&name, "disable"]), &advice)?;
+    }
+    println!("{name}: not enabled as a service, because only tests use it");
+    Ok(())
 }
 
 /// Returns why xtask cannot install packages on this system; `None` if it can.

@@ -22,7 +22,7 @@ use cargo_tool::{Accepts, CargoTool, Found};
 pub use debian::obstacle;
 use npm::Packages;
 pub use npm::clients;
-pub use servers::{ensure_load_tools, ensure_prometheus, ensure_proxies, ensure_spring};
+pub use servers::{ensure_etcd, ensure_load_tools, ensure_prometheus, ensure_proxies, ensure_spring};
 
 use crate::failure::Failure;
 use crate::jobs::{self, Job};

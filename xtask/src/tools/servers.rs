@@ -1,5 +1,5 @@
 //! What some page tests run besides the reference cluster: a backend with Spring MVC, and the web servers for which `docs`
-//! contains samples. Also what tests and measures `vcube-web`.
+//! contains samples. Also what tests and measures `vcube-web` and `failover-client`.
 
 use std::path::Path;
 
@@ -35,6 +35,9 @@ const PROMETHEUS_PACKAGES: DebianPackages = DebianPackages {
     elsewhere: "prometheus, promtool and prometheus-alertmanager on PATH",
 };
 
+const ETCD_PACKAGES: DebianPackages =
+    DebianPackages { what: "etcd", names: &["etcd-server"], megabytes: 10, elsewhere: "etcd 3.4 or 3.5 on PATH" };
+
 const LOAD_TOOLS: [&str; 3] = ["wrk", "h2load", "taskset"];
 
 const LOAD_PACKAGES: DebianPackages = DebianPackages {
@@ -50,6 +53,14 @@ const LOAD_PACKAGES: DebianPackages = DebianPackages {
 /// Returns an error when they are missing and this is not Debian or not root.
 pub fn ensure_prometheus() -> Result<(), Failure> {
     PROMETHEUS_PACKAGES.ensure(|| PROMETHEUS.iter().all(|name| on_path(name).is_some()))
+}
+
+/// Finds etcd, or installs it.
+///
+/// # Errors
+/// Returns an error when it is missing and this is not Debian or not root.
+pub fn ensure_etcd() -> Result<(), Failure> {
+    ETCD_PACKAGES.ensure(|| on_path("etcd").is_some())
 }
 
 /// Finds the programs that put load on a web server, or installs them.

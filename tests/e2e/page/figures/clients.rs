@@ -6,6 +6,7 @@
 //! nodes. The fault begins afterwards. The clients in Chromium run on a page of the application's own origin.
 
 mod runner;
+mod stores;
 mod table;
 
 use std::time::Duration;

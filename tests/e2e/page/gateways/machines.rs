@@ -52,9 +52,27 @@ impl Machines {
 
     /// Starts the gateway with the build in `site`, and waits until it listens.
     pub async fn start_gateway(&mut self, machine: usize, site: &Path) {
+        self.start_gateway_with(machine, site, &[]).await;
+    }
+
+    /// Starts the gateway anew with room for few connections, and occupies them all with the returned streams.
+    pub async fn fill_gateway(&mut self, machine: usize) -> Vec<reqwest::Response> {
+        self.gateway(machine).kill().await.expect("the gateway runs");
+        self.start_gateway_with(machine, &dist(), &["--max-connections", "8"]).await;
+        let mut streams = Vec::new();
+        for _ in 0..8 {
+            let url = format!("{}/node/{machine}/api/metrics/raft/events/stream", self.url(machine));
+            streams.extend(reqwest::get(url).await.ok().filter(|stream| stream.status() == 200));
+        }
+        let check = reqwest::get(format!("{}/healthz", self.url(machine))).await;
+        assert!(check.is_ok_and(|check| check.status() == 503), "the gateway is full");
+        streams
+    }
+
+    async fn start_gateway_with(&mut self, machine: usize, site: &Path, options: &[&str]) {
         let tests = std::env::current_exe().expect("this program, in the folder `deps`");
         let mut command = Command::new(tests.ancestors().nth(2).expect("the folder of programs").join("vcube-web"));
-        command.args(["--listen", &self.addresses[machine], "--site"]).arg(site);
+        command.args(["--listen", &self.addresses[machine], "--site"]).arg(site).args(options);
         for (other, name) in NAMES.iter().enumerate() {
             command.args(["--node", &format!("{name}={}", self.cluster.url(other)), "--gateway", &self.url(other)]);
         }
