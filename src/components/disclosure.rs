@@ -55,8 +55,9 @@ impl Disclosure {
     pub fn on_leave(self) -> impl Fn(FocusEvent) {
         move |event: FocusEvent| {
             let goes_to = event.related_target().and_then(|target| target.dyn_into::<web_sys::Node>().ok());
-            let inside = self.frame.get_untracked().is_some_and(|frame| frame.contains(goes_to.as_ref()));
-            if !inside {
+            // The focus also leaves a popup that is being removed, after its signals have been disposed of.
+            let Some(frame) = self.frame.try_get_untracked().flatten() else { return };
+            if !frame.contains(goes_to.as_ref()) {
                 self.open.set(false);
             }
         }

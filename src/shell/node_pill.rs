@@ -1,13 +1,11 @@
 //! The situation of the cluster in the header, for administrators. It opens a list of all nodes with a button to switch to
 //! each.
 
-use leptos::ev::{FocusEvent, KeyboardEvent};
-use leptos::html::{Button, Div};
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use crate::api_service::ApiService;
 use crate::components::cluster_view::{LostGateways, use_watch};
+use crate::components::disclosure::Disclosure;
 use crate::components::glyph::Glyph;
 use crate::components::nodes_monitor::{NodeControls, SwitchConfirmation};
 use crate::hooks::use_visibility;
@@ -33,9 +31,8 @@ pub fn NodePill() -> impl IntoView {
     // who may see them, and only there.
     use_watch().follow_few();
     expect_context::<IncidentStore>().follow(api, situation, use_visibility());
-    let open = RwSignal::new(false);
-    let button = NodeRef::<Button>::new();
-    let frame = NodeRef::<Div>::new();
+    let popup = Disclosure::new();
+    let Disclosure { open, button, frame } = popup;
     let current = store.part(|overview| overview.current);
     let gateways = LostGateways::follow(api, situation.kind());
     let words = Memo::new(move |_| {
@@ -44,26 +41,8 @@ pub fn NodePill() -> impl IntoView {
     });
     let count = Memo::new(move |_| situation.now().with(figures));
     let kind = Memo::new(move |_| gateways.kind());
-    let on_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" && open.get_untracked() {
-            event.stop_propagation();
-            open.set(false);
-            if let Some(button) = button.get_untracked() {
-                // This cannot fail, because the button is in the page.
-                let _ = button.focus();
-            }
-        }
-    };
-    // The list closes when the focus leaves it, by Tab or by a click elsewhere.
-    let on_leave = move |event: FocusEvent| {
-        let goes_to = event.related_target().and_then(|target| target.dyn_into::<web_sys::Node>().ok());
-        let inside = frame.get_untracked().is_some_and(|frame| frame.contains(goes_to.as_ref()));
-        if !inside {
-            open.set(false);
-        }
-    };
     view! {
-        <div class="pill-frame" translate="no" node_ref=frame on:keydown=on_key on:focusout=on_leave>
+        <div class="pill-frame" translate="no" node_ref=frame on:keydown=popup.on_key() on:focusout=popup.on_leave()>
             <button
                 type="button"
                 class="pill"

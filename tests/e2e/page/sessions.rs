@@ -167,6 +167,54 @@ async fn another_user_who_signs_in_after_an_expired_session_does_not_get_its_sel
     assert!(!world.browser.address().await.contains("vehicle"));
 }
 
+/// Regression test: with the focus in the monitor's menu, the end of the session stopped the application.
+#[tokio::test]
+async fn a_session_may_end_while_any_menu_or_dialog_has_the_focus() {
+    const FOCUS_INSIDE: &str = "
+        if (popup.showModal) return popup.showModal();
+        popup.focus();
+        popup.click();
+        await new Promise(requestAnimationFrame);
+        const inside = [...popup.parentElement.querySelectorAll('a, button, input')];
+        inside.findLast(control => control.checkVisibility() && !control.disabled)?.focus();";
+    const END: &str = "
+        const account = JSON.parse(sessionStorage['vcube.session']);
+        new BroadcastChannel('vcube.session').postMessage(JSON.stringify({ SignedOut: { account } }));";
+    let pages = [
+        ("admin", "/admin /admin/incidents /nodes/0 /cluster /bookings /live /performance /research /settings"),
+        ("provider", "/provider"),
+        ("user", "/user /trips"),
+    ];
+    let world = World::start().await;
+    let browser = &world.browser;
+    for (account, paths) in pages {
+        world.log_in(account).await;
+        let session = browser.run("return sessionStorage['vcube.session']").await;
+        for (place, path) in paths.split(' ').enumerate() {
+            // The header is the same on every page of a role.
+            let popups = format!("{} :is([aria-expanded], dialog)", if place == 0 { "body" } else { "main" });
+            for index in 0.. {
+                browser.run(&format!("sessionStorage['vcube.session'] = {session}")).await;
+                world.open(path).await;
+                browser.wait_for_element("main[data-page]:has(h1):not(:has([data-state=loading]))").await;
+                if path == "/admin" {
+                    browser.wait_for_element(".menu [aria-expanded]").await;
+                }
+                let count = browser.count(&popups).await;
+                let popup = format!("const popup = document.querySelectorAll({})[{index}];", js(&popups));
+                let focused = browser.run_async(&format!("{popup} if (!popup) return; {FOCUS_INSIDE}")).await;
+                assert_eq!(focused, Value::Null);
+                browser.run(END).await;
+                browser.wait_for_element("main[data-page=login], #stopped").await;
+                assert_eq!(browser.count("#stopped").await, 0, "popup {index} of {path}");
+                if index + 1 >= count {
+                    break;
+                }
+            }
+        }
+    }
+}
+
 #[tokio::test]
 async fn what_can_be_undone_ends_with_the_session() {
     let world = World::start().await;
