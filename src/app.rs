@@ -55,8 +55,6 @@ use crate::store::theme::ThemeChoice;
 pub fn mount(loaded: Loaded, api: ApiService, handed: Option<Account>) {
     let keeps = first_frame::is_keep_ticked();
     let typed = first_frame::take_over();
-    // A user who has begun to sign in wants a separate session.
-    let handed = handed.filter(|_| typed.as_ref().is_none_or(|typed| typed.email.is_empty() && !typed.sent));
     let typed = EarlyInput::new(typed).with_keep(keeps);
     leptos::mount::mount_to_body(move || view! { <App loaded=loaded api=api typed=typed handed=handed /> });
 }
@@ -100,6 +98,7 @@ fn App(
     provide_context(ThemeChoice::from_browser());
     let notices = NoticeStore::default();
     provide_context(notices);
+    let is_signing_in = typed.is_signing_in();
     provide_context(typed);
     provide_context(DemoAccounts(loaded.file.demo_accounts.clone().into()));
     provide_context(Currency(loaded.file.currency.clone()));
@@ -107,7 +106,7 @@ fn App(
     let settings_store = SettingsStore::new(&loaded, api);
     settings_store.follow_other_tabs();
     provide_context(settings_store);
-    let session = Session::restore(api, notices, handed);
+    let session = Session::open(api, notices, handed, is_signing_in);
     provide_context(session);
     let cluster = ClusterStore::follow(api);
     provide_context(cluster);

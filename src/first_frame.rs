@@ -80,6 +80,12 @@ impl EarlyInput {
         Self { keeps, ..self }
     }
 
+    /// Returns whether somebody has typed into the form or submitted it.
+    pub(crate) fn is_signing_in(&self) -> bool {
+        let is_begun = |typed: &FormInput| typed.sent || !typed.email.is_empty() || !typed.password.is_empty();
+        self.typed.lock().is_ok_and(|typed| typed.as_ref().is_some_and(is_begun))
+    }
+
     /// Returns the input to the first caller only. A form that is displayed later begins empty.
     pub fn take(&self) -> Option<FormInput> {
         self.typed.lock().ok()?.take()

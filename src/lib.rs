@@ -8,7 +8,7 @@
 //! | [`time`] | moments, local times and days, and the time zone of the site |
 //! | [`api_service`] | calls to the cluster: the client (`crates/failover-client`) and the typed HTTP contract |
 //! | [`config`] | loads `/config.json` once (`crates/site-config` reads it), with a reason for each rejected value or a missing file |
-//! | [`storage`] | the browser's storage; a browser that refuses access is not an error |
+//! | [`storage`] | the browser's storage, and the list of what is stored and whose it is; a browser that refuses access is not an error |
 //! | [`first_frame`] | takes over what was typed into the static HTML login form before the application started |
 //! | [`lock`] | a lock that at most one tab of the browser holds |
 //! | [`channel`] | messages between the tabs of a browser |

@@ -131,6 +131,14 @@ fn a_module_uses_only_what_stands_before_it() {
 }
 
 #[test]
+fn everything_that_is_stored_is_in_the_list_of_keys() {
+    let by_name = ["storage::read", "storage::write", "storage::remove", "storage::{self", "_storage()"];
+    for (file, code) in code_of("").into_iter().filter(|(file, _)| !file.starts_with("storage/")) {
+        assert_eq!(by_name.iter().find(|call| code.contains(*call)), None, "{file} bypasses storage::keys");
+    }
+}
+
+#[test]
 fn nothing_in_the_application_unwraps_what_comes_from_outside() {
     // The test hooks can cause a panic on request.
     for (file, code) in code_of_the_page().into_iter().filter(|(file, _)| file != "test_hooks.rs") {

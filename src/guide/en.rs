@@ -27,7 +27,7 @@ const START: &[Topic] = &[
                 "When your session expires, sign in again to return to the page where you were. Links opened in a new tab are signed in too, as long as one of your tabs is open; signing out applies to all of them.",
             ),
             Block::Text(
-                "Travellers can tick “Keep me signed in on this device”. The session and the tickets then outlast the tab, until the session expires or you sign out. Leave it unticked on a shared device.",
+                "Travellers can tick “Keep me signed in on this device”. The session and the tickets then outlast the tab, until you sign out or somebody else signs in. Once the session has expired, the tickets still open without a network; with one, you are asked to sign in again. Leave it unticked on a shared device.",
             ),
         ],
     },

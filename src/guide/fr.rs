@@ -27,7 +27,7 @@ const START: &[Topic] = &[
                 "Quand votre session expire, reconnectez-vous pour revenir à la page où vous étiez. Un lien ouvert dans un nouvel onglet conserve votre connexion, tant qu’un de vos onglets est ouvert\u{a0}; la déconnexion vaut pour tous.",
             ),
             Block::Text(
-                "Les voyageurs peuvent cocher «\u{a0}Rester connecté sur cet appareil\u{a0}». La session et les billets survivent alors à l’onglet, jusqu’à l’expiration de la session ou la déconnexion. Ne cochez pas cette case sur un appareil partagé.",
+                "Les voyageurs peuvent cocher «\u{a0}Rester connecté sur cet appareil\u{a0}». La session et les billets survivent alors à l’onglet, jusqu’à votre déconnexion ou la connexion d’une autre personne. Une fois la session expirée, les billets s’ouvrent encore sans réseau\u{a0}; avec un réseau, il faut vous reconnecter. Ne cochez pas cette case sur un appareil partagé.",
             ),
         ],
     },

@@ -38,7 +38,7 @@ use crate::shell::drill_banner::DrillBanner;
 use crate::shell::node_pill::NodePill;
 use crate::shell::operator::report_to_operator;
 use crate::shell::unfinished::Offer;
-use crate::storage::{self, Area};
+use crate::storage::keys;
 use crate::store::site_copy::reload_page;
 
 /// The delay after a login or a reload before the user's other pages are prefetched. The first page has received its
@@ -46,9 +46,6 @@ use crate::store::site_copy::reload_page;
 const PREFETCH_AFTER: Duration = Duration::from_secs(3);
 /// The pauses before further attempts to prefetch. After that, the code is loaded on navigation.
 const PREFETCH_AGAIN: [Duration; 2] = [Duration::from_secs(15), Duration::from_secs(60)];
-
-/// The key in `localStorage` of the role that signed in last, which says what to load during the next login.
-const LAST_ROLE: &str = "vcube.role";
 
 /// A chunk could not be loaded: the network failed, or a new release has replaced the one that this page belongs to.
 #[derive(Clone, Copy, Debug)]
@@ -269,7 +266,7 @@ pub fn offer_unfinished(offer: Offer, writes: Vec<PendingWrite>) {
 /// Returns the page that probably follows a login: `next`, or the start page of whoever used this device last. Most people
 /// are travellers.
 pub fn expected_after_login(next: Option<AppRoute>) -> AppRoute {
-    let last = storage::read(Area::Local, LAST_ROLE).and_then(|role| UserRole::parse(&role));
+    let last = keys::LAST_ROLE.read().and_then(|role| UserRole::parse(&role));
     next.filter(|next| *next != AppRoute::Login).unwrap_or_else(|| home_of(last.or(Some(UserRole::User))))
 }
 
@@ -280,7 +277,7 @@ pub fn prefetch_page(route: AppRoute) {
 
 /// Prefetches the code of further pages, one after another, because the site may be unreachable later.
 pub fn prefetch_for(role: UserRole) {
-    storage::write(Area::Local, LAST_ROLE, role.as_str());
+    keys::LAST_ROLE.write(role.as_str());
     spawn_local(async move {
         sleep(PREFETCH_AFTER).await;
         for route in prefetched_for(role) {

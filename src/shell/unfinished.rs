@@ -10,13 +10,10 @@ use crate::components::orders::Orders;
 use crate::i18n::common::common;
 use crate::i18n::errors::error_text;
 use crate::lock::{self, Lock};
-use crate::storage::{self, Area};
-use crate::store::belongings;
+use crate::storage::keys;
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
 
-/// The storage key of the random number with which a tab owns its unfinished writes.
-const OWNER_KEY: &str = "vcube.writes-owner";
 /// The beginning of the name of the lock that the owner holds.
 const OWNER: &str = "vcube.writes.";
 
@@ -25,9 +22,9 @@ const OWNER: &str = "vcube.writes.";
 async fn is_duplicate() -> bool {
     /// How long a browser may take to release the lock of a page that was reloaded.
     const RELEASED_WITHIN_MS: u32 = 1_000;
-    let owner = storage::read(Area::Tab, OWNER_KEY).map(|id| format!("{OWNER}{id}"));
+    let owner = keys::WRITES_OWNER.read().map(|id| format!("{OWNER}{id}"));
     let id = lock::unique_id().to_string();
-    storage::write(Area::Tab, OWNER_KEY, &id);
+    keys::WRITES_OWNER.write(&id);
     // The lock is held for the lifetime of the page.
     std::mem::forget(Lock::claim(&format!("{OWNER}{id}"), || {}));
     let Some(owner) = owner else { return false };
@@ -49,7 +46,7 @@ pub fn offer_unfinished_writes(offer: fn(Offer, Vec<PendingWrite>)) {
     spawn_local(async move {
         if is_duplicate().await {
             copied.iter().for_each(|write| api.forget_write(&write.key));
-            storage::remove_all(Area::Tab, belongings::ORDERS);
+            keys::ORDERS.remove_all();
         }
         is_owner.set(true);
     });
@@ -57,7 +54,7 @@ pub fn offer_unfinished_writes(offer: fn(Offer, Vec<PendingWrite>)) {
     Effect::new(move |_| {
         let is_here = person.with(Option::is_some) && is_owner.get();
         let writes = if is_here { api.unfinished_writes() } else { Vec::new() };
-        let has_orders = |user: &String| storage::read(Area::Tab, &belongings::orders_key(user)).is_some();
+        let has_orders = |user: &String| keys::ORDERS.read_at(user).is_some();
         if !writes.is_empty() || (is_here && person.with(|user| user.as_ref().is_some_and(has_orders))) {
             untrack(|| offer(present, writes));
         }

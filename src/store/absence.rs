@@ -9,11 +9,8 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use crate::storage::{self, Area};
+use crate::storage::keys;
 use crate::time::Moment;
-
-/// When the page was left, in milliseconds since 1970.
-const STORAGE_KEY: &str = "vcube.left";
 
 /// After this time, a session asks for the password again: long enough for a tab that was closed by mistake, and for a
 /// look at another site.
@@ -21,7 +18,7 @@ const LONG: Duration = Duration::from_secs(15 * 60);
 
 /// Returns whether this tab was closed, or displayed another site, for a long time before this page was opened.
 pub fn was_long() -> bool {
-    is_long(storage::read(Area::Tab, STORAGE_KEY).as_deref(), Moment::now())
+    is_long(keys::LEFT.read().as_deref(), Moment::now())
 }
 
 fn is_long(left: Option<&str>, now: Moment) -> bool {
@@ -34,15 +31,15 @@ fn is_long(left: Option<&str>, now: Moment) -> bool {
 /// Records when the user leaves the page, until the current owner is cleaned up. Calls `returned` if the browser had kept
 /// the page as it was, and displays it again after a long time.
 pub fn follow(returned: impl Fn() + 'static) {
-    storage::remove(Area::Tab, STORAGE_KEY);
+    keys::LEFT.remove();
     let left = window_event_listener_untyped("pagehide", |_| {
-        storage::write(Area::Tab, STORAGE_KEY, &(Moment::now().0 as i64).to_string());
+        keys::LEFT.write(&(Moment::now().0 as i64).to_string());
     });
     let shown = window_event_listener_untyped("pageshow", move |_| {
         if was_long() {
             returned();
         }
-        storage::remove(Area::Tab, STORAGE_KEY);
+        keys::LEFT.remove();
     });
     on_cleanup(move || {
         left.remove();

@@ -12,18 +12,13 @@ use crate::api_service::ApiService;
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::lock::Lock;
 use crate::situation::{Kind, Situation};
-use crate::storage::{self, Area};
+use crate::storage::keys;
 use crate::store::alert_rules::AlertRules;
 use crate::store::site_copy;
 use crate::store::situation::SituationStore;
 
-/// The storage key of the choice.
-const STORAGE_KEY: &str = "vcube.alerts";
 const ON: &str = "on";
 const OFF: &str = "off";
-
-/// The storage key of the rules.
-const RULES_KEY: &str = "vcube.alerts.rules";
 
 /// The interval at which a pending alert is reconsidered, because quiet hours may have ended.
 const QUIET_LOOK: Duration = Duration::from_secs(60);
@@ -127,9 +122,9 @@ pub struct Alerts {
 impl Alerts {
     /// Restores the stored choice, if the browser still grants permission.
     pub fn from_browser() -> Self {
-        let (chosen, choose, _) = use_local_storage::<String, FromToStringCodec>(STORAGE_KEY);
+        let (chosen, choose, _) = use_local_storage::<String, FromToStringCodec>(keys::ALERTS.name);
         let on = Memo::new(move |_| chosen.with(|chosen| chosen == ON) && Self::allowed());
-        let (kept, keep_rules, _) = use_local_storage::<String, FromToStringCodec>(RULES_KEY);
+        let (kept, keep_rules, _) = use_local_storage::<String, FromToStringCodec>(keys::ALERT_RULES.name);
         let rules = Memo::new(move |_| kept.with(|kept| AlertRules::from_stored(kept)));
         Self { choose, on: on.into(), rules: rules.into(), keep_rules }
     }
@@ -180,7 +175,7 @@ impl Alerts {
             }
             // The user may have left the page while the browser asked.
             if self.choose.try_set(ON.to_owned()).is_some() {
-                storage::write(Area::Local, STORAGE_KEY, ON);
+                keys::ALERTS.write(ON);
             }
         });
     }

@@ -8,10 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::api_service::drill::Observation;
 use crate::api_service::failover::Duration;
 use crate::api_service::{ApiService, Drill, DrillError, DrillKind};
-use crate::storage::{self, Area};
-
-/// The storage key of the reports.
-const STORAGE_KEY: &str = "vcube.drills";
+use crate::storage::keys;
 
 /// Maximum number of stored reports: enough to compare every kind of drill on several nodes.
 const KEPT: usize = 20;
@@ -132,7 +129,7 @@ impl DrillStore {
     /// Deletes every report.
     pub fn forget_reports(self) {
         self.reports.set(Vec::new());
-        storage::remove(Area::Local, STORAGE_KEY);
+        keys::DRILLS.remove();
     }
 
     /// Notices drills that have reached their time limit, which is no change of the service. Called every second while a
@@ -203,8 +200,8 @@ impl DrillStore {
         });
         let text = self.reports.with_untracked(serde_json::to_string);
         if let Ok(text) = text {
-            storage::write(Area::Local, STORAGE_KEY, &text);
-            self.is_stored.set_value(storage::read(Area::Local, STORAGE_KEY) == Some(text));
+            keys::DRILLS.write(&text);
+            self.is_stored.set_value(keys::DRILLS.read() == Some(text));
         }
     }
 
@@ -215,5 +212,5 @@ impl DrillStore {
 }
 
 fn stored_reports() -> Vec<DrillReport> {
-    storage::read(Area::Local, STORAGE_KEY).and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+    keys::DRILLS.read().and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
 }

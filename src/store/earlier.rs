@@ -24,6 +24,7 @@ use crate::api_service::incident::{Incident, IncidentEnd};
 use crate::api_service::pending::{PendingWrites, WriteStore};
 use crate::config::{Changes, Config};
 use crate::i18n::Lang;
+use crate::storage::keys;
 use crate::time::Moment;
 
 /// The storage of a browser.
@@ -87,8 +88,8 @@ fn what_was_not_finished_can_be() {
         writes.keep_in(Box::new(Kept(browser.tab["vcube-raft.pending-writes"].clone())), now_ms);
         assert_eq!(writes.of("user", now_ms).len(), 1);
     }
-    let (key, draft) = early_draft::adopted(&first_browser().tab["vcube.draft.vehicle"], Moment(now_ms)).unwrap();
-    let later: Value = serde_json::from_str(&browser().tab[&key]).unwrap();
+    let (id, draft) = early_draft::adopted(&first_browser().tab["vcube.draft.vehicle"], Moment(now_ms)).unwrap();
+    let later: Value = serde_json::from_str(&browser().tab[&keys::DRAFTS.name_at(&id)]).unwrap();
     let draft: Value = serde_json::from_str(&draft).unwrap();
     assert_eq!((&draft["typed"], &draft["since_ms"]), (&later["typed"], &now_ms.into()));
 }

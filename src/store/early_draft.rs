@@ -3,25 +3,24 @@
 use serde_json::Value;
 
 use crate::api_service::lenient;
-use crate::storage::{self, Area};
-use crate::store::session::DRAFTS;
+use crate::storage::keys;
 use crate::time::Moment;
 
 /// Moves the draft to where the vehicle form looks for it.
 pub fn adopt() {
-    let early_key = format!("{DRAFTS}vehicle");
-    let Some(text) = storage::read(Area::Tab, &early_key) else { return };
-    if let Some((key, draft)) = adopted(&text, Moment::now()) {
-        storage::write(Area::Tab, &key, &draft);
+    const EARLY_ID: &str = "vehicle";
+    let Some(text) = keys::DRAFTS.read_at(EARLY_ID) else { return };
+    if let Some((id, draft)) = adopted(&text, Moment::now()) {
+        keys::DRAFTS.write_at(&id, &draft);
     }
-    storage::remove(Area::Tab, &early_key);
+    keys::DRAFTS.remove_at(EARLY_ID);
 }
 
-/// Returns the key and the text with which the form stores the draft now; `None` if `text` is no draft.
+/// Returns the id and the text with which the form stores the draft now; `None` if `text` is no draft.
 pub(super) fn adopted(text: &str, now: Moment) -> Option<(String, String)> {
     let mut draft = lenient::parse(text).ok()?;
     let part = |name: &str| draft.get(name).and_then(Value::as_str).map(str::to_owned);
-    let key = format!("{DRAFTS}vehicle.{}.{}", part("provider")?, part("vehicle")?);
+    let id = format!("vehicle.{}.{}", part("provider")?, part("vehicle")?);
     draft.as_object_mut()?.insert("since_ms".to_owned(), now.0.into());
-    Some((key, draft.to_string()))
+    Some((id, draft.to_string()))
 }

@@ -10,7 +10,7 @@ use futures_util::future::select;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
-use super::session::{Account, Ending, Session};
+use super::session::{Account, Session};
 use crate::api_service::browser::pause;
 use crate::channel::Channel;
 use crate::lock::{self, Lock};
@@ -55,25 +55,6 @@ struct Offer {
 fn choose(offers: Vec<Offer>) -> Option<Account> {
     let later = |a: &Offer, b: &Offer| a.shown.cmp(&b.shown).then(a.last_shown_ms.total_cmp(&b.last_shown_ms));
     offers.into_iter().max_by(later).map(|offer| offer.account)
-}
-
-/// The reaction of a tab to a message.
-#[derive(Debug, PartialEq)]
-enum Reaction {
-    Say(Message),
-    SignOut,
-    Nothing,
-}
-
-/// Determines how a tab with the session of `account` reacts to `message`.
-fn react(message: Message, account: Option<Account>, shown: bool, last_shown_ms: f64) -> Reaction {
-    match (message, account) {
-        (Message::WhoIsThere { asker }, Some(account)) => {
-            Reaction::Say(Message::Here { asker, offer: Offer { account, shown, last_shown_ms } })
-        }
-        (Message::SignedOut { account: ended }, Some(account)) if ended == account => Reaction::SignOut,
-        _ => Reaction::Nothing,
-    }
 }
 
 /// Calls `hear` with every message of another tab from now on.
@@ -139,34 +120,29 @@ pub fn share_with_other_tabs(session: Session, shown: Signal<bool>) {
     });
     let Some(channel) = Channel::open(CHANNEL).map(Rc::new) else { return };
     let answers = Rc::downgrade(&channel);
-    listen(&channel, move |message| {
-        let account = session.account().get_untracked();
-        match react(message, account, shown.get_untracked(), last_shown.get_value()) {
-            Reaction::Say(answer) => {
-                if let Some(channel) = answers.upgrade() {
-                    say(&channel, &answer);
-                }
-            }
-            Reaction::SignOut => session.log_out(),
-            Reaction::Nothing => {}
+    listen(&channel, move |message| match message {
+        Message::WhoIsThere { asker } => {
+            let (Some(account), Some(channel)) = (session.account().get_untracked(), answers.upgrade()) else { return };
+            let offer = Offer { account, shown: shown.get_untracked(), last_shown_ms: last_shown.get_value() };
+            say(&channel, &Message::Here { asker, offer });
         }
+        Message::SignedOut { account } => session.signed_out_elsewhere(account),
+        Message::Here { .. } => {}
     });
-    let channel = StoredValue::new_local(channel);
+    // The channel stays open as long as its owner lives.
+    StoredValue::new_local(channel);
     let signed_in = Memo::new(move |_| session.account().with(Option::is_some));
     let name = format!("{SIGNED_IN}{}", lock::unique_id());
     let lock = StoredValue::new_local(None);
     Effect::new(move |_| lock.set_value(signed_in.get().then(|| Lock::claim(&name, || {})).flatten()));
-    Effect::watch(
-        move || session.account().get(),
-        move |now, before, _| {
-            let left = now.is_none() && session.ending().get_untracked() == Ending::LoggedOut;
-            if let Some(account) = before.cloned().flatten().filter(|_| left) {
-                // A tab that was signed out by a message repeats that message, which other tabs ignore.
-                channel.with_value(|channel| say(channel, &Message::SignedOut { account }));
-            }
-        },
-        false,
-    );
+}
+
+/// Tells the other tabs that the session of `account` has ended.
+pub(super) fn announce_sign_out(account: Account) {
+    // What was sent is delivered although the channel is closed afterwards.
+    if let Some(channel) = Channel::open(CHANNEL) {
+        say(&channel, &Message::SignedOut { account });
+    }
 }
 
 #[cfg(test)]
@@ -192,24 +168,6 @@ mod tests {
         ] {
             let heard = serde_json::to_string(&message).and_then(|text| serde_json::from_str(&text));
             assert_eq!(heard.ok(), Some(message));
-        }
-    }
-
-    #[test]
-    fn a_tab_in_which_somebody_is_signed_in_answers_a_new_one_and_any_other_is_silent() {
-        let ask = || Message::WhoIsThere { asker: 5 };
-        let answer = Message::Here { asker: 5, offer: offer("ana", true, 7.0) };
-        assert_eq!(react(ask(), Some(account("ana", "t")), true, 7.0), Reaction::Say(answer.clone()));
-        assert_eq!(react(ask(), None, true, 7.0), Reaction::Nothing);
-        assert_eq!(react(answer, Some(account("bob", "t")), true, 7.0), Reaction::Nothing, "it is for the new tab");
-    }
-
-    #[test]
-    fn signing_out_ends_that_session_in_every_tab_and_no_other_session() {
-        let ended = || Message::SignedOut { account: account("ana", "t1") };
-        assert_eq!(react(ended(), Some(account("ana", "t1")), true, 0.0), Reaction::SignOut);
-        for other in [Some(account("ana", "t2")), Some(account("bob", "t1")), None] {
-            assert_eq!(react(ended(), other, true, 0.0), Reaction::Nothing);
         }
     }
 

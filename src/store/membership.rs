@@ -7,13 +7,11 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
-use crate::storage::{self, Area};
-
-const STORAGE_KEY: &str = "vcube.cluster";
+use crate::storage::keys;
 
 /// Restores the cluster from before a reload if the list of nodes is still the same, and stores every later one.
 pub fn keep_cluster(api: ApiService) {
-    let kept = storage::read(Area::Tab, STORAGE_KEY);
+    let kept = keys::CLUSTER.read();
     if let Some(cluster) = kept.as_deref().and_then(|kept| cluster_of(kept, &nodes(api))) {
         api.resume_cluster(cluster);
     }
@@ -32,7 +30,7 @@ pub fn keep_cluster(api: ApiService) {
 /// Stores the cluster with the present list of nodes. Also called when the list was edited.
 pub fn remember_cluster(api: ApiService) {
     if let Some(cluster) = api.cluster() {
-        storage::write(Area::Tab, STORAGE_KEY, &format!("{cluster}\n{}", nodes(api)));
+        keys::CLUSTER.write(&format!("{cluster}\n{}", nodes(api)));
     }
 }
 

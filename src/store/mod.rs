@@ -5,7 +5,6 @@ pub mod absence;
 pub mod alert_rules;
 pub mod alerts;
 pub mod barrier;
-pub(crate) mod belongings;
 pub mod cluster;
 pub mod drills;
 mod earlier;

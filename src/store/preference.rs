@@ -6,12 +6,11 @@ use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
 
 use crate::api_service::{ApiService, address};
-
-const STORAGE_KEY: &str = "vcube.preferred";
+use crate::storage::keys;
 
 /// Restores the stored preference, stores later choices, and follows the choices of other tabs.
 pub fn keep_preference(api: ApiService) {
-    let (kept, keep, forget) = use_local_storage::<String, FromToStringCodec>(STORAGE_KEY);
+    let (kept, keep, forget) = use_local_storage::<String, FromToStringCodec>(keys::PREFERRED_NODE.name);
     let kept = Signal::derive(move || kept.with(|kept| normalised(kept)));
     // If the node has left the list, the choice is automatic.
     if let Some((index, ..)) = kept.with_untracked(|kept| api.find(kept)) {

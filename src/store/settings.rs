@@ -6,11 +6,8 @@ use leptos_use_event_listener::use_event_listener;
 use crate::api_service::ApiService;
 use crate::api_service::failover::NodeUrl;
 use crate::config::{Changes, Config, ConfigProblem};
-use crate::storage::{self, Area};
+use crate::storage::keys;
 use crate::store::membership::remember_cluster;
-
-/// The storage key of the changes, which have the format of a partial `config.json`.
-const STORAGE_KEY: &str = "vcube.settings";
 
 /// The configuration with which the application starts.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,7 +23,7 @@ pub struct Loaded {
 impl Loaded {
     /// Applies the changes stored in this browser to the configuration from the file.
     pub fn over(file: Config) -> Self {
-        Self::merge(file, storage::read(Area::Local, STORAGE_KEY).as_deref())
+        Self::merge(file, keys::SETTINGS.read().as_deref())
     }
 
     fn merge(file: Config, saved: Option<&str>) -> Self {
@@ -63,7 +60,7 @@ impl SettingsStore {
     pub fn follow_other_tabs(self) {
         // The browser sends this event only to the other tabs, and not to the one that wrote.
         let _until_the_owner_ends = use_event_listener(window(), leptos::ev::storage, move |event| {
-            if event.key().as_deref() == Some(STORAGE_KEY) {
+            if event.key().as_deref() == Some(keys::SETTINGS.name) {
                 let loaded = Loaded::merge(self.file.get_value(), event.new_value().as_deref());
                 self.apply(loaded.config);
             }
@@ -142,12 +139,12 @@ impl SettingsStore {
     pub fn keep(self) -> bool {
         let changes = untrack(|| self.changes());
         if changes == Changes::default() {
-            storage::remove(Area::Local, STORAGE_KEY);
+            keys::SETTINGS.remove();
             return true;
         }
         let text = changes.to_json();
-        storage::write(Area::Local, STORAGE_KEY, &text);
-        storage::read(Area::Local, STORAGE_KEY).as_deref() == Some(&text)
+        keys::SETTINGS.write(&text);
+        keys::SETTINGS.read().as_deref() == Some(&text)
     }
 }
 

@@ -13,12 +13,12 @@ use gloo_timers::future::sleep;
 use js_sys::{Array, Function, Promise, Reflect};
 use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
+
+use crate::storage::keys;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
-/// The storage key of the choice.
-const STORAGE_KEY: &str = "vcube.site-copy";
 const ON: &str = "on";
 const OFF: &str = "off";
 
@@ -52,7 +52,7 @@ pub struct SiteCopy {
 impl SiteCopy {
     /// Restores the choice, which is shared by all tabs. `allowed` states whether the deployment allows the copy.
     pub fn from_browser(allowed: bool) -> Self {
-        let (chosen, choose, _) = use_local_storage::<String, FromToStringCodec>(STORAGE_KEY);
+        let (chosen, choose, _) = use_local_storage::<String, FromToStringCodec>(keys::SITE_COPY.name);
         let wanted = Signal::derive(move || chosen.with(|chosen| chosen != OFF));
         Self { allowed, wanted, choose, newer: RwSignal::new(false), worker: StoredValue::new_local(None) }
     }

@@ -14,7 +14,7 @@ use super::failover::Duration;
 use super::{ApiService, HEALTH_PATH, Options, address};
 
 /// The key of the pending writes in the tab's session storage.
-const PENDING_WRITES: &str = "vcube-raft.pending-writes";
+pub(crate) const PENDING_WRITES: &str = "vcube-raft.pending-writes";
 
 /// Creates the page's service on the browser's `fetch`, clock and random numbers.
 pub fn connect(options: impl FnOnce(u64) -> Options) -> ApiService {

@@ -4,10 +4,7 @@ use codee::string::FromToStringCodec;
 use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
 
-use crate::storage::{self, Area};
-
-/// The storage key of the chosen interval.
-const STORAGE_KEY: &str = "vcube.monitor.interval";
+use crate::storage::keys;
 
 /// The intervals offered, in seconds.
 pub const CHOICES: [u32; 4] = [5, 10, 30, 60];
@@ -22,7 +19,7 @@ pub struct Interval {
 
 /// Returns the interval chosen earlier in this browser, or that of the configuration. New choices are stored.
 pub fn use_interval(monitor_refresh_ms: u32) -> RwSignal<Interval> {
-    let (kept, keep, _) = use_local_storage::<String, FromToStringCodec>(STORAGE_KEY);
+    let (kept, keep, _) = use_local_storage::<String, FromToStringCodec>(keys::MONITOR_INTERVAL.name);
     let kept = kept.with_untracked(|kept| Interval::from_stored(kept));
     let interval = RwSignal::new(kept.unwrap_or_else(|| Interval::from_config(monitor_refresh_ms)));
     Effect::watch(move || interval.get(), move |picked, _, _| keep.set(picked.to_stored()), false);
@@ -31,7 +28,7 @@ pub fn use_interval(monitor_refresh_ms: u32) -> RwSignal<Interval> {
 
 /// Deletes the stored choice, so that the interval of the configuration applies again.
 pub fn forget_interval() {
-    storage::remove(Area::Local, STORAGE_KEY);
+    keys::MONITOR_INTERVAL.remove();
 }
 
 impl Interval {

@@ -14,8 +14,7 @@ use crate::api_service::endpoints::listed::Listed;
 use crate::api_service::endpoints::reservations::{NewReservation, Reservation};
 use crate::api_service::{ApiError, decode};
 use crate::components::seats::vehicle_name;
-use crate::storage::{self, Area};
-use crate::store::belongings;
+use crate::storage::keys;
 use crate::store::session::Ending;
 use crate::time::Moment;
 
@@ -61,7 +60,7 @@ impl Orders {
         }
         self.follow_session();
         let Some(user) = self.session.user_id().filter(|_| self.user().is_none()) else { return };
-        let stored = storage::read(Area::Tab, &belongings::orders_key(&user));
+        let stored = keys::ORDERS.read_at(&user);
         let stored = stored.and_then(|text| decode::from_text(&text).ok()).unwrap_or_default();
         self.driver.update_value(|driver| driver.user = Some(user));
         self.change(|ledger| ledger.restore(stored, Moment::now().0));
@@ -133,7 +132,13 @@ impl Orders {
         Some(match action {
             Action::Pause(pause_ms) => {
                 TimeoutFuture::new(pause_ms).await;
-                while !self.is_online.get_untracked() {
+                loop {
+                    if self.ledger.with_untracked(|ledger| ledger.is_overdue(Moment::now().0)) {
+                        self.change(Ledger::stop);
+                    }
+                    if self.is_online.get_untracked() {
+                        break;
+                    }
                     TimeoutFuture::new(LOOK_MS).await;
                 }
                 Event::PauseEnded
@@ -179,9 +184,8 @@ impl Orders {
 }
 
 fn store(user: &str, orders: &[Request]) {
-    let key = belongings::orders_key(user);
     match serde_json::to_string(orders) {
-        Ok(text) if !orders.is_empty() => storage::write(Area::Tab, &key, &text),
-        _ => storage::remove(Area::Tab, &key),
+        Ok(text) if !orders.is_empty() => keys::ORDERS.write_at(user, &text),
+        _ => keys::ORDERS.remove_at(user),
     }
 }

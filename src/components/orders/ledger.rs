@@ -4,10 +4,6 @@
 use super::order::{Action, Event, Order, Request};
 use super::outcome::Outcome;
 
-/// How long after the press of the button an interrupted order is still sent, in milliseconds: one hour. Whoever returns
-/// later has made other plans.
-const CONTINUED_FOR_MS: f64 = 3_600_000.0;
-
 /// Identifies an order among those of a page.
 pub type OrderId = u32;
 
@@ -70,7 +66,7 @@ impl Ledger {
     pub fn restore(&mut self, stored: Vec<Request>, now_ms: f64) -> Effects {
         let mut actions = Vec::new();
         for mut request in stored {
-            request.is_stopped |= (now_ms - request.placed_ms).abs() > CONTINUED_FOR_MS;
+            request.is_stopped |= request.is_overdue(now_ms);
             actions.extend(self.add(Order::restore(request)));
         }
         self.close(actions)
@@ -84,6 +80,11 @@ impl Ledger {
         let order = self.orders.iter_mut().find(|(known, _)| *known == id);
         let actions = order.map(|(_, order)| order.handle(event)).unwrap_or_default();
         self.close(actions.into_iter().map(|action| (id, action)).collect())
+    }
+
+    /// Returns whether the order that is being booked has waited too long, and is to be stopped.
+    pub fn is_overdue(&self, now_ms: f64) -> bool {
+        self.active().is_some_and(|order| order.request().is_overdue(now_ms))
     }
 
     /// Stops every order.

@@ -20,6 +20,9 @@ use crate::api_service::endpoints::reservations::{NewReservation, Reservation};
 const AT_A_TIME: usize = 6;
 /// The first pause before a request is sent again, and the longest one, in milliseconds.
 const PAUSES_MS: (u32, u32) = (500, 8_000);
+/// How long after the press of the button an interrupted order is still sent, in milliseconds: one hour. Whoever returns
+/// later has made other plans.
+const CONTINUED_FOR_MS: f64 = 3_600_000.0;
 
 /// The idempotency key of a seat's request, which also identifies the seat in events and actions.
 pub type Key = Arc<str>;
@@ -37,6 +40,13 @@ pub struct Request {
     pub placed_ms: f64,
     pub is_stopped: bool,
     pub seats: Vec<RequestedSeat>,
+}
+
+impl Request {
+    /// Returns whether it is too late to send the order, whether the page was reloaded or has waited.
+    pub(super) fn is_overdue(&self, now_ms: f64) -> bool {
+        (now_ms - self.placed_ms).abs() > CONTINUED_FOR_MS
+    }
 }
 
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]

@@ -103,7 +103,7 @@ impl Orders {
     pub(super) fn conclude(self, mut outcome: Outcome) {
         self.reported.update_value(|reported| reported.append(&mut outcome.taken));
         if let Some(vehicle) = outcome.seen.as_ref().filter(|_| self.session.has_role(UserRole::User)) {
-            seen::remember_booking(&outcome.held(), vehicle, !outcome.is_keyed);
+            seen::remember_booking(self.session, &outcome.held(), vehicle, !outcome.is_keyed);
         }
         self.settled.update(|settled| *settled = settled.wrapping_add(1));
         let user = self.session.user_id();

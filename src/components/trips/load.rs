@@ -61,7 +61,7 @@ impl Loader {
         let (tickets, list) = tickets?.split();
         let (mut trips, mut records) = assembled(&tickets);
         self.api.yield_now().await;
-        let seen = SeenTrips::stored();
+        let seen = SeenTrips::stored(self.session);
         trips.iter().for_each(|trip| seen.complete(trip, records.entry(trip.vehicle_id.clone()).or_default()));
         let is_bare =
             |ticket: &Ticket| ticket.vehicle.is_none() && ticket.booked.is_none() && ticket.provider.is_none();

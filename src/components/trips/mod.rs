@@ -85,7 +85,7 @@ impl MyTrips {
             now,
             cancelling: InProgress::default(),
             asked: RwSignal::new(None),
-            seen: RwSignal::new(SeenTrips::stored()),
+            seen: RwSignal::new(SeenTrips::stored(session)),
             loader,
             site: StoredValue::new((use_context().unwrap_or_default(), use_context().unwrap_or_default())),
             excerpt,
@@ -178,11 +178,11 @@ impl MyTrips {
     fn update_seen(self, change: impl FnOnce(&mut SeenTrips)) {
         let is_stored = traveller(self.session).is_some();
         let Some(shown) = self.seen.try_get_untracked().or_else(|| is_stored.then(SeenTrips::default)) else { return };
-        let before = is_stored.then(SeenTrips::read).flatten().unwrap_or_else(|| shown.clone());
+        let before = is_stored.then(|| SeenTrips::read(self.session)).flatten().unwrap_or_else(|| shown.clone());
         let mut seen = before.clone();
         change(&mut seen);
         if is_stored && seen != before {
-            seen.store();
+            seen.store(self.session);
         }
         if seen != shown {
             self.seen.try_set(seen);

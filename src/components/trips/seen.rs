@@ -12,8 +12,8 @@ use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::wire::WireTime;
 use crate::components::seats::vehicle_name;
-use crate::storage::{self, Area};
-use crate::store::belongings::TRIPS_SEEN;
+use crate::storage::keys;
+use crate::store::session::Session;
 use crate::time::Moment;
 
 /// Maximum number of trips to remember.
@@ -96,27 +96,27 @@ impl Seen {
 pub struct SeenTrips(Vec<Seen>);
 
 /// Remembers the price at which `seats` were booked on `vehicle`, and all its terms if the backend `may_forget` them.
-pub fn remember_booking(seats: &[BookedSeat], vehicle: &Vehicle, may_forget: bool) {
+pub fn remember_booking(session: Session, seats: &[BookedSeat], vehicle: &Vehicle, may_forget: bool) {
     if let Some(first) = seats.first() {
-        let mut seen = SeenTrips::stored();
+        let mut seen = SeenTrips::stored(session);
         seen.book(&reference(&first.reservation), seats, vehicle, may_forget);
-        seen.store();
+        seen.store(session);
     }
 }
 
 impl SeenTrips {
-    pub fn stored() -> Self {
-        Self::read().unwrap_or_default()
+    pub fn stored(session: Session) -> Self {
+        Self::read(session).unwrap_or_default()
     }
 
     /// Returns `None` if nothing is stored, as in a browser that refuses to store anything.
-    pub fn read() -> Option<Self> {
-        decode::from_text(&storage::read(Area::Local, TRIPS_SEEN)?).ok().map(Self)
+    pub fn read(session: Session) -> Option<Self> {
+        decode::from_text(&session.read_own(keys::TRIPS_SEEN)?).ok().map(Self)
     }
 
-    pub fn store(&self) {
+    pub fn store(&self, session: Session) {
         // This cannot fail, because every key is a string.
-        storage::write(Area::Local, TRIPS_SEEN, &serde_json::to_string(&self.0).unwrap_or_default());
+        session.write_own(keys::TRIPS_SEEN, &serde_json::to_string(&self.0).unwrap_or_default());
     }
 
     /// Returns what has changed since the trip was last seen, or since it was booked on another device.

@@ -1,4 +1,4 @@
-//! The tickets to come as they were last received, for when nothing can be reached. [`belongings`] says how long they stay.
+//! The tickets to come as they were last received, for when nothing can be reached. They are deleted with the session.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,8 +6,7 @@ use super::record::{Record, Records};
 use super::trip::Trip;
 use crate::api_service::decode;
 use crate::api_service::endpoints::auth::UserRole;
-use crate::storage::{self, Area};
-use crate::store::belongings;
+use crate::storage::keys::{self, Key};
 use crate::store::session::Session;
 use crate::time::Moment;
 
@@ -27,7 +26,7 @@ impl StoredTickets {
     /// Returns the tickets of the user who is signed in.
     pub fn read(session: Session) -> Option<Self> {
         let user = traveller(session)?;
-        Self::parse(&storage::read(area(session), belongings::TICKETS)?, &user)
+        Self::parse(&key(session).read()?, &user)
     }
 
     /// Replaces the tickets, if `user` is a traveller and still signed in.
@@ -41,7 +40,7 @@ impl StoredTickets {
         // This cannot fail, because every key is a string.
         let text =
             serde_json::to_string(&Self { user, updated_ms: Moment::now().0, trips, records }).unwrap_or_default();
-        storage::write(area(session), belongings::TICKETS, &text);
+        key(session).write(&text);
     }
 
     pub fn trip(&self, vehicle_id: &str) -> Option<&Trip> {
@@ -58,8 +57,8 @@ pub fn traveller(session: Session) -> Option<String> {
     session.user_id().filter(|_| session.has_role(UserRole::User))
 }
 
-fn area(session: Session) -> Area {
-    if session.is_kept() { Area::Local } else { Area::Tab }
+fn key(session: Session) -> Key {
+    if session.is_kept() { keys::KEPT_TICKETS } else { keys::TICKETS }
 }
 
 #[cfg(test)]

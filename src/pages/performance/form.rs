@@ -12,10 +12,8 @@ use crate::components::field::{Field, FieldKind};
 use crate::components::section::section;
 use crate::i18n::lang;
 use crate::i18n::performance::performance;
-use crate::storage::{self, Area};
+use crate::storage::keys;
 
-/// The storage key of the form's content: one number per line, followed by one line per option, which is [`ON`] or empty.
-const STORAGE_KEY: &str = "vcube.performance.form";
 const ON: &str = "on";
 
 /// The content of the fields and options, in the order of [`FIELDS`] and [`CHOICES`].
@@ -30,7 +28,7 @@ struct Form {
 
 impl Form {
     fn new(state: Performance) -> Self {
-        let kept = storage::read(Area::Local, STORAGE_KEY).unwrap_or_default();
+        let kept = keys::LOAD_TEST_FORM.read().unwrap_or_default();
         let mut kept = kept.split('\n');
         let begun = FIRST.map(|first| kept.next().filter(|text| !text.is_empty()).unwrap_or(first).to_owned());
         Self {
@@ -51,7 +49,7 @@ impl Form {
         if read.is_ok() {
             let options = switched.map(|on| if on { ON } else { "" });
             let lines: Vec<&str> = typed.iter().map(String::as_str).chain(options).collect();
-            storage::write(Area::Local, STORAGE_KEY, &lines.join("\n"));
+            keys::LOAD_TEST_FORM.write(&lines.join("\n"));
         } else {
             self.point_out(&*problems);
         }

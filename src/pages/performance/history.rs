@@ -8,9 +8,6 @@ use crate::components::chart::geometry::percentile;
 use crate::i18n::performance::performance;
 use crate::spreadsheet;
 
-/// The storage key of the history.
-pub const STORAGE_KEY: &str = "vcube.performance.history";
-
 /// Maximum number of stored runs.
 const KEPT: usize = 50;
 

@@ -8,7 +8,7 @@ use std::future::Future;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::history::{History, STORAGE_KEY};
+use super::history::History;
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::performance::{Measure, Rate, TestConfiguration, TestResults, TestStatus};
 use crate::api_service::failover::{Entry, JournalEvent, NodeState};
@@ -18,7 +18,7 @@ use crate::hooks::{Remote, use_partial};
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
 use crate::i18n::performance::{PerformanceText, performance};
-use crate::storage::{self, Area};
+use crate::storage::keys;
 use crate::store::notice::NoticeStore;
 use crate::store::session::Session;
 
@@ -77,10 +77,6 @@ impl Progress {
     }
 }
 
-/// The storage key, in the tab, of a test that was observed while it was running. Its results are stored when the
-/// user returns to the page after it has ended.
-const SEEN_KEY: &str = "vcube.performance.seen";
-
 /// A test that was observed while it was running. Results of any other test may be old, or may not belong to a test
 /// at all.
 #[derive(Clone, Debug, PartialEq)]
@@ -97,12 +93,12 @@ pub fn remember_running(test_id: Option<&str>) {
 
 impl SeenTest {
     fn stored() -> Option<Self> {
-        let test_id = storage::read(Area::Tab, SEEN_KEY)?;
+        let test_id = keys::LOAD_TEST_SEEN.read()?;
         Some(Self { test_id: Some(test_id).filter(|id| !id.is_empty()), ended: false })
     }
 
     fn store(&self) {
-        storage::write(Area::Tab, SEEN_KEY, self.test_id.as_deref().unwrap_or_default());
+        keys::LOAD_TEST_SEEN.write(self.test_id.as_deref().unwrap_or_default());
     }
 
     fn is_of(&self, results: &TestResults) -> bool {
@@ -158,7 +154,7 @@ impl Performance {
             let unreadable = fresh.results.as_ref().map(|results| results.unreadable().to_vec()).unwrap_or_default();
             Ok(Partial { unreadable, ..Partial::whole(fresh) })
         });
-        let kept = storage::read(Area::Local, STORAGE_KEY).unwrap_or_default();
+        let kept = keys::LOAD_TEST_HISTORY.read().unwrap_or_default();
         let state = Self {
             api: expect_context(),
             session: expect_context(),
@@ -189,7 +185,7 @@ impl Performance {
         if !seen.ended && results.completed != Some(false) {
             self.notices.success(untrack(performance).finished);
         }
-        storage::remove(Area::Tab, SEEN_KEY);
+        keys::LOAD_TEST_SEEN.remove();
         seen.ended = true;
         Some(seen)
     }
@@ -197,11 +193,11 @@ impl Performance {
     /// Adds a completed run to the history, unless it contains the run.
     fn keep(self, results: &TestResults) {
         // Another tab may have stored a run meanwhile.
-        let kept = storage::read(Area::Local, STORAGE_KEY);
+        let kept = keys::LOAD_TEST_HISTORY.read();
         let mut history = kept.map_or_else(|| self.history.get_untracked(), |kept| History::from_stored(&kept));
         let now = js_sys::Date::now();
         if history.record(now, results, self.was_disturbed(results, now)) {
-            storage::write(Area::Local, STORAGE_KEY, &history.to_stored());
+            keys::LOAD_TEST_HISTORY.write(&history.to_stored());
             self.history.set(history);
         }
     }
@@ -296,7 +292,7 @@ impl Performance {
     }
 
     pub(super) fn clear_history(self) {
-        storage::remove(Area::Local, STORAGE_KEY);
+        keys::LOAD_TEST_HISTORY.remove();
         self.history.set(History::default());
         for chosen in self.chosen {
             chosen.set(None);

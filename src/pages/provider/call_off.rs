@@ -15,8 +15,7 @@ use crate::i18n::booking::booking;
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
-use crate::storage::{self, Area};
-use crate::store::session::DRAFTS;
+use crate::storage::keys;
 
 /// A call-off that was begun.
 #[derive(Clone, Deserialize, PartialEq, Serialize)]
@@ -42,8 +41,8 @@ pub struct CallOffs {
 
 impl CallOffs {
     pub fn new(provider: &str) -> Self {
-        let key = format!("{DRAFTS}call-offs.{provider}");
-        let begun = storage::read(Area::Tab, &key).and_then(|kept| decode::from_text(&kept).ok());
+        let key = format!("call-offs.{provider}");
+        let begun = keys::DRAFTS.read_at(&key).and_then(|kept| decode::from_text(&kept).ok());
         Self {
             key: StoredValue::new(key),
             begun: RwSignal::new(begun.unwrap_or_default()),
@@ -86,8 +85,8 @@ impl CallOffs {
             change(all);
             let key = self.key.get_value();
             match serde_json::to_string(all) {
-                Ok(text) if !all.is_empty() => storage::write(Area::Tab, &key, &text),
-                _ => storage::remove(Area::Tab, &key),
+                Ok(text) if !all.is_empty() => keys::DRAFTS.write_at(&key, &text),
+                _ => keys::DRAFTS.remove_at(&key),
             }
         });
     }

@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use super::fields::FormInput;
 use crate::api_service::decode;
-use crate::store::session::DRAFTS;
 
 /// How long a draft is restored, in milliseconds: one day. An older one is probably no longer relevant.
 const OFFERED_FOR_MS: f64 = 86_400_000.0;
@@ -26,10 +25,9 @@ pub struct Draft {
 }
 
 impl Draft {
-    /// Returns the storage key of the draft of `provider` for `vehicle`. Each provider who signs in in this tab has
-    /// separate drafts.
+    /// Returns the id among the stored drafts of that of `provider` for `vehicle`.
     pub fn key_of(provider: &str, vehicle: &str) -> String {
-        format!("{DRAFTS}vehicle.{provider}.{vehicle}")
+        format!("vehicle.{provider}.{vehicle}")
     }
 
     /// Parses the `kept` text. Returns `None` if it is invalid, too old, or belongs to another provider or vehicle.

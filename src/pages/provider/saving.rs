@@ -21,7 +21,7 @@ use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
 use crate::i18n::form::{FieldProblem, other_currency};
-use crate::storage::{self, Area};
+use crate::storage::keys;
 use crate::time::Moment;
 
 /// The `id` of each field with its name in the request.
@@ -229,9 +229,9 @@ impl VehicleForm {
     /// Deletes the draft of what has been saved.
     fn forget_draft(sent: &Sent) {
         let key = Draft::key_of(&sent.fields.provider_id, &sent.vehicle);
-        let draft = storage::read(Area::Tab, &key).and_then(|kept| decode::from_text::<Draft>(&kept).ok());
+        let draft = keys::DRAFTS.read_at(&key).and_then(|kept| decode::from_text::<Draft>(&kept).ok());
         if draft.is_some_and(|draft| draft.typed == sent.typed) {
-            storage::remove(Area::Tab, &key);
+            keys::DRAFTS.remove_at(&key);
         }
     }
 

@@ -21,7 +21,7 @@ use crate::components::time_field;
 use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
 use crate::i18n::format::Currency;
-use crate::storage::{self, Area};
+use crate::storage::keys;
 use crate::time::Moment;
 
 /// A handle to the state of the form. It is `Copy`.
@@ -156,7 +156,7 @@ impl VehicleForm {
 
     fn draft_of(self, id: &str) -> Option<Draft> {
         let provider = self.state.session.user_id()?;
-        let kept = storage::read(Area::Tab, &Draft::key_of(&provider, id))?;
+        let kept = keys::DRAFTS.read_at(&Draft::key_of(&provider, id))?;
         Draft::read(&kept, &provider, id, js_sys::Date::now())
     }
 
@@ -166,11 +166,11 @@ impl VehicleForm {
         let (Some(vehicle), Some(provider)) = (self.filled_for.get(), self.state.session.user_id()) else { return };
         let key = Draft::key_of(&provider, &vehicle);
         if !publish && self.initial.with_value(|initial| *initial == typed) {
-            return storage::remove(Area::Tab, &key);
+            return keys::DRAFTS.remove_at(&key);
         }
         let initial = self.initial.get_value();
         let draft = Draft { provider, vehicle, typed, initial, publish, since_ms: js_sys::Date::now() };
-        storage::write(Area::Tab, &key, &draft.to_json());
+        keys::DRAFTS.write_at(&key, &draft.to_json());
     }
 
     /// Closes the form and deletes the draft. The list goes to the departure that was edited or `created`, and the focus
@@ -179,7 +179,7 @@ impl VehicleForm {
         let vehicle = self.filled_for.try_get_untracked().flatten();
         self.filled_for.try_set(None);
         if let (Some(provider), Some(vehicle)) = (self.state.session.user_id(), &vehicle) {
-            storage::remove(Area::Tab, &Draft::key_of(&provider, vehicle));
+            keys::DRAFTS.remove_at(&Draft::key_of(&provider, vehicle));
         }
         let edited = vehicle.filter(|id| id != NEW);
         self.state.go(|here| here.without_form(edited.as_deref().or(created)));

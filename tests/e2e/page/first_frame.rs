@@ -28,6 +28,28 @@ async fn what_is_typed_and_sent_before_the_application_runs_signs_in() {
     assert_eq!(browser.run("return document.getElementById('boot')").await, json!(null));
 }
 
+/// Regression test: the page became that of the traveller who was kept signed in, with her tickets.
+#[tokio::test]
+async fn whoever_signs_in_before_the_application_runs_does_not_get_the_session_that_was_kept() {
+    let cluster = Cluster::start(ClusterOptions::default()).await.expect("a cluster with a leader");
+    let (site, held) = serve_with_held_wasm(&json!({ "nodes": cluster.urls() }).to_string()).await;
+    let browser = Browser::start(Look::default()).await;
+    let kept = json!({ "role": "USER", "user": "user", "name": "Ana", "token": "t", "session": "1" });
+    let account = demo_account("user2").expect("a demo account");
+    browser.goto(&format!("{}/login", site.url())).await;
+    let keep = "for (const [area, key] of [[localStorage, 'kept-session'], [sessionStorage, 'session']])";
+    browser.run(&format!("{keep} area.setItem('vcube.' + key, JSON.stringify({kept}))")).await;
+    browser.type_into("#boot [data-testid=login-email]", account.email).await;
+    browser.type_into("#boot [data-testid=login-password]", account.password).await;
+    browser.click("#boot [data-testid=login-submit]").await;
+
+    held.send(false).expect("the site waits for this signal");
+    browser.wait_for_element("main[data-page=user]").await;
+    let stored =
+        "return [JSON.parse(sessionStorage['vcube.session']).user, localStorage.getItem('vcube.kept-session')]";
+    assert_eq!(browser.run(stored).await, json!(["user2", null]));
+}
+
 /// Regression test: the password went to nodes that somebody had entered in this browser, before the warning about them could
 /// be seen.
 #[tokio::test]

@@ -105,6 +105,16 @@ async fn signing_out_says_that_an_order_made_offline_is_not_booked() {
     world.browser.wait_for_text("[data-testid=notice]", "les places 2A, 2B ne sont pas réservées").await;
 }
 
+/// Regression test: after nine hours without a network the seats were booked, although a reload would have given them up.
+#[tokio::test]
+async fn an_order_that_has_waited_for_more_than_an_hour_is_given_up() {
+    let world = ordered_offline().await;
+    world.browser.run("const now = Date.now; Date.now = () => now() + 9 * 3600e3").await;
+    set_offline(&world.browser, false).await;
+    world.browser.wait_for_text(PROBLEM, "les places 2A, 2B ne sont pas réservées").await;
+    assert_eq!(held(&world).await, 0);
+}
+
 #[tokio::test]
 async fn a_waiting_order_can_be_stopped_after_a_reload_that_gets_no_departures() {
     let world = ordered_offline().await;
@@ -296,6 +306,22 @@ async fn what_is_kept_is_one_travellers_and_is_gone_at_sign_out() {
     assert_eq!([stored("localStorage").await, stored("sessionStorage").await], [json!([]), json!([])]);
     sign_in_to_stay(&world, "provider").await;
     assert_eq!(stored("localStorage").await, json!([]));
+}
+
+/// Regression test: the reference, the seat and the price of the previous traveller stayed in `localStorage`.
+#[tokio::test]
+async fn what_was_seen_of_a_trip_is_gone_when_another_traveller_signs_in() {
+    let world = one_node(false).await;
+    book_elsewhere(&world, "v-mtl-qc", "2A").await;
+    world.log_in("user").await;
+    world.browser.wait_for("the trip was seen", "return localStorage['vcube.trips-seen']?.includes('2A')").await;
+    // As if the tab had been closed.
+    world.browser.run("sessionStorage.clear()").await;
+    world.log_in("user2").await;
+    assert_eq!(
+        world.browser.run("return localStorage['vcube.trips-seen']?.includes('2A') ?? false").await,
+        json!(false)
+    );
 }
 
 #[tokio::test]

@@ -1,10 +1,12 @@
 //! Access to the browser's storage. It may be disabled or full, or throw an exception. Values are then not stored,
 //! which is not an error.
 //!
-//! This is meant for values that are read once, written occasionally, or whose successful storage matters. Values
-//! that are observed while the page is open use `use_local_storage` of leptos-use.
+//! `keys` lists everything that is stored, and the application reads and writes through those keys. Values that are
+//! observed while the page is open pass the key's name to `use_local_storage` of leptos-use.
 
-use web_sys::Storage;
+pub(crate) mod keys;
+
+use keys::Key;
 
 /// The storage area of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,7 +17,36 @@ pub enum Area {
     Tab,
 }
 
-fn storage(area: Area) -> Option<Storage> {
+/// The storage as the session's state machine sees it.
+pub(crate) trait Storage {
+    fn read(&self, key: Key) -> Option<String>;
+    fn write(&self, key: Key, value: &str);
+    /// Deletes the value at `id`, or without one every value of the key.
+    fn remove(&self, key: Key, id: Option<&str>);
+}
+
+/// The storage of the browser.
+pub(crate) struct Browser;
+
+impl Storage for Browser {
+    fn read(&self, key: Key) -> Option<String> {
+        key.read()
+    }
+
+    fn write(&self, key: Key, value: &str) {
+        key.write(value);
+    }
+
+    fn remove(&self, key: Key, id: Option<&str>) {
+        match id {
+            Some(id) => key.remove_at(id),
+            None if key.is_prefix() => key.remove_all(),
+            None => key.remove(),
+        }
+    }
+}
+
+fn storage(area: Area) -> Option<web_sys::Storage> {
     let window = web_sys::window()?;
     // Both `Err` (access refused) and `Ok(None)` (not available) mean that there is no storage.
     match area {
