@@ -154,6 +154,7 @@ pub struct Cluster {
     latency: Latency,
     followers: Followers,
     reads: Reads,
+    reports_no_quorum: bool,
     /// When the last leader was lost, and whether it was killed.
     leader_lost: (Micros, bool),
     random: Random,
@@ -192,6 +193,7 @@ impl Cluster {
             latency,
             followers,
             reads: Reads::Local,
+            reports_no_quorum: false,
             leader_lost: (0, false),
             random,
             received: vec![0; count],
@@ -205,8 +207,8 @@ impl Cluster {
         self.keys_ignored = keys_ignored;
     }
 
-    pub(crate) fn read_like(&mut self, reads: Reads) {
-        self.reads = reads;
+    pub(crate) fn read_like(&mut self, reads: Reads, reports_no_quorum: bool) {
+        (self.reads, self.reports_no_quorum) = (reads, reports_no_quorum);
     }
 
     /// Removes a request whose answer has been delivered.
@@ -307,7 +309,7 @@ impl Cluster {
         match (self.reads, request.probe) {
             _ if !is_lost => None,
             (Reads::Forwarded, true) | (Reads::Local, _) | (Reads::Serializable, false) => None,
-            (_, true) => after(secs(1), 503),
+            (_, true) => after(secs(1), if self.reports_no_quorum { NO_QUORUM } else { 503 }),
             (Reads::Forwarded, false) if was_killed => after(0, 500),
             (Reads::Forwarded, false) => Some(Executed::Nothing),
             (Reads::Proposed, false) => after(secs(7), 500),
@@ -495,11 +497,13 @@ impl Cluster {
 
     /// Returns the health report in an answer.
     pub fn report_of(&mut self, request: &Request, reply: &Reply, now: Micros) -> Option<HealthReport> {
-        if !request.probe || !matches!(reply, Reply::Answer(Answer { status: 200, .. })) {
+        let Reply::Answer(Answer { status: status @ (200 | NO_QUORUM), .. }) = reply else { return None };
+        if !request.probe {
             return None;
         }
         if self.reads != Reads::Local {
-            return None;
+            let quorum = (*status == NO_QUORUM).then_some(false);
+            return self.reports_no_quorum.then(|| HealthReport { quorum, ..HealthReport::default() });
         }
         let index = request.node;
         let applied = self.applied(index, now);
@@ -523,6 +527,9 @@ impl Cluster {
         })
     }
 }
+
+/// The status that marks a successful health check whose report says that the node has no quorum.
+const NO_QUORUM: u16 = 203;
 
 /// Returns the name that a node reports as its id.
 fn name(index: usize) -> Arc<str> {

@@ -201,7 +201,7 @@ impl Sim {
         let mut random = Random::new(setup.seed ^ 0x51_4d);
         let mut cluster = Cluster::new(setup.nodes, setup.latency, setup.followers, Random::new(random.next_u64()));
         cluster.offer_seats(setup.seats, setup.keys_ignored);
-        cluster.read_like(surroundings.reads);
+        cluster.read_like(surroundings.reads, surroundings.reports_no_quorum);
         let clients = (0..setup.clients).map(|_| Client::with(&setup, &surroundings, random.next_u64())).collect();
         let mut sim = Self {
             now: 0,

@@ -22,6 +22,8 @@ pub struct Surroundings {
     /// The clients read with a loop of ten lines, instead of following their rules.
     pub is_loop: bool,
     pub reads: Reads,
+    /// A health check that fails for want of a leader is read as a report that the node has no quorum.
+    pub reports_no_quorum: bool,
     /// The time from the loss of a leader to the election of the next, in place of a random one below a second.
     pub election: Option<Micros>,
     /// The nodes are behind one reverse proxy, so that they share the connections to one origin.

@@ -30,6 +30,7 @@ fn reader(seed: u64, every: Micros) -> Setup {
 fn run(setup: &Setup, reads: Reads, election: Micros, is_loop: bool) -> Sim {
     let mut surroundings = Surroundings::default();
     (surroundings.reads, surroundings.election, surroundings.is_loop) = (reads, Some(election), is_loop);
+    surroundings.reports_no_quorum = setup.seed % 4 >= 2;
     let mut sim = Sim::with(setup.clone(), surroundings);
     sim.timeline = one_seed().filter(|_| !is_loop).map(|_| Vec::new());
     let sim = sim.run();
@@ -42,7 +43,7 @@ fn run(setup: &Setup, reads: Reads, election: Micros, is_loop: bool) -> Sim {
 #[test]
 fn with_a_majority_alive_no_read_fails_or_is_much_slower_than_with_a_loop_of_ten_lines() {
     let mut misses = Vec::new();
-    for seed in seeds(1_000) {
+    for seed in seeds(1_500) {
         let mut random = Random::new(seed);
         let reads = [Reads::Forwarded, Reads::Proposed, Reads::Held][random.below(3) as usize];
         let mode = MODES[random.below(2) as usize];
@@ -52,7 +53,9 @@ fn with_a_majority_alive_no_read_fails_or_is_much_slower_than_with_a_loop_of_ten
         setup.nodes = if seed % 5 == 0 { 5 } else { 3 };
         // Node 0 leads.
         let node = usize::from(seed % 7 == 0);
-        setup.faults.push((secs(8) + random.below(secs(1)), mode.on(node)));
+        // A client that has just started has measured little.
+        let age = if seed % 11 < 3 { ms(1_200) } else { secs(8) };
+        setup.faults.push((age + random.below(secs(1)), mode.on(node)));
         let [ours, baseline] = [false, true].map(|is_loop| run(&setup, reads, election, is_loop).history);
         let allowed = (baseline.longest_wait * 5 / 4).max(if node == 0 { election } else { 0 } + ms(250));
         if ours.failed_reads > baseline.failed_reads || ours.longest_wait > allowed {

@@ -147,8 +147,12 @@ impl Failover {
                 self.go_on(call, now);
             }
             // The node has lost its quorum since the request was sent. Its answer is kept in case no better one follows.
+            // After an election, it is rather the reports that are outdated.
             Verdict::Return
-                if call.spec.read && self.may_be_outdated(node) && self.has_node_with_quorum(&call, now) =>
+                if call.spec.read
+                    && !call.election.has_waited
+                    && self.may_be_outdated(node)
+                    && self.has_node_with_quorum(&call, now) =>
             {
                 call.retries.next_is_free = true;
                 self.go_on(call, now);

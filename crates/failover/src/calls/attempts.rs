@@ -25,7 +25,7 @@ pub(crate) struct Attempt {
     pub(super) class: Class,
     /// The endpoint of its call is declared slow.
     pub(super) slow: bool,
-    is_long_poll: bool,
+    pub(super) is_long_poll: bool,
     pub(super) started: Timestamp,
     /// It is the attempt of a trial read.
     pub(super) is_trial: bool,

@@ -44,6 +44,7 @@ impl Failover {
             // For a write, slowness does not count: other nodes would forward it to the same leader.
             Fitness::Good if call.spec.target == Target::AnyNode && self.is_slow(node, now) => Fitness::Slow,
             Fitness::Good if self.needs_room(call, index) && self.origin_stalled(node.origin, now) => Fitness::Slow,
+            Fitness::Good if call.is_long_poll() && self.origin_is_tied_up(node.origin) => Fitness::Slow,
             Fitness::Good | Fitness::Watched
                 if call.spec.read && !call.findings.ignore_read_index && node.reported.is_stale(now) =>
             {

@@ -177,11 +177,14 @@ impl Failover {
         call.may_await_election() && !call.spec.slow && !call.live.is_empty() && call.live.iter().all(is_silent)
     }
 
-    /// Returns for how long the line may keep a response from beginning. Only successful checks show that: the others may have
-    /// waited for a leader.
+    /// Returns for how long the line may keep a response from beginning. Only successful checks of nodes with a quorum
+    /// show how it is now: the others may have waited for a leader.
     fn usual_silence(&self, now: Timestamp) -> Duration {
-        let checks = self.witness_indexes().filter_map(|index| self.nodes[index].stats.answered_checks().next());
-        let fastest_of_the_recent = checks.map(|(at, took)| (now.since(at) > RECENT, took)).min();
+        let measured = |node: &Node| match node.reported.lacks_quorum() {
+            true => node.stats.answered_checks().map(|(_, took)| (true, took)).min(),
+            false => node.stats.answered_checks().next().map(|(at, took)| (now.since(at) > RECENT, took)),
+        };
+        let fastest_of_the_recent = self.witness_indexes().filter_map(|index| measured(&self.nodes[index])).min();
         self.allowance(fastest_of_the_recent.map_or(self.policy.attempt_timeout, |(_, took)| took))
     }
 

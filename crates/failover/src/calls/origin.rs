@@ -177,6 +177,14 @@ impl Failover {
         entry.out.len() < (most - entry.streams.min(most / 2)) as usize
     }
 
+    /// Returns whether streams and long polls occupy so many connections of this origin that one more would leave none for
+    /// other requests.
+    pub(super) fn origin_is_tied_up(&self, origin: OriginId) -> bool {
+        let is_here = |node| self.nodes.index_of(node).is_some_and(|index| self.nodes[index].origin == origin);
+        let polls = self.attempts.values().filter(|attempt| attempt.is_long_poll && is_here(attempt.node)).count();
+        polls + self.origins.list[origin.0 as usize].streams as usize + 1 >= self.policy.origin_requests as usize
+    }
+
     /// Returns whether the oldest request with custom headers has waited too long for any response.
     pub(crate) fn origin_stalled(&self, origin: OriginId, now: Timestamp) -> bool {
         self.origin_stalls_at(origin).is_some_and(|at| at <= now)
