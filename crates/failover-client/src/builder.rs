@@ -116,8 +116,8 @@ impl Builder {
     }
 
     /// Sets what the cluster's responses and health checks mean. By default, responses are judged by their status alone, and
-    /// the nodes are checked at `/api/health`, where even a 404 shows that one is alive and a report of VCube-Raft is
-    /// understood.
+    /// the nodes are checked at `/api/health`, where even a 404 without the headers of CORS shows that one is alive, and a
+    /// report of VCube-Raft is understood.
     pub fn protocol(self, protocol: Protocol) -> Self {
         Self { protocol, ..self }
     }

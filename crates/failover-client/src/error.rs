@@ -147,13 +147,13 @@ impl fmt::Display for Error {
             (ErrorKind::Unreachable, _) => {
                 write!(
                     f,
-                    "no response after {} attempt(s): the nodes are down, or CORS forbids the request",
+                    "no whole response after {} attempt(s): the nodes are down, the connection broke, or CORS forbids the request",
                     trace.len()
                 )
             }
             (ErrorKind::TimedOut, _) => write!(f, "no result within {} ms", elapsed.as_millis()),
             (ErrorKind::NoLeader, _) => f.write_str("no leader was found"),
-            (ErrorKind::Status, _) => f.write_str("the request was not served"),
+            (ErrorKind::Status, _) => f.write_str("the response is an error"),
             (ErrorKind::InvalidBody, _) => f.write_str("the body is not as expected"),
             (ErrorKind::TooLarge, _) => f.write_str("the body exceeds the limit: see max_body_bytes"),
             (ErrorKind::Interrupted, _) => f.write_str("the stream was interrupted"),

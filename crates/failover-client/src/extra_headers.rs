@@ -41,7 +41,9 @@ impl HeaderProblem {
             Self::Forbidden => "browsers forbid it in requests from pages",
             Self::Own => "the application sets it itself",
             Self::Twice => "this name appears twice",
-            Self::Value => "its value is empty, too long, or contains an invalid character",
+            Self::Value => {
+                "its value is empty or too long, begins or ends with a space, or contains an invalid character"
+            }
         }
     }
 }

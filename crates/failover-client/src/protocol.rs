@@ -18,6 +18,8 @@ use crate::{Client, Error, address};
 pub struct Protocol {
     pub(crate) health_path: Rc<str>,
     pub(crate) health: Rc<JudgeHealth>,
+    /// Nobody has said that the nodes have this path, so their 404 may come without the headers of CORS.
+    pub(crate) is_path_guessed: bool,
     pub(crate) classify: Rc<dyn Fn(&Response) -> Answer>,
     pub(crate) conventions: &'static dyn Conventions,
 }
@@ -97,6 +99,7 @@ impl Protocol {
     pub fn http() -> Self {
         Self {
             health_path: "/health".into(),
+            is_path_guessed: true,
             health: Rc::new(|response, has_reported| Health::ByStatus.evaluate(response, has_reported)),
             classify: Rc::new(|response| Classification::ByStatus.evaluate(response)),
             conventions: &OnlyHttp,
@@ -106,7 +109,7 @@ impl Protocol {
     /// Checks the nodes with a GET of `path`, whose response `judge` interprets. A node without a response is unwell.
     pub fn health_check(self, path: &str, judge: impl Fn(&Response) -> Health + 'static) -> Self {
         let health = move |response: &Response, has_reported| judge(response).evaluate(response, has_reported);
-        Self { health_path: address::rooted(path).into(), health: Rc::new(health), ..self }
+        Self { health_path: address::rooted(path).into(), health: Rc::new(health), is_path_guessed: false, ..self }
     }
 
     /// Lets `classify` decide what each response to a call means.

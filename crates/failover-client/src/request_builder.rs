@@ -10,7 +10,7 @@ use serde::Serialize;
 use crate::call::{Access, CallRequest, Repeat};
 use crate::extra_headers::{HeaderProblem, is_forbidden, is_header_value};
 use crate::http::{Response, header_in, is_token};
-use crate::{Client, Error, Lines, address};
+use crate::{Client, Error, ErrorKind, Lines, address};
 
 /// A request that is being described, created by [`Client::get`] and its siblings.
 ///
@@ -81,7 +81,11 @@ impl RequestBuilder {
     /// Appends a parameter to the query, percent-encoded.
     pub fn query(mut self, name: &str, value: impl fmt::Display) -> Self {
         let (path, value) = (&self.request.path, address::encoded(&value.to_string()));
-        let joint = if path.contains('?') { '&' } else { '?' };
+        let joint = match path.split_once('?') {
+            None => "?",
+            Some((_, "")) => "",
+            Some(_) => "&",
+        };
         self.request.path = format!("{path}{joint}{}={value}", address::encoded(name)).into();
         self
     }
@@ -196,10 +200,16 @@ impl RequestBuilder {
         // The call belongs to the user who is signed in now, even if it is awaited later.
         let caller = client.0.driver.caller();
         Box::pin(async move {
-            match (problem, node) {
+            let response = match (problem, node) {
                 (Some(problem), _) => Err(problem),
                 (None, Some(index)) => client.0.driver.send_to_node(index, &request, &caller).await,
                 (None, None) => client.execute(request, caller).await,
+            }?;
+            // The layers below pass on a refusal without its body, because its status is enough for them.
+            if response.payload.is_too_large {
+                Err(Error::of_response(ErrorKind::TooLarge, response))
+            } else {
+                Ok(response)
             }
         })
     }

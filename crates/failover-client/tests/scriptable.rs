@@ -1,5 +1,6 @@
 //! The client for scripts, so that page tests and benchmarks can use it in a page or a worker. It is built as an example.
 
+use failover_client::http::Response;
 use failover_client::{Client, Health};
 use js_sys::{Promise, Uint8Array};
 use serde_json::json;
@@ -13,10 +14,18 @@ pub struct Scriptable(Client);
 
 #[wasm_bindgen]
 impl Scriptable {
-    /// Creates a client that judges responses and health checks by their status alone.
+    /// Creates a client that judges by statuses alone. Without a `health_path`, it has the default check.
     #[wasm_bindgen(constructor)]
     pub fn new(nodes: Vec<String>, health_path: &str) -> Result<Self, JsError> {
-        Ok(Self(Client::builder(nodes)?.health_check(health_path, |_| Health::ByStatus).build()))
+        // As in the README.
+        let health = |response: &Response| if response.status() == 503 { Health::ReadsOnly } else { Health::ByStatus };
+        let builder = Client::builder(nodes)?;
+        Ok(Self(if health_path.is_empty() { builder } else { builder.health_check(health_path, health) }.build()))
+    }
+
+    /// Returns the number of healthy nodes.
+    pub fn healthy(&self) -> usize {
+        self.0.snapshot().healthy()
     }
 
     /// Sends a request, and resolves with the JSON text of `{status, headers, bytes, error}`.

@@ -90,6 +90,25 @@ async fn in_a_worker_a_read_moves_past_a_dead_node_and_returns_its_bytes_and_hea
     assert_eq!(response["headers"]["content-length"], "5", "{response}");
 }
 
+/// Regression test: Consul sends its 404 without the headers of CORS, so a client without a health path found every node failed.
+#[tokio::test]
+async fn the_default_health_check_needs_no_cors() {
+    let wasm = build_example("scriptable");
+    let ((site, _folder), (node, _other)) = (serve(&wasm, None).await, serve(&wasm, None).await);
+    let dead = format!("http://127.0.0.1:{}", reference_cluster::harness::ports::free_port().expect("a free port"));
+    let browser = Browser::start(Look::default()).await;
+    browser.goto(&site.url()).await;
+    let start = format!(
+        "const {{ default: init, Scriptable }} = await import('/scriptable.js'); await init(); \
+         window.client = new Scriptable({}, ''); \
+         return fetch('{}/api/health').then(() => 'readable', () => 'withheld')",
+        json!([dead, node.url()]),
+        node.url()
+    );
+    assert_eq!(browser.run_async(&start).await, "withheld");
+    browser.wait_for("the node that is alive, and no other", "return client.healthy() === 1").await;
+}
+
 #[tokio::test]
 #[ignore = "compiles the client and its dependencies anew, which takes minutes"]
 async fn the_client_works_in_a_project_that_names_it_by_a_git_url() {

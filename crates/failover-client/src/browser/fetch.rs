@@ -12,7 +12,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
     AbortController, Headers, Performance, PerformanceEntry, ReadableStreamDefaultReader, RequestCache,
-    RequestCredentials, RequestInit, RequestRedirect,
+    RequestCredentials, RequestInit, RequestMode, RequestRedirect,
 };
 
 use super::runtime::performance;
@@ -51,7 +51,13 @@ impl Transport for Fetch {
                 performance().filter(|_| request.cache == Cache::Bypassed).map(|performance| performance.now());
             let sent = built(&request, guard.0.as_ref()).map_err(TransportError::Unsendable)?;
             let url = sent.url();
-            let answer = fetched(sent).await.map_err(|_| TransportError::Network)?;
+            let answer = match fetched(sent).await {
+                Ok(answer) => answer,
+                Err(_) if request.may_be_withheld && responds(&url, guard.0.as_ref()).await => {
+                    return Ok(Incoming::new(404, ""));
+                }
+                Err(_) => return Err(TransportError::Network),
+            };
             // A browser reports 0 for a redirect that it does not follow.
             let status = if answer.status() == 0 { REDIRECTED } else { answer.status() };
             let mut incoming = Incoming::streaming(status, parts_of(&answer, guard));
@@ -61,6 +67,17 @@ impl Transport for Fetch {
             }))
         })
     }
+}
+
+/// Returns whether anything responds at `url`, which a browser tells even if CORS forbids reading the response.
+async fn responds(url: &str, controller: Option<&AbortController>) -> bool {
+    let options = RequestInit::new();
+    options.set_mode(RequestMode::NoCors);
+    options.set_cache(RequestCache::NoStore);
+    options.set_credentials(RequestCredentials::Omit);
+    options.set_signal(controller.map(AbortController::signal).as_ref());
+    let Ok(request) = web_sys::Request::new_with_str_and_init(url, &options) else { return false };
+    fetched(request.into()).await.is_ok()
 }
 
 fn headers_of(answer: http::Response) -> crate::http::Headers {

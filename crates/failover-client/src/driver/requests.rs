@@ -149,7 +149,8 @@ impl Driver {
     pub(super) fn start_probe(&self, probe: AttemptId, node: NodeId, url: &str) {
         let is_foreign = self.0.core.borrow().is_foreign(node);
         let headers = if is_foreign { Vec::new() } else { self.0.rules.extra.of_request().collect() };
-        let request = Request::health_check(address::at(url, &self.0.protocol.health_path), headers);
+        let mut request = Request::health_check(address::at(url, &self.0.protocol.health_path), headers);
+        request.may_be_withheld = self.0.protocol.is_path_guessed;
         let url = Arc::from(url);
         self.spawn_attempt(probe, request.exchange(&self.0.transport), move |driver, result| {
             let (reply, report) = match result {

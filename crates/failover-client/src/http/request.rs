@@ -49,6 +49,8 @@ pub struct Request {
     pub(crate) body: Option<Rc<[u8]>>,
     pub(crate) cache: Cache,
     pub(crate) max_body_bytes: usize,
+    /// It only has to show that its node is alive, which a response that CORS withholds does too.
+    pub(crate) may_be_withheld: bool,
     pub(crate) resend: Resend,
     pub(crate) conditional: Option<Conditional>,
     /// Called with 0 when the headers have arrived, and then with the size of each part of the body.
@@ -66,7 +68,7 @@ impl Request {
         &self.method
     }
 
-    /// Returns the node's base URL followed by the path and the query.
+    /// Returns the node's base URL followed by the path and the query. The check of the page's own origin has only a path.
     pub fn url(&self) -> &str {
         &self.url
     }
@@ -95,6 +97,7 @@ impl Request {
             body: None,
             cache: Cache::Bypassed,
             max_body_bytes: Self::MAX_BODY_BYTES,
+            may_be_withheld: false,
             resend: Resend::Read,
             conditional: None,
             progress: None,

@@ -32,6 +32,7 @@ impl Protocol {
     pub fn vcube_raft() -> Self {
         Self {
             health_path: HEALTH_PATH.into(),
+            is_path_guessed: false,
             health: Rc::new(answer::of_health_check),
             classify: Rc::new(answer::of_call),
             conventions: &VcubeRaft,

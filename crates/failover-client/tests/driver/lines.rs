@@ -68,6 +68,26 @@ fn a_quiet_stream_stays_open_until_its_node_hangs() {
     assert!((60_000..65_000).contains(&lasted) && cluster.called() == "a", "{lasted}");
 }
 
+/// Regression test: six watches took all connections to one node, which then failed its health checks.
+#[test]
+fn watches_and_long_polls_leave_connections_for_other_calls() {
+    let cluster = Cluster::serving(|request| match request.url().rsplit('/').next() {
+        Some("watch") => parts(&[], None),
+        Some("poll") => None,
+        _ => reply(200, ""),
+    });
+    for _ in 0..4 {
+        let poll = cluster.client.get("/poll").header("X-Token", "t").long_poll(Duration::from_secs(60)).send();
+        cluster.time.spawn(Box::pin(async { drop(poll.await) }));
+        cluster.time.spawn(Box::pin(cluster.client.get("/watch").lines().for_each(async |_| ())));
+    }
+    cluster.time.advance(Duration::from_secs(1));
+    let called = cluster.called();
+    assert!(called.len() == 8 && "abc".chars().all(|node| called.matches(node).count() <= 3), "{called}");
+    let read = cluster.send(|client| client.get("/x").header("X-Token", "t").timeout(Duration::from_millis(100)));
+    assert!(read.is_ok(), "{read:?}");
+}
+
 #[test]
 fn the_stream_of_one_user_ends_when_another_signs_in() {
     let cluster = Cluster::serving(|_| parts(&[b"1\n2\n"], None));

@@ -53,7 +53,7 @@ impl Cluster {
         Self { client, time, seen }
     }
 
-    fn send(&self, request: impl FnOnce(&Client) -> RequestBuilder) -> Result<Response, Error> {
+    pub fn send(&self, request: impl FnOnce(&Client) -> RequestBuilder) -> Result<Response, Error> {
         self.time.run(request(&self.client).send()).expect("every call ends")
     }
 
@@ -284,6 +284,14 @@ fn a_body_beyond_the_limit_is_an_error_that_blames_no_node() {
     assert!(cluster.send(|client| client.get("/x").max_body_bytes(5)).is_ok());
     assert_eq!(cluster.error(|client| client.get("/x").max_body_bytes(4)).kind(), ErrorKind::TooLarge);
     assert_eq!(cluster.called(), "aa");
+}
+
+#[test]
+fn a_refusal_beyond_the_limit_is_not_passed_off_as_one_without_a_body() {
+    let cluster = Cluster::serving(|_| reply(409, "12345"));
+    let error = cluster.error(|client| client.put("/x").max_body_bytes(4));
+    assert_eq!((error.kind(), error.response().map(|response| response.status())), (ErrorKind::TooLarge, Some(409)));
+    assert!(!error.may_have_applied());
 }
 
 #[test]
