@@ -182,16 +182,21 @@ async fn a_test_whose_node_is_restarted_at_once_is_aborted_and_one_whose_leader_
     let status = until(&there, "the end", |status| status["running"] == json!(false)).await;
     assert_eq!(status["phase"], "aborted");
 
-    let runner = cluster.wait_for_leader().await.unwrap();
-    let there = there.at(cluster.url((runner + 1) % 3));
-    there.post(RUN, &config(0.2)).await.unwrap().success().unwrap();
-    until(&there, "the load", |status| status["phase"] == json!("running")).await;
-    // Long enough for an election, and short enough that the node is not considered faulty.
-    cluster.pause(runner).unwrap();
-    cluster.wait_for_leader().await.unwrap();
-    cluster.resume(runner).unwrap();
-    let status = until(&there, "the end", |status| status["running"] == json!(false)).await;
-    assert_eq!((&status["phase"], &status["node"]), (&json!("completed"), &json!(runner)));
+    // The pause lasts for an election. After a split vote that is so long that the node counts as faulty, and its test is aborted.
+    for _ in 0..4 {
+        let runner = cluster.wait_for_leader().await.unwrap();
+        let there = there.at(cluster.url((runner + 1) % 3));
+        there.post(RUN, &config(0.2)).await.unwrap().success().unwrap();
+        until(&there, "the load", |status| status["phase"] == json!("running")).await;
+        cluster.pause(runner).unwrap();
+        cluster.wait_for_leader().await.unwrap();
+        cluster.resume(runner).unwrap();
+        let status = until(&there, "the end", |status| status["running"] == json!(false)).await;
+        if status["phase"] != "aborted" {
+            return assert_eq!((&status["phase"], &status["node"]), (&json!("completed"), &json!(runner)));
+        }
+    }
+    panic!("every change of the leader has aborted the test");
 }
 
 #[tokio::test]
