@@ -209,7 +209,7 @@ fn no_comparison_in_an_attribute_ends_its_tag() {
 fn every_call_of_the_contract_is_made_by_a_page() {
     let mut pages: Vec<String> =
         ["pages", "components", "shell"].into_iter().flat_map(code_of).map(|(_, code)| code).collect();
-    pages.push(fs::read_to_string(source().join("store/session.rs")).expect("a source file"));
+    pages.push(fs::read_to_string(source().join("store/session/mod.rs")).expect("a source file"));
     let mut calls = 0;
     for (file, code) in code_of("api_service/endpoints") {
         let Some((_, service)) = code.split_once("impl ApiService {") else { continue };
