@@ -22,6 +22,7 @@
 //! | [`words`] | the wording for node states, events, durations and the state of the cluster; pure functions |
 //! | [`routes`] | the route table: each path, its page, the roles that may open it, and each role's start page |
 //! | [`hooks`] | reusable reactive behaviour (polling, visibility, streams); each hook is cleaned up with its owner |
+//! | `data` | `Mutation`: what every write of a page needs, such as its busy state and the meaning of its failure |
 //! | [`components`] | reusable components, such as `nodes_monitor` for operators and `cluster_view` for reachability |
 //! | [`shell`] | the frame around every page: header, notices, connection banner |
 //! | [`pages`] | one folder per page; `pages::admin` contains `AdminDashboard` |
@@ -53,6 +54,7 @@ pub mod channel;
 pub mod components;
 pub mod config;
 pub mod console;
+mod data;
 pub mod first_frame;
 pub mod guide;
 pub mod hooks;

@@ -108,7 +108,13 @@ fn only_its_browser_folder_names_the_browser_under_the_service_and_nothing_there
 /// Returns the modules of the code map in `src/lib.rs`, in dependency order.
 fn code_map() -> Vec<String> {
     let text = fs::read_to_string(source().join("lib.rs")).expect("the code map");
-    let module = |line: &str| line.strip_prefix("//! | [`")?.split_once('`').map(|(name, _)| name.to_owned());
+    let module = |line: &str| {
+        line.strip_prefix("//! | ")?
+            .trim_start_matches('[')
+            .strip_prefix('`')?
+            .split_once('`')
+            .map(|(name, _)| name.to_owned())
+    };
     text.lines().filter_map(module).collect()
 }
 

@@ -9,9 +9,16 @@ pub struct InProgress(RwSignal<Vec<String>>);
 impl InProgress {
     /// Begins an action on an item. Returns `false` if one is in progress on this item already.
     pub fn begin(self, id: &str) -> bool {
+        self.begin_all(&[id.to_owned()])
+    }
+
+    /// Begins one action on several items. Returns `false` if one is in progress on any of them.
+    pub(crate) fn begin_all(self, new: &[String]) -> bool {
         let begun = self.0.try_update(|ids| {
-            let is_new = !ids.iter().any(|known| known == id);
-            ids.extend(is_new.then(|| id.to_owned()));
+            let is_new = !ids.iter().any(|known| new.contains(known));
+            if is_new {
+                ids.extend_from_slice(new);
+            }
             is_new
         });
         // An undo also works after its page was closed.

@@ -25,7 +25,7 @@ texts! {
             "Votre mot de passe a été changé. Les autres appareils doivent se reconnecter.",
             "Your password has been changed. Other devices have to sign in again.";
         unknown =
-            "Pas de réponse\u{a0}: essayez l’ancien mot de passe, puis le nouveau, à votre prochaine connexion.",
-            "No response: at your next login, try the old password first and then the new one.";
+            "Pas de réponse claire\u{a0}: essayez l’ancien mot de passe, puis le nouveau, à votre prochaine connexion.",
+            "No clear response: at your next login, try the old password first and then the new one.";
     }
 }

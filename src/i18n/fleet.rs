@@ -53,8 +53,8 @@ texts! {
             "Ce serveur ne permet pas de supprimer un départ. Vous pouvez cesser de le publier.",
             "This server does not support deleting departures. You can unpublish it instead.";
         unknown: Template<1> =
-            t("La requête pour {0} est restée sans réponse\u{a0}: elle a peut-être été appliquée, peut-être pas."),
-            t("The request for {0} got no response: it may or may not have been applied.");
+            t("La requête pour {0} est restée sans réponse claire\u{a0}: elle a peut-être été appliquée, peut-être pas."),
+            t("The request for {0} got no clear response: it may or may not have been applied.");
         check = "Recharger mes départs", "Reload my departures";
         seats_reserved: Template<1> =
             t("{0} a des places réservées. Annulez d’abord ce départ, puis supprimez-le."),
@@ -120,8 +120,8 @@ texts! {
             t("{0} has been created. Publish it to open its seats for booking.");
         saved: Template<1> = t("{0} a été enregistré."), t("{0} has been saved.");
         form_unknown =
-            "L’enregistrement est resté sans réponse\u{a0}: il a peut-être été fait, peut-être pas. Vérifiez avant de recommencer.",
-            "There was no response: the departure may or may not have been saved. Check before trying again.";
+            "L’enregistrement est resté sans réponse claire\u{a0}: il a peut-être été fait, peut-être pas. Vérifiez avant de recommencer.",
+            "There was no clear response: the departure may or may not have been saved. Check before trying again.";
         checking = "Vérification en cours…", "Checking…";
         not_there =
             "Cette modification n’apparaît pas encore dans vos départs. Vérifiez de nouveau, ou renvoyez le formulaire.",

@@ -40,8 +40,8 @@ texts! {
             "Un test est déjà en cours. Sa progression est affichée ici\u{a0}; arrêtez-le pour en lancer un autre.",
             "A test is already running. Its progress is shown here; stop it to start another one.";
         outcome_unknown =
-            "La requête est restée sans réponse. L’état affiché vient du cluster\u{a0}: si un test est en cours, il a bien démarré.",
-            "The request got no response. The status shown comes from the cluster: if a test is running, it did start.";
+            "La requête est restée sans réponse claire. L’état affiché vient du cluster\u{a0}: si un test est en cours, il a bien démarré.",
+            "The request got no clear response. The status shown comes from the cluster: if a test is running, it did start.";
 
         current = "Test en cours ou dernier test", "Current or latest test";
         running = "Un test est en cours.", "A test is running.";

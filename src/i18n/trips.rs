@@ -48,7 +48,7 @@ texts! {
         cancel_all = "Tout annuler", "Cancel all";
         /// Values: the seats and the route.
         not_cancelled: Template<2> =
-            t("L’annulation est restée sans réponse (place {0}, {1}). Si la place figure encore ici, réessayez."),
-            t("The cancellation got no response (seat {0}, {1}). If the seat is still listed here, try again.");
+            t("L’annulation est restée sans réponse claire (place {0}, {1}). Si la place figure encore ici, réessayez."),
+            t("The cancellation got no clear response (seat {0}, {1}). If the seat is still listed here, try again.");
     }
 }

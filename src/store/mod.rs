@@ -1,5 +1,5 @@
-//! Reactive state shared by pages. Each store keeps its writable signals private, has a single writer, and exposes
-//! read-only signals.
+//! Reactive state shared by pages. Each store is the only writer of its signals, also of the two that are handed out as
+//! `RwSignal` (`NoticeStore::shown`, `SituationStore::reports`).
 
 pub mod absence;
 pub mod alert_rules;

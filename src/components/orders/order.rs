@@ -15,6 +15,7 @@ use super::outcome::{NotBooked, Outcome, Step};
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::reservations::{NewReservation, Reservation};
+use crate::data::may_have_applied;
 
 /// Maximum number of concurrent requests: the number that a browser sends to one node at once.
 const AT_A_TIME: usize = 6;
@@ -329,7 +330,7 @@ impl Order {
             }
             Err(error) => error,
         };
-        seat.was_sent |= super::outcome::may_be_applied(&error);
+        seat.was_sent |= may_have_applied(&error);
         let step = Step::after(&error, self.request.is_keyed, progress.repeats);
         progress.stage = match step {
             Step::Report => give_up(seat, error.into()),

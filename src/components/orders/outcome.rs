@@ -60,19 +60,6 @@ impl NotBooked {
     }
 }
 
-/// Returns whether a request that ended with `error` may have booked its seat, or may still do so.
-pub const fn may_be_applied(error: &ApiError) -> bool {
-    matches!(
-        error,
-        ApiError::OutcomeUnknown { .. }
-            | ApiError::TimedOut { .. }
-            | ApiError::Server { .. }
-            | ApiError::Withheld
-            | ApiError::Decode { .. }
-            | ApiError::Cancelled
-    )
-}
-
 /// What to do after a request for a seat has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {

@@ -2,13 +2,13 @@
 
 use futures_util::future::join_all;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::{BookedSeat, MyTrips, Trip};
 use crate::api_service::endpoints::removal::Removal;
 use crate::api_service::{ApiError, ApiService};
 use crate::components::dialog::Dialog;
 use crate::config::SiteTexts;
+use crate::data::Failure;
 use crate::i18n::booking::booking;
 use crate::i18n::config::site_text;
 use crate::i18n::errors::error_text;
@@ -81,39 +81,25 @@ impl MyTrips {
 
     fn cancel(self, wanted: Asked) {
         let Asked { seats, trip, reference } = wanted;
-        let seats: Vec<BookedSeat> =
-            seats.into_iter().filter(|seat| self.cancelling.begin(&seat.reservation.id)).collect();
-        spawn_local(async move {
+        let is_free = |seat: &BookedSeat| !untrack(|| self.writes.is_pending(&seat.reservation.id));
+        let seats: Vec<BookedSeat> = seats.into_iter().filter(is_free).collect();
+        let ids = seats.iter().map(|seat| seat.reservation.id.clone()).collect();
+        self.writes.track_all(ids, async move {
             let given_up = cancel_seats(self.api, self.session, self.notices, &seats, &trip).await;
             self.update_seen(|seen| seen.give_up(&reference, &given_up));
-            self.all.refresh();
-            seats.iter().for_each(|seat| self.cancelling.end(&seat.reservation.id));
         });
     }
 
     /// Removes a reservation from the list that holds no seat.
     pub fn remove(self, seat: &BookedSeat, trip: &str) {
         let (id, label, trip) = (seat.reservation.id.clone(), seat.label.clone(), trip.to_owned());
-        if !self.cancelling.begin(&id) {
-            return;
-        }
-        spawn_local(async move {
-            let user = self.session.user_id();
-            let result = self.session.checked(self.api.delete_reservation(&id, user.as_deref()).await);
-            let text = booking();
-            let of = [label.as_str(), &trip];
-            match result {
-                Ok(Removal::StillListed) => self.notices.error(text.still_listed.fill(of)),
-                // It is also a success if the reservation was already gone.
-                Ok(Removal::Done | Removal::GoneBefore) => self.notices.success(text.removed.fill(of)),
-                Err(ApiError::Refused { status: 404 | 405, code: None, message: None }) => {
-                    self.notices.error(text.cannot_remove);
-                }
-                Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
-                Err(error) => self.notices.error(error_text(&error)),
-            }
-            self.all.refresh();
-            self.cancelling.end(&id);
+        let call = async move { self.api.delete_reservation(&id, self.session.user_id().as_deref()).await };
+        self.writes.run(&seat.reservation.id, call, move |result| match result {
+            Ok(Removal::StillListed) => self.notices.error(booking().still_listed.fill([&label, &trip])),
+            // It is also a success if the reservation was already gone.
+            Ok(Removal::Done | Removal::GoneBefore) => self.notices.success(booking().removed.fill([&label, &trip])),
+            Err(Failure::Unsupported(_)) => self.notices.error(booking().cannot_remove),
+            Err(failure) => self.notices.error(error_text(failure.error())),
         });
     }
 }
@@ -157,12 +143,12 @@ pub async fn cancel_seats(
 
 /// Returns why seats could not be cancelled; `None` if the session has ended, which the login page reports.
 fn failure(error: &ApiError, seats: &str, trip: &str) -> Option<String> {
-    match error {
-        ApiError::Refused { status: 404 | 405, code: None, message: None } => Some(booking().cannot_cancel.to_owned()),
-        ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. } | ApiError::Unreachable { .. } => {
-            Some(trips().not_cancelled.fill([seats, trip]))
+    Some(match Failure::of(error.clone())? {
+        Failure::Unsupported(_) => booking().cannot_cancel.to_owned(),
+        // A seat that is still listed says the same in both cases.
+        Failure::Unknown(_) | Failure::Rejected(ApiError::Unreachable { .. }) => {
+            trips().not_cancelled.fill([seats, trip])
         }
-        ApiError::Unauthorized { .. } | ApiError::Cancelled => None,
-        error => Some(error_text(error)),
-    }
+        Failure::Rejected(error) => error_text(&error),
+    })
 }

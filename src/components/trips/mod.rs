@@ -26,6 +26,7 @@ use crate::api_service::endpoints::fleet::{Provider, Vehicle};
 use crate::api_service::{ApiError, ApiService};
 use crate::components::show_more::Excerpt;
 use crate::config::SiteTexts;
+use crate::data::Mutation;
 use crate::hooks::{InProgress, Remote, use_clock, use_partial};
 use crate::i18n::format::Currency;
 use crate::store::notice::NoticeStore;
@@ -57,6 +58,7 @@ pub struct MyTrips {
     pub now: Signal<Moment>,
     /// The reservations that are being cancelled or removed.
     pub cancelling: InProgress,
+    writes: Mutation,
     /// The seats that the traveller wants to cancel, before the confirmation.
     pub(super) asked: RwSignal<Option<Asked>>,
     seen: RwSignal<SeenTrips>,
@@ -77,13 +79,15 @@ impl MyTrips {
         let excerpt = Excerpt::new(STEP);
         let loader = Loader::new(chosen, excerpt);
         let all = use_partial(PAUSE_MS, move |_| loader.load(offers));
+        let writes = Mutation::new().refreshes(move || all.refresh());
         let trips = Self {
             api: expect_context(),
             session,
             notices: expect_context(),
             all,
             now,
-            cancelling: InProgress::default(),
+            cancelling: writes.pending(),
+            writes,
             asked: RwSignal::new(None),
             seen: RwSignal::new(SeenTrips::stored(session)),
             loader,

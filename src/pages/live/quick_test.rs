@@ -1,7 +1,6 @@
 //! A short performance test that produces data for the live demonstration, for the roles that may run one.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use leptos_router::components::A;
 
 use crate::api_service::endpoints::performance::{Measure, Rate, TestConfiguration, TestResults, TestStatus};
@@ -9,6 +8,7 @@ use crate::api_service::{ApiError, ApiService};
 use crate::components::chart::geometry::Summary;
 use crate::components::figures::{Figure, known_figures};
 use crate::components::section::data_section;
+use crate::data::{Failure, Mutation};
 use crate::hooks::{Remote, use_remote};
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
@@ -112,34 +112,23 @@ pub fn quick_test() -> Option<AnyView> {
 
 /// Renders the button that starts a test. It is disabled while one is running.
 fn start_button(progress: Remote<Progress>, running: Memo<bool>) -> impl IntoView {
-    let (api, session) = (expect_context::<ApiService>(), expect_context::<Session>());
+    let api = expect_context::<ApiService>();
     let (notices, cluster) = (expect_context::<NoticeStore>(), expect_context::<ClusterStore>());
-    let starting = RwSignal::new(false);
+    let starting = Mutation::new().refreshes(move || progress.refresh());
     let start = move |_| {
-        if starting.get_untracked() || running.get_untracked() {
+        if running.get_untracked() {
             return;
         }
-        starting.set(true);
         let nodes = cluster.nodes().with_untracked(Vec::len) as f64;
         let mut configuration = TestConfiguration::default();
         for (number, value) in configuration.numbers.iter_mut().zip([PROVIDERS, SEATS, nodes, USERS]) {
             *number = Some(value);
         }
-        spawn_local(async move {
-            let result = session.checked(api.quick_test(&configuration).await);
-            let text = performance();
-            match result {
-                Ok(()) => notices.success(text.started),
-                Err(ApiError::Refused { status: 409, .. }) => notices.error(text.runs_already),
-                Err(ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. }) => notices.error(text.outcome_unknown),
-                // The session has ended, which the login page reports.
-                Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
-                Err(error) => notices.error(error_text(&error)),
-            }
-            // The page may have been closed meanwhile.
-            if starting.try_set(false).is_none() {
-                progress.refresh();
-            }
+        starting.run(Mutation::FORM, async move { api.quick_test(&configuration).await }, move |result| match result {
+            Ok(()) => notices.success(performance().started),
+            Err(Failure::Rejected(ApiError::Refused { status: 409, .. })) => notices.error(performance().runs_already),
+            Err(Failure::Unknown(_)) => notices.error(performance().outcome_unknown),
+            Err(failure) => notices.error(error_text(failure.error())),
         });
     };
     view! {
@@ -147,13 +136,13 @@ fn start_button(progress: Remote<Progress>, running: Memo<bool>) -> impl IntoVie
             type="button"
             class="btn"
             data-testid="live-quick-test"
-            aria-busy=move || starting.get().then_some("true")
+            aria-busy=move || starting.is_busy().then_some("true")
             aria-disabled=move || running.get().then_some("true")
             on:click=start
         >
             {move || {
                 let text = performance();
-                if starting.get() { text.starting } else { text.quick }
+                if starting.is_busy() { text.starting } else { text.quick }
             }}
         </button>
     }

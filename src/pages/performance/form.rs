@@ -109,7 +109,7 @@ fn switch(form: Form, index: usize) -> impl IntoView {
 }
 
 fn button(form: Form, kind: Kind) -> impl IntoView {
-    let busy = move || form.state.busy.get() == Some(Busy::Starting(kind));
+    let busy = move || form.state.is_busy(Busy::Starting(kind));
     let words = Signal::derive(move || {
         let text = performance();
         match (busy(), kind) {
@@ -165,7 +165,7 @@ fn subscriptions(form: Form) -> impl IntoView {
                 type="button"
                 class="btn btn-small"
                 data-testid="subscriptions-switch"
-                aria-busy=move || (state.busy.get() == Some(Busy::Subscriptions)).then_some("true")
+                aria-busy=move || state.is_busy(Busy::Subscriptions).then_some("true")
                 on:click=on_click
             >
                 {move || {

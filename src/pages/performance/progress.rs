@@ -157,7 +157,7 @@ pub fn progress(state: Performance) -> impl IntoView {
         interrupted(state).unwrap_or_else(|| text.idle.to_owned())
     });
     let share = move || percent.get().map(|part| format::percent(part / 100.0));
-    let stopping = move || state.busy.get() == Some(Busy::Stopping);
+    let stopping = move || state.is_busy(Busy::Stopping);
     let content = view! {
         <div class="test-status" data-testid="test-status" data-running=move || running.get().to_string()>
             <p>{sentence}</p>

@@ -6,7 +6,6 @@
 use std::future::Future;
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::history::History;
 use crate::api_service::endpoints::listed::Partial;
@@ -14,13 +13,13 @@ use crate::api_service::endpoints::performance::{Measure, Rate, TestConfiguratio
 use crate::api_service::failover::{Entry, JournalEvent, NodeState};
 use crate::api_service::{ApiError, ApiService};
 use crate::components::chart::geometry::Summary;
+use crate::data::{Failure, Mutation};
 use crate::hooks::{Remote, use_partial};
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
 use crate::i18n::performance::{PerformanceText, performance};
 use crate::storage::keys;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
 
 const PAUSE_MS: u32 = 3_000;
 
@@ -118,12 +117,12 @@ pub enum Kind {
 #[derive(Clone, Copy)]
 pub struct Performance {
     pub(super) api: ApiService,
-    pub(super) session: Session,
     pub(super) notices: NoticeStore,
     pub progress: Remote<Progress>,
     pub history: RwSignal<History>,
     /// The action in progress: starting or stopping a test, or switching subscriptions on or off.
-    pub busy: RwSignal<Option<Busy>>,
+    writes: Mutation,
+    last_action: RwSignal<Option<Busy>>,
     /// The names of the two runs to compare.
     pub chosen: [RwSignal<Option<String>>; 2],
 }
@@ -157,11 +156,11 @@ impl Performance {
         let kept = keys::LOAD_TEST_HISTORY.read().unwrap_or_default();
         let state = Self {
             api: expect_context(),
-            session: expect_context(),
             notices: expect_context(),
             progress,
             history: RwSignal::new(History::from_stored(&kept)),
-            busy: RwSignal::new(None),
+            writes: Mutation::new().refreshes(move || progress.refresh()),
+            last_action: RwSignal::new(None),
             chosen: [RwSignal::new(None), RwSignal::new(None)],
         };
         Effect::new(move |seen: Option<Option<SeenTest>>| state.record(seen.unwrap_or_else(SeenTest::stored)));
@@ -232,34 +231,23 @@ impl Performance {
         action: impl Future<Output = Result<(), ApiError>> + 'static,
         done: fn(&PerformanceText) -> &'static str,
     ) {
-        if self.busy.get_untracked().is_some() {
+        if untrack(|| self.writes.is_busy()) {
             return;
         }
-        self.busy.set(Some(busy));
-        spawn_local(async move {
-            let result = self.session.checked(action.await);
-            self.ended(busy, result, done);
+        self.last_action.set(Some(busy));
+        self.writes.run(Mutation::FORM, action, move |result| match result {
+            Ok(()) => self.notices.success(done(performance())),
+            Err(Failure::Rejected(ApiError::Refused { status: 409, .. })) if matches!(busy, Busy::Starting(_)) => {
+                self.notices.error(performance().runs_already);
+            }
+            Err(Failure::Unknown(_)) => self.notices.error(performance().outcome_unknown),
+            Err(failure) => self.notices.error(error_text(failure.error())),
         });
     }
 
-    pub(super) fn ended(self, busy: Busy, result: Result<(), ApiError>, done: fn(&PerformanceText) -> &'static str) {
-        let text = performance();
-        match result {
-            Ok(()) => self.notices.success(done(text)),
-            Err(ApiError::Refused { status: 409, .. }) if matches!(busy, Busy::Starting(_)) => {
-                self.notices.error(text.runs_already);
-            }
-            Err(ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. }) => {
-                self.notices.error(text.outcome_unknown)
-            }
-            // The session has ended, which the login page reports.
-            Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
-            Err(error) => self.notices.error(error_text(&error)),
-        }
-        // The page may have been closed meanwhile.
-        if self.busy.try_set(None).is_none() {
-            self.progress.refresh();
-        }
+    /// Returns whether this action is in progress.
+    pub(super) fn is_busy(self, action: Busy) -> bool {
+        self.writes.is_busy() && self.last_action.get() == Some(action)
     }
 
     pub(super) fn start(self, kind: Kind, configuration: TestConfiguration) {

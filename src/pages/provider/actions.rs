@@ -1,13 +1,13 @@
 //! Publishes and deletes departures, cancels reservations, and reports the results.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::bookings::SeatBooking;
 use super::fleet::{Fleet, title};
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::removal::Removal;
+use crate::data::Failure;
 use crate::i18n::booking::booking;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
@@ -25,89 +25,65 @@ impl Fleet {
 
     /// Publishes or unpublishes the departure.
     pub fn set_published(self, id: String, name: String, published: bool) {
-        if !self.busy.begin(&id) {
-            return;
-        }
-        spawn_local(async move {
-            let result = self.session.checked(self.api.set_vehicle_published(&id, published).await);
-            self.busy.end(&id);
-            match result {
-                Ok(()) => {
-                    if published {
-                        self.call_offs.forget(&id);
-                    }
-                    let words = if published { fleet().now_published } else { fleet().now_unpublished };
-                    let message = words.fill([&name]);
-                    self.notices.with_undo(message, move || self.set_published(id.clone(), name.clone(), !published));
+        let target = id.clone();
+        let call = async move { self.api.set_vehicle_published(&target, published).await };
+        self.publishing.run(&id.clone(), call, move |result| match result {
+            Ok(()) => {
+                if published {
+                    self.call_offs.forget(&id);
                 }
-                Err(error) => self.failed(&error, &name),
+                let words = if published { fleet().now_published } else { fleet().now_unpublished };
+                let message = words.fill([&name]);
+                self.notices.with_undo(message, move || self.set_published(id.clone(), name.clone(), !published));
             }
-            self.offers.refresh();
+            Err(failure) => self.failed(&failure, &name),
         });
     }
 
     /// Deletes the departure, after the user has confirmed it.
     pub fn delete(self, id: String) {
-        let name = untrack(|| self.name_of(&id));
-        if !self.busy.begin(&id) {
-            return;
-        }
-        spawn_local(async move {
-            let provider = self.session.user_id().unwrap_or_default();
-            let result = self.session.checked(self.api.delete_vehicle(&id, &provider).await);
+        let (name, target) = (untrack(|| self.name_of(&id)), id.clone());
+        let call = async move { self.api.delete_vehicle(&target, &self.session.user_id().unwrap_or_default()).await };
+        self.removing.run(&id.clone(), call, move |result| {
             let text = fleet();
             match &result {
                 Ok(Removal::Done) => self.notices.success(text.deleted.fill([&name])),
                 Ok(Removal::GoneBefore) => self.notices.info(text.already_gone.fill([&name])),
                 Ok(Removal::StillListed) => self.notices.error(text.still_listed.fill([&name])),
-                Err(error) if is_unsupported(error) => self.notices.error(text.cannot_delete),
-                Err(ApiError::Refused { status: 409, .. }) => self.notices.error(text.seats_reserved.fill([&name])),
-                Err(error) => self.failed(error, &name),
+                Err(Failure::Unsupported(_)) => self.notices.error(text.cannot_delete),
+                Err(Failure::Rejected(ApiError::Refused { status: 409, .. })) => {
+                    self.notices.error(text.seats_reserved.fill([&name]));
+                }
+                Err(failure) => self.failed(failure, &name),
             }
             if matches!(result, Ok(Removal::Done | Removal::GoneBefore)) {
                 self.replace(|here| here.forgetting(&id));
             }
-            self.refresh();
-            self.busy.end(&id);
         });
     }
 
     /// Cancels a reservation for one of the provider's departures, after the user has confirmed it.
     pub fn cancel(self, SeatBooking { reservation, seat }: SeatBooking) {
-        let name = untrack(|| self.name_of(&reservation.vehicle_id));
-        if !self.cancelling.begin(&reservation.id) {
-            return;
-        }
-        spawn_local(async move {
-            let text = booking();
-            match self.session.checked(self.api.cancel_reservation(&reservation.id, None).await) {
-                Ok(Removal::GoneBefore) => self.notices.info(text.cancelled_before.of(1).fill([&seat, &name])),
-                Ok(_) => self.notices.success(text.cancelled.of(1).fill([&seat, &name])),
-                Err(error) if is_unsupported(&error) => self.notices.error(text.cannot_cancel),
-                Err(error) => self.failed(&error, &name),
-            }
-            self.refresh();
-            self.cancelling.end(&reservation.id);
+        let (name, id) = (untrack(|| self.name_of(&reservation.vehicle_id)), reservation.id.clone());
+        let call = async move { self.api.cancel_reservation(&reservation.id, None).await };
+        self.cancelling.run(&id, call, move |result| match result {
+            Ok(Removal::GoneBefore) => self.notices.info(booking().cancelled_before.of(1).fill([&seat, &name])),
+            Ok(_) => self.notices.success(booking().cancelled.of(1).fill([&seat, &name])),
+            Err(Failure::Unsupported(_)) => self.notices.error(booking().cannot_cancel),
+            Err(failure) => self.failed(&failure, &name),
         });
     }
 
     /// Reports why an action failed, or that its outcome is unknown.
-    fn failed(self, error: &ApiError, name: &str) {
+    fn failed(self, failure: &Failure, name: &str) {
         let text = fleet();
-        match error {
-            ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. } => {
+        match failure {
+            Failure::Unknown(_) => {
                 self.notices.error_with_action(text.unknown.fill([name]), text.check, move || self.refresh());
             }
-            // The session has ended, which the login page reports, or the call was cancelled.
-            ApiError::Unauthorized { .. } | ApiError::Cancelled => {}
-            error => self.notices.error(error_text(error)),
+            failure => self.notices.error(error_text(failure.error())),
         }
     }
-}
-
-/// Returns whether the backend does not have the route that was called.
-pub const fn is_unsupported(error: &ApiError) -> bool {
-    matches!(error, ApiError::Refused { status: 404 | 405, code: None, message: None })
 }
 
 /// Returns whether travellers know where the bus goes, when it leaves and what a seat costs, and can still catch it.

@@ -1,16 +1,15 @@
 //! Calls a departure off, and remembers in the tab that it did until the work is known to be done.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 use serde::{Deserialize, Serialize};
 
-use super::actions::is_unsupported;
 use super::fleet::{Fleet, find, route_and_day, title};
 use super::row::opener_id;
 use crate::api_service::endpoints::call_off::CalledOff;
 use crate::api_service::{ApiError, decode};
 use crate::components::form::focus;
 use crate::components::section::continue_at;
+use crate::data::Failure;
 use crate::i18n::booking::booking;
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
@@ -27,7 +26,7 @@ struct Begun {
     progress: Option<(usize, usize)>,
     /// Why it was interrupted, if this page has seen it.
     #[serde(skip)]
-    problem: Option<ApiError>,
+    problem: Option<Failure>,
 }
 
 /// A handle to the call-offs that are not known to be complete. It is `Copy`.
@@ -95,42 +94,38 @@ impl CallOffs {
 impl Fleet {
     /// Ends the sale of a departure and cancels its seats, after the user has confirmed it.
     pub fn call_off(self, id: String, reason: String) {
-        let name = untrack(|| self.name_of(&id));
-        if !self.busy.begin(&id) {
+        let (name, target, call_offs) = (untrack(|| self.name_of(&id)), id.clone(), self.call_offs);
+        if untrack(|| self.removing.is_pending(&id)) {
             return;
         }
-        let call_offs = self.call_offs;
         call_offs.begin(&id, &reason);
-        spawn_local(async move {
-            let progress = |done, total| call_offs.note(&id, |begun| begun.progress = Some((done, total)));
-            let text = departures();
-            match self.session.checked(self.api.call_off(&id, &reason, progress).await) {
-                Ok(result) => {
-                    call_offs.forget(&id);
-                    match result {
-                        CalledOff::WithReason => self.notices.success(text.called_off_with_reason.fill([&name])),
-                        CalledOff::WithoutPassengers => self.notices.success(text.called_off_empty.fill([&name])),
-                        CalledOff::WithoutReason => self.notices.success(text.called_off_without_reason.fill([&name])),
-                    }
-                }
-                // The session has ended, which the login page reports, or the call was cancelled.
-                Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
-                Err(error) => {
-                    let words = format!("{} {}", text.unfinished.fill([&name]), why(&error).unwrap_or_default());
-                    if cannot_cancel(&error) {
-                        call_offs.is_refused.try_set(true);
-                    }
-                    // On this page, the error stays beside the button that finishes the work.
-                    if call_offs.begun.is_disposed() {
-                        self.notices.error(words)
-                    } else {
-                        self.notices.alert_only(words)
-                    }
-                    call_offs.note(&id, |begun| (begun.progress, begun.problem) = (None, Some(error)));
-                }
+        let call = async move {
+            let progress = |done, total| call_offs.note(&target, |begun| begun.progress = Some((done, total)));
+            self.api.call_off(&target, &reason, progress).await
+        };
+        self.removing.run(&id.clone(), call, move |result| match result {
+            Ok(called_off) => {
+                call_offs.forget(&id);
+                let words = match called_off {
+                    CalledOff::WithReason => departures().called_off_with_reason,
+                    CalledOff::WithoutPassengers => departures().called_off_empty,
+                    CalledOff::WithoutReason => departures().called_off_without_reason,
+                };
+                self.notices.success(words.fill([&name]));
             }
-            self.refresh();
-            self.busy.end(&id);
+            Err(failure) => {
+                let words = format!("{} {}", departures().unfinished.fill([&name]), why(&failure).unwrap_or_default());
+                if cannot_cancel(&failure) {
+                    call_offs.is_refused.try_set(true);
+                }
+                // On this page, the error stays beside the button that finishes the work.
+                if call_offs.begun.is_disposed() {
+                    self.notices.error(words)
+                } else {
+                    self.notices.alert_only(words)
+                }
+                call_offs.note(&id, |begun| (begun.progress, begun.problem) = (None, Some(failure)));
+            }
         });
     }
 
@@ -144,16 +139,16 @@ impl Fleet {
 }
 
 /// Some backends let only the passenger free a seat.
-fn cannot_cancel(error: &ApiError) -> bool {
-    is_unsupported(error) || matches!(error, ApiError::Refused { status: 403, .. })
+const fn cannot_cancel(failure: &Failure) -> bool {
+    matches!(failure, Failure::Unsupported(_) | Failure::Rejected(ApiError::Refused { status: 403, .. }))
 }
 
-/// Returns what an error adds to the fact that a call-off is not finished.
-fn why(error: &ApiError) -> Option<String> {
-    match error {
-        ApiError::OutcomeUnknown { .. } => None,
-        error if cannot_cancel(error) => Some(booking().cannot_cancel.to_owned()),
-        error => Some(error_text(error)),
+/// Returns what a failure adds to the fact that a call-off is not finished.
+fn why(failure: &Failure) -> Option<String> {
+    match failure {
+        Failure::Unknown(ApiError::OutcomeUnknown { .. }) => None,
+        failure if cannot_cancel(failure) => Some(booking().cannot_cancel.to_owned()),
+        failure => Some(error_text(failure.error())),
     }
 }
 
@@ -181,7 +176,7 @@ pub fn elsewhere(state: Fleet) -> impl IntoView {
 }
 
 fn line(state: Fleet, id: StoredValue<String>) -> impl IntoView {
-    let busy = Memo::new(move |_| state.busy.contains(&id.read_value()));
+    let busy = Memo::new(move |_| state.removing.is_pending(&id.read_value()));
     let cleared = Memo::new(move |_| state.is_cleared(&id.read_value()));
     // The request may have been applied although its response was lost.
     Effect::new(move |_| {

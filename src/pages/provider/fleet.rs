@@ -15,7 +15,8 @@ use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::offers::{Offer, are_counted, pause_for};
 use crate::components::seats::{self, vehicle_name};
 use crate::components::unique::unique_by;
-use crate::hooks::{InProgress, Remote, use_clock, use_paced, value_in};
+use crate::data::Mutation;
+use crate::hooks::{Remote, use_clock, use_paced, value_in};
 use crate::i18n::departures::departures;
 use crate::i18n::{format, times};
 use crate::store::notice::NoticeStore;
@@ -49,10 +50,12 @@ pub struct Fleet {
     /// Whether the backend has dropped a route, time or price that was sent.
     pub loses_offers: RwSignal<bool>,
     pub now: Signal<Moment>,
-    /// The departures that are being published, unpublished, called off or deleted.
-    pub busy: InProgress,
-    /// The reservations that are being cancelled.
-    pub cancelling: InProgress,
+    /// Publishes and unpublishes departures.
+    pub publishing: Mutation,
+    /// Calls off and deletes departures. A departure has one write at a time, of either kind.
+    pub removing: Mutation,
+    /// Cancels reservations.
+    pub cancelling: Mutation,
     navigate: Callback<(String, NavigateOptions)>,
 }
 
@@ -78,6 +81,11 @@ impl Fleet {
         let listing = Memo::new(move |_| {
             offers.value().with(|all| Listing::of(all.as_deref().unwrap_or_default(), &address.read(), now.get()))
         });
+        let (bookings, of_departures) = (Bookings::new(offers, opened), Mutation::new());
+        let refresh = move || {
+            offers.refresh();
+            bookings.refresh();
+        };
         Self {
             api: expect_context(),
             session,
@@ -87,14 +95,15 @@ impl Fleet {
             listing,
             opened,
             edited: Memo::new(move |_| address.with(|address| address.edit.clone())),
-            bookings: Bookings::new(offers, opened),
+            bookings,
             call_offs: CallOffs::new(&session.user_id().unwrap_or_default()),
             question: RwSignal::new(None),
             to_publish: RwSignal::new(None),
             loses_offers: RwSignal::new(false),
             now,
-            busy: InProgress::default(),
-            cancelling: InProgress::default(),
+            publishing: of_departures.refreshes(move || offers.refresh()),
+            removing: of_departures.refreshes(refresh),
+            cancelling: Mutation::new().refreshes(refresh),
             navigate: Callback::new(move |(to, options): (String, NavigateOptions)| navigate(&to, options)),
         }
     }

@@ -161,7 +161,7 @@ fn phone(booked: &SeatBooking) -> impl IntoView + use<> {
 fn cancel_button(state: Fleet, booked: &SeatBooking) -> impl IntoView + use<> {
     booked.reservation.holds().then(|| {
         let (id, booked) = (booked.reservation.id.clone(), booked.clone());
-        let busy = Memo::new(move |_| state.cancelling.contains(&id));
+        let busy = Memo::new(move |_| state.cancelling.is_pending(&id));
         let (seat, vehicle) = (booked.seat.clone(), booked.reservation.vehicle_id.clone());
         let about =
             move || format!("{} – {}, {}", booking().cancel, booking().seat.fill([&seat]), state.name_of(&vehicle));

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::fleet::{Fleet, route_and_day, title};
 use super::repeat::{self, MOST, Plan, Weekdays};
@@ -14,6 +13,7 @@ use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::components::form::focus;
 use crate::components::section::section;
+use crate::data::{Failure, Mutation};
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
@@ -30,7 +30,7 @@ struct RepeatForm {
     weekdays: RwSignal<Weekdays>,
     /// As in `<input type=date>`.
     until: RwSignal<String>,
-    in_progress: RwSignal<bool>,
+    creating: Mutation,
     problem: RwSignal<String>,
     /// The departure that failed last, with its idempotency key: it may be created yet.
     unsure: StoredValue<Option<(Moment, Arc<str>)>>,
@@ -51,7 +51,7 @@ pub fn repeat_form(state: Fleet) -> impl IntoView {
             vehicle: StoredValue::new(vehicle),
             weekdays: RwSignal::new(weekdays),
             until: RwSignal::new(until),
-            in_progress: RwSignal::new(false),
+            creating: Mutation::new(),
             problem: RwSignal::new(String::new()),
             unsure: StoredValue::new(None),
         };
@@ -71,13 +71,12 @@ impl RepeatForm {
     fn submit(self) {
         let planned = untrack(|| self.plan());
         let Some(until) = Day::parse(&self.until.get_untracked()) else { return };
-        if self.in_progress.get_untracked() || !(1..=MOST).contains(&planned.new.len()) {
+        if untrack(|| self.creating.is_busy()) || !(1..=MOST).contains(&planned.new.len()) {
             return;
         }
-        self.in_progress.set(true);
         self.problem.set(String::new());
         let (state, vehicle, weekdays) = (self.state, self.vehicle.get_value(), self.weekdays.get_untracked());
-        spawn_local(async move {
+        self.creating.track(Mutation::FORM, async move {
             // Another tab, or an attempt that was interrupted, may have created some of them.
             let result = match state.session.checked(state.api.offers_of(&vehicle.provider_id).await) {
                 Ok(all) => {
@@ -88,7 +87,6 @@ impl RepeatForm {
                 Err(error) => Err(words_for(&error)),
             };
             state.offers.refresh();
-            self.in_progress.try_set(false);
             match result {
                 Ok(Plan { new, existing, .. }) => {
                     let made = fleet().repeated.of(new.len()).fill([&new.len().to_string(), &title(&vehicle)]);
@@ -160,7 +158,7 @@ impl RepeatForm {
                 [existing_days(existing), skipped, too_many].into_iter().flatten().collect::<Vec<_>>().join(" ")
             })
         };
-        let words = move || match (self.in_progress.get(), count()) {
+        let words = move || match (self.creating.is_busy(), count()) {
             (true, _) => fleet().saving.to_owned(),
             (false, count) if !(1..=MOST).contains(&count) => departures().create_some.to_owned(),
             (false, count) => fleet().repeat_times.of(count).fill([&count.to_string()]),
@@ -203,7 +201,7 @@ impl RepeatForm {
                         type="submit"
                         class="btn btn-primary"
                         data-testid="repeat-save"
-                        aria-busy=move || self.in_progress.get().then_some("true")
+                        aria-busy=move || self.creating.is_busy().then_some("true")
                         aria-disabled=move || cannot().then_some("true")
                     >
                         {words}
@@ -218,10 +216,9 @@ impl RepeatForm {
     }
 }
 
-/// Returns the sentence about an error; `None` if the session has ended, which the login page reports, or the call was
-/// cancelled.
+/// Returns the sentence about an error, if there is somebody to tell.
 fn words_for(error: &ApiError) -> Option<String> {
-    (!matches!(error, ApiError::Unauthorized { .. } | ApiError::Cancelled)).then(|| error_text(error))
+    Failure::of(error.clone()).map(|_| error_text(error))
 }
 
 /// Returns the sentence that names the days that have the departure already, if there are any.

@@ -49,7 +49,7 @@ pub fn actions(state: Fleet, offer: Memo<Offer>, has_left: Memo<bool>) -> impl I
     let name = Memo::new(move |_| {
         offer.with(|Offer { vehicle, .. }| format!("{}, {}", title(vehicle), route_and_day(vehicle)))
     });
-    let row = Actions { state, id, name, busy: Memo::new(move |_| state.busy.contains(&id.read_value())) };
+    let row = Actions { state, id, name, busy: Memo::new(move |_| state.removing.is_pending(&id.read_value())) };
     let is_published = move || offer.with(|offer| offer.vehicle.published);
     let has_time = move || offer.with(|offer| offer.vehicle.leaves_at().is_some());
     let is_booked = move || offer.with(|offer| state.bookings.taken(offer)) != Some(0);

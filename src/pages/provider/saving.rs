@@ -2,7 +2,6 @@
 
 use futures_util::future::join;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::address::NEW;
 use super::draft::Draft;
@@ -17,6 +16,7 @@ use crate::api_service::{ActionKey, ApiError, ApiService, decode};
 use crate::components::form::{Refusals, focus};
 use crate::components::seats::SeatPlan;
 use crate::components::time_field;
+use crate::data::{Failure, Mutation};
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
@@ -107,7 +107,7 @@ impl VehicleForm {
     /// Sends the form. Further calls are ignored while the request is in progress. A change that concerns passengers is
     /// sent only once it is `confirmed`.
     pub fn submit(self, confirmed: bool) {
-        if self.in_progress.get_untracked() || self.checking.get_untracked() {
+        if untrack(|| self.saving.is_busy() || self.checking.is_busy()) {
             return;
         }
         let (Some(vehicle), Some(provider)) = (self.filled_for.get_untracked(), self.state.session.user_id()) else {
@@ -124,8 +124,7 @@ impl VehicleForm {
         fields.published = publish || is_on_sale;
         let initial = self.initial.get_value();
         self.problem.set(None);
-        self.in_progress.set(true);
-        spawn_local(async move {
+        self.saving.track(Mutation::FORM, async move {
             // The vehicle may have been changed elsewhere since the form was opened.
             let (present, seats) = if is_new {
                 (None, None)
@@ -141,7 +140,6 @@ impl VehicleForm {
                 }
             }
             if present.or(listed).is_some_and(|before| self.holds_back(&before, &fields, seats.as_deref(), confirmed)) {
-                self.in_progress.try_set(false);
                 return;
             }
             let content = (&vehicle, &fields);
@@ -160,7 +158,6 @@ impl VehicleForm {
             }
             let stored = if result.is_ok() { sent.stored(api).await } else { None };
             self.saved(self.state.session.checked(result), &sent, stored.as_ref());
-            self.in_progress.try_set(false);
         });
     }
 
@@ -196,26 +193,25 @@ impl VehicleForm {
         if definite {
             self.action.try_update_value(ActionKey::settled);
         }
-        match result {
+        match result.map_err(Failure::of) {
             Ok(()) => self.succeeded(sent, stored),
-            // A node may fail after it has saved the vehicle.
-            Err(ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. } | ApiError::Server { .. }) => {
-                self.refuse(Problem::Unknown, sent);
-            }
-            Err(ApiError::Refused { status: 409, code: Some(code), .. }) if code == "seats_reserved" => {
+            Err(Some(Failure::Unknown(_))) => self.refuse(Problem::Unknown, sent),
+            Err(Some(Failure::Rejected(ApiError::Refused { status: 409, code: Some(code), .. })))
+                if code == "seats_reserved" =>
+            {
                 self.refuse(Problem::SeatsReserved, sent);
                 if self.is_open_for(sent) {
                     focus(fields::CAPACITY);
                 }
             }
-            // The session has ended, which the login page reports. The draft is kept.
-            Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
-            Err(error) => {
+            Err(Some(Failure::Rejected(error) | Failure::Unsupported(error))) => {
                 if self.is_open_for(sent) {
                     self.form.show_answer(&self.fields.get_value(), &NAMES_IN_REQUEST, &error);
                 }
                 self.refuse(Problem::Answer(error), sent);
             }
+            // The draft is kept for the next session.
+            Err(None) => {}
         }
         self.state.offers.refresh();
     }
@@ -277,30 +273,21 @@ impl VehicleForm {
     /// Checks whether the vehicle has the data that were sent.
     pub fn check(self) {
         let Some(sent) = self.sent.get_value() else { return };
-        if self.in_progress.get_untracked() || self.checking.get_untracked() {
+        if untrack(|| self.saving.is_busy() || self.checking.is_busy()) {
             return;
         }
-        self.checking.set(true);
-        spawn_local(async move {
-            let state = self.state;
-            let result = state.session.checked(state.api.offers_of(&sent.fields.provider_id).await);
-            if self.checking.try_set(false).is_some() {
-                return;
-            }
-            match result {
-                Ok(offers) => {
-                    match offers.entries.iter().map(|offer| &offer.vehicle).find(|vehicle| sent.is(vehicle)) {
-                        Some(stored) => {
-                            self.action.try_update_value(ActionKey::settled);
-                            self.succeeded(&sent, Some(stored));
-                        }
-                        None => self.refuse(Problem::NotThere, &sent),
-                    }
+        let provider = sent.fields.provider_id.clone();
+        let call = async move { self.state.api.offers_of(&provider).await };
+        self.checking.run(Mutation::FORM, call, move |result| match result {
+            _ if self.problem.is_disposed() => {}
+            Ok(offers) => match offers.entries.iter().map(|offer| &offer.vehicle).find(|vehicle| sent.is(vehicle)) {
+                Some(stored) => {
+                    self.action.try_update_value(ActionKey::settled);
+                    self.succeeded(&sent, Some(stored));
                 }
-                Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
-                Err(error) => self.refuse(Problem::Answer(error), &sent),
-            }
-            state.offers.refresh();
+                None => self.refuse(Problem::NotThere, &sent),
+            },
+            Err(failure) => self.refuse(Problem::Answer(failure.error().clone()), &sent),
         });
     }
 }

@@ -18,6 +18,7 @@ use crate::api_service::ActionKey;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField, focus};
 use crate::components::time_field;
+use crate::data::Mutation;
 use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
 use crate::i18n::format::Currency;
@@ -43,8 +44,8 @@ pub(super) struct VehicleForm {
     pub problem: RwSignal<Option<Problem>>,
     /// What the passengers would see, while the provider is asked to confirm it.
     pub warning: RwSignal<Option<Warning>>,
-    pub in_progress: RwSignal<bool>,
-    pub checking: RwSignal<bool>,
+    pub saving: Mutation,
+    pub checking: Mutation,
     pub action: StoredValue<ActionKey, LocalStorage>,
     pub sent: StoredValue<Option<Sent>, LocalStorage>,
 }
@@ -87,8 +88,8 @@ impl VehicleForm {
             restored: RwSignal::new(false),
             problem: RwSignal::new(None),
             warning: RwSignal::new(None),
-            in_progress: RwSignal::new(false),
-            checking: RwSignal::new(false),
+            saving: Mutation::new(),
+            checking: Mutation::new().refreshes(move || state.offers.refresh()),
             action: StoredValue::new_local(ActionKey::default()),
             sent: StoredValue::new_local(None),
         }
@@ -258,7 +259,7 @@ impl VehicleForm {
                     }
                     on:beforeinput=move |event| {
                         // A new vehicle has no form any more once it is saved, so what is typed until then would be lost.
-                        if self.in_progress.get_untracked() && self.is_for_new() {
+                        if untrack(|| self.saving.is_busy()) && self.is_for_new() {
                             event.prevent_default();
                         }
                     }
@@ -297,12 +298,12 @@ impl VehicleForm {
 
     /// Renders the result and the buttons.
     fn answers(self, gone: Memo<bool>) -> impl IntoView {
-        let Self { problem, in_progress, checking, .. } = self;
+        let Self { problem, saving, checking, .. } = self;
         let error =
             Memo::new(move |_| problem.with(|problem| problem.as_ref().map_or_else(String::new, Problem::text)));
         let unknown = move || problem.with(|problem| matches!(problem, Some(Problem::Unknown | Problem::NotThere)));
         let is_new = move || self.state.edited.with(|edited| edited.as_deref() == Some(NEW));
-        let save = move || match (in_progress.get(), is_new()) {
+        let save = move || match (saving.is_busy(), is_new()) {
             (true, _) => fleet().saving,
             (false, true) => fleet().create,
             (false, false) => fleet().save,
@@ -325,7 +326,7 @@ impl VehicleForm {
                         class="btn btn-primary"
                         data-testid="vehicle-save"
                         hidden=move || gone.get()
-                        aria-busy=move || in_progress.get().then_some("true")
+                        aria-busy=move || saving.is_busy().then_some("true")
                     >
                         {save}
                     </button>
@@ -334,10 +335,10 @@ impl VehicleForm {
                         class="btn"
                         data-testid="vehicle-check"
                         hidden=move || !unknown()
-                        aria-busy=move || checking.get().then_some("true")
+                        aria-busy=move || checking.is_busy().then_some("true")
                         on:click=move |_| self.check()
                     >
-                        {move || if checking.get() { fleet().checking } else { fleet().check }}
+                        {move || if checking.is_busy() { fleet().checking } else { fleet().check }}
                     </button>
                     <button type="button" class="btn" data-testid="vehicle-close" on:click=move |_| self.close(None)>
                         {move || fleet().give_up}

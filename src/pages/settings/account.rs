@@ -9,6 +9,7 @@ use crate::api_service::endpoints::accounts::{AccountChange, OwnAccount};
 use crate::api_service::{ApiError, ApiService};
 use crate::components::field::{FieldKind, MIN_PASSWORD_CHARS};
 use crate::components::form::{Form, FormField, Refusals};
+use crate::data::{Failure, Mutation};
 use crate::i18n::account::account;
 use crate::i18n::errors::error_text;
 use crate::i18n::form::FieldProblem;
@@ -37,8 +38,8 @@ struct AccountForm {
     email: RwSignal<Option<String>>,
     /// The error of each form; empty if there is none.
     problems: [RwSignal<String>; 2],
-    /// Whether the account, or the password, is being saved.
-    busy: [RwSignal<bool>; 2],
+    /// The write of each form.
+    writes: [Mutation; 2],
 }
 
 /// Renders the section if the nodes let users change their account.
@@ -63,7 +64,7 @@ impl AccountForm {
             new: FormField::new(NEW, FieldKind::NEW_PASSWORD, || account().new),
             email: RwSignal::new(None),
             problems: [(); 2].map(|()| RwSignal::new(String::new())),
-            busy: [false; 2].map(RwSignal::new),
+            writes: [(); 2].map(|()| Mutation::new()),
         };
         spawn_local(async move {
             match form.session.checked(api.own_account().await) {
@@ -84,34 +85,30 @@ impl AccountForm {
     }
 
     fn save(self) {
-        let [busy, _] = self.busy;
         let change = AccountChange {
             name: self.name.typed(),
             phone: Some(self.phone.typed()).filter(|phone| !phone.is_empty()),
         };
         let refusals: Refusals = change.name.is_empty().then_some((NAME, FieldProblem::Missing)).into_iter().collect();
-        if busy.get_untracked() || !self.form.accepts(&[self.name, self.phone], refusals) {
+        if !self.form.accepts(&[self.name, self.phone], refusals) {
             return;
         }
-        busy.set(true);
-        spawn_local(async move {
-            match self.session.checked(self.api.change_account(&change).await) {
-                Ok(saved) => {
-                    self.session.renew(saved.name.or(Some(change.name)), None);
-                    self.notices.success(account().saved);
-                    self.problems[0].try_set(String::new());
-                }
-                Err(error) => {
-                    self.form.show_answer(&[self.name, self.phone], &[(NAME, "name"), (PHONE, "phone")], &error);
-                    self.refuse(0, error_text(&error));
-                }
+        let name = change.name.clone();
+        let call = async move { self.api.change_account(&change).await };
+        self.writes[0].run(Mutation::FORM, call, move |result| match result {
+            Ok(saved) => {
+                self.session.renew(saved.name.or(Some(name)), None);
+                self.notices.success(account().saved);
+                self.problems[0].try_set(String::new());
             }
-            busy.try_set(false);
+            Err(failure) => {
+                self.form.show_answer(&[self.name, self.phone], &[(NAME, "name"), (PHONE, "phone")], failure.error());
+                self.refuse(0, error_text(failure.error()));
+            }
         });
     }
 
     fn change_password(self) {
-        let [_, busy] = self.busy;
         // Spaces at the ends may belong to a password.
         let typed = [self.current, self.new].map(|field| {
             field.typed();
@@ -123,34 +120,28 @@ impl AccountForm {
         if refusals.is_empty() && typed[1].chars().count() < MIN_PASSWORD_CHARS {
             refusals.push((NEW, FieldProblem::TooShort { least: MIN_PASSWORD_CHARS }));
         }
-        if busy.get_untracked() || !self.form.accepts(&[self.current, self.new], refusals) {
+        if !self.form.accepts(&[self.current, self.new], refusals) {
             return;
         }
-        busy.set(true);
-        spawn_local(async move {
-            let [current, new] = typed;
-            match self.session.checked(self.api.change_password(&current, &new).await) {
-                Ok(token) => {
-                    self.session.renew(None, token);
-                    self.notices.success(account().changed);
-                    for field in [self.current, self.new] {
-                        field.value.try_set(String::new());
-                    }
-                    self.problems[1].try_set(String::new());
+        let call = async move { self.api.change_password(&typed[0], &typed[1]).await };
+        self.writes[1].run(Mutation::FORM, call, move |result| match result {
+            Ok(token) => {
+                self.session.renew(None, token);
+                self.notices.success(account().changed);
+                for field in [self.current, self.new] {
+                    field.value.try_set(String::new());
                 }
-                Err(ApiError::Refused { code: Some(code), .. }) if code == WRONG_PASSWORD => {
-                    self.form.accepts(&[self.current], vec![(CURRENT, FieldProblem::WrongPassword)]);
-                }
-                Err(ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. }) => {
-                    self.refuse(1, account().unknown.to_owned());
-                }
-                Err(error) => {
-                    let names = [(CURRENT, "currentPassword"), (NEW, "newPassword")];
-                    self.form.show_answer(&[self.current, self.new], &names, &error);
-                    self.refuse(1, error_text(&error));
-                }
+                self.problems[1].try_set(String::new());
             }
-            busy.try_set(false);
+            Err(Failure::Rejected(ApiError::Refused { code: Some(code), .. })) if code == WRONG_PASSWORD => {
+                self.form.accepts(&[self.current], vec![(CURRENT, FieldProblem::WrongPassword)]);
+            }
+            Err(Failure::Unknown(_)) => self.refuse(1, account().unknown.to_owned()),
+            Err(failure) => {
+                let names = [(CURRENT, "currentPassword"), (NEW, "newPassword")];
+                self.form.show_answer(&[self.current, self.new], &names, failure.error());
+                self.refuse(1, error_text(failure.error()));
+            }
         });
     }
 
@@ -196,15 +187,15 @@ impl AccountForm {
 
     /// Renders the problem and the button of a form.
     fn end(self, form: usize, id: &'static str, words: fn() -> &'static str) -> impl IntoView {
-        let (problem, busy) = (self.problems[form], self.busy[form]);
+        let (problem, write) = (self.problems[form], self.writes[form]);
         view! {
             <div class="form-end">
                 <p class="form-problem" hidden=move || problem.with(String::is_empty)>
                     {problem}
                 </p>
                 <div class="form-buttons">
-                    <button type="submit" class="btn" data-testid=id aria-busy=move || busy.get().then_some("true")>
-                        {move || if busy.get() { account().saving } else { words() }}
+                    <button type="submit" class="btn" data-testid=id aria-busy=move || write.is_busy().then_some("true")>
+                        {move || if write.is_busy() { account().saving } else { words() }}
                     </button>
                 </div>
             </div>

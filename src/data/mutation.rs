@@ -1,0 +1,146 @@
+//! A write that a user starts on a page. The page says what to send and what to tell the user; the second click, the end of
+//! the session, the doubt about the outcome and the refresh afterwards are handled here.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use crate::api_service::ApiError;
+use crate::hooks::InProgress;
+use crate::store::session::Session;
+
+/// Why a write has not succeeded.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Failure {
+    /// It may or may not have been applied, so the user has to look before trying again.
+    Unknown(ApiError),
+    /// The backend does not have the route.
+    Unsupported(ApiError),
+    /// Nothing was applied.
+    Rejected(ApiError),
+}
+
+impl Failure {
+    /// Returns `None` if there is nobody to tell: the session has ended, which the login page reports.
+    pub fn of(error: ApiError) -> Option<Self> {
+        match error {
+            ApiError::Unauthorized { .. } | ApiError::Cancelled => None,
+            ApiError::Refused { status: 404 | 405, code: None, message: None } => Some(Self::Unsupported(error)),
+            _ if may_have_applied(&error) => Some(Self::Unknown(error)),
+            _ => Some(Self::Rejected(error)),
+        }
+    }
+
+    pub const fn error(&self) -> &ApiError {
+        let (Self::Unknown(error) | Self::Unsupported(error) | Self::Rejected(error)) = self;
+        error
+    }
+}
+
+/// Returns whether a write that ended with `error` may have been applied, or may still be. A node may fail after it has
+/// committed a write, and a response that cannot be read may have been a success.
+pub(crate) const fn may_have_applied(error: &ApiError) -> bool {
+    matches!(
+        error,
+        ApiError::OutcomeUnknown { .. }
+            | ApiError::TimedOut { .. }
+            | ApiError::Server { .. }
+            | ApiError::Withheld
+            | ApiError::Decode { .. }
+            | ApiError::Cancelled
+    )
+}
+
+/// The writes of a page, at most one at a time for each item. A handle, which is `Copy`.
+///
+/// An id names the item, such as a departure; a form uses [`Mutation::FORM`]. A write goes on when its page is closed, and its
+/// result is still reported: whoever handles it may set the signals of the page, but must not read them.
+#[derive(Clone, Copy)]
+pub(crate) struct Mutation {
+    session: Session,
+    pending: InProgress,
+    refresh: Option<Callback<()>>,
+}
+
+impl Mutation {
+    /// The id of a write that concerns no item of a list.
+    pub const FORM: &str = "";
+
+    pub fn new() -> Self {
+        Self { session: expect_context(), pending: InProgress::default(), refresh: None }
+    }
+
+    /// Returns a handle to the same writes that calls `refresh` after each, whatever its result, while the page is open.
+    #[must_use]
+    pub fn refreshes(self, refresh: impl Fn() + Send + Sync + 'static) -> Self {
+        Self { refresh: Some(Callback::new(move |()| refresh())), ..self }
+    }
+
+    /// Makes the `call` and passes its result to `report`, unless a write on `id` is pending or the session ends.
+    pub fn run<T>(
+        self,
+        id: &str,
+        call: impl Future<Output = Result<T, ApiError>> + 'static,
+        report: impl FnOnce(Result<T, Failure>) + 'static,
+    ) {
+        self.track(id, async move {
+            match self.session.checked(call.await).map_err(Failure::of) {
+                Ok(value) => report(Ok(value)),
+                Err(Some(failure)) => report(Err(failure)),
+                Err(None) => {}
+            }
+        });
+    }
+
+    /// Runs an `action` of several calls that reports its own results, unless a write on `id` is pending.
+    pub fn track(self, id: &str, action: impl Future<Output = ()> + 'static) {
+        self.track_all(vec![id.to_owned()], action);
+    }
+
+    /// Runs one `action` on several items, unless a write on one of them is pending.
+    pub fn track_all(self, ids: Vec<String>, action: impl Future<Output = ()> + 'static) {
+        if !self.pending.begin_all(&ids) {
+            return;
+        }
+        spawn_local(async move {
+            action.await;
+            self.refresh.and_then(|refresh| refresh.try_run(()));
+            ids.iter().for_each(|id| self.pending.end(id));
+        });
+    }
+
+    /// Returns whether a write on this item is pending, and tracks that.
+    pub fn is_pending(self, id: &str) -> bool {
+        self.pending.contains(id)
+    }
+
+    /// Returns whether the write of a form is pending, and tracks that.
+    pub fn is_busy(self) -> bool {
+        self.is_pending(Self::FORM)
+    }
+
+    pub const fn pending(self) -> InProgress {
+        self.pending
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn a_failure_says_whether_the_write_may_have_been_applied() {
+        let refused =
+            |status, code: Option<&str>| ApiError::Refused { status, code: code.map(Into::into), message: None };
+        let timed_out = ApiError::TimedOut { waited: Duration::from_secs(5) };
+        for error in [ApiError::Server { status: 500 }, timed_out, ApiError::not_json("/x")] {
+            assert_eq!(Failure::of(error.clone()), Some(Failure::Unknown(error)));
+        }
+        for error in [refused(404, Some("not_found")), refused(409, None), ApiError::NoLeader] {
+            assert_eq!(Failure::of(error.clone()), Some(Failure::Rejected(error)));
+        }
+        assert_eq!(Failure::of(refused(405, None)), Some(Failure::Unsupported(refused(405, None))));
+        assert_eq!([ApiError::Unauthorized { message: None }, ApiError::Cancelled].map(Failure::of), [None, None]);
+    }
+}
