@@ -112,8 +112,11 @@ impl Health {
     pub fn succeeded(&mut self, began: Timestamp, cx: &mut Context<'_>) -> NextProbe {
         let Context { now, policy, random, .. } = cx;
         let now = *now;
-        if matches!(self.phase, Phase::Suspect { .. }) {
-            self.generation_began = Some(began);
+        match self.phase {
+            Phase::Suspect { .. } => self.generation_began = Some(began),
+            // A check from before the failure may still be in flight, and must not undo this success.
+            Phase::Failed => self.generation_began = Some(self.since),
+            _ => {}
         }
         let next = match self.phase {
             Phase::Healthy => NextProbe::Unchanged,

@@ -206,6 +206,14 @@ fn nothing_from_the_time_of_a_local_fault_is_blamed_on_a_node_afterwards() {
     must_hold("after a sleep without a network", setup, 4, &[]);
 }
 
+/// Regression test: a check from before a node failed made it fail again after it had served a call.
+#[test]
+fn a_check_from_before_a_failure_does_not_undo_a_later_success() {
+    let mut setup = Setup::of([CallSpec::write(Replay::Once), CallSpec::write(Replay::Keyed)]).recovering();
+    setup.before.extend([Step::Submit, Step::Wake]);
+    must_hold("a slow check of a node that recovers", setup, 5, &[FAILS]);
+}
+
 #[test]
 fn odd_answers_cancellations_and_a_sleep_break_no_rule_in_any_order() {
     let read = Setup { odd: true, ..Setup::of([CallSpec::READ, CallSpec::write(Replay::Keyed)]) };

@@ -9,7 +9,7 @@ use failover::{
 };
 
 /// The expected hash. It changes with the rules of the core, but must not depend on the platform.
-pub const EXPECTED: u64 = 0xa05eaa6cedde577f;
+pub const EXPECTED: u64 = 0x4b9d3f3634e554ae;
 
 /// Returns the FNV-1a hash of all actions during the sequence, and of the journal.
 pub fn hash_of_the_story() -> u64 {
