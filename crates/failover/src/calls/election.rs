@@ -3,11 +3,12 @@
 //! Many clusters read through their leader. When it is lost, the others answer every read with an error (Consul) or not at
 //! all (etcd) until they have elected another, and their health checks do not say when that has happened. Such reads are
 //! *stuck*. If a node was lost a moment ago, they wait instead of failing, and one of them at a time is sent again as a
-//! *poll*. The first read that is served releases all the others.
+//! *poll*. The first read that is served releases all the others. It also renews the long polls, because a follower may have
+//! passed them on to the lost leader.
 //!
 //! Polls belong to the loss and not to a call, so their number does not grow with the traffic, and they take nothing from the
-//! retry budget; only a policy without retries has none. If every node responds, there is no election to wait for, and an error is returned at once. If none does, there
-//! is nobody to poll.
+//! retry budget; only a policy without retries has none. If every node responds, there is no election to wait for, and an
+//! error is returned at once. If none does, there is nobody to poll.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -143,11 +144,17 @@ impl Failover {
         let Some(index) = self.nodes.index_of(served.node).filter(|_| self.election.lost_at.is_some()) else { return };
         // Where some reads need no leader, their success says nothing about the others, which follow it only once.
         let is_released = |call: &&Call| {
-            (self.waits_after_failure(call) || self.is_silent_read(call))
+            let may_hang = had_waited && call.is_long_poll() && self.is_unanswered(call);
+            (self.waits_after_failure(call) || self.is_silent_read(call) || may_hang)
                 && call.last_sent() < served.started
                 && (had_waited || !call.election.was_released)
         };
         let released: Vec<CallId> = self.calls.values().filter(is_released).map(|call| call.id).collect();
+        for id in &released {
+            let long_poll = self.calls.get_mut(id).filter(|call| call.is_long_poll());
+            let live = long_poll.map(|call| std::mem::take(&mut call.live)).unwrap_or_default();
+            self.abandon(&live, now);
+        }
         for id in released {
             self.make_room(index, served.started, now);
             let Some(mut call) = self.calls.remove(&id) else { continue };
@@ -171,10 +178,15 @@ impl Failover {
         call.may_await_election() && call.live.is_empty() && (has_failed || call.election.has_waited)
     }
 
-    /// Returns whether the call is a read that is on its way, and no response to it has begun.
+    /// Returns whether the call is an unanswered read whose node has no reason to wait.
     fn is_silent_read(&self, call: &Call) -> bool {
+        !call.spec.slow && self.is_unanswered(call)
+    }
+
+    /// Returns whether the call is a read that is on its way, and no response to it has begun.
+    fn is_unanswered(&self, call: &Call) -> bool {
         let is_silent = |id: &AttemptId| self.attempts.get(id).is_some_and(|attempt| attempt.transfer.is_none());
-        call.may_await_election() && !call.spec.slow && !call.live.is_empty() && call.live.iter().all(is_silent)
+        call.may_await_election() && !call.live.is_empty() && call.live.iter().all(is_silent)
     }
 
     /// Returns for how long the line may keep a response from beginning. Only successful checks of nodes with a quorum
@@ -321,7 +333,8 @@ impl Failover {
             return due;
         }
         let turn = nodes.iter().position(|(index, _)| Some(*index) == last_node).map_or(0, |turn| turn + 1);
-        let idlest = reads().min_by_key(|call| call.last_sent()).map(|call| call.id);
+        // That a slow read is being served does not show.
+        let idlest = reads().min_by_key(|call| (call.spec.slow, call.last_sent())).map(|call| call.id);
         if let Some(((index, _), id)) = nodes.get(turn).or(nodes.first()).copied().zip(idlest) {
             self.election.last_poll = Some((now, self.nodes[index].id));
             self.make_room(index, now, now);
@@ -332,8 +345,14 @@ impl Failover {
         now + pause
     }
 
-    fn send_again(&mut self, mut call: Call, index: usize, now: Timestamp) {
+    /// Sends a stuck read to the node at `index`, or a long poll to another node if that one has enough of them.
+    fn send_again(&mut self, mut call: Call, mut index: usize, now: Timestamp) {
         call.election.has_waited = true;
+        let is_tied_up = |index: usize| self.origin_is_tied_up(self.nodes[index].origin);
+        if call.is_long_poll() && is_tied_up(index) {
+            let mut others = self.electorate(now).into_iter().filter(|(_, reach)| reach.responds());
+            index = others.find(|(other, _)| !is_tied_up(*other)).map_or(index, |(other, _)| other);
+        }
         if self.needs_room(&call, index) && !self.origin_has_room(self.nodes[index].origin) {
             let live = std::mem::take(&mut call.live);
             self.abandon(&live, now);

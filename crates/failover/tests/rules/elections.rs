@@ -21,6 +21,17 @@ fn submit_within(world: &mut World, spec: CallSpec, timeout_ms: u64) -> CallId {
     call
 }
 
+/// Opens this many long polls for which there is no news.
+fn long_polls(world: &mut World, count: u64) -> Vec<CallId> {
+    let polls: Vec<CallId> = (2_000..2_000 + count).map(CallId).collect();
+    world.held.extend(&polls);
+    for call in &polls {
+        let spec = CallSpec { slow: true, ..CallSpec::READ };
+        world.command(|core, now| core.submit_with_timeout(*call, spec, Duration::from_secs(60), now));
+    }
+    polls
+}
+
 #[test]
 fn a_read_that_gets_errors_after_a_node_was_lost_is_served_when_the_election_ends() {
     for lost in 0..3 {
@@ -87,6 +98,52 @@ fn a_long_poll_leaves_a_node_that_hangs() {
     world.hang(0);
     world.advance(6_500);
     assert!(is_served(&world, call), "{:?}", world.path(call));
+}
+
+/// Regression test: long polls took the turns of the read, and their success never shows.
+#[test]
+fn long_polls_do_not_delay_a_read_after_an_election() {
+    let wait_after = |election_ms, polls| {
+        let mut world = World::healthy(3);
+        world.nodes.fill(Behaviour::OnlyHealthIsWell);
+        world.kill(0);
+        let polls = long_polls(&mut world, polls);
+        world.advance(100);
+        let read = world.submit(CallSpec::READ);
+        world.advance(election_ms);
+        (1..3).for_each(|node| world.revive(node));
+        world.advance(3_000);
+        assert!(is_served(&world, read) && polls.iter().all(|poll| !world.done.contains_key(poll)));
+        let on = |node| polls.iter().filter(|poll| world.path(**poll).last() == Some(&node)).count();
+        assert!(world.open_attempts().len() == polls.len() && on(1) <= 3 && on(2) <= 3, "{} {}", on(1), on(2));
+        world.done[&read].waited.as_millis() as u64
+    };
+    for (election_ms, polls) in [1_000, 3_000, 6_000].into_iter().flat_map(|ms| [1, 3, 6].map(|polls| (ms, polls))) {
+        let waited = wait_after(election_ms, polls);
+        assert!(waited <= (election_ms * 5 / 4).max(election_ms + 250), "{polls} polls, {election_ms} ms: {waited}");
+    }
+}
+
+/// Regression test: a follower had passed them on to the frozen leader, where they hung until their timeout.
+#[test]
+fn long_polls_from_before_the_end_of_an_election_are_sent_again_once() {
+    let mut world = World::healthy(3);
+    let polls = long_polls(&mut world, 5);
+    world.advance(500);
+    world.nodes.fill(Behaviour::OnlyHealthAnswers);
+    world.hang(0);
+    let read = world.submit(CallSpec::READ);
+    world.advance(6_000);
+    (1..3).for_each(|node| world.revive(node));
+    let elected = world.now;
+    world.advance(1_500);
+    assert!(is_served(&world, read));
+    world.run(CallSpec::READ);
+    for poll in polls {
+        let since: Vec<_> = world.seen.iter().filter(|seen| seen.call == poll && seen.at >= elected).collect();
+        assert!(since.len() == 1 && since[0].node != 0, "{since:?}");
+    }
+    assert_eq!(world.open_attempts().len(), 5);
 }
 
 /// Regression test: the caller was told that nothing was applied.

@@ -77,6 +77,8 @@ pub struct World {
     pub done: BTreeMap<CallId, Completion>,
     /// The log index that reads require.
     pub asked_index: u64,
+    /// Long polls for which there is no news: a node that answers other requests holds them.
+    pub held: BTreeSet<CallId>,
     writes: BTreeSet<CallId>,
     /// The remainder of each node's errors, in hundredths.
     errors_due: Vec<u64>,
@@ -130,6 +132,7 @@ impl World {
             controls: Vec::new(),
             done: BTreeMap::new(),
             asked_index: 0,
+            held: BTreeSet::new(),
             writes: BTreeSet::new(),
             errors_due: vec![0; count],
             index_wanted: 0,
@@ -317,7 +320,11 @@ impl World {
                     assert!(!self.done.contains_key(&call), "attempts belong to open calls");
                     self.seen.push(ReceivedRequest { call, node, at: self.now, ignore_read_index });
                     self.index_wanted = if ignore_read_index { 0 } else { self.asked_index };
-                    self.receive(node, attempt, false, self.writes.contains(&call));
+                    if self.held.contains(&call) && matches!(self.nodes[node], Behaviour::Answers { .. }) {
+                        self.open.insert(attempt, (node, false));
+                    } else {
+                        self.receive(node, attempt, false, self.writes.contains(&call));
+                    }
                 }
                 Action::StartProbe { probe, node, .. } => {
                     let node = self.core.index_of(node).expect("only listed nodes are checked");
