@@ -59,12 +59,12 @@ impl Failover {
         }
         let is_repetition = self.calls.get(&attempt.call).is_some_and(Call::may_be_running);
         let outcome = if is_repetition { Outcome::of_repetition(reply) } else { Outcome::of(reply) };
-        let had_waited = self.calls.get(&attempt.call).is_some_and(|call| call.election.has_waited);
+        let waited_since = self.calls.get(&attempt.call).filter(|call| call.election.has_waited).map(|it| it.submitted);
         self.judge(id, attempt, &outcome, matches!(reply, Reply::Answer(_)), now);
         if outcome != Outcome::Delivered {
             self.watch_read(attempt.call, now);
         } else if attempt.class == Class::Read && !self.is_foreign(attempt.node) {
-            self.release_stuck_reads(&attempt, had_waited, now);
+            self.release_stuck_reads(&attempt, waited_since, now);
         }
     }
 

@@ -33,6 +33,8 @@ pub(crate) struct Election {
     /// When the node was lost whose successor they wait for.
     lost_at: Option<Timestamp>,
     last_poll: Option<(Timestamp, NodeId)>,
+    /// When a read showed the end of the last election.
+    ended_at: Option<Timestamp>,
     /// When the nodes were last checked for a stuck read.
     checked_at: Option<Timestamp>,
 }
@@ -139,24 +141,35 @@ impl Failover {
         of_reads.chain(of_checks).filter(|at| *at > now).min()
     }
 
-    /// Sends the stuck reads to the node that has just served `served`.
-    pub(super) fn release_stuck_reads(&mut self, served: &Attempt, had_waited: bool, now: Timestamp) {
-        let Some(index) = self.nodes.index_of(served.node).filter(|_| self.election.lost_at.is_some()) else { return };
-        // Where some reads need no leader, their success says nothing about the others, which follow it only once.
-        let is_released = |call: &&Call| {
-            let may_hang = had_waited && call.is_long_poll() && self.is_unanswered(call);
-            (self.waits_after_failure(call) || self.is_silent_read(call) || may_hang)
-                && call.last_sent() < served.started
-                && (had_waited || !call.election.was_released)
-        };
-        let released: Vec<CallId> = self.calls.values().filter(is_released).map(|call| call.id).collect();
-        for id in &released {
-            let long_poll = self.calls.get_mut(id).filter(|call| call.is_long_poll());
-            let live = long_poll.map(|call| std::mem::take(&mut call.live)).unwrap_or_default();
-            self.abandon(&live, now);
+    /// Sends the stuck reads to the node that has just served `served`. `waited_since` is when its call began, if that has waited
+    /// for an election.
+    pub(super) fn release_stuck_reads(&mut self, served: &Attempt, waited_since: Option<Timestamp>, now: Timestamp) {
+        let Some(index) = self.nodes.index_of(served.node) else { return };
+        if self.election.lost_at.is_some() {
+            // Where some reads need no leader, their success says nothing about the others, which follow it only once.
+            let is_released = |call: &&Call| {
+                (self.waits_after_failure(call) || self.is_silent_read(call))
+                    && call.last_sent() < served.started
+                    && (waited_since.is_some() || !call.election.was_released)
+            };
+            let released = self.calls.values().filter(is_released).map(|call| call.id).collect();
+            self.send_all_again(released, index, served.started, now);
         }
-        for id in released {
-            self.make_room(index, served.started, now);
+        if waited_since > self.election.ended_at {
+            self.election.ended_at = Some(now);
+            let may_hang = |call: &&Call| call.is_long_poll() && self.is_unanswered(call) && call.last_sent() < now;
+            let renewed: Vec<CallId> = self.calls.values().filter(may_hang).map(|call| call.id).collect();
+            for id in &renewed {
+                let live = self.calls.get_mut(id).map(|call| std::mem::take(&mut call.live)).unwrap_or_default();
+                self.abandon(&live, now);
+            }
+            self.send_all_again(renewed, index, served.started, now);
+        }
+    }
+
+    fn send_all_again(&mut self, reads: Vec<CallId>, index: usize, sent_before: Timestamp, now: Timestamp) {
+        for id in reads {
+            self.make_room(index, sent_before, now);
             let Some(mut call) = self.calls.remove(&id) else { continue };
             call.election.was_released = true;
             self.send_again(call, index, now);
@@ -322,14 +335,17 @@ impl Failover {
         }
         let worst = if nodes.iter().any(|(_, reach)| reach.responds()) { Reach::Alive } else { Reach::Silent };
         nodes.retain(|(index, reach)| *reach <= worst && !self.nodes[*index].held(now));
-        let pause = SHORTEST_PAUSE.max(now.since(lost_at) / PAUSE_DIVISOR).max(self.usual_silence(now));
-
         let reads = || stuck.iter().filter_map(|id| self.calls.get(id));
+        let shortest = SHORTEST_PAUSE.max(self.usual_silence(now));
+        // A read gets a last chance before its deadline.
+        let last_chance = reads().map(|call| call.deadline.saturating_sub(shortest)).min().unwrap_or(now);
+        let next_after = |at: Timestamp| (at + now.since(lost_at) / PAUSE_DIVISOR).min(last_chance).max(at + shortest);
+        let next = next_after(now);
         let last_node = self.election.last_poll.and_then(|(_, node)| self.nodes.index_of(node));
         // A new read that has met an error is as good as a poll.
         let failed = reads().filter(|call| call.live.is_empty() && !call.trace.is_empty()).map(Call::last_sent);
         let last = failed.chain(self.election.last_poll.map(|(at, _)| at)).max();
-        if let Some(due) = last.map(|at| at + pause).filter(|due| *due > now) {
+        if let Some(due) = last.map(next_after).filter(|due| *due > now) {
             return due;
         }
         let turn = nodes.iter().position(|(index, _)| Some(*index) == last_node).map_or(0, |turn| turn + 1);
@@ -342,7 +358,7 @@ impl Failover {
                 self.send_again(call, index, now);
             }
         }
-        now + pause
+        next
     }
 
     /// Sends a stuck read to the node at `index`, or a long poll to another node if that one has enough of them.

@@ -7,7 +7,8 @@ use std::time::Duration;
 pub const WINDOW: Duration = Duration::from_secs(20);
 
 /// The pause between two polls is this at least, and otherwise the time since the loss divided by [`PAUSE_DIVISOR`]. A read
-/// is therefore answered at most 200 ms, or a fifth, later than the election ends, and a whole window costs 22 polls.
+/// is therefore answered at most 200 ms, or a fifth, later than the election ends, and a whole window costs 22 polls. Only
+/// while a read is about to time out is the pause always the shortest.
 pub const SHORTEST_PAUSE: Duration = Duration::from_millis(200);
 pub const PAUSE_DIVISOR: u32 = 5;
 

@@ -1,6 +1,6 @@
 //! Reads that no node serves for a while, calls with a timeout of their own, and errors that leave a write open.
 
-use failover::{CallFailure, CallId, CallSpec, Duration, NodeState, Replay};
+use failover::{Answer, CallFailure, CallId, CallSpec, Duration, Event, NodeState, Replay, Reply};
 
 use crate::world::{Behaviour, World, answered, denies, failure, status};
 
@@ -44,6 +44,20 @@ fn a_read_that_gets_errors_after_a_node_was_lost_is_served_when_the_election_end
         world.advance(650);
         assert!(is_served(&world, call), "{lost}");
         assert_eq!(world.snapshot().healthy(), 2, "the errors are not held against the others");
+    }
+}
+
+/// Regression test: by then the pause between polls was longer than the time that the read had left.
+#[test]
+fn a_read_is_served_if_the_election_ends_shortly_before_its_deadline() {
+    for election_ms in (8_000..=9_700).step_by(100) {
+        let mut world = erring();
+        world.kill(0);
+        let call = world.submit(CallSpec::READ);
+        world.advance(election_ms);
+        (1..3).for_each(|node| world.revive(node));
+        world.advance(2_000);
+        assert!(is_served(&world, call), "{election_ms}");
     }
 }
 
@@ -135,7 +149,11 @@ fn long_polls_from_before_the_end_of_an_election_are_sent_again_once() {
     let read = world.submit(CallSpec::READ);
     world.advance(6_000);
     (1..3).for_each(|node| world.revive(node));
-    let elected = world.now;
+    let elected = world.now + Duration::from_millis(1);
+    let attempt = world.seen.iter().rfind(|seen| seen.call == read).unwrap().attempt;
+    world.tell(Event::HeadersCame { attempt });
+    world.advance(1);
+    world.end(attempt, Reply::Answer(Answer { status: 200, ..Answer::default() }));
     world.advance(1_500);
     assert!(is_served(&world, read));
     world.run(CallSpec::READ);

@@ -58,6 +58,7 @@ pub fn status(status: u16) -> Behaviour {
 #[derive(Clone, Debug)]
 pub struct ReceivedRequest {
     pub call: CallId,
+    pub attempt: AttemptId,
     pub node: usize,
     pub at: Timestamp,
     pub ignore_read_index: bool,
@@ -318,7 +319,7 @@ impl World {
                 Action::StartAttempt { call, attempt, node, ignore_read_index, .. } => {
                     let node = self.core.index_of(node).expect("attempts only use listed nodes");
                     assert!(!self.done.contains_key(&call), "attempts belong to open calls");
-                    self.seen.push(ReceivedRequest { call, node, at: self.now, ignore_read_index });
+                    self.seen.push(ReceivedRequest { call, attempt, node, at: self.now, ignore_read_index });
                     self.index_wanted = if ignore_read_index { 0 } else { self.asked_index };
                     if self.held.contains(&call) && matches!(self.nodes[node], Behaviour::Answers { .. }) {
                         self.open.insert(attempt, (node, false));
