@@ -4,16 +4,17 @@ use std::time::Duration;
 use futures_util::future::join;
 use leptos::prelude::{request_animation_frame, set_timeout, window};
 use vcube_raft_frontend::api_service::browser;
+use vcube_raft_frontend::browser::first_frame;
 use vcube_raft_frontend::config::load::{self, LoadError, SiteFile};
 use vcube_raft_frontend::config::topology;
 use vcube_raft_frontend::hooks::value_in;
 use vcube_raft_frontend::pages::chunks;
 use vcube_raft_frontend::routes::{AppRoute, route_at};
-use vcube_raft_frontend::store::handover::ask_other_tabs;
-use vcube_raft_frontend::store::session::{Account, Session};
+use vcube_raft_frontend::session::handover::ask_other_tabs;
+use vcube_raft_frontend::session::{Account, Session};
 use vcube_raft_frontend::store::settings::Loaded;
 use vcube_raft_frontend::time::zone;
-use vcube_raft_frontend::{app, console, first_frame};
+use vcube_raft_frontend::{app, console};
 use web_sys::{CustomEvent, CustomEventInit};
 
 /// Loads the configuration, and mounts the application or a page that explains why it cannot start.

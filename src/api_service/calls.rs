@@ -25,7 +25,7 @@ const ENTRIES_PER_READING: usize = 64;
 type ReadEntry<T> = fn(&Value) -> Result<T, decode::DecodeError>;
 
 /// A successful answer.
-pub(super) struct Answer {
+pub(crate) struct Answer {
     pub body: Body,
     pub node: Option<NodeId>,
     /// The requested path.
@@ -84,7 +84,7 @@ impl ApiService {
     }
 
     /// Parses an answer as [`ApiService::load_list`] does, each entry with `read`.
-    pub(super) async fn read_list<T>(self, answer: &Answer, read: ReadEntry<T>) -> Result<Listed<T>, ApiError> {
+    pub(crate) async fn read_list<T>(self, answer: &Answer, read: ReadEntry<T>) -> Result<Listed<T>, ApiError> {
         let listed = match &answer.body {
             Body::LongList(list) => self.read_in_slices(list, read).await?,
             _ => Listed::read(&answer.read::<Vec<Value>>()?, |_, entry| read(entry)),

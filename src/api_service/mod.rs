@@ -24,18 +24,15 @@
 //! ```
 //!
 //! [`ApiService`] begins with the seven methods of the React frontend. The event streams are in [`browser::stream`], and the
-//! record of failures in [`incident`] and [`export`].
+//! journal of failures is saved by [`export`].
 
 pub mod action;
-pub mod booking_stop;
 pub mod browser;
 pub mod calls;
 mod clock;
-mod compat;
 pub mod email;
 pub mod endpoints;
 pub mod export;
-pub mod incident;
 pub mod operator;
 pub mod pending;
 mod prefetch;
@@ -60,6 +57,9 @@ pub use failover_client::{
     Identity, PendingWrite, Repeat, Subscription, WriteStore,
 };
 pub use site_config::Options;
+
+#[doc(hidden)]
+pub use crate::compat::api_service::*;
 
 use endpoints::auth::UserRole;
 use endpoints::listed::{Unreadable, UnreadableLists};
@@ -148,7 +148,7 @@ impl ApiService {
         Self::build(options, |builder, seed| builder.build_idle(Rc::new(transport), Rc::new(runtime), seed))
     }
 
-    fn build(options: Options, finish: impl FnOnce(Builder, u64) -> Client) -> Self {
+    pub(crate) fn build(options: Options, finish: impl FnOnce(Builder, u64) -> Client) -> Self {
         let builder = Builder::new(options.nodes)
             .policy(options.policy)
             .protocol(Protocol::vcube_raft())

@@ -13,18 +13,16 @@ pub mod form;
 pub mod glyph;
 pub mod icon;
 pub mod nodes_monitor;
-pub mod orders;
 pub(crate) mod plain;
 pub mod print;
 pub mod reconnect;
 pub mod recovery;
-pub mod reservations;
-pub mod seat_labels;
-pub mod seats;
 pub mod section;
 pub mod show_more;
 pub mod table;
 pub mod tabs;
 pub mod time_field;
-pub mod trips;
 pub mod unique;
+
+#[doc(hidden)]
+pub use crate::compat::components::*;

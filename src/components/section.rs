@@ -5,12 +5,13 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
 use crate::api_service::endpoints::listed::Unreadable;
-use crate::hooks::{Freshness, Remote, RequestState, focus_in_place};
+use crate::data::{Freshness, Remote, RequestState};
+use crate::hooks::focus_in_place;
 use crate::i18n::common::common;
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
 use crate::situation::Kind;
-use crate::store::situation::SituationStore;
+use crate::situation::store::SituationStore;
 
 /// Renders a section with a heading whose content depends on `data`.
 ///

@@ -6,7 +6,7 @@ use leptos::task::spawn_local;
 
 use crate::api_service::ApiError;
 use crate::hooks::InProgress;
-use crate::store::session::Session;
+use crate::session::Session;
 
 /// Why a write has not succeeded.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,4 +1,4 @@
-//! Reusable reactive behaviour for time, streams, remote data and the page itself. Every hook is cleaned up with the
+//! Reusable reactive behaviour for time, streams and the page itself. Every hook is cleaned up with the
 //! owner that called it.
 
 mod batches;
@@ -9,12 +9,11 @@ mod near;
 mod now;
 mod polling;
 mod presence;
-mod query;
 mod refresh;
-mod remote;
 mod scoped;
 mod share;
 mod stream;
+mod url_query;
 mod visibility;
 mod wake;
 
@@ -24,12 +23,15 @@ pub use in_progress::InProgress;
 pub use input_events::{is_repeated_click, is_shortcut};
 pub use near::use_near;
 pub use now::{use_clock, use_now};
+pub(crate) use polling::use_polling_paced;
 pub use polling::{Polling, use_polling};
 pub use presence::{open_streams, use_presence};
-pub use query::{use_query_value, use_query_values, use_set_query_value, value_in};
 pub use refresh::PageRefresh;
-pub(crate) use remote::use_paced;
-pub use remote::{Freshness, Remote, RequestState, use_partial, use_remote};
 pub use scoped::scoped;
 pub use stream::{StreamNotice, StreamState, use_stream};
+pub use url_query::{use_query_value, use_query_values, use_set_query_value, value_in};
 pub use visibility::{provide_visibility, use_visibility};
+pub(crate) use wake::Notify;
+
+#[doc(hidden)]
+pub use crate::compat::hooks::*;

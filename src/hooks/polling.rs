@@ -47,7 +47,7 @@ where
 }
 
 /// Like [`use_polling`], with the pause that `next_pause_ms` returns after each run. A change of `setting` ends a pause.
-pub(super) fn use_polling_paced<Fut>(
+pub(crate) fn use_polling_paced<Fut>(
     setting: Signal<u32>,
     next_pause_ms: impl Fn() -> u32 + 'static,
     poll: impl Fn() -> Fut + 'static,

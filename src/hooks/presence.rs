@@ -14,8 +14,8 @@ use super::use_visibility;
 use crate::api_service::ApiService;
 use crate::api_service::browser::stream::{self, Presence, StreamKind};
 use crate::api_service::failover::NodeUrl;
-use crate::channel::Channel;
-use crate::lock::{self, Lock};
+use crate::browser::channel::Channel;
+use crate::browser::lock::{self, Lock};
 
 /// Maximum number of nodes to watch. With more, none is watched, because the number of a browser's connections is
 /// limited.

@@ -12,8 +12,8 @@ use serde::{Deserialize, Serialize};
 use crate::api_service::ApiService;
 use crate::api_service::browser::stream::{self, SharedResume, Stream, StreamEvent, StreamKind};
 use crate::api_service::sse::Novelty;
-use crate::channel::Channel;
-use crate::lock::Lock;
+use crate::browser::channel::Channel;
+use crate::browser::lock::Lock;
 
 /// The prefix for the lock of the tab that reads a stream. The cluster and the path of the stream follow it.
 pub(super) const LOCK: &str = "vcube.stream";

@@ -12,7 +12,7 @@ struct State {
 }
 
 #[derive(Clone, Default)]
-pub(super) struct Notify(Rc<RefCell<State>>);
+pub(crate) struct Notify(Rc<RefCell<State>>);
 
 impl Notify {
     pub fn notify(&self) {

@@ -2,7 +2,6 @@
 
 use super::template::{Counted, Template, t};
 use super::texts;
-use crate::api_service::incident::IncidentEnd;
 
 texts! {
     /// The texts of incidents.
@@ -75,17 +74,5 @@ texts! {
         zoom_in = "Zoom avant", "Zoom in";
         zoom_out = "Zoom arrière", "Zoom out";
         timeline_hint = "Zoomez avec + et − ou la molette.", "Zoom with + and − or the mouse wheel.";
-    }
-}
-
-impl IncidentText {
-    /// Returns how an incident ended.
-    pub fn end(&self, end: IncidentEnd) -> &'static str {
-        match end {
-            IncidentEnd::Recovered => self.recovered,
-            IncidentEnd::Reset => self.reset,
-            IncidentEnd::Removed => self.removed,
-            IncidentEnd::FoundWell => self.found_well,
-        }
     }
 }

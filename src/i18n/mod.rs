@@ -83,7 +83,7 @@ use leptos::reactive::computed::ArcMemo;
 use leptos::reactive::graph::{Observer, Source, ToAnySource};
 use leptos_use_storage::use_local_storage;
 
-use crate::storage::keys;
+use crate::browser::storage::keys;
 
 /// The storage key of the chosen language. The page's inline script reads it too.
 pub const STORAGE_KEY: &str = keys::LANGUAGE.name;

@@ -31,6 +31,7 @@ use super::trips::TripsPage;
 use super::user::UserPage;
 use crate::api_service::PendingWrite;
 use crate::api_service::endpoints::auth::UserRole;
+use crate::browser::storage::keys;
 use crate::components::section::skeleton;
 use crate::i18n::common::common;
 use crate::routes::{AppRoute, home_of, menu_of};
@@ -38,7 +39,6 @@ use crate::shell::drill_banner::DrillBanner;
 use crate::shell::node_pill::NodePill;
 use crate::shell::operator::report_to_operator;
 use crate::shell::unfinished::Offer;
-use crate::storage::keys;
 use crate::store::site_copy::reload_page;
 
 /// The delay after a login or a reload before the user's other pages are prefetched. The first page has received its
@@ -218,7 +218,7 @@ fn make_offer(offer: Offer, writes: Vec<PendingWrite>) -> Result<(), Missing> {
     leptos::wasm_split::wasm_split(operate, wasm_split_path = ::leptos::wasm_split, fallible)
 )]
 fn read_incidents() -> Result<futures_util::future::LocalBoxFuture<'static, String>, Missing> {
-    Ok(crate::store::incidents::kept().map(|kept| serde_json::to_string(&kept).unwrap_or_default()).boxed_local())
+    Ok(crate::incidents::store::kept().map(|kept| serde_json::to_string(&kept).unwrap_or_default()).boxed_local())
 }
 
 /// Returns the stored incidents as JSON, for test scripts. The code for it is loaded with that for operators.

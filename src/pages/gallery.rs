@@ -18,7 +18,7 @@ use crate::components::glyph::Glyph;
 use crate::components::section::{data_section, section};
 use crate::components::table::{Column, Table, plain_row};
 use crate::components::tabs::{Tab, Tabs};
-use crate::hooks::{Remote, use_remote};
+use crate::data::{Remote, use_remote};
 use crate::i18n::form::FieldProblem;
 use crate::shell::page::Page;
 use crate::store::notice::NoticeStore;

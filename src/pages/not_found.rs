@@ -5,8 +5,8 @@ use leptos_router::components::A;
 
 use crate::i18n::common::common;
 use crate::routes::home_of;
+use crate::session::Session;
 use crate::shell::page::Page;
-use crate::store::session::Session;
 
 #[component]
 pub fn NotFoundPage() -> impl IntoView {

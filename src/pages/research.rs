@@ -10,7 +10,7 @@ use crate::components::chart::{Axis, Chart, Line, TimeRange, words};
 use crate::components::recovery::{recovery_content, use_recovery};
 use crate::components::section::{data_section, section};
 use crate::components::table::{Column, Table};
-use crate::hooks::{Remote, use_remote};
+use crate::data::{Remote, use_remote};
 use crate::i18n::chart::chart;
 use crate::i18n::format;
 use crate::i18n::live::{LiveText, live};

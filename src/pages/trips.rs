@@ -3,11 +3,11 @@
 use leptos::prelude::*;
 use leptos_router::components::A;
 
-use crate::components::orders::Orders;
-use crate::components::orders::problem::{order_problem, order_progress};
+use crate::booking::orders::Orders;
+use crate::booking::orders::problem::{order_problem, order_progress};
+use crate::booking::trips::card::{earlier_line, trip_cards};
+use crate::booking::trips::{MyTrips, Trip};
 use crate::components::section::data_section;
-use crate::components::trips::card::{earlier_line, trip_cards};
-use crate::components::trips::{MyTrips, Trip};
 use crate::i18n::trips::trips;
 use crate::routes::AppRoute;
 use crate::shell::connection_banner::connection_line;

@@ -8,8 +8,8 @@ use crate::api_service::ApiService;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::failover::Duration;
 use crate::api_service::failover::snapshot::Requirement;
+use crate::booking::orders::Orders;
 use crate::components::form::focus;
-use crate::components::orders::Orders;
 use crate::components::reconnect::{Reconnect, is_connection_lost};
 use crate::hooks::use_now;
 use crate::i18n::barrier::barrier as barrier_texts;
@@ -18,13 +18,13 @@ use crate::i18n::frame::frame;
 use crate::i18n::situation::situation as texts;
 use crate::i18n::times;
 use crate::routes::{AppRoute, is_customer, route_at};
+use crate::session::Session;
 use crate::situation::Kind;
+use crate::situation::store::SituationStore;
+use crate::situation::words::health;
 use crate::store::barrier::{Barrier, BarrierStore};
 use crate::store::cluster::ClusterStore;
-use crate::store::session::Session;
-use crate::store::situation::SituationStore;
 use crate::time::Moment;
-use crate::words::situation::health;
 use crate::words::{self, duration, node_name, seconds_to_wait};
 
 /// The query parameter of a page that the service worker leaves to the host (`src/service_worker/worker.js`).

@@ -11,8 +11,8 @@ use crate::i18n::common::{CommonText, common};
 use crate::i18n::frame::frame;
 use crate::i18n::{I18n, lang};
 use crate::routes::{AppRoute, home_of, is_customer, menu_of, route_at};
+use crate::session::Session;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
 use crate::store::theme::{Theme, ThemeChoice};
 
 /// The header, a single row: the menu, help, language, account and sign-out. On a narrow screen a menu contains all of

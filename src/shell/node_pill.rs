@@ -11,12 +11,12 @@ use crate::components::nodes_monitor::{NodeControls, SwitchConfirmation};
 use crate::hooks::use_visibility;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
+use crate::incidents::store::IncidentStore;
+use crate::situation::store::SituationStore;
+use crate::situation::words::figures;
 use crate::store::cluster::{ClusterStore, NodeHandle};
-use crate::store::incidents::IncidentStore;
 use crate::store::notice::NoticeStore;
-use crate::store::situation::SituationStore;
 use crate::words::node_name;
-use crate::words::situation::figures;
 use crate::words::state::Presentation;
 
 /// Displays the number of healthy nodes and, in trouble, what is the matter. Opens the list of nodes, so that a switch takes

@@ -7,11 +7,11 @@ use leptos::task::spawn_local;
 use crate::api_service::ApiService;
 use crate::config::load::problems_on_host;
 use crate::i18n::config::{config_text, problem_text};
+use crate::incidents::alerts::Alerts;
+use crate::situation::store::SituationStore;
+use crate::situation::words::health;
 use crate::situation::{News, Situation};
-use crate::store::alerts::Alerts;
 use crate::store::notice::NoticeStore;
-use crate::store::situation::SituationStore;
-use crate::words::situation::health;
 
 /// Announces changes of the situation to operators who use a screen reader, and notifies those who have enabled alerts.
 /// Ends with the current owner.

@@ -9,10 +9,10 @@ use leptos_router::hooks::use_location;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::i18n::common::common;
 use crate::routes::{AppRoute, route_at};
+use crate::session::Session;
+use crate::situation::store::SituationStore;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
-use crate::store::situation::SituationStore;
 
 /// The name of the product in the title of the tab.
 const PRODUCT: &str = "VCube-Raft";

@@ -6,13 +6,13 @@ use leptos::task::spawn_local;
 
 use crate::api_service::browser::pause;
 use crate::api_service::{ApiError, ApiService, PendingWrite};
-use crate::components::orders::Orders;
+use crate::booking::orders::Orders;
+use crate::browser::lock::{self, Lock};
+use crate::browser::storage::keys;
 use crate::i18n::common::common;
 use crate::i18n::errors::error_text;
-use crate::lock::{self, Lock};
-use crate::storage::keys;
+use crate::session::Session;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
 
 /// The beginning of the name of the lock that the owner holds.
 const OWNER: &str = "vcube.writes.";

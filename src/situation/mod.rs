@@ -3,7 +3,8 @@
 //! [`Situation::of`] computes it from what this browser knows about the nodes ([`Standing`], [`Overview`]) and from what
 //! the nodes report about each other ([`Verdict`]). [`Steady`](steady::Steady) delays good news until it
 //! has held for a moment. [`opinion`] combines the reports of all nodes, `connections` groups the nodes that reach each
-//! other, and [`verdict`] evaluates both into [`finding`]s. Everything here is pure: the time is passed in.
+//! other, and [`verdict`] evaluates both into [`finding`]s. All of that is pure: the time is passed in. [`store`] keeps
+//! the situation up to date for the pages, and [`words`] puts it into sentences.
 //!
 //! - The situation is never better than the state of any single node.
 //! - A claim to lead counts only with the newest term and with a majority.
@@ -12,23 +13,23 @@ pub(crate) mod circumstances;
 mod connections;
 pub mod finding;
 pub mod opinion;
-mod overview;
 #[cfg(test)]
 pub mod scene;
-mod standing;
 pub mod steady;
+pub mod store;
 #[cfg(test)]
-mod table;
+mod tests;
 pub mod verdict;
+pub mod words;
 
 use std::collections::BinaryHeap;
 
-pub use overview::Overview;
-pub use standing::{Leader, Standing};
+#[doc(hidden)]
+pub use crate::compat::situation::*;
 
 use crate::api_service::failover::{ClusterMode, NodeState, Timestamp};
+use crate::store::cluster::standing::{self, Merged, merged};
 use finding::{Finding, Party};
-use standing::{Merged, merged};
 use verdict::Verdict;
 
 /// What is the matter. Nodes are identified by their positions in the list.
@@ -361,27 +362,5 @@ impl Evidence<'_> {
             _ => None,
         });
         between.or_else(|| (!from_here.is_empty()).then_some(News::FromHere(from_here)))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_kinds_are_ordered_from_the_worst_and_only_the_best_is_green() {
-        let all = [
-            Kind::Offline,
-            Kind::Unreachable,
-            Kind::Stopped,
-            Kind::Misconfigured,
-            Kind::Cut,
-            Kind::Degraded,
-            Kind::Recovering,
-            Kind::Checking,
-            Kind::Ok,
-        ];
-        assert!(all.is_sorted());
-        assert_eq!(all.iter().filter(|kind| kind.tone() == "ok").count(), 1);
     }
 }

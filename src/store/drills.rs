@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::api_service::drill::Observation;
 use crate::api_service::failover::Duration;
 use crate::api_service::{ApiService, Drill, DrillError, DrillKind};
-use crate::storage::keys;
+use crate::browser::storage::keys;
 
 /// Maximum number of stored reports: enough to compare every kind of drill on several nodes.
 const KEPT: usize = 20;

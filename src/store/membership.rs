@@ -7,7 +7,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
-use crate::storage::keys;
+use crate::browser::storage::keys;
 
 /// Restores the cluster from before a reload if the list of nodes is still the same, and stores every later one.
 pub fn keep_cluster(api: ApiService) {

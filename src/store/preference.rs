@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
 
 use crate::api_service::{ApiService, address};
-use crate::storage::keys;
+use crate::browser::storage::keys;
 
 /// Restores the stored preference, stores later choices, and follows the choices of other tabs.
 pub fn keep_preference(api: ApiService) {
@@ -44,7 +44,7 @@ pub fn keep_preference(api: ApiService) {
 
 /// Returns the form that the addresses of nodes have in the list. Earlier versions stored them as they were typed, for example
 /// with accents.
-pub(super) fn normalised(kept: &str) -> String {
+pub(crate) fn normalised(kept: &str) -> String {
     address::node_url(kept).map_or_else(|_| kept.to_owned(), |url| url.to_string())
 }
 

@@ -5,8 +5,8 @@ use leptos_use_event_listener::use_event_listener;
 
 use crate::api_service::ApiService;
 use crate::api_service::failover::NodeUrl;
+use crate::browser::storage::keys;
 use crate::config::{Changes, Config, ConfigProblem};
-use crate::storage::keys;
 use crate::store::membership::remember_cluster;
 
 /// The configuration with which the application starts.

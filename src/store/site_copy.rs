@@ -14,7 +14,7 @@ use js_sys::{Array, Function, Promise, Reflect};
 use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
 
-use crate::storage::keys;
+use crate::browser::storage::keys;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;

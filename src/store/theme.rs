@@ -4,7 +4,7 @@ use codee::string::FromToStringCodec;
 use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
 
-use crate::storage::keys;
+use crate::browser::storage::keys;
 
 /// The storage key of the chosen theme. The page's inline script reads it too.
 pub const STORAGE_KEY: &str = keys::THEME.name;

@@ -2,10 +2,12 @@
 
 pub mod barrier;
 pub mod journal;
-pub mod situation;
 pub mod state;
 
 use std::sync::Arc;
+
+#[doc(hidden)]
+pub use crate::compat::words::*;
 
 use crate::api_service::export::reason_of;
 use crate::api_service::failover::snapshot::NodeSnapshot;

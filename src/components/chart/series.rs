@@ -6,7 +6,7 @@ use super::Point;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::listed::{Partial, Unreadable};
 use crate::api_service::endpoints::series::{Sample, Series};
-use crate::hooks::{Remote, use_partial};
+use crate::data::{Remote, use_partial};
 use crate::i18n::chart::chart;
 use crate::i18n::errors::error_text;
 

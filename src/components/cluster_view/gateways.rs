@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::api_service::ApiService;
 use crate::situation::Kind;
-use crate::words::situation::gateways_lost;
+use crate::situation::words::gateways_lost;
 
 /// A handle to the gateways that cannot be reached. It is `Copy`.
 #[derive(Clone, Copy)]

@@ -10,11 +10,12 @@ use crate::hooks::use_now;
 use crate::i18n::format;
 use crate::i18n::situation::situation as texts;
 use crate::routes::AppRoute;
+use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
-use crate::situation::{Kind, News, Overview, Situation};
+use crate::situation::words::health;
+use crate::situation::{Kind, News, Situation};
 use crate::store::cluster::ClusterStore;
-use crate::store::situation::SituationStore;
-use crate::words::situation::health;
+use crate::store::cluster::Overview;
 
 /// The box. Its size does not depend on the situation, so that nothing below it moves.
 #[component]

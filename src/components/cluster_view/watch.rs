@@ -9,9 +9,9 @@ use crate::api_service::failover::{NodeState, Timestamp};
 use crate::api_service::{ApiError, ApiService};
 use crate::hooks::{use_now, use_polling};
 use crate::situation::opinion::{ASK_EVERY, CHECK_EVERY, NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
+use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
 use crate::store::cluster::ClusterStore;
-use crate::store::situation::SituationStore;
 
 /// Maximum number of nodes to ask. A larger matrix is unreadable, and each node is asked once a second.
 pub const WATCHED: usize = 16;

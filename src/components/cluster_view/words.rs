@@ -6,8 +6,8 @@ use crate::i18n::template::capitalised;
 use crate::situation::finding::{Finding, Party};
 use crate::situation::opinion::{Opinion, PeerState, ReportStatus, Source};
 use crate::situation::verdict::Verdict;
+use crate::situation::words::with_article;
 use crate::words::node_name;
-use crate::words::situation::with_article;
 
 /// Returns a finding as a sentence.
 pub fn sentence(finding: &Finding, nodes: usize) -> String {

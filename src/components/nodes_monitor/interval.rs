@@ -4,7 +4,7 @@ use codee::string::FromToStringCodec;
 use leptos::prelude::*;
 use leptos_use_storage::use_local_storage;
 
-use crate::storage::keys;
+use crate::browser::storage::keys;
 
 /// The intervals offered, in seconds.
 pub const CHOICES: [u32; 4] = [5, 10, 30, 60];

@@ -13,9 +13,9 @@ use crate::i18n::connection::connection;
 use crate::i18n::format;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
+use crate::situation::store::SituationStore;
 use crate::situation::{Kind, Situation};
 use crate::store::cluster::{ClusterStore, NodeHandle};
-use crate::store::situation::SituationStore;
 use crate::words::{
     age, checks_summary, duration, identity_words, is_stale, node_name, reason, slower_than, whole_seconds,
 };

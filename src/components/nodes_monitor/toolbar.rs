@@ -7,7 +7,7 @@ use super::interval::Interval;
 use crate::components::disclosure::Disclosure;
 use crate::components::icon::{Icon, MORE};
 use crate::i18n::monitor::monitor;
-use crate::store::alerts::{Alerts, NoAlerts};
+use crate::incidents::alerts::{Alerts, NoAlerts};
 use crate::store::notice::NoticeStore;
 use crate::words::NBSP;
 

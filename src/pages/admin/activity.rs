@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::minute_bars::{HEIGHT, WIDTH, by_minute, path, top};
 use crate::api_service::endpoints::reservations::Reservation;
 use crate::components::section::{data_section, figures_section};
-use crate::hooks::{use_partial, use_remote};
+use crate::data::{use_partial, use_remote};
 use crate::i18n::admin::admin;
 use crate::i18n::format;
 use crate::routes::AppRoute;

@@ -4,13 +4,13 @@ use leptos::prelude::*;
 
 use super::incidents::{Summary, summary};
 use crate::api_service::ApiService;
-use crate::api_service::incident::{Incident, IncidentEnd};
 use crate::hooks::use_now;
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
+use crate::incidents::log::{Incident, IncidentEnd};
+use crate::incidents::store::IncidentStore;
 use crate::routes::AppRoute;
 use crate::store::cluster::ClusterStore;
-use crate::store::incidents::IncidentStore;
 use crate::words::whole_seconds;
 
 /// The number of incidents displayed.

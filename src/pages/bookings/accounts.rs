@@ -8,7 +8,7 @@ use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
 use crate::components::table::{Column, Table};
 use crate::components::unique::unique_by;
-use crate::hooks::use_partial;
+use crate::data::use_partial;
 use crate::i18n::admin::admin;
 use crate::i18n::common::common;
 use crate::i18n::format;

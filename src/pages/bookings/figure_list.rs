@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::hooks::Remote;
+use crate::data::Remote;
 use crate::i18n::admin::{AdminText, admin};
 use crate::i18n::format;
 

@@ -13,7 +13,8 @@ use leptos::prelude::*;
 
 use crate::api_service::endpoints::admin::AdminStats;
 use crate::components::section::figures_section;
-use crate::hooks::{PageRefresh, use_remote};
+use crate::data::use_remote;
+use crate::hooks::PageRefresh;
 use crate::i18n::admin::admin;
 use crate::i18n::common::common;
 use crate::i18n::format;

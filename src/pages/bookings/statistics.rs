@@ -12,7 +12,7 @@ use crate::api_service::failover::Role;
 use crate::components::section::{data_section, figures_section};
 use crate::components::table::{Column, Table};
 use crate::components::unique::unique_by;
-use crate::hooks::{use_partial, use_remote};
+use crate::data::{use_partial, use_remote};
 use crate::i18n::admin::admin;
 use crate::i18n::format;
 use crate::i18n::monitor::monitor;

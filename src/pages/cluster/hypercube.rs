@@ -13,7 +13,7 @@ use crate::config::topology;
 use crate::i18n::cluster::cluster;
 use crate::i18n::status::status;
 use crate::situation::opinion::{OpinionMatrix, PeerState};
-use crate::words::situation::names;
+use crate::situation::words::names;
 use crate::words::state::Presentation;
 use crate::words::{NBSP, node_name};
 

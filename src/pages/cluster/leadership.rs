@@ -15,11 +15,11 @@ use crate::components::glyph::{DIAMOND, Glyph};
 use crate::hooks::scoped;
 use crate::i18n::cluster::{ClusterText, cluster};
 use crate::i18n::errors::error_text;
+use crate::session::Session;
 use crate::situation::opinion::OpinionMatrix;
 use crate::situation::verdict::Verdict;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
 use crate::words::{duration, lag, node_name};
 
 /// The result of the last change.

@@ -8,8 +8,8 @@ use super::geometry::Cube;
 use crate::api_service::failover::Duration;
 use crate::i18n::cluster::cluster;
 use crate::i18n::status::status;
+use crate::situation::words::names;
 use crate::words::node_name;
-use crate::words::situation::names;
 
 /// The time between two hops, long enough to follow them.
 const HOP: Duration = Duration::from_millis(900);

@@ -13,7 +13,7 @@ use crate::components::table::{Column, Table};
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
 use crate::i18n::live::live;
-use crate::store::session::Session;
+use crate::session::Session;
 use crate::words::duration;
 
 /// A request and the roles that may receive an answer. An empty list means everybody.

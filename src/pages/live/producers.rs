@@ -14,10 +14,11 @@ use crate::components::chart::series::{Readings, part, use_series};
 use crate::components::chart::{Axis, Chart, Line, Point, words};
 use crate::components::figures::{Figure, known_figures};
 use crate::components::section::{data_section, left_out};
-use crate::hooks::{Remote, StreamNotice, StreamState, use_polling, use_remote, use_stream};
+use crate::data::{Remote, use_remote};
+use crate::hooks::{StreamNotice, StreamState, use_polling, use_stream};
 use crate::i18n::format;
 use crate::i18n::live::{LiveText, live};
-use crate::store::session::Session;
+use crate::session::Session;
 use crate::words::named_node;
 
 /// The polling interval in milliseconds, for backends without the stream and for the results of the last test.

@@ -9,16 +9,16 @@ use crate::components::chart::geometry::Summary;
 use crate::components::figures::{Figure, known_figures};
 use crate::components::section::data_section;
 use crate::data::{Failure, Mutation};
-use crate::hooks::{Remote, use_remote};
+use crate::data::{Remote, use_remote};
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
 use crate::i18n::live::live;
 use crate::i18n::performance::{PerformanceText, performance};
 use crate::pages::performance::remember_running;
 use crate::routes::AppRoute;
+use crate::session::Session;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
 
 /// The polling interval during a test, in milliseconds.
 const PAUSE_MS: u32 = 3_000;

@@ -13,8 +13,8 @@ use crate::components::form::{Form, FormField, Refusals};
 use crate::i18n::errors::error_text;
 use crate::i18n::form::FieldProblem;
 use crate::i18n::registration::registration;
+use crate::session::Session;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
 
 /// The kind of account to create.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -230,7 +230,7 @@ impl Registration {
         let (email, password) = (self.email.typed(), self.password.value.get_untracked());
         let login = self.api.login(&email, &password).await?;
         let text = registration();
-        let account = crate::store::session::Account::from(login);
+        let account = crate::session::Account::from(login);
         self.notices.success(text.created.fill([account.display_name()]));
         self.session.begin(account);
         Ok(())

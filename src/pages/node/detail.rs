@@ -18,9 +18,9 @@ use crate::hooks::{use_now, use_polling};
 use crate::i18n::format;
 use crate::i18n::monitor::{MonitorText, monitor};
 use crate::i18n::node::{NodeText, node};
+use crate::situation::store::SituationStore;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
-use crate::store::situation::SituationStore;
 use crate::words::state::Presentation;
 use crate::words::{age, check_result, checks_summary, duration, node_name, reason, success_rate};
 

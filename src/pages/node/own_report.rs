@@ -11,7 +11,7 @@ use crate::api_service::{ApiError, ApiService};
 use crate::components::figures::addresses;
 use crate::components::section::data_section;
 use crate::components::table::{Column, Table};
-use crate::hooks::{Remote, use_remote};
+use crate::data::{Remote, use_remote};
 use crate::i18n::format;
 use crate::i18n::monitor::monitor;
 use crate::i18n::node::{NodeText, node};

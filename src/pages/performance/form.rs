@@ -8,11 +8,11 @@ use web_sys::HtmlElement;
 use super::fields::{CHOICES, FIELDS, FIRST, MAIN, configuration_of};
 use super::state::{Busy, Kind, Performance};
 use crate::api_service::endpoints::performance::{NUMBERS, SWITCHES, TestConfiguration};
+use crate::browser::storage::keys;
 use crate::components::field::{Field, FieldKind};
 use crate::components::section::section;
 use crate::i18n::lang;
 use crate::i18n::performance::performance;
-use crate::storage::keys;
 
 const ON: &str = "on";
 

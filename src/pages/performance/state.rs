@@ -12,13 +12,13 @@ use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::performance::{Measure, Rate, TestConfiguration, TestResults, TestStatus};
 use crate::api_service::failover::{Entry, JournalEvent, NodeState};
 use crate::api_service::{ApiError, ApiService};
+use crate::browser::storage::keys;
 use crate::components::chart::geometry::Summary;
 use crate::data::{Failure, Mutation};
-use crate::hooks::{Remote, use_partial};
+use crate::data::{Remote, use_partial};
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
 use crate::i18n::performance::{PerformanceText, performance};
-use crate::storage::keys;
 use crate::store::notice::NoticeStore;
 
 const PAUSE_MS: u32 = 3_000;

@@ -6,17 +6,17 @@
 use leptos::prelude::*;
 
 use super::fleet::CHANGES_PAUSE_MS;
-use super::whole_list::WholeList;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::offers::{Offer, are_counted};
 use crate::api_service::endpoints::reservations::Reservation;
 use crate::api_service::endpoints::tickets::Ticket;
-use crate::components::reservations::newest_first;
-use crate::components::seat_labels::SeatLabels;
-use crate::components::seats::{SeatPlan, label_order};
+use crate::booking::older_backend::seat_labels::SeatLabels;
+use crate::booking::older_backend::whole_list::WholeList;
+use crate::booking::reservations::newest_first;
+use crate::booking::seats::{SeatPlan, label_order};
 use crate::components::show_more::Excerpt;
-use crate::hooks::{Freshness, Remote, use_paced};
+use crate::data::{Freshness, Remote, use_paced};
 
 /// The number of latest reservations that are displayed at first. Each may cost a request for the label of its seat.
 const LATEST_AT_FIRST: usize = 20;

@@ -7,6 +7,7 @@ use super::fleet::{Fleet, find, route_and_day, title};
 use super::row::opener_id;
 use crate::api_service::endpoints::call_off::CalledOff;
 use crate::api_service::{ApiError, decode};
+use crate::browser::storage::keys;
 use crate::components::form::focus;
 use crate::components::section::continue_at;
 use crate::data::Failure;
@@ -14,7 +15,6 @@ use crate::i18n::booking::booking;
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
-use crate::storage::keys;
 
 /// A call-off that was begun.
 #[derive(Clone, Deserialize, PartialEq, Serialize)]

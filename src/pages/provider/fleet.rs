@@ -13,14 +13,15 @@ use crate::api_service::ApiService;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::offers::{Offer, are_counted, pause_for};
-use crate::components::seats::{self, vehicle_name};
+use crate::booking::seats::{self, vehicle_name};
 use crate::components::unique::unique_by;
 use crate::data::Mutation;
-use crate::hooks::{Remote, use_clock, use_paced, value_in};
+use crate::data::{Remote, use_paced};
+use crate::hooks::{use_clock, value_in};
 use crate::i18n::departures::departures;
 use crate::i18n::{format, times};
+use crate::session::Session;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
 use crate::time::Moment;
 
 /// The interval in milliseconds at which the page asks what has changed, and so notices a new reservation.

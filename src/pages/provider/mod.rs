@@ -23,7 +23,6 @@ mod summary;
 mod toolbar;
 mod vehicle_form;
 mod warning;
-mod whole_list;
 
 use leptos::prelude::*;
 

@@ -13,15 +13,15 @@ use crate::api_service::endpoints::fleet::{Seat, Vehicle, VehicleFields};
 use crate::api_service::endpoints::offers::Offer;
 use crate::api_service::endpoints::wire::WireTime;
 use crate::api_service::{ActionKey, ApiError, ApiService, decode};
+use crate::booking::seats::SeatPlan;
+use crate::browser::storage::keys;
 use crate::components::form::{Refusals, focus};
-use crate::components::seats::SeatPlan;
 use crate::components::time_field;
 use crate::data::{Failure, Mutation};
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
 use crate::i18n::form::{FieldProblem, other_currency};
-use crate::storage::keys;
 use crate::time::Moment;
 
 /// The `id` of each field with its name in the request.

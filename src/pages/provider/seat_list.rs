@@ -5,9 +5,9 @@ use leptos::prelude::*;
 use super::bookings::SeatBooking;
 use super::fleet::Fleet;
 use crate::api_service::endpoints::fleet::Seat;
-use crate::components::seats::{Place, SeatPlan, places};
+use crate::booking::seats::{Place, SeatPlan, places};
+use crate::booking::trips::trip::reference;
 use crate::components::section::data_section;
-use crate::components::trips::trip::reference;
 use crate::i18n::booking::booking;
 use crate::i18n::fleet::fleet;
 

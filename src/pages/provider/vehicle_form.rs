@@ -15,6 +15,7 @@ use super::toolbar::NEW_VEHICLE;
 use super::warning::{Warning, warning_dialog};
 use super::{price, repeat};
 use crate::api_service::ActionKey;
+use crate::browser::storage::keys;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField, focus};
 use crate::components::time_field;
@@ -22,7 +23,6 @@ use crate::data::Mutation;
 use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
 use crate::i18n::format::Currency;
-use crate::storage::keys;
 use crate::time::Moment;
 
 /// A handle to the state of the form. It is `Copy`.

@@ -13,9 +13,9 @@ use crate::data::{Failure, Mutation};
 use crate::i18n::account::account;
 use crate::i18n::errors::error_text;
 use crate::i18n::form::FieldProblem;
+use crate::session::Session;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
 
 const NAME: &str = "account-name";
 const PHONE: &str = "account-phone";

@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::components::nodes_monitor::alerts_switch;
 use crate::i18n::alerts::{AlertsText, alerts};
 use crate::i18n::monitor::monitor;
-use crate::store::alert_rules::{AlertRules, GRACES, QuietHours};
-use crate::store::alerts::Alerts;
+use crate::incidents::alert_rules::{AlertRules, GRACES, QuietHours};
+use crate::incidents::alerts::Alerts;
 
 /// Renders the settings, or a note if the device displays no notifications.
 pub fn alert_settings() -> AnyView {

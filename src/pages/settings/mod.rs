@@ -15,8 +15,8 @@ use leptos::prelude::*;
 
 use crate::api_service::endpoints::auth::UserRole;
 use crate::i18n::settings::settings;
+use crate::session::Session;
 use crate::shell::page::Page;
-use crate::store::session::Session;
 use account::account_settings;
 use appearance::appearance;
 use figures::figures;

@@ -13,14 +13,15 @@ use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::offers::{Offer as OnSale, are_counted, pause_for, vehicles_in};
 use crate::api_service::endpoints::reservations::NewReservation;
 use crate::api_service::{ApiError, ApiService};
-use crate::components::orders::{Orders, WantedSeat};
-use crate::components::seats::{SeatPlan, vehicle_name};
-use crate::components::trips::trip::in_sight;
-use crate::components::trips::{MyTrips, Trip};
+use crate::booking::orders::{Orders, WantedSeat};
+use crate::booking::seats::{SeatPlan, vehicle_name};
+use crate::booking::trips::trip::in_sight;
+use crate::booking::trips::{MyTrips, Trip};
 use crate::components::unique::unique_by;
-use crate::hooks::{Remote, use_clock, use_paced, use_partial, use_query_value, use_query_values};
+use crate::data::{Remote, use_paced, use_partial};
+use crate::hooks::{use_clock, use_query_value, use_query_values};
+use crate::session::Session;
 use crate::store::notice::NoticeStore;
-use crate::store::session::Session;
 use crate::time::{Day, Moment};
 
 /// The shortest refresh interval of the departures and their numbers of free seats, in milliseconds.

@@ -12,9 +12,10 @@ use web_sys::IntersectionObserverEntry;
 
 use crate::api_service::endpoints::offers::{Offer, are_counted};
 use crate::api_service::{ApiService, Timestamp};
-use crate::components::seat_labels::AT_A_TIME;
-use crate::components::seats::SeatPlan;
-use crate::hooks::{Polling, Remote, use_polling};
+use crate::booking::older_backend::seat_labels::AT_A_TIME;
+use crate::booking::seats::SeatPlan;
+use crate::data::Remote;
+use crate::hooks::{Polling, use_polling};
 
 /// The refresh interval in milliseconds.
 const PAUSE_MS: u32 = 30_000;

@@ -12,10 +12,10 @@ mod seat_map;
 use leptos::prelude::*;
 use leptos_router::components::A;
 
-use crate::components::orders::problem::order_notes;
+use crate::booking::orders::problem::order_notes;
+use crate::booking::trips::Trip;
+use crate::booking::trips::card::trip_cards;
 use crate::components::section::data_section;
-use crate::components::trips::Trip;
-use crate::components::trips::card::trip_cards;
 use crate::i18n::booking::booking;
 use crate::i18n::trips::trips;
 use crate::routes::AppRoute;

@@ -5,9 +5,9 @@ use leptos::prelude::*;
 
 use super::booking::Booking;
 use crate::api_service::endpoints::reservations::ReservationStatus;
-use crate::components::orders::problem::{Confirmation, order_notes};
-use crate::components::trips::cancel::labels;
-use crate::components::trips::trip::reference;
+use crate::booking::orders::problem::{Confirmation, order_notes};
+use crate::booking::trips::cancel::labels;
+use crate::booking::trips::trip::reference;
 use crate::config::SiteTexts;
 use crate::hooks::{focus_in_place, focused};
 use crate::i18n::booking::booking;

@@ -10,7 +10,7 @@ use super::search::Search;
 use crate::components::show_more::Excerpt;
 use crate::hooks::{focus_in_place, focused};
 use crate::routes::AppRoute;
-use crate::store::session::Session;
+use crate::session::Session;
 
 /// How far somebody had come in the results of a search.
 struct Place {

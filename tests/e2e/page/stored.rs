@@ -1,5 +1,5 @@
 //! Opens what an earlier version stored in a browser. The fixture here is written by hand, to have a value for every
-//! key; `builds` opens what real builds wrote. `src/store/earlier.rs` checks the formats that need no browser.
+//! key; `builds` opens what real builds wrote. `src/browser/storage/tests.rs` checks the formats that need no browser.
 
 pub mod builds;
 

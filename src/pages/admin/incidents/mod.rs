@@ -11,7 +11,6 @@ use leptos::prelude::*;
 
 use crate::api_service::ApiService;
 use crate::api_service::failover::Duration;
-use crate::api_service::incident::{Incident, IncidentEnd};
 use crate::components::download::{self, FileKind};
 use crate::components::section::section;
 use crate::hooks::{focus_in_place, keep_focus, scoped, use_now};
@@ -19,9 +18,10 @@ use crate::i18n::chart::chart;
 use crate::i18n::common::common;
 use crate::i18n::format;
 use crate::i18n::incidents::{IncidentText, incidents};
+use crate::incidents::log::{Incident, IncidentEnd};
+use crate::incidents::store::IncidentStore;
 use crate::spreadsheet;
 use crate::store::cluster::ClusterStore;
-use crate::store::incidents::IncidentStore;
 use crate::store::notice::NoticeStore;
 use crate::words::{duration, reason_of_word};
 
@@ -219,8 +219,8 @@ fn note(store: IncidentStore, this: Signal<Option<Incident>>, began_ms: u64) -> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api_service::incident::IncidentKind;
     use crate::i18n::{Lang, speaking};
+    use crate::incidents::log::IncidentKind;
 
     #[test]
     fn an_incident_says_why_what_it_cost_and_what_ended_it_in_one_line() {

@@ -1,6 +1,6 @@
 //! Incidents as a table for spreadsheets.
 
-use crate::api_service::incident::{Incident, IncidentEnd};
+use crate::incidents::log::{Incident, IncidentEnd};
 use crate::spreadsheet;
 
 const HEADINGS: [&str; 14] = [
@@ -48,8 +48,8 @@ pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api_service::incident::IncidentKind;
     use crate::i18n::{Lang, speaking};
+    use crate::incidents::log::IncidentKind;
 
     #[test]
     fn a_row_has_the_duration_in_seconds_and_the_note_in_one_field() {

@@ -7,10 +7,10 @@ use leptos::ev::{KeyboardEvent, WheelEvent};
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
-use crate::api_service::incident::{Incident, IncidentKind};
 use crate::hooks::{focused, is_shortcut, scoped, use_now};
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
+use crate::incidents::log::{Incident, IncidentKind};
 use crate::store::cluster::ClusterStore;
 use crate::words::node_name_of;
 
@@ -223,7 +223,7 @@ fn outline_of(bars: &[Bar], class: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api_service::incident::AffectedPeriod;
+    use crate::incidents::log::AffectedPeriod;
 
     fn incident(periods: &[(&str, u64, Option<u64>)]) -> Incident {
         let trouble =

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::api_service::incident::{Incident, IncidentKind};
 use crate::i18n::incidents::incidents;
 use crate::i18n::template::Counted;
-use crate::words::situation::with_article;
+use crate::incidents::log::{Incident, IncidentKind};
+use crate::situation::words::with_article;
 
 /// An incident in words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

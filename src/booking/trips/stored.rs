@@ -1,0 +1,80 @@
+//! The tickets to come as they were last received, for when nothing can be reached. They are deleted with the session.
+
+use serde::{Deserialize, Serialize};
+
+use super::record::{Record, Records};
+use super::trip::Trip;
+use crate::api_service::decode;
+use crate::api_service::endpoints::auth::UserRole;
+use crate::browser::storage::keys::{self, Key};
+use crate::session::Session;
+use crate::time::Moment;
+
+/// Maximum number of trips to store, the next ones first.
+const MAX_TRIPS: usize = 20;
+
+#[derive(Debug, Deserialize, PartialEq, Serialize)]
+pub struct StoredTickets {
+    user: String,
+    /// When the tickets were received, in milliseconds since 1970.
+    pub updated_ms: f64,
+    pub trips: Vec<Trip>,
+    pub records: Records,
+}
+
+impl StoredTickets {
+    /// Returns the tickets of the user who is signed in.
+    pub fn read(session: Session) -> Option<Self> {
+        let user = traveller(session)?;
+        Self::parse(&key(session).read()?, &user)
+    }
+
+    /// Replaces the tickets, if `user` is a traveller and still signed in.
+    pub fn write(session: Session, user: String, next: &[&Trip], records: &Records) {
+        if traveller(session).as_ref() != Some(&user) {
+            return;
+        }
+        let trips: Vec<Trip> = next.iter().take(MAX_TRIPS).map(|trip| (*trip).clone()).collect();
+        let record = |trip: &Trip| Some((trip.vehicle_id.clone(), Record::clone(records.get(&trip.vehicle_id)?)));
+        let records = trips.iter().filter_map(record).collect();
+        // This cannot fail, because every key is a string.
+        let text =
+            serde_json::to_string(&Self { user, updated_ms: Moment::now().0, trips, records }).unwrap_or_default();
+        key(session).write(&text);
+    }
+
+    pub fn trip(&self, vehicle_id: &str) -> Option<&Trip> {
+        self.trips.iter().find(|trip| trip.vehicle_id == vehicle_id)
+    }
+
+    fn parse(text: &str, user: &str) -> Option<Self> {
+        decode::from_text(text).ok().filter(|stored: &Self| stored.user == user)
+    }
+}
+
+/// Returns the id of the user if that is a traveller. Nothing is stored for other accounts.
+pub fn traveller(session: Session) -> Option<String> {
+    session.user_id().filter(|_| session.has_role(UserRole::User))
+}
+
+fn key(session: Session) -> Key {
+    if session.is_kept() { keys::KEPT_TICKETS } else { keys::TICKETS }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::record::Fare;
+    use super::*;
+
+    const STORED: &str = include_str!("../../../tests/fixtures/stored/tickets.json");
+
+    #[test]
+    fn stored_tickets_open_for_their_traveller_and_for_nobody_else() {
+        let stored = StoredTickets::parse(STORED, "user").unwrap();
+        let trip = stored.trip("v-mtl-qc").unwrap();
+        assert_eq!((trip.name().as_str(), trip.seats[0].label.as_str()), ("Montréal → Lévis", "2A"));
+        assert_eq!(stored.records["v-mtl-qc"].fare(trip), Some(Fare::AsBooked(91.0)));
+        assert_eq!(StoredTickets::parse(&serde_json::to_string(&stored).unwrap(), "user"), Some(stored));
+        assert_eq!(StoredTickets::parse(STORED, "user2"), None);
+    }
+}

@@ -1,0 +1,169 @@
+//! Everything that the application keeps in `localStorage` and `sessionStorage`.
+//!
+//! Each key names its [`Owner`], from which follows when it is deleted. Names and formats are promised to later versions:
+//! `tests/fixtures/stored` has what earlier ones wrote.
+
+use super::Area::{self, Local, Tab};
+use crate::api_service::browser;
+
+/// Whose a stored value is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Owner {
+    /// It says nothing about a person, and lasts as long as its area.
+    Device,
+    /// It is deleted when the session ends, for whichever reason: that of the tab, or the one that is kept on the device.
+    Session,
+    /// It outlasts an expired session, and is deleted when its person signs out or another one signs in.
+    Person,
+    /// A write whose outcome is unknown. It is filed under the id of its author, the only one who can finish it, and is
+    /// deleted when that person signs out.
+    Author,
+}
+
+/// The name of one value, or the beginning of the names of several ([`Key::read_at`]).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Key {
+    pub area: Area,
+    pub name: &'static str,
+    pub owner: Owner,
+}
+
+macro_rules! keys {
+    ($($(#[$doc:meta])* $key:ident = $area:ident, $owner:ident, $name:expr;)*) => {
+        $($(#[$doc])* pub(crate) const $key: Key = Key { area: $area, name: $name, owner: Owner::$owner };)*
+        /// Every key.
+        pub(crate) const ALL: &[Key] = &[$($key),*];
+    };
+}
+
+keys! {
+    /// The account that is signed in in this tab, as JSON. `index.html` looks for it too.
+    SESSION = Tab, Session, "vcube.session";
+    /// The tickets to come, for when nothing can be reached.
+    TICKETS = Tab, Session, "vcube.tickets";
+    /// The account of the traveller who chose to stay signed in. `index.html` looks for it too.
+    KEPT_SESSION = Local, Session, "vcube.kept-session";
+    /// The tickets of the kept session.
+    KEPT_TICKETS = Local, Session, "vcube.tickets";
+
+    /// The id of the user to whom the values of [`Owner::Person`] in `localStorage` belong.
+    PERSON = Local, Person, "vcube.person";
+    /// Which changes of a trip were read, and the terms as booked where the backend has none.
+    TRIPS_SEEN = Local, Person, "vcube.trips-seen";
+    /// What was typed and not saved: `vehicle.PROVIDER.VEHICLE` and `call-offs.PROVIDER` follow.
+    DRAFTS = Tab, Person, "vcube.draft.";
+
+    /// The open orders of the user whose id follows.
+    ORDERS = Tab, Author, "vcube.orders.";
+    /// The other unfinished writes, of all users. The client reads and writes them.
+    PENDING_WRITES = Tab, Author, browser::PENDING_WRITES;
+
+    /// Present in a tab in which a session has ended, which is therefore not a new tab. Until somebody signs in, it contains
+    /// the id of a user whose session ended without a sign-out in this tab.
+    SESSION_ENDED = Tab, Device, "vcube.session-ended";
+    /// The random ids of the sessions that users have ended, newest last. A tab that is closed or displays another site
+    /// receives no message about a sign-out, but keeps its storage, which the next user could bring back.
+    SIGNED_OUT = Local, Device, "vcube.signed-out";
+    /// When the page was left, in milliseconds since 1970.
+    LEFT = Tab, Device, "vcube.left";
+    /// When `index.html` last reloaded the page by itself, in milliseconds since 1970.
+    RELOADED = Tab, Device, "vcube.reloaded";
+    /// The random number with which a tab owns its unfinished writes.
+    WRITES_OWNER = Tab, Device, "vcube.writes-owner";
+    /// The id of the cluster that this tab talks to, and its nodes.
+    CLUSTER = Tab, Device, "vcube.cluster";
+    /// The role that signed in last, which says what to load during the next login.
+    LAST_ROLE = Local, Device, "vcube.role";
+
+    /// The chosen language. `index.html` reads it too.
+    LANGUAGE = Local, Device, "vcube.lang";
+    /// The chosen theme. `index.html` reads it too.
+    THEME = Local, Device, "vcube.theme";
+    /// The changes made on `/settings`, in the format of a partial `config.json`.
+    SETTINGS = Local, Device, "vcube.settings";
+    /// The address of the preferred node.
+    PREFERRED_NODE = Local, Device, "vcube.preferred";
+    /// The interval of health checks that was chosen in the monitor.
+    MONITOR_INTERVAL = Local, Device, "vcube.monitor.interval";
+    /// Whether alerts are on.
+    ALERTS = Local, Device, "vcube.alerts";
+    /// The grace period and the quiet hours of alerts.
+    ALERT_RULES = Local, Device, "vcube.alerts.rules";
+    /// Whether the browser may store the site.
+    SITE_COPY = Local, Device, "vcube.site-copy";
+    /// The reports of drills.
+    DRILLS = Local, Device, "vcube.drills";
+    /// The form of the load test: one number a line, and then one line for each option.
+    LOAD_TEST_FORM = Local, Device, "vcube.performance.form";
+    /// The results of earlier load tests.
+    LOAD_TEST_HISTORY = Local, Device, "vcube.performance.history";
+    /// A load test that was seen running. Its results are stored when the user returns to the page after it has ended.
+    LOAD_TEST_SEEN = Tab, Device, "vcube.performance.seen";
+}
+
+impl Key {
+    pub fn read(self) -> Option<String> {
+        super::read(self.area, self.name)
+    }
+
+    pub fn write(self, value: &str) {
+        super::write(self.area, self.name, value);
+    }
+
+    pub fn remove(self) {
+        super::remove(self.area, self.name);
+    }
+
+    /// Reads the value whose name is this key's followed by `id`.
+    pub fn read_at(self, id: &str) -> Option<String> {
+        super::read(self.area, &self.name_at(id))
+    }
+
+    pub fn write_at(self, id: &str, value: &str) {
+        super::write(self.area, &self.name_at(id), value);
+    }
+
+    pub fn remove_at(self, id: &str) {
+        super::remove(self.area, &self.name_at(id));
+    }
+
+    /// Deletes the values at every id.
+    pub fn remove_all(self) {
+        super::remove_all(self.area, self.name);
+    }
+
+    pub fn name_at(self, id: &str) -> String {
+        [self.name, id].concat()
+    }
+
+    /// Returns whether ids follow the name.
+    pub fn is_prefix(self) -> bool {
+        self.name.ends_with('.')
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_key_is_or_begins_another() {
+        for (place, key) in ALL.iter().enumerate() {
+            let covers = |other: &&Key| other.name == key.name || key.is_prefix() && other.name.starts_with(key.name);
+            let covered = ALL.iter().filter(|other| other.area == key.area).filter(covers);
+            assert_eq!(covered.collect::<Vec<_>>(), [&ALL[place]]);
+        }
+    }
+
+    #[test]
+    fn the_keys_that_the_html_uses_are_listed_in_their_areas() {
+        let html = include_str!("../../../index.html");
+        let used = html.match_indices("Item(\"").map(|(at, call)| {
+            let area =
+                if html[..at].trim_end_matches(char::is_alphabetic).ends_with("localStorage.") { Local } else { Tab };
+            (area, html[at + call.len()..].split('"').next().unwrap())
+        });
+        let expected = [THEME, LANGUAGE, RELOADED, RELOADED, SESSION, KEPT_SESSION].map(|key| (key.area, key.name));
+        assert_eq!(used.collect::<Vec<_>>(), expected);
+    }
+}

@@ -1,0 +1,663 @@
+//! Incidents: groups the journal into what an operator regards as one incident, from the first symptom until the last
+//! affected node has recovered. This module is pure: it turns journal entries into incidents.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::api_service::export::reason_word;
+use crate::api_service::failover::{Duration, Entry, JournalEvent, NodeState};
+
+/// The kind of an incident at its worst.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum IncidentKind {
+    /// A node works, but is much slower than the others.
+    Slow,
+    /// A node failed.
+    NodeFailed,
+    /// Every node failed.
+    Outage,
+    /// Neither a node nor the page's own origin could be reached: the site's server or the user's network failed.
+    Network,
+    /// Nobody could book a seat. Such an incident stands beside those of the nodes.
+    Stopped,
+}
+
+impl IncidentKind {
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Slow => "slow",
+            Self::NodeFailed => "node-failed",
+            Self::Outage => "outage",
+            Self::Network => "network",
+            Self::Stopped => "stopped",
+        }
+    }
+}
+
+/// How an incident ended.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum IncidentEnd {
+    /// Every affected node answered its health checks again.
+    Recovered,
+    /// An operator reset the failures, and the nodes answered afterwards.
+    Reset,
+    /// The last affected node was removed from the list.
+    Removed,
+    /// The incident was open when the page was closed, and its nodes were healthy when a page was opened again.
+    FoundWell,
+}
+
+impl IncidentEnd {
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Recovered => "recovered",
+            Self::Reset => "reset",
+            Self::Removed => "removed",
+            Self::FoundWell => "found-well",
+        }
+    }
+}
+
+/// The period in which one node was affected. Times are in milliseconds since 1970.
+#[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
+pub struct AffectedPeriod {
+    pub node: String,
+    pub from_ms: u64,
+    /// `None` while the node is affected.
+    pub to_ms: Option<u64>,
+}
+
+/// One incident. Times are in milliseconds since 1970.
+#[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
+pub struct Incident {
+    /// When the incident began. This identifies it.
+    pub began_ms: u64,
+    /// `None` while the incident is open.
+    pub ended_ms: Option<u64>,
+    pub kind: IncidentKind,
+    /// The base URLs of the affected nodes, in the order in which they were affected.
+    pub nodes: Vec<String>,
+    /// The export identifier of the first known reason.
+    pub cause: Option<String>,
+    /// The number of requests that moved from one of its nodes to another.
+    pub moved: u32,
+    /// The number of calls that ended without an answer while the incident was open.
+    pub failed: u32,
+    /// The longest time that one of these requests or calls had waited.
+    pub longest_ms: Option<u64>,
+    pub end: Option<IncidentEnd>,
+    pub periods: Vec<AffectedPeriod>,
+    /// How long no node at all was usable; `None` if there was no complete outage, or while the first one lasts.
+    #[serde(default)]
+    pub outage_ms: Option<u64>,
+    /// Whether no node at all is usable now.
+    #[serde(default)]
+    pub is_outage: bool,
+    /// The operator's note.
+    #[serde(default)]
+    pub note: String,
+}
+
+impl Incident {
+    /// How long an incident is stored.
+    pub const KEPT: Duration = Duration::from_secs(90 * 24 * 3_600);
+
+    /// Creates an incident that begins now, without any node.
+    pub const fn new(kind: IncidentKind, began_ms: u64) -> Self {
+        Self {
+            began_ms,
+            ended_ms: None,
+            kind,
+            nodes: Vec::new(),
+            cause: None,
+            moved: 0,
+            failed: 0,
+            longest_ms: None,
+            end: None,
+            periods: Vec::new(),
+            outage_ms: None,
+            is_outage: false,
+            note: String::new(),
+        }
+    }
+
+    /// Returns whether the incident has not ended yet.
+    pub const fn is_open(&self) -> bool {
+        self.ended_ms.is_none()
+    }
+
+    /// Returns the duration of the incident, up to `now_ms` if it is open.
+    pub fn duration(&self, now_ms: u64) -> Duration {
+        Duration::from_millis(self.ended_ms.unwrap_or(now_ms).saturating_sub(self.began_ms))
+    }
+
+    /// Returns what the incident is at present or, once it has ended, what it was at its worst.
+    pub fn present_kind(&self) -> IncidentKind {
+        match self.kind {
+            IncidentKind::Outage if self.is_open() && !self.is_outage => IncidentKind::NodeFailed,
+            kind => kind,
+        }
+    }
+
+    /// Returns whether the incident should be reported. A suspicion that a health check cleared without affecting any
+    /// request is not.
+    fn is_reportable(&self) -> bool {
+        self.kind != IncidentKind::NodeFailed || self.moved > 0 || self.failed > 0 || self.failed_once()
+    }
+
+    fn failed_once(&self) -> bool {
+        self.cause.as_deref() != Some(SUSPECTED)
+    }
+
+    /// Returns whether this looks like a page that was busy while it opened: nodes seemed to time out, for a moment.
+    fn is_slow_start(&self, opened_ms: u64, now_ms: u64) -> bool {
+        let late = ["timed-out", "silent", "slow", SUSPECTED].map(Some).contains(&self.cause.as_deref());
+        late && self.began_ms < opened_ms.saturating_add(millis(OPENING)) && self.duration(now_ms) < OPENING
+    }
+}
+
+/// How long a page on a slow machine may take to open. A node that only seemed to time out in this time, and for less
+/// than this time, was healthy.
+pub const OPENING: Duration = Duration::from_secs(10);
+
+/// The placeholder for the cause while a node is only suspected.
+const SUSPECTED: &str = "suspected";
+
+/// A node that fails again within this time after an incident belongs to the same one.
+const RELAPSE_WINDOW: Duration = Duration::from_secs(60);
+
+/// Maximum number of periods that are stored for one incident. Nodes that keep failing would otherwise fill the
+/// storage.
+const MAX_PERIODS: usize = 500;
+
+/// Groups the entries of one journal into incidents.
+#[derive(Debug, Default)]
+pub struct IncidentLog {
+    last: Option<Incident>,
+    /// The nodes that are not usable at present, followed by those that are slow.
+    failing: BTreeSet<Arc<str>>,
+    slow: BTreeSet<Arc<str>>,
+    local_fault: bool,
+    /// The nodes whose failure the core has taken back, by making them unknown.
+    cleared: BTreeSet<Arc<str>>,
+    reset: bool,
+    /// When the page was opened; `None` if it does not matter.
+    opened_ms: Option<u64>,
+    /// The incident was already open when an earlier page was closed, and nothing is known about the time since.
+    resumed: bool,
+    /// Whether `last` may have changed since [`IncidentLog::take_changed`].
+    changed: bool,
+    /// Earlier incidents that have changed since then.
+    finished: Vec<Incident>,
+}
+
+impl IncidentLog {
+    /// Creates the log of a page that was opened at `opened_ms`.
+    pub fn since(opened_ms: u64) -> Self {
+        Self { opened_ms: Some(opened_ms), ..Self::default() }
+    }
+
+    /// Continues an open incident. `left` means that no page has observed the nodes since an earlier one was closed.
+    pub fn resume(&mut self, incident: Incident, left: bool) {
+        let open = |trouble: &&AffectedPeriod| trouble.to_ms.is_none();
+        self.failing = incident.periods.iter().filter(open).map(|trouble| Arc::from(&*trouble.node)).collect();
+        self.resumed = left;
+        self.last = Some(incident);
+    }
+
+    /// Records that an affected node of a continued incident is not failed, but slow.
+    pub fn is_still_slow(&mut self, node: &Arc<str>) {
+        if self.failing.remove(node) {
+            self.slow.insert(Arc::clone(node));
+        }
+    }
+
+    /// Returns the incidents that may have changed since the last call and should be reported. This copies them, so it
+    /// is not called for every entry: when many nodes fail at once, there are hundreds of entries a second.
+    pub fn take_changed(&mut self, now_ms: u64) -> Vec<Incident> {
+        let opened_ms = self.opened_ms;
+        let is_slow_start = |one: &Incident| opened_ms.is_some_and(|opened| one.is_slow_start(opened, now_ms));
+        let mut changed = std::mem::take(&mut self.finished);
+        changed.retain(|finished| !is_slow_start(finished));
+        let Some(last) = self.last.as_ref().filter(|_| self.changed) else { return changed };
+        // If it lasts, it is reported later.
+        self.changed = last.is_open() && is_slow_start(last);
+        if last.is_reportable() && !is_slow_start(last) {
+            changed.push(last.clone());
+        }
+        changed
+    }
+
+    /// Processes a journal entry that was written at `at_ms`.
+    pub fn observe(&mut self, entry: &Entry, at_ms: u64) {
+        match &entry.event {
+            JournalEvent::NodeChanged { node, to, reason, .. } => {
+                if *to == NodeState::Unknown {
+                    self.cleared.insert(Arc::clone(node));
+                } else {
+                    self.cleared.remove(node);
+                }
+                if to.usable() {
+                    self.failing.remove(node);
+                    self.period_ended(node, at_ms);
+                } else if *to != NodeState::Probing && self.failing.insert(Arc::clone(node)) {
+                    // A recheck begins no period: the node failed before, in a drill.
+                    self.period_began(node, IncidentKind::NodeFailed, SUSPECTED.to_owned(), at_ms);
+                }
+                // This page has seen the node fail, and therefore sees it recover.
+                self.resumed &= to.usable();
+                if *to == NodeState::Failed
+                    && let Some(incident) = self.open()
+                {
+                    if !incident.failed_once() {
+                        incident.cause = reason.map(reason_word);
+                    }
+                    incident.kind = incident.kind.max(IncidentKind::NodeFailed);
+                }
+            }
+            JournalEvent::FoundSlow { node, .. } if !self.slow.contains(node) => {
+                self.slow.insert(Arc::clone(node));
+                self.period_began(node, IncidentKind::Slow, "slow".to_owned(), at_ms);
+            }
+            JournalEvent::NoLongerSlow { node, .. } => {
+                self.slow.remove(node);
+                self.period_ended(node, at_ms);
+            }
+            JournalEvent::RequestMoved { from, waited, .. } => {
+                if let Some(incident) =
+                    self.open().filter(|incident| incident.nodes.iter().any(|node| **node == **from))
+                {
+                    incident.moved += 1;
+                    incident.longest_ms = incident.longest_ms.max(Some(millis(*waited)));
+                }
+            }
+            JournalEvent::CallFailed { waited, .. } => {
+                if let Some(incident) = self.open() {
+                    incident.failed += 1;
+                    incident.longest_ms = incident.longest_ms.max(Some(millis(*waited)));
+                }
+            }
+            JournalEvent::OutageBegan => {
+                self.becomes(IncidentKind::Outage);
+                self.open().into_iter().for_each(|incident| incident.is_outage = true);
+            }
+            JournalEvent::OutageEnded { lasted } => {
+                if let Some(incident) = self.last.as_mut().filter(|last| last.is_outage) {
+                    incident.is_outage = false;
+                    incident.outage_ms = Some(incident.outage_ms.unwrap_or_default() + millis(*lasted));
+                }
+            }
+            JournalEvent::LocalFaultBegan => {
+                // The nodes have just been reset to unknown, because they are not to blame.
+                self.local_fault = true;
+                self.take_back(at_ms);
+                if self.open().is_none() {
+                    self.begin(IncidentKind::Network, "network".to_owned(), at_ms);
+                }
+                self.becomes(IncidentKind::Network);
+            }
+            JournalEvent::LocalFaultEnded { .. } => {
+                self.local_fault = false;
+                self.end_if_over(IncidentEnd::Recovered, at_ms);
+            }
+            JournalEvent::FailuresReset { .. } => self.reset |= self.open().is_some(),
+            _ => return,
+        }
+        self.changed = true;
+    }
+
+    /// Handles an edit of the list of nodes: a removed node no longer belongs to the open incident.
+    pub fn retain_listed(&mut self, is_listed: impl Fn(&str) -> bool, at_ms: u64) {
+        let troubled = self.failing.iter().chain(&self.slow);
+        let gone: Vec<Arc<str>> = troubled.filter(|node| !is_listed(node)).cloned().collect();
+        if gone.is_empty() {
+            return;
+        }
+        for node in gone {
+            self.failing.remove(&node);
+            self.slow.remove(&node);
+            self.close_period(&node, at_ms);
+        }
+        self.end_if_over(IncidentEnd::Removed, at_ms);
+        self.changed = true;
+    }
+
+    /// Removes the failures that the core took back at `at_ms`. An incident that consisted of them becomes one of the
+    /// network, and one that they had reopened ends as it did before.
+    fn take_back(&mut self, at_ms: u64) {
+        let cleared = std::mem::take(&mut self.cleared);
+        let Some(incident) = self.last.as_mut().filter(|last| last.ended_ms.is_none_or(|ended| ended == at_ms)) else {
+            return;
+        };
+        incident.periods.retain(|period| period.to_ms != Some(at_ms) || !cleared.contains(&*period.node));
+        let periods = &incident.periods;
+        incident.nodes.retain(|node| !cleared.contains(&**node) || periods.iter().any(|period| period.node == *node));
+        if incident.nodes.is_empty() {
+            let failed = incident.failed;
+            let Incident { began_ms, longest_ms, .. } = *incident;
+            let cause = Some("network".to_owned());
+            *incident = Incident { cause, failed, longest_ms, ..Incident::new(IncidentKind::Network, began_ms) };
+        } else if !incident.is_open() {
+            incident.ended_ms = periods.iter().filter_map(|period| period.to_ms).max();
+            self.changed = true;
+        }
+    }
+
+    fn open(&mut self) -> Option<&mut Incident> {
+        self.last.as_mut().filter(|last| last.is_open())
+    }
+
+    fn becomes(&mut self, kind: IncidentKind) {
+        if let Some(incident) = self.open() {
+            incident.kind = incident.kind.max(kind);
+        }
+    }
+
+    fn begin(&mut self, kind: IncidentKind, cause: String, at_ms: u64) {
+        (self.reset, self.resumed) = (false, false);
+        let finished = self.last.take().filter(|last| self.changed && last.is_reportable());
+        self.finished.extend(finished);
+        self.last = Some(Incident { cause: Some(cause), ..Incident::new(kind, at_ms) });
+    }
+
+    fn period_began(&mut self, node: &Arc<str>, kind: IncidentKind, cause: String, at_ms: u64) {
+        let again = |last: &Incident| {
+            last.nodes.iter().any(|known| **known == **node)
+                && last.ended_ms.is_some_and(|ended| at_ms.saturating_sub(ended) <= millis(RELAPSE_WINDOW))
+        };
+        if let Some(relapsed) = self.last.as_mut().filter(|last| again(last)) {
+            (relapsed.ended_ms, relapsed.end) = (None, None);
+        } else if self.open().is_none() {
+            self.begin(kind, cause, at_ms);
+        }
+        if let Some(incident) = self.open() {
+            if !incident.nodes.iter().any(|known| **known == **node) {
+                incident.nodes.push(node.to_string());
+            }
+            if incident.periods.len() < MAX_PERIODS {
+                incident.periods.push(AffectedPeriod { node: node.to_string(), from_ms: at_ms, to_ms: None });
+            }
+        }
+    }
+
+    fn period_ended(&mut self, node: &Arc<str>, at_ms: u64) {
+        if self.failing.contains(node) || self.slow.contains(node) {
+            return;
+        }
+        self.close_period(node, at_ms);
+        let end = match (self.resumed, self.reset) {
+            (true, _) => IncidentEnd::FoundWell,
+            (false, true) => IncidentEnd::Reset,
+            (false, false) => IncidentEnd::Recovered,
+        };
+        self.end_if_over(end, at_ms);
+    }
+
+    fn close_period(&mut self, node: &str, at_ms: u64) {
+        for trouble in self.last.iter_mut().flat_map(|last| &mut last.periods) {
+            if trouble.node == node {
+                trouble.to_ms.get_or_insert(at_ms);
+            }
+        }
+    }
+
+    fn end_if_over(&mut self, end: IncidentEnd, at_ms: u64) {
+        if !self.failing.is_empty() || !self.slow.is_empty() || self.local_fault {
+            return;
+        }
+        if let Some(incident) = self.open() {
+            (incident.ended_ms, incident.end) = (Some(at_ms), Some(end));
+        }
+    }
+}
+
+fn millis(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::failover::{CallId, FailureReason, Timestamp};
+
+    /// A log together with the latest version of each incident that it reported.
+    #[derive(Default)]
+    struct Recording {
+        log: IncidentLog,
+        incidents: Vec<Incident>,
+    }
+
+    impl Recording {
+        fn take_changed(&mut self) {
+            for incident in self.log.take_changed(u64::MAX) {
+                match self.incidents.iter_mut().find(|known| known.began_ms == incident.began_ms) {
+                    Some(known) => *known = incident,
+                    None => self.incidents.push(incident),
+                }
+            }
+        }
+
+        fn event(&mut self, ms: u64, event: JournalEvent) {
+            let entry = Entry { sequence: 0, at: Timestamp::from_millis(ms), event };
+            self.log.observe(&entry, ms);
+            self.take_changed();
+        }
+
+        fn node(&mut self, ms: u64, node: &str, to: NodeState) {
+            let reason = Some(FailureReason::TimedOut);
+            self.event(ms, JournalEvent::NodeChanged { node: node.into(), from: NodeState::Unknown, to, reason });
+        }
+
+        fn moved(&mut self, ms: u64, from: &str, waited: u64) {
+            let (call, to, reason) = (CallId(1), "http://z".into(), FailureReason::TimedOut);
+            let waited = Duration::from_millis(waited);
+            self.event(ms, JournalEvent::RequestMoved { call, from: from.into(), to, reason, waited });
+        }
+
+        fn only(&self) -> &Incident {
+            assert_eq!(self.incidents.len(), 1, "{:?}", self.incidents);
+            &self.incidents[0]
+        }
+    }
+
+    const A: &str = "http://a";
+    const B: &str = "http://b";
+
+    #[test]
+    fn a_hang_of_half_a_minute_is_one_incident_however_often_the_node_was_tried_meanwhile() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Suspect);
+        recording.moved(1_200, A, 300);
+        recording.moved(1_200, A, 900);
+        recording.node(1_500, A, NodeState::Failed);
+        for at in [3_000, 7_000, 15_000, 30_000] {
+            recording.node(at, A, NodeState::Probing);
+            recording.node(at + 1_000, A, NodeState::Failed);
+        }
+        assert!(recording.only().is_open());
+        recording.node(33_000, A, NodeState::Probing);
+        recording.node(34_000, A, NodeState::Recovering);
+        recording.node(50_000, A, NodeState::Healthy);
+        let one = recording.only();
+        assert_eq!((one.began_ms, one.ended_ms, one.end), (1_000, Some(34_000), Some(IncidentEnd::Recovered)));
+        assert_eq!((one.kind, one.cause.as_deref()), (IncidentKind::NodeFailed, Some("timed-out")));
+        assert_eq!((one.moved, one.longest_ms, one.nodes.len(), one.periods.len()), (2, Some(900), 1, 1));
+    }
+
+    #[test]
+    fn nodes_that_fail_while_another_is_down_are_in_the_same_incident_which_ends_with_the_last() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Failed);
+        recording.node(2_000, B, NodeState::Failed);
+        recording.event(2_000, JournalEvent::OutageBegan);
+        recording.node(5_000, A, NodeState::Recovering);
+        assert!(recording.only().is_open());
+        recording.node(9_000, B, NodeState::Recovering);
+        let one = recording.only();
+        assert_eq!((one.kind, one.ended_ms), (IncidentKind::Outage, Some(9_000)));
+        assert_eq!(one.nodes, [A, B]);
+        assert_eq!(one.periods[0].to_ms, Some(5_000));
+    }
+
+    #[test]
+    fn a_suspicion_that_cost_nobody_anything_is_no_incident_and_one_that_moved_a_request_is() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Suspect);
+        recording.node(1_100, A, NodeState::Healthy);
+        assert!(recording.incidents.is_empty());
+        recording.node(100_000, A, NodeState::Suspect);
+        recording.moved(100_050, A, 200);
+        recording.node(100_100, A, NodeState::Healthy);
+        assert_eq!(recording.only().ended_ms, Some(100_100));
+    }
+
+    /// Regression test: two of thirteen openings of the page on a slow machine recorded an incident.
+    #[test]
+    fn a_page_that_opens_on_a_slow_machine_records_no_incident_and_a_node_that_stays_down_is_one() {
+        let changed = |to| JournalEvent::NodeChanged {
+            node: A.into(),
+            from: NodeState::Unknown,
+            to,
+            reason: Some(FailureReason::TimedOut),
+        };
+        let entry = |event| Entry { sequence: 0, at: Timestamp::ZERO, event };
+        let mut log = IncidentLog::since(0);
+        log.observe(&entry(changed(NodeState::Failed)), 1_000);
+        log.observe(&entry(changed(NodeState::Healthy)), 4_000);
+        assert!(log.take_changed(60_000).is_empty());
+        let mut log = IncidentLog::since(0);
+        log.observe(&entry(changed(NodeState::Failed)), 1_000);
+        assert_eq!([5_000, 11_000, 12_000].map(|now| log.take_changed(now).len()), [0, 1, 0]);
+    }
+
+    #[test]
+    fn a_relapse_within_a_minute_goes_on_with_the_incident_and_a_later_one_is_another() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Failed);
+        recording.node(5_000, A, NodeState::Recovering);
+        recording.node(20_000, A, NodeState::Failed);
+        assert!(recording.only().is_open());
+        recording.node(30_000, A, NodeState::Recovering);
+        assert_eq!(recording.only().periods.len(), 2);
+        recording.node(90_001, A, NodeState::Failed);
+        assert_eq!(recording.incidents.len(), 2);
+    }
+
+    #[test]
+    fn a_fault_of_the_own_network_is_an_incident_of_the_network_and_not_of_its_nodes() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Failed);
+        recording.node(1_100, A, NodeState::Unknown);
+        recording.event(1_100, JournalEvent::LocalFaultBegan);
+        assert!(recording.only().is_open());
+        recording.event(8_000, JournalEvent::LocalFaultEnded { lasted: Duration::from_secs(7) });
+        assert_eq!((recording.only().kind, recording.only().ended_ms), (IncidentKind::Network, Some(8_000)));
+    }
+
+    #[test]
+    fn what_was_open_when_the_page_was_left_ends_when_its_nodes_are_found_well() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Failed);
+        let left = recording.only().clone();
+        let mut again = Recording::default();
+        again.log.resume(left, true);
+        again.node(60_000, A, NodeState::Healthy);
+        assert_eq!(again.only().end, Some(IncidentEnd::FoundWell));
+        assert_eq!((again.only().began_ms, again.only().ended_ms), (1_000, Some(60_000)));
+    }
+
+    /// Regression test: an incident of a slow node ended when its page was shown again.
+    #[test]
+    fn a_continued_incident_of_a_slow_node_ends_when_it_keeps_pace_again() {
+        let mut recording = Recording::default();
+        let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
+        recording.event(1_000, JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false });
+        let mut again = Recording::default();
+        again.log.resume(recording.only().clone(), false);
+        again.log.is_still_slow(&A.into());
+        again.event(9_000, JournalEvent::NoLongerSlow { node: A.into(), than: None });
+        assert_eq!(again.only().ended_ms, Some(9_000));
+    }
+
+    #[test]
+    fn a_node_that_leaves_the_list_or_is_reset_by_hand_ends_its_incident_as_what_it_is() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Failed);
+        recording.log.retain_listed(|node| node == B, 3_000);
+        recording.take_changed();
+        assert_eq!(recording.only().end, Some(IncidentEnd::Removed));
+        recording.node(200_000, B, NodeState::Failed);
+        recording.event(201_000, JournalEvent::FailuresReset { node: None });
+        recording.node(202_000, B, NodeState::Healthy);
+        assert_eq!(recording.incidents[1].end, Some(IncidentEnd::Reset));
+    }
+
+    #[test]
+    fn incidents_that_end_and_begin_between_two_looks_are_all_reported() {
+        let mut log = IncidentLog::default();
+        let changed = |to| JournalEvent::NodeChanged { node: A.into(), from: NodeState::Unknown, to, reason: None };
+        for (ms, to) in [(1_000, NodeState::Failed), (2_000, NodeState::Healthy), (100_000, NodeState::Failed)] {
+            log.observe(&Entry { sequence: 0, at: Timestamp::from_millis(ms), event: changed(to) }, ms);
+        }
+        let began = |incidents: Vec<Incident>| incidents.iter().map(|one| one.began_ms).collect::<Vec<_>>();
+        assert_eq!(began(log.take_changed(u64::MAX)), [1_000, 100_000]);
+        assert_eq!(began(log.take_changed(u64::MAX)), [0; 0]);
+    }
+
+    #[test]
+    fn a_slow_node_is_an_incident_until_it_keeps_pace_again() {
+        let mut recording = Recording::default();
+        let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
+        let found = JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false };
+        recording.event(1_000, found);
+        assert_eq!((recording.only().kind, recording.only().is_open()), (IncidentKind::Slow, true));
+        recording.event(9_000, JournalEvent::NoLongerSlow { node: A.into(), than: None });
+        assert_eq!(recording.only().ended_ms, Some(9_000));
+    }
+
+    #[test]
+    fn an_incident_of_a_slow_node_becomes_one_of_a_failed_node_when_a_node_fails() {
+        let mut recording = Recording::default();
+        let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
+        recording.event(1_000, JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false });
+        recording.node(2_000, B, NodeState::Failed);
+        assert_eq!(recording.only().kind, IncidentKind::NodeFailed);
+        assert_eq!(recording.only().cause.as_deref(), Some("slow"), "what it began with");
+    }
+
+    #[test]
+    fn suspicions_that_a_local_fault_takes_back_leave_one_incident_against_no_node() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Suspect);
+        recording.moved(1_000, A, 5);
+        recording.node(1_020, B, NodeState::Failed);
+        recording.event(1_020, JournalEvent::OutageBegan);
+        [A, B].into_iter().for_each(|node| recording.node(1_100, node, NodeState::Unknown));
+        recording.event(1_100, JournalEvent::LocalFaultBegan);
+        let expected = Incident { cause: Some("network".to_owned()), ..Incident::new(IncidentKind::Network, 1_000) };
+        assert_eq!(*recording.only(), Incident { longest_ms: Some(5), ..expected }, "the request did wait");
+    }
+
+    #[test]
+    fn a_local_fault_neither_prolongs_nor_clears_an_earlier_failure() {
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Failed);
+        recording.node(5_000, A, NodeState::Healthy);
+        [A, B].into_iter().for_each(|node| recording.node(20_000, node, NodeState::Suspect));
+        [A, B].into_iter().for_each(|node| recording.node(20_100, node, NodeState::Unknown));
+        recording.event(20_100, JournalEvent::LocalFaultBegan);
+        let all: Vec<_> = recording.incidents.iter().map(|one| (one.kind, one.nodes.len(), one.ended_ms)).collect();
+        assert_eq!(all, [(IncidentKind::NodeFailed, 1, Some(5_000)), (IncidentKind::Network, 0, None)]);
+
+        let mut recording = Recording::default();
+        recording.node(1_000, A, NodeState::Failed);
+        recording.node(20_000, B, NodeState::Suspect);
+        recording.node(20_100, B, NodeState::Unknown);
+        recording.event(20_100, JournalEvent::LocalFaultBegan);
+        assert_eq!(recording.only().nodes, [A]);
+    }
+}

@@ -1,0 +1,313 @@
+//! Runs the machines of several tabs over one device's storage, with several people who come and go.
+
+#![cfg(test)]
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+
+use super::machine::{Action, Event, Machine, Opening, with_signed_out};
+use super::{Account, Ending};
+use crate::browser::storage::keys::{self, Key};
+use crate::browser::storage::{Area, Storage};
+
+const TABS: usize = 3;
+/// Each name occurs in everything that is stored for that person.
+const PEOPLE: [(&str, &str); 3] = [("ana", "USER"), ("bob", "USER"), ("pia", "PROVIDER")];
+
+type Values = RefCell<BTreeMap<String, String>>;
+
+/// The storage of one tab.
+#[derive(Clone, Default)]
+struct Memory {
+    device: Rc<Values>,
+    tab: Values,
+}
+
+impl Memory {
+    fn of(&self, key: Key) -> &Values {
+        if key.area == Area::Local { &self.device } else { &self.tab }
+    }
+
+    fn write_at(&self, key: Key, id: &str, value: &str) {
+        self.of(key).borrow_mut().insert(key.name_at(id), value.to_owned());
+    }
+
+    /// Returns the names of the values that mention `person`.
+    fn mentions(&self, person: &str) -> Vec<String> {
+        let (device, tab) = (self.device.borrow(), self.tab.borrow());
+        device
+            .iter()
+            .chain(tab.iter())
+            .filter(|(_, value)| value.contains(person))
+            .map(|(name, _)| name.clone())
+            .collect()
+    }
+}
+
+impl Storage for Memory {
+    fn read(&self, key: Key) -> Option<String> {
+        self.of(key).borrow().get(key.name).cloned()
+    }
+
+    fn write(&self, key: Key, value: &str) {
+        self.write_at(key, "", value);
+    }
+
+    fn remove(&self, key: Key, id: Option<&str>) {
+        let (name, is_prefix) = (key.name_at(id.unwrap_or_default()), id.is_none() && key.is_prefix());
+        self.of(key)
+            .borrow_mut()
+            .retain(|stored, _| if is_prefix { !stored.starts_with(&name) } else { *stored != name });
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Step {
+    SignIn {
+        person: usize,
+        keeps: bool,
+    },
+    /// The page opens again, or a new tab opens in place of this one.
+    Open {
+        is_new_tab: bool,
+        is_signing_in: bool,
+        was_long_absent: bool,
+    },
+    /// The user books, types and reads tickets.
+    Work,
+    Rename,
+    SignOut,
+    Reject,
+    /// The tab hears no messages until it is shown or opened again.
+    Freeze,
+    Show,
+    ReturnLate,
+}
+
+#[derive(Default)]
+struct Tab {
+    storage: Memory,
+    machine: Machine,
+    is_frozen: bool,
+    /// The user in whose name requests are sent.
+    identified: Option<String>,
+}
+
+impl Tab {
+    fn user(&self) -> Option<String> {
+        self.machine.account().map(|account| account.user_id.clone())
+    }
+}
+
+struct Device {
+    tabs: [Tab; TABS],
+    sign_ins: usize,
+    /// Who signed in last, in whichever tab.
+    last: Option<String>,
+    signed_out: Vec<Account>,
+}
+
+impl Device {
+    fn after(steps: impl IntoIterator<Item = (usize, Step)>) -> Self {
+        let storage = Memory::default();
+        let tabs = [(); TABS].map(|()| Tab { storage: storage.clone(), ..Tab::default() });
+        let mut device = Self { tabs, sign_ins: 0, last: None, signed_out: Vec::new() };
+        for (tab, step) in steps {
+            device.step(tab, step);
+            device.check();
+        }
+        device
+    }
+
+    fn step(&mut self, tab: usize, step: Step) {
+        // Nobody uses a tab without looking at it.
+        if self.tabs[tab].is_frozen && !matches!(step, Step::Open { .. }) {
+            self.tabs[tab].is_frozen = false;
+            self.handle(tab, Event::Shown);
+        }
+        let account = self.tabs[tab].machine.account().cloned();
+        match (step, account) {
+            (Step::SignIn { person, keeps }, _) => self.sign_in(tab, person, keeps),
+            (Step::Open { is_new_tab, is_signing_in, was_long_absent }, _) => {
+                self.open(tab, is_new_tab, Opening { handed: None, is_signing_in, was_long_absent });
+            }
+            (Step::Work, Some(Account { user_id: user, .. })) => {
+                let Tab { storage, machine, .. } = &self.tabs[tab];
+                storage.write(if machine.is_kept(storage) { keys::KEPT_TICKETS } else { keys::TICKETS }, &user);
+                storage.write_at(keys::DRAFTS, "vehicle", &user);
+                storage.write_at(keys::ORDERS, &user, &user);
+                machine.write_own(storage, keys::TRIPS_SEEN, &user);
+            }
+            (Step::Rename, Some(account)) => self.handle(tab, Event::Changed(account.changed(Some("N".into()), None))),
+            (Step::SignOut, Some(account)) => {
+                self.handle(tab, Event::SignOut);
+                assert_eq!(self.tabs[tab].storage.mentions(&account.user_id), [""; 0], "nothing is left");
+                self.signed_out.push(account);
+            }
+            (Step::Reject, _) => self.handle(tab, Event::Rejected { was_ever_accepted: true }),
+            (Step::ReturnLate, _) => self.handle(tab, Event::ReturnedLate),
+            (Step::Freeze, _) => self.tabs[tab].is_frozen = true,
+            (Step::Show | Step::Work | Step::Rename | Step::SignOut, _) => {}
+        }
+    }
+
+    fn sign_in(&mut self, tab: usize, person: usize, keeps: bool) {
+        self.sign_ins += 1;
+        let ((user, role), id) = (PEOPLE[person], self.sign_ins);
+        let stored = format!(r#"{{"role":"{role}","user":"{user}","token":"{user}{id}","session":"{id}"}}"#);
+        self.handle(tab, Event::SignedIn(Account::from_stored(&stored).unwrap()));
+        if keeps {
+            self.handle(tab, Event::Keep);
+        }
+        self.last = Some(user.to_owned());
+        assert_eq!(self.tabs[tab].user(), self.last, "the page is that of whoever signed in");
+        for (other, _) in PEOPLE.iter().filter(|(other, _)| *other != user) {
+            let left = self.tabs[tab].storage.mentions(other);
+            assert!(left.iter().all(|name| *name == keys::ORDERS.name_at(other)), "of {other}: {left:?}");
+        }
+    }
+
+    fn open(&mut self, tab: usize, is_new_tab: bool, mut opening: Opening) {
+        let (before, is_signing_in) = (self.tabs[tab].user().filter(|_| !is_new_tab), opening.is_signing_in);
+        if is_new_tab {
+            self.tabs[tab].storage.tab.take();
+            // Even a frozen tab may answer before it has caught up.
+            opening.handed = self.tabs[(tab + 1) % TABS].machine.account().cloned();
+        }
+        let handed = opening.handed.as_ref().map(|account| account.user_id.clone());
+        let (machine, actions) = Machine::open(&self.tabs[tab].storage, opening);
+        (self.tabs[tab].machine, self.tabs[tab].is_frozen) = (machine, false);
+        self.perform(tab, actions);
+        let user = self.tabs[tab].user();
+        assert!(user.is_none() || !is_signing_in, "whoever signs in gets no other session");
+        assert!([&None, &before, &handed, &self.last].contains(&&user), "{user:?} has come back");
+    }
+
+    fn handle(&mut self, tab: usize, event: Event) {
+        let Tab { storage, machine, .. } = &mut self.tabs[tab];
+        let actions = machine.handle(storage, event);
+        self.perform(tab, actions);
+    }
+
+    fn perform(&mut self, tab: usize, actions: Vec<Action>) {
+        for action in actions {
+            match action {
+                Action::Identify(identity) => self.tabs[tab].identified = identity.map(|identity| identity.user_id),
+                Action::ForgetWrites => {
+                    assert!(self.tabs[tab].identified.is_some(), "writes are found by their author")
+                }
+                Action::AnnounceSignOut(account) => {
+                    let hearing: Vec<usize> = (0..TABS).filter(|other| !self.tabs[*other].is_frozen).collect();
+                    hearing
+                        .into_iter()
+                        .for_each(|other| self.handle(other, Event::SignedOutElsewhere(account.clone())));
+                }
+                Action::EndNotices | Action::RemoveErrors => {}
+            }
+        }
+    }
+
+    /// Checks what holds after every step.
+    fn check(&self) {
+        for tab in &self.tabs {
+            let (user, account) = (tab.user(), tab.machine.account());
+            assert_eq!(tab.identified, user, "requests are those of the page's user");
+            assert_eq!(tab.storage.read(keys::SESSION).as_deref().and_then(Account::from_stored).as_ref(), account);
+            let has_ended =
+                |account: &Account| self.signed_out.iter().any(|ended| ended.session_id() == account.session_id());
+            assert!(tab.is_frozen || !account.is_some_and(has_ended), "a sign-out reaches every tab");
+            let Some(user) = user else { continue };
+            let tickets = if tab.machine.is_kept(&tab.storage) { keys::KEPT_TICKETS } else { keys::TICKETS };
+            let draft = tab.storage.tab.borrow().get(&keys::DRAFTS.name_at("vehicle")).cloned();
+            for shown in [tab.storage.read(tickets), tab.machine.read_own(&tab.storage, keys::TRIPS_SEEN), draft] {
+                assert!(shown.as_ref().is_none_or(|shown| *shown == user), "{user} is shown that of {shown:?}");
+            }
+        }
+    }
+}
+
+fn any_step() -> impl Strategy<Value = Step> {
+    let rarely = || prop::bool::weighted(0.3);
+    prop_oneof![
+        3 => (0..PEOPLE.len(), any::<bool>()).prop_map(|(person, keeps)| Step::SignIn { person, keeps }),
+        4 => (any::<bool>(), rarely(), rarely()).prop_map(|(is_new_tab, is_signing_in, was_long_absent)| {
+            Step::Open { is_new_tab, is_signing_in, was_long_absent }
+        }),
+        3 => Just(Step::Work),
+        7 => prop::sample::select(
+            &[Step::Rename, Step::SignOut, Step::Reject, Step::Freeze, Step::Show, Step::ReturnLate][..]
+        ),
+    ]
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 3_000, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn people_who_share_a_device_get_their_own_session_and_nothing_of_each_other(
+        steps in prop::collection::vec((0..TABS, any_step()), 0..40)
+    ) {
+        Device::after(steps);
+    }
+}
+
+const ANA: Step = Step::SignIn { person: 0, keeps: false };
+const ANA_KEPT: Step = Step::SignIn { person: 0, keeps: true };
+const BOB: Step = Step::SignIn { person: 1, keeps: false };
+const NEW_TAB: Step = Step::Open { is_new_tab: true, is_signing_in: false, was_long_absent: false };
+const REOPENED_LATE: Step = Step::Open { is_new_tab: false, is_signing_in: false, was_long_absent: true };
+
+fn in_one_tab(steps: &[Step]) -> Tab {
+    let [tab, ..] = Device::after(steps.iter().map(|step| (0, *step))).tabs;
+    tab
+}
+
+#[test]
+fn only_a_traveller_who_asks_for_it_outlasts_the_tab() {
+    let provider = Step::SignIn { person: 2, keeps: true };
+    for again in [NEW_TAB, REOPENED_LATE] {
+        let users = [ANA_KEPT, ANA, provider].map(|sign_in| in_one_tab(&[sign_in, again]).user());
+        assert_eq!(users, [Some("ana".to_owned()), None, None]);
+    }
+}
+
+#[test]
+fn what_somebody_was_doing_is_there_again_after_an_expired_session() {
+    let tab = in_one_tab(&[ANA, Step::Work, Step::Reject, ANA]);
+    let expected = ["vcube.person", "vcube.trips-seen", "vcube.draft.vehicle", "vcube.orders.ana", "vcube.session"];
+    assert_eq!(tab.storage.mentions("ana"), expected);
+    assert!(!tab.machine.follows_another_user());
+}
+
+#[test]
+fn an_order_with_an_unknown_outcome_waits_for_its_author() {
+    let tab = in_one_tab(&[ANA, Step::Work, Step::Reject, BOB, Step::Work, Step::SignOut]);
+    assert_eq!(tab.storage.mentions("ana"), ["vcube.orders.ana"]);
+}
+
+#[test]
+fn a_sign_out_ends_no_other_session() {
+    let device = Device::after([(0, ANA), (1, ANA), (2, BOB), (0, Step::SignOut)]);
+    assert_eq!(device.tabs.each_ref().map(|tab| tab.machine.ending()), [Ending::LoggedOut, Ending::None, Ending::None]);
+}
+
+#[test]
+fn what_an_earlier_version_stored_without_an_owner_stays() {
+    let mut device = Device::after([]);
+    device.tabs[0].storage.write(keys::TRIPS_SEEN, "[]");
+    device.step(0, ANA);
+    let Tab { storage, machine, .. } = &device.tabs[0];
+    assert_eq!(machine.read_own(storage, keys::TRIPS_SEEN).as_deref(), Some("[]"));
+}
+
+#[test]
+fn the_newest_hundred_sessions_that_ended_are_remembered() {
+    let ended = (0..150).fold(String::new(), |ended, id| with_signed_out(&ended, &id.to_string()));
+    let ids: Vec<&str> = ended.split(' ').collect();
+    assert_eq!((ids.len(), ids[0], ids[99]), (100, "50", "149"));
+    assert_eq!(with_signed_out("a b", "a"), "b a");
+}

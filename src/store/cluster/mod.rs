@@ -1,0 +1,302 @@
+//! The state of the cluster for pages: the failover core's snapshot, divided into signals.
+//!
+//! There is a single writer, which after the first health checks runs at most once per frame regardless of the number of
+//! changes. A signal is written only when its value has changed, so that a round of health checks updates only the affected
+//! rows.
+
+mod overview;
+pub(crate) mod standing;
+
+use std::cell::Cell;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use crate::api_service::ApiService;
+use crate::api_service::failover::journal::Entry;
+use crate::api_service::failover::node::NodeState;
+use crate::api_service::failover::policy::JOURNAL_CAPACITY;
+use crate::api_service::failover::snapshot::{ClusterSnapshot, NodeSnapshot};
+use crate::config::topology;
+pub use overview::Overview;
+pub use standing::{Leader, Standing};
+
+/// Changes within one frame of a 60 Hz display are applied together. This uses a timer and not an animation frame,
+/// because the title of the page has to be correct in a hidden tab too.
+const COALESCE: Duration = Duration::from_millis(16);
+
+/// With more nodes than this, a round of checks causes hundreds of changes per second. They are then applied in
+/// larger batches, but still within a tenth of a second.
+const MANY: usize = 64;
+const COALESCE_MANY: Duration = Duration::from_millis(64);
+
+/// The signal of one node. It is identified by URL and therefore remains valid when the node's index changes.
+#[derive(Clone, Debug)]
+pub struct NodeHandle {
+    pub url: Arc<str>,
+    snapshot: RwSignal<NodeSnapshot>,
+}
+
+impl PartialEq for NodeHandle {
+    fn eq(&self, other: &Self) -> bool {
+        self.url == other.url
+    }
+}
+
+impl NodeHandle {
+    /// Returns a memo of a part of the node's snapshot, which notifies only when that part changes.
+    pub fn part<T>(&self, read: impl Fn(&NodeSnapshot) -> T + Send + Sync + 'static) -> Memo<T>
+    where
+        T: PartialEq + Send + Sync + 'static,
+    {
+        let snapshot = self.snapshot;
+        Memo::new(move |_| snapshot.with(|node| read(node)))
+    }
+
+    /// Returns a memo of a part of the node's snapshot combined with another reactive value.
+    pub fn part_with<A, T>(
+        &self,
+        also: impl Fn() -> A + Send + Sync + 'static,
+        read: fn(&NodeSnapshot, A) -> T,
+    ) -> Memo<T>
+    where
+        A: 'static,
+        T: PartialEq + Send + Sync + 'static,
+    {
+        let snapshot = self.snapshot;
+        Memo::new(move |_| {
+            let also = also();
+            snapshot.with(|node| read(node, also))
+        })
+    }
+
+    /// Reads the node's snapshot and tracks it.
+    pub fn with<T>(&self, read: impl FnOnce(&NodeSnapshot) -> T) -> T {
+        self.snapshot.with(read)
+    }
+
+    fn write(&self, node: NodeSnapshot) {
+        if self.snapshot.with_untracked(|shown| *shown != node) {
+            self.snapshot.set(node);
+        }
+    }
+
+    /// Reads the node's snapshot without tracking it.
+    pub fn with_untracked<T>(&self, read: impl FnOnce(&NodeSnapshot) -> T) -> T {
+        self.snapshot.with_untracked(read)
+    }
+}
+
+/// The state of the cluster for pages. It is `Copy` and available through `expect_context`.
+#[derive(Clone, Copy)]
+pub struct ClusterStore {
+    overview: RwSignal<Overview>,
+    nodes: RwSignal<Vec<NodeHandle>>,
+    standings: RwSignal<Vec<Standing>>,
+    states: RwSignal<Vec<NodeState>>,
+    journal: RwSignal<Vec<Entry>>,
+    readers: Readers,
+    /// The core's revision and the length of its journal at the last update.
+    seen: StoredValue<(u64, u64)>,
+    /// The owner of the nodes' signals: that of the store, and not that of the row which first displays them.
+    owner: StoredValue<Option<Owner>>,
+}
+
+/// Read-only signals for the users of the store.
+#[derive(Clone, Copy)]
+struct Readers {
+    overview: Signal<Overview>,
+    nodes: Signal<Vec<NodeHandle>>,
+    standings: Signal<Vec<Standing>>,
+    states: Signal<Vec<NodeState>>,
+    journal: Signal<Vec<Entry>>,
+}
+
+impl ClusterStore {
+    /// Creates a store that follows `api` until the current owner is cleaned up.
+    pub fn follow(api: ApiService) -> Self {
+        let overview = RwSignal::new(Overview::without_nodes(&api.snapshot()));
+        let (nodes, standings, states) =
+            (RwSignal::new(Vec::new()), RwSignal::new(Vec::new()), RwSignal::new(Vec::new()));
+        let journal = RwSignal::new(Vec::with_capacity(JOURNAL_CAPACITY));
+        let readers = Readers {
+            overview: overview.into(),
+            nodes: nodes.into(),
+            standings: standings.into(),
+            states: states.into(),
+            journal: journal.into(),
+        };
+        let store = Self {
+            overview,
+            nodes,
+            standings,
+            states,
+            journal,
+            readers,
+            seen: StoredValue::new((0, 0)),
+            owner: StoredValue::new(Owner::current()),
+        };
+        store.refresh(api);
+        let scheduled = Rc::new(Cell::new(false));
+        let subscription = api.on_change(move || {
+            if scheduled.replace(true) {
+                return;
+            }
+            let scheduled = Rc::clone(&scheduled);
+            store.soon(move || {
+                scheduled.set(false);
+                // The store may have been disposed meanwhile.
+                if !store.overview.is_disposed() {
+                    store.refresh(api);
+                }
+            });
+        });
+        StoredValue::new_local(subscription);
+        store
+    }
+
+    /// Calls `apply` when the changes that are coming in should be displayed.
+    fn soon(self, apply: impl FnOnce() + 'static) {
+        if self.nodes.with_untracked(Vec::len) > MANY {
+            set_timeout(apply, COALESCE_MANY);
+        } else if self.states.with_untracked(|states| states.contains(&NodeState::Unknown)) {
+            // A page that is opening waits for the first checks, and a browser delays timers until it has drawn the page.
+            queue_microtask(apply);
+        } else {
+            set_timeout(apply, COALESCE);
+        }
+    }
+
+    /// Applies the changes of the core. This is the only writer: it copies only what changed, and does not write
+    /// unchanged values.
+    fn refresh(self, api: ApiService) {
+        let (revision, recorded) = self.seen.get_value();
+        let mut changes = api.changes_since(revision);
+        let length = api.journal_length();
+        self.seen.set_value((changes.revision, length));
+        let changed = std::mem::take(&mut changes.snapshot.nodes);
+        let known = self.nodes.get_untracked();
+        if changes.list_changed || known.is_empty() {
+            topology::set_list(changed.iter().map(|node| &*node.url));
+            let handles: Vec<NodeHandle> = changed.into_iter().map(|node| self.write_node(&known, node)).collect();
+            if handles != known {
+                self.nodes.set(handles);
+            }
+        } else {
+            for node in changed {
+                if let Some(handle) = known.get(node.index) {
+                    handle.write(node);
+                }
+            }
+        }
+        self.summarise(&changes.snapshot);
+        if length != recorded {
+            let new = api.journal_since(recorded);
+            self.journal.update(|journal| {
+                let dropped = (journal.len() + new.len()).saturating_sub(JOURNAL_CAPACITY);
+                journal.drain(..dropped);
+                journal.extend(new);
+            });
+        }
+    }
+
+    /// Computes the overview from the nodes in this store.
+    fn summarise(self, summary: &ClusterSnapshot) {
+        let mut overview = Overview::without_nodes(summary);
+        let mut standings = Vec::new();
+        // The first addresses of nodes that are healthy at another address.
+        let mut well_elsewhere = Vec::new();
+        self.nodes.with_untracked(|nodes| {
+            standings.reserve(nodes.len());
+            for node in nodes {
+                node.with_untracked(|node| {
+                    overview.count(node);
+                    standings.push(Standing::from(node));
+                    let is_healthy = node.state == NodeState::Healthy && !node.foreign;
+                    well_elsewhere.extend(node.same_as.filter(|_| is_healthy));
+                });
+            }
+        });
+        let states: Vec<NodeState> = standings.iter().map(|node| node.state).collect();
+        well_elsewhere.sort_unstable();
+        well_elsewhere.dedup();
+        let others = well_elsewhere.iter().filter(|first| states.get(**first) != Some(&NodeState::Healthy));
+        overview.healthy += others.count();
+        if self.overview.with_untracked(|known| *known != overview) {
+            self.overview.set(overview);
+        }
+        if self.states.with_untracked(|known| *known != states) {
+            self.states.set(states);
+        }
+        if self.standings.with_untracked(|known| *known != standings) {
+            self.standings.set(standings);
+        }
+    }
+
+    fn write_node(self, known: &[NodeHandle], node: NodeSnapshot) -> NodeHandle {
+        if let Some(handle) = known.iter().find(|handle| *handle.url == *node.url) {
+            handle.write(node);
+            return handle.clone();
+        }
+        let url = Arc::from(&*node.url);
+        let make = || RwSignal::new(node);
+        let snapshot = match self.owner.get_value() {
+            Some(owner) => owner.with(make),
+            None => make(),
+        };
+        NodeHandle { url, snapshot }
+    }
+
+    /// Returns the figures for the cluster as a whole.
+    pub const fn overview(self) -> Signal<Overview> {
+        self.readers.overview
+    }
+
+    /// Returns a memo of a part of the overview, which notifies only when that part changes.
+    pub fn part<T>(self, read: impl Fn(&Overview) -> T + Send + Sync + 'static) -> Memo<T>
+    where
+        T: PartialEq + Send + Sync + 'static,
+    {
+        let overview = self.overview;
+        Memo::new(move |_| overview.with(|overview| read(overview)))
+    }
+
+    /// Returns the nodes in the order of the configuration. Notifies when the list changes, but not when a node does.
+    pub const fn nodes(self) -> Signal<Vec<NodeHandle>> {
+        self.readers.nodes
+    }
+
+    /// Calls `then` whenever the list of nodes changes, until the current owner is cleaned up. Whoever refers to nodes by
+    /// their position has to start again then.
+    pub fn on_list_change(self, then: impl Fn() + 'static) {
+        let nodes = self.nodes();
+        Effect::watch(move || nodes.track(), move |(), _, _| then(), false);
+    }
+
+    /// Returns what matters about each node for the situation, in the order of the configuration.
+    pub const fn standings(self) -> Signal<Vec<Standing>> {
+        self.readers.standings
+    }
+
+    /// Returns the state of each node, in the order of the configuration.
+    pub const fn states(self) -> Signal<Vec<NodeState>> {
+        self.readers.states
+    }
+
+    /// Returns the node at `index`.
+    pub fn node(self, index: usize) -> Option<NodeHandle> {
+        self.nodes.with_untracked(|nodes| nodes.get(index).cloned())
+    }
+
+    /// Returns the URLs of the nodes in the order of the configuration.
+    pub fn urls(self) -> Vec<Arc<str>> {
+        self.nodes.with(|nodes| nodes.iter().map(|node| Arc::clone(&node.url)).collect())
+    }
+
+    /// Returns the journal, oldest event first.
+    pub const fn journal(self) -> Signal<Vec<Entry>> {
+        self.readers.journal
+    }
+}
