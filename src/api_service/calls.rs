@@ -144,11 +144,6 @@ impl ApiService {
         self.client().new_idempotency_key()
     }
 
-    /// Returns whether the nodes recognise a repeated write by its idempotency key.
-    pub fn repeats_writes(self) -> bool {
-        self.client().uses_idempotency_keys()
-    }
-
     /// Stores pending writes in `store` from now on, and offers those that it already contains again.
     pub fn keep_writes_in(self, store: Box<dyn WriteStore>) {
         self.client().store_writes_in(Box::new(WithUsers(store)));

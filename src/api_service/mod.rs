@@ -27,15 +27,18 @@
 //! journal of failures is saved by [`export`].
 
 pub mod action;
+mod backend;
 pub mod browser;
 pub mod calls;
 mod clock;
 pub mod email;
 pub mod endpoints;
 pub mod export;
+pub(crate) mod lag;
 pub mod operator;
 pub mod pending;
 mod prefetch;
+mod tests;
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -76,6 +79,8 @@ struct Service {
     client: Client,
     prefetched: Cell<Option<Prefetched>>,
     followed: RefCell<FollowedLists>,
+    /// Whether the last list of vehicles that had entries contained their free seats.
+    has_seat_counts: Cell<Option<bool>>,
     unreadable: RefCell<UnreadableLists>,
     unreadable_listeners: RefCell<Vec<UnreadableListener>>,
 }
@@ -161,6 +166,7 @@ impl ApiService {
             client: finish(builder, options.seed),
             prefetched: Cell::new(None),
             followed: RefCell::default(),
+            has_seat_counts: Cell::new(None),
             unreadable: RefCell::default(),
             unreadable_listeners: RefCell::default(),
         });

@@ -1,8 +1,10 @@
 //! The methods of earlier releases that take an [`ApiRequest`] or a transport of the earlier kind.
 
+use futures_util::FutureExt;
 use serde::de::DeserializeOwned;
 
 use crate::api_service::calls::Answer;
+use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Listed;
 use crate::api_service::transport::{Runtime, Transport};
 use crate::api_service::{ApiError, ApiRequest, ApiService, Call, Options, decode};
@@ -22,6 +24,11 @@ impl ApiService {
     pub fn fetch_list<T: DeserializeOwned + 'static>(self, request: ApiRequest) -> Call<Listed<T>> {
         let request = self.client().request_from(request);
         Box::pin(async move { self.read_list(&Answer::to(request).await?, decode::from_value).await })
+    }
+
+    pub fn take_prefetched_vehicles(self) -> Option<Vec<Vehicle>> {
+        let listed: Listed<Vehicle> = self.take_prefetched().now_or_never()??.read().ok()?;
+        Some(listed.entries)
     }
 
     pub async fn send(self, request: ApiRequest) -> Result<(), ApiError> {

@@ -9,8 +9,12 @@ pub mod root {
 }
 
 pub mod components {
-    pub use crate::booking::older_backend::seat_labels;
     pub use crate::booking::{orders, reservations, seats, trips};
+
+    pub mod seat_labels {
+        pub use crate::booking::older_backend::seat_labels::SeatLabels;
+        pub use crate::data::AT_A_TIME;
+    }
 }
 
 pub mod situation {

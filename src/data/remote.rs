@@ -1,13 +1,16 @@
 //! Data from the cluster: the last known value, how fresh it is, and the last error.
 
-use std::future::Future;
 use std::pin::pin;
+use std::time::Duration;
 
+use futures_util::TryFutureExt;
 use futures_util::future::{Either, select};
 use leptos::prelude::*;
 
+use super::Query;
 use crate::api_service::endpoints::listed::{Partial, Unreadable};
-use crate::api_service::{ApiError, ApiService};
+use crate::api_service::lag::Displayed;
+use crate::api_service::{ApiError, ApiService, Call};
 use crate::hooks::{Notify, Polling, use_polling_paced};
 use crate::session::Session;
 use crate::store::cluster::ClusterStore;
@@ -62,6 +65,7 @@ pub struct RequestState {
     outdated: RwSignal<bool>,
     polling: Polling,
     restarted: StoredValue<Notify, LocalStorage>,
+    displayed: StoredValue<Displayed>,
 }
 
 impl<T: Send + Sync> Clone for Remote<T> {
@@ -93,7 +97,7 @@ impl RequestState {
         self.unreadable.into()
     }
 
-    /// Returns whether this page has already shown newer data, because every node that answers is behind.
+    /// Returns whether recent changes may be missing, because every node that answers is behind or has no quorum.
     pub fn outdated(self) -> Signal<bool> {
         self.outdated.into()
     }
@@ -127,7 +131,7 @@ impl<T: Send + Sync> Remote<T> {
 
     /// Displays a stored `value`, which was received at `since_ms`, as stale until a request succeeds. The first one has
     /// failed, or has not been answered for the time `waited`.
-    pub(crate) fn fall_back_on(self, value: T, since_ms: f64, waited: std::time::Duration) {
+    pub(crate) fn fall_back_on(self, value: T, since_ms: f64, waited: Duration) {
         if self.request.error.with_untracked(Option::is_none) {
             self.request.error.set(Some(ApiError::TimedOut { waited }));
         }
@@ -141,105 +145,91 @@ impl<T: Send + Sync> Remote<T> {
         self.request.error.set(None);
         self.request.unreadable.set(Vec::new());
         self.request.outdated.set(false);
+        self.request.displayed.set_value(Displayed::default());
         self.request.restarted.with_value(Notify::notify);
         self.refresh();
     }
 }
 
-/// Calls `fetch` periodically, as [`use_polling`](crate::hooks::use_polling) does, and stores its result. A failed call keeps the previous data.
-/// A 401 ends the session. After a failure, the call is repeated as soon as a node is usable again.
-///
-/// # Panics
-/// Panics if there is no [`ApiService`] or [`Session`] in context.
-pub fn use_remote<T, Fut>(pause_ms: u32, fetch: impl Fn(ApiService) -> Fut + 'static) -> Remote<T>
-where
-    T: PartialEq + Send + Sync + 'static,
-    Fut: Future<Output = Result<T, ApiError>> + 'static,
-{
-    use_partial(pause_ms, move |api| {
-        let asked = fetch(api);
-        async move { asked.await.map(Partial::whole) }
-    })
-}
+/// Replaces the data of a [`Remote`] by an answer.
+type Apply = Box<dyn FnOnce()>;
 
-/// Like [`use_remote`], for data derived from lists. Parts of the lists that could not be parsed are stored with the
-/// data and reported by its section.
-///
-/// # Panics
-/// Panics like [`use_remote`].
-pub fn use_partial<T, Fut>(pause_ms: u32, fetch: impl Fn(ApiService) -> Fut + 'static) -> Remote<T>
-where
-    T: PartialEq + Send + Sync + 'static,
-    Fut: Future<Output = Result<Partial<T>, ApiError>> + 'static,
-{
-    use_paced(move |_| pause_ms, fetch)
-}
-
-/// Like [`use_partial`], with a pause in milliseconds that depends on the last known data.
-pub(crate) fn use_paced<T, Fut>(
-    pause_ms: impl Fn(Option<&T>) -> u32 + 'static,
-    fetch: impl Fn(ApiService) -> Fut + 'static,
-) -> Remote<T>
-where
-    T: PartialEq + Send + Sync + 'static,
-    Fut: Future<Output = Result<Partial<T>, ApiError>> + 'static,
-{
-    let (api, session) = (expect_context::<ApiService>(), expect_context::<Session>());
-    let value = RwSignal::new(None::<T>);
-    let (error, since) = (RwSignal::new(None), RwSignal::new(None));
-    let (unreadable, outdated) = (RwSignal::new(Vec::new()), RwSignal::new(false));
-    let freshness = Memo::new(move |_| Freshness::of(value.with(Option::is_some), error.with(Option::is_some)));
-    let restarted = Notify::default();
-    let restarts = StoredValue::new_local(restarted.clone());
-    // After a failure, the pause is that of missing data: a long one would leave the error standing.
-    let next_pause_ms = move || {
-        value.with_untracked(|value| pause_ms(value.as_ref().filter(|_| error.with_untracked(Option::is_none))))
-    };
-    let polling = use_polling_paced(Signal::stored(0), next_pause_ms, move || {
-        restarted.clear();
-        let (asked, restarted) = (fetch(api), restarted.clone());
-        async move {
-            let Either::Left((result, _)) = select(pin!(asked), pin!(restarted.notified())).await else { return };
-            match session.checked(result) {
-                Ok(Partial { value: fresh, unreadable: left_out, outdated: is_outdated }) => {
-                    if value.with_untracked(|known| known.as_ref() != Some(&fresh)) {
-                        value.set(Some(fresh));
+impl RequestState {
+    /// Starts the requests of a [`Query`]. Not generic, because a copy for each type of data would enlarge every
+    /// page. `pause` receives whether the last request has succeeded.
+    fn start(
+        has_value: Box<dyn Fn() -> bool + Send + Sync>,
+        fetch: Box<dyn Fn(ApiService) -> Call<Partial<Apply>>>,
+        pause: Box<dyn Fn(bool) -> Duration>,
+    ) -> Self {
+        let (api, session) = (expect_context::<ApiService>(), expect_context::<Session>());
+        let (error, since) = (RwSignal::new(None), RwSignal::new(None));
+        let (unreadable, outdated) = (RwSignal::new(Vec::new()), RwSignal::new(false));
+        let freshness = Memo::new(move |_| Freshness::of(has_value(), error.with(Option::is_some)));
+        let (restarted, displayed) = (Notify::default(), StoredValue::new(Displayed::default()));
+        let restarts = StoredValue::new_local(restarted.clone());
+        let next_pause_ms = move || pause(error.with_untracked(Option::is_none)).as_millis() as u32;
+        let polling = use_polling_paced(Signal::stored(0), next_pause_ms, move || {
+            restarted.clear();
+            let (asked, restarted) = (fetch(api), restarted.clone());
+            async move {
+                let Either::Left((result, _)) = select(asked, pin!(restarted.notified())).await else { return };
+                match session.checked(result) {
+                    Ok(answer) => {
+                        if displayed.write_value().is_replaced_by(api, answer.outdated) {
+                            (answer.value)();
+                            set_if_changed(unreadable, answer.unreadable);
+                            since.set(Some(js_sys::Date::now()));
+                        }
+                        set_if_changed(outdated, answer.outdated);
+                        error.set(None);
                     }
-                    if unreadable.with_untracked(|known| *known != left_out) {
-                        unreadable.set(left_out);
-                    }
-                    if outdated.get_untracked() != is_outdated {
-                        outdated.set(is_outdated);
-                    }
-                    error.set(None);
-                    since.set(Some(js_sys::Date::now()));
+                    // A cancelled call has no result to report.
+                    Err(ApiError::Cancelled) => {}
+                    Err(problem) => error.set(Some(problem)),
                 }
-                // A cancelled call has no result to report.
-                Err(ApiError::Cancelled) => {}
-                Err(problem) => error.set(Some(problem)),
             }
-        }
-    });
-    if let Some(cluster) = use_context::<ClusterStore>() {
-        // Data that could not be loaded during an outage is requested as soon as a node is usable again. While neither the
-        // nodes nor the site can be reached, no node is blamed, so all of them count as usable.
+        });
+        let request = Self { freshness, error, since, unreadable, outdated, polling, restarted: restarts, displayed };
+        use_context().into_iter().for_each(|cluster| request.retry_after_outage(cluster));
+        request
+    }
+
+    /// Requests data that could not be loaded as soon as a node is usable again.
+    fn retry_after_outage(self, cluster: ClusterStore) {
+        // While neither the nodes nor the site can be reached, no node is blamed, so all of them count as usable.
         let usable = cluster.part(|overview| overview.usable > 0 && overview.local_fault.is_none());
+        // A response that the browser withholds would be withheld again.
+        let may_help = |error: &Option<ApiError>| error.as_ref().is_some_and(|error| *error != ApiError::Withheld);
         Effect::watch(
             move || usable.get(),
             move |usable, _, _| {
-                // A response that the browser withholds would be withheld again.
-                let may_help =
-                    |error: &Option<ApiError>| error.as_ref().is_some_and(|error| *error != ApiError::Withheld);
-                if *usable && error.with_untracked(may_help) {
-                    polling.poll_now();
+                if *usable && self.error.with_untracked(may_help) {
+                    self.refresh();
                 }
             },
             false,
         );
     }
-    Remote {
-        value,
-        request: RequestState { freshness, error, since, unreadable, outdated, polling, restarted: restarts },
+}
+
+impl<T: PartialEq + Send + Sync> Remote<T> {
+    pub(super) fn of(Query { fetch, pause, .. }: Query<T>) -> Self {
+        let value = RwSignal::new(None);
+        let apply = move |fresh: T| -> Apply { Box::new(move || set_if_changed(value, Some(fresh))) };
+        let request = RequestState::start(
+            Box::new(move || value.with(Option::is_some)),
+            Box::new(move |api| Box::pin(fetch(api).map_ok(move |answer| answer.map(apply)))),
+            // After a failure, the pause is that of missing data: a long one would leave the error standing.
+            Box::new(move |is_current| value.with_untracked(|value| pause(value.as_ref().filter(|_| is_current)))),
+        );
+        Self { value, request }
+    }
+}
+
+fn set_if_changed<T: PartialEq + Send + Sync + 'static>(signal: RwSignal<T>, value: T) {
+    if signal.with_untracked(|known| *known != value) {
+        signal.set(value);
     }
 }
 

@@ -18,7 +18,7 @@ use crate::components::glyph::Glyph;
 use crate::components::section::{data_section, section};
 use crate::components::table::{Column, Table, plain_row};
 use crate::components::tabs::{Tab, Tabs};
-use crate::data::{Remote, use_remote};
+use crate::data::{Query, Remote};
 use crate::i18n::form::FieldProblem;
 use crate::shell::page::Page;
 use crate::store::notice::NoticeStore;
@@ -210,15 +210,16 @@ impl IntoSignal for &'static str {
 /// Renders a section in each of its states.
 fn states() -> impl IntoView {
     let content = |words: &'static str| nothing_but(words);
-    let ready: Remote<u8> = use_remote(0, |_: ApiService| async { Ok(1) });
-    let failed: Remote<u8> = use_remote(0, |_: ApiService| async { Err(ApiError::Server { status: 500 }) });
-    let loading: Remote<u8> = use_remote(0, |_: ApiService| pending());
+    let ready: Remote<u8> = Query::new(|_: ApiService| async { Ok(1) }).start();
+    let failed: Remote<u8> = Query::new(|_: ApiService| async { Err(ApiError::Server { status: 500 }) }).start();
+    let loading: Remote<u8> = Query::new(|_: ApiService| pending()).start();
     let asked = Cell::new(0);
     // The first call succeeds, and every later one fails.
-    let stale: Remote<u8> = use_remote(0, move |_: ApiService| {
+    let stale: Remote<u8> = Query::new(move |_: ApiService| {
         let first = asked.replace(asked.get() + 1) == 0;
         async move { if first { Ok(1) } else { Err(ApiError::TimedOut { waited: Duration::from_secs(5) }) } }
-    });
+    })
+    .start();
     set_timeout(move || stale.refresh(), Duration::from_millis(300));
     view! {
         {data_section("gallery-loading", || "Loading".to_owned(), loading, content(""))}

@@ -1,5 +1,7 @@
 //! Long-term series: causal latency and consensus, throughput, overhead, compaction, recovery.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 
 use crate::api_service::endpoints::performance::Rate;
@@ -10,7 +12,7 @@ use crate::components::chart::{Axis, Chart, Line, TimeRange, words};
 use crate::components::recovery::{recovery_content, use_recovery};
 use crate::components::section::{data_section, section};
 use crate::components::table::{Column, Table};
-use crate::data::{Remote, use_remote};
+use crate::data::{Query, Remote};
 use crate::i18n::chart::chart;
 use crate::i18n::format;
 use crate::i18n::live::{LiveText, live};
@@ -67,8 +69,8 @@ impl Objective {
 
 /// Renders the four objectives with target, measurement and result.
 fn targets(remote: Remote<Vec<Readings>>) -> impl IntoView {
-    const PAUSE_MS: u32 = 30_000;
-    let results = use_remote(PAUSE_MS, |api| async move { Ok(api.test_results().await.ok().flatten()) });
+    const PAUSE: Duration = Duration::from_secs(30);
+    let results = Query::new(|api| async move { Ok(api.test_results().await.ok().flatten()) }).every(PAUSE).start();
     let mean = move |index| {
         let (points, _) = part(remote, index, || "");
         move || points.with(|points| Summary::of(points.iter().filter_map(|point| point.value))).map(|found| found.mean)

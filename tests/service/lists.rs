@@ -7,7 +7,7 @@ use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity};
 
 use crate::BOOKED;
 use crate::Stage;
-use crate::scripted::{Script, healthy_with, json};
+use crate::scripted::{Reaction, Script, healthy_with, json};
 
 /// Starts a node that answers a signed-in user with 2,000 reservations, followed by `end`.
 fn with_long_list(end: &str) -> Stage {
@@ -57,6 +57,20 @@ fn prefetched_departures_are_used_once_and_only_while_they_are_recent() {
     stage.run(api.prefetch_vehicles());
     stage.advance(31_000);
     assert_eq!(api.take_prefetched_vehicles(), None);
+}
+
+/// Regression test: on a slow line the list was loaded twice at the same time.
+#[test]
+fn departures_that_are_still_being_prefetched_are_not_requested_again_after_the_login() {
+    let Reaction::Answer { response, .. } = json(200, r#"[{"id":"v","providerId":"p"}]"#) else { panic!("an answer") };
+    let slow = healthy_with(Reaction::Answer { after_ms: 900, response });
+    let mut stage = Stage::with_scripts(1, [(0, slow)], |_| {});
+    let api = stage.api;
+    stage.start(api.prefetch_vehicles());
+    stage.advance(100);
+    api.identify(Some(Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) }));
+    assert_eq!(stage.run(api.vehicles()).map(|listed| listed.entries.len()), Ok(1));
+    assert_eq!(stage.requests().len(), 1);
 }
 
 #[test]

@@ -96,6 +96,12 @@ impl Client {
         self.0.driver.identify(identity);
     }
 
+    /// Returns the newest log index that a response has had; 0 before the first.
+    #[doc(hidden)]
+    pub fn newest_log_index(&self) -> u64 {
+        self.0.driver.newest_log_index()
+    }
+
     /// Records the node that issued the present token. A 401 from this node is final, whereas that of another node has to
     /// be confirmed by a second one.
     #[doc(hidden)]

@@ -31,11 +31,6 @@ const ACCOUNT: &str = "/api/auth/account";
 const PASSWORD: &str = "/api/auth/password";
 
 impl ApiService {
-    /// Returns whether the nodes let users change their own account.
-    pub fn offers_accounts(self) -> bool {
-        self.client().features().is_some_and(|features| features.account)
-    }
-
     pub fn own_account(self) -> Call<OwnAccount> {
         load(self.client().get(ACCOUNT))
     }

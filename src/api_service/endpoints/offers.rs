@@ -1,7 +1,12 @@
 //! The lists of vehicles with their optional fields. A list is loaded once, and after that only its changes, wherever the
 //! backend can name them.
+//!
+//! Changes are named by log index, and a cluster that was restored from a backup uses the same indexes for other changes.
+//! A list is therefore loaded whole again whenever that may have happened unnoticed.
 
+use std::cell::Cell;
 use std::rc::Rc;
+use std::time::Duration;
 
 use failover_client::RequestBuilder;
 use failover_client::vcube::Body;
@@ -9,16 +14,17 @@ use serde_json::Value;
 
 use super::super::calls::{Answer, as_json};
 use super::super::decode::DecodeError;
-use super::super::{ApiError, ApiService, Call, decode};
+use super::super::{ApiError, ApiService, Call, Timestamp, decode};
 use super::fleet::{VEHICLES, Vehicle};
 use super::listed::Listed;
 use super::tickets::CallOff;
 use super::wire;
 
-/// For how long a list that has to be loaded whole is kept, in milliseconds for each entry. That costs a page about
-/// 40 kB a minute before compression.
-const PAUSE_PER_ENTRY_MS: u32 = 500;
-const MAX_PAUSE_MS: u32 = 600_000;
+/// No list is used for longer without being loaded whole.
+pub(crate) const MAX_AGE: Duration = Duration::from_secs(600);
+/// A list whose changes were not received for this long is loaded whole: the log may have gone back and passed its index again.
+/// An open page asks at least every 30 s.
+const MAX_GAP: Duration = Duration::from_secs(60);
 
 /// A vehicle in a list. An optional field that cannot be parsed counts as missing.
 #[derive(Clone, Debug, PartialEq)]
@@ -50,22 +56,15 @@ pub(crate) fn vehicles_in(offers: Vec<Offer>) -> Vec<Vehicle> {
     offers.into_iter().map(|offer| offer.vehicle).collect()
 }
 
-/// Returns whether the backend counts free seats. Such a backend names the changes of its lists too.
-pub(crate) fn are_counted(offers: &[Offer]) -> bool {
-    offers.iter().all(|offer| offer.free_seats.is_some())
-}
-
-/// Returns after how many milliseconds a list is worth asking for again.
-pub(crate) fn pause_for(offers: &[Offer], shortest_ms: u32) -> u32 {
-    let entries = if are_counted(offers) { 0 } else { u32::try_from(offers.len()).unwrap_or(u32::MAX) };
-    entries.saturating_mul(PAUSE_PER_ENTRY_MS).min(MAX_PAUSE_MS).max(shortest_ms)
-}
-
 /// A list as it was at a log index.
 struct Followed {
     path: Rc<str>,
     index: u64,
     offers: Vec<Offer>,
+    /// When it was loaded whole.
+    loaded_at: Timestamp,
+    /// When a node last named its changes.
+    confirmed_at: Cell<Timestamp>,
 }
 
 /// The lists of the present session whose changes can be requested.
@@ -73,16 +72,10 @@ struct Followed {
 pub(crate) struct FollowedLists(Vec<Rc<Followed>>);
 
 impl FollowedLists {
-    fn find(&self, path: &str) -> Option<Rc<Followed>> {
-        self.0.iter().find(|list| *list.path == *path).cloned()
-    }
-
-    /// Follows the list at `path` from `index` on, if it is complete and its backend can name changes.
-    fn follow(&mut self, path: &Rc<str>, index: Option<u64>, listed: &Listed<Offer>) {
-        self.0.retain(|list| list.path != *path);
-        if let Some(index) = index.filter(|_| listed.unreadable.is_none() && are_counted(&listed.entries)) {
-            self.0.push(Rc::new(Followed { path: Rc::clone(path), index, offers: listed.entries.clone() }));
-        }
+    fn find(&self, path: &str, now: Timestamp) -> Option<Rc<Followed>> {
+        let is_recent =
+            |list: &&Rc<Followed>| now.since(list.loaded_at) < MAX_AGE && now.since(list.confirmed_at.get()) < MAX_GAP;
+        self.0.iter().filter(is_recent).find(|list| *list.path == *path).cloned()
     }
 }
 
@@ -103,34 +96,39 @@ fn changed(offers: &[Offer], changes: &Value) -> Option<Vec<Offer>> {
 impl ApiService {
     /// Returns the vehicles on offer.
     pub(crate) fn offers(self) -> Call<Listed<Offer>> {
-        Box::pin(self.follow(VEHICLES.into(), RequestBuilder::public))
+        Box::pin(self.load_offers(VEHICLES.into(), RequestBuilder::public))
     }
 
     /// Returns every vehicle of a provider, published or not.
     pub(crate) fn offers_of(self, provider_id: &str) -> Call<Listed<Offer>> {
         let path = format!("/api/integrated/providers/{}/vehicles", wire::path_part(provider_id));
-        Box::pin(self.follow(path.into(), |request| request))
+        Box::pin(self.load_offers(path.into(), |request| request))
     }
 
     /// Reads the list at `path`, or only its changes if it is known. `access` says who may read it.
-    async fn follow(
+    async fn load_offers(
         self,
         path: Rc<str>,
         access: fn(RequestBuilder) -> RequestBuilder,
     ) -> Result<Listed<Offer>, ApiError> {
         let whole = as_json(access(self.client().get(&path)));
-        let known = self.service().followed.borrow().find(&path);
-        let asked =
-            known.as_ref().map_or_else(|| whole.clone(), |known| whole.clone().query("changedSince", known.index));
-        let mut answer = Answer::to(asked).await?;
+        let prefetched = if *path == *VEHICLES { self.take_prefetched().await } else { None };
+        let known = self.service().followed.borrow().find(&path, self.now());
+        let mut answer = match (prefetched, &known) {
+            (Some(answer), _) => answer,
+            (None, Some(known)) => Answer::to(whole.clone().query("changedSince", known.index)).await?,
+            (None, None) => Answer::to(whole.clone()).await?,
+        };
         if let (Some(known), Body::Json(changes)) = (known, &answer.body)
             && changes.is_object()
         {
-            if let Some(entries) = changed(&known.offers, changes) {
+            let has_gone_back = answer.index.is_some_and(|index| index < known.index);
+            if let Some(entries) = changed(&known.offers, changes).filter(|_| !has_gone_back) {
                 let listed = Listed { entries, unreadable: None, outdated: answer.outdated };
+                known.confirmed_at.set(self.now());
                 // While the list stays the same, so does the address, whose preflight a browser remembers.
                 if changes["changed"].get(0).is_some() {
-                    self.service().followed.borrow_mut().follow(&path, answer.index, &listed);
+                    self.remember(&path, answer.index, &listed, known.loaded_at);
                 }
                 return Ok(listed);
             }
@@ -138,7 +136,21 @@ impl ApiService {
         }
         answer.path = Rc::clone(&path);
         let listed = self.read_list(&answer, Offer::read).await?;
-        self.service().followed.borrow_mut().follow(&path, answer.index, &listed);
+        self.remember(&path, answer.index, &listed, self.now());
         Ok(listed)
+    }
+
+    /// Remembers the list at `path` as it is at `index`, if it is complete and its backend can name changes.
+    fn remember(self, path: &Rc<str>, index: Option<u64>, listed: &Listed<Offer>, loaded_at: Timestamp) {
+        let (service, offers) = (self.service(), &listed.entries);
+        if !offers.is_empty() {
+            service.has_seat_counts.set(Some(offers.iter().all(|offer| offer.free_seats.is_some())));
+        }
+        let lists = &mut service.followed.borrow_mut().0;
+        lists.retain(|list| list.path != *path);
+        if let Some(index) = index.filter(|_| listed.unreadable.is_none() && self.has_seat_counts()) {
+            let (path, offers, confirmed_at) = (Rc::clone(path), offers.clone(), Cell::new(self.now()));
+            lists.push(Rc::new(Followed { path, index, offers, loaded_at, confirmed_at }));
+        }
     }
 }

@@ -3,7 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::super::{ApiService, Call, lenient};
+use super::super::calls::{Answer, as_json};
+use super::super::{ApiError, ApiService, Call, decode, lenient};
 use super::auth::UserRole;
 use super::fleet::{Provider, Vehicle};
 use super::listed::Listed;
@@ -116,9 +117,10 @@ impl Provider {
 }
 
 impl ApiService {
-    /// Returns the reservations of a user with their optional fields.
-    pub(crate) fn tickets_of(self, user_id: &str) -> Call<Listed<Ticket>> {
-        self.load_list(self.client().get(&path_of_user(user_id)))
+    /// Returns the reservations of a user with their optional fields, and the log index of that list if the node reports it.
+    pub(crate) async fn tickets_of(self, user_id: &str) -> Result<(Listed<Ticket>, Option<u64>), ApiError> {
+        let answer = Answer::to(as_json(self.client().get(&path_of_user(user_id)))).await?;
+        Ok((self.read_list(&answer, decode::from_value).await?, answer.index))
     }
 
     /// Returns those of the [`ApiService::reservations`] that are for one vehicle, also if the backend ignores the query.
@@ -147,7 +149,6 @@ impl ApiService {
 mod tests {
     use serde_json::json;
 
-    use super::super::super::decode;
     use super::*;
 
     #[test]

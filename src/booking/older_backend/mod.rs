@@ -1,5 +1,40 @@
-//! The ways around a backend that has only the required parts of the contract.
+//! The ways around a backend that has only the required parts of the contract. What a backend can do is known in
+//! `api_service/backend.rs`.
+//!
+//! | where a backend lacks | a page |
+//! |---|---|
+//! | `freeSeats` | requests the seats of each departure in view ([`free_seats`]), or counts all reservations ([`whole_list`]) |
+//! | `changedSince` | loads lists whole, the less often the longer they are ([`list_pause`]) |
+//! | `seatLabel` and `vehicle` in reservations | looks them up ([`seat_labels`], [`vehicles`]) |
 
+pub mod free_seats;
 pub mod seat_labels;
 pub mod vehicles;
 pub mod whole_list;
+
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use crate::api_service::ApiService;
+use crate::api_service::endpoints::offers::MAX_AGE;
+use crate::data::{Freshness, RequestState};
+
+/// For how long a list that has to be loaded whole is kept, for each entry. That costs a page about 40 kB a minute before
+/// compression.
+const PAUSE_PER_ENTRY: Duration = Duration::from_millis(500);
+
+/// Returns after how long a list of vehicles with so many entries is worth requesting again.
+pub fn list_pause(api: ApiService, entries: usize) -> Duration {
+    let entries = if api.has_seat_counts() { 0 } else { u32::try_from(entries).unwrap_or(u32::MAX) };
+    PAUSE_PER_ENTRY.saturating_mul(entries).min(MAX_AGE)
+}
+
+/// Follows [`ApiService::has_seat_counts`] on a page that requests `vehicles`; `None` until they have arrived or failed to.
+pub fn use_seat_counts(vehicles: RequestState) -> Memo<Option<bool>> {
+    let api = expect_context::<ApiService>();
+    Memo::new(move |_| {
+        vehicles.since().track();
+        (vehicles.freshness().get() != Freshness::Loading).then(|| api.has_seat_counts())
+    })
+}

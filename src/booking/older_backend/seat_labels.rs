@@ -3,25 +3,21 @@
 
 use std::collections::BTreeMap;
 
-use futures_util::future::join_all;
-use leptos::prelude::*;
+use futures_util::TryFutureExt;
 
 use crate::api_service::endpoints::reservations::Reservation;
-use crate::api_service::{ApiError, ApiService};
-use crate::components::unique::unique_by;
-
-/// Maximum number of vehicles about which a page asks at once. This leaves some of the browser's six connections free for a
-/// reservation.
-pub const AT_A_TIME: usize = 3;
+use crate::api_service::{ApiService, Call};
+use crate::data::Lookup;
 
 /// A handle to the known labels, by the ids of vehicle and seat. It is `Copy`.
 #[derive(Clone, Copy, Default)]
-pub struct SeatLabels(StoredValue<BTreeMap<String, BTreeMap<String, String>>>);
+pub struct SeatLabels(Lookup<BTreeMap<String, String>>);
 
 impl SeatLabels {
     /// Returns the label of the reserved seat; `None` until it has been looked up.
-    pub fn of(self, reservation: &Reservation) -> Option<String> {
-        self.0.try_with_value(|known| known.get(&reservation.vehicle_id)?.get(&reservation.seat_id).cloned()).flatten()
+    pub fn of(self, Reservation { vehicle_id, seat_id, .. }: &Reservation) -> Option<String> {
+        let label = self.0.with(vehicle_id, |labels| labels.get(seat_id).cloned());
+        label.or_else(|| self.0.is_gone(vehicle_id).then(|| seat_id.clone()))
     }
 
     /// Returns the label of the reserved seat, or its id until the label is known.
@@ -32,24 +28,15 @@ impl SeatLabels {
     /// Requests the labels that are not known yet. A seat that no longer exists has its id as its label.
     pub async fn look_up(self, api: ApiService, reservations: Vec<&Reservation>) {
         let missing: Vec<&Reservation> = reservations.into_iter().filter(|one| self.of(one).is_none()).collect();
-        let vehicles = unique_by(missing.iter().map(|one| one.vehicle_id.as_str()).collect(), |id| *id);
-        for some in vehicles.chunks(AT_A_TIME) {
-            let answers = join_all(some.iter().map(|vehicle| api.own_seats(vehicle))).await;
-            for (vehicle, answer) in some.iter().zip(answers) {
-                let seats = match answer {
-                    Ok(seats) => seats.entries,
-                    // The vehicle no longer exists, which will not change.
-                    Err(ApiError::Refused { .. }) => Vec::new(),
-                    // Requested again with the next refresh.
-                    Err(_) => continue,
-                };
-                let ids = missing.iter().filter(|one| one.vehicle_id == *vehicle).map(|one| &one.seat_id);
-                self.0.try_update_value(|known| {
-                    let labels = known.entry((*vehicle).to_owned()).or_default();
-                    labels.extend(ids.map(|id| (id.clone(), id.clone())));
-                    labels.extend(seats.into_iter().map(|seat| (seat.id, seat.label)));
-                });
-            }
-        }
+        let labels_of = |vehicle: &str| -> Call<_> {
+            let mut labels = self.0.with(vehicle, |known| Some(known.clone())).unwrap_or_default();
+            let wanted = missing.iter().filter(|one| one.vehicle_id == vehicle);
+            labels.extend(wanted.map(|one| (one.seat_id.clone(), one.seat_id.clone())));
+            Box::pin(api.own_seats(vehicle).map_ok(|seats| {
+                labels.extend(seats.entries.into_iter().map(|seat| (seat.id, seat.label)));
+                labels
+            }))
+        };
+        self.0.load(missing.iter().map(|one| one.vehicle_id.as_str()).collect(), labels_of).await;
     }
 }

@@ -9,7 +9,7 @@ use leptos::prelude::*;
 use super::Chosen;
 use super::record::{Record, Records};
 use super::seen::SeenTrips;
-use super::stored::{StoredTickets, traveller};
+use super::stored::StoredTickets;
 use super::trip::{Trip, divided, grouped};
 use crate::api_service::endpoints::fleet::{Provider, Vehicle};
 use crate::api_service::endpoints::listed::Partial;
@@ -17,7 +17,7 @@ use crate::api_service::endpoints::reservations::Reservation;
 use crate::api_service::endpoints::tickets::Ticket;
 use crate::api_service::{ApiError, ApiService};
 use crate::booking::older_backend::seat_labels::SeatLabels;
-use crate::booking::older_backend::vehicles::Known;
+use crate::booking::older_backend::vehicles::ReservedVehicles;
 use crate::components::show_more::Excerpt;
 use crate::session::Session;
 use crate::time::Moment;
@@ -29,7 +29,7 @@ pub struct Loader {
     session: Session,
     chosen: Chosen,
     excerpt: Excerpt,
-    known: StoredValue<Known>,
+    vehicles: ReservedVehicles,
     labels: SeatLabels,
     pub records: RwSignal<Records>,
     /// `None` before the nodes have been asked.
@@ -45,7 +45,7 @@ impl Loader {
             session: expect_context(),
             chosen,
             excerpt,
-            known: StoredValue::default(),
+            vehicles: ReservedVehicles::default(),
             labels: SeatLabels::default(),
             records: RwSignal::default(),
             providers: RwSignal::new(None),
@@ -58,7 +58,13 @@ impl Loader {
         let Some(user) = self.session.user_id() else { return Ok(Partial::whole(Vec::new())) };
         let wants_providers = self.wants_providers.try_get_value() == Some(true);
         let (tickets, ()) = join(self.api.tickets_of(&user), self.load_providers(wants_providers)).await;
-        let (tickets, list) = tickets?.split();
+        let (tickets, index) = tickets?;
+        let (tickets, list) = tickets.split();
+        let is_newer = |stored: &StoredTickets| stored.is_newer_than(self.api, index, list.outdated);
+        if let Some(stored) = StoredTickets::read(self.session).filter(is_newer) {
+            self.records.try_update(|records| records.extend(stored.records));
+            return Ok(Partial { outdated: true, ..Partial::whole(stored.trips) });
+        }
         let (mut trips, mut records) = assembled(&tickets);
         self.api.yield_now().await;
         let seen = SeenTrips::stored(self.session);
@@ -76,9 +82,7 @@ impl Loader {
             }
         }
         self.look_up_labels(&mut trips).await;
-        if traveller(self.session).as_ref() == Some(&user) && !list.outdated {
-            StoredTickets::write(self.session, user, &divided(&trips, Moment::now()).0, &records);
-        }
+        StoredTickets::write(self.session, user, &divided(&trips, Moment::now()).0, &records, index);
         if self.records.try_with_untracked(|known| *known != records) == Some(true) {
             self.records.set(records);
         }
@@ -94,22 +98,19 @@ impl Loader {
     }
 
     async fn look_up_vehicles(self, trips: &mut [Trip], records: &Records, offers: Option<Vec<Vehicle>>) {
-        let mut known = self.known.try_get_value().unwrap_or_default();
-        match offers {
-            Some(offers) => known.set_offers(offers),
-            None => known.load_offers(self.api).await,
+        self.vehicles.look_up(self.api, trips.iter().map(|trip| trip.vehicle_id.as_str()).collect(), offers).await;
+        for trip in trips.iter_mut() {
+            trip.vehicle = self.vehicles.get(&trip.vehicle_id).or(trip.vehicle.take());
         }
-        known.look_up(self.api, trips).await;
         let is_missing = trips.iter().any(|trip| trip.vehicle.is_none());
         let stored = is_missing.then(|| StoredTickets::read(self.session)).flatten();
         for trip in trips.iter_mut().filter(|trip| trip.vehicle.is_none()) {
             let id = &trip.vehicle_id;
-            trip.vehicle = match known.is_gone(id) {
+            trip.vehicle = match self.vehicles.is_gone(id) {
                 true => records.get(id).and_then(Record::last_known),
                 false => stored.as_ref().and_then(|stored| stored.trip(id)?.vehicle.clone()),
             };
         }
-        self.known.try_set_value(known);
     }
 
     /// Requests the missing labels of the displayed trips. Other trips keep those that are stored.

@@ -25,8 +25,7 @@ use crate::api_service::endpoints::fleet::{Provider, Vehicle};
 use crate::api_service::{ApiError, ApiService};
 use crate::components::show_more::Excerpt;
 use crate::config::SiteTexts;
-use crate::data::Mutation;
-use crate::data::{Remote, use_partial};
+use crate::data::{Mutation, Query, Remote};
 use crate::hooks::{InProgress, use_clock};
 use crate::i18n::format::Currency;
 use crate::session::Session;
@@ -39,8 +38,7 @@ use seen::{Change, SeenTrips};
 use stored::{StoredTickets, traveller};
 use trip::divided;
 
-/// The refresh interval in milliseconds.
-const PAUSE_MS: u32 = 15_000;
+const PAUSE: Duration = Duration::from_secs(15);
 /// How long a page waits for the cluster before it displays the stored tickets.
 const STORED_AFTER: Duration = Duration::from_millis(1_500);
 
@@ -78,7 +76,7 @@ impl MyTrips {
         let (session, now) = (expect_context::<Session>(), use_clock());
         let excerpt = Excerpt::new(STEP);
         let loader = Loader::new(chosen, excerpt);
-        let all = use_partial(PAUSE_MS, move |_| loader.load(offers));
+        let all = Query::of_lists(move |_| loader.load(offers)).every(PAUSE).start();
         let writes = Mutation::new().refreshes(move || all.refresh());
         let trips = Self {
             api: expect_context(),

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use super::record::{Record, Records};
 use super::trip::Trip;
-use crate::api_service::decode;
 use crate::api_service::endpoints::auth::UserRole;
+use crate::api_service::{ApiService, decode};
 use crate::browser::storage::keys::{self, Key};
 use crate::session::Session;
 use crate::time::Moment;
@@ -18,6 +18,9 @@ pub struct StoredTickets {
     user: String,
     /// When the tickets were received, in milliseconds since 1970.
     pub updated_ms: f64,
+    /// The log index of the list that they are from, if its node has reported one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    index: Option<u64>,
     pub trips: Vec<Trip>,
     pub records: Records,
 }
@@ -30,7 +33,7 @@ impl StoredTickets {
     }
 
     /// Replaces the tickets, if `user` is a traveller and still signed in.
-    pub fn write(session: Session, user: String, next: &[&Trip], records: &Records) {
+    pub fn write(session: Session, user: String, next: &[&Trip], records: &Records, index: Option<u64>) {
         if traveller(session).as_ref() != Some(&user) {
             return;
         }
@@ -38,9 +41,18 @@ impl StoredTickets {
         let record = |trip: &Trip| Some((trip.vehicle_id.clone(), Record::clone(records.get(&trip.vehicle_id)?)));
         let records = trips.iter().filter_map(record).collect();
         // This cannot fail, because every key is a string.
-        let text =
-            serde_json::to_string(&Self { user, updated_ms: Moment::now().0, trips, records }).unwrap_or_default();
+        let text = serde_json::to_string(&Self { user, updated_ms: Moment::now().0, index, trips, records })
+            .unwrap_or_default();
         key(session).write(&text);
+    }
+
+    /// Returns whether these tickets are to be believed rather than an answer at log index `index`. Where that cannot be
+    /// compared, a node without a quorum does not take a ticket away.
+    pub fn is_newer_than(&self, api: ApiService, index: Option<u64>, is_outdated: bool) -> bool {
+        match index.zip(self.index) {
+            Some((index, own)) => api.lags(index, own),
+            None => is_outdated && !self.trips.is_empty(),
+        }
     }
 
     pub fn trip(&self, vehicle_id: &str) -> Option<&Trip> {

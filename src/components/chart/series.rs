@@ -1,17 +1,19 @@
 //! Data for charts: time series of the cluster, each with the reason if it is missing.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 
 use super::Point;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::listed::{Partial, Unreadable};
 use crate::api_service::endpoints::series::{Sample, Series};
-use crate::data::{Remote, use_partial};
+use crate::data::{Query, Remote};
 use crate::i18n::chart::chart;
 use crate::i18n::errors::error_text;
 
 /// The pause between requests: long enough to spare the nodes, short enough for a user who is watching.
-const PAUSE_MS: u32 = 10_000;
+const PAUSE: Duration = Duration::from_secs(10);
 
 /// The readings of one series, or the reason why there are none.
 pub type Readings = Result<Vec<Point>, ApiError>;
@@ -24,7 +26,7 @@ const FIRST_TIME: f64 = 1e11;
 /// node continue those of another.
 pub fn use_series(all: &'static [Series]) -> Remote<Vec<Readings>> {
     let previous = StoredValue::new(vec![None; all.len()]);
-    use_partial(PAUSE_MS, move |api| async move {
+    Query::of_lists(move |api| async move {
         let mut unreadable: Vec<Unreadable> = Vec::new();
         let mut readings = Vec::with_capacity(all.len());
         for (series, samples) in all.iter().zip(api.several_series(all).await) {
@@ -40,6 +42,8 @@ pub fn use_series(all: &'static [Series]) -> Remote<Vec<Readings>> {
         });
         Ok(Partial { unreadable, ..Partial::whole(readings) })
     })
+    .every(PAUSE)
+    .start()
 }
 
 /// Adds the `previous` readings that are older than those in `points`, up to the longest period displayed so far.

@@ -1,19 +1,21 @@
 //! Bookings per minute, and how many seats are taken.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 
 use super::minute_bars::{HEIGHT, WIDTH, by_minute, path, top};
 use crate::api_service::endpoints::reservations::Reservation;
 use crate::components::section::{data_section, figures_section};
-use crate::data::{use_partial, use_remote};
+use crate::data::Query;
 use crate::i18n::admin::admin;
 use crate::i18n::format;
 use crate::routes::AppRoute;
 
-/// The refresh interval of the seats in milliseconds, which equals that of the monitor.
-const SEATS_EVERY_MS: u32 = 10_000;
+/// The refresh interval of the seats, which equals that of the monitor.
+const SEATS_EVERY: Duration = Duration::from_secs(10);
 /// That of the bookings. Their list may be long.
-const BOOKINGS_EVERY_MS: u32 = 30_000;
+const BOOKINGS_EVERY: Duration = Duration::from_secs(30);
 
 /// What the chart needs to know of all reservations.
 #[derive(Clone, Debug, PartialEq)]
@@ -38,10 +40,12 @@ impl Activity {
 }
 
 pub(super) fn activity() -> impl IntoView {
-    let remote = use_partial(BOOKINGS_EVERY_MS, |api| async move {
+    let remote = Query::of_lists(|api| async move {
         let now_ms = api.wall_clock_ms(api.now());
         Ok(api.reservations().await?.map(|all| Activity::of(&all, now_ms)))
-    });
+    })
+    .every(BOOKINGS_EVERY)
+    .start();
     let value = remote.value();
     let minutes =
         Memo::new(move |_| value.with(|value| value.as_ref().map(|value| value.minutes.clone()).unwrap_or_default()));
@@ -81,7 +85,7 @@ pub(super) fn activity() -> impl IntoView {
 
 /// Renders the number of active reservations and of free seats in one line.
 fn seats(active: Memo<Option<usize>>) -> impl IntoView {
-    let stats = use_remote(SEATS_EVERY_MS, |api| api.admin_stats());
+    let stats = Query::new(|api| api.admin_stats()).every(SEATS_EVERY).start();
     let words = move || {
         let number = |value: Option<u64>| value.map_or_else(|| format::ABSENT.to_owned(), format::integer);
         let active = number(active.get().map(|active| active as u64));

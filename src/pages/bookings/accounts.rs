@@ -1,5 +1,7 @@
 //! The accounts of the cluster, requested only when the user opens the section.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 
 use crate::api_service::endpoints::admin::User;
@@ -8,13 +10,13 @@ use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
 use crate::components::table::{Column, Table};
 use crate::components::unique::unique_by;
-use crate::data::use_partial;
+use crate::data::Query;
 use crate::i18n::admin::admin;
 use crate::i18n::common::common;
 use crate::i18n::format;
 
-/// The refresh interval in milliseconds. Accounts rarely change.
-const PAUSE_MS: u32 = 60_000;
+/// The refresh interval. Accounts rarely change.
+const PAUSE: Duration = Duration::from_secs(60);
 /// The number of rows displayed at first, and added by each click.
 const ROWS: usize = 50;
 
@@ -34,7 +36,7 @@ pub fn accounts() -> impl IntoView {
 }
 
 fn section() -> impl IntoView {
-    let remote = use_partial(PAUSE_MS, |api| async move { Ok(api.users().await?.map(each_once)) });
+    let remote = Query::of_lists(|api| async move { Ok(api.users().await?.map(each_once)) }).every(PAUSE).start();
     let excerpt = Excerpt::new(ROWS);
     let rows = move || remote.value().with(|users| excerpt.of(users.as_deref().unwrap_or_default()));
     let shown = |value: &Option<String>| value.clone().unwrap_or_else(|| format::ABSENT.to_owned());

@@ -1,13 +1,15 @@
 //! Figures of a section that are requested together.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 
 use crate::data::Remote;
 use crate::i18n::admin::{AdminText, admin};
 use crate::i18n::format;
 
-/// The refresh interval in milliseconds, which equals that of the monitor.
-pub(super) const PAUSE_MS: u32 = 10_000;
+/// The refresh interval, which equals that of the monitor.
+pub(super) const PAUSE: Duration = Duration::from_secs(10);
 
 /// One figure of a section: its label, and the function that formats its value.
 pub(super) type Figure<T> = (fn(&AdminText) -> &'static str, fn(&T) -> Option<String>);

@@ -13,7 +13,7 @@ use leptos::prelude::*;
 
 use crate::api_service::endpoints::admin::AdminStats;
 use crate::components::section::figures_section;
-use crate::data::use_remote;
+use crate::data::Query;
 use crate::hooks::PageRefresh;
 use crate::i18n::admin::admin;
 use crate::i18n::common::common;
@@ -23,7 +23,7 @@ use crate::shell::page::Page;
 use crate::words::duration;
 use accounts::accounts;
 use charts::charts;
-use figure_list::{Figure, PAUSE_MS, figure_list, whole};
+use figure_list::{Figure, PAUSE, figure_list, whole};
 use reservations::reservations;
 use statistics::statistics;
 
@@ -72,7 +72,7 @@ fn refresh_button(refresh: PageRefresh) -> impl IntoView {
 }
 
 fn figures() -> impl IntoView {
-    let stats = use_remote(PAUSE_MS, |api| api.admin_stats());
+    let stats = Query::new(|api| api.admin_stats()).every(PAUSE).start();
     let list: Vec<Figure<AdminStats>> = vec![
         (|text| text.users, |stats| whole(stats.total_users)),
         (|text| text.providers, |stats| whole(stats.total_providers)),

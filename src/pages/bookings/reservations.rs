@@ -1,6 +1,7 @@
 //! The reservations of the cluster by status, requested only when the user opens the section.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use futures_util::future::join;
 use leptos::prelude::*;
@@ -15,7 +16,7 @@ use crate::components::figures::figures;
 use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
 use crate::components::table::{Column, Table};
-use crate::data::{Remote, use_partial};
+use crate::data::{Query, Remote};
 use crate::hooks::{use_query_value, use_set_query_value};
 use crate::i18n::admin::admin;
 use crate::i18n::booking::booking;
@@ -25,8 +26,8 @@ use crate::i18n::format;
 /// The number of rows displayed at first and added by each "show more". Each may cost a request for its seat.
 const STEP: usize = 20;
 
-/// The refresh interval in milliseconds. Other users' reservations are not urgent.
-const PAUSE_MS: u32 = 30_000;
+/// The refresh interval. Other users' reservations are not urgent.
+const PAUSE: Duration = Duration::from_secs(30);
 
 /// A reservation with the known data of its vehicle.
 #[derive(Clone, Debug, PartialEq)]
@@ -90,7 +91,7 @@ pub fn reservations() -> impl IntoView {
 
 fn section(status: Memo<Option<String>>) -> impl IntoView {
     let (labels, excerpt) = (SeatLabels::default(), Excerpt::new(STEP));
-    let remote = use_partial(PAUSE_MS, move |api| async move {
+    let remote = Query::of_lists(move |api| async move {
         let (reservations, vehicles) = join(api.reservations(), api.vehicles()).await;
         // The list is useful even without the vehicles.
         let (vehicles, unreadable) = vehicles.ok().map(|listed| (listed.entries, listed.unreadable)).unzip();
@@ -106,7 +107,9 @@ fn section(status: Memo<Option<String>>) -> impl IntoView {
         labels.look_up(api, displayed.clone()).await;
         all.value.seats = displayed.into_iter().map(|one| (one.id.clone(), labels.or_id(one))).collect();
         Ok::<_, ApiError>(all)
-    });
+    })
+    .every(PAUSE)
+    .start();
     Effect::watch(move || status.get(), move |_, _, _| remote.refresh(), false);
     let value = remote.value();
     let counts = Memo::new(move |_| value.with(|all| by_status(all.iter().flat_map(|all| &all.reservations))));

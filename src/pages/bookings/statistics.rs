@@ -3,7 +3,7 @@
 use futures_util::future::join;
 use leptos::prelude::*;
 
-use super::figure_list::{Figure, PAUSE_MS, figure_list, whole};
+use super::figure_list::{Figure, PAUSE, figure_list, whole};
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::admin::TopProvider;
 use crate::api_service::endpoints::fleet::Provider;
@@ -12,7 +12,7 @@ use crate::api_service::failover::Role;
 use crate::components::section::{data_section, figures_section};
 use crate::components::table::{Column, Table};
 use crate::components::unique::unique_by;
-use crate::data::{use_partial, use_remote};
+use crate::data::Query;
 use crate::i18n::admin::admin;
 use crate::i18n::format;
 use crate::i18n::monitor::monitor;
@@ -24,11 +24,13 @@ pub fn statistics() -> impl IntoView {
 }
 
 fn counters() -> impl IntoView {
-    let metrics = use_remote(PAUSE_MS, |api| async move {
+    let metrics = Query::new(|api| async move {
         let mut metrics = api.dashboard_metrics().await?;
         metrics.raft.current_leader = metrics.raft.current_leader.map(|id| api.position_of_id(&id));
         Ok(metrics)
-    });
+    })
+    .every(PAUSE)
+    .start();
     let role = |all: &DashboardMetrics| all.raft.node_state.as_deref().map(role_word);
     let standing: Vec<Figure<DashboardMetrics>> = vec![
         (|text| text.leader, |all| all.raft.current_leader.as_deref().map(named_node)),
@@ -89,7 +91,7 @@ fn ranking(top: Vec<TopProvider>, providers: &[Provider]) -> Vec<Ranked> {
 }
 
 fn top_providers() -> impl IntoView {
-    let remote = use_partial(PAUSE_MS, |api| async move {
+    let remote = Query::of_lists(|api| async move {
         let (top, providers) = join(api.top_providers(), api.providers()).await;
         // The ranking is useful even without the names.
         let providers = providers.ok();
@@ -97,7 +99,9 @@ fn top_providers() -> impl IntoView {
         let mut ranked = top?.map(|top| ranking(top, known));
         ranked.unreadable.extend(providers.and_then(|all| all.unreadable).map(|some| some.of("providers")));
         Ok::<_, ApiError>(ranked)
-    });
+    })
+    .every(PAUSE)
+    .start();
     let rows = Signal::derive(move || remote.value().with(|ranked| ranked.clone().unwrap_or_default()));
     let share = |row: &Ranked| {
         // Rounded to a tenth of a percent, because smaller differences are not visible.

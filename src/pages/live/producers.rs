@@ -1,5 +1,7 @@
 //! The nodes that broadcast the most, and the results of reservations at the same time.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 
 use super::badge::{DRAW_MS, ask_without_stream, stream_badge};
@@ -14,15 +16,15 @@ use crate::components::chart::series::{Readings, part, use_series};
 use crate::components::chart::{Axis, Chart, Line, Point, words};
 use crate::components::figures::{Figure, known_figures};
 use crate::components::section::{data_section, left_out};
-use crate::data::{Remote, use_remote};
+use crate::data::{Query, Remote};
 use crate::hooks::{StreamNotice, StreamState, use_polling, use_stream};
 use crate::i18n::format;
 use crate::i18n::live::{LiveText, live};
 use crate::session::Session;
 use crate::words::named_node;
 
-/// The polling interval in milliseconds, for backends without the stream and for the results of the last test.
-const PAUSE_MS: u32 = 30_000;
+/// The polling interval, for backends without the stream and for the results of the last test.
+const PAUSE: Duration = Duration::from_secs(30);
 
 /// The data about reservations.
 #[derive(Clone, Debug, PartialEq)]
@@ -61,12 +63,14 @@ fn success_rate(metrics: &ReservationMetrics) -> Option<f64> {
 pub fn producers(deliveries: DeliverySignals) -> impl IntoView {
     let session = expect_context::<Session>();
     let sees_tests = matches!(session.role().get_untracked(), Some(UserRole::Admin | UserRole::Researcher));
-    let remote = use_remote(PAUSE_MS, move |api| async move {
+    let remote = Query::new(move |api| async move {
         let metrics = api.reservation_metrics().await?;
         // The figures are useful even without the test results.
         let results = if sees_tests { api.test_results().await.ok().flatten() } else { None };
         Ok(Reservations { metrics, efficiency: results.and_then(|results| results.rate(Rate::HotProducerEfficiency)) })
-    });
+    })
+    .every(PAUSE)
+    .start();
     // An event shows that something has changed. Its figures are those of the node that sends it, and not the leader's.
     let changed = StoredValue::new(false);
     let listener = move |notice: StreamNotice<'_>| {

@@ -1,5 +1,7 @@
 //! A short performance test that produces data for the live demonstration, for the roles that may run one.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 use leptos_router::components::A;
 
@@ -8,8 +10,7 @@ use crate::api_service::{ApiError, ApiService};
 use crate::components::chart::geometry::Summary;
 use crate::components::figures::{Figure, known_figures};
 use crate::components::section::data_section;
-use crate::data::{Failure, Mutation};
-use crate::data::{Remote, use_remote};
+use crate::data::{Failure, Mutation, Query, Remote};
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
 use crate::i18n::live::live;
@@ -20,8 +21,8 @@ use crate::session::Session;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
 
-/// The polling interval during a test, in milliseconds.
-const PAUSE_MS: u32 = 3_000;
+/// The polling interval during a test.
+const PAUSE: Duration = Duration::from_secs(3);
 /// The size of the test: enough for a few hundred reservations within a minute.
 const PROVIDERS: f64 = 3.0;
 const SEATS: f64 = 10.0;
@@ -58,10 +59,12 @@ pub fn quick_test() -> Option<AnyView> {
     if !session.role().get_untracked().is_some_and(|role| AppRoute::Performance.is_open_to(role)) {
         return None;
     }
-    let progress = use_remote(PAUSE_MS, |api| async move {
+    let progress = Query::new(|api| async move {
         let status = api.test_status().await?;
         Ok(Progress { status, results: api.test_results().await? })
-    });
+    })
+    .every(PAUSE)
+    .start();
     let status = Memo::new(move |_| progress.value().with(|known| known.as_ref().map(|known| known.status.clone())));
     let running =
         Memo::new(move |_| status.with(|status| status.as_ref().is_some_and(|status| status.running == Some(true))));

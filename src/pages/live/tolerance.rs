@@ -1,5 +1,7 @@
 //! Fault tolerance: the views of the failover core and of Raft.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 
 use super::badge::{ask_without_stream, stream_badge};
@@ -10,15 +12,15 @@ use crate::components::chart::words;
 use crate::components::figures::{Figure, addresses, known_figures};
 use crate::components::recovery::{move_figures, move_list, use_recovery};
 use crate::components::section::data_section;
-use crate::data::{Remote, use_remote};
+use crate::data::{Query, Remote};
 use crate::hooks::{StreamNotice, use_stream};
 use crate::i18n::format;
 use crate::i18n::live::{LiveText, live};
 use crate::store::cluster::ClusterStore;
 use crate::words::{named_node, node_name};
 
-/// The polling interval in milliseconds, for backends without the stream.
-const PAUSE_MS: u32 = 30_000;
+/// The polling interval, for backends without the stream.
+const PAUSE: Duration = Duration::from_secs(30);
 
 fn raft_figure(
     raft: Remote<RaftMetrics>,
@@ -40,7 +42,7 @@ pub fn tolerance() -> impl IntoView {
         let current_leader = raft.current_leader.as_deref().map(|id| api.position_of_id(id));
         RaftMetrics { current_leader, ..raft }
     };
-    let raft = use_remote(PAUSE_MS, move |api| async move { api.raft_metrics().await.map(listed) });
+    let raft = Query::new(move |api| async move { api.raft_metrics().await.map(listed) }).every(PAUSE).start();
     let listener = move |notice: StreamNotice<'_>| match notice {
         StreamNotice::Event(event) => {
             if let Ok(fresh) = decode::from_text::<RaftMetrics>(&event.data) {

@@ -1,5 +1,7 @@
 //! The node's own report about itself and the other nodes, requested directly from the node.
 
+use std::time::Duration;
+
 use futures_util::future::join;
 use leptos::prelude::*;
 
@@ -11,14 +13,14 @@ use crate::api_service::{ApiError, ApiService};
 use crate::components::figures::addresses;
 use crate::components::section::data_section;
 use crate::components::table::{Column, Table};
-use crate::data::{Remote, use_remote};
+use crate::data::{Query, Remote};
 use crate::i18n::format;
 use crate::i18n::monitor::monitor;
 use crate::i18n::node::{NodeText, node};
 use crate::i18n::template::capitalised;
 use crate::words::{duration, lag, named_node, node_name};
 
-const PAUSE_MS: u32 = 10_000;
+const PAUSE: Duration = Duration::from_secs(10);
 
 /// The node's answers to both requests.
 #[derive(Clone, Debug, PartialEq)]
@@ -39,13 +41,15 @@ impl NodeAnswers {
 /// Renders the section with the node's own report.
 pub(super) fn own_report(subject: Subject) -> impl IntoView {
     let Subject { index, .. } = subject;
-    let remote = use_remote(PAUSE_MS, move |api| {
+    let remote = Query::new(move |api| {
         let index = index.get_untracked();
         async move {
             let (view, status) = join(api.cluster_view(index), api.raft_status(index)).await;
             Ok::<_, ApiError>(NodeAnswers { view: view?, status: status? })
         }
-    });
+    })
+    .every(PAUSE)
+    .start();
     let content = view! {
         <div class="stack">
             {facts(subject, remote)} <h3>{subject.text(|text| text.others)}</h3>

@@ -4,6 +4,7 @@
 //! another tab and through another node.
 
 use std::future::Future;
+use std::time::Duration;
 
 use leptos::prelude::*;
 
@@ -14,14 +15,13 @@ use crate::api_service::failover::{Entry, JournalEvent, NodeState};
 use crate::api_service::{ApiError, ApiService};
 use crate::browser::storage::keys;
 use crate::components::chart::geometry::Summary;
-use crate::data::{Failure, Mutation};
-use crate::data::{Remote, use_partial};
+use crate::data::{Failure, Mutation, Query, Remote};
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
 use crate::i18n::performance::{PerformanceText, performance};
 use crate::store::notice::NoticeStore;
 
-const PAUSE_MS: u32 = 3_000;
+const PAUSE: Duration = Duration::from_secs(3);
 
 /// The state of performance tests in the cluster.
 #[derive(Clone, Debug, PartialEq)]
@@ -138,7 +138,7 @@ pub enum Busy {
 impl Performance {
     pub fn new() -> Self {
         let known = StoredValue::new_local(None::<Progress>);
-        let progress = use_partial(PAUSE_MS, move |api| async move {
+        let progress = Query::of_lists(move |api| async move {
             let status = api.test_status().await?;
             let before = known.try_get_value().flatten();
             let fresh = match before.clone().filter(|known| known.is_settled(&status)) {
@@ -152,7 +152,9 @@ impl Performance {
             known.try_set_value(Some(fresh.clone()));
             let unreadable = fresh.results.as_ref().map(|results| results.unreadable().to_vec()).unwrap_or_default();
             Ok(Partial { unreadable, ..Partial::whole(fresh) })
-        });
+        })
+        .every(PAUSE)
+        .start();
         let kept = keys::LOAD_TEST_HISTORY.read().unwrap_or_default();
         let state = Self {
             api: expect_context(),

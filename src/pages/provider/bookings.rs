@@ -3,30 +3,33 @@
 //! Where the backend counts free seats, they are requested when a count changes. Otherwise the page has to count by itself:
 //! it requests all reservations, the less often the more there are, and takes everything from that one list.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 
-use super::fleet::CHANGES_PAUSE_MS;
+use super::fleet::CHANGES_PAUSE;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::listed::Partial;
-use crate::api_service::endpoints::offers::{Offer, are_counted};
+use crate::api_service::endpoints::offers::Offer;
 use crate::api_service::endpoints::reservations::Reservation;
 use crate::api_service::endpoints::tickets::Ticket;
 use crate::booking::older_backend::seat_labels::SeatLabels;
+use crate::booking::older_backend::use_seat_counts;
 use crate::booking::older_backend::whole_list::WholeList;
 use crate::booking::reservations::newest_first;
 use crate::booking::seats::{SeatPlan, label_order};
 use crate::components::show_more::Excerpt;
-use crate::data::{Freshness, Remote, use_paced};
+use crate::data::{Query, Remote};
 
 /// The number of latest reservations that are displayed at first. Each may cost a request for the label of its seat.
 const LATEST_AT_FIRST: usize = 20;
 /// The number of latest reservations that can be displayed. Older ones are found at their departures.
 const LATEST_MOST: usize = 2 * LATEST_AT_FIRST;
 
-/// The refresh interval in milliseconds for what no count reveals, such as a seat that has changed hands.
-const COUNTED_PAUSE_MS: u32 = 60_000;
-/// The shortest refresh interval in milliseconds of the list of all reservations.
-const UNCOUNTED_PAUSE_MS: u32 = 10_000;
+/// The refresh interval for what no count reveals, such as a seat that has changed hands.
+const COUNTED_PAUSE: Duration = Duration::from_secs(60);
+/// The shortest refresh interval of the list of all reservations.
+const UNCOUNTED_PAUSE: Duration = Duration::from_secs(10);
 
 /// A reservation with the label of its seat.
 #[derive(Clone, Debug, PartialEq)]
@@ -45,56 +48,39 @@ pub struct Bookings {
     /// The seats of the open departure.
     pub plan: Remote<SeatPlan>,
     whole: WholeList,
+    counted: Memo<Option<bool>>,
 }
 
 impl Bookings {
     pub fn new(offers: Remote<Vec<Offer>>, opened: Memo<Option<String>>) -> Self {
-        // `None` until the departures have arrived or failed to.
-        let counted = Memo::new(move |_| match offers.request().freshness().get() {
-            Freshness::Loading => None,
-            _ => Some(offers.value().with(|all| all.as_deref().is_none_or(are_counted))),
-        });
+        let counted = use_seat_counts(offers.request());
         let pause = move |otherwise| {
-            if counted.try_get_untracked() == Some(Some(false)) { otherwise } else { COUNTED_PAUSE_MS }
+            if counted.try_get_untracked() == Some(Some(false)) { otherwise } else { COUNTED_PAUSE }
         };
         let (labels, excerpt, whole) = (SeatLabels::default(), Excerpt::new(LATEST_AT_FIRST), WholeList::new());
-        let shown = use_paced(
-            move |_| pause(UNCOUNTED_PAUSE_MS),
-            move |api| {
-                let (counted, opened) = (counted.get_untracked(), opened.get_untracked());
-                async move {
-                    // The request is restarted when it is known.
-                    let Some(counted) = counted else { return std::future::pending().await };
-                    let tickets = match (counted, &opened) {
-                        (true, Some(id)) => api.reservations_of_vehicle(id).await?.map(of_tickets),
-                        (true, None) => api.latest_reservations(LATEST_MOST).await?.map(of_tickets),
-                        (false, _) => {
-                            whole.part(api, opened.as_deref(), LATEST_MOST).await?.map(|part| (part, Vec::new()))
-                        }
-                    };
-                    let Partial { value: (reservations, known), unreadable, outdated } = tickets;
-                    let limit = if opened.is_some() { usize::MAX } else { excerpt.limit_untracked() };
-                    let bookings = labelled(api, labels, reservations, &known, limit).await;
-                    let value = if opened.is_some() { by_seat(bookings) } else { bookings };
-                    Ok(Partial { value, unreadable, outdated })
-                }
-            },
-        );
-        let plan = use_paced(
-            move |_| pause(CHANGES_PAUSE_MS),
-            move |api| {
-                let opened = opened.get_untracked();
-                async move {
-                    let Some(id) = opened else { return Ok(Partial::whole(SeatPlan::default())) };
-                    Ok(api.own_seats(&id).await?.map(|seats| SeatPlan::new(id, seats)))
-                }
-            },
-        );
-        let bookings = Self { shown, excerpt, plan, whole };
-        Effect::watch(move || (opened.get(), counted.get()), move |_, _, _| shown.restart(), false);
-        Effect::watch(move || opened.get(), move |_, _, _| plan.restart(), false);
+        let subject = Memo::new(move |_| (counted.get(), opened.get()));
+        let shown = Query::keyed(subject, move |api, (counted, opened)| async move {
+            let Some(counted) = counted else { return std::future::pending().await };
+            let tickets = match (counted, &opened) {
+                (true, Some(id)) => api.reservations_of_vehicle(id).await?.map(of_tickets),
+                (true, None) => api.latest_reservations(LATEST_MOST).await?.map(of_tickets),
+                (false, _) => whole.part(api, opened.as_deref(), LATEST_MOST).await?.map(|part| (part, Vec::new())),
+            };
+            let Partial { value: (reservations, known), unreadable, outdated } = tickets;
+            let limit = if opened.is_some() { usize::MAX } else { excerpt.limit_untracked() };
+            let bookings = labelled(api, labels, reservations, &known, limit).await;
+            let value = if opened.is_some() { by_seat(bookings) } else { bookings };
+            Ok(Partial { value, unreadable, outdated })
+        });
+        let plan = Query::keyed(opened, |api, opened| async move {
+            let Some(id) = opened else { return Ok(Partial::whole(SeatPlan::default())) };
+            Ok(api.own_seats(&id).await?.map(|seats| SeatPlan::new(id, seats)))
+        });
+        let shown = shown.paced(move |_| pause(UNCOUNTED_PAUSE)).start();
+        let plan = plan.paced(move |_| pause(CHANGES_PAUSE)).start();
+        let bookings = Self { shown, excerpt, plan, whole, counted };
         bookings.follow_counts(offers, opened);
-        bookings.follow_seats(counted);
+        bookings.follow_seats();
         bookings
     }
 
@@ -124,17 +110,22 @@ impl Bookings {
     }
 
     /// Without counts, requests all reservations again when the seats of the open departure contradict them.
-    fn follow_seats(self, counted: Memo<Option<bool>>) {
+    fn follow_seats(self) {
         Effect::watch(
             move || self.plan.value().get(),
             move |plan, _, _| {
-                if counted.get_untracked() == Some(false) && plan.as_ref().is_some_and(|plan| self.whole.misses(plan)) {
+                if !untrack(|| self.has_seat_counts()) && plan.as_ref().is_some_and(|plan| self.whole.misses(plan)) {
                     self.whole.expire();
                     self.shown.refresh();
                 }
             },
             false,
         );
+    }
+
+    /// Returns [`ApiService::has_seat_counts`], and tracks that.
+    pub fn has_seat_counts(self) -> bool {
+        self.counted.get() != Some(false)
     }
 
     /// Returns the number of booked seats of a departure; `None` while it is unknown.

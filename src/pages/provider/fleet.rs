@@ -1,5 +1,7 @@
 //! The state of the page: the provider's departures, and which of them are displayed.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::{use_navigate, use_url};
@@ -12,11 +14,11 @@ use super::questions::Question;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Partial;
-use crate::api_service::endpoints::offers::{Offer, are_counted, pause_for};
+use crate::api_service::endpoints::offers::Offer;
+use crate::booking::older_backend::list_pause;
 use crate::booking::seats::{self, vehicle_name};
 use crate::components::unique::unique_by;
-use crate::data::Mutation;
-use crate::data::{Remote, use_paced};
+use crate::data::{Mutation, Query, Remote};
 use crate::hooks::{use_clock, value_in};
 use crate::i18n::departures::departures;
 use crate::i18n::{format, times};
@@ -24,10 +26,10 @@ use crate::session::Session;
 use crate::store::notice::NoticeStore;
 use crate::time::Moment;
 
-/// The interval in milliseconds at which the page asks what has changed, and so notices a new reservation.
-pub const CHANGES_PAUSE_MS: u32 = 6_000;
-/// The shortest refresh interval in milliseconds of a list without counts, which changes only by the provider's own actions.
-const PLAIN_LIST_PAUSE_MS: u32 = 30_000;
+/// The interval at which the page asks what has changed, and so notices a new reservation.
+pub const CHANGES_PAUSE: Duration = Duration::from_secs(6);
+/// The shortest refresh interval of a list without counts, which changes only by the provider's own actions.
+const PLAIN_LIST_PAUSE: Duration = Duration::from_secs(30);
 
 /// A handle to the state of the page. It is `Copy`.
 #[derive(Clone, Copy)]
@@ -63,17 +65,18 @@ pub struct Fleet {
 impl Fleet {
     pub fn new() -> Self {
         let (url, navigate, now) = (use_url(), use_navigate(), use_clock());
-        let session = expect_context::<Session>();
+        let (api, session) = (expect_context::<ApiService>(), expect_context::<Session>());
         let address = Memo::new(move |_| url.with(|url| Address::read(|name| value_in(url.search(), name))));
-        let pause = |offers: Option<&Vec<Offer>>| match offers {
-            Some(offers) if !are_counted(offers) => pause_for(offers, PLAIN_LIST_PAUSE_MS),
-            _ => CHANGES_PAUSE_MS,
+        let pause = move |offers: Option<&Vec<Offer>>| match offers {
+            Some(offers) if !api.has_seat_counts() => list_pause(api, offers.len()).max(PLAIN_LIST_PAUSE),
+            _ => CHANGES_PAUSE,
         };
-        let offers = use_paced(pause, move |api| async move {
+        let offers = Query::of_lists(move |api| async move {
             let Some(provider) = session.user_id() else { return Ok(Partial::whole(Vec::new())) };
             // A node may send a departure twice.
             Ok(api.offers_of(&provider).await?.map(|offers| unique_by(offers, |offer| offer.vehicle.id.clone())))
         });
+        let offers = offers.paced(pause).start();
         let opened = Memo::new(move |_| {
             let exists =
                 |id: &String| offers.value().with(|all| all.as_ref().is_none_or(|all| find(all, id).is_some()));
@@ -88,7 +91,7 @@ impl Fleet {
             bookings.refresh();
         };
         Self {
-            api: expect_context(),
+            api,
             session,
             notices: expect_context(),
             offers,

@@ -7,7 +7,6 @@ use super::bookings::SeatBooking;
 use super::fleet::{Fleet, route_and_day};
 use super::row::opener_id;
 use crate::api_service::endpoints::call_off::MAX_REASON_CHARS;
-use crate::api_service::endpoints::offers::are_counted;
 use crate::components::dialog::Dialog;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField, focus};
@@ -160,9 +159,9 @@ impl Asking {
             Some(taken) => departures().call_off_effect.of(taken as usize).number(taken.into()),
             None => departures().call_off_anybody.to_owned(),
         };
-        // A backend that does not count seats is hardly one that knows of reasons.
-        let hint =
-            move || if state.with_offers(are_counted) { departures().reason_hint } else { departures().reason_unsure };
+        let hint = move || {
+            if state.bookings.has_seat_counts() { departures().reason_hint } else { departures().reason_unsure }
+        };
         view! {
             <form
                 novalidate

@@ -5,7 +5,6 @@ use leptos::prelude::*;
 use super::changes::Change;
 use super::fleet::route_and_day;
 use super::vehicle_form::VehicleForm;
-use crate::api_service::endpoints::offers::are_counted;
 use crate::api_service::endpoints::wire::WireTime;
 use crate::components::dialog::Dialog;
 use crate::i18n::departures::departures;
@@ -28,7 +27,7 @@ pub fn warning_dialog(form: VehicleForm) -> impl IntoView {
     let details = move || {
         let changes = warning.get()?.changes;
         let subject = state.vehicle(&state.edited.get()?).as_ref().map(route_and_day);
-        let effect = if state.with_offers(are_counted) { departures().on_tickets } else { departures().not_told };
+        let effect = if state.bookings.has_seat_counts() { departures().on_tickets } else { departures().not_told };
         Some(view! {
             <p class="dialog-subject">{subject}</p>
             <dl class="changes">{changes.iter().map(line).collect_view()}</dl>

@@ -2,34 +2,37 @@
 //!
 //! [`Booking`] is the container: it calls the cluster. The other components display its state.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 use leptos_router::NavigateOptions;
 use leptos_router::hooks::use_navigate;
 
-use super::free_seats::FreeSeats;
 use super::search::{Direction, Offer, Search, Sort};
 use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::api_service::endpoints::listed::Partial;
-use crate::api_service::endpoints::offers::{Offer as OnSale, are_counted, pause_for, vehicles_in};
+use crate::api_service::endpoints::offers::{Offer as OnSale, vehicles_in};
 use crate::api_service::endpoints::reservations::NewReservation;
 use crate::api_service::{ApiError, ApiService};
+use crate::booking::older_backend::free_seats::FreeSeats;
+use crate::booking::older_backend::list_pause;
 use crate::booking::orders::{Orders, WantedSeat};
 use crate::booking::seats::{SeatPlan, vehicle_name};
 use crate::booking::trips::trip::in_sight;
 use crate::booking::trips::{MyTrips, Trip};
 use crate::components::unique::unique_by;
-use crate::data::{Remote, use_paced, use_partial};
+use crate::data::{Query, Remote};
 use crate::hooks::{use_clock, use_query_value, use_query_values};
 use crate::session::Session;
 use crate::store::notice::NoticeStore;
 use crate::time::{Day, Moment};
 
-/// The shortest refresh interval of the departures and their numbers of free seats, in milliseconds.
-const VEHICLES_PAUSE_MS: u32 = 30_000;
+/// The shortest refresh interval of the departures and their numbers of free seats.
+const VEHICLES_PAUSE: Duration = Duration::from_secs(30);
 /// That interval while only changes are requested, and no seats.
-const CHANGES_PAUSE_MS: u32 = 10_000;
-/// The refresh interval in milliseconds, within which a seat reserved by another user is displayed as taken.
-const SEATS_PAUSE_MS: u32 = 5_000;
+const CHANGES_PAUSE: Duration = Duration::from_secs(10);
+/// The refresh interval, within which a seat reserved by another user is displayed as taken.
+const SEATS_PAUSE: Duration = Duration::from_secs(5);
 
 /// Returns the published vehicles without duplicates.
 fn on_offer(mut listed: Vec<OnSale>) -> Vec<OnSale> {
@@ -37,17 +40,14 @@ fn on_offer(mut listed: Vec<OnSale>) -> Vec<OnSale> {
     unique_by(listed, |listed| listed.vehicle.id.clone())
 }
 
-/// Follows the vehicles on offer, beginning with those that were requested during the login.
+/// Follows the vehicles on offer.
 fn use_vehicles(chosen: Memo<Option<String>>) -> Remote<Vec<OnSale>> {
-    let pause_ms = move |listed: Option<&Vec<OnSale>>| match listed {
-        Some(listed) if are_counted(listed) && chosen.with_untracked(Option::is_none) => CHANGES_PAUSE_MS,
-        Some(listed) => pause_for(listed, VEHICLES_PAUSE_MS),
-        None => VEHICLES_PAUSE_MS,
+    let api = expect_context::<ApiService>();
+    let pause = move |listed: Option<&Vec<OnSale>>| match listed {
+        Some(_) if api.has_seat_counts() && chosen.with_untracked(Option::is_none) => CHANGES_PAUSE,
+        _ => list_pause(api, listed.map_or(0, Vec::len)).max(VEHICLES_PAUSE),
     };
-    let vehicles = use_paced(pause_ms, |api| async move { Ok(api.offers().await?.map(on_offer)) });
-    let prefetched = expect_context::<ApiService>().take_prefetched_vehicles();
-    vehicles.value().set(prefetched.map(|all| on_offer(all.into_iter().map(OnSale::from).collect())));
-    vehicles
+    Query::of_lists(|api| async move { Ok(api.offers().await?.map(on_offer)) }).paced(pause).start()
 }
 
 /// Returns whether the vehicle is known not to be on offer.
@@ -84,21 +84,18 @@ impl Booking {
         let vehicle_id = use_query_value("vehicle");
         let navigate = use_navigate();
         let vehicles = use_vehicles(vehicle_id);
-        let plan = use_partial(SEATS_PAUSE_MS, move |api| {
-            let chosen = vehicle_id.get_untracked();
-            async move {
-                let Some(vehicle_id) = chosen else { return Ok(Partial::whole(SeatPlan::default())) };
-                match api.seats(&vehicle_id).await {
-                    Ok(seats) => Ok(seats.map(|seats| SeatPlan::new(vehicle_id, seats))),
-                    Err(ApiError::Refused { status: 404 | 410, .. }) if is_withdrawn(api, &vehicle_id).await => {
-                        vehicles.refresh();
-                        Ok(Partial::whole(SeatPlan::new(vehicle_id, Vec::new())))
-                    }
-                    Err(error) => Err(error),
+        let plan = Query::keyed(vehicle_id, move |api, chosen| async move {
+            let Some(vehicle_id) = chosen else { return Ok(Partial::whole(SeatPlan::default())) };
+            match api.seats(&vehicle_id).await {
+                Ok(seats) => Ok(seats.map(|seats| SeatPlan::new(vehicle_id, seats))),
+                Err(ApiError::Refused { status: 404 | 410, .. }) if is_withdrawn(api, &vehicle_id).await => {
+                    vehicles.refresh();
+                    Ok(Partial::whole(SeatPlan::new(vehicle_id, Vec::new())))
                 }
+                Err(error) => Err(error),
             }
         });
-        Effect::watch(move || vehicle_id.get(), move |_, _, _| plan.restart(), false);
+        let plan = plan.every(SEATS_PAUSE).start();
         let now = use_clock();
         let on_sale = move || vehicles.value().try_get_untracked().flatten().map(vehicles_in);
         let trips = MyTrips::new(on_sale, |next, _, _| in_sight(next)).with_companies();

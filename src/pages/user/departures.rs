@@ -4,10 +4,10 @@ use leptos::html::Li;
 use leptos::prelude::*;
 
 use super::booking::Booking;
-use super::free_seats::SORTED_AT_MOST;
 use super::place::PlaceInList;
 use super::search::{Direction, Offer, Search, Sort, days_near};
 use crate::api_service::endpoints::fleet::Vehicle;
+use crate::booking::older_backend::free_seats::SORTED_AT_MOST;
 use crate::booking::seats::vehicle_name;
 use crate::booking::trips::changes;
 use crate::components::section::{continue_at, data_section};

@@ -2,7 +2,6 @@
 
 mod booking;
 mod departures;
-mod free_seats;
 mod order;
 mod place;
 mod search;

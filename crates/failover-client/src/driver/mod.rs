@@ -307,6 +307,11 @@ impl Driver {
         headers
     }
 
+    /// Returns the newest log index that a response has had; 0 before the first.
+    pub(crate) fn newest_log_index(&self) -> u64 {
+        self.0.read_index.borrow().newest()
+    }
+
     /// Returns the present identity.
     pub fn caller(&self) -> Caller {
         self.0.identity.borrow().clone()

@@ -4,17 +4,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use futures_util::future::join_all;
 use leptos::html::Li;
 use leptos::prelude::*;
 use leptos_use_intersection_observer::use_intersection_observer;
 use web_sys::IntersectionObserverEntry;
 
-use crate::api_service::endpoints::offers::{Offer, are_counted};
-use crate::api_service::{ApiService, Timestamp};
-use crate::booking::older_backend::seat_labels::AT_A_TIME;
+use super::use_seat_counts;
+use crate::api_service::endpoints::offers::Offer;
+use crate::api_service::{ApiService, Call, Timestamp};
 use crate::booking::seats::SeatPlan;
-use crate::data::Remote;
+use crate::data::{Lookup, Remote};
 use crate::hooks::{Polling, use_polling};
 
 /// The refresh interval in milliseconds.
@@ -48,9 +47,9 @@ impl Wanted {
 /// A handle to the numbers of free seats. It is `Copy`.
 #[derive(Clone, Copy)]
 pub struct FreeSeats {
-    /// The numbers in the list of departures; `None` if it has none.
-    listed: Memo<Option<BTreeMap<String, usize>>>,
-    requested: RwSignal<BTreeMap<String, usize>>,
+    /// The numbers in the list of departures.
+    listed: Memo<BTreeMap<String, usize>>,
+    requested: Lookup<usize>,
     /// Whether a list has arrived that has no numbers.
     needs_requests: Memo<bool>,
     wanted: StoredValue<Wanted>,
@@ -64,22 +63,24 @@ impl FreeSeats {
         let api = expect_context::<ApiService>();
         let listed = Memo::new(move |_| {
             let count = |offer: &Offer| Some((offer.vehicle.id.clone(), offer.free_seats? as usize));
-            offers.value().with(|all| all.as_ref().filter(|all| are_counted(all))?.iter().map(count).collect())
+            offers.value().with(|all| all.iter().flatten().filter_map(count).collect())
         });
-        let needs_requests =
-            Memo::new(move |_| offers.request().since().with(Option::is_some) && listed.with(Option::is_none));
-        let (requested, wanted) = (RwSignal::new(BTreeMap::new()), StoredValue::new(Wanted::default()));
+        let has_counts = use_seat_counts(offers.request());
+        let needs_requests = Memo::new(move |_| has_counts.get() == Some(false));
+        let (requested, wanted) = (Lookup::default(), StoredValue::new(Wanted::default()));
+        let count = move |id: &str| -> Call<usize> {
+            let id = id.to_owned();
+            Box::pin(async move {
+                let count = api.free_seats(&id).await?;
+                wanted.try_update_value(|wanted| wanted.asked_at.insert(id, api.now()));
+                Ok(count)
+            })
+        };
         let pause_ms = Memo::new(move |_| if needs_requests.get() { PAUSE_MS } else { 0 });
         let polling = use_polling(pause_ms, move || async move {
             let is_needed = needs_requests.try_get_untracked() == Some(true);
             let due = wanted.try_with_value(|wanted| wanted.due(api.now())).filter(|_| is_needed);
-            for some in due.unwrap_or_default().chunks(AT_A_TIME) {
-                let counts = some.iter().map(async |id| Some((id.clone(), api.free_seats(id).await.ok()?)));
-                let counts: Vec<_> = join_all(counts).await.into_iter().flatten().collect();
-                let times = counts.iter().map(|(id, _)| (id.clone(), api.now()));
-                wanted.try_update_value(|wanted| wanted.asked_at.extend(times));
-                requested.try_update(|requested| requested.extend(counts));
-            }
+            requested.load(due.iter().flatten().map(String::as_str).collect(), count).await;
         });
         Self { listed, requested, needs_requests, wanted, polling, plan }
     }
@@ -92,9 +93,10 @@ impl FreeSeats {
             let plan = plan.as_ref().filter(|plan| is_complete && plan.vehicle_id == vehicle_id)?;
             Some(plan.seats.iter().filter(|seat| seat.available).count())
         });
+        self.requested.track();
         planned
-            .or_else(|| self.listed.with(|listed| listed.as_ref()?.get(vehicle_id).copied()))
-            .or_else(|| self.requested.with(|requested| requested.get(vehicle_id).copied()))
+            .or_else(|| self.listed.with(|listed| listed.get(vehicle_id).copied()))
+            .or_else(|| self.requested.with(vehicle_id, |count| Some(*count)))
     }
 
     /// Returns whether only some of `count` departures can be sorted by their free seats.
