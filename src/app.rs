@@ -122,9 +122,9 @@ fn App(
     // The service assumes that the page is visible. Only a change is reported, because any event starts the first health
     // checks, and on the login page these wait until the form is displayed.
     if !visible.get_untracked() {
-        api.visibility_changed(false);
+        api.client().set_visible(false);
     }
-    Effect::watch(move || visible.get(), move |visible, _, _| api.visibility_changed(*visible), false);
+    Effect::watch(move || visible.get(), move |visible, _, _| api.client().set_visible(*visible), false);
     press_buttons_once();
     if !loaded.refused.is_empty() {
         tell_refused(&loaded.refused);

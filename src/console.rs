@@ -10,11 +10,11 @@ use crate::api_service::endpoints::listed::Unreadable;
 /// because a burst of them would hide the others.
 pub fn follow(api: ApiService) {
     let written = Cell::new(0);
-    let subscription = api.on_change(move || {
+    let subscription = api.client().on_change(move || {
         // Simultaneous events are written in a single call. A round of checks of a thousand hanging nodes would
         // otherwise cause a thousand calls.
         let mut lines = String::new();
-        for entry in api.journal_since(written.get()) {
+        for entry in api.client().journal_since(written.get()) {
             written.set(entry.sequence + 1);
             if entry.event.is_of_one_request() && !cfg!(debug_assertions) {
                 continue;

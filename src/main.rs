@@ -30,7 +30,7 @@ fn main() {
                 zone::set_site(file.time_zone.clone());
                 let loaded = Loaded::over(file);
                 let api = browser::connect(|seed| loaded.config.options(seed));
-                api.use_gateways(topology.gateways(), &loaded.file.nodes);
+                api.client().use_gateways(topology.gateways(), &loaded.file.nodes);
                 topology::set(topology);
                 console::follow(api);
                 #[cfg(feature = "test-hooks")]
@@ -38,9 +38,9 @@ fn main() {
                 if is_login_page() {
                     app::mount(loaded, api, handed);
                     // The form needs no node until it is submitted, so it is displayed first.
-                    request_animation_frame(move || set_timeout(move || api.start_checks(), Duration::ZERO));
+                    request_animation_frame(move || set_timeout(move || api.client().start_checks(), Duration::ZERO));
                 } else {
-                    api.start_checks();
+                    api.client().start_checks();
                     app::mount(loaded, api, handed);
                 }
             }

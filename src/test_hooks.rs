@@ -46,7 +46,7 @@ pub fn install(api: ApiService) {
         })
     });
     method2(&hooks, "journal", move |_, _| {
-        let entries = api.journal_since(0);
+        let entries = api.client().journal_since(0);
         let events = entries.iter().map(|entry| export::ExportedEvent::of(entry, &|at| api.wall_clock_ms(at)));
         let lines = events.filter_map(|event| serde_json::to_string(&event).ok());
         let list: Array = lines.filter_map(|line| JSON::parse(&line).ok()).collect();
@@ -91,14 +91,14 @@ fn drill(api: ApiService, index: &JsValue, kind: &JsValue, seconds: &JsValue) ->
     let index = index_of(index).ok_or_else(|| refused("the place of a node, counted from 0"))?;
     let seconds = index_of(seconds).ok_or_else(|| refused("whole seconds"))?;
     if seconds == 0 {
-        if let Some(node) = api.snapshot().nodes.get(index) {
-            api.end_drill(&node.url);
+        if let Some(node) = api.client().snapshot().nodes.get(index) {
+            api.client().end_drill(&node.url);
         }
         return Ok(JsValue::UNDEFINED);
     }
     let kind = kind.as_string().as_deref().and_then(DrillKind::parse);
     let kind = kind.ok_or_else(|| refused("dead, hung, slow, 500 or 503"))?;
-    let drill = api.begin_drill(index, kind, Duration::from_secs(seconds as u64));
+    let drill = api.client().begin_drill(index, kind, Duration::from_secs(seconds as u64));
     let drill = drill.map_err(|error| refused(&error.to_string()))?;
     Ok(object(&[
         ("url", JsValue::from_str(&drill.url)),
@@ -129,7 +129,7 @@ fn open_stream(api: ApiService, path: &JsValue, listener: JsValue) -> Promise {
         stream::open(api, &path.as_string().unwrap_or_default(), stream::SharedResume::default(), move |event| {
             match event {
                 StreamEvent::Event(event) => {
-                    let node = api.find(&source.borrow()).map(|(index, ..)| index);
+                    let node = api.client().find(&source.borrow()).map(|(index, ..)| index);
                     emit(&event.name, event.id.as_deref(), &event.data, node);
                 }
                 StreamEvent::Gap => emit(sse::GAP, None, "", None),
@@ -189,7 +189,7 @@ async fn fetch_with_failover(api: ApiService, path: String, options: JsValue) ->
     }
     request = match option(&options, "idempotent").and_then(|value| value.as_bool()) {
         Some(false) => request.once(),
-        Some(true) if !is_read => request.idempotency_key(&api.new_idempotency_key()),
+        Some(true) if !is_read => request.idempotency_key(&api.client().new_idempotency_key()),
         None if method == "DELETE" => request.idempotent(),
         _ => request,
     };
@@ -249,7 +249,7 @@ async fn until_aborted(
 
 fn answer(api: ApiService, response: &Response, ms: u128) -> JsValue {
     let text = vcube::body(response).to_string();
-    let node = response.node_id().and_then(|node| api.index_of(node));
+    let node = response.node_id().and_then(|node| api.client().index_of(node));
     let body = JSON::parse(&text).unwrap_or_else(|_| JsValue::from_str(&text));
     object(&[
         ("status", JsValue::from_f64(f64::from(response.status()))),
@@ -293,7 +293,7 @@ fn js_error(error: &ApiError) -> JsValue {
 }
 
 fn health_status(api: ApiService) -> JsValue {
-    let snapshot = api.snapshot();
+    let snapshot = api.client().snapshot();
     let number = |value: Option<f64>| value.map_or(JsValue::NULL, JsValue::from_f64);
     let nodes: Array = snapshot
         .nodes

@@ -22,7 +22,7 @@ impl ActionKey {
     /// Returns the key of the action that writes `content`: the present one while its outcome is unknown, otherwise a
     /// new one. Different content is a different action, because nodes reject a key that is reused with another body.
     pub fn key_for(&mut self, content: &impl Serialize, api: ApiService) -> Arc<str> {
-        self.key_or(content, || api.new_idempotency_key())
+        self.key_or(content, || api.client().new_idempotency_key())
     }
 
     fn key_or(&mut self, content: &impl Serialize, new_key: impl FnOnce() -> Arc<str>) -> Arc<str> {

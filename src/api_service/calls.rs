@@ -2,7 +2,6 @@
 //! writes.
 
 use std::rc::Rc;
-use std::sync::Arc;
 
 use failover_client::RequestBuilder;
 use failover_client::vcube::{self, Body};
@@ -13,7 +12,7 @@ use super::endpoints::listed::{Listed, Unreadable};
 use super::failover::{Duration, NodeId};
 use super::long_list::LongList;
 use super::pending::WithUsers;
-use super::{ApiError, ApiService, PendingWrite, WriteStore, answer, decode};
+use super::{ApiError, ApiService, WriteStore, answer, decode};
 
 pub use failover_client::Call;
 
@@ -139,39 +138,9 @@ impl ApiService {
         if self.repeats_writes() { request.idempotency_key(key) } else { request }
     }
 
-    /// Returns 128 random bits in hexadecimal, as the key of one user action.
-    pub fn new_idempotency_key(self) -> Arc<str> {
-        self.client().new_idempotency_key()
-    }
-
     /// Stores pending writes in `store` from now on, and offers those that it already contains again.
     pub fn keep_writes_in(self, store: Box<dyn WriteStore>) {
         self.client().store_writes_in(Box::new(WithUsers(store)));
-    }
-
-    /// Returns the writes of the signed-in user that were sent but not answered, oldest first. This includes writes
-    /// from before a reload, but none that is too old to be sent again.
-    pub fn pending_writes(self) -> Vec<PendingWrite> {
-        self.client().pending_writes()
-    }
-
-    /// Returns those of the [`ApiService::pending_writes`] that no caller waits for any more.
-    pub fn unfinished_writes(self) -> Vec<PendingWrite> {
-        self.client().unfinished_writes()
-    }
-
-    /// Sends a pending write again with its original idempotency key. It is applied once, however often it is sent.
-    ///
-    /// # Errors
-    /// Returns the errors of any other write, including a rejection with the server's message, and
-    /// [`ApiError::Cancelled`] when the stored data is not a write or belongs to another user.
-    pub async fn resume_write(self, write: &PendingWrite) -> Result<(), ApiError> {
-        self.client().resume_write(write).await
-    }
-
-    /// Discards a pending write that the user no longer wants.
-    pub fn forget_write(self, key: &str) {
-        self.client().discard_write(key);
     }
 
     /// Records the node that issued the present token: a 401 from this node is final.

@@ -30,7 +30,6 @@ pub mod action;
 mod backend;
 pub mod browser;
 pub mod calls;
-mod clock;
 pub mod email;
 pub mod endpoints;
 pub mod export;
@@ -126,7 +125,7 @@ impl ApiService {
 
     /// Returns the nodes of the snapshot, without sending a health check.
     pub fn nodes_health_status(self) -> Vec<failover::NodeSnapshot> {
-        self.snapshot().nodes
+        self.client().snapshot().nodes
     }
 
     /// Makes the node the preferred one, starting with the next request.
@@ -176,11 +175,6 @@ impl ApiService {
         })
     }
 
-    /// Starts the first health checks. Later ones follow by themselves.
-    pub fn start_checks(self) {
-        self.client().start_checks();
-    }
-
     fn service(self) -> Rc<Service> {
         SERVICES.with_borrow(|services| Rc::clone(&services[self.0]))
     }
@@ -190,40 +184,13 @@ impl ApiService {
         self.service().client.clone()
     }
 
-    /// Returns the state of every node and of the cluster.
-    pub fn snapshot(self) -> ClusterSnapshot {
-        self.client().snapshot()
-    }
-
-    /// Returns the changes since the revision of an earlier result, or everything for revision 0.
-    pub fn changes_since(self, revision: u64) -> failover::Changes {
-        self.client().changes_since(revision)
-    }
-
-    /// Returns the number of events recorded in the journal. When it has changed, the journal has changed.
-    pub fn journal_length(self) -> u64 {
-        self.client().recorded()
-    }
-
-    /// Calls `listener` after every change that a snapshot or the journal shows, until the returned subscription is
-    /// dropped.
-    pub fn on_change(self, listener: impl Fn() + 'static) -> Subscription {
-        self.client().on_change(listener)
-    }
-
-    /// Returns the events with a sequence number of at least `sequence`, oldest first. Events that were dropped are
-    /// missing.
-    pub fn journal_since(self, sequence: u64) -> Vec<Entry> {
-        self.client().journal_since(sequence)
-    }
-
     /// Exports the journal and the state of every node as JSON. The export contains no token, because the core never
     /// receives one.
     pub fn export_journal(self) -> String {
         let service = self.service();
-        let (snapshot, unreadable) = (self.snapshot(), service.unreadable.borrow());
+        let (snapshot, unreadable) = (self.client().snapshot(), service.unreadable.borrow());
         let wall_clock = |at| self.wall_clock_ms(at);
-        export::journal_json(&self.journal_since(0), &snapshot, unreadable.lists(), &wall_clock)
+        export::journal_json(&self.client().journal_since(0), &snapshot, unreadable.lists(), &wall_clock)
     }
 
     /// Returns the present time on the clock that snapshots use.
@@ -241,32 +208,6 @@ impl ApiService {
     pub fn identify(self, identity: Option<Identity>) {
         self.service().followed.take();
         self.client().set_identity(identity);
-    }
-
-    /// Returns whether a node has accepted the present identity for a call.
-    pub fn identity_was_accepted(self) -> bool {
-        self.client().identity_was_accepted()
-    }
-
-    /// Reports that the page became visible or hidden.
-    pub fn visibility_changed(self, visible: bool) {
-        self.client().set_visible(visible);
-    }
-
-    /// Reports that the browser went online or offline, which the core uses only as a hint.
-    pub fn online_changed(self, online: bool) {
-        self.client().set_online(online);
-    }
-
-    /// Reports that an event stream from the node at `url` broke off or that its heartbeats stopped. Its last bytes
-    /// arrived at `heard`. The node becomes suspect and is checked immediately.
-    pub fn stream_lost(self, url: &str, heard: Timestamp) {
-        self.client().stream_lost(url, heard);
-    }
-
-    /// Returns the number of requests and of calls in flight, for tests that look for leaks.
-    pub fn in_flight(self) -> (usize, usize) {
-        self.client().in_flight()
     }
 }
 

@@ -85,7 +85,7 @@ fn follow(index: usize, cluster: &str) -> impl IntoView + use<> {
     let title = cluster.to_owned();
     let followed = move |_| {
         // An error only means that the list was edited at the same moment, which the page reflects.
-        let _ = api.follow_cluster(index);
+        let _ = api.client().follow_cluster(index);
         focus("main");
     };
     view! {

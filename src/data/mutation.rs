@@ -58,6 +58,7 @@ pub(crate) const fn may_have_applied(error: &ApiError) -> bool {
 pub(crate) struct Mutation {
     session: Session,
     pending: InProgress,
+    is_exclusive: bool,
     refresh: Option<Callback<()>>,
 }
 
@@ -66,7 +67,12 @@ impl Mutation {
     pub const FORM: &str = "";
 
     pub fn new() -> Self {
-        Self { session: expect_context(), pending: InProgress::default(), refresh: None }
+        Self { session: expect_context(), pending: InProgress::default(), is_exclusive: false, refresh: None }
+    }
+
+    /// Creates writes of which only one is pending at a time, whatever their ids.
+    pub fn one_at_a_time() -> Self {
+        Self { is_exclusive: true, ..Self::new() }
     }
 
     /// Returns a handle to the same writes that calls `refresh` after each, whatever its result, while the page is open.
@@ -75,7 +81,8 @@ impl Mutation {
         Self { refresh: Some(Callback::new(move |()| refresh())), ..self }
     }
 
-    /// Makes the `call` and passes its result to `report`, unless a write on `id` is pending or the session ends.
+    /// Makes the `call` and passes its result to `report`, unless the session ends. While a write on `id` is pending, `call` is
+    /// dropped without being polled.
     pub fn run<T>(
         self,
         id: &str,
@@ -98,7 +105,7 @@ impl Mutation {
 
     /// Runs one `action` on several items, unless a write on one of them is pending.
     pub fn track_all(self, ids: Vec<String>, action: impl Future<Output = ()> + 'static) {
-        if !self.pending.begin_all(&ids) {
+        if self.is_exclusive && untrack(|| self.is_busy()) || !self.pending.begin_all(&ids) {
             return;
         }
         spawn_local(async move {
@@ -113,9 +120,9 @@ impl Mutation {
         self.pending.contains(id)
     }
 
-    /// Returns whether the write of a form is pending, and tracks that.
+    /// Returns whether any write is pending, and tracks that.
     pub fn is_busy(self) -> bool {
-        self.is_pending(Self::FORM)
+        !self.pending.is_empty()
     }
 
     pub const fn pending(self) -> InProgress {

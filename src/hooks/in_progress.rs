@@ -29,6 +29,10 @@ impl InProgress {
         self.0.try_update(|ids| ids.retain(|known| known != id));
     }
 
+    pub(crate) fn is_empty(self) -> bool {
+        self.0.try_with(Vec::is_empty) != Some(false)
+    }
+
     /// Returns whether an action is in progress on the item.
     pub fn contains(self, id: &str) -> bool {
         self.0.with(|ids| ids.iter().any(|known| known == id))

@@ -90,11 +90,11 @@ fn check_when_lost(api: ApiService, raft: Signal<StreamState>) {
     Effect::new(move |before: Option<StreamState>| {
         let state = raft.get();
         if let (Some(StreamState::Live { node }), StreamState::Lost) = (before, &state)
-            && let Some((index, ..)) = api.find(&node)
+            && let Some((index, ..)) = api.client().find(&node)
         {
             spawn_local(async move {
                 // An error only means that the list has become shorter.
-                let _ = api.probe_node(index).await;
+                let _ = api.client().probe_node(index).await;
             });
         }
         state
@@ -113,7 +113,7 @@ impl Watches {
     fn new(api: ApiService) -> Self {
         let channel = Channel::open(CHANNEL).map(Rc::new);
         if let Some(channel) = &channel {
-            channel.listen(move |url| api.stream_lost(url, api.now()));
+            channel.listen(move |url| api.client().stream_lost(url, api.now()));
         }
         Self { api, channel, by_url: BTreeMap::new() }
     }

@@ -185,12 +185,12 @@ impl Alerts {
     fn watch_while_hidden(self, api: ApiService) -> Signal<bool> {
         let claim = StoredValue::new_local(None::<Lock>);
         let watches = RwSignal::new(false);
-        on_cleanup(move || api.watch_while_hidden(false));
+        on_cleanup(move || api.client().watch_while_hidden(false));
         Effect::new(move |before: Option<bool>| {
             let now = self.on.get();
             if now {
                 let granted = move || {
-                    api.watch_while_hidden(true);
+                    api.client().watch_while_hidden(true);
                     // The page may have been closed meanwhile.
                     watches.try_set(true);
                 };
@@ -198,7 +198,7 @@ impl Alerts {
             } else if before == Some(true) {
                 claim.set_value(None);
                 watches.set(false);
-                api.watch_while_hidden(false);
+                api.client().watch_while_hidden(false);
             }
             now
         });

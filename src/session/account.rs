@@ -7,6 +7,7 @@ use serde_json::Value;
 
 use crate::api_service::endpoints::auth::{Login, UserRole};
 use crate::api_service::{Identity, decode, lenient};
+use crate::browser::storage::Format;
 use crate::time::Moment;
 
 /// The account of a signed-in user.
@@ -49,6 +50,18 @@ impl From<Login> for Account {
     }
 }
 
+impl Format for Account {
+    /// An account with neither a user id nor a token counts as signed out.
+    fn parse(text: &str) -> Option<Self> {
+        let account: Self = decode::from_text(text).ok()?;
+        (!account.user_id.is_empty() || account.token().is_some()).then_some(account)
+    }
+
+    fn to_text(&self) -> String {
+        serde_json::to_string(self).unwrap_or_default()
+    }
+}
+
 impl Account {
     /// Returns the user's name, or the id if there is none.
     pub fn display_name(&self) -> &str {
@@ -60,21 +73,9 @@ impl Account {
         self.token().is_some()
     }
 
-    /// Parses the output of [`Account::to_stored`]. An account with neither a user id nor a token counts as signed out.
-    pub(crate) fn from_stored(text: &str) -> Option<Self> {
-        let account: Self = decode::from_text(text).ok()?;
-        let is_somebody = !account.user_id.is_empty() || account.token().is_some();
-        is_somebody.then_some(account)
-    }
-
     /// Returns the token; `None` if it is empty.
     pub(super) fn token(&self) -> Option<&str> {
         self.token.as_deref().map(str::trim).filter(|token| !token.is_empty())
-    }
-
-    /// Serialises the account for storage. This cannot fail, because every key is a string.
-    pub(super) fn to_stored(&self) -> String {
-        serde_json::to_string(self).unwrap_or_default()
     }
 
     /// Returns the account as that of the session `id`.
@@ -172,23 +173,23 @@ mod tests {
 
     #[test]
     fn an_account_is_read_back_as_it_was_kept() {
-        let text = account().to_stored();
-        assert_eq!(Account::from_stored(&text), Some(account()));
+        let text = account().to_text();
+        assert_eq!(Account::parse(&text), Some(account()));
         let bare = Account { name: None, token: None, ..account() };
-        assert_eq!(Account::from_stored(&bare.to_stored()), Some(bare));
+        assert_eq!(Account::parse(&bare.to_text()), Some(bare));
     }
 
     #[test]
     fn a_kept_text_that_makes_no_sense_counts_as_not_logged_in() {
         for text in ["", "null", "{}", r#"{"role":"KING","user":"1"}"#, r#"{"role":"ADMIN"}"#, "<html>"] {
-            assert_eq!(Account::from_stored(text), None, "{text}");
+            assert_eq!(Account::parse(text), None, "{text}");
         }
     }
 
     #[test]
     fn a_session_may_say_only_its_role_and_its_token_or_its_person() {
         for text in [r#"{"role":"admin","token":"t"}"#, r#"{"role":"USER","user":7,"more":[]}"#] {
-            assert!(Account::from_stored(text).is_some(), "{text}");
+            assert!(Account::parse(text).is_some(), "{text}");
         }
     }
 

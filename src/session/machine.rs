@@ -6,7 +6,8 @@
 use super::{Account, Ending};
 use crate::api_service::Identity;
 use crate::api_service::endpoints::auth::UserRole;
-use crate::browser::storage::keys::{self, Key, Owner};
+use crate::browser::storage::Key;
+use crate::browser::storage::keys::{self, Owner};
 use crate::browser::storage::{Area, Storage};
 
 /// The number of ended sessions that are remembered.
@@ -71,7 +72,7 @@ pub struct Machine {
 impl Machine {
     /// Continues the session of the tab, or else takes over the one that was handed to it or is kept on the device.
     pub fn open(storage: &dyn Storage, opening: Opening) -> (Self, Vec<Action>) {
-        let account = storage.read(keys::SESSION).as_deref().and_then(Account::from_stored);
+        let account = storage.get(keys::SESSION);
         let ended = || storage.read(keys::SESSION_ENDED).filter(|id| !id.is_empty());
         let last_user = account.as_ref().map(|account| account.user_id.clone()).or_else(ended);
         let mut machine = Self { last_user, ..Self::default() };
@@ -105,12 +106,12 @@ impl Machine {
         };
         match event {
             Event::SignedIn(new) => return self.sign_in(storage, new),
-            Event::Keep if account.role == UserRole::User => storage.write(keys::KEPT_SESSION, &account.to_stored()),
+            Event::Keep if account.role == UserRole::User => storage.set(keys::KEPT_SESSION, &account),
             Event::Changed(changed) => {
                 if is_kept(storage, &account) {
-                    storage.write(keys::KEPT_SESSION, &changed.to_stored());
+                    storage.set(keys::KEPT_SESSION, &changed);
                 }
-                storage.write(keys::SESSION, &changed.to_stored());
+                storage.set(keys::SESSION, &changed);
                 self.account = Some(changed);
                 return vec![self.identify()];
             }
@@ -205,7 +206,7 @@ impl Machine {
             storage.write(keys::SESSION_ENDED, "");
         }
         forget(storage, Owner::Session, Area::Tab);
-        storage.write(keys::SESSION, &account.to_stored());
+        storage.set(keys::SESSION, &account);
         (self.account, self.ending) = (Some(account), Ending::None);
     }
 
@@ -257,7 +258,7 @@ fn is_another_persons(storage: &dyn Storage, user: &str) -> bool {
 }
 
 fn stored_kept(storage: &dyn Storage) -> Option<Account> {
-    Account::from_stored(&storage.read(keys::KEPT_SESSION)?)
+    storage.get(keys::KEPT_SESSION)
 }
 
 /// Returns the traveller who has chosen to stay signed in on this device.

@@ -14,8 +14,7 @@ use leptos::prelude::*;
 
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::{ApiError, ApiService};
-use crate::browser::storage::Browser;
-use crate::browser::storage::keys::{self, Key};
+use crate::browser::storage::{Browser, Format, Key, keys};
 use crate::store::notice::NoticeStore;
 use crate::time::Moment;
 pub use account::Account;
@@ -56,7 +55,7 @@ pub enum Ending {
 impl Session {
     /// Returns whether no user is or was signed in in this tab, apart from one who closed it long ago.
     pub fn is_new_tab() -> bool {
-        (keys::SESSION.read().is_none() || absence::was_long()) && keys::SESSION_ENDED.read().is_none()
+        (keys::SESSION.as_text().read().is_none() || absence::was_long()) && keys::SESSION_ENDED.read().is_none()
     }
 
     /// Restores the session of this tab, or takes over the one that was `handed` to a new tab or is kept on this device.
@@ -116,18 +115,18 @@ impl Session {
     }
 
     /// Reads what the device keeps for the signed-in user under `key`.
-    pub(crate) fn read_own(self, key: Key) -> Option<String> {
-        self.machine.read_value().read_own(&Browser, key)
+    pub(crate) fn read_own<T: Format>(self, key: Key<T>) -> Option<T> {
+        T::parse(&self.machine.read_value().read_own(&Browser, key.as_text())?)
     }
 
     /// Keeps `value` on the device until the user signs out or another one signs in.
-    pub(crate) fn write_own(self, key: Key, value: &str) {
-        self.machine.read_value().write_own(&Browser, key, value);
+    pub(crate) fn write_own<T: Format>(self, key: Key<T>, value: &T) {
+        self.machine.read_value().write_own(&Browser, key.as_text(), &value.to_text());
     }
 
     /// Begins the session of a user who has just signed in.
     pub fn begin(self, account: Account) {
-        self.handle(Event::SignedIn(account.in_session(self.api.new_idempotency_key().to_string())));
+        self.handle(Event::SignedIn(account.in_session(self.api.client().new_idempotency_key().to_string())));
     }
 
     /// Keeps the session beyond the tab, if it is a traveller's.
@@ -159,7 +158,7 @@ impl Session {
 
     /// Ends the session because the cluster no longer accepts it. Does nothing when nobody is signed in.
     pub fn expire(self) {
-        self.handle(Event::Rejected { was_ever_accepted: self.api.identity_was_accepted() });
+        self.handle(Event::Rejected { was_ever_accepted: self.api.client().identity_was_accepted() });
     }
 
     /// Passes on the `result` of a call that requires a session, and ends the session on a 401. Every such call goes
@@ -199,7 +198,7 @@ impl Session {
         match action {
             Action::Identify(identity) => self.api.identify(identity),
             Action::ForgetWrites => {
-                self.api.pending_writes().iter().for_each(|write| self.api.forget_write(&write.key))
+                self.api.client().pending_writes().iter().for_each(|write| self.api.client().discard_write(&write.key))
             }
             Action::EndNotices => self.notices.end_session(),
             Action::RemoveErrors => self.notices.remove_errors(),

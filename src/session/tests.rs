@@ -11,8 +11,9 @@ use proptest::test_runner::RngSeed;
 
 use super::machine::{Action, Event, Machine, Opening, with_signed_out};
 use super::{Account, Ending};
-use crate::browser::storage::keys::{self, Key};
+use crate::browser::storage::Format;
 use crate::browser::storage::{Area, Storage};
+use crate::browser::storage::{Key, keys};
 
 const TABS: usize = 3;
 /// Each name occurs in everything that is stored for that person.
@@ -137,10 +138,13 @@ impl Device {
             }
             (Step::Work, Some(Account { user_id: user, .. })) => {
                 let Tab { storage, machine, .. } = &self.tabs[tab];
-                storage.write(if machine.is_kept(storage) { keys::KEPT_TICKETS } else { keys::TICKETS }, &user);
+                storage.write(
+                    if machine.is_kept(storage) { keys::KEPT_TICKETS.as_text() } else { keys::TICKETS.as_text() },
+                    &user,
+                );
                 storage.write_at(keys::DRAFTS, "vehicle", &user);
-                storage.write_at(keys::ORDERS, &user, &user);
-                machine.write_own(storage, keys::TRIPS_SEEN, &user);
+                storage.write_at(keys::ORDERS.as_text(), &user, &user);
+                machine.write_own(storage, keys::TRIPS_SEEN.as_text(), &user);
             }
             (Step::Rename, Some(account)) => self.handle(tab, Event::Changed(account.changed(Some("N".into()), None))),
             (Step::SignOut, Some(account)) => {
@@ -159,7 +163,7 @@ impl Device {
         self.sign_ins += 1;
         let ((user, role), id) = (PEOPLE[person], self.sign_ins);
         let stored = format!(r#"{{"role":"{role}","user":"{user}","token":"{user}{id}","session":"{id}"}}"#);
-        self.handle(tab, Event::SignedIn(Account::from_stored(&stored).unwrap()));
+        self.handle(tab, Event::SignedIn(Account::parse(&stored).unwrap()));
         if keeps {
             self.handle(tab, Event::Keep);
         }
@@ -216,14 +220,17 @@ impl Device {
         for tab in &self.tabs {
             let (user, account) = (tab.user(), tab.machine.account());
             assert_eq!(tab.identified, user, "requests are those of the page's user");
-            assert_eq!(tab.storage.read(keys::SESSION).as_deref().and_then(Account::from_stored).as_ref(), account);
+            assert_eq!(tab.storage.read(keys::SESSION.as_text()).as_deref().and_then(Account::parse).as_ref(), account);
             let has_ended =
                 |account: &Account| self.signed_out.iter().any(|ended| ended.session_id() == account.session_id());
             assert!(tab.is_frozen || !account.is_some_and(has_ended), "a sign-out reaches every tab");
             let Some(user) = user else { continue };
-            let tickets = if tab.machine.is_kept(&tab.storage) { keys::KEPT_TICKETS } else { keys::TICKETS };
+            let tickets =
+                if tab.machine.is_kept(&tab.storage) { keys::KEPT_TICKETS.as_text() } else { keys::TICKETS.as_text() };
             let draft = tab.storage.tab.borrow().get(&keys::DRAFTS.name_at("vehicle")).cloned();
-            for shown in [tab.storage.read(tickets), tab.machine.read_own(&tab.storage, keys::TRIPS_SEEN), draft] {
+            for shown in
+                [tab.storage.read(tickets), tab.machine.read_own(&tab.storage, keys::TRIPS_SEEN.as_text()), draft]
+            {
                 assert!(shown.as_ref().is_none_or(|shown| *shown == user), "{user} is shown that of {shown:?}");
             }
         }
@@ -298,10 +305,10 @@ fn a_sign_out_ends_no_other_session() {
 #[test]
 fn what_an_earlier_version_stored_without_an_owner_stays() {
     let mut device = Device::after([]);
-    device.tabs[0].storage.write(keys::TRIPS_SEEN, "[]");
+    device.tabs[0].storage.write(keys::TRIPS_SEEN.as_text(), "[]");
     device.step(0, ANA);
     let Tab { storage, machine, .. } = &device.tabs[0];
-    assert_eq!(machine.read_own(storage, keys::TRIPS_SEEN).as_deref(), Some("[]"));
+    assert_eq!(machine.read_own(storage, keys::TRIPS_SEEN.as_text()).as_deref(), Some("[]"));
 }
 
 #[test]

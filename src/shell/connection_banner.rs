@@ -202,7 +202,7 @@ fn requirement(required: Requirement) -> impl IntoView {
         connection().required_text.fill([&duration(left)])
     });
     let lift = move |_| {
-        api.clear_requirement();
+        api.client().unpin();
         // The focused element disappears with the banner.
         focus("main");
     };

@@ -5,10 +5,11 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use crate::api_service::browser::pause;
-use crate::api_service::{ApiError, ApiService, PendingWrite};
+use crate::api_service::{ApiService, PendingWrite};
 use crate::booking::orders::Orders;
 use crate::browser::lock::{self, Lock};
 use crate::browser::storage::keys;
+use crate::data::Mutation;
 use crate::i18n::common::common;
 use crate::i18n::errors::error_text;
 use crate::session::Session;
@@ -40,21 +41,21 @@ async fn is_duplicate() -> bool {
 /// [`Offer::make_all`], which is rarely needed.
 pub fn offer_unfinished_writes(offer: fn(Offer, Vec<PendingWrite>)) {
     let (api, session) = (expect_context::<ApiService>(), expect_context::<Session>());
-    let present = Offer { api, session, notices: expect_context(), orders: expect_context() };
+    let present = Offer { api, finishing: Mutation::new(), notices: expect_context(), orders: expect_context() };
     let is_owner = RwSignal::new(false);
-    let copied = api.unfinished_writes();
+    let copied = api.client().unfinished_writes();
     spawn_local(async move {
         if is_duplicate().await {
-            copied.iter().for_each(|write| api.forget_write(&write.key));
-            keys::ORDERS.remove_all();
+            copied.iter().for_each(|write| api.client().discard_write(&write.key));
+            keys::ORDERS.remove();
         }
         is_owner.set(true);
     });
     let person = Memo::new(move |_| session.account().with(|account| account.as_ref().map(|one| one.user_id.clone())));
     Effect::new(move |_| {
         let is_here = person.with(Option::is_some) && is_owner.get();
-        let writes = if is_here { api.unfinished_writes() } else { Vec::new() };
-        let has_orders = |user: &String| keys::ORDERS.read_at(user).is_some();
+        let writes = if is_here { api.client().unfinished_writes() } else { Vec::new() };
+        let has_orders = |user: &String| keys::ORDERS.as_text().read_at(user).is_some();
         if !writes.is_empty() || (is_here && person.with(|user| user.as_ref().is_some_and(has_orders))) {
             untrack(|| offer(present, writes));
         }
@@ -65,7 +66,7 @@ pub fn offer_unfinished_writes(offer: fn(Offer, Vec<PendingWrite>)) {
 #[derive(Clone, Copy)]
 pub struct Offer {
     api: ApiService,
-    session: Session,
+    finishing: Mutation,
     notices: NoticeStore,
     orders: Orders,
 }
@@ -81,30 +82,28 @@ impl Offer {
 
     /// Offers to finish this write, unless its user has signed out meanwhile.
     fn make(self, write: PendingWrite) {
-        if !self.api.pending_writes().contains(&write) {
+        if !self.api.client().pending_writes().contains(&write) {
             return;
         }
         let text = common();
         let key = write.key.clone();
-        let decline = move || self.api.forget_write(&key);
+        let decline = move || self.api.client().discard_write(&key);
         self.notices.error_with_choice(text.unfinished, text.finish, move || self.finish(write.clone()), decline);
     }
 
     fn finish(self, write: PendingWrite) {
         // The offer may have been displayed for a long time, so the write may no longer be pending.
-        if !self.api.pending_writes().contains(&write) {
+        if !self.api.client().pending_writes().contains(&write) {
             return;
         }
-        spawn_local(async move {
-            match self.session.checked(self.api.resume_write(&write).await) {
-                Ok(()) => self.notices.success(common().finished),
-                Err(ApiError::Unauthorized { .. } | ApiError::Cancelled) => {}
-                Err(error) if self.api.pending_writes().contains(&write) => {
-                    self.notices.error(error_text(&error));
-                    self.make(write);
-                }
-                // The cluster has answered, so repeating the write would be another action.
-                Err(error) => self.notices.error(error_text(&error)),
+        let sent = write.clone();
+        let call = async move { self.api.client().resume_write(&sent).await };
+        self.finishing.run(&write.key.clone(), call, move |result| match result {
+            Ok(()) => self.notices.success(common().finished),
+            Err(failure) => {
+                self.notices.error(error_text(failure.error()));
+                // It is still pending unless the cluster has answered.
+                self.make(write);
             }
         });
     }

@@ -48,12 +48,12 @@ impl SituationStore {
         });
         // No signal of the cluster changes when the browser goes offline during a local fault.
         let changed = Trigger::new();
-        StoredValue::new_local(api.on_change(move || changed.notify()));
+        StoredValue::new_local(api.client().on_change(move || changed.notify()));
         let known = Memo::new(move |_| {
             shown.with(|shown| Circumstances {
                 offline: shown.kind() == Kind::Offline && {
                     changed.track();
-                    !api.snapshot().online
+                    !api.client().snapshot().online
                 },
                 resumed: steady.try_with_value(Steady::has_resumed).unwrap_or(false),
                 watched_until: shown.returning.iter().filter_map(|node| api.watched_until(*node)).max(),

@@ -83,7 +83,7 @@ async fn search_while(is_silent: Memo<bool>, api: ApiService, found: RwSignal<Op
 
 /// Searches for a barrier before any of the nodes.
 async fn search(api: ApiService) -> Option<Barrier> {
-    let nodes = api.snapshot().nodes;
+    let nodes = api.client().snapshot().nodes;
     // A node keeps the reason of its failure while it is coming back.
     let redirects = |node: &NodeSnapshot| {
         let is_back = node.latest_request != Some(false) && node.last_check_failure().is_none();
@@ -112,5 +112,5 @@ async fn forbids_this_origin(api: ApiService, node: &NodeSnapshot) -> bool {
     is_refused
         && browser::reach(&node.url, REACH_LIMIT).await == Reach::Answers
         // The node may have been started since its last check.
-        && matches!(api.probe_node(node.index).await, Ok(Some(check)) if check.result.is_err())
+        && matches!(api.client().probe_node(node.index).await, Ok(Some(check)) if check.result.is_err())
 }

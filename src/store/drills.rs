@@ -84,12 +84,12 @@ impl DrillStore {
         let watch = StoredValue::new_local(Watch::default());
         let (running, reports, is_stored) = (RwSignal::default(), RwSignal::default(), StoredValue::new(true));
         let drills = Self { api, running, reports, watch, is_stored };
-        StoredValue::new_local(api.on_change(move || drills.refresh()));
+        StoredValue::new_local(api.client().on_change(move || drills.refresh()));
         drills
     }
 
     fn refresh(self) {
-        let running = self.api.drills();
+        let running = self.api.client().drills();
         if self.running.with_untracked(|known| *known != running) {
             self.running.set(running);
         }
@@ -99,7 +99,7 @@ impl DrillStore {
     /// be parsed belong to another version and are discarded.
     pub fn observe(self) {
         self.reports.set(stored_reports());
-        StoredValue::new_local(self.api.on_change(move || self.evaluate()));
+        StoredValue::new_local(self.api.client().on_change(move || self.evaluate()));
         self.evaluate();
     }
 
@@ -118,12 +118,12 @@ impl DrillStore {
     /// # Errors
     /// Returns a [`DrillError`] if the drill was not started. Nothing has changed then.
     pub fn begin(self, index: usize, kind: DrillKind, length: Duration) -> Result<(), DrillError> {
-        self.api.begin_drill(index, kind, length).map(drop)
+        self.api.client().begin_drill(index, kind, length).map(drop)
     }
 
     /// Ends the drill of the node at `url`.
     pub fn stop(self, url: &str) {
-        self.api.end_drill(url);
+        self.api.client().end_drill(url);
     }
 
     /// Deletes every report.
@@ -143,7 +143,7 @@ impl DrillStore {
     fn evaluate(self) {
         let Self { api, .. } = self;
         let now = api.now();
-        let running = api.drills();
+        let running = api.client().drills();
         self.watch.update_value(|watch| {
             if watch.seen.is_empty() && running.is_empty() {
                 return;
@@ -160,7 +160,8 @@ impl DrillStore {
                 }
             }
             for seen in watch.seen.iter_mut().filter(|seen| seen.ended.is_none()) {
-                let last = api.last_drill(&seen.drill.url).filter(|(drill, _)| drill.began == seen.drill.began);
+                let last =
+                    api.client().last_drill(&seen.drill.url).filter(|(drill, _)| drill.began == seen.drill.began);
                 match last {
                     Some((drill, impact)) if drill.until <= now => seen.end(drill.until, impact),
                     Some(_) => {}
@@ -168,7 +169,7 @@ impl DrillStore {
                     None => seen.end(now.min(seen.drill.until), seen.impact),
                 }
             }
-            for entry in api.journal_since(watch.next) {
+            for entry in api.client().journal_since(watch.next) {
                 watch.next = entry.sequence + 1;
                 watch.seen.iter_mut().for_each(|seen| seen.observe(&entry));
             }
@@ -198,11 +199,9 @@ impl DrillStore {
             }
             reports.truncate(KEPT);
         });
-        let text = self.reports.with_untracked(serde_json::to_string);
-        if let Ok(text) = text {
-            keys::DRILLS.write(&text);
-            self.is_stored.set_value(keys::DRILLS.read() == Some(text));
-        }
+        let reports = self.reports.get_untracked();
+        keys::DRILLS.write(&reports);
+        self.is_stored.set_value(keys::DRILLS.read() == Some(reports));
     }
 
     /// Returns the active drill of the node at `url`.
@@ -212,5 +211,5 @@ impl DrillStore {
 }
 
 fn stored_reports() -> Vec<DrillReport> {
-    keys::DRILLS.read().and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+    keys::DRILLS.read().unwrap_or_default()
 }

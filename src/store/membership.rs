@@ -13,11 +13,11 @@ use crate::browser::storage::keys;
 pub fn keep_cluster(api: ApiService) {
     let kept = keys::CLUSTER.read();
     if let Some(cluster) = kept.as_deref().and_then(|kept| cluster_of(kept, &nodes(api))) {
-        api.resume_cluster(cluster);
+        api.client().resume_cluster(cluster);
     }
-    let known = RefCell::new(api.cluster());
-    let subscription = api.on_change(move || {
-        let cluster = api.cluster();
+    let known = RefCell::new(api.client().cluster());
+    let subscription = api.client().on_change(move || {
+        let cluster = api.client().cluster();
         if *known.borrow() == cluster {
             return;
         }
@@ -29,14 +29,14 @@ pub fn keep_cluster(api: ApiService) {
 
 /// Stores the cluster with the present list of nodes. Also called when the list was edited.
 pub fn remember_cluster(api: ApiService) {
-    if let Some(cluster) = api.cluster() {
+    if let Some(cluster) = api.client().cluster() {
         keys::CLUSTER.write(&format!("{cluster}\n{}", nodes(api)));
     }
 }
 
 /// Returns the addresses of the list, one per line.
 fn nodes(api: ApiService) -> String {
-    let urls: Vec<Arc<str>> = api.snapshot().nodes.into_iter().map(|node| node.url).collect();
+    let urls: Vec<Arc<str>> = api.client().snapshot().nodes.into_iter().map(|node| node.url).collect();
     urls.join("\n")
 }
 

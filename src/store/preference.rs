@@ -13,17 +13,17 @@ pub fn keep_preference(api: ApiService) {
     let (kept, keep, forget) = use_local_storage::<String, FromToStringCodec>(keys::PREFERRED_NODE.name);
     let kept = Signal::derive(move || kept.with(|kept| normalised(kept)));
     // If the node has left the list, the choice is automatic.
-    if let Some((index, ..)) = kept.with_untracked(|kept| api.find(kept)) {
-        let _ = api.restore_preference(index);
+    if let Some((index, ..)) = kept.with_untracked(|kept| api.client().find(kept)) {
+        let _ = api.client().restore_preference(index);
     }
     // Only a choice made in this tab is stored. A tab whose list lacks the stored node must not forget it for all others.
     let own = StoredValue::new(preferred_url(api));
     let follow = move |kept: &String| {
-        own.set_value(if api.find(kept).is_some() { kept.clone() } else { String::new() });
+        own.set_value(if api.client().find(kept).is_some() { kept.clone() } else { String::new() });
         apply(api, kept);
     };
     Effect::watch(move || kept.get(), move |kept, _, _| follow(kept), false);
-    let subscription = api.on_change(move || {
+    let subscription = api.client().on_change(move || {
         // This runs after every change, so it must not copy a snapshot of a thousand nodes.
         let preferred = preferred_url(api);
         if own.with_value(|own| *own == preferred) {
@@ -50,7 +50,7 @@ pub(crate) fn normalised(kept: &str) -> String {
 
 /// Returns the URL of the preferred node; empty while the choice is automatic.
 fn preferred_url(api: ApiService) -> String {
-    api.preferred_url().map_or_else(String::new, |url| url.to_string())
+    api.client().preferred_url().map_or_else(String::new, |url| url.to_string())
 }
 
 /// Makes the node at `url` the preferred one. An empty `url`, or a node that has left the list, selects the automatic
@@ -59,9 +59,9 @@ fn apply(api: ApiService, url: &str) {
     if preferred_url(api) == url {
         return;
     }
-    let preferred = api.find(url).is_some_and(|(index, ..)| api.switch_to_node(index).is_ok());
+    let preferred = api.client().find(url).is_some_and(|(index, ..)| api.switch_to_node(index).is_ok());
     if !preferred {
-        api.clear_preference();
+        api.client().clear_preference();
     }
 }
 

@@ -74,7 +74,7 @@ impl SettingsStore {
         }
         let figures = |config: &Config| (config.request_timeout_ms, config.health_check_interval_ms, config.order);
         if self.config.with_untracked(figures) != figures(&config) {
-            self.api.set_policy(config.policy());
+            self.api.client().set_policy(config.policy());
         }
         self.config.set(config);
     }

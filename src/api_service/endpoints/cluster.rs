@@ -224,7 +224,7 @@ fn is_zone_guessed(time: &Value) -> bool {
 }
 
 fn node_at(api: ApiService, index: usize) -> Result<NodeSnapshot, ApiError> {
-    api.snapshot().nodes.into_iter().nth(index).ok_or(ApiError::Cancelled)
+    api.client().snapshot().nodes.into_iter().nth(index).ok_or(ApiError::Cancelled)
 }
 
 /// Sends `request` to the node at `index` only. Returns its response, whatever the status; `None` if there is none.

@@ -9,10 +9,10 @@ use super::Orders;
 use super::ledger::{Effects, Ledger, OrderId};
 use super::order::{Action, Event, Holder, Key, Request};
 use super::problem::stopped_by_sign_out;
+use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::api_service::endpoints::listed::Listed;
 use crate::api_service::endpoints::reservations::{NewReservation, Reservation};
-use crate::api_service::{ApiError, decode};
 use crate::booking::seats::vehicle_name;
 use crate::browser::storage::keys;
 use crate::session::Ending;
@@ -60,8 +60,7 @@ impl Orders {
         }
         self.follow_session();
         let Some(user) = self.session.user_id().filter(|_| self.user().is_none()) else { return };
-        let stored = keys::ORDERS.read_at(&user);
-        let stored = stored.and_then(|text| decode::from_text(&text).ok()).unwrap_or_default();
+        let stored = keys::ORDERS.read_at(&user).unwrap_or_default();
         self.driver.update_value(|driver| driver.user = Some(user));
         self.change(|ledger| ledger.restore(stored, Moment::now().0));
     }
@@ -80,7 +79,7 @@ impl Orders {
         let after = self.ledger.with_untracked(Ledger::to_stored);
         store(&user, &after);
         // The stored order stands for the pending writes of its seats.
-        before.iter().flat_map(|order| &order.seats).for_each(|seat| self.api.forget_write(&seat.key));
+        before.iter().flat_map(|order| &order.seats).for_each(|seat| self.api.client().discard_write(&seat.key));
         actions.into_iter().for_each(|(id, action)| self.perform(id, action));
         outcomes.into_iter().for_each(|outcome| self.conclude(outcome));
         if after.is_empty() {
@@ -100,7 +99,7 @@ impl Orders {
             driver.user = None;
         });
         let open = self.ledger.try_update(Ledger::suspend).unwrap_or_default();
-        open.iter().flat_map(|order| &order.seats).for_each(|seat| self.api.forget_write(&seat.key));
+        open.iter().flat_map(|order| &order.seats).for_each(|seat| self.api.client().discard_write(&seat.key));
         if self.session.ending().get_untracked() != Ending::LoggedOut {
             store(&user, &open);
         } else if !open.is_empty() {
@@ -183,9 +182,6 @@ impl Orders {
     }
 }
 
-fn store(user: &str, orders: &[Request]) {
-    match serde_json::to_string(orders) {
-        Ok(text) if !orders.is_empty() => keys::ORDERS.write_at(user, &text),
-        _ => keys::ORDERS.remove_at(user),
-    }
+fn store(user: &str, orders: &Vec<Request>) {
+    if orders.is_empty() { keys::ORDERS.remove_at(user) } else { keys::ORDERS.write_at(user, orders) }
 }

@@ -9,7 +9,7 @@
 
 mod driver;
 mod ledger;
-mod order;
+pub(crate) mod order;
 mod outcome;
 pub mod problem;
 #[cfg(not(target_arch = "wasm32"))]
@@ -128,7 +128,7 @@ impl Orders {
         let requested = |WantedSeat { reservation, label, .. }| RequestedSeat {
             wanted: reservation,
             label,
-            key: self.api.new_idempotency_key().to_string(),
+            key: self.api.client().new_idempotency_key().to_string(),
             was_sent: false,
         };
         let (seats, is_keyed) = (seats.into_iter().map(requested).collect(), self.api.repeats_writes());
@@ -145,7 +145,7 @@ impl Orders {
             let has_it = |order: &Order| order.request().seats.iter().any(|seat| seat.key == key);
             self.ledger.with_untracked(|ledger| ledger.orders().any(has_it))
         };
-        let is_pending = |write: &PendingWrite| self.api.pending_writes().contains(write);
+        let is_pending = |write: &PendingWrite| self.api.client().pending_writes().contains(write);
         let writes: Vec<_> = writes.into_iter().filter(|write| !is_known(&write.key) && is_pending(write)).collect();
         if let Some(request) = request_of(writes) {
             self.change(|ledger| ledger.restore(vec![request], Moment::now().0));

@@ -11,7 +11,7 @@ mod load;
 mod news;
 mod record;
 pub(crate) mod seen;
-mod stored;
+pub(crate) mod stored;
 mod ticket;
 pub mod trip;
 

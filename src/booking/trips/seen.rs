@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 
 use super::record::Record;
 use super::trip::{BookedSeat, Trip, fingerprint, reference};
-use crate::api_service::decode;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::wire::WireTime;
@@ -92,7 +91,8 @@ impl Seen {
 }
 
 /// The trips that were seen in this browser, the newest at the end.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
+#[serde(transparent)]
 pub struct SeenTrips(Vec<Seen>);
 
 /// Remembers the price at which `seats` were booked on `vehicle`, and all its terms if the backend `may_forget` them.
@@ -111,12 +111,11 @@ impl SeenTrips {
 
     /// Returns `None` if nothing is stored, as in a browser that refuses to store anything.
     pub fn read(session: Session) -> Option<Self> {
-        decode::from_text(&session.read_own(keys::TRIPS_SEEN)?).ok().map(Self)
+        session.read_own(keys::TRIPS_SEEN)
     }
 
     pub fn store(&self, session: Session) {
-        // This cannot fail, because every key is a string.
-        session.write_own(keys::TRIPS_SEEN, &serde_json::to_string(&self.0).unwrap_or_default());
+        session.write_own(keys::TRIPS_SEEN, self);
     }
 
     /// Returns what has changed since the trip was last seen, or since it was booked on another device.

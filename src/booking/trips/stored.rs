@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use super::record::{Record, Records};
 use super::trip::Trip;
+use crate::api_service::ApiService;
 use crate::api_service::endpoints::auth::UserRole;
-use crate::api_service::{ApiService, decode};
-use crate::browser::storage::keys::{self, Key};
+use crate::browser::storage::{Key, keys};
 use crate::session::Session;
 use crate::time::Moment;
 
@@ -28,8 +28,7 @@ pub struct StoredTickets {
 impl StoredTickets {
     /// Returns the tickets of the user who is signed in.
     pub fn read(session: Session) -> Option<Self> {
-        let user = traveller(session)?;
-        Self::parse(&key(session).read()?, &user)
+        key(session).read()?.of(&traveller(session)?)
     }
 
     /// Replaces the tickets, if `user` is a traveller and still signed in.
@@ -40,10 +39,7 @@ impl StoredTickets {
         let trips: Vec<Trip> = next.iter().take(MAX_TRIPS).map(|trip| (*trip).clone()).collect();
         let record = |trip: &Trip| Some((trip.vehicle_id.clone(), Record::clone(records.get(&trip.vehicle_id)?)));
         let records = trips.iter().filter_map(record).collect();
-        // This cannot fail, because every key is a string.
-        let text = serde_json::to_string(&Self { user, updated_ms: Moment::now().0, index, trips, records })
-            .unwrap_or_default();
-        key(session).write(&text);
+        key(session).write(&Self { user, updated_ms: Moment::now().0, index, trips, records });
     }
 
     /// Returns whether these tickets are to be believed rather than an answer at log index `index`. Where that cannot be
@@ -59,8 +55,8 @@ impl StoredTickets {
         self.trips.iter().find(|trip| trip.vehicle_id == vehicle_id)
     }
 
-    fn parse(text: &str, user: &str) -> Option<Self> {
-        decode::from_text(text).ok().filter(|stored: &Self| stored.user == user)
+    fn of(self, user: &str) -> Option<Self> {
+        (self.user == user).then_some(self)
     }
 }
 
@@ -69,7 +65,7 @@ pub fn traveller(session: Session) -> Option<String> {
     session.user_id().filter(|_| session.has_role(UserRole::User))
 }
 
-fn key(session: Session) -> Key {
+fn key(session: Session) -> Key<StoredTickets> {
     if session.is_kept() { keys::KEPT_TICKETS } else { keys::TICKETS }
 }
 
@@ -77,16 +73,17 @@ fn key(session: Session) -> Key {
 mod tests {
     use super::super::record::Fare;
     use super::*;
+    use crate::browser::storage::Format;
 
     const STORED: &str = include_str!("../../../tests/fixtures/stored/tickets.json");
 
     #[test]
     fn stored_tickets_open_for_their_traveller_and_for_nobody_else() {
-        let stored = StoredTickets::parse(STORED, "user").unwrap();
+        let stored = StoredTickets::parse(STORED).unwrap().of("user").unwrap();
         let trip = stored.trip("v-mtl-qc").unwrap();
         assert_eq!((trip.name().as_str(), trip.seats[0].label.as_str()), ("Montréal → Lévis", "2A"));
         assert_eq!(stored.records["v-mtl-qc"].fare(trip), Some(Fare::AsBooked(91.0)));
-        assert_eq!(StoredTickets::parse(&serde_json::to_string(&stored).unwrap(), "user"), Some(stored));
-        assert_eq!(StoredTickets::parse(STORED, "user2"), None);
+        assert_eq!(StoredTickets::parse(&stored.to_text()).as_ref(), Some(&stored));
+        assert_eq!(stored.of("user2"), None);
     }
 }

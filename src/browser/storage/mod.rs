@@ -4,10 +4,11 @@
 //! `keys` lists everything that is stored, and the application reads and writes through those keys. Values that are
 //! observed while the page is open pass the key's name to `use_local_storage` of leptos-use.
 
+mod key;
 pub(crate) mod keys;
 mod tests;
 
-use keys::Key;
+pub(crate) use key::{Format, Key};
 
 /// The storage area of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,6 +27,16 @@ pub(crate) trait Storage {
     fn remove(&self, key: Key, id: Option<&str>);
 }
 
+impl dyn Storage + '_ {
+    pub fn get<T: Format>(&self, key: Key<T>) -> Option<T> {
+        T::parse(&self.read(key.as_text())?)
+    }
+
+    pub fn set<T: Format>(&self, key: Key<T>, value: &T) {
+        self.write(key.as_text(), &value.to_text());
+    }
+}
+
 /// The storage of the browser.
 pub(crate) struct Browser;
 
@@ -41,7 +52,6 @@ impl Storage for Browser {
     fn remove(&self, key: Key, id: Option<&str>) {
         match id {
             Some(id) => key.remove_at(id),
-            None if key.is_prefix() => key.remove_all(),
             None => key.remove(),
         }
     }

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use serde::Deserialize;
 use serde_json::Value;
 
+use super::Format;
 use crate::api_service::drill::DrillKind;
 use crate::api_service::export::journal_json;
 use crate::api_service::failover::ids::CallId;
@@ -76,7 +77,7 @@ fn choices_are_still_chosen() {
 #[test]
 fn whoever_was_signed_in_still_is() {
     for (browser, user) in [(browser(), "provider"), (first_browser(), "user")] {
-        let account = Account::from_stored(&browser.tab["vcube.session"]);
+        let account = Account::parse(&browser.tab["vcube.session"]);
         assert_eq!(account.map(|account| (account.has_token(), account.user_id)), Some((true, user.to_owned())));
     }
 }

@@ -16,9 +16,9 @@ pub(crate) struct LostGateways {
 impl LostGateways {
     /// Follows the gateways until the current owner is cleaned up. `nodes` is the situation without them.
     pub fn follow(api: ApiService, nodes: Memo<Kind>) -> Self {
-        let lost = RwSignal::new(api.unreachable_gateways());
-        StoredValue::new_local(api.on_change(move || {
-            let found = api.unreachable_gateways();
+        let lost = RwSignal::new(api.client().unreachable_gateways());
+        StoredValue::new_local(api.client().on_change(move || {
+            let found = api.client().unreachable_gateways();
             if lost.try_with_untracked(|lost| *lost != found) == Some(true) {
                 lost.set(found);
             }

@@ -137,26 +137,26 @@ impl Watch {
 
     /// Checks the health of a node that does not report its opinions, unless it was checked recently.
     async fn check(self, url: &Arc<str>) {
-        let Some((index, ..)) = self.api.find(url) else { return };
+        let Some((index, ..)) = self.api.client().find(url) else { return };
         let checked = self.store.node(index).and_then(|node| node.with_untracked(|node| node.last_checked));
         if checked.is_none_or(|at| self.api.now().since(at) >= CHECK_EVERY) {
             // An error only means that the list was edited meanwhile.
-            let _ = self.api.probe_node(index).await;
+            let _ = self.api.client().probe_node(index).await;
         }
     }
 
     /// Asks the node at `url` once and returns the kind of its answer.
     pub async fn ask(self, url: &Arc<str>) -> ReportStatus {
-        let Some((index, ..)) = self.api.find(url) else { return ReportStatus::NotAsked };
+        let Some((index, ..)) = self.api.client().find(url) else { return ReportStatus::NotAsked };
         let asked = self.api.now();
         let answer = self.api.cluster_view(index).await;
         let report_status = self.situation.report(url, |report| record(report, answer, asked, self.api.now()));
         let is_silent = report_status == Some(ReportStatus::Silent);
-        let is_down = self.api.find(url).is_some_and(|(_, state, _)| state.is_down());
+        let is_down = self.api.client().find(url).is_some_and(|(_, state, _)| state.is_down());
         // The failover core has to know too, so that the page does not display two opinions of the node.
         if is_silent != is_down && report_status.is_some() {
             // An error only means that the list was edited meanwhile.
-            let check = self.api.probe_node(index).await;
+            let check = self.api.client().probe_node(index).await;
             if is_silent && matches!(check, Ok(Some(check)) if check.result.is_ok()) {
                 return self.is_well(url, asked);
             }

@@ -62,7 +62,7 @@ impl NodeControls {
 
     /// Switches to the node at `index`: immediately if it is usable, otherwise after a check and a confirmation.
     pub fn switch(self, index: usize) {
-        let snapshot = self.api.snapshot();
+        let snapshot = self.api.client().snapshot();
         let Some(node) = snapshot.nodes.get(index) else {
             return self.notices.error(monitor().no_such_node);
         };
@@ -77,7 +77,7 @@ impl NodeControls {
         }
         self.busy.set(Some(index));
         spawn_local(async move {
-            let check = self.api.probe_node(index).await;
+            let check = self.api.client().probe_node(index).await;
             // The page may have been closed meanwhile.
             if self.busy.try_set(None).is_some() {
                 return;
@@ -90,7 +90,7 @@ impl NodeControls {
     }
 
     fn evidence(self, index: usize, check: Option<Check>) -> Option<Evidence> {
-        let snapshot = self.api.snapshot();
+        let snapshot = self.api.client().snapshot();
         let node = snapshot.nodes.get(index)?;
         Some(Evidence {
             index,
@@ -119,7 +119,7 @@ impl NodeControls {
 
     /// Makes the node the preferred one, and offers to undo this.
     fn commit(self, index: usize) {
-        let previous = preferred_url(&self.api.snapshot());
+        let previous = preferred_url(&self.api.client().snapshot());
         match self.api.switch_to_node(index) {
             Ok(()) => {
                 let words = monitor().switched.sentence([&self.name(index)]);
@@ -132,17 +132,18 @@ impl NodeControls {
     /// Restores the preference for the node at `previous`, or the automatic choice if there was none or it has left
     /// the list.
     fn restore(self, previous: Option<&str>) {
-        let index = previous.and_then(|url| self.api.snapshot().nodes.iter().position(|node| *node.url == *url));
+        let index =
+            previous.and_then(|url| self.api.client().snapshot().nodes.iter().position(|node| *node.url == *url));
         let restored = index.is_some_and(|index| self.api.switch_to_node(index).is_ok());
         if !restored {
-            self.api.clear_preference();
+            self.api.client().clear_preference();
         }
     }
 
     /// Returns to the automatic choice, and offers to undo this.
     pub fn back_to_automatic(self) {
-        let previous = preferred_url(&self.api.snapshot());
-        self.api.clear_preference();
+        let previous = preferred_url(&self.api.client().snapshot());
+        self.api.client().clear_preference();
         self.notices.with_undo_of(Subject::PreferredNode, monitor().automatic_again.to_owned(), move || {
             self.restore(previous.as_deref())
         });
@@ -151,7 +152,7 @@ impl NodeControls {
     /// Asks for confirmation to switch to the cluster that the node at `index` reports. Does nothing for a node of
     /// this cluster.
     pub fn ask_to_follow(self, index: usize) {
-        let node = self.api.snapshot().nodes.into_iter().nth(index).filter(|node| node.foreign);
+        let node = self.api.client().snapshot().nodes.into_iter().nth(index).filter(|node| node.foreign);
         let cluster = node.and_then(|node| node.health?.cluster_id);
         self.asked_to_follow.set(cluster.map(|cluster| (index, cluster)));
     }
@@ -168,7 +169,7 @@ impl NodeControls {
         if !accepted {
             return;
         }
-        match self.api.follow_cluster(index) {
+        match self.api.client().follow_cluster(index) {
             Ok(()) => self.notices.info(monitor().followed.fill([&cluster])),
             Err(_) => self.notices.error(monitor().no_such_node),
         }
@@ -181,7 +182,7 @@ impl NodeControls {
         }
         self.busy.set(Some(index));
         spawn_local(async move {
-            let check = self.api.probe_node(index).await;
+            let check = self.api.client().probe_node(index).await;
             if self.busy.try_set(None).is_some() {
                 return;
             }
@@ -197,7 +198,7 @@ impl NodeControls {
     /// Sends every request of this page to the node at `index` and to no other, for a limited time. A banner offers
     /// to end this.
     pub fn require(self, index: usize) {
-        match self.api.require_node(index) {
+        match self.api.client().pin_node(index) {
             Ok(()) => self.notices.announce(connection().required_title.sentence([&self.name(index)])),
             Err(_) => self.notices.error(monitor().no_such_node),
         }
@@ -205,7 +206,7 @@ impl NodeControls {
 
     /// Clears the failures of one node.
     pub fn reset(self, index: usize) {
-        match self.api.reset_node(index) {
+        match self.api.client().reset_node(index) {
             Ok(()) => self.notices.info(monitor().reset_one_done.fill([&self.name(index)])),
             Err(_) => self.notices.error(monitor().no_such_node),
         }

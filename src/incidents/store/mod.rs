@@ -164,7 +164,7 @@ impl IncidentStore {
             let waited = std::mem::take(&mut following.wanted) && following.recorder.is_none();
             if waited {
                 // The tab that has the lock has recorded these events.
-                self.next.set_value(following.api.journal_length());
+                self.next.set_value(following.api.client().recorded());
             }
             following.recorder = None;
             following.lock = None;
@@ -214,10 +214,10 @@ impl IncidentStore {
         open(false).into_iter().for_each(|incident| log.resume(incident, fresh));
         open(true).into_iter().for_each(|incident| stop.resume(incident, fresh));
         if !fresh {
-            self.next.try_set_value(api.journal_length());
+            self.next.try_set_value(api.client().recorded());
         }
-        let subscription = api.on_change(move || self.look());
-        let uncompared = api.snapshot().nodes.into_iter().map(|node| node.url).collect();
+        let subscription = api.client().on_change(move || self.look());
+        let uncompared = api.client().snapshot().nodes.into_iter().map(|node| node.url).collect();
         let recorder = Recorder {
             log,
             stop,
@@ -240,7 +240,7 @@ impl IncidentStore {
                 return;
             }
             let at = api.now();
-            for node in api.snapshot().nodes {
+            for node in api.client().snapshot().nodes {
                 let is_known = node.last_checked.is_some_and(|checked| checked > *known_from)
                     && !matches!(node.state, NodeState::Unknown | NodeState::Probing);
                 if !is_known || !recorder.uncompared.remove(&node.url) {
@@ -266,7 +266,7 @@ impl IncidentStore {
         let idle = self.update(|following| {
             let Following { api, situation, recorder: Some(recorder), .. } = following else { return false };
             observe_bookings(*api, *situation, recorder);
-            for entry in api.journal_since(self.next.get_value()) {
+            for entry in api.client().journal_since(self.next.get_value()) {
                 self.next.set_value(entry.sequence + 1);
                 if is_simulated(*api, &entry) {
                     continue;
@@ -304,7 +304,7 @@ impl IncidentStore {
             let Following { api, recorder: Some(recorder), .. } = following else { return Vec::new() };
             recorder.scheduled = false;
             let now_ms = api.wall_clock_ms(api.now()) as u64;
-            recorder.log.retain_listed(|url| api.find(url).is_some(), now_ms);
+            recorder.log.retain_listed(|url| api.client().find(url).is_some(), now_ms);
             let mut changed = recorder.log.take_changed(now_ms);
             changed.extend(recorder.stop.take_changed(now_ms));
             changed
@@ -399,7 +399,7 @@ impl IncidentStore {
 fn observe_bookings(api: ApiService, situation: SituationStore, recorder: &mut Recorder) {
     let Some(now) = situation.now().try_get_untracked() else { return };
     if now.kind().stops_bookings() && !api.has_effects_of_drills() {
-        let down = api.snapshot().nodes.into_iter().filter(|node| now.down.contains(&node.index));
+        let down = api.client().snapshot().nodes.into_iter().filter(|node| now.down.contains(&node.index));
         let down: Vec<NodeSnapshot> = down.collect();
         let is_certain = down.iter().any(|node| node.reason == Some(FailureReason::Network));
         if !is_certain && api.now().since(recorder.began) < OPENING {
@@ -423,7 +423,7 @@ fn is_part_of_local_fault(began: Timestamp, now: &Situation) -> bool {
 /// Returns whether the event is the effect of a drill, which is no incident. A check that was simulated may end after the
 /// drill.
 fn is_simulated(api: ApiService, entry: &Entry) -> bool {
-    let drill = entry.event.node().and_then(|node| api.last_drill(node));
+    let drill = entry.event.node().and_then(|node| api.client().last_drill(node));
     let ended = |drill: &Drill| drill.until + Policy::default().probe_timeout;
     drill.is_some_and(|(drill, _)| (drill.began..=ended(&drill)).contains(&entry.at))
 }

@@ -2,7 +2,6 @@
 //! are displayed before the change, and its duration afterwards.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::elect::{Change, Refusal, Remainder, elect, refusal, successor, without};
 use crate::api_service::endpoints::cluster::NodeAnswer;
@@ -12,6 +11,7 @@ use crate::components::cluster_view::Watch;
 use crate::components::cluster_view::words::heading;
 use crate::components::dialog::Dialog;
 use crate::components::glyph::{DIAMOND, Glyph};
+use crate::data::Mutation;
 use crate::hooks::scoped;
 use crate::i18n::cluster::{ClusterText, cluster};
 use crate::i18n::errors::error_text;
@@ -79,20 +79,16 @@ struct LeadershipControl {
     notices: NoticeStore,
     watch: Watch,
     asked: RwSignal<Option<Transfer>>,
-    /// The node that has been asked to become the leader.
-    busy: RwSignal<Option<usize>>,
+    /// By the position of the node that is asked to become the leader.
+    transfers: Mutation,
     outcome: RwSignal<Option<Outcome>>,
 }
 
 impl LeadershipControl {
     fn pull(self, index: usize) {
         self.asked.set(None);
-        if self.busy.get_untracked().is_some() {
-            return;
-        }
-        self.busy.set(Some(index));
-        self.outcome.set(None);
-        spawn_local(async move {
+        self.transfers.track(&index.to_string(), async move {
+            self.outcome.set(None);
             let answer = self.session.checked(elect(self.api, index).await);
             let outcome = match answer {
                 Ok(NodeAnswer::Yes(change)) => Outcome::Changed(index, change),
@@ -101,7 +97,7 @@ impl LeadershipControl {
                 Err(error) => Outcome::Failed(error),
             };
             // The page may have been closed meanwhile. The leader changes nevertheless.
-            if self.busy.try_set(None).is_some() {
+            if self.outcome.is_disposed() {
                 return;
             }
             self.notices.announce(outcome.words());
@@ -117,7 +113,7 @@ pub(super) fn leadership(watch: Watch) -> impl IntoView {
         notices: expect_context(),
         watch,
         asked: RwSignal::new(None),
-        busy: RwSignal::new(None),
+        transfers: Mutation::one_at_a_time(),
         outcome: RwSignal::new(None),
     };
     expect_context::<ClusterStore>().on_list_change(move || control.asked.set(None));
@@ -161,15 +157,15 @@ fn behind(store: ClusterStore, index: usize) -> Option<u64> {
 }
 
 fn row(control: LeadershipControl, index: usize) -> impl IntoView {
-    let LeadershipControl { watch, busy, .. } = control;
+    let LeadershipControl { watch, transfers, .. } = control;
     let store = expect_context::<ClusterStore>();
     let refused = Memo::new(move |_| {
         let judge = |matrix: &OpinionMatrix, verdict: &Verdict| refusal(matrix, verdict, index, behind(store, index));
         let found = watch.matrix().with(|matrix| watch.verdict().with(|verdict| judge(matrix, verdict)));
-        found.or_else(|| busy.get().is_some().then_some(Refusal::Busy))
+        found.or_else(|| transfers.is_busy().then_some(Refusal::Busy))
     });
     let leads = Memo::new(move |_| watch.matrix().with(OpinionMatrix::leader) == Some(index));
-    let is_busy = move || busy.get() == Some(index);
+    let is_busy = move || transfers.is_pending(&index.to_string());
     let why = move || refused.get().filter(|_| !is_busy()).map(|refusal| reason(cluster(), refusal));
     let left = Memo::new(move |_| {
         watch.matrix().with(|matrix| watch.verdict().with(|verdict| without(matrix, verdict, index)))
@@ -226,12 +222,12 @@ fn row(control: LeadershipControl, index: usize) -> impl IntoView {
 
 /// Renders the button that replaces the node at `index`, the present leader, with any other node.
 fn relieve(control: LeadershipControl, store: ClusterStore, index: usize) -> impl IntoView {
-    let LeadershipControl { watch, busy, asked, .. } = control;
+    let LeadershipControl { watch, transfers, asked, .. } = control;
     let next = scoped(move || {
         let judge =
             |matrix: &OpinionMatrix, verdict: &Verdict| successor(matrix, verdict, index, |other| behind(store, other));
         let found = watch.matrix().with(|matrix| watch.verdict().with(|verdict| judge(matrix, verdict)));
-        if busy.get().is_some() { Err(Refusal::Busy) } else { found }
+        if transfers.is_busy() { Err(Refusal::Busy) } else { found }
     });
     view! {
         <button

@@ -2,7 +2,6 @@
 
 use failover_client::vcube;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::failover::Duration;
@@ -10,6 +9,7 @@ use crate::api_service::{ApiError, ApiService};
 use crate::components::chart::words;
 use crate::components::section::section;
 use crate::components::table::{Column, Table};
+use crate::data::Mutation;
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
 use crate::i18n::live::live;
@@ -64,14 +64,10 @@ async fn find_out(api: ApiService, role: Option<UserRole>, probe: &Probe) -> Fin
 pub fn access() -> impl IntoView {
     let (api, session) = (expect_context::<ApiService>(), expect_context::<Session>());
     let findings = RwSignal::new(Vec::<Finding>::new());
-    let in_progress = RwSignal::new(false);
+    let checking = Mutation::new();
     let check = move |_| {
-        if in_progress.get_untracked() {
-            return;
-        }
-        in_progress.set(true);
         let role = session.role().get_untracked();
-        spawn_local(async move {
+        checking.track(Mutation::FORM, async move {
             let mut found = Vec::new();
             for probe in &PROBES {
                 found.push(find_out(api, None, probe).await);
@@ -81,7 +77,6 @@ pub fn access() -> impl IntoView {
             }
             // The page may have been closed meanwhile.
             findings.try_set(found);
-            in_progress.try_set(false);
         });
     };
     let columns = vec![
@@ -113,12 +108,12 @@ pub fn access() -> impl IntoView {
                 type="button"
                 class="btn"
                 data-testid="check-access"
-                aria-busy=move || in_progress.get().then_some("true")
+                aria-busy=move || checking.is_busy().then_some("true")
                 on:click=check
             >
                 {move || {
                     let text = live();
-                    if in_progress.get() { text.checking } else { text.check }
+                    if checking.is_busy() { text.checking } else { text.check }
                 }}
             </button>
         </p>

@@ -5,17 +5,16 @@ use std::time::Duration;
 use leptos::prelude::*;
 use leptos_router::components::A;
 
+use crate::api_service::ApiService;
 use crate::api_service::endpoints::performance::{Measure, Rate, TestConfiguration, TestResults, TestStatus};
-use crate::api_service::{ApiError, ApiService};
 use crate::components::chart::geometry::Summary;
 use crate::components::figures::{Figure, known_figures};
 use crate::components::section::data_section;
-use crate::data::{Failure, Mutation, Query, Remote};
-use crate::i18n::errors::error_text;
+use crate::data::{Mutation, Query, Remote};
 use crate::i18n::format;
 use crate::i18n::live::live;
 use crate::i18n::performance::{PerformanceText, performance};
-use crate::pages::performance::remember_running;
+use crate::pages::performance::{failure_text, remember_running};
 use crate::routes::AppRoute;
 use crate::session::Session;
 use crate::store::cluster::ClusterStore;
@@ -129,9 +128,7 @@ fn start_button(progress: Remote<Progress>, running: Memo<bool>) -> impl IntoVie
         }
         starting.run(Mutation::FORM, async move { api.quick_test(&configuration).await }, move |result| match result {
             Ok(()) => notices.success(performance().started),
-            Err(Failure::Rejected(ApiError::Refused { status: 409, .. })) => notices.error(performance().runs_already),
-            Err(Failure::Unknown(_)) => notices.error(performance().outcome_unknown),
-            Err(failure) => notices.error(error_text(failure.error())),
+            Err(failure) => notices.error(failure_text(&failure, true)),
         });
     };
     view! {

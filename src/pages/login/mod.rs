@@ -16,6 +16,7 @@ use crate::components::field::{Field, FieldKind};
 use crate::components::form::{focus, read_from_page};
 use crate::components::tabs::{Tab, Tabs};
 use crate::config::{DemoAccount, DemoAccounts, SiteTexts};
+use crate::data::Mutation;
 use crate::hooks::{use_query_value, use_set_query_value};
 use crate::i18n::common::common;
 use crate::i18n::config::site_text;
@@ -163,7 +164,7 @@ struct LoginForm {
     /// Whether the session is to be kept on this device.
     keeps: RwSignal<bool>,
     problem: RwSignal<Option<Problem>>,
-    in_progress: RwSignal<bool>,
+    signing_in: Mutation,
     element: NodeRef<html::Form>,
 }
 
@@ -177,7 +178,7 @@ impl LoginForm {
             password: RwSignal::new(String::new()),
             keeps: RwSignal::new(false),
             problem: RwSignal::new(None),
-            in_progress: RwSignal::new(false),
+            signing_in: Mutation::new(),
             element: NodeRef::new(),
         }
     }
@@ -245,7 +246,7 @@ impl LoginForm {
 
     fn submit(self) {
         // A second press of Enter belongs to the same login.
-        if self.in_progress.get_untracked() {
+        if untrack(|| self.signing_in.is_busy()) {
             return;
         }
         read_from_page(EMAIL, self.email);
@@ -262,12 +263,11 @@ impl LoginForm {
 
     fn send(self, email: String, password: String) {
         self.problem.set(None);
-        self.in_progress.set(true);
         let keeps = self.keeps.get_untracked();
-        spawn_local(async move {
+        self.signing_in.track(Mutation::FORM, async move {
             let answer = self.api.login(&email, &password).await;
             // The page may have been closed meanwhile, in which case the login is no longer wanted.
-            if self.in_progress.try_set(false).is_some() {
+            if self.problem.is_disposed() {
                 return;
             }
             match answer {
@@ -367,7 +367,7 @@ fn contact() -> impl IntoView {
 }
 
 fn form_view(form: LoginForm) -> impl IntoView {
-    let LoginForm { email, password, problem, in_progress, element, .. } = form;
+    let LoginForm { email, password, problem, signing_in, element, .. } = form;
     let label = move |words: fn() -> &'static str| Signal::derive(move || words().to_owned());
     let barrier = expect_context::<BarrierStore>();
     let error = Memo::new(move |_| {
@@ -415,11 +415,11 @@ fn form_view(form: LoginForm) -> impl IntoView {
                 class="btn btn-primary btn-wide"
                 id="login-submit"
                 data-testid="login-submit"
-                aria-busy=move || in_progress.get().then_some("true")
+                aria-busy=move || signing_in.is_busy().then_some("true")
             >
                 {move || {
                     let text = login();
-                    if in_progress.get() { text.submitting } else { text.submit }
+                    if signing_in.is_busy() { text.submitting } else { text.submit }
                 }}
             </button>
             {contact()}

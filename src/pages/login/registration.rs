@@ -4,12 +4,12 @@
 
 use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use crate::api_service::endpoints::auth::{ProviderRegistration, UserRegistration};
 use crate::api_service::{ActionKey, ApiError, ApiService};
 use crate::components::field::{FieldKind, MIN_PASSWORD_CHARS};
 use crate::components::form::{Form, FormField, Refusals};
+use crate::data::Mutation;
 use crate::i18n::errors::error_text;
 use crate::i18n::form::FieldProblem;
 use crate::i18n::registration::registration;
@@ -46,6 +46,8 @@ impl Problem {
     }
 }
 
+const CHECK: &str = "check";
+
 /// A handle to the state of both forms. It is `Copy`.
 #[derive(Clone, Copy)]
 pub struct Registration {
@@ -61,8 +63,8 @@ pub struct Registration {
     company: FormField,
     description: FormField,
     problem: RwSignal<Option<Problem>>,
-    in_progress: RwSignal<bool>,
-    checking: RwSignal<bool>,
+    /// Registers the account ([`Mutation::FORM`]), or checks whether it exists ([`CHECK`]).
+    requests: Mutation,
     action: StoredValue<ActionKey, LocalStorage>,
     /// The e-mail address of an account that may have been created.
     doubtful: StoredValue<Option<String>>,
@@ -87,8 +89,7 @@ impl Registration {
             company: field("register-company", FieldKind::TEXT.filled_with("organization"), || registration().company),
             description: field("register-description", FieldKind::LONG_TEXT, || registration().description),
             problem: RwSignal::new(None),
-            in_progress: RwSignal::new(false),
-            checking: RwSignal::new(false),
+            requests: Mutation::one_at_a_time(),
             action: StoredValue::new_local(ActionKey::default()),
             doubtful: StoredValue::new(None),
             to_sign_in,
@@ -124,7 +125,7 @@ impl Registration {
 
     /// Sends the form. Further calls are ignored while the request is in progress.
     fn submit(self, who: Applicant) {
-        if self.in_progress.get_untracked() || self.checking.get_untracked() {
+        if untrack(|| self.requests.is_busy()) {
             return;
         }
         let fields = self.fields(who);
@@ -138,14 +139,12 @@ impl Registration {
         });
         let Some(key) = key else { return };
         self.problem.set(None);
-        self.in_progress.set(true);
-        spawn_local(async move {
+        self.requests.track(Mutation::FORM, async move {
             let result = match who {
                 Applicant::User => self.api.register_user(user, &key).await,
                 Applicant::Provider => self.api.register_provider(provider, &key).await,
             };
             self.registered(result, who).await;
-            self.in_progress.try_set(false);
         });
     }
 
@@ -238,13 +237,9 @@ impl Registration {
 
     /// Checks whether the account exists.
     fn check(self) {
-        if self.in_progress.get_untracked() || self.checking.get_untracked() {
-            return;
-        }
-        self.checking.set(true);
-        spawn_local(async move {
+        self.requests.track(CHECK, async move {
             let result = self.sign_in().await;
-            if self.checking.try_set(false).is_some() {
+            if self.problem.is_disposed() {
                 return;
             }
             match result {
@@ -290,7 +285,7 @@ fn looks_like_an_email(text: &str) -> bool {
 
 /// Renders the form for `who`.
 pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
-    let Registration { problem, in_progress, checking, .. } = state;
+    let Registration { problem, requests, .. } = state;
     let error =
         Memo::new(move |_| problem.with(|problem| problem.as_ref().map_or_else(String::new, |problem| problem.text())));
     let unknown = move || problem.with(|problem| matches!(problem, Some(Problem::Unknown | Problem::NotThere)));
@@ -326,12 +321,12 @@ pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
                 class="btn btn-wide"
                 data-testid="register-check"
                 hidden=move || !unknown()
-                aria-busy=move || checking.get().then_some("true")
+                aria-busy=move || requests.is_pending(CHECK).then_some("true")
                 on:click=move |_| state.check()
             >
                 {move || {
                     let text = registration();
-                    words(checking.get(), text.checking, text.check)
+                    words(requests.is_pending(CHECK), text.checking, text.check)
                 }}
             </button>
             <button
@@ -347,11 +342,11 @@ pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
                 type="submit"
                 class="btn btn-primary btn-wide"
                 data-testid="register-submit"
-                aria-busy=move || in_progress.get().then_some("true")
+                aria-busy=move || requests.is_pending(Mutation::FORM).then_some("true")
             >
                 {move || {
                     let text = registration();
-                    words(in_progress.get(), text.submitting, text.submit)
+                    words(requests.is_pending(Mutation::FORM), text.submitting, text.submit)
                 }}
             </button>
         </form>

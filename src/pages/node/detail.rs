@@ -78,7 +78,7 @@ pub fn node_detail(handle: NodeHandle, refresh_ms: u32) -> impl IntoView {
     let controls = NodeControls::new(api, expect_context::<NoticeStore>());
     use_polling(use_interval(refresh_ms).get_untracked().pause_ms(), move || async move {
         // An error means that the list was edited and the node no longer exists.
-        let _ = api.probe_node(index.get_untracked()).await;
+        let _ = api.client().probe_node(index.get_untracked()).await;
     });
     view! {
         {head(subject, controls)}

@@ -110,7 +110,7 @@ fn checklist(subject: Subject) -> impl IntoView {
             let reached = browser::reach(&base, PROBE_TIMEOUT).await;
             // The page may have been closed meanwhile.
             let Some(place) = index.try_get_untracked() else { return };
-            let checked = api.probe_node(place).await;
+            let checked = api.client().probe_node(place).await;
             if running.try_set(false).is_some() {
                 return;
             }

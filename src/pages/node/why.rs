@@ -19,8 +19,8 @@ pub fn why_this_node(api: ApiService, store: ClusterStore) -> impl IntoView {
         open.get().then(|| {
             let text = monitor();
             view! {
-                {list(text.why_reads, api.explain(Target::AnyNode))}
-                {list(text.why_writes, api.explain(Target::Leader))}
+                {list(text.why_reads, api.client().explain(Target::AnyNode))}
+                {list(text.why_writes, api.client().explain(Target::Leader))}
             }
             .into_any()
         })

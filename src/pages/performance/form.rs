@@ -44,7 +44,7 @@ impl Form {
     fn configuration(self) -> Option<TestConfiguration> {
         let typed = self.typed.map(|text| text.get_untracked());
         let switched = self.switched.map(|on| on.get_untracked());
-        let read = configuration_of(&typed, switched, self.state.api.snapshot().nodes.len());
+        let read = configuration_of(&typed, switched, self.state.api.client().snapshot().nodes.len());
         let problems = read.as_ref().err().cloned().unwrap_or_default();
         if read.is_ok() {
             let options = switched.map(|on| if on { ON } else { "" });

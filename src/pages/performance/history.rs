@@ -4,6 +4,7 @@ use serde_json::{Map, Value, json};
 
 use super::progress::seconds;
 use crate::api_service::endpoints::performance::{Measure, NUMBERS, Rate, SWITCHES, TestResults};
+use crate::browser::storage::Format;
 use crate::components::chart::geometry::percentile;
 use crate::i18n::performance::performance;
 use crate::spreadsheet;
@@ -48,24 +49,20 @@ impl Run {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct History(Vec<Run>);
 
-impl History {
-    pub fn runs(&self) -> &[Run] {
-        &self.0
-    }
-
-    /// Parses the output of [`History::to_stored`]. Entries that cannot be parsed are omitted.
-    pub fn from_stored(text: &str) -> Self {
-        let Ok(Value::Array(entries)) = serde_json::from_str(text) else { return Self::default() };
+impl Format for History {
+    /// Entries that cannot be parsed are omitted.
+    fn parse(text: &str) -> Option<Self> {
+        let Ok(Value::Array(entries)) = serde_json::from_str(text) else { return None };
         let run = |mut entry: Value| {
             let at = entry.get("at")?.as_f64()?;
             let disturbed = entry.get("disturbed").and_then(Value::as_bool).unwrap_or_default();
             Some(Run { at, disturbed, results: TestResults::read(entry.get_mut("results")?.take()).ok()? })
         };
-        Self(entries.into_iter().filter_map(run).collect())
+        Some(Self(entries.into_iter().filter_map(run).collect()))
     }
 
     /// Serialises the history as JSON, and omits the oldest runs if it becomes too long.
-    pub fn to_stored(&self) -> String {
+    fn to_text(&self) -> String {
         let mut length = 0;
         let mut entries = Vec::new();
         for run in &self.0 {
@@ -77,6 +74,12 @@ impl History {
             entries.push(entry);
         }
         format!("[{}]", entries.join(","))
+    }
+}
+
+impl History {
+    pub fn runs(&self) -> &[Run] {
+        &self.0
     }
 
     /// Stores the results of a test that ended at `at`. Returns whether they are new. If additional results of a
@@ -217,13 +220,13 @@ mod tests {
         assert!(history.record(4.0, &results("a", 4.0), false), "newer results of a recorded run");
         let names: Vec<_> = history.runs().iter().map(|run| (run.name(), run.at)).collect();
         assert_eq!(names, [("b".to_owned(), 3.0), ("a".to_owned(), 1.0)]);
-        assert_eq!(History::from_stored(&history.to_stored()), history);
+        assert_eq!(History::parse(&history.to_text()).unwrap_or_default(), history);
     }
 
     #[test]
     fn what_was_kept_and_cannot_be_read_is_left_out() {
         for text in ["", "null", "{}", "[1,2]", r#"[{"at":1}]"#, r#"[{"at":1,"results":{"throughput":"much"}}]"#] {
-            assert_eq!(History::from_stored(text), History::default(), "{text}");
+            assert_eq!(History::parse(text).unwrap_or_default(), History::default(), "{text}");
         }
     }
 
@@ -261,8 +264,8 @@ mod tests {
             history.record(0.0, &TestResults::read(raw).expect("a list"), false);
         }
         assert_eq!(history.runs().len(), KEPT);
-        let stored = history.to_stored();
+        let stored = history.to_text();
         assert!(stored.len() < LONGEST + 1_000, "{}", stored.len());
-        assert_eq!(History::from_stored(&stored).runs().first().map(Run::name).as_deref(), Some("59"));
+        assert_eq!(History::parse(&stored).unwrap_or_default().runs().first().map(Run::name).as_deref(), Some("59"));
     }
 }

@@ -3,7 +3,7 @@
 mod compare;
 mod fields;
 mod form;
-mod history;
+pub(crate) mod history;
 mod progress;
 mod runs;
 mod state;
@@ -17,6 +17,7 @@ use progress::progress;
 use runs::runs;
 use state::Performance;
 
+pub(crate) use state::failure_text;
 pub use state::remember_running;
 
 #[component]

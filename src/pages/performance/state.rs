@@ -122,7 +122,6 @@ pub struct Performance {
     pub history: RwSignal<History>,
     /// The action in progress: starting or stopping a test, or switching subscriptions on or off.
     writes: Mutation,
-    last_action: RwSignal<Option<Busy>>,
     /// The names of the two runs to compare.
     pub chosen: [RwSignal<Option<String>>; 2],
 }
@@ -133,6 +132,27 @@ pub enum Busy {
     Starting(Kind),
     Stopping,
     Subscriptions,
+}
+
+impl Busy {
+    const fn id(self) -> &'static str {
+        match self {
+            Self::Starting(Kind::Configured) => "configured",
+            Self::Starting(Kind::Quick) => "quick",
+            Self::Starting(Kind::Stress) => "stress",
+            Self::Stopping => "stop",
+            Self::Subscriptions => "subscriptions",
+        }
+    }
+}
+
+/// Says why an action on the load test has failed. `is_start` says whether it was to start one.
+pub(crate) fn failure_text(failure: &Failure, is_start: bool) -> String {
+    match failure {
+        Failure::Rejected(ApiError::Refused { status: 409, .. }) if is_start => performance().runs_already.to_owned(),
+        Failure::Unknown(_) => performance().outcome_unknown.to_owned(),
+        _ => error_text(failure.error()),
+    }
 }
 
 impl Performance {
@@ -155,14 +175,12 @@ impl Performance {
         })
         .every(PAUSE)
         .start();
-        let kept = keys::LOAD_TEST_HISTORY.read().unwrap_or_default();
         let state = Self {
             api: expect_context(),
             notices: expect_context(),
             progress,
-            history: RwSignal::new(History::from_stored(&kept)),
-            writes: Mutation::new().refreshes(move || progress.refresh()),
-            last_action: RwSignal::new(None),
+            history: RwSignal::new(keys::LOAD_TEST_HISTORY.read().unwrap_or_default()),
+            writes: Mutation::one_at_a_time().refreshes(move || progress.refresh()),
             chosen: [RwSignal::new(None), RwSignal::new(None)],
         };
         Effect::new(move |seen: Option<Option<SeenTest>>| state.record(seen.unwrap_or_else(SeenTest::stored)));
@@ -194,11 +212,10 @@ impl Performance {
     /// Adds a completed run to the history, unless it contains the run.
     fn keep(self, results: &TestResults) {
         // Another tab may have stored a run meanwhile.
-        let kept = keys::LOAD_TEST_HISTORY.read();
-        let mut history = kept.map_or_else(|| self.history.get_untracked(), |kept| History::from_stored(&kept));
+        let mut history = keys::LOAD_TEST_HISTORY.read().unwrap_or_else(|| self.history.get_untracked());
         let now = js_sys::Date::now();
         if history.record(now, results, self.was_disturbed(results, now)) {
-            keys::LOAD_TEST_HISTORY.write(&history.to_stored());
+            keys::LOAD_TEST_HISTORY.write(&history);
             self.history.set(history);
         }
     }
@@ -210,8 +227,8 @@ impl Performance {
             matches!(entry.event, JournalEvent::NodeChanged { to: NodeState::Failed, .. })
                 && self.api.wall_clock_ms(entry.at) >= began_ms
         };
-        self.api.snapshot().nodes.iter().any(|node| node.state == NodeState::Failed)
-            || self.api.journal_since(0).iter().any(is_failure)
+        self.api.client().snapshot().nodes.iter().any(|node| node.state == NodeState::Failed)
+            || self.api.client().journal_since(0).iter().any(is_failure)
     }
 
     /// Saves the results of the observed test if it has ended since the last request. The next test will replace them in
@@ -233,23 +250,15 @@ impl Performance {
         action: impl Future<Output = Result<(), ApiError>> + 'static,
         done: fn(&PerformanceText) -> &'static str,
     ) {
-        if untrack(|| self.writes.is_busy()) {
-            return;
-        }
-        self.last_action.set(Some(busy));
-        self.writes.run(Mutation::FORM, action, move |result| match result {
+        self.writes.run(busy.id(), action, move |result| match result {
             Ok(()) => self.notices.success(done(performance())),
-            Err(Failure::Rejected(ApiError::Refused { status: 409, .. })) if matches!(busy, Busy::Starting(_)) => {
-                self.notices.error(performance().runs_already);
-            }
-            Err(Failure::Unknown(_)) => self.notices.error(performance().outcome_unknown),
-            Err(failure) => self.notices.error(error_text(failure.error())),
+            Err(failure) => self.notices.error(failure_text(&failure, matches!(busy, Busy::Starting(_)))),
         });
     }
 
     /// Returns whether this action is in progress.
     pub(super) fn is_busy(self, action: Busy) -> bool {
-        self.writes.is_busy() && self.last_action.get() == Some(action)
+        self.writes.is_pending(action.id())
     }
 
     pub(super) fn start(self, kind: Kind, configuration: TestConfiguration) {

@@ -5,8 +5,8 @@ use serde::{Deserialize, Serialize};
 
 use super::fleet::{Fleet, find, route_and_day, title};
 use super::row::opener_id;
+use crate::api_service::ApiError;
 use crate::api_service::endpoints::call_off::CalledOff;
-use crate::api_service::{ApiError, decode};
 use crate::browser::storage::keys;
 use crate::components::form::focus;
 use crate::components::section::continue_at;
@@ -18,7 +18,7 @@ use crate::i18n::fleet::fleet;
 
 /// A call-off that was begun.
 #[derive(Clone, Deserialize, PartialEq, Serialize)]
-struct Begun {
+pub struct BegunCallOff {
     vehicle: String,
     reason: String,
     /// While seats are cancelled one by one: how many of how many.
@@ -32,19 +32,17 @@ struct Begun {
 /// A handle to the call-offs that are not known to be complete. It is `Copy`.
 #[derive(Clone, Copy)]
 pub struct CallOffs {
-    key: StoredValue<String>,
-    begun: RwSignal<Vec<Begun>>,
+    provider: StoredValue<String>,
+    begun: RwSignal<Vec<BegunCallOff>>,
     /// Whether the backend has refused to let this provider free a seat.
     is_refused: RwSignal<bool>,
 }
 
 impl CallOffs {
     pub fn new(provider: &str) -> Self {
-        let key = format!("call-offs.{provider}");
-        let begun = keys::DRAFTS.read_at(&key).and_then(|kept| decode::from_text(&kept).ok());
         Self {
-            key: StoredValue::new(key),
-            begun: RwSignal::new(begun.unwrap_or_default()),
+            provider: StoredValue::new(provider.to_owned()),
+            begun: RwSignal::new(keys::CALL_OFFS.read_at(provider).unwrap_or_default()),
             is_refused: RwSignal::new(false),
         }
     }
@@ -63,30 +61,32 @@ impl CallOffs {
         self.store(|all| all.retain(|begun| begun.vehicle != vehicle));
     }
 
-    fn of(self, vehicle: &str) -> Option<Begun> {
+    fn of(self, vehicle: &str) -> Option<BegunCallOff> {
         self.begun.with(|all| all.iter().find(|begun| begun.vehicle == vehicle).cloned())
     }
 
     fn begin(self, vehicle: &str, reason: &str) {
         self.store(|all| {
             all.retain(|begun| begun.vehicle != vehicle);
-            all.push(Begun { vehicle: vehicle.to_owned(), reason: reason.to_owned(), progress: None, problem: None });
+            all.push(BegunCallOff {
+                vehicle: vehicle.to_owned(),
+                reason: reason.to_owned(),
+                progress: None,
+                problem: None,
+            });
         });
     }
 
-    fn note(self, vehicle: &str, change: impl FnOnce(&mut Begun)) {
+    fn note(self, vehicle: &str, change: impl FnOnce(&mut BegunCallOff)) {
         self.begun.try_update(|all| all.iter_mut().find(|begun| begun.vehicle == vehicle).map(change));
     }
 
     /// Does nothing after the page was closed: the next one finds out what is left to do.
-    fn store(self, change: impl FnOnce(&mut Vec<Begun>)) {
+    fn store(self, change: impl FnOnce(&mut Vec<BegunCallOff>)) {
         self.begun.try_update(|all| {
             change(all);
-            let key = self.key.get_value();
-            match serde_json::to_string(all) {
-                Ok(text) if !all.is_empty() => keys::DRAFTS.write_at(&key, &text),
-                _ => keys::DRAFTS.remove_at(&key),
-            }
+            let provider = self.provider.get_value();
+            if all.is_empty() { keys::CALL_OFFS.remove_at(&provider) } else { keys::CALL_OFFS.write_at(&provider, all) }
         });
     }
 }
@@ -95,11 +95,8 @@ impl Fleet {
     /// Ends the sale of a departure and cancels its seats, after the user has confirmed it.
     pub fn call_off(self, id: String, reason: String) {
         let (name, target, call_offs) = (untrack(|| self.name_of(&id)), id.clone(), self.call_offs);
-        if untrack(|| self.removing.is_pending(&id)) {
-            return;
-        }
-        call_offs.begin(&id, &reason);
         let call = async move {
+            call_offs.begin(&target, &reason);
             let progress = |done, total| call_offs.note(&target, |begun| begun.progress = Some((done, total)));
             self.api.call_off(&target, &reason, progress).await
         };

@@ -3,7 +3,6 @@
 use serde::{Deserialize, Serialize};
 
 use super::fields::FormInput;
-use crate::api_service::decode;
 
 /// How long a draft is restored, in milliseconds: one day. An older one is probably no longer relevant.
 const OFFERED_FOR_MS: f64 = 86_400_000.0;
@@ -27,25 +26,20 @@ pub struct Draft {
 impl Draft {
     /// Returns the id among the stored drafts of that of `provider` for `vehicle`.
     pub fn key_of(provider: &str, vehicle: &str) -> String {
-        format!("vehicle.{provider}.{vehicle}")
+        format!("{provider}.{vehicle}")
     }
 
-    /// Parses the `kept` text. Returns `None` if it is invalid, too old, or belongs to another provider or vehicle.
-    pub fn read(kept: &str, provider: &str, vehicle: &str, now_ms: f64) -> Option<Self> {
-        let draft: Self = decode::from_text(kept).ok()?;
-        let wanted = draft.provider == provider && draft.vehicle == vehicle;
-        (wanted && (now_ms - draft.since_ms).abs() <= OFFERED_FOR_MS).then_some(draft)
-    }
-
-    /// Serialises the draft. This cannot fail, because every key is a string.
-    pub fn to_json(&self) -> String {
-        serde_json::to_string(self).unwrap_or_default()
+    /// Returns the draft, unless it is too old, or belongs to another provider or vehicle.
+    pub fn offered_to(self, provider: &str, vehicle: &str, now_ms: f64) -> Option<Self> {
+        let wanted = self.provider == provider && self.vehicle == vehicle;
+        (wanted && (now_ms - self.since_ms).abs() <= OFFERED_FOR_MS).then_some(self)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::browser::storage::Format;
 
     #[test]
     fn a_draft_comes_back_as_it_was_typed_for_a_day_and_to_whoever_typed_it() {
@@ -69,11 +63,12 @@ mod tests {
             publish: true,
             since_ms: 5.0,
         };
-        let kept = draft.to_json();
-        assert_eq!(Draft::read(&kept, "p-71", "new", 6.0), Some(draft));
-        assert_eq!(Draft::read(&kept, "p-72", "new", 6.0), None);
-        assert_eq!(Draft::read(&kept, "p-71", "v-1", 6.0), None);
-        assert_eq!(Draft::read(&kept, "p-71", "new", 6.0 + OFFERED_FOR_MS), None);
+        let kept = draft.to_text();
+        let read = |provider, vehicle, now_ms| Draft::parse(&kept)?.offered_to(provider, vehicle, now_ms);
+        assert_eq!(read("p-71", "new", 6.0), Some(draft));
+        assert_eq!(read("p-72", "new", 6.0), None);
+        assert_eq!(read("p-71", "v-1", 6.0), None);
+        assert_eq!(read("p-71", "new", 6.0 + OFFERED_FOR_MS), None);
         assert_ne!(Draft::key_of("p-71", "new"), Draft::key_of("p-72", "new"));
         assert_ne!(Draft::key_of("p-71", "new"), Draft::key_of("p-71", "v-1"));
     }

@@ -3,10 +3,10 @@
 mod actions;
 mod address;
 mod bookings;
-mod call_off;
+pub(crate) mod call_off;
 mod changes;
 mod departures;
-mod draft;
+pub(crate) mod draft;
 mod fields;
 mod fleet;
 mod listing;

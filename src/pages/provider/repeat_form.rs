@@ -51,7 +51,7 @@ pub fn repeat_form(state: Fleet) -> impl IntoView {
             vehicle: StoredValue::new(vehicle),
             weekdays: RwSignal::new(weekdays),
             until: RwSignal::new(until),
-            creating: Mutation::new(),
+            creating: Mutation::new().refreshes(move || state.offers.refresh()),
             problem: RwSignal::new(String::new()),
             unsure: StoredValue::new(None),
         };
@@ -71,12 +71,12 @@ impl RepeatForm {
     fn submit(self) {
         let planned = untrack(|| self.plan());
         let Some(until) = Day::parse(&self.until.get_untracked()) else { return };
-        if untrack(|| self.creating.is_busy()) || !(1..=MOST).contains(&planned.new.len()) {
+        if !(1..=MOST).contains(&planned.new.len()) {
             return;
         }
-        self.problem.set(String::new());
         let (state, vehicle, weekdays) = (self.state, self.vehicle.get_value(), self.weekdays.get_untracked());
         self.creating.track(Mutation::FORM, async move {
+            self.problem.set(String::new());
             // Another tab, or an attempt that was interrupted, may have created some of them.
             let result = match state.session.checked(state.api.offers_of(&vehicle.provider_id).await) {
                 Ok(all) => {
@@ -86,7 +86,6 @@ impl RepeatForm {
                 }
                 Err(error) => Err(words_for(&error)),
             };
-            state.offers.refresh();
             match result {
                 Ok(Plan { new, existing, .. }) => {
                     let made = fleet().repeated.of(new.len()).fill([&new.len().to_string(), &title(&vehicle)]);
@@ -113,7 +112,7 @@ impl RepeatForm {
         let Fleet { api, session, .. } = self.state;
         for (made, times) in plan.new.iter().enumerate() {
             let unsure = self.unsure.try_get_value().flatten().filter(|(leaves, _)| *leaves == times.leaves);
-            let key = unsure.map_or_else(|| api.new_idempotency_key(), |(_, key)| key);
+            let key = unsure.map_or_else(|| api.client().new_idempotency_key(), |(_, key)| key);
             if let Err(error) = session.checked(api.create_vehicle(&repeat::fields(vehicle, *times), &key).await) {
                 let is_refused = matches!(error, ApiError::Refused { .. });
                 self.unsure.try_set_value((!is_refused).then_some((times.leaves, key)));

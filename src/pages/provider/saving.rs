@@ -12,7 +12,7 @@ use super::{changes, price};
 use crate::api_service::endpoints::fleet::{Seat, Vehicle, VehicleFields};
 use crate::api_service::endpoints::offers::Offer;
 use crate::api_service::endpoints::wire::WireTime;
-use crate::api_service::{ActionKey, ApiError, ApiService, decode};
+use crate::api_service::{ActionKey, ApiError, ApiService};
 use crate::booking::seats::SeatPlan;
 use crate::browser::storage::keys;
 use crate::components::form::{Refusals, focus};
@@ -145,7 +145,7 @@ impl VehicleForm {
             let content = (&vehicle, &fields);
             // If the provider has left the page meanwhile, the vehicle is saved nevertheless.
             let key = self.action.try_update_value(|action| action.key_for(&content, api));
-            let key = key.unwrap_or_else(|| api.new_idempotency_key());
+            let key = key.unwrap_or_else(|| api.client().new_idempotency_key());
             let sent = Sent { vehicle, fields, typed, known };
             self.sent.try_set_value(Some(sent.clone()));
             let result = if sent.vehicle == NEW {
@@ -213,7 +213,6 @@ impl VehicleForm {
             // The draft is kept for the next session.
             Err(None) => {}
         }
-        self.state.offers.refresh();
     }
 
     /// Returns whether the form still displays the vehicle that was sent. Another one may have been opened, or the page
@@ -225,9 +224,8 @@ impl VehicleForm {
     /// Deletes the draft of what has been saved.
     fn forget_draft(sent: &Sent) {
         let key = Draft::key_of(&sent.fields.provider_id, &sent.vehicle);
-        let draft = keys::DRAFTS.read_at(&key).and_then(|kept| decode::from_text::<Draft>(&kept).ok());
-        if draft.is_some_and(|draft| draft.typed == sent.typed) {
-            keys::DRAFTS.remove_at(&key);
+        if keys::VEHICLE_DRAFTS.read_at(&key).is_some_and(|draft| draft.typed == sent.typed) {
+            keys::VEHICLE_DRAFTS.remove_at(&key);
         }
     }
 
@@ -325,7 +323,7 @@ impl Sent {
             let restored = time.moment().map(|at| stored.with(at));
             let fields = VehicleFields { departure_time: restored, ..self.fields.clone() };
             // If this fails, the list shows the time that the node has, and the provider can correct it.
-            let _ = api.update_vehicle(&vehicle.id, &fields, &api.new_idempotency_key()).await;
+            let _ = api.update_vehicle(&vehicle.id, &fields, &api.client().new_idempotency_key()).await;
         }
     }
 }

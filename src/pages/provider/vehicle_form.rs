@@ -88,7 +88,7 @@ impl VehicleForm {
             restored: RwSignal::new(false),
             problem: RwSignal::new(None),
             warning: RwSignal::new(None),
-            saving: Mutation::new(),
+            saving: Mutation::new().refreshes(move || state.offers.refresh()),
             checking: Mutation::new().refreshes(move || state.offers.refresh()),
             action: StoredValue::new_local(ActionKey::default()),
             sent: StoredValue::new_local(None),
@@ -157,8 +157,7 @@ impl VehicleForm {
 
     fn draft_of(self, id: &str) -> Option<Draft> {
         let provider = self.state.session.user_id()?;
-        let kept = keys::DRAFTS.read_at(&Draft::key_of(&provider, id))?;
-        Draft::read(&kept, &provider, id, js_sys::Date::now())
+        keys::VEHICLE_DRAFTS.read_at(&Draft::key_of(&provider, id))?.offered_to(&provider, id, js_sys::Date::now())
     }
 
     /// Stores the content while the form is open and differs from the vehicle.
@@ -167,11 +166,11 @@ impl VehicleForm {
         let (Some(vehicle), Some(provider)) = (self.filled_for.get(), self.state.session.user_id()) else { return };
         let key = Draft::key_of(&provider, &vehicle);
         if !publish && self.initial.with_value(|initial| *initial == typed) {
-            return keys::DRAFTS.remove_at(&key);
+            return keys::VEHICLE_DRAFTS.remove_at(&key);
         }
         let initial = self.initial.get_value();
         let draft = Draft { provider, vehicle, typed, initial, publish, since_ms: js_sys::Date::now() };
-        keys::DRAFTS.write_at(&key, &draft.to_json());
+        keys::VEHICLE_DRAFTS.write_at(&key, &draft);
     }
 
     /// Closes the form and deletes the draft. The list goes to the departure that was edited or `created`, and the focus
@@ -180,7 +179,7 @@ impl VehicleForm {
         let vehicle = self.filled_for.try_get_untracked().flatten();
         self.filled_for.try_set(None);
         if let (Some(provider), Some(vehicle)) = (self.state.session.user_id(), &vehicle) {
-            keys::DRAFTS.remove_at(&Draft::key_of(&provider, vehicle));
+            keys::VEHICLE_DRAFTS.remove_at(&Draft::key_of(&provider, vehicle));
         }
         let edited = vehicle.filter(|id| id != NEW);
         self.state.go(|here| here.without_form(edited.as_deref().or(created)));

@@ -126,7 +126,7 @@ impl NodeList {
         let Some(index) = index.filter(|_| self.testing.with_untracked(Option::is_none)) else { return };
         self.testing.set(Some(url.clone()));
         spawn_local(async move {
-            let check = self.api.probe_node(index).await;
+            let check = self.api.client().probe_node(index).await;
             if self.testing.try_set(None).is_some() {
                 return;
             }
@@ -169,7 +169,7 @@ impl NodeList {
 
     fn is_of_another_cluster(self, test: &NodeTest) -> bool {
         let NodeTest::Healthy { cluster_id: Some(id), .. } = test else { return false };
-        let known = self.api.snapshot().nodes.into_iter().filter_map(|node| node.health?.cluster_id).next();
+        let known = self.api.client().snapshot().nodes.into_iter().filter_map(|node| node.health?.cluster_id).next();
         known.is_some_and(|known| *known != **id)
     }
 }

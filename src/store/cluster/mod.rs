@@ -117,7 +117,7 @@ struct Readers {
 impl ClusterStore {
     /// Creates a store that follows `api` until the current owner is cleaned up.
     pub fn follow(api: ApiService) -> Self {
-        let overview = RwSignal::new(Overview::without_nodes(&api.snapshot()));
+        let overview = RwSignal::new(Overview::without_nodes(&api.client().snapshot()));
         let (nodes, standings, states) =
             (RwSignal::new(Vec::new()), RwSignal::new(Vec::new()), RwSignal::new(Vec::new()));
         let journal = RwSignal::new(Vec::with_capacity(JOURNAL_CAPACITY));
@@ -140,7 +140,7 @@ impl ClusterStore {
         };
         store.refresh(api);
         let scheduled = Rc::new(Cell::new(false));
-        let subscription = api.on_change(move || {
+        let subscription = api.client().on_change(move || {
             if scheduled.replace(true) {
                 return;
             }
@@ -173,8 +173,8 @@ impl ClusterStore {
     /// unchanged values.
     fn refresh(self, api: ApiService) {
         let (revision, recorded) = self.seen.get_value();
-        let mut changes = api.changes_since(revision);
-        let length = api.journal_length();
+        let mut changes = api.client().changes_since(revision);
+        let length = api.client().recorded();
         self.seen.set_value((changes.revision, length));
         let changed = std::mem::take(&mut changes.snapshot.nodes);
         let known = self.nodes.get_untracked();
@@ -193,7 +193,7 @@ impl ClusterStore {
         }
         self.summarise(&changes.snapshot);
         if length != recorded {
-            let new = api.journal_since(recorded);
+            let new = api.client().journal_since(recorded);
             self.journal.update(|journal| {
                 let dropped = (journal.len() + new.len()).saturating_sub(JOURNAL_CAPACITY);
                 journal.drain(..dropped);

@@ -60,7 +60,7 @@ impl Meter {
                 return;
             }
             let is_in_place =
-                |(index, url): &(usize, Arc<str>)| self.api.find(url).is_some_and(|(now, ..)| now == *index);
+                |(index, url): &(usize, Arc<str>)| self.api.client().find(url).is_some_and(|(now, ..)| now == *index);
             if !nodes.iter().all(is_in_place) {
                 // The results belong to positions in the earlier list.
                 self.run(aloud);
