@@ -10,7 +10,7 @@ info:
     Unknown fields are ignored. A field that is not required may be missing or `null`. In a list, an invalid entry is left out
     and reported on the page. Any 2xx status counts as success.
 
-    `api.md` explains sessions, features, times, streams, and what the application concludes from an error.
+    `api.md` explains features, times, streams and what the application concludes from an error, `sessions.md` the sessions.
 servers:
   - url: http://localhost:8080
     description: The first node of `cargo xtask demo`
@@ -97,6 +97,7 @@ paths:
       responses:
         "200":
           description: The account
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Account" } } }
         default: { $ref: "#/components/responses/Error" }
     put:
@@ -210,10 +211,15 @@ paths:
       parameters:
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200":
           description: The providers
+          headers:
+            X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+            ETag: { $ref: "#/components/headers/ETag" }
           content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Provider" } } } }
+        "304": { $ref: "#/components/responses/NotModified" }
         default: { $ref: "#/components/responses/Error" }
   /api/integrated/providers/{id}/vehicles:
     parameters: [{ $ref: "#/components/parameters/Id" }]
@@ -225,11 +231,16 @@ paths:
       parameters:
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/IfNoneMatch"
         - $ref: "#/components/parameters/ChangedSince"
       responses:
         "200":
           description: The vehicles or, in answer to `changedSince`, perhaps only their changes
+          headers:
+            X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+            ETag: { $ref: "#/components/headers/ETag" }
           content: { application/json: { schema: { $ref: "#/components/schemas/Vehicles" } } }
+        "304": { $ref: "#/components/responses/NotModified" }
         default: { $ref: "#/components/responses/Error" }
   /api/integrated/vehicles:
     get:
@@ -242,11 +253,16 @@ paths:
       parameters:
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/IfNoneMatch"
         - $ref: "#/components/parameters/ChangedSince"
       responses:
         "200":
           description: The vehicles or, in answer to `changedSince`, perhaps only their changes
+          headers:
+            X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+            ETag: { $ref: "#/components/headers/ETag" }
           content: { application/json: { schema: { $ref: "#/components/schemas/Vehicles" } } }
+        "304": { $ref: "#/components/responses/NotModified" }
         default: { $ref: "#/components/responses/Error" }
     post:
       operationId: createVehicle
@@ -282,6 +298,7 @@ paths:
       responses:
         "200":
           description: The vehicle
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Vehicle" } } }
         default: { $ref: "#/components/responses/Error" }
     put:
@@ -319,10 +336,15 @@ paths:
       parameters:
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200":
           description: The seats
+          headers:
+            X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+            ETag: { $ref: "#/components/headers/ETag" }
           content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Seat" } } } }
+        "304": { $ref: "#/components/responses/NotModified" }
         default: { $ref: "#/components/responses/Error" }
   /api/integrated/vehicles/{id}/publish:
     parameters: [{ $ref: "#/components/parameters/Id" }]
@@ -373,10 +395,15 @@ paths:
           schema: { type: integer, minimum: 0, maximum: 65535 }
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200":
           description: The reservations
+          headers:
+            X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+            ETag: { $ref: "#/components/headers/ETag" }
           content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Reservation" } } } }
+        "304": { $ref: "#/components/responses/NotModified" }
         default: { $ref: "#/components/responses/Error" }
     post:
       operationId: reserve
@@ -411,10 +438,15 @@ paths:
       parameters:
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200":
           description: The reservations
+          headers:
+            X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+            ETag: { $ref: "#/components/headers/ETag" }
           content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Reservation" } } } }
+        "304": { $ref: "#/components/responses/NotModified" }
         default: { $ref: "#/components/responses/Error" }
   /reservations/{id}/cancel:
     parameters: [{ $ref: "#/components/parameters/Id" }]
@@ -453,6 +485,7 @@ paths:
       responses:
         "200":
           description: The counters
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/RaftMetrics" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/metrics/reservations/current:
@@ -467,6 +500,7 @@ paths:
       responses:
         "200":
           description: The counters
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/ReservationMetrics" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/metrics/dashboard:
@@ -481,6 +515,7 @@ paths:
       responses:
         "200":
           description: The counters
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Dashboard" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/metrics/raft/chart-data:
@@ -495,6 +530,7 @@ paths:
       responses:
         "200":
           description: The chart
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Chart" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/metrics/reservations/chart-data:
@@ -509,6 +545,7 @@ paths:
       responses:
         "200":
           description: The chart
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Chart" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/metrics/latency/history:
@@ -523,6 +560,7 @@ paths:
       responses:
         "200":
           description: The history
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/History" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/metrics/throughput/history:
@@ -537,6 +575,7 @@ paths:
       responses:
         "200":
           description: The history
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/History" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/metrics/vcube/overhead/history:
@@ -551,6 +590,7 @@ paths:
       responses:
         "200":
           description: The history
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/History" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/metrics/vcube/compaction/history:
@@ -565,6 +605,7 @@ paths:
       responses:
         "200":
           description: The history
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/History" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/metrics/raft/events/stream:
@@ -614,6 +655,7 @@ paths:
       responses:
         "200":
           description: The totals
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Stats" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/admin/users:
@@ -624,10 +666,15 @@ paths:
       parameters:
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200":
           description: The accounts
+          headers:
+            X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+            ETag: { $ref: "#/components/headers/ETag" }
           content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Account" } } } }
+        "304": { $ref: "#/components/responses/NotModified" }
         default: { $ref: "#/components/responses/Error" }
   /api/admin/charts/reservations-per-second:
     get:
@@ -640,6 +687,7 @@ paths:
       responses:
         "200":
           description: The chart
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Chart" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/admin/charts/processing-time:
@@ -653,6 +701,7 @@ paths:
       responses:
         "200":
           description: The chart
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Chart" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/admin/charts/raft-consensus:
@@ -666,6 +715,7 @@ paths:
       responses:
         "200":
           description: The chart
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Chart" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/admin/charts/reservations-by-hour:
@@ -679,6 +729,7 @@ paths:
       responses:
         "200":
           description: The counts
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/Hours" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/admin/charts/top-providers:
@@ -689,10 +740,15 @@ paths:
       parameters:
         - $ref: "#/components/parameters/MinIndex"
         - $ref: "#/components/parameters/MinIndexQuery"
+        - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200":
           description: The providers
+          headers:
+            X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+            ETag: { $ref: "#/components/headers/ETag" }
           content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/TopProvider" } } } }
+        "304": { $ref: "#/components/responses/NotModified" }
         default: { $ref: "#/components/responses/Error" }
   /api/performance-test/run:
     post:
@@ -774,6 +830,7 @@ paths:
       responses:
         "200":
           description: The status
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/TestStatus" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/performance-test/current-results:
@@ -787,6 +844,7 @@ paths:
       responses:
         "200":
           description: The results
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/TestResults" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/performance-test/subscriptions/start:
@@ -826,6 +884,7 @@ paths:
       responses:
         "200":
           description: The counters
+          headers: { X-Raft-Index: { $ref: "#/components/headers/LogIndex" } }
           content: { application/json: { schema: { $ref: "#/components/schemas/SubscriptionMetrics" } } }
         default: { $ref: "#/components/responses/Error" }
 
@@ -849,7 +908,7 @@ components:
       name: X-Raft-Min-Index
       in: header
       x-feature: min-index
-      description: A node that has not applied this log index yet answers 425. Responses carry theirs in `X-Raft-Index`.
+      description: A node that has not applied this log index yet answers 425.
       schema: { $ref: "#/components/schemas/LogIndex" }
     MinIndexQuery:
       name: minIndex
@@ -857,6 +916,12 @@ components:
       x-feature: min-index
       description: Replaces `X-Raft-Min-Index` in requests without a token, which then need no preflight.
       schema: { $ref: "#/components/schemas/LogIndex" }
+    IfNoneMatch:
+      name: If-None-Match
+      in: header
+      x-optional: true
+      description: The `ETag` of a list that the client has. It is sent only to a node that has sent one.
+      schema: { type: string }
     ChangedSince:
       name: changedSince
       in: query
@@ -882,7 +947,22 @@ components:
     TestNodes: { name: nodes, in: query, schema: { type: integer, minimum: 1 }, description: At most the size of the cluster. }
     TestUsers: { name: users, in: query, schema: { type: integer, minimum: 1, maximum: 500 } }
 
+  headers:
+    LogIndex:
+      x-feature: min-index
+      description: The log index that the node has applied.
+      schema: { $ref: "#/components/schemas/LogIndex" }
+    ETag:
+      x-optional: true
+      description: Names the content of a list, whichever node sends it.
+      schema: { type: string }
+
   responses:
+    NotModified:
+      description: The list is that of `If-None-Match`. There is no body.
+      headers:
+        X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+        ETag: { $ref: "#/components/headers/ETag" }
     Done:
       description: Done. The body may be empty; `success` with the value `false` is a refusal.
       content: { application/json: { schema: { type: object }, example: { success: true } } }
@@ -892,7 +972,6 @@ components:
 
         - 503 with the code `not_leader`, `leaderId` and `leaderUrl`: the write was not applied and belongs to the leader.
         - 429 or 503 with `Retry-After`: the node is overloaded or shutting down.
-        - 304 to `If-None-Match`, without a body, is no error: the list with this `ETag` is unchanged.
         - 425: the node has not applied the required log index yet.
         - 409 with the code `key_in_progress`: the first attempt with this idempotency key is still running.
         - 422 with the code `key_reused`: the idempotency key belongs to another request.

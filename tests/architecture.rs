@@ -139,6 +139,18 @@ fn a_module_uses_only_what_stands_before_it() {
 }
 
 #[test]
+fn the_application_calls_no_function_of_compat() {
+    let (compat, others): (Vec<_>, Vec<_>) = code_of("").into_iter().partition(|(file, _)| file.starts_with("compat/"));
+    let name = |line: &str| Some(line.split_once("pub ")?.1.split_once("fn ")?.1.split(['(', '<']).next()?.to_owned());
+    let names: Vec<String> = compat.iter().flat_map(|(_, code)| code.lines().filter_map(name)).collect();
+    assert!(names.len() > 40, "only {} functions were found: does the search still match the code?", names.len());
+    for (file, code) in others {
+        let is_called = |name: &&String| code.contains(&format!("api.{name}(")) || code.contains(&format!("= {name}("));
+        assert_eq!(names.iter().find(is_called), None, "{file}");
+    }
+}
+
+#[test]
 fn everything_that_is_stored_is_in_the_list_of_keys() {
     let by_name = ["storage::read", "storage::write", "storage::remove", "storage::{self", "_storage()"];
     for (file, code) in code_of("").into_iter().filter(|(file, _)| !file.starts_with("browser/storage/")) {

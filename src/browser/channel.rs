@@ -35,7 +35,7 @@ impl Channel {
         self.on_message.replace(Some(closure));
     }
 
-    pub fn say(&self, text: &str) {
+    pub fn post(&self, text: &str) {
         // This fails only if the channel is closed, in which case nobody listens to it.
         let _ = self.channel.post_message(&JsValue::from_str(text));
     }

@@ -4,6 +4,10 @@
 pub mod api_service;
 pub mod hooks;
 
+use crate::browser::channel::Channel;
+use crate::situation::opinion::OpinionMatrix;
+use crate::situation::store::SituationStore;
+
 pub mod root {
     pub use crate::browser::{channel, first_frame, lock, storage};
 }
@@ -29,4 +33,18 @@ pub mod store {
 
 pub mod words {
     pub use crate::situation::words as situation;
+}
+
+#[doc(hidden)]
+impl Channel {
+    pub fn say(&self, text: &str) {
+        self.post(text);
+    }
+}
+
+#[doc(hidden)]
+impl SituationStore {
+    pub fn hear(self, matrix: Option<OpinionMatrix>) {
+        self.set_reports(matrix);
+    }
 }

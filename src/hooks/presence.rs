@@ -144,7 +144,7 @@ impl Watch {
             let (channel, lost) = (channel.clone(), Arc::clone(&url));
             let presence = stream::watch(api, Arc::clone(&url), move || {
                 if let Some(channel) = &channel {
-                    channel.say(&lost);
+                    channel.post(&lost);
                 }
             });
             holder.replace(Some(presence));

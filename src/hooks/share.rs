@@ -93,7 +93,7 @@ pub(super) fn join(
     });
     let holder = Rc::clone(&part);
     let lock = Lock::claim(&name, move || holder.hold())?;
-    part.say(&Message::Hello);
+    part.post(&Message::Hello);
     Some(Share { part, _lock: lock })
 }
 
@@ -110,16 +110,16 @@ impl Part {
         if self.left.get() {
             return;
         }
-        self.say(&Message::Stream(event.clone()));
+        self.post(&Message::Stream(event.clone()));
         if !matches!(event, StreamEvent::Event(_) | StreamEvent::Gap) {
             self.standing.replace(Some(event.clone()));
         }
         (self.hear)(event);
     }
 
-    fn say(&self, message: &Message) {
+    fn post(&self, message: &Message) {
         if let Ok(text) = serde_json::to_string(message) {
-            self.channel.say(&text);
+            self.channel.post(&text);
         }
     }
 
@@ -131,7 +131,7 @@ impl Part {
             Some(Message::Hello) if holds => {
                 let standing = self.standing.borrow().clone();
                 if let Some(standing) = standing {
-                    self.say(&Message::Stream(standing));
+                    self.post(&Message::Stream(standing));
                 }
             }
             Some(Message::Stream(event)) if !holds && self.is_news(&event) => (self.hear)(event),

@@ -294,7 +294,7 @@ impl IncidentLog {
             JournalEvent::LocalFaultBegan => {
                 // The nodes have just been reset to unknown, because they are not to blame.
                 self.local_fault = true;
-                self.take_back(at_ms);
+                self.retract_failures(at_ms);
                 if self.open().is_none() {
                     self.begin(IncidentKind::Network, "network".to_owned(), at_ms);
                 }
@@ -328,7 +328,7 @@ impl IncidentLog {
 
     /// Removes the failures that the core took back at `at_ms`. An incident that consisted of them becomes one of the
     /// network, and one that they had reopened ends as it did before.
-    fn take_back(&mut self, at_ms: u64) {
+    fn retract_failures(&mut self, at_ms: u64) {
         let cleared = std::mem::take(&mut self.cleared);
         let Some(incident) = self.last.as_mut().filter(|last| last.ended_ms.is_none_or(|ended| ended == at_ms)) else {
             return;

@@ -67,10 +67,10 @@ fn listen(channel: &Channel, hear: impl Fn(Message) + 'static) {
     });
 }
 
-fn say(channel: &Channel, message: &Message) {
+fn post(channel: &Channel, message: &Message) {
     // Only maps with keys that are not texts cannot be written as JSON.
     if let Ok(text) = serde_json::to_string(message) {
-        channel.say(&text);
+        channel.post(&text);
     }
 }
 
@@ -102,7 +102,7 @@ pub async fn ask_other_tabs() -> Option<Account> {
             let _ = found.send(());
         }
     });
-    say(&channel, &Message::WhoIsThere { asker });
+    post(&channel, &Message::WhoIsThere { asker });
     select(is_found, Box::pin(pause(wait_ms))).await;
     drop(channel);
     choose(offers.take())
@@ -124,7 +124,7 @@ pub fn share_with_other_tabs(session: Session, shown: Signal<bool>) {
         Message::WhoIsThere { asker } => {
             let (Some(account), Some(channel)) = (session.account().get_untracked(), answers.upgrade()) else { return };
             let offer = Offer { account, shown: shown.get_untracked(), last_shown_ms: last_shown.get_value() };
-            say(&channel, &Message::Here { asker, offer });
+            post(&channel, &Message::Here { asker, offer });
         }
         Message::SignedOut { account } => session.signed_out_elsewhere(account),
         Message::Here { .. } => {}
@@ -141,7 +141,7 @@ pub fn share_with_other_tabs(session: Session, shown: Signal<bool>) {
 pub(super) fn announce_sign_out(account: Account) {
     // What was sent is delivered although the channel is closed afterwards.
     if let Some(channel) = Channel::open(CHANNEL) {
-        say(&channel, &Message::SignedOut { account });
+        post(&channel, &Message::SignedOut { account });
     }
 }
 

@@ -127,7 +127,7 @@ impl SituationStore {
     }
 
     /// Takes over what the nodes report about each other, or `None` when nobody asks for them any more.
-    pub fn hear(self, matrix: Option<OpinionMatrix>) {
+    pub fn set_reports(self, matrix: Option<OpinionMatrix>) {
         // The page may have been closed meanwhile.
         let _ = self.heard.try_set(matrix.map(|matrix| {
             let verdict = Verdict::of(&matrix);

@@ -90,16 +90,9 @@
 //! In a panic and in an outage every node is *rechecked*, and a call fails only after the recheck has found
 //! no node that answers. The same applies to a call that the last usable node cannot serve.
 //!
-//! # How to read a journal
+//! # Finding out why
 //!
-//! Find the first `node-changed` to `suspect`: its `reason` says what went wrong, and the `attempt-failed`
-//! lines around it name the affected requests and how long they had waited. `request-moved` and `hedged` show
-//! where those requests went instead. `current-changed` marks the moment from which all requests use another
-//! node, and how long the first affected caller had waited. `suspect → healthy` was a short disturbance;
-//! `suspect → failed` begins an episode that ends with `probing → recovering → healthy`. `budget-refused`
-//! means that retries had reached a tenth of the traffic: look for something that fails on every node.
-//! Between two changes of its state a node gets at most [`policy::LINES_AN_EPISODE`] lines about requests, so
-//! that a burst of failures cannot push its own beginning out of the ring buffer. For the present state,
+//! The [`journal`] records what happened; `docs/failover.md` in the repository says how to read one. For the present state,
 //! [`Failover::explain`] lists the candidate nodes with the reason for or against each.
 //!
 //! # How to change a constant

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 /// A point in time, in microseconds since an origin that the driver chose (the start of the page).
 ///
-/// It must advance while the machine sleeps, so that the core can detect a clock jump.
+/// It never goes back. It may pause while the machine sleeps; where it does not, the core notices the sleep as a clock jump.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Timestamp(u64);
 

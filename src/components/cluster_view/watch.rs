@@ -108,9 +108,9 @@ impl Watch {
             now.track();
             let matrix = observed
                 .with(|observed| situation.reports().with(|reports| OpinionMatrix::of(observed, reports, api.now())));
-            situation.hear(Some(matrix));
+            situation.set_reports(Some(matrix));
         });
-        on_cleanup(move || situation.hear(None));
+        on_cleanup(move || situation.set_reports(None));
         let urls = Memo::new(move |_| {
             observed.with(|observed| observed.iter().map(|node| Arc::clone(&node.url)).collect::<Vec<_>>())
         });

@@ -262,7 +262,7 @@ impl IncidentStore {
 
     /// Evaluates the new entries of the journal, and schedules the display of the result.
     fn look(self) {
-        self.take_back_stop();
+        self.discard_stop();
         let idle = self.update(|following| {
             let Following { api, situation, recorder: Some(recorder), .. } = following else { return false };
             observe_bookings(*api, *situation, recorder);
@@ -284,7 +284,7 @@ impl IncidentStore {
     }
 
     /// Forgets a stop of bookings that was only the beginning of a local fault, which says nothing about the nodes.
-    fn take_back_stop(self) {
+    fn discard_stop(self) {
         let began_ms = self.update(|following| {
             let recorder = following.recorder.as_mut()?;
             let now = following.situation.now().try_get_untracked()?;
@@ -366,7 +366,7 @@ impl IncidentStore {
                 following.saving = false;
                 following.unsaved.append(&mut failed);
                 if let Some(channel) = &following.channel {
-                    channel.say("kept");
+                    channel.post("kept");
                 }
             });
         });

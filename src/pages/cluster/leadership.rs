@@ -85,7 +85,7 @@ struct LeadershipControl {
 }
 
 impl LeadershipControl {
-    fn pull(self, index: usize) {
+    fn transfer(self, index: usize) {
         self.asked.set(None);
         self.transfers.track(&index.to_string(), async move {
             self.outcome.set(None);
@@ -302,7 +302,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
     };
     let accept = move || {
         if let Some(transfer) = asked.get_untracked() {
-            control.pull(transfer.target);
+            control.transfer(transfer.target);
         }
     };
     view! {

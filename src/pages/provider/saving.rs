@@ -139,7 +139,10 @@ impl VehicleForm {
                     fields = VehicleFields { published: publish || present.published, ..merged };
                 }
             }
-            if present.or(listed).is_some_and(|before| self.holds_back(&before, &fields, seats.as_deref(), confirmed)) {
+            if present
+                .or(listed)
+                .is_some_and(|before| self.needs_confirmation(&before, &fields, seats.as_deref(), confirmed))
+            {
                 return;
             }
             let content = (&vehicle, &fields);
@@ -163,7 +166,13 @@ impl VehicleForm {
 
     /// Returns whether the edit must not be sent yet, and displays why: it would remove a booked seat, or it concerns
     /// passengers. If the form was closed meanwhile, the draft remains.
-    fn holds_back(self, before: &Vehicle, fields: &VehicleFields, seats: Option<&[Seat]>, confirmed: bool) -> bool {
+    fn needs_confirmation(
+        self,
+        before: &Vehicle,
+        fields: &VehicleFields,
+        seats: Option<&[Seat]>,
+        confirmed: bool,
+    ) -> bool {
         let is_open = self.filled_for.try_get_untracked().flatten().as_ref() == Some(&before.id);
         let lost = seats.filter(|_| fields.capacity < before.capacity);
         let lost = lost.and_then(|seats| changes::lost_seat(seats, fields.capacity));

@@ -7,9 +7,9 @@ use reference_cluster::harness::cluster::ClusterOptions;
 use reference_cluster::{timetable, traffic};
 use serde_json::{Value, json};
 
-use crate::browser::{Browser, Look};
-use crate::stored::builds::{EXPORTS, NOTE, REQUEST_TIMEOUT_MS, VEHICLE_NAME, export};
-use crate::world::{World, epoch_ms};
+use crate::sessions::stored::builds::{EXPORTS, NOTE, REQUEST_TIMEOUT_MS, VEHICLE_NAME, export};
+use crate::support::browser::{Browser, Look};
+use crate::support::world::{World, epoch_ms};
 
 /// Returns the file or folder to write.
 fn destination() -> PathBuf {

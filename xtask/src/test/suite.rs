@@ -41,17 +41,23 @@ pub const ALL: [Suite; 10] = [
 ];
 
 /// The page tests that need a build in chunks with a service worker, by the beginnings of their names.
-pub const OF_RELEASES: [&str; 4] = ["chunks::", "gateways::", "offline::", "tickets::a_ticket_opens_at_the_door"];
+pub const OF_RELEASES: [&str; 4] = [
+    "deployment::chunks::",
+    "deployment::gateways::",
+    "deployment::offline::",
+    "booking::tickets::a_ticket_opens_at_the_door",
+];
 /// The page tests that need other servers, by the beginnings of their names, and their suites.
-pub const OF_SERVERS: [(&str, Suite); 2] = [("spring::", Suite::Spring), ("proxies::", Suite::Proxies)];
+pub const OF_SERVERS: [(&str, Suite); 2] =
+    [("backends::spring::", Suite::Spring), ("deployment::proxies::", Suite::Proxies)];
 /// The page tests that run alone, by the beginnings of their names: those with a thousand nodes or with constant load,
 /// and those in which a busy machine would hide which node is slow.
 pub const ALONE: [&str; 5] = [
-    "scale::",
-    "endurance::",
-    "incidents::a_node_that_hangs",
+    "failover::scale::",
+    "failover::endurance::",
+    "operator::incidents::a_node_that_hangs",
     "failover::a_home_that_is_far_slower",
-    "gateways::a_seat_is_booked_within",
+    "deployment::gateways::a_seat_is_booked_within",
 ];
 
 impl Suite {

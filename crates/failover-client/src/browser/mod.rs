@@ -3,7 +3,7 @@
 //! # Differences between browsers
 //!
 //! Measured in Chromium 156, Firefox 153 ESR and WebKitGTK 2.50 with a server on the loopback interface that counted
-//! the requests it received. `tests/e2e/page/facts.rs` tests the behaviour that the failover relies on in
+//! the requests it received. `tests/e2e/page/failover/facts.rs` tests the behaviour that the failover relies on in
 //! each of them.
 //!
 //! | | Chromium | Firefox | WebKitGTK |

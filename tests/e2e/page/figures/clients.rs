@@ -18,8 +18,8 @@ use serde_json::{Value, json};
 
 use self::runner::Runner;
 use self::table::{Became, Cell, Row, Time};
-use crate::browser::Look;
-use crate::world::{World, epoch_ms};
+use crate::support::browser::Look;
+use crate::support::world::{World, epoch_ms};
 
 /// The maximum duration of a measurement in milliseconds.
 const CAP_MS: u64 = 35_000;

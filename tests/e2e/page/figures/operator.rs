@@ -4,8 +4,8 @@
 use reference_cluster::harness::cluster::ClusterOptions;
 
 use super::number;
-use crate::browser::Look;
-use crate::world::{World, epoch_ms};
+use crate::support::browser::Look;
+use crate::support::world::{World, epoch_ms};
 
 /// The maximum election timeout of a node. For this time after they last heard from the leader, voters reject other
 /// candidates.

@@ -7,8 +7,8 @@ use std::time::Duration;
 use reference_cluster::harness::cluster::ClusterOptions;
 
 use super::number;
-use crate::browser::Look;
-use crate::world::{World, epoch_ms};
+use crate::support::browser::Look;
+use crate::support::world::{World, epoch_ms};
 
 /// The number of deaths of each kind.
 const TIMES: usize = 20;

@@ -18,8 +18,8 @@ use serde_json::json;
 
 use self::sample::Sample;
 use self::tabs::{Tabs, Trips};
-use crate::browser::{Browser, Look};
-use crate::world::{World, serve};
+use crate::support::browser::{Browser, Look};
+use crate::support::world::{World, serve};
 
 /// The interval between two outages, including a measurement.
 const CYCLE: Duration = Duration::from_secs(30);

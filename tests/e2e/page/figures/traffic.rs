@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::traffic::{Company, Cost, PAGES, costs, open_all};
+use crate::lists::traffic::{Company, Cost, PAGES, costs, open_all};
 
 const MINUTE: Duration = Duration::from_secs(60);
 /// The bookings of other travellers in the busy minute.

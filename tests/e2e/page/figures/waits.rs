@@ -12,10 +12,10 @@ use reference_cluster::seed::demo_account;
 use serde_json::json;
 
 use super::{WARM_UP, median, number, poll_costs, run_polls, script_time};
-use crate::browser::Browser;
-use crate::offline::wait_until_kept;
-use crate::scale::crowd;
-use crate::world::{World, log_in};
+use crate::deployment::offline::wait_until_kept;
+use crate::failover::scale::crowd;
+use crate::support::browser::Browser;
+use crate::support::world::{World, log_in};
 
 /// The number of loads per median.
 const LOADS: usize = 5;

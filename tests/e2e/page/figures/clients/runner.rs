@@ -10,8 +10,8 @@ use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 use tokio::time::{Instant, timeout_at};
 
 use super::Subject;
-use crate::browser::js;
-use crate::world::World;
+use crate::support::browser::js;
+use crate::support::world::World;
 
 /// Longer than the maximum duration of a measurement.
 const TIMEOUT: Duration = Duration::from_secs(120);

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::browser::{Browser, Look};
-use crate::client_example::{build_example, serve};
-use crate::stores::{Product, Store};
+use crate::failover::client_example::{build_example, serve};
+use crate::support::browser::{Browser, Look};
+use crate::support::stores::{Product, Store};
 
 /// The reads before the fault, and after the cluster has a leader again.
 const BEFORE: u64 = 25;

@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 
 use super::processes::{self, Held};
 use super::tabs::{Tabs, Trips};
-use crate::browser::Browser;
 use crate::figures::number;
-use crate::world::World;
+use crate::support::browser::Browser;
+use crate::support::world::World;
 
 const MIB: f64 = 1_048_576.0;
 

@@ -9,7 +9,7 @@ use reference_cluster::seed::demo_account;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::world::World;
+use crate::support::world::World;
 
 /// The account and the page of each tab.
 const PEOPLE: [(&str, &str); 10] = [

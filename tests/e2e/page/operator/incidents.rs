@@ -1,0 +1,120 @@
+//! Tests incidents: related failures form one incident, which survives a reload with the operator's note and appears
+//! in the timeline.
+
+use reference_cluster::harness::cluster::ClusterOptions;
+use reference_cluster::harness::proxy::Fault;
+
+use crate::support::browser::Look;
+use crate::support::world::World;
+
+const INCIDENT: &str = "[data-testid=incident]";
+
+#[tokio::test]
+async fn a_killed_node_is_one_incident_that_stays_over_a_reload_with_its_note_and_ends_when_the_node_is_back() {
+    let world = World::start().await;
+    world.log_in("admin").await;
+    world.wait_until_all_healthy().await;
+    assert_eq!(world.browser.count(INCIDENT).await, 0);
+    world.cluster.kill(1).unwrap();
+    let open = format!("{INCIDENT}[data-kind=node-failed][data-nodes='1'][data-open=true]");
+    world.browser.wait_for_element(&open).await;
+    world.browser.click("[data-testid=to-incidents]").await;
+    let note = format!("{INCIDENT} [data-testid=incident-note]");
+    world.browser.type_into(&note, "power supply").await;
+    world.browser.press("\u{e007}").await;
+    let kept =
+        "const kept = await window.apiService.incidents(); return kept.length === 1 && kept[0].note === 'power supply'";
+    world.browser.wait_for("the note is still there", kept).await;
+
+    world.browser.reload().await;
+    world.browser.wait_for_element(&open).await;
+    let value = format!("return document.querySelector(\"{note}\").value === 'power supply'");
+    world.browser.wait_for("the note", &value).await;
+    world.cluster.restart(1).await.unwrap();
+    world.browser.wait_for_element(&format!("{INCIDENT}[data-open=false]")).await;
+    assert_eq!(world.browser.count(INCIDENT).await, 1, "one failure is one incident");
+}
+
+/// Regression test: the first tab recorded the incidents even while it was hidden, when it does not check the nodes.
+#[tokio::test]
+async fn the_visible_tab_records_an_incident_and_its_end() {
+    const HIDE: &str = "Object.defineProperty(document, 'visibilityState', {get: () => 'hidden'}); \
+                        Object.defineProperty(document, 'hidden', {get: () => true}); \
+                        document.dispatchEvent(new Event('visibilitychange'))";
+    let world = World::start().await;
+    world.log_in("admin").await;
+    world.wait_until_all_healthy().await;
+    let first = world.browser.tab().await;
+    let second = world.browser.open_tab().await;
+    world.open("/admin").await;
+    world.wait_until_all_healthy().await;
+    world.browser.take_tab(&first).await;
+    world.browser.run(HIDE).await;
+    world.browser.take_tab(&second).await;
+    world.cluster.kill(2).unwrap();
+    world.browser.wait_for_element(&format!("{INCIDENT}[data-nodes='2'][data-open=true]")).await;
+    world.cluster.restart(2).await.unwrap();
+    world.browser.wait_for_element(&format!("{INCIDENT}[data-nodes='2'][data-open=false]")).await;
+    assert_eq!(world.browser.count(INCIDENT).await, 1);
+}
+
+/// Regression test: each login evaluated the whole journal again.
+#[tokio::test]
+async fn an_incident_is_recorded_once_however_often_the_operator_signs_in() {
+    let world = World::start().await;
+    world.log_in("admin").await;
+    world.wait_until_all_healthy().await;
+    world.cluster.kill(1).unwrap();
+    world.browser.wait_for_element(&format!("{INCIDENT}[data-open=true]")).await;
+    world.cluster.restart(1).await.unwrap();
+    world.browser.wait_for_element(&format!("{INCIDENT}[data-open=false]")).await;
+    for _ in 0..3 {
+        world.browser.click("[data-testid=logout]").await;
+        world.fill_in_login("admin").await;
+        world.browser.click("[data-testid=login-submit]").await;
+        world.browser.wait_for_element(INCIDENT).await;
+    }
+    let kept = "const kept = await window.apiService.incidents(); return kept.map(incident => incident.periods.length)";
+    assert_eq!(world.browser.run_async(kept).await, serde_json::json!([1]));
+}
+
+#[tokio::test]
+#[ignore = "needs the machine to itself for twenty seconds"]
+async fn a_node_that_hangs_for_a_while_is_one_incident_however_often_it_is_tried_meanwhile() {
+    let options = ClusterOptions { with_proxies: true, ..ClusterOptions::default() };
+    let world = World::with(options, Look::default()).await;
+    world.log_in("admin").await;
+    world.wait_until_all_healthy().await;
+    // Short time-outs while a page opens may be its own fault and are not recorded.
+    world.browser.wait_for("a page that has been open for a while", "return performance.now() > 11_000").await;
+    world.cluster.fault(2, Fault::Hang).await.unwrap();
+    world.browser.click("[data-testid=nodes-refresh]").await;
+    world.wait_for_state(2, "failed").await;
+    let tried = "const journal = await window.apiService.journal(); \
+        return journal.filter(entry => entry.kind === 'node-changed' && entry.to === 'probing').length >= 2";
+    world.browser.wait_for("two attempts to reach the node", tried).await;
+    world.cluster.clear(2).await.unwrap();
+    world.browser.wait_for_element(&format!("{INCIDENT}[data-nodes='2'][data-open=false]")).await;
+    assert_eq!(world.browser.count(INCIDENT).await, 1);
+}
+
+#[tokio::test]
+async fn the_timeline_has_a_lane_a_node_and_is_brought_closer_and_farther_by_keyboard() {
+    let world = World::start().await;
+    world.log_in("admin").await;
+    world.wait_until_all_healthy().await;
+    world.browser.click("[data-testid=to-incidents]").await;
+    world.cluster.kill(2).unwrap();
+    world.browser.wait_for_element("[data-testid=incident-timeline] .timeline-open[d]").await;
+    assert_eq!(world.browser.count(".timeline-lane").await, 3);
+    let span = |ms: u32| format!("[data-testid=incident-timeline][data-span-ms='{ms}']");
+    world.browser.wait_for_element(&span(3_600_000)).await;
+    world.browser.run("document.querySelector('[data-testid=incident-timeline]').focus()").await;
+    world.browser.press("+").await;
+    world.browser.wait_for_element(&span(900_000)).await;
+    world.browser.press("-").await;
+    world.browser.press("-").await;
+    world.browser.wait_for_element(&span(21_600_000)).await;
+    world.browser.click("[data-testid=timeline-closer]").await;
+    world.browser.wait_for_element(&span(3_600_000)).await;
+}

@@ -1,0 +1,5 @@
+//! Tests the pages of researchers.
+
+pub mod lab;
+pub mod live;
+pub mod single_numbers;
