@@ -68,152 +68,53 @@ pub const TO_HOME: [&str; 2] = ["/", "/dashboard"];
 
 /// All routes, in the order of [`AppRoute`] and of the menu.
 pub const ROUTES: &[RouteDef] = &[
-    RouteDef {
-        route: AppRoute::Login,
-        path: "/login",
-        roles: &[],
-        home_of: None,
-        words: |text| text.to_login,
-        menu: Menu::None,
-        old_paths: &[],
-    },
-    RouteDef {
-        route: AppRoute::Admin,
-        path: "/admin",
-        roles: &[Admin],
-        home_of: Some(Admin),
-        words: |text| text.nav_admin,
-        menu: Menu::Entry,
-        old_paths: &["/admin-dashboard"],
-    },
-    RouteDef {
-        route: AppRoute::Incidents,
-        path: "/admin/incidents",
-        roles: &[Admin],
-        home_of: None,
-        words: |text| text.nav_incidents,
-        menu: Menu::Within(AppRoute::Admin),
-        old_paths: &[],
-    },
-    RouteDef {
-        route: AppRoute::Node,
-        path: "/nodes/:index",
-        roles: &[Admin],
-        home_of: None,
-        words: |text| text.nav_admin,
-        menu: Menu::Within(AppRoute::Admin),
-        old_paths: &[],
-    },
-    RouteDef {
-        route: AppRoute::Cluster,
-        path: "/cluster",
-        roles: &[Admin, Researcher],
-        home_of: None,
-        words: |text| text.nav_cluster,
-        menu: Menu::Entry,
-        old_paths: &[],
-    },
-    RouteDef {
-        route: AppRoute::Bookings,
-        path: "/bookings",
-        roles: &[Admin],
-        home_of: None,
-        words: |text| text.nav_bookings,
-        menu: Menu::Entry,
-        old_paths: &[],
-    },
-    RouteDef {
-        route: AppRoute::Provider,
-        path: "/provider",
-        roles: &[Provider],
-        home_of: Some(Provider),
-        words: |text| text.nav_provider,
-        menu: Menu::Entry,
-        old_paths: &["/provider-dashboard"],
-    },
-    RouteDef {
-        route: AppRoute::User,
-        path: "/user",
-        roles: &[User],
-        home_of: Some(User),
-        words: |text| text.nav_user,
-        menu: Menu::Entry,
-        old_paths: &["/user-dashboard"],
-    },
-    RouteDef {
-        route: AppRoute::Trips,
-        path: "/trips",
-        roles: &[User],
-        home_of: None,
-        words: |text| text.nav_trips,
-        menu: Menu::Entry,
-        old_paths: &[],
-    },
-    RouteDef {
-        route: AppRoute::Live,
-        path: "/live",
-        roles: EVERY_ROLE,
-        home_of: None,
-        words: |text| text.nav_live,
-        menu: Menu::Entry,
-        old_paths: &["/demonstration"],
-    },
-    RouteDef {
-        route: AppRoute::Performance,
-        path: "/performance",
-        roles: &[Admin, Researcher],
-        home_of: None,
-        words: |text| text.nav_performance,
-        menu: Menu::Within(AppRoute::Live),
-        old_paths: &["/performance-lab"],
-    },
-    RouteDef {
-        route: AppRoute::Research,
-        path: "/research",
-        roles: &[Admin, Researcher],
-        home_of: Some(Researcher),
-        words: |text| text.nav_research,
-        menu: Menu::Within(AppRoute::Live),
-        old_paths: &["/research-dashboard", "/research-classic"],
-    },
-    RouteDef {
-        route: AppRoute::Settings,
-        path: "/settings",
-        roles: EVERY_ROLE,
-        home_of: None,
-        words: |text| text.nav_settings,
-        menu: Menu::Entry,
-        old_paths: &[],
-    },
-    RouteDef {
-        route: AppRoute::Guide,
-        path: "/guide",
-        roles: &[],
-        home_of: None,
-        words: |text| text.nav_guide,
-        menu: Menu::None,
-        old_paths: &[],
-    },
-    RouteDef {
-        route: AppRoute::Lab,
-        path: "/lab",
-        roles: &[],
-        home_of: None,
-        words: |text| text.nav_lab,
-        menu: Menu::None,
-        old_paths: &[],
-    },
+    page(AppRoute::Login, "/login", &[], |text| text.to_login).in_menu(Menu::None),
+    page(AppRoute::Admin, "/admin", &[Admin], |text| text.nav_admin).home_of(Admin).formerly(&["/admin-dashboard"]),
+    page(AppRoute::Incidents, "/admin/incidents", &[Admin], |text| text.nav_incidents)
+        .in_menu(Menu::Within(AppRoute::Admin)),
+    page(AppRoute::Node, "/nodes/:index", &[Admin], |text| text.nav_admin).in_menu(Menu::Within(AppRoute::Admin)),
+    page(AppRoute::Cluster, "/cluster", &[Admin, Researcher], |text| text.nav_cluster),
+    page(AppRoute::Bookings, "/bookings", &[Admin], |text| text.nav_bookings),
+    page(AppRoute::Provider, "/provider", &[Provider], |text| text.nav_provider)
+        .home_of(Provider)
+        .formerly(&["/provider-dashboard"]),
+    page(AppRoute::User, "/user", &[User], |text| text.nav_user).home_of(User).formerly(&["/user-dashboard"]),
+    page(AppRoute::Trips, "/trips", &[User], |text| text.nav_trips),
+    page(AppRoute::Live, "/live", EVERY_ROLE, |text| text.nav_live).formerly(&["/demonstration"]),
+    page(AppRoute::Performance, "/performance", &[Admin, Researcher], |text| text.nav_performance)
+        .in_menu(Menu::Within(AppRoute::Live))
+        .formerly(&["/performance-lab"]),
+    page(AppRoute::Research, "/research", &[Admin, Researcher], |text| text.nav_research)
+        .in_menu(Menu::Within(AppRoute::Live))
+        .home_of(Researcher)
+        .formerly(&["/research-dashboard", "/research-classic"]),
+    page(AppRoute::Settings, "/settings", EVERY_ROLE, |text| text.nav_settings),
+    page(AppRoute::Guide, "/guide", &[], |text| text.nav_guide).in_menu(Menu::None),
+    page(AppRoute::Lab, "/lab", &[], |text| text.nav_lab).in_menu(Menu::None),
     #[cfg(feature = "gallery")]
-    RouteDef {
-        route: AppRoute::Gallery,
-        path: "/gallery",
-        roles: &[],
-        home_of: None,
-        words: |_| "Gallery",
-        menu: Menu::None,
-        old_paths: &[],
-    },
+    page(AppRoute::Gallery, "/gallery", &[], |_| "Gallery").in_menu(Menu::None),
 ];
+
+/// Defines a page with an entry of its own in the menu.
+const fn page(route: AppRoute, path: &'static str, roles: &'static [UserRole], words: Words) -> RouteDef {
+    RouteDef { route, path, roles, home_of: None, words, menu: Menu::Entry, old_paths: &[] }
+}
+
+type Words = fn(&CommonText) -> &'static str;
+
+impl RouteDef {
+    const fn in_menu(self, menu: Menu) -> Self {
+        Self { menu, ..self }
+    }
+
+    const fn home_of(self, role: UserRole) -> Self {
+        Self { home_of: Some(role), ..self }
+    }
+
+    const fn formerly(self, old_paths: &'static [&'static str]) -> Self {
+        Self { old_paths, ..self }
+    }
+}
 
 impl AppRoute {
     const fn definition(self) -> &'static RouteDef {

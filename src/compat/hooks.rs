@@ -1,7 +1,8 @@
-//! The hooks that `data` has taken over.
+//! The hooks that `data` has taken over, or that no page needs any more.
 
 use std::time::Duration;
 
+pub use super::near::use_near;
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::{ApiError, ApiService};
 use crate::data::Query;

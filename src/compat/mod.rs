@@ -3,10 +3,29 @@
 
 pub mod api_service;
 pub mod hooks;
+mod near;
+pub mod pending;
 
+use leptos::prelude::*;
+
+use crate::api_service::failover::NodeSnapshot;
 use crate::browser::channel::Channel;
+use crate::hooks::InProgress;
+use crate::situation::Situation;
 use crate::situation::opinion::OpinionMatrix;
 use crate::situation::store::SituationStore;
+use crate::store::cluster::NodeHandle;
+
+pub mod browser {
+    /// What remains of the worker that made the health checks of large clusters.
+    pub mod check_worker {
+        #[deprecated = "the page makes the health checks itself, however many nodes there are"]
+        pub const MANY_NODES: usize = 24;
+
+        #[deprecated = "the page makes the health checks itself: remove the call"]
+        pub fn check_by_worker(_: crate::api_service::ApiService) {}
+    }
+}
 
 pub mod root {
     pub use crate::browser::{channel, first_frame, lock, storage};
@@ -18,6 +37,46 @@ pub mod components {
     pub mod seat_labels {
         pub use crate::booking::older_backend::seat_labels::SeatLabels;
         pub use crate::data::AT_A_TIME;
+    }
+}
+
+pub mod icon {
+    /// An arrow pointing to a line, for switching to a node.
+    pub const GO_TO: &str = "M2 8h9M7.5 4.5 11 8l-3.5 3.5M14 3v10";
+    /// A heartbeat, for testing a node.
+    pub const PULSE: &str = "M1 8.5h3l2-5 3.5 9 2-4H15";
+    /// A circular arrow, for resetting a node.
+    pub const AGAIN: &str = "M13.5 8a5.5 5.5 0 1 1-1.7-4M13.5 1.5V5H10";
+    /// Two links of a chain, for following another cluster.
+    pub const CHAIN: &str =
+        "m6.5 9.5 3-3M7 4.5l1.8-1.8a3 3 0 0 1 4.3 4.3L11.3 8.8M9 11.5l-1.8 1.8a3 3 0 0 1-4.3-4.3L4.7 7.2";
+}
+
+pub mod i18n {
+    pub mod json {
+        use crate::config::text::Fault;
+        use crate::i18n::config::language;
+        use crate::i18n::template::isolated;
+
+        /// Returns a sentence with the place and the cause of a fault.
+        pub fn fault_text(fault: &Fault) -> String {
+            fault.message(language()).text(isolated)
+        }
+    }
+}
+
+pub mod trips {
+    use crate::api_service::endpoints::fleet::Provider;
+    use crate::api_service::{ApiError, ApiService};
+
+    /// Returns pairs of a provider and its name.
+    ///
+    /// # Errors
+    /// Returns the error of the request.
+    pub async fn companies_of(api: ApiService) -> Result<Vec<(String, String)>, ApiError> {
+        let providers = api.providers().await?.entries;
+        let company = |provider: Provider| Some((provider.id.clone(), provider.display_name()?.to_owned()));
+        Ok(providers.into_iter().filter_map(company).collect())
     }
 }
 
@@ -46,5 +105,41 @@ impl Channel {
 impl SituationStore {
     pub fn hear(self, matrix: Option<OpinionMatrix>) {
         self.set_reports(matrix);
+    }
+}
+
+#[doc(hidden)]
+impl Situation {
+    /// Returns the node that leads the cluster now.
+    pub fn leading(&self) -> Option<usize> {
+        self.leader.filter(|leader| leader.leads).map(|leader| leader.node)
+    }
+}
+
+#[doc(hidden)]
+impl InProgress {
+    /// Begins an action on an item. Returns `false` if one is in progress on this item already.
+    pub fn begin(self, id: &str) -> bool {
+        self.begin_all(&[id.to_owned()])
+    }
+}
+
+#[doc(hidden)]
+impl NodeHandle {
+    /// Returns a memo of a part of the node's snapshot combined with another reactive value.
+    pub fn part_with<A, T>(
+        &self,
+        also: impl Fn() -> A + Send + Sync + 'static,
+        read: fn(&NodeSnapshot, A) -> T,
+    ) -> Memo<T>
+    where
+        A: 'static,
+        T: PartialEq + Send + Sync + 'static,
+    {
+        let snapshot = self.snapshot;
+        Memo::new(move |_| {
+            let also = also();
+            snapshot.with(|node| read(node, also))
+        })
     }
 }

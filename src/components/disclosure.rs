@@ -41,6 +41,30 @@ impl Disclosure {
         }
     }
 
+    /// Renders the button, which opens the element with the id `controls`.
+    pub(crate) fn opener(
+        self,
+        id: &'static str,
+        class: &'static str,
+        controls: &'static str,
+        content: AnyView,
+    ) -> AnyView {
+        view! {
+            <button
+                type="button"
+                class=class
+                node_ref=self.button
+                data-testid=id
+                aria-expanded=move || self.open.get().to_string()
+                aria-controls=controls
+                on:click=move |_| self.toggle()
+            >
+                {content}
+            </button>
+        }
+        .into_any()
+    }
+
     /// Returns the handler for `keydown` events of the frame.
     pub fn on_key(self) -> impl Fn(KeyboardEvent) {
         move |event: KeyboardEvent| {
@@ -68,4 +92,9 @@ impl Default for Disclosure {
     fn default() -> Self {
         Self::new()
     }
+}
+
+/// Returns a handler for `toggle` of a `details` element that keeps `open` up to date.
+pub(crate) fn toggling(open: RwSignal<bool>) -> impl Fn(web_sys::Event) {
+    move |event| open.set(event_target::<web_sys::Element>(&event).has_attribute("open"))
 }

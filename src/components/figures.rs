@@ -2,10 +2,21 @@
 
 use leptos::prelude::*;
 
+use crate::data::Remote;
 use crate::i18n::format::ABSENT;
 
 /// The name and the present value of a figure.
 pub type Figure = (Signal<String>, Signal<String>);
+
+/// Returns the figure that `read` finds in `data`. It is absent until the data has arrived.
+pub(crate) fn figure_of<T: Send + Sync>(
+    data: Remote<T>,
+    name: impl Fn() -> &'static str + Send + Sync + 'static,
+    read: impl Fn(&T) -> Option<String> + Send + Sync + 'static,
+) -> Figure {
+    let value = move || data.value().with(|data| data.as_ref().and_then(&read)).unwrap_or_else(|| ABSENT.to_owned());
+    (Signal::derive(move || name().to_owned()), Signal::derive(value))
+}
 
 /// Renders counts and measurements as large figures.
 pub fn figures(list: Vec<Figure>) -> impl IntoView {
@@ -23,7 +34,7 @@ pub fn addresses(list: Vec<Figure>) -> impl IntoView {
     description(list, "addresses")
 }
 
-fn description(list: Vec<Figure>, class: &'static str) -> impl IntoView {
+pub(crate) fn description(list: Vec<Figure>, class: &'static str) -> impl IntoView {
     let items = list
         .into_iter()
         .map(|(name, value)| {

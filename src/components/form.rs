@@ -1,5 +1,6 @@
 //! A form: its fields, each with the reason why it was rejected.
 
+use leptos::ev::{Event, SubmitEvent};
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
@@ -132,6 +133,19 @@ impl Default for Form {
     fn default() -> Self {
         Self::new()
     }
+}
+
+/// Returns a handler for `submit` that calls `act` in place of loading another page.
+pub(crate) fn submitting(act: impl Fn()) -> impl Fn(SubmitEvent) {
+    move |event| {
+        event.prevent_default();
+        act();
+    }
+}
+
+/// Returns a handler for `change` of a `select` that passes the chosen value to `act`, if `parse` accepts it.
+pub(crate) fn choosing<T>(parse: fn(&str) -> Option<T>, act: impl Fn(T)) -> impl Fn(Event) {
+    move |event| parse(&event_target_value(&event)).into_iter().for_each(&act)
 }
 
 /// Copies the text of the input with this `id` into `value`, if the input is in the page.

@@ -7,11 +7,6 @@ use leptos::prelude::*;
 pub struct InProgress(RwSignal<Vec<String>>);
 
 impl InProgress {
-    /// Begins an action on an item. Returns `false` if one is in progress on this item already.
-    pub fn begin(self, id: &str) -> bool {
-        self.begin_all(&[id.to_owned()])
-    }
-
     /// Begins one action on several items. Returns `false` if one is in progress on any of them.
     pub(crate) fn begin_all(self, new: &[String]) -> bool {
         let begun = self.0.try_update(|ids| {

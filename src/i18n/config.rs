@@ -65,7 +65,7 @@ pub fn problem_text(problem: &ConfigProblem) -> String {
 }
 
 /// Returns the language of the page, as the reader of the configuration names it.
-pub(super) fn language() -> Language {
+pub(crate) fn language() -> Language {
     match lang() {
         Lang::Fr => Language::French,
         Lang::En => Language::English,

@@ -58,7 +58,6 @@ pub mod format;
 pub(crate) mod frame;
 pub mod incidents;
 pub mod journal;
-pub mod json;
 pub mod lab;
 pub mod legend;
 pub mod live;
@@ -222,6 +221,9 @@ macro_rules! texts {
     (@kind $kind:ty) => { $kind };
 }
 pub use texts;
+
+#[doc(hidden)]
+pub use crate::compat::i18n::*;
 
 /// Lets the user choose the language. It is `Copy`.
 #[derive(Clone, Copy, Debug)]

@@ -7,6 +7,7 @@ use leptos_router::hooks::{use_location, use_navigate};
 
 use crate::api_service::endpoints::auth::UserRole;
 use crate::components::disclosure::Disclosure;
+use crate::components::form::choosing;
 use crate::i18n::common::{CommonText, common};
 use crate::i18n::frame::frame;
 use crate::i18n::{I18n, lang};
@@ -64,22 +65,13 @@ pub fn Header(
 
 /// Renders the button that opens the menu on a narrow screen.
 fn menu_button(menu: Disclosure) -> impl IntoView {
-    view! {
-        <button
-            type="button"
-            class="btn btn-small menu-button"
-            node_ref=menu.button
-            data-testid="menu"
-            aria-expanded=move || menu.open.get().to_string()
-            aria-controls="header-panel"
-            on:click=move |_| menu.toggle()
-        >
-            <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true" focusable="false">
-                <path d="M1 3h14M1 8h14M1 13h14" fill="none" stroke="currentColor" stroke-width="2" />
-            </svg>
-            <span class="visually-hidden">{move || common().menu}</span>
-        </button>
-    }
+    let content = view! {
+        <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true" focusable="false">
+            <path d="M1 3h14M1 8h14M1 13h14" fill="none" stroke="currentColor" stroke-width="2" />
+        </svg>
+        <span class="visually-hidden">{move || common().menu}</span>
+    };
+    menu.opener("menu", "btn btn-small menu-button", "header-panel", content.into_any())
 }
 
 /// Renders the bar at the bottom of a traveller's phone: the pages, and the account.
@@ -88,17 +80,7 @@ fn tab_bar(menu: Disclosure, path: Memo<String>) -> impl IntoView {
     view! {
         <nav class="tab-bar" aria-label=move || common().main_navigation>
             {links.collect_view()}
-            <button
-                type="button"
-                class="tab-bar-link"
-                node_ref=menu.button
-                data-testid="menu"
-                aria-expanded=move || menu.open.get().to_string()
-                aria-controls="header-panel"
-                on:click=move |_| menu.toggle()
-            >
-                {move || common().account}
-            </button>
+            {menu.opener("menu", "tab-bar-link", "header-panel", view! { {move || common().account} }.into_any())}
         </nav>
     }
 }
@@ -141,17 +123,7 @@ fn help(path: Memo<String>) -> impl IntoView {
     let menu = Disclosure::until_moved(path);
     view! {
         <div class="drop" node_ref=menu.frame on:keydown=menu.on_key() on:focusout=menu.on_leave()>
-            <button
-                type="button"
-                class="nav-link drop-button"
-                node_ref=menu.button
-                data-testid="help"
-                aria-expanded=move || menu.open.get().to_string()
-                aria-controls="help-panel"
-                on:click=move |_| menu.toggle()
-            >
-                {move || common().help} <Caret />
-            </button>
+            {menu.opener("help", "nav-link drop-button", "help-panel", view! { {move || common().help} <Caret /> }.into_any())}
             <div id="help-panel" class="drop-panel" data-open=move || menu.open.get().to_string()>
                 {guide_link()}
                 <a class="nav-link" href=AppRoute::Lab.path()>
@@ -204,17 +176,7 @@ fn account_menu(session: Session, role: UserRole, path: Memo<String>) -> impl In
     view! {
         <div class="drop" node_ref=menu.frame on:keydown=menu.on_key() on:focusout=menu.on_leave()>
             {is_customer(role).then(|| view! { <p class="account-name">{person(session)}</p> })}
-            <button
-                type="button"
-                class="nav-link drop-button account-button"
-                node_ref=menu.button
-                data-testid="account"
-                aria-expanded=move || menu.open.get().to_string()
-                aria-controls="account-panel"
-                on:click=move |_| menu.toggle()
-            >
-                {person(session)} <Caret />
-            </button>
+            {menu.opener("account", "nav-link drop-button account-button", "account-panel", view! { {person(session)} <Caret /> }.into_any())}
             <div id="account-panel" class="drop-panel" data-open=move || menu.open.get().to_string()>
                 {pages.collect_view()} {is_customer(role).then(|| (guide_link(), for_scripts()))} {theme_choice()}
             </div>
@@ -254,11 +216,7 @@ fn theme_choice() -> impl IntoView {
                 aria-label=move || common().theme
                 // The theme can also be changed on another page or in another tab.
                 prop:value=move || choice.theme().get().as_str()
-                on:change=move |event| {
-                    if let Some(theme) = Theme::parse(&event_target_value(&event)) {
-                        choice.choose(theme);
-                    }
-                }
+                on:change=choosing(Theme::parse, move |theme| choice.choose(theme))
             >
                 {options}
             </select>

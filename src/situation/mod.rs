@@ -245,11 +245,6 @@ impl Situation {
             _ => reports.may_fail.is_none() || reports.may_fail == self.may_fail,
         }
     }
-
-    /// Returns the node that leads the cluster now.
-    pub fn leading(&self) -> Option<usize> {
-        self.leader.filter(|leader| leader.leads).map(|leader| leader.node)
-    }
 }
 
 /// Everything that a situation is derived from.

@@ -10,6 +10,9 @@ use failover_client::internal::browser as client;
 pub use client::{Fetch, Page, Reach, local_network, pause, test_node};
 pub use own_file::own_file;
 
+#[doc(hidden)]
+pub use crate::compat::browser::*;
+
 use super::failover::Duration;
 use super::{ApiService, HEALTH_PATH, Options, address};
 
@@ -33,16 +36,6 @@ pub fn url_beside_application(name: &str) -> String {
     let application = link.and_then(|link| link.get_attribute("href")).unwrap_or_default();
     let folder = application.rsplit_once('/').map_or("", |(folder, _)| folder);
     format!("{folder}/{name}")
-}
-
-/// What remains of the worker that made the health checks of large clusters.
-#[doc(hidden)]
-pub mod check_worker {
-    #[deprecated = "the page makes the health checks itself, however many nodes there are"]
-    pub const MANY_NODES: usize = 24;
-
-    #[deprecated = "the page makes the health checks itself: remove the call"]
-    pub fn check_by_worker(_: super::ApiService) {}
 }
 
 /// Requests the health of `base` without the right to read the response. This distinguishes a node that only CORS forbids

@@ -21,8 +21,8 @@ use leptos::prelude::*;
 
 pub use trip::{BookedSeat, Trip};
 
-use crate::api_service::endpoints::fleet::{Provider, Vehicle};
-use crate::api_service::{ApiError, ApiService};
+use crate::api_service::ApiService;
+use crate::api_service::endpoints::fleet::Vehicle;
 use crate::components::show_more::Excerpt;
 use crate::config::SiteTexts;
 use crate::data::{Mutation, Query, Remote};
@@ -37,6 +37,9 @@ use record::Record;
 use seen::{Change, SeenTrips};
 use stored::{StoredTickets, traveller};
 use trip::divided;
+
+#[doc(hidden)]
+pub use crate::compat::trips::*;
 
 const PAUSE: Duration = Duration::from_secs(15);
 /// How long a page waits for the cluster before it displays the stored tickets.
@@ -190,14 +193,4 @@ impl MyTrips {
             self.seen.try_set(seen);
         }
     }
-}
-
-/// Returns pairs of a provider and its name.
-///
-/// # Errors
-/// Returns the error of the request.
-pub async fn companies_of(api: ApiService) -> Result<Vec<(String, String)>, ApiError> {
-    let providers = api.providers().await?.entries;
-    let company = |provider: Provider| Some((provider.id.clone(), provider.display_name()?.to_owned()));
-    Ok(providers.into_iter().filter_map(company).collect())
 }

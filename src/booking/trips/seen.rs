@@ -306,7 +306,7 @@ mod tests {
             r#"[{{"reference":"{}","leaves_at":1798138800000.0,"on_sale":true,"seats":["2A"]}}]"#,
             now.reference()
         );
-        let (mut seen, mut record) = (SeenTrips(decode::from_text(&stored).unwrap()), Record::default());
+        let (mut seen, mut record) = (serde_json::from_str::<SeenTrips>(&stored).unwrap(), Record::default());
         seen.note(&now, &record);
         seen.complete(&now, &mut record);
         assert_eq!(seen.changes(&now, &record), [Change::Time(Moment::parse(AT).unwrap())]);

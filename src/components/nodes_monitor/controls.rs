@@ -72,19 +72,19 @@ impl NodeControls {
         if node.state.usable() {
             return self.commit(index);
         }
+        self.probe(index, move |check| self.asked.set(self.evidence(index, check)));
+    }
+
+    /// Checks the node at `index`, unless another check is in progress, and passes the result to `report` while the page is open.
+    fn probe(self, index: usize, report: impl FnOnce(Option<Check>) + 'static) {
         if self.busy.get_untracked().is_some() {
             return;
         }
         self.busy.set(Some(index));
         spawn_local(async move {
             let check = self.api.client().probe_node(index).await;
-            // The page may have been closed meanwhile.
-            if self.busy.try_set(None).is_some() {
-                return;
-            }
-            match check {
-                Ok(check) => self.asked.set(self.evidence(index, check)),
-                Err(_) => self.notices.error(monitor().no_such_node),
+            if self.busy.try_set(None).is_none() {
+                check.map_or_else(|_| self.notices.error(monitor().no_such_node), report);
             }
         });
     }
@@ -177,21 +177,9 @@ impl NodeControls {
 
     /// Checks one node and reports the result.
     pub fn test(self, index: usize) {
-        if self.busy.get_untracked().is_some() {
-            return;
-        }
-        self.busy.set(Some(index));
-        spawn_local(async move {
-            let check = self.api.client().probe_node(index).await;
-            if self.busy.try_set(None).is_some() {
-                return;
-            }
-            match check {
-                Ok(Some(check)) => {
-                    self.notices.info(monitor().tested.sentence([&self.name(index), &check_result(&check)]));
-                }
-                Ok(None) | Err(_) => self.notices.error(monitor().no_such_node),
-            }
+        self.probe(index, move |check| match check {
+            Some(check) => self.notices.info(monitor().tested.sentence([&self.name(index), &check_result(&check)])),
+            None => self.notices.error(monitor().no_such_node),
         });
     }
 

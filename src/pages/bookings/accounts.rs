@@ -6,6 +6,7 @@ use leptos::prelude::*;
 
 use crate::api_service::endpoints::admin::User;
 use crate::api_service::endpoints::auth::UserRole;
+use crate::components::disclosure::toggling;
 use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
 use crate::components::table::{Column, Table};
@@ -23,12 +24,8 @@ const ROWS: usize = 50;
 /// Renders a disclosure. Nothing is requested until it is opened.
 pub fn accounts() -> impl IntoView {
     let open = RwSignal::new(false);
-    let toggled = move |event: web_sys::Event| {
-        let details: web_sys::Element = event_target(&event);
-        open.set(details.has_attribute("open"));
-    };
     view! {
-        <details class="why" data-testid="accounts-toggle" on:toggle=toggled>
+        <details class="why" data-testid="accounts-toggle" on:toggle=toggling(open)>
             <summary>{move || admin().show_accounts}</summary>
             {move || open.get().then(section)}
         </details>

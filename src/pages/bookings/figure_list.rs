@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
+use crate::components::figures::{description, figure_of};
 use crate::data::Remote;
 use crate::i18n::admin::{AdminText, admin};
 use crate::i18n::format;
@@ -20,26 +21,7 @@ pub(super) fn figure_list<T: Send + Sync + 'static>(
     class: &'static str,
     list: Vec<Figure<T>>,
 ) -> impl IntoView {
-    let items = list
-        .into_iter()
-        .map(|(name, read)| {
-            let value = Memo::new(move |_| {
-                let known = data.value().with(|value| value.as_ref().and_then(&read));
-                known.unwrap_or_else(|| format::ABSENT.to_owned())
-            });
-            figure_view(Signal::derive(move || name(admin())), value)
-        })
-        .collect_view();
-    view! { <dl class=class>{items}</dl> }
-}
-
-fn figure_view(name: Signal<&'static str>, value: Memo<String>) -> impl IntoView {
-    view! {
-        <div class="figure">
-            <dt>{name}</dt>
-            <dd>{value}</dd>
-        </div>
-    }
+    description(list.into_iter().map(|(name, read)| figure_of(data, move || name(admin()), read)).collect(), class)
 }
 
 pub(super) fn whole(value: Option<u64>) -> Option<String> {

@@ -12,6 +12,7 @@ use crate::api_service::endpoints::reservations::{Reservation, ReservationStatus
 use crate::booking::older_backend::seat_labels::SeatLabels;
 use crate::booking::reservations::{by_status, newest_first, status_badge};
 use crate::booking::seats::{description, vehicle_name};
+use crate::components::disclosure::toggling;
 use crate::components::figures::figures;
 use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
@@ -77,12 +78,8 @@ impl All {
 pub fn reservations() -> impl IntoView {
     let status = use_query_value("status");
     let open = RwSignal::new(status.with_untracked(Option::is_some));
-    let toggled = move |event: web_sys::Event| {
-        let details: web_sys::Element = event_target(&event);
-        open.set(details.has_attribute("open"));
-    };
     view! {
-        <details class="why" data-testid="reservations-toggle" open=open.get_untracked() on:toggle=toggled>
+        <details class="why" data-testid="reservations-toggle" open=open.get_untracked() on:toggle=toggling(open)>
             <summary>{move || admin().show_reservations}</summary>
             {move || open.get().then(|| section(status))}
         </details>

@@ -6,6 +6,7 @@ use lab::{Experiment, FaultKind, LONGEST_MS};
 use leptos::prelude::*;
 
 use super::state::Lab;
+use crate::components::form::{choosing, submitting};
 use crate::i18n::format::decimal;
 use crate::i18n::lab::lab as text;
 use crate::words::numbered_node;
@@ -83,11 +84,7 @@ pub fn run(lab: Lab) -> impl IntoView {
                 <select
                     class="select-small"
                     data-testid="lab-speed"
-                    on:change=move |event| {
-                        if let Ok(speed) = event_target_value(&event).parse() {
-                            lab.speed.set(speed);
-                        }
-                    }
+                    on:change=choosing(|text| text.parse().ok(), move |speed| lab.speed.set(speed))
                 >
                     {speeds}
                 </select>
@@ -124,21 +121,14 @@ pub fn faults(lab: Lab) -> impl IntoView {
         <form
             class="lab-faults"
             aria-label=move || text().faults
-            on:submit=move |event| {
-                event.prevent_default();
-                lab.fault_event(node.get_untracked().min(nodes.get_untracked().saturating_sub(1)), kind.get_untracked());
-            }
+            on:submit=submitting(move || lab.fault_event(node.get_untracked().min(nodes.get_untracked().saturating_sub(1)), kind.get_untracked()))
         >
             <label>
                 <span class="field-label">{move || text().node}</span>
                 <select
                     class="input"
                     data-testid="lab-fault-node"
-                    on:change=move |event| {
-                        if let Ok(index) = event_target_value(&event).parse() {
-                            node.set(index);
-                        }
-                    }
+                    on:change=choosing(|text| text.parse().ok(), move |index| node.set(index))
                 >
                     {node_options}
                 </select>
@@ -148,11 +138,7 @@ pub fn faults(lab: Lab) -> impl IntoView {
                 <select
                     class="input"
                     data-testid="lab-fault-kind"
-                    on:change=move |event| {
-                        if let Some(picked) = FaultKind::parse(&event_target_value(&event)) {
-                            kind.set(picked);
-                        }
-                    }
+                    on:change=choosing(FaultKind::parse, move |picked| kind.set(picked))
                 >
                     {kind_options.into_iter().collect_view()}
                 </select>

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 
 use super::state::Lab;
 use crate::components::field::FieldKind;
-use crate::components::form::{Form, FormField, Refusals};
+use crate::components::form::{Form, FormField, Refusals, choosing};
 use crate::i18n::form::FieldProblem;
 use crate::i18n::lab::lab as text;
 
@@ -64,11 +64,7 @@ pub fn setup(lab: Lab) -> impl IntoView {
                         class="input"
                         data-testid="lab-policy"
                         prop:value=move || routing.get().as_str()
-                        on:change=move |event| {
-                            if let Some(picked) = Routing::parse(&event_target_value(&event)) {
-                                routing.set(picked);
-                            }
-                        }
+                        on:change=choosing(Routing::parse, move |picked| routing.set(picked))
                     >
                         {options}
                     </select>

@@ -111,10 +111,7 @@ pub fn access() -> impl IntoView {
                 aria-busy=move || checking.is_busy().then_some("true")
                 on:click=check
             >
-                {move || {
-                    let text = live();
-                    if checking.is_busy() { text.checking } else { text.check }
-                }}
+                {move || if checking.is_busy() { live().checking } else { live().check }}
             </button>
         </p>
         <Table

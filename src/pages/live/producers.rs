@@ -14,12 +14,12 @@ use crate::api_service::endpoints::performance::Rate;
 use crate::api_service::endpoints::series::Series;
 use crate::components::chart::series::{Readings, part, use_series};
 use crate::components::chart::{Axis, Chart, Line, Point, words};
-use crate::components::figures::{Figure, known_figures};
+use crate::components::figures::{figure_of, known_figures};
 use crate::components::section::{data_section, left_out};
 use crate::data::{Query, Remote};
 use crate::hooks::{StreamNotice, StreamState, use_polling, use_stream};
 use crate::i18n::format;
-use crate::i18n::live::{LiveText, live};
+use crate::i18n::live::live;
 use crate::session::Session;
 use crate::words::named_node;
 
@@ -32,18 +32,6 @@ struct Reservations {
     metrics: ReservationMetrics,
     /// The efficiency in the last performance test in percent, for the roles that may see it.
     efficiency: Option<f64>,
-}
-
-fn figure(
-    remote: Remote<Reservations>,
-    name: fn(&LiveText) -> &'static str,
-    read: fn(&Reservations) -> Option<String>,
-) -> Figure {
-    let value = Signal::derive(move || {
-        let known = remote.value().with(|all| all.as_ref().and_then(&read));
-        known.unwrap_or_else(|| format::ABSENT.to_owned())
-    });
-    (Signal::derive(move || name(live()).to_owned()), value)
 }
 
 fn percent(percent: Option<f64>) -> Option<String> {
@@ -85,18 +73,18 @@ pub fn producers(deliveries: DeliverySignals) -> impl IntoView {
     let state = use_stream(StreamKind::Reservations, Box::new(listener));
     ask_without_stream(state, move || remote.refresh());
     let mut list = vec![
-        figure(remote, |text| text.total, |all| Some(format::integer(all.metrics.total_reservations?))),
-        figure(remote, |text| text.success_rate, |all| percent(success_rate(&all.metrics))),
-        figure(remote, |text| text.failed, |all| Some(format::integer(all.metrics.failed_reservations?))),
-        figure(
+        figure_of(remote, || live().total, |all| Some(format::integer(all.metrics.total_reservations?))),
+        figure_of(remote, || live().success_rate, |all| percent(success_rate(&all.metrics))),
+        figure_of(remote, || live().failed, |all| Some(format::integer(all.metrics.failed_reservations?))),
+        figure_of(
             remote,
-            |text| text.processing_time,
+            || live().processing_time,
             |all| Some(format::milliseconds(all.metrics.average_processing_time_ms?)),
         ),
-        figure(remote, |text| text.redirected, |all| percent(all.metrics.redirection_rate)),
+        figure_of(remote, || live().redirected, |all| percent(all.metrics.redirection_rate)),
     ];
     if sees_tests {
-        list.push(figure(remote, |text| text.efficiency, |all| percent(all.efficiency)));
+        list.push(figure_of(remote, || live().efficiency, |all| percent(all.efficiency)));
     }
     let rate = use_series(&[Series::ReservationsChart]);
     let content = view! {

@@ -8,7 +8,7 @@ use leptos_router::components::A;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::performance::{Measure, Rate, TestConfiguration, TestResults, TestStatus};
 use crate::components::chart::geometry::Summary;
-use crate::components::figures::{Figure, known_figures};
+use crate::components::figures::{Figure, figure_of, known_figures};
 use crate::components::section::data_section;
 use crate::data::{Mutation, Query, Remote};
 use crate::i18n::format;
@@ -40,11 +40,7 @@ fn figure(
     name: fn(&PerformanceText) -> &'static str,
     read: fn(&TestResults) -> Option<String>,
 ) -> Figure {
-    let value = Signal::derive(move || {
-        let known = progress.value().with(|progress| read(progress.as_ref()?.results.as_ref()?));
-        known.unwrap_or_else(|| format::ABSENT.to_owned())
-    });
-    (Signal::derive(move || name(performance()).to_owned()), value)
+    figure_of(progress, move || name(performance()), move |progress| read(progress.results.as_ref()?))
 }
 
 fn mean(results: &TestResults, measure: Measure, unit: &str) -> Option<String> {
@@ -140,10 +136,7 @@ fn start_button(progress: Remote<Progress>, running: Memo<bool>) -> impl IntoVie
             aria-disabled=move || running.get().then_some("true")
             on:click=start
         >
-            {move || {
-                let text = performance();
-                if starting.is_busy() { text.starting } else { text.quick }
-            }}
+            {move || if starting.is_busy() { performance().starting } else { performance().quick }}
         </button>
     }
 }

@@ -9,30 +9,18 @@ use crate::api_service::browser::stream::StreamKind;
 use crate::api_service::endpoints::metrics::RaftMetrics;
 use crate::api_service::{ApiService, decode};
 use crate::components::chart::words;
-use crate::components::figures::{Figure, addresses, known_figures};
+use crate::components::figures::{addresses, figure_of, known_figures};
 use crate::components::recovery::{move_figures, move_list, use_recovery};
 use crate::components::section::data_section;
-use crate::data::{Query, Remote};
+use crate::data::Query;
 use crate::hooks::{StreamNotice, use_stream};
 use crate::i18n::format;
-use crate::i18n::live::{LiveText, live};
+use crate::i18n::live::live;
 use crate::store::cluster::ClusterStore;
 use crate::words::{named_node, node_name};
 
 /// The polling interval, for backends without the stream.
 const PAUSE: Duration = Duration::from_secs(30);
-
-fn raft_figure(
-    raft: Remote<RaftMetrics>,
-    name: fn(&LiveText) -> &'static str,
-    read: fn(&RaftMetrics) -> Option<String>,
-) -> Figure {
-    let value = Signal::derive(move || {
-        let known = raft.value().with(|raft| raft.as_ref().and_then(&read));
-        known.unwrap_or_else(|| format::ABSENT.to_owned())
-    });
-    (Signal::derive(move || name(live()).to_owned()), value)
-}
 
 /// Renders the section on fault tolerance.
 pub fn tolerance() -> impl IntoView {
@@ -61,8 +49,8 @@ pub fn tolerance() -> impl IntoView {
             words(|| live().in_use),
             Signal::derive(move || current.get().map_or_else(|| format::ABSENT.to_owned(), node_name)),
         ),
-        raft_figure(raft, |text| text.leader, |raft| raft.current_leader.as_deref().map(named_node)),
-        raft_figure(raft, |text| text.term, |raft| Some(format::integer(raft.current_term?))),
+        figure_of(raft, || live().leader, |raft| raft.current_leader.as_deref().map(named_node)),
+        figure_of(raft, || live().term, |raft| Some(format::integer(raft.current_term?))),
     ];
     let mut list = vec![
         (
@@ -72,9 +60,9 @@ pub fn tolerance() -> impl IntoView {
                 format!("{healthy}/{total}")
             }),
         ),
-        raft_figure(raft, |text| text.elections, |raft| Some(format::integer(raft.leader_election_count?))),
-        raft_figure(raft, |text| text.votes, |raft| Some(format::integer(raft.vote_request_count?))),
-        raft_figure(raft, |text| text.replications, |raft| Some(format::integer(raft.append_entries_count?))),
+        figure_of(raft, || live().elections, |raft| Some(format::integer(raft.leader_election_count?))),
+        figure_of(raft, || live().votes, |raft| Some(format::integer(raft.vote_request_count?))),
+        figure_of(raft, || live().replications, |raft| Some(format::integer(raft.append_entries_count?))),
     ];
     list.extend(move_figures(use_recovery()));
     let content = view! {

@@ -2,7 +2,6 @@
 
 mod registration;
 
-use leptos::ev::SubmitEvent;
 use leptos::html;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
@@ -13,7 +12,7 @@ use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::{ApiError, ApiService};
 use crate::browser::first_frame::{EMAIL, EarlyInput, KEEP, PASSWORD};
 use crate::components::field::{Field, FieldKind};
-use crate::components::form::{focus, read_from_page};
+use crate::components::form::{focus, read_from_page, submitting};
 use crate::components::tabs::{Tab, Tabs};
 use crate::config::{DemoAccount, DemoAccounts, SiteTexts};
 use crate::data::Mutation;
@@ -384,10 +383,7 @@ fn form_view(form: LoginForm) -> impl IntoView {
             class="card form"
             novalidate
             node_ref=element
-            on:submit=move |event: SubmitEvent| {
-                event.prevent_default();
-                form.submit();
-            }
+            on:submit=submitting(move || form.submit())
         >
             <Field id=EMAIL kind=FieldKind::EMAIL label=label(|| login().email) value=email />
             <Field
@@ -417,10 +413,7 @@ fn form_view(form: LoginForm) -> impl IntoView {
                 data-testid="login-submit"
                 aria-busy=move || signing_in.is_busy().then_some("true")
             >
-                {move || {
-                    let text = login();
-                    if signing_in.is_busy() { text.submitting } else { text.submit }
-                }}
+                {move || if signing_in.is_busy() { login().submitting } else { login().submit }}
             </button>
             {contact()}
         </form>

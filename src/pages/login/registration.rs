@@ -2,13 +2,12 @@
 //!
 //! [`Registration`] is the container: it stores the input, sends it once, and determines the outcome.
 
-use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
 use crate::api_service::endpoints::auth::{ProviderRegistration, UserRegistration};
 use crate::api_service::{ActionKey, ApiError, ApiService};
 use crate::components::field::{FieldKind, MIN_PASSWORD_CHARS};
-use crate::components::form::{Form, FormField, Refusals};
+use crate::components::form::{Form, FormField, Refusals, submitting};
 use crate::data::Mutation;
 use crate::i18n::errors::error_text;
 use crate::i18n::form::FieldProblem;
@@ -307,10 +306,7 @@ pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
             class="card form"
             novalidate
             data-testid="register-form"
-            on:submit=move |event: SubmitEvent| {
-                event.prevent_default();
-                state.submit(who);
-            }
+            on:submit=submitting(move || state.submit(who))
         >
             {fields}
             <p class="form-problem" data-testid="register-error" hidden=move || error.with(String::is_empty)>
@@ -324,10 +320,7 @@ pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
                 aria-busy=move || requests.is_pending(CHECK).then_some("true")
                 on:click=move |_| state.check()
             >
-                {move || {
-                    let text = registration();
-                    words(requests.is_pending(CHECK), text.checking, text.check)
-                }}
+                {move || words(requests.is_pending(CHECK), registration().checking, registration().check)}
             </button>
             <button
                 type="button"
@@ -344,10 +337,7 @@ pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
                 data-testid="register-submit"
                 aria-busy=move || requests.is_pending(Mutation::FORM).then_some("true")
             >
-                {move || {
-                    let text = registration();
-                    words(requests.is_pending(Mutation::FORM), text.submitting, text.submit)
-                }}
+                {move || words(requests.is_pending(Mutation::FORM), registration().submitting, registration().submit)}
             </button>
         </form>
     }

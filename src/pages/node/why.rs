@@ -4,6 +4,7 @@ use leptos::prelude::*;
 
 use crate::api_service::ApiService;
 use crate::api_service::failover::{Candidate, CandidateStatus, Target};
+use crate::components::disclosure::toggling;
 use crate::i18n::monitor::{MonitorText, monitor};
 use crate::i18n::template::capitalised;
 use crate::store::cluster::ClusterStore;
@@ -26,14 +27,7 @@ pub fn why_this_node(api: ApiService, store: ClusterStore) -> impl IntoView {
         })
     };
     view! {
-        <details
-            class="why"
-            data-testid="why-this-node"
-            on:toggle=move |event| {
-                let details: web_sys::Element = event_target(&event);
-                open.set(details.has_attribute("open"));
-            }
-        >
+        <details class="why" data-testid="why-this-node" on:toggle=toggling(open)>
             <summary>{move || monitor().why}</summary>
             <div class="why-answer">{answer}</div>
         </details>

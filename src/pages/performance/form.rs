@@ -1,6 +1,5 @@
 //! The form that configures a test. Its content is stored and survives a reload.
 
-use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
@@ -10,6 +9,7 @@ use super::state::{Busy, Kind, Performance};
 use crate::api_service::endpoints::performance::{NUMBERS, SWITCHES, TestConfiguration};
 use crate::browser::storage::keys;
 use crate::components::field::{Field, FieldKind};
+use crate::components::form::submitting;
 use crate::components::section::section;
 use crate::i18n::lang;
 use crate::i18n::performance::performance;
@@ -186,10 +186,7 @@ pub fn form(state: Performance) -> impl IntoView {
         <form
             class="card form"
             novalidate
-            on:submit=move |event: SubmitEvent| {
-                event.prevent_default();
-                form.start(Kind::Configured);
-            }
+            on:submit=submitting(move || form.start(Kind::Configured))
         >
             <div class="test-fields">{fields(0..MAIN)}</div>
             <details class="test-options" prop:open=Signal::derive(move || form.options_open.get())

@@ -178,10 +178,7 @@ pub fn progress(state: Performance) -> impl IntoView {
                 aria-busy=move || stopping().then_some("true")
                 on:click=move |_| state.stop()
             >
-                {move || {
-                    let text = performance();
-                    if stopping() { text.stopping } else { text.stop }
-                }}
+                {move || if stopping() { performance().stopping } else { performance().stop }}
             </button>
         </div>
         <p class="muted" hidden=move || has_results.get() || running.get()>

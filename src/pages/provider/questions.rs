@@ -1,6 +1,5 @@
 //! The confirmations before a departure is deleted, called off or put on sale after that, and before a reservation is cancelled.
 
-use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
 use super::bookings::SeatBooking;
@@ -9,7 +8,7 @@ use super::row::opener_id;
 use crate::api_service::endpoints::call_off::MAX_REASON_CHARS;
 use crate::components::dialog::Dialog;
 use crate::components::field::FieldKind;
-use crate::components::form::{Form, FormField, focus};
+use crate::components::form::{Form, FormField, focus, submitting};
 use crate::i18n::booking::booking;
 use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
@@ -165,10 +164,7 @@ impl Asking {
         view! {
             <form
                 novalidate
-                on:submit=move |event: SubmitEvent| {
-                    event.prevent_default();
-                    self.accept();
-                }
+                on:submit=submitting(move || self.accept())
             >
                 {instead.then(|| view! { <p>{move || departures().not_deletable}</p> })}
                 <p>{effect}</p>

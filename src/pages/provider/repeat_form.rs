@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
 use super::fleet::{Fleet, route_and_day, title};
@@ -11,7 +10,7 @@ use super::row::opener_id;
 use super::row_actions::repeat_id;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
-use crate::components::form::focus;
+use crate::components::form::{focus, submitting};
 use crate::components::section::section;
 use crate::data::{Failure, Mutation};
 use crate::i18n::departures::departures;
@@ -169,10 +168,7 @@ impl RepeatForm {
             <form
                 class="card form"
                 data-testid="repeat-form"
-                on:submit=move |event: SubmitEvent| {
-                    event.prevent_default();
-                    self.submit();
-                }
+                on:submit=submitting(move || self.submit())
             >
                 <fieldset class="choices">
                     <legend class="field-label">{move || fleet().repeat_on}</legend>

@@ -1,7 +1,6 @@
 //! The form that creates or edits a departure. Its content is stored in the tab until it is saved or discarded, so that
 //! it survives a reload and the end of the session. `saving.rs` sends it.
 
-use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
 use super::address::NEW;
@@ -17,7 +16,7 @@ use super::{price, repeat};
 use crate::api_service::ActionKey;
 use crate::browser::storage::keys;
 use crate::components::field::FieldKind;
-use crate::components::form::{Form, FormField, focus};
+use crate::components::form::{Form, FormField, focus, submitting};
 use crate::components::time_field;
 use crate::data::Mutation;
 use crate::i18n::departures::departures;
@@ -252,10 +251,7 @@ impl VehicleForm {
                     // What is typed before the vehicle is known would be overwritten by its data.
                     hidden=move || !gone.get() && self.filled_for.get() != self.state.edited.get()
                     data-testid="vehicle-form"
-                    on:submit=move |event: SubmitEvent| {
-                        event.prevent_default();
-                        self.submit(false);
-                    }
+                    on:submit=submitting(move || self.submit(false))
                     on:beforeinput=move |event| {
                         // A new vehicle has no form any more once it is saved, so what is typed until then would be lost.
                         if untrack(|| self.saving.is_busy()) && self.is_for_new() {

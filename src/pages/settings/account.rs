@@ -1,6 +1,5 @@
 //! The user's own account: name, phone number and password.
 
-use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
@@ -8,7 +7,7 @@ use super::panel::section;
 use crate::api_service::endpoints::accounts::{AccountChange, OwnAccount};
 use crate::api_service::{ApiError, ApiService};
 use crate::components::field::{FieldKind, MIN_PASSWORD_CHARS};
-use crate::components::form::{Form, FormField, Refusals};
+use crate::components::form::{Form, FormField, Refusals, submitting};
 use crate::data::{Failure, Mutation};
 use crate::i18n::account::account;
 use crate::i18n::errors::error_text;
@@ -158,10 +157,7 @@ impl AccountForm {
                 class="card form form-wide"
                 novalidate
                 data-testid="account-form"
-                on:submit=move |event: SubmitEvent| {
-                    event.prevent_default();
-                    self.save();
-                }
+                on:submit=submitting(move || self.save())
             >
                 {self.form.field(self.name)}
                 {self.form.field(self.phone)}
@@ -172,10 +168,7 @@ impl AccountForm {
                 class="card form form-wide"
                 novalidate
                 data-testid="password-form"
-                on:submit=move |event: SubmitEvent| {
-                    event.prevent_default();
-                    self.change_password();
-                }
+                on:submit=submitting(move || self.change_password())
             >
                 {self.form.field(self.current)}
                 {self.form.field(self.new)}

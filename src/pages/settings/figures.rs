@@ -1,11 +1,10 @@
 //! The numeric settings that a user may change within the limits of the configuration.
 
-use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 
 use super::panel::SettingsPanel;
 use crate::components::field::FieldKind;
-use crate::components::form::{Form, FormField};
+use crate::components::form::{Form, FormField, submitting};
 use crate::config::{Bounds, Config, HEALTH_CHECK_INTERVAL_MS, MONITOR_REFRESH_MS, REQUEST_TIMEOUT_MS};
 use crate::i18n::form::FieldProblem;
 use crate::i18n::format;
@@ -80,10 +79,7 @@ pub fn figures(panel: SettingsPanel, operator: bool) -> impl IntoView {
             class="card form form-wide"
             novalidate
             data-testid="settings-form"
-            on:submit=move |event: SubmitEvent| {
-                event.prevent_default();
-                figures.with_value(|figures| save(panel, form, figures));
-            }
+            on:submit=submitting(move || figures.with_value(|figures| save(panel, form, figures)))
         >
             {fields.collect_view()}
             <div class="form-end">

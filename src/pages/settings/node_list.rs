@@ -1,6 +1,5 @@
 //! The nodes in order of preference, with controls to test, move, remove and add nodes.
 
-use leptos::ev::SubmitEvent;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
@@ -10,7 +9,7 @@ use super::trust::{Asked, TrustQuestion, trust_dialog};
 use crate::api_service::failover::{NodeState, NodeUrl, Policy};
 use crate::api_service::{ApiService, NodeTest, browser};
 use crate::components::field::{Field, FieldKind};
-use crate::components::form::focus;
+use crate::components::form::{focus, submitting};
 use crate::components::table::{Column, Table};
 use crate::config::Config;
 use crate::hooks::is_repeated_click;
@@ -259,10 +258,7 @@ fn buttons(list: NodeList, url: String) -> impl IntoView {
                 aria-busy=move || testing.get().then_some("true")
                 on:click=move |_| list.test(tested.clone())
             >
-                {move || {
-                    let text = settings();
-                    if testing.get() { text.testing } else { text.test }
-                }}
+                {move || if testing.get() { settings().testing } else { settings().test }}
             </button>
             <button
                 type="button"
@@ -300,10 +296,7 @@ fn add_form(list: NodeList) -> impl IntoView {
             class="node-add"
             novalidate
             data-testid="node-add-form"
-            on:submit=move |event: SubmitEvent| {
-                event.prevent_default();
-                list.add();
-            }
+            on:submit=submitting(move || list.add())
         >
             <Field id=ADD kind=kind label=label value=list.typed problem=problem hint=hint />
             <button
@@ -312,10 +305,7 @@ fn add_form(list: NodeList) -> impl IntoView {
                 data-testid="node-add"
                 aria-busy=move || list.testing_new.get().then_some("true")
             >
-                {move || {
-                    let text = settings();
-                    if list.testing_new.get() { text.testing } else { text.add }
-                }}
+                {move || if list.testing_new.get() { settings().testing } else { settings().add }}
             </button>
         </form>
     }

@@ -36,7 +36,7 @@ const COALESCE_MANY: Duration = Duration::from_millis(64);
 #[derive(Clone, Debug)]
 pub struct NodeHandle {
     pub url: Arc<str>,
-    snapshot: RwSignal<NodeSnapshot>,
+    pub(crate) snapshot: RwSignal<NodeSnapshot>,
 }
 
 impl PartialEq for NodeHandle {
@@ -53,23 +53,6 @@ impl NodeHandle {
     {
         let snapshot = self.snapshot;
         Memo::new(move |_| snapshot.with(|node| read(node)))
-    }
-
-    /// Returns a memo of a part of the node's snapshot combined with another reactive value.
-    pub fn part_with<A, T>(
-        &self,
-        also: impl Fn() -> A + Send + Sync + 'static,
-        read: fn(&NodeSnapshot, A) -> T,
-    ) -> Memo<T>
-    where
-        A: 'static,
-        T: PartialEq + Send + Sync + 'static,
-    {
-        let snapshot = self.snapshot;
-        Memo::new(move |_| {
-            let also = also();
-            snapshot.with(|node| read(node, also))
-        })
     }
 
     /// Reads the node's snapshot and tracks it.
