@@ -145,7 +145,8 @@ fn the_application_calls_no_function_of_compat() {
     let names: Vec<String> = compat.iter().flat_map(|(_, code)| code.lines().filter_map(name)).collect();
     assert!(names.len() > 40, "only {} functions were found: does the search still match the code?", names.len());
     for (file, code) in others {
-        let is_called = |name: &&String| code.contains(&format!("api.{name}(")) || code.contains(&format!("= {name}("));
+        let is_called =
+            |name: &&String| code.contains(&format!("api.{name}(")) || code.contains(&format!("hooks::{name}"));
         assert_eq!(names.iter().find(is_called), None, "{file}");
     }
 }

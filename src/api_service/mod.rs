@@ -44,6 +44,7 @@ use std::rc::Rc;
 
 use failover_client::http::{Runtime, Transport};
 use failover_client::{Builder, Client, Protocol};
+use futures_util::lock::Mutex;
 
 pub use ::failover;
 pub use action::ActionKey;
@@ -78,6 +79,8 @@ struct Service {
     client: Client,
     prefetched: Cell<Option<Prefetched>>,
     followed: RefCell<FollowedLists>,
+    /// Held while a list of vehicles is on its way.
+    loading_vehicles: Mutex<()>,
     /// Whether the last list of vehicles that had entries contained their free seats.
     has_seat_counts: Cell<Option<bool>>,
     unreadable: RefCell<UnreadableLists>,
@@ -165,6 +168,7 @@ impl ApiService {
             client: finish(builder, options.seed),
             prefetched: Cell::new(None),
             followed: RefCell::default(),
+            loading_vehicles: Mutex::default(),
             has_seat_counts: Cell::new(None),
             unreadable: RefCell::default(),
             unreadable_listeners: RefCell::default(),

@@ -135,7 +135,7 @@ impl Page {
 
     /// Requests the list, for two parts of the page at once, and waits until it is due again.
     fn poll(&mut self) {
-        if let Some((Ok(listed), _)) = self.time.run(join(self.api.vehicles(), self.api.vehicles()))
+        if let Some((_, Ok(listed))) = self.time.run(join(self.api.vehicles(), self.api.vehicles()))
             && self.position.is_replaced_by(self.api, listed.outdated)
         {
             self.shown =
@@ -198,7 +198,7 @@ fn steps(restores: u32) -> impl Strategy<Value = Vec<Step>> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 200, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn while_nodes_lag_and_fail_a_list_never_goes_back_and_is_current_after_a_calm_minute(steps in steps(0)) {

@@ -10,6 +10,7 @@ use crate::api_service::drill::{Drill, DrillError, DrillImpact, DrillKind};
 use crate::api_service::endpoints::cluster::{ClockReading, NodeAnswer};
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Listed;
+use crate::api_service::endpoints::reservations::{NewReservation, Reservation};
 use crate::api_service::failover::{
     self, Candidate, Check, ClusterSnapshot, Duration, Entry, NodeId, NodeState, NodeUrl, Policy, SwitchError, Target,
     Timestamp,
@@ -41,6 +42,10 @@ impl ApiService {
         signed: bool,
     ) -> Result<NodeAnswer<ClockReading>, ApiError> {
         Ok(self.node_clock_and_zone(index, question, signed).await?.0)
+    }
+
+    pub async fn reserve(self, reservation: NewReservation, key: &Arc<str>) -> Result<Reservation, ApiError> {
+        self.reserve_on(reservation, None, self.repeats_writes().then_some(key)).await
     }
 
     pub fn take_prefetched_vehicles(self) -> Option<Vec<Vehicle>> {

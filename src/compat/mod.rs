@@ -9,12 +9,14 @@ pub mod pending;
 use leptos::prelude::*;
 
 use crate::api_service::failover::NodeSnapshot;
+use crate::booking::orders::{Orders, WantedSeat};
 use crate::browser::channel::Channel;
 use crate::hooks::InProgress;
 use crate::situation::Situation;
 use crate::situation::opinion::OpinionMatrix;
 use crate::situation::store::SituationStore;
-use crate::store::cluster::NodeHandle;
+use crate::situation::verdict::Verdict;
+use crate::store::cluster::{NodeHandle, Overview, Standing};
 
 pub mod browser {
     /// What remains of the worker that made the health checks of large clusters.
@@ -80,6 +82,42 @@ pub mod trips {
     }
 }
 
+pub mod load {
+    use crate::config::Config;
+    use crate::config::load::{LoadError, load_site};
+
+    pub async fn load() -> Result<Config, LoadError> {
+        load_site().await.map(|file| file.config)
+    }
+}
+
+pub mod wire {
+    use crate::time::Moment;
+
+    /// The earlier name of [`Moment`].
+    #[deprecated = "use `time::Moment`"]
+    pub type TimeStamp = Moment;
+}
+
+pub mod situation_words {
+    use crate::api_service::Timestamp;
+    use crate::situation::Situation;
+    use crate::situation::circumstances::Circumstances;
+    use crate::situation::words::{details_in, headline_in, summary_in};
+
+    pub fn headline(situation: &Situation, now: Timestamp) -> String {
+        headline_in(situation, &Circumstances::default(), now)
+    }
+
+    pub fn details(situation: &Situation, time_of_day: impl Fn(Timestamp) -> String) -> String {
+        details_in(situation, &Circumstances::default(), time_of_day)
+    }
+
+    pub fn summary(situation: &Situation, current: Option<usize>) -> String {
+        summary_in(situation, &Circumstances::default(), current)
+    }
+}
+
 pub mod situation {
     pub use crate::store::cluster::{Leader, Overview, Standing};
 }
@@ -110,6 +148,10 @@ impl SituationStore {
 
 #[doc(hidden)]
 impl Situation {
+    pub fn of(overview: &Overview, nodes: &[Standing], reports: Option<&Verdict>) -> Self {
+        Self::with_failing_calls(overview, nodes, reports, &[])
+    }
+
     /// Returns the node that leads the cluster now.
     pub fn leading(&self) -> Option<usize> {
         self.leader.filter(|leader| leader.leads).map(|leader| leader.node)
@@ -141,5 +183,13 @@ impl NodeHandle {
             let also = also();
             snapshot.with(|node| read(node, also))
         })
+    }
+}
+
+#[doc(hidden)]
+impl Orders {
+    /// Books these seats on whatever terms are in force. Ignored while others are being booked.
+    pub fn place(self, seats: Vec<WantedSeat>) {
+        self.place_as_seen(seats, None);
     }
 }

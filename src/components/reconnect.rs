@@ -4,12 +4,12 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use crate::api_service::ApiService;
 use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{ClusterMode, Duration, Timestamp};
 use crate::components::form::focus;
+use crate::data::Mutation;
 use crate::hooks::use_now;
 use crate::i18n::connection::connection;
 use crate::i18n::situation::situation;
@@ -27,27 +27,17 @@ pub fn is_connection_lost(overview: &Overview) -> bool {
 pub fn Reconnect() -> impl IntoView {
     let (api, store) = (expect_context::<ApiService>(), expect_context::<ClusterStore>());
     let now = use_now(1_000);
-    let trying = RwSignal::new(false);
+    let trying = Mutation::new();
     let mode = store.part(|overview| overview.mode);
     let next = move || {
         now.track();
         match mode.get() {
-            ClusterMode::Outage { next_try: Some(at), .. } if !trying.get() => next_words(at, api.now()),
+            ClusterMode::Outage { next_try: Some(at), .. } if !trying.is_busy() => next_words(at, api.now()),
             ClusterMode::Foreign => String::new(),
             _ => situation().again_now.to_owned(),
         }
     };
-    let try_now = move |_| {
-        if trying.get_untracked() {
-            return;
-        }
-        trying.set(true);
-        spawn_local(async move {
-            api.perform_health_check().await;
-            // The button may have disappeared meanwhile, which means success.
-            let _ = trying.try_set(false);
-        });
-    };
+    let try_now = move |_| trying.track(Mutation::FORM, api.perform_health_check());
     view! {
         <div class="reconnect" data-testid="connection-lost">
             <span class="reconnect-next">{next}</span>
@@ -56,7 +46,7 @@ pub fn Reconnect() -> impl IntoView {
                 type="button"
                 class="btn"
                 data-testid="try-now"
-                aria-busy=move || trying.get().then_some("true")
+                aria-busy=move || trying.is_busy().then_some("true")
                 on:click=try_now
             >
                 {move || connection().try_now}

@@ -11,6 +11,9 @@ use web_sys::RequestCache;
 use super::{Config, ConfigProblem, parse, text};
 use crate::api_service::browser::{own_file, pause};
 
+#[doc(hidden)]
+pub use crate::compat::load::*;
+
 const PATH: &str = "/config.json";
 /// Where the service worker offers the last valid file. A host without one sends the same file again.
 const LAST_VALID: &str = "/config.json?last-valid";
@@ -54,14 +57,6 @@ pub enum Unavailable {
 }
 
 /// Requests the file from the page's own origin, and repeats the request if the failure may be temporary.
-///
-/// # Errors
-/// Returns why the application cannot start.
-pub async fn load() -> Result<Config, LoadError> {
-    load_site().await.map(|file| file.config)
-}
-
-/// Loads the file as [`load`] does, with its gateways and the names of its nodes.
 ///
 /// # Errors
 /// Returns why the application cannot start.

@@ -1,6 +1,6 @@
 //! What is the matter with the cluster: one value, which every part of the page displays.
 //!
-//! [`Situation::of`] computes it from what this browser knows about the nodes ([`Standing`], [`Overview`]) and from what
+//! It is computed from what this browser knows about the nodes ([`Standing`], [`Overview`]) and from what
 //! the nodes report about each other ([`Verdict`]). [`Steady`](steady::Steady) delays good news until it
 //! has held for a moment. [`opinion`] combines the reports of all nodes, `connections` groups the nodes that reach each
 //! other, and [`verdict`] evaluates both into [`finding`]s. All of that is pure: the time is passed in. [`store`] keeps
@@ -181,13 +181,8 @@ impl Situation {
         }
     }
 
-    /// Evaluates what this browser knows about all nodes and, if there are few enough to ask them, what they report
-    /// about each other.
-    pub fn of(overview: &Overview, nodes: &[Standing], reports: Option<&Verdict>) -> Self {
-        Self::with_failing_calls(overview, nodes, reports, &[])
-    }
-
-    /// Like [`Situation::of`]. The nodes in `failing_calls` are alive, and therefore neither down nor out of reach.
+    /// Evaluates what this browser knows about all nodes and, if there are few enough to ask them, what they report about each
+    /// other. The nodes in `failing_calls` are alive, and therefore neither down nor out of reach.
     pub(crate) fn with_failing_calls(
         overview: &Overview,
         nodes: &[Standing],

@@ -15,6 +15,9 @@ use crate::situation::{Kind, News, Situation};
 use crate::store::cluster::Overview;
 use crate::words::{count, node_label, node_name, whole_seconds};
 
+#[doc(hidden)]
+pub use crate::compat::situation_words::*;
+
 impl SituationStore {
     /// Returns what travellers experience and why, in one line.
     pub(crate) fn headline(self, now: Timestamp) -> String {
@@ -56,11 +59,6 @@ pub fn with_article(nodes: &[usize]) -> String {
 }
 
 /// Returns what travellers experience and why, in one line: "Node 0 is down. Bookings continue."
-pub fn headline(situation: &Situation, now: Timestamp) -> String {
-    headline_in(situation, &Circumstances::default(), now)
-}
-
-/// Returns the [`headline`] with all that is known.
 pub(crate) fn headline_in(situation: &Situation, known: &Circumstances, now: Timestamp) -> String {
     let text = texts();
     let about = statement(text, &situation.news);
@@ -135,11 +133,6 @@ pub fn health(situation: &Situation) -> String {
 /// Returns the reason, the consequences and the one thing to do, in a few short sentences.
 ///
 /// `time_of_day` formats a point in time.
-pub fn details(situation: &Situation, time_of_day: impl Fn(Timestamp) -> String) -> String {
-    details_in(situation, &Circumstances::default(), time_of_day)
-}
-
-/// Returns the [`details`] with all that is known.
 pub(crate) fn details_in(
     situation: &Situation,
     known: &Circumstances,
@@ -224,11 +217,6 @@ fn why_stopped(text: &SituationText, situation: &Situation) -> String {
 }
 
 /// Returns the situation in two or three words, with the number of healthy nodes: "node 0 · 3/3", "Bookings stopped · 1/3".
-pub fn summary(situation: &Situation, current: Option<usize>) -> String {
-    summary_in(situation, &Circumstances::default(), current)
-}
-
-/// Returns the [`summary`] with all that is known.
 pub(crate) fn summary_in(situation: &Situation, known: &Circumstances, current: Option<usize>) -> String {
     let text = texts();
     let name = || capitalised(&names(&situation.news.nodes()));

@@ -105,15 +105,23 @@ impl ApiService {
         Box::pin(self.load_offers(path.into(), |request| request))
     }
 
+    /// Waits until no list of vehicles is on its way, and its caller has received it.
+    pub(crate) async fn vehicles_arrived(self) {
+        drop(self.service().loading_vehicles.lock().await);
+        self.yield_now().await;
+    }
+
     /// Reads the list at `path`, or only its changes if it is known. `access` says who may read it.
     async fn load_offers(
         self,
         path: Rc<str>,
         access: fn(RequestBuilder) -> RequestBuilder,
     ) -> Result<Listed<Offer>, ApiError> {
+        let service = self.service();
+        let _turn = service.loading_vehicles.lock().await;
         let whole = as_json(access(self.client().get(&path)));
         let prefetched = if *path == *VEHICLES { self.take_prefetched().await } else { None };
-        let known = self.service().followed.borrow().find(&path, self.now());
+        let known = service.followed.borrow().find(&path, self.now());
         let mut answer = match (prefetched, &known) {
             (Some(answer), _) => answer,
             (None, Some(known)) => Answer::to(whole.clone().query("changedSince", known.index)).await?,

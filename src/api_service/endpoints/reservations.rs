@@ -137,18 +137,8 @@ pub(super) fn path_of_user(user_id: &str) -> String {
 }
 
 impl ApiService {
-    /// Books a seat once: with `key` if the backend honours it, otherwise with a single attempt. The key belongs to the
-    /// user's action (see [`super::super::ActionKey`]) and is the same for every retry. If a successful response does
-    /// not contain the reservation, it is looked up in the user's list.
-    ///
-    /// # Errors
-    /// Returns [`ApiError::Refused`] with status 409 when the seat is taken, and [`ApiError::OutcomeUnknown`] when it
-    /// is unknown whether the seat was booked.
-    pub async fn reserve(self, reservation: NewReservation, key: &Arc<str>) -> Result<Reservation, ApiError> {
-        self.reserve_on(reservation, None, self.repeats_writes().then_some(key)).await
-    }
-
-    /// Books a seat like [`ApiService::reserve`], on the `expected` terms if there are any. The request carries `key`
+    /// Books a seat once, on the `expected` terms if there are any. Without a `key` there is a single attempt. If a successful
+    /// response does not contain the reservation, it is looked up in the user's list. The request carries `key`
     /// whatever the nodes have reported since the page was loaded.
     pub(crate) async fn reserve_on(
         self,

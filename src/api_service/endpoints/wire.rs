@@ -9,9 +9,8 @@ use serde_json::Number;
 
 use crate::time::{IsoTime, Moment};
 
-/// The earlier name of [`Moment`].
-#[deprecated = "use `time::Moment`"]
-pub type TimeStamp = Moment;
+#[doc(hidden)]
+pub use crate::compat::wire::*;
 
 /// A time as a node writes it. It keeps its form, so that a time that nobody edited is sent back as it came, and an
 /// edited one in the form that the node understands.

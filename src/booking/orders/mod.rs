@@ -117,11 +117,6 @@ impl Orders {
         self.settled.get()
     }
 
-    /// Books these seats on whatever terms are in force. Ignored while others are being booked.
-    pub fn place(self, seats: Vec<WantedSeat>) {
-        self.place_as_seen(seats, None);
-    }
-
     /// Books these seats, unless their departure no longer has the terms that the traveller has `seen`.
     pub(crate) fn place_as_seen(self, seats: Vec<WantedSeat>, seen: Option<Vehicle>) {
         let departure = seats.first().map(|seat| seat.departure.clone()).unwrap_or_default();

@@ -72,7 +72,7 @@ impl Loader {
         let is_bare =
             |ticket: &Ticket| ticket.vehicle.is_none() && ticket.booked.is_none() && ticket.provider.is_none();
         if tickets.iter().any(is_bare) {
-            join(self.look_up_vehicles(&mut trips, &records, offers()), self.load_providers(!wants_providers)).await;
+            join(self.look_up_vehicles(&mut trips, &records, offers), self.load_providers(!wants_providers)).await;
             let providers = self.providers.try_get_untracked().flatten().unwrap_or_default();
             for trip in &trips {
                 let of_trip =
@@ -97,8 +97,9 @@ impl Loader {
         }
     }
 
-    async fn look_up_vehicles(self, trips: &mut [Trip], records: &Records, offers: Option<Vec<Vehicle>>) {
-        self.vehicles.look_up(self.api, trips.iter().map(|trip| trip.vehicle_id.as_str()).collect(), offers).await;
+    async fn look_up_vehicles(self, trips: &mut [Trip], records: &Records, offers: impl Fn() -> Option<Vec<Vehicle>>) {
+        self.api.vehicles_arrived().await;
+        self.vehicles.look_up(self.api, trips.iter().map(|trip| trip.vehicle_id.as_str()).collect(), offers()).await;
         for trip in trips.iter_mut() {
             trip.vehicle = self.vehicles.get(&trip.vehicle_id).or(trip.vehicle.take());
         }

@@ -2,13 +2,13 @@
 //! `no-cors` request distinguishes a CORS misconfiguration from a dead node. For the rest there is a checklist.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::detail::Subject;
 use crate::api_service::address;
 use crate::api_service::browser::{self, Reach};
 use crate::api_service::failover::{Duration, FailureReason};
 use crate::components::section::section;
+use crate::data::Mutation;
 use crate::i18n::node::{NodeText, node};
 use crate::store::notice::NoticeStore;
 
@@ -97,21 +97,17 @@ fn checklist(subject: Subject) -> impl IntoView {
     let mixed = is_mixed(&location.protocol().unwrap_or_default(), &subject.url());
     let origin = location.origin().unwrap_or_default();
     let found = RwSignal::new(None::<Diagnosis>);
-    let running = RwSignal::new(false);
+    let running = Mutation::new();
     let fails_checks = subject.part(|node| node.last_check_failure().is_some());
     let probe = move |aloud: bool| {
-        if running.get_untracked() {
-            return;
-        }
-        running.set(true);
         let was_down = fails_checks.get_untracked();
-        spawn_local(async move {
+        running.track(Mutation::FORM, async move {
             let base = url.get_value();
             let reached = browser::reach(&base, PROBE_TIMEOUT).await;
             // The page may have been closed meanwhile.
             let Some(place) = index.try_get_untracked() else { return };
             let checked = api.client().probe_node(place).await;
-            if running.try_set(false).is_some() {
+            if found.is_disposed() {
                 return;
             }
             let checked = matches!(checked, Ok(Some(check)) if check.result.is_ok());
@@ -129,7 +125,7 @@ fn checklist(subject: Subject) -> impl IntoView {
     probe(false);
     let finding = Signal::derive(move || {
         let text = node();
-        match (running.get(), found.get()) {
+        match (running.is_busy(), found.get()) {
             (true, _) => text.probing.to_owned(),
             (false, Some(finding)) => text.found.fill([finding.words(text)]),
             (false, None) => text.found_nothing_yet.to_owned(),
@@ -156,7 +152,7 @@ fn checklist(subject: Subject) -> impl IntoView {
                 type="button"
                 class="btn"
                 data-testid="probe-now"
-                aria-busy=move || running.get().then_some("true")
+                aria-busy=move || running.is_busy().then_some("true")
                 on:click=move |_| probe(true)
             >
                 {subject.text(|text| text.probe)}

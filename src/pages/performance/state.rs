@@ -304,12 +304,6 @@ impl Performance {
     }
 }
 
-impl Default for Performance {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 /// Returns summary statistics of a series.
 pub(super) fn summary(results: &TestResults, measure: Measure) -> Option<Summary> {
     Summary::of(results.reported(measure).iter().copied())

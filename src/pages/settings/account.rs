@@ -1,14 +1,13 @@
 //! The user's own account: name, phone number and password.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::panel::section;
 use crate::api_service::endpoints::accounts::{AccountChange, OwnAccount};
 use crate::api_service::{ApiError, ApiService};
 use crate::components::field::{FieldKind, MIN_PASSWORD_CHARS};
 use crate::components::form::{Form, FormField, Refusals, submitting};
-use crate::data::{Failure, Mutation};
+use crate::data::{Failure, Mutation, Query};
 use crate::i18n::account::account;
 use crate::i18n::errors::error_text;
 use crate::i18n::form::FieldProblem;
@@ -65,22 +64,22 @@ impl AccountForm {
             problems: [(); 2].map(|()| RwSignal::new(String::new())),
             writes: [(); 2].map(|()| Mutation::new()),
         };
-        spawn_local(async move {
-            match form.session.checked(api.own_account().await) {
-                Ok(own) => form.fill_in(own),
-                Err(error) => drop(form.problems[0].try_set(error_text(&error))),
-            }
+        let own = Query::new(|api| api.own_account()).start();
+        Effect::new(move |_| {
+            own.value().get().into_iter().for_each(|own| form.fill_in(own));
+            form.problems[0]
+                .set(own.request().error().with(|error| error.as_ref().map(error_text).unwrap_or_default()));
         });
         form
     }
 
     fn fill_in(self, own: OwnAccount) {
-        // The page may have been closed, or the user may have begun to type.
-        if self.name.value.try_with_untracked(String::is_empty) == Some(true) {
+        // The user may have begun to type.
+        if self.name.value.with_untracked(String::is_empty) {
             self.name.value.set(own.name.unwrap_or_default());
             self.phone.value.set(own.phone.unwrap_or_default());
         }
-        self.email.try_set(own.email);
+        self.email.set(own.email);
     }
 
     fn save(self) {

@@ -1,7 +1,6 @@
 //! The nodes in order of preference, with controls to test, move, remove and add nodes.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use super::order::{NotAdded, Step, moved, new_node, without};
 use super::panel::{SettingsPanel, section};
@@ -12,6 +11,7 @@ use crate::components::field::{Field, FieldKind};
 use crate::components::form::{focus, submitting};
 use crate::components::table::{Column, Table};
 use crate::config::Config;
+use crate::data::Mutation;
 use crate::hooks::is_repeated_click;
 use crate::i18n::config::url_words;
 use crate::i18n::settings::{SettingsText, settings};
@@ -33,9 +33,9 @@ struct NodeList {
     typed: RwSignal<String>,
     refused: RwSignal<Option<(String, NotAdded)>>,
     /// Whether a new node is being tested.
-    testing_new: RwSignal<bool>,
+    testing_new: Mutation,
     /// The listed node that is being tested.
-    testing: RwSignal<Option<String>>,
+    testing: Mutation,
     /// The result of the last test of a listed node.
     tested: RwSignal<Option<(String, String)>>,
 }
@@ -48,8 +48,8 @@ pub fn node_list(panel: SettingsPanel) -> impl IntoView {
         asked: RwSignal::new(None),
         typed: RwSignal::new(String::new()),
         refused: RwSignal::new(None),
-        testing_new: RwSignal::new(false),
-        testing: RwSignal::new(None),
+        testing_new: Mutation::new(),
+        testing: Mutation::one_at_a_time(),
         tested: RwSignal::new(None),
     };
     let urls = Signal::derive(move || list.nodes().iter().map(NodeUrl::to_string).collect::<Vec<_>>());
@@ -122,14 +122,10 @@ impl NodeList {
     /// Checks a listed node. Like every health check, this updates the node's state.
     fn test(self, url: String) {
         let index = self.cluster.nodes().with_untracked(|nodes| nodes.iter().position(|node| *node.url == *url));
-        let Some(index) = index.filter(|_| self.testing.with_untracked(Option::is_none)) else { return };
-        self.testing.set(Some(url.clone()));
-        spawn_local(async move {
+        let Some(index) = index else { return };
+        self.testing.track(&url.clone(), async move {
             let check = self.api.client().probe_node(index).await;
-            if self.testing.try_set(None).is_some() {
-                return;
-            }
-            if let Ok(Some(check)) = check {
+            if let (Ok(Some(check)), false) = (check, self.tested.is_disposed()) {
                 let words = check_result(&check);
                 self.panel.notices.announce(format!("{url} {words}"));
                 self.tested.set(Some((url, words)));
@@ -139,9 +135,6 @@ impl NodeList {
 
     /// Tests the typed address, and then asks whether to trust the node.
     fn add(self) {
-        if self.testing_new.get_untracked() {
-            return;
-        }
         let (store, text) = (self.panel.store, self.typed.get_untracked());
         let url = match new_node(&store.now().nodes, &text) {
             Ok(url) => url,
@@ -151,11 +144,10 @@ impl NodeList {
             }
         };
         self.refused.set(None);
-        self.testing_new.set(true);
-        spawn_local(async move {
+        self.testing_new.track(Mutation::FORM, async move {
             // The same timeout as for the health checks of the failover core.
             let test = browser::test_node(&url, Policy::default().probe_timeout).await;
-            if self.testing_new.try_set(false).is_some() {
+            if self.asked.is_disposed() {
                 return;
             }
             let mut config = store.now();
@@ -238,7 +230,7 @@ fn buttons(list: NodeList, url: String) -> impl IntoView {
     let up = step_button(Step::Up, "node-up", |text| text.up);
     let down = step_button(Step::Down, "node-down", |text| text.down);
     let (own, named, tested) = (url.clone(), url.clone(), url.clone());
-    let testing = Memo::new(move |_| list.testing.with(|testing| testing.as_ref() == Some(&own)));
+    let testing = Memo::new(move |_| list.testing.is_pending(&own));
     let label = move |words: fn(&SettingsText) -> &'static str| {
         let named = named.clone();
         move || {
@@ -303,9 +295,9 @@ fn add_form(list: NodeList) -> impl IntoView {
                 type="submit"
                 class="btn"
                 data-testid="node-add"
-                aria-busy=move || list.testing_new.get().then_some("true")
+                aria-busy=move || list.testing_new.is_busy().then_some("true")
             >
-                {move || if list.testing_new.get() { settings().testing } else { settings().add }}
+                {move || if list.testing_new.is_busy() { settings().testing } else { settings().add }}
             </button>
         </form>
     }

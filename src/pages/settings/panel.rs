@@ -43,12 +43,6 @@ impl SettingsPanel {
     }
 }
 
-impl Default for SettingsPanel {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 /// Renders a section of the page. It needs no data from the cluster.
 pub(super) fn section(id: &'static str, title: Signal<&'static str>, content: AnyView) -> impl IntoView {
     let title_id = format!("{id}-title");

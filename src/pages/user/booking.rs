@@ -255,12 +255,6 @@ impl Booking {
     }
 }
 
-impl Default for Booking {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 fn offer(vehicle: &Vehicle, trips: MyTrips) -> Offer {
     let at = vehicle.leaves_at();
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
