@@ -8,15 +8,18 @@ pub mod pending;
 
 use leptos::prelude::*;
 
+use crate::api_service::ApiService;
 use crate::api_service::failover::NodeSnapshot;
 use crate::booking::orders::{Orders, WantedSeat};
 use crate::browser::channel::Channel;
 use crate::hooks::InProgress;
+use crate::session::{Account, Session};
 use crate::situation::Situation;
 use crate::situation::opinion::OpinionMatrix;
 use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
 use crate::store::cluster::{NodeHandle, Overview, Standing};
+use crate::store::notice::NoticeStore;
 
 pub mod browser {
     /// What remains of the worker that made the health checks of large clusters.
@@ -191,5 +194,12 @@ impl Orders {
     /// Books these seats on whatever terms are in force. Ignored while others are being booked.
     pub fn place(self, seats: Vec<WantedSeat>) {
         self.place_as_seen(seats, None);
+    }
+}
+
+#[doc(hidden)]
+impl Session {
+    pub fn restore(api: ApiService, notices: NoticeStore, handed: Option<Account>) -> Self {
+        Self::open(api, notices, handed, false)
     }
 }

@@ -13,8 +13,7 @@ use crate::data::Mutation;
 use crate::hooks::use_now;
 use crate::i18n::connection::connection;
 use crate::i18n::situation::situation;
-use crate::store::cluster::ClusterStore;
-use crate::store::cluster::Overview;
+use crate::store::cluster::{ClusterStore, Overview};
 use crate::words::{seconds_to_wait, whole_seconds};
 
 /// Returns whether no node is usable. An empty list of nodes has a page of its own.

@@ -8,9 +8,8 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::share;
 use super::stream::{StreamState, use_stream_while};
-use super::use_visibility;
+use super::{share, use_visibility};
 use crate::api_service::ApiService;
 use crate::api_service::browser::stream::{self, Presence, StreamKind};
 use crate::api_service::failover::NodeUrl;

@@ -5,8 +5,7 @@ use super::template::{Counted, Template, t};
 use super::texts;
 use crate::api_service::ApiError;
 use crate::api_service::answer::ORIGIN_NOT_ALLOWED;
-use crate::api_service::failover::Duration;
-use crate::api_service::failover::Unsendable;
+use crate::api_service::failover::{Duration, Unsendable};
 
 texts! {
     /// The texts about a failed call.

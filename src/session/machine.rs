@@ -6,9 +6,8 @@
 use super::{Account, Ending};
 use crate::api_service::Identity;
 use crate::api_service::endpoints::auth::UserRole;
-use crate::browser::storage::Key;
 use crate::browser::storage::keys::{self, Owner};
-use crate::browser::storage::{Area, Storage};
+use crate::browser::storage::{Area, Key, Storage};
 
 /// The number of ended sessions that are remembered.
 const SIGNED_OUT_KEPT: usize = 100;

@@ -58,13 +58,8 @@ impl Session {
         (keys::SESSION.as_text().read().is_none() || absence::was_long()) && keys::SESSION_ENDED.read().is_none()
     }
 
-    /// Restores the session of this tab, or takes over the one that was `handed` to a new tab or is kept on this device.
-    /// `notices` are cleared at the end of each session.
-    pub fn restore(api: ApiService, notices: NoticeStore, handed: Option<Account>) -> Self {
-        Self::open(api, notices, handed, false)
-    }
-
-    /// Restores a session as [`Session::restore`] does, unless somebody `is_signing_in` already.
+    /// Restores the session of this tab, or takes over the one that was `handed` to a new tab or is kept on this device, unless
+    /// somebody `is_signing_in` already. `notices` are cleared at the end of each session.
     pub(crate) fn open(api: ApiService, notices: NoticeStore, handed: Option<Account>, is_signing_in: bool) -> Self {
         early_draft::adopt();
         let opening = Opening { handed, is_signing_in, was_long_absent: absence::was_long() };

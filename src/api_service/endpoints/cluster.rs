@@ -1,9 +1,8 @@
 //! What one node reports about itself and the other nodes, and the request to become the leader. These calls go to
 //! one particular node only.
 
-use failover_client::RequestBuilder;
 use failover_client::http::Response;
-use failover_client::vcube;
+use failover_client::{RequestBuilder, vcube};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;

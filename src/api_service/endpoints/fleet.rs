@@ -5,8 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::super::calls::{load, submit};
-use super::super::lenient;
-use super::super::{ApiError, ApiService, Call};
+use super::super::{ApiError, ApiService, Call, lenient};
 use super::listed::Listed;
 use super::offers::vehicles_in;
 use super::removal::Removal;

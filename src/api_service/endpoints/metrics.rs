@@ -3,8 +3,7 @@
 use serde::Deserialize;
 
 use super::super::calls::load;
-use super::super::lenient;
-use super::super::{ApiService, Call, Target};
+use super::super::{ApiService, Call, Target, lenient};
 use crate::time::Moment;
 
 /// Raft metrics, as counted by the node that answered.

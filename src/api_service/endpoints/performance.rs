@@ -8,8 +8,7 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use super::super::calls::{Answer, as_json, submit};
-use super::super::lenient;
-use super::super::{ApiError, ApiService};
+use super::super::{ApiError, ApiService, lenient};
 pub use results::{GuessedUnits, Measure, Rate, TestResults};
 
 const ROOT: &str = "/api/performance-test/";

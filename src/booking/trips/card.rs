@@ -16,10 +16,9 @@ use crate::data::Freshness;
 use crate::hooks::{keep_focus, use_batches};
 use crate::i18n::booking::booking;
 use crate::i18n::config::site_text;
-use crate::i18n::format;
 use crate::i18n::ticket::ticket as words;
-use crate::i18n::times;
 use crate::i18n::trips::trips;
+use crate::i18n::{format, times};
 
 /// The number of seats that a card displays at first. Whoever books a whole bus has more.
 const SEATS_AT_FIRST: usize = 10;

@@ -14,8 +14,7 @@ use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
 use crate::situation::words::health;
 use crate::situation::{Kind, News, Situation};
-use crate::store::cluster::ClusterStore;
-use crate::store::cluster::Overview;
+use crate::store::cluster::{ClusterStore, Overview};
 
 /// The box. Its size does not depend on the situation, so that nothing below it moves.
 #[component]
