@@ -153,7 +153,8 @@ fn the_application_calls_no_function_of_compat() {
 
 #[test]
 fn everything_that_is_stored_is_in_the_list_of_keys() {
-    let by_name = ["storage::read", "storage::write", "storage::remove", "storage::{self", "_storage()"];
+    let by_name =
+        ["storage::read", "storage::write", "storage::remove", "storage::{self", "_storage()", "use_local_storage"];
     for (file, code) in code_of("").into_iter().filter(|(file, _)| !file.starts_with("browser/storage/")) {
         assert_eq!(by_name.iter().find(|call| code.contains(*call)), None, "{file} bypasses storage::keys");
     }

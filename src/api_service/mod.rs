@@ -46,6 +46,8 @@ use failover_client::http::{Runtime, Transport};
 use failover_client::{Builder, Client, Protocol};
 use futures_util::lock::Mutex;
 
+#[doc(hidden)]
+pub use crate::compat::api_service::*;
 pub use ::failover;
 pub use action::ActionKey;
 pub use failover::{Candidate, Check, ClusterSnapshot, Entry, SwitchError, Target, Timestamp, TooSoon};
@@ -60,9 +62,6 @@ pub use failover_client::{
     Identity, PendingWrite, Repeat, Subscription, WriteStore,
 };
 pub use site_config::Options;
-
-#[doc(hidden)]
-pub use crate::compat::api_service::*;
 
 use endpoints::auth::UserRole;
 use endpoints::listed::{Unreadable, UnreadableLists};

@@ -4,10 +4,9 @@ use serde_json::Value;
 
 use super::lenient;
 
-pub use failover_client::{PendingWrite, WriteStore};
-
 #[doc(hidden)]
 pub use crate::compat::pending::PendingWrites;
+pub use failover_client::{PendingWrite, WriteStore};
 
 /// A store in which every write names its user.
 pub(crate) struct WithUsers(pub Box<dyn WriteStore>);

@@ -35,6 +35,11 @@ impl Channel {
         self.on_message.replace(Some(closure));
     }
 
+    /// Posts `message` as JSON.
+    pub(crate) fn post_json(&self, message: &impl serde::Serialize) {
+        serde_json::to_string(message).iter().for_each(|text| self.post(text));
+    }
+
     pub fn post(&self, text: &str) {
         // This fails only if the channel is closed, in which case nobody listens to it.
         let _ = self.channel.post_message(&JsValue::from_str(text));

@@ -6,12 +6,17 @@ pub mod hooks;
 mod near;
 pub mod pending;
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
 use crate::api_service::failover::NodeSnapshot;
 use crate::booking::orders::{Orders, WantedSeat};
 use crate::browser::channel::Channel;
+use crate::components::disclosure::Disclosure;
+use crate::components::form::Form;
+use crate::components::table::Column;
 use crate::hooks::InProgress;
 use crate::session::{Account, Session};
 use crate::situation::Situation;
@@ -58,6 +63,24 @@ pub mod icon {
 }
 
 pub mod i18n {
+    use leptos::prelude::Memo;
+
+    use crate::i18n::{CURRENT, Lang};
+
+    /// Sets the language of this thread without a browser, for tests.
+    pub fn speak(lang: Lang) {
+        CURRENT.set(Some(Memo::new(move |_| lang)));
+    }
+
+    /// Returns what `words` returns in `lang`, for tests.
+    pub fn speaking<T>(lang: Lang, words: impl FnOnce() -> T) -> T {
+        let before = CURRENT.get();
+        speak(lang);
+        let spoken = words();
+        CURRENT.set(before);
+        spoken
+    }
+
     pub mod json {
         use crate::config::text::Fault;
         use crate::i18n::config::language;
@@ -201,5 +224,30 @@ impl Orders {
 impl Session {
     pub fn restore(api: ApiService, notices: NoticeStore, handed: Option<Account>) -> Self {
         Self::open(api, notices, handed, false)
+    }
+}
+
+impl Default for Form {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+impl Default for Disclosure {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
+#[doc(hidden)]
+impl<R: Send + Sync + 'static> Column<R> {
+    /// Creates a column of controls. `cell` is called once for a row, so that they keep the focus when the row changes.
+    pub fn controls<V: IntoView + 'static>(
+        title: impl IntoView + 'static,
+        cell: impl Fn(Signal<R>) -> V + Send + Sync + 'static,
+    ) -> Self {
+        let title = view! { <th scope="col">{title}</th> };
+        let cell = move |row| view! { <td>{cell(row)}</td> }.into_any();
+        Self { title: title.into_any(), cell: Arc::new(cell) }
     }
 }

@@ -88,12 +88,6 @@ impl Disclosure {
     }
 }
 
-impl Default for Disclosure {
-    fn default() -> Self {
-        Self::new()
-    }
-}
-
 /// Returns a handler for `toggle` of a `details` element that keeps `open` up to date.
 pub(crate) fn toggling(open: RwSignal<bool>) -> impl Fn(web_sys::Event) {
     move |event| open.set(event_target::<web_sys::Element>(&event).has_attribute("open"))

@@ -129,10 +129,9 @@ impl Form {
     }
 }
 
-impl Default for Form {
-    fn default() -> Self {
-        Self::new()
-    }
+/// Renders why a form was not accepted as a whole, while `words` has any.
+pub(crate) fn form_problem(id: &'static str, words: Signal<String>) -> impl IntoView {
+    view! { <p class="form-problem" data-testid=id hidden=move || words.with(String::is_empty)>{words}</p> }
 }
 
 /// Returns a handler for `submit` that calls `act` in place of loading another page.

@@ -1,9 +1,8 @@
 //! Line icons for actions. The name of the action is displayed beside them.
 
-use leptos::prelude::*;
-
 #[doc(hidden)]
 pub use crate::compat::icon::*;
+use leptos::prelude::*;
 
 /// Three dots, for a menu with more actions.
 pub const MORE: &str = "M3 8h.01M8 8h.01M13 8h.01";

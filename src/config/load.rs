@@ -10,7 +10,6 @@ use web_sys::RequestCache;
 
 use super::{Config, ConfigProblem, parse, text};
 use crate::api_service::browser::{own_file, pause};
-
 #[doc(hidden)]
 pub use crate::compat::load::*;
 

@@ -16,6 +16,8 @@ mod url_query;
 mod visibility;
 mod wake;
 
+#[doc(hidden)]
+pub use crate::compat::hooks::*;
 pub use batches::use_batches;
 pub use focus::{focus_in_place, focused, keep_focus};
 pub use in_progress::InProgress;
@@ -30,6 +32,3 @@ pub use stream::{StreamNotice, StreamState, use_stream};
 pub use url_query::{use_query_value, use_query_values, use_set_query_value, value_in};
 pub use visibility::{provide_visibility, use_visibility};
 pub(crate) use wake::Notify;
-
-#[doc(hidden)]
-pub use crate::compat::hooks::*;

@@ -93,7 +93,7 @@ pub(super) fn join(
     });
     let holder = Rc::clone(&part);
     let lock = Lock::claim(&name, move || holder.hold())?;
-    part.post(&Message::Hello);
+    part.channel.post_json(&Message::Hello);
     Some(Share { part, _lock: lock })
 }
 
@@ -110,17 +110,11 @@ impl Part {
         if self.left.get() {
             return;
         }
-        self.post(&Message::Stream(event.clone()));
+        self.channel.post_json(&Message::Stream(event.clone()));
         if !matches!(event, StreamEvent::Event(_) | StreamEvent::Gap) {
             self.standing.replace(Some(event.clone()));
         }
         (self.hear)(event);
-    }
-
-    fn post(&self, message: &Message) {
-        if let Ok(text) = serde_json::to_string(message) {
-            self.channel.post(&text);
-        }
     }
 
     /// Handles a message from another tab. One that cannot be parsed was sent by another version of the application.
@@ -131,7 +125,7 @@ impl Part {
             Some(Message::Hello) if holds => {
                 let standing = self.standing.borrow().clone();
                 if let Some(standing) = standing {
-                    self.post(&Message::Stream(standing));
+                    self.channel.post_json(&Message::Stream(standing));
                 }
             }
             Some(Message::Stream(event)) if !holds && self.is_news(&event) => (self.hear)(event),

@@ -76,11 +76,9 @@ pub mod trips;
 
 use std::cell::Cell;
 
-use codee::string::FromToStringCodec;
 use leptos::prelude::*;
 use leptos::reactive::computed::ArcMemo;
 use leptos::reactive::graph::{Observer, Source, ToAnySource};
-use leptos_use_storage::use_local_storage;
 
 use crate::browser::storage::keys;
 
@@ -147,7 +145,7 @@ impl Lang {
 
 thread_local! {
     /// The language of the page. A page has one, like `<html lang>`.
-    static CURRENT: Cell<Option<Memo<Lang>>> = const { Cell::new(None) };
+    pub(crate) static CURRENT: Cell<Option<Memo<Lang>>> = const { Cell::new(None) };
 }
 
 /// Returns the language of the page, or French before it is known. A reactive closure that calls this runs again when
@@ -162,20 +160,6 @@ pub fn lang() -> Lang {
     let source = ArcMemo::from(current).to_any_source();
     on_cleanup(move || source.remove_subscriber(&observer));
     lang
-}
-
-/// Sets the language of this thread without a browser, for tests.
-pub fn speak(lang: Lang) {
-    CURRENT.set(Some(Memo::new(move |_| lang)));
-}
-
-/// Returns what `words` returns in `lang`, for tests.
-pub fn speaking<T>(lang: Lang, words: impl FnOnce() -> T) -> T {
-    let before = CURRENT.get();
-    speak(lang);
-    let spoken = words();
-    CURRENT.set(before);
-    spoken
 }
 
 /// Declares the texts of a domain: a struct with one field per text, and a function that returns the texts in the
@@ -220,10 +204,9 @@ macro_rules! texts {
     (@kind) => { &'static str };
     (@kind $kind:ty) => { $kind };
 }
-pub use texts;
-
 #[doc(hidden)]
 pub use crate::compat::i18n::*;
+pub use texts;
 
 /// Lets the user choose the language. It is `Copy`.
 #[derive(Clone, Copy, Debug)]
@@ -238,7 +221,7 @@ impl I18n {
     pub fn from_browser() -> Self {
         let preferred: Vec<String> =
             window().navigator().languages().iter().filter_map(|tag| tag.as_string()).collect();
-        let (chosen, choose, _) = use_local_storage::<String, FromToStringCodec>(STORAGE_KEY);
+        let (chosen, choose, _) = keys::LANGUAGE.watch();
         let lang = Memo::new(move |_| chosen.with(|chosen| Lang::first_of(Some(chosen), preferred.iter().cloned())));
         Effect::new(move |_| {
             if let Some(root) = document().document_element() {

@@ -1,10 +1,8 @@
 //! Alerts for operators who are not looking at the page: a browser notification, and a mark on the tab's icon. They
 //! are off by default.
 
-use codee::string::FromToStringCodec;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use leptos_use_storage::use_local_storage;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Notification, NotificationOptions, NotificationPermission};
 
@@ -122,9 +120,9 @@ pub struct Alerts {
 impl Alerts {
     /// Restores the stored choice, if the browser still grants permission.
     pub fn from_browser() -> Self {
-        let (chosen, choose, _) = use_local_storage::<String, FromToStringCodec>(keys::ALERTS.name);
+        let (chosen, choose, _) = keys::ALERTS.watch();
         let on = Memo::new(move |_| chosen.with(|chosen| chosen == ON) && Self::allowed());
-        let (kept, keep_rules, _) = use_local_storage::<String, FromToStringCodec>(keys::ALERT_RULES.name);
+        let (kept, keep_rules, _) = keys::ALERT_RULES.watch();
         let rules = Memo::new(move |_| kept.with(|kept| AlertRules::from_stored(kept)));
         Self { choose, on: on.into(), rules: rules.into(), keep_rules }
     }

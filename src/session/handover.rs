@@ -67,13 +67,6 @@ fn listen(channel: &Channel, hear: impl Fn(Message) + 'static) {
     });
 }
 
-fn post(channel: &Channel, message: &Message) {
-    // Only maps with keys that are not texts cannot be written as JSON.
-    if let Ok(text) = serde_json::to_string(message) {
-        channel.post(&text);
-    }
-}
-
 /// Asks the other tabs for a session. Returns immediately if none of them is signed in.
 pub async fn ask_other_tabs() -> Option<Account> {
     let held = lock::held().await;
@@ -102,7 +95,7 @@ pub async fn ask_other_tabs() -> Option<Account> {
             let _ = found.send(());
         }
     });
-    post(&channel, &Message::WhoIsThere { asker });
+    channel.post_json(&Message::WhoIsThere { asker });
     select(is_found, Box::pin(pause(wait_ms))).await;
     drop(channel);
     choose(offers.take())
@@ -124,7 +117,7 @@ pub fn share_with_other_tabs(session: Session, shown: Signal<bool>) {
         Message::WhoIsThere { asker } => {
             let (Some(account), Some(channel)) = (session.account().get_untracked(), answers.upgrade()) else { return };
             let offer = Offer { account, shown: shown.get_untracked(), last_shown_ms: last_shown.get_value() };
-            post(&channel, &Message::Here { asker, offer });
+            channel.post_json(&Message::Here { asker, offer });
         }
         Message::SignedOut { account } => session.signed_out_elsewhere(account),
         Message::Here { .. } => {}
@@ -141,7 +134,7 @@ pub fn share_with_other_tabs(session: Session, shown: Signal<bool>) {
 pub(super) fn announce_sign_out(account: Account) {
     // What was sent is delivered although the channel is closed afterwards.
     if let Some(channel) = Channel::open(CHANNEL) {
-        post(&channel, &Message::SignedOut { account });
+        channel.post_json(&Message::SignedOut { account });
     }
 }
 

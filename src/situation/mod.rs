@@ -22,10 +22,9 @@ mod tests;
 pub mod verdict;
 pub mod words;
 
-use std::collections::BinaryHeap;
-
 #[doc(hidden)]
 pub use crate::compat::situation::*;
+use std::collections::BinaryHeap;
 
 use crate::api_service::failover::{ClusterMode, NodeState, Timestamp};
 use crate::store::cluster::standing::{self, Merged, merged};

@@ -4,6 +4,8 @@
 use leptos::prelude::Get;
 
 use crate::api_service::failover::{NodeState, Timestamp};
+#[doc(hidden)]
+pub use crate::compat::situation_words::*;
 use crate::i18n::connection::connection;
 use crate::i18n::situation::{SituationText, evidence, situation as texts};
 use crate::i18n::status::status;
@@ -14,9 +16,6 @@ use crate::situation::store::SituationStore;
 use crate::situation::{Kind, News, Situation};
 use crate::store::cluster::Overview;
 use crate::words::{count, node_label, node_name, whole_seconds};
-
-#[doc(hidden)]
-pub use crate::compat::situation_words::*;
 
 impl SituationStore {
     /// Returns what travellers experience and why, in one line.

@@ -1,16 +1,14 @@
 //! Stores the operator's preferred node for all tabs of the browser and across reloads. It is stored by URL, because
 //! an index refers to another node after the list was edited.
 
-use codee::string::FromToStringCodec;
 use leptos::prelude::*;
-use leptos_use_storage::use_local_storage;
 
 use crate::api_service::{ApiService, address};
 use crate::browser::storage::keys;
 
 /// Restores the stored preference, stores later choices, and follows the choices of other tabs.
 pub fn keep_preference(api: ApiService) {
-    let (kept, keep, forget) = use_local_storage::<String, FromToStringCodec>(keys::PREFERRED_NODE.name);
+    let (kept, keep, forget) = keys::PREFERRED_NODE.watch();
     let kept = Signal::derive(move || kept.with(|kept| normalised(kept)));
     // If the node has left the list, the choice is automatic.
     if let Some((index, ..)) = kept.with_untracked(|kept| api.client().find(kept)) {

@@ -6,13 +6,11 @@
 
 use std::time::Duration;
 
-use codee::string::FromToStringCodec;
 use futures_channel::oneshot;
 use futures_util::future::{Either, select};
 use gloo_timers::future::sleep;
 use js_sys::{Array, Function, Promise, Reflect};
 use leptos::prelude::*;
-use leptos_use_storage::use_local_storage;
 
 use crate::browser::storage::keys;
 use wasm_bindgen::closure::Closure;
@@ -52,7 +50,7 @@ pub struct SiteCopy {
 impl SiteCopy {
     /// Restores the choice, which is shared by all tabs. `allowed` states whether the deployment allows the copy.
     pub fn from_browser(allowed: bool) -> Self {
-        let (chosen, choose, _) = use_local_storage::<String, FromToStringCodec>(keys::SITE_COPY.name);
+        let (chosen, choose, _) = keys::SITE_COPY.watch();
         let wanted = Signal::derive(move || chosen.with(|chosen| chosen != OFF));
         Self { allowed, wanted, choose, newer: RwSignal::new(false), worker: StoredValue::new_local(None) }
     }

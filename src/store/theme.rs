@@ -1,8 +1,6 @@
 //! The colour theme: light, dark, or that of the system. The style sheets implement it: see `style/tokens.css`.
 
-use codee::string::FromToStringCodec;
 use leptos::prelude::*;
-use leptos_use_storage::use_local_storage;
 
 use crate::browser::storage::keys;
 
@@ -47,7 +45,7 @@ pub struct ThemeChoice {
 impl ThemeChoice {
     /// Restores the choice, which is shared by all tabs, and keeps `<html data-theme>` up to date.
     pub fn from_browser() -> Self {
-        let (chosen, choose, _) = use_local_storage::<String, FromToStringCodec>(STORAGE_KEY);
+        let (chosen, choose, _) = keys::THEME.watch();
         let theme = Memo::new(move |_| chosen.with(|chosen| Theme::parse(chosen)).unwrap_or_default());
         Effect::new(move |_| {
             if let Some(root) = document().document_element() {

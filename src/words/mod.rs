@@ -4,10 +4,9 @@ pub mod barrier;
 pub mod journal;
 pub mod state;
 
-use std::sync::Arc;
-
 #[doc(hidden)]
 pub use crate::compat::words::*;
+use std::sync::Arc;
 
 use crate::api_service::export::reason_of;
 use crate::api_service::failover::snapshot::NodeSnapshot;

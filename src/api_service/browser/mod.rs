@@ -7,11 +7,10 @@ use failover_client::http::Runtime;
 use failover_client::internal::browser as client;
 
 #[doc(hidden)]
+pub use crate::compat::browser::*;
+#[doc(hidden)]
 pub use client::{Fetch, Page, Reach, local_network, pause, test_node};
 pub use own_file::own_file;
-
-#[doc(hidden)]
-pub use crate::compat::browser::*;
 
 use super::failover::Duration;
 use super::{ApiService, HEALTH_PATH, Options, address};

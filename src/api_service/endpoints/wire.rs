@@ -7,10 +7,9 @@ use serde::de::{Deserializer, Error, Unexpected};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::Number;
 
-use crate::time::{IsoTime, Moment};
-
 #[doc(hidden)]
 pub use crate::compat::wire::*;
+use crate::time::{IsoTime, Moment};
 
 /// A time as a node writes it. It keeps its form, so that a time that nobody edited is sent back as it came, and an
 /// edited one in the form that the node understands.

@@ -17,7 +17,8 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
-use crate::api_service::endpoints::offers::MAX_AGE;
+use crate::api_service::endpoints::fleet::Vehicle;
+use crate::api_service::endpoints::offers::{MAX_AGE, Offer};
 use crate::data::{Freshness, RequestState};
 
 /// For how long a list that has to be loaded whole is kept, for each entry. That costs a page about 40 kB a minute before
@@ -37,4 +38,10 @@ pub fn use_seat_counts(vehicles: RequestState) -> Memo<Option<bool>> {
         vehicles.since().track();
         (vehicles.freshness().get() != Freshness::Loading).then(|| api.has_seat_counts())
     })
+}
+
+/// Returns whether the backend of these `offers` may keep a route, a time and a price: none that is on sale shows otherwise.
+pub fn keeps_terms(offers: &[Offer]) -> bool {
+    let has_terms = |it: &Vehicle| it.departure.is_some() || it.departure_time.is_some() || it.price.is_some();
+    offers.iter().any(|offer| has_terms(&offer.vehicle)) || !offers.iter().any(|offer| offer.vehicle.published)
 }

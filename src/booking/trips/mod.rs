@@ -23,6 +23,8 @@ pub use trip::{BookedSeat, Trip};
 
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::fleet::Vehicle;
+#[doc(hidden)]
+pub use crate::compat::trips::*;
 use crate::components::show_more::Excerpt;
 use crate::config::SiteTexts;
 use crate::data::{Mutation, Query, Remote};
@@ -37,9 +39,6 @@ use record::Record;
 use seen::{Change, SeenTrips};
 use stored::{StoredTickets, traveller};
 use trip::divided;
-
-#[doc(hidden)]
-pub use crate::compat::trips::*;
 
 const PAUSE: Duration = Duration::from_secs(15);
 /// How long a page waits for the cluster before it displays the stored tickets.

@@ -2,6 +2,9 @@
 
 use std::marker::PhantomData;
 
+use codee::string::FromToStringCodec;
+use leptos::prelude::{Signal, WriteSignal};
+use leptos_use_storage::use_local_storage;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -76,6 +79,11 @@ impl<T> Key<T> {
 }
 
 impl Key {
+    /// Follows a value in `localStorage`, also when another tab changes it. Returns it, its setter, and a function that deletes it.
+    pub fn watch(self) -> (Signal<String>, WriteSignal<String>, impl Fn() + Clone) {
+        use_local_storage::<String, FromToStringCodec>(self.name)
+    }
+
     pub fn read(self) -> Option<String> {
         self.read_at("")
     }

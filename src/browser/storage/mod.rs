@@ -1,8 +1,7 @@
 //! Access to the browser's storage. It may be disabled or full, or throw an exception. Values are then not stored,
 //! which is not an error.
 //!
-//! `keys` lists everything that is stored, and the application reads and writes through those keys. Values that are
-//! observed while the page is open pass the key's name to `use_local_storage` of leptos-use.
+//! `keys` lists everything that is stored, and the application reads and writes through those keys.
 
 mod key;
 pub(crate) mod keys;

@@ -1,8 +1,6 @@
 //! The refresh interval of the monitor: the choices offered, and how the choice is stored.
 
-use codee::string::FromToStringCodec;
 use leptos::prelude::*;
-use leptos_use_storage::use_local_storage;
 
 use crate::browser::storage::keys;
 
@@ -19,7 +17,7 @@ pub struct Interval {
 
 /// Returns the interval chosen earlier in this browser, or that of the configuration. New choices are stored.
 pub fn use_interval(monitor_refresh_ms: u32) -> RwSignal<Interval> {
-    let (kept, keep, _) = use_local_storage::<String, FromToStringCodec>(keys::MONITOR_INTERVAL.name);
+    let (kept, keep, _) = keys::MONITOR_INTERVAL.watch();
     let kept = kept.with_untracked(|kept| Interval::from_stored(kept));
     let interval = RwSignal::new(kept.unwrap_or_else(|| Interval::from_config(monitor_refresh_ms)));
     Effect::watch(move || interval.get(), move |picked, _, _| keep.set(picked.to_stored()), false);

@@ -43,9 +43,8 @@ pub(super) fn activity() -> impl IntoView {
     let remote = Query::of_lists(|api| async move {
         let now_ms = api.wall_clock_ms(api.now());
         Ok(api.reservations().await?.map(|all| Activity::of(&all, now_ms)))
-    })
-    .every(BOOKINGS_EVERY)
-    .start();
+    });
+    let remote = remote.every(BOOKINGS_EVERY).start();
     let value = remote.value();
     let minutes =
         Memo::new(move |_| value.with(|value| value.as_ref().map(|value| value.minutes.clone()).unwrap_or_default()));

@@ -104,9 +104,8 @@ fn section(status: Memo<Option<String>>) -> impl IntoView {
         labels.look_up(api, displayed.clone()).await;
         all.value.seats = displayed.into_iter().map(|one| (one.id.clone(), labels.or_id(one))).collect();
         Ok::<_, ApiError>(all)
-    })
-    .every(PAUSE)
-    .start();
+    });
+    let remote = remote.every(PAUSE).start();
     Effect::watch(move || status.get(), move |_, _, _| remote.refresh(), false);
     let value = remote.value();
     let counts = Memo::new(move |_| value.with(|all| by_status(all.iter().flat_map(|all| &all.reservations))));

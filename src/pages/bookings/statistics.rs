@@ -28,9 +28,8 @@ fn counters() -> impl IntoView {
         let mut metrics = api.dashboard_metrics().await?;
         metrics.raft.current_leader = metrics.raft.current_leader.map(|id| api.position_of_id(&id));
         Ok(metrics)
-    })
-    .every(PAUSE)
-    .start();
+    });
+    let metrics = metrics.every(PAUSE).start();
     let role = |all: &DashboardMetrics| all.raft.node_state.as_deref().map(role_word);
     let standing: Vec<Figure<DashboardMetrics>> = vec![
         (|text| text.leader, |all| all.raft.current_leader.as_deref().map(named_node)),
@@ -99,9 +98,8 @@ fn top_providers() -> impl IntoView {
         let mut ranked = top?.map(|top| ranking(top, known));
         ranked.unreadable.extend(providers.and_then(|all| all.unreadable).map(|some| some.of("providers")));
         Ok::<_, ApiError>(ranked)
-    })
-    .every(PAUSE)
-    .start();
+    });
+    let remote = remote.every(PAUSE).start();
     let rows = Signal::derive(move || remote.value().with(|ranked| ranked.clone().unwrap_or_default()));
     let share = |row: &Ranked| {
         // Rounded to a tenth of a percent, because smaller differences are not visible.

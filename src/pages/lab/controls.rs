@@ -135,11 +135,7 @@ pub fn faults(lab: Lab) -> impl IntoView {
             </label>
             <label>
                 <span class="field-label">{move || text().fault_kind}</span>
-                <select
-                    class="input"
-                    data-testid="lab-fault-kind"
-                    on:change=choosing(FaultKind::parse, move |picked| kind.set(picked))
-                >
+                <select class="input" data-testid="lab-fault-kind" on:change=choosing(FaultKind::parse, move |picked| kind.set(picked))>
                     {kind_options.into_iter().collect_view()}
                 </select>
             </label>

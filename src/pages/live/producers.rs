@@ -56,9 +56,8 @@ pub fn producers(deliveries: DeliverySignals) -> impl IntoView {
         // The figures are useful even without the test results.
         let results = if sees_tests { api.test_results().await.ok().flatten() } else { None };
         Ok(Reservations { metrics, efficiency: results.and_then(|results| results.rate(Rate::HotProducerEfficiency)) })
-    })
-    .every(PAUSE)
-    .start();
+    });
+    let remote = remote.every(PAUSE).start();
     // An event shows that something has changed. Its figures are those of the node that sends it, and not the leader's.
     let changed = StoredValue::new(false);
     let listener = move |notice: StreamNotice<'_>| {

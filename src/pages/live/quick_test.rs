@@ -57,9 +57,8 @@ pub fn quick_test() -> Option<AnyView> {
     let progress = Query::new(|api| async move {
         let status = api.test_status().await?;
         Ok(Progress { status, results: api.test_results().await? })
-    })
-    .every(PAUSE)
-    .start();
+    });
+    let progress = progress.every(PAUSE).start();
     let status = Memo::new(move |_| progress.value().with(|known| known.as_ref().map(|known| known.status.clone())));
     let running =
         Memo::new(move |_| status.with(|status| status.as_ref().is_some_and(|status| status.running == Some(true))));

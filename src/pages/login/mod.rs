@@ -12,7 +12,7 @@ use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::{ApiError, ApiService};
 use crate::browser::first_frame::{EMAIL, EarlyInput, KEEP, PASSWORD};
 use crate::components::field::{Field, FieldKind};
-use crate::components::form::{focus, read_from_page, submitting};
+use crate::components::form::{focus, form_problem, read_from_page, submitting};
 use crate::components::tabs::{Tab, Tabs};
 use crate::config::{DemoAccount, DemoAccounts, SiteTexts};
 use crate::data::Mutation;
@@ -379,12 +379,7 @@ fn form_view(form: LoginForm) -> impl IntoView {
         })
     });
     view! {
-        <form
-            class="card form"
-            novalidate
-            node_ref=element
-            on:submit=submitting(move || form.submit())
-        >
+        <form class="card form" novalidate node_ref=element on:submit=submitting(move || form.submit())>
             <Field id=EMAIL kind=FieldKind::EMAIL label=label(|| login().email) value=email />
             <Field
                 id=PASSWORD
@@ -403,9 +398,7 @@ fn form_view(form: LoginForm) -> impl IntoView {
                 <span>{move || keep().label}</span>
                 <small class="muted">{move || keep().hint}</small>
             </label>
-            <p class="form-problem" data-testid="login-error" hidden=move || error.with(String::is_empty)>
-                {error}
-            </p>
+            {form_problem("login-error", error.into())}
             <button
                 type="submit"
                 class="btn btn-primary btn-wide"

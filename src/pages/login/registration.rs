@@ -7,8 +7,8 @@ use leptos::prelude::*;
 use crate::api_service::endpoints::auth::{ProviderRegistration, UserRegistration};
 use crate::api_service::{ActionKey, ApiError, ApiService};
 use crate::components::field::{FieldKind, MIN_PASSWORD_CHARS};
-use crate::components::form::{Form, FormField, Refusals, submitting};
-use crate::data::Mutation;
+use crate::components::form::{Form, FormField, Refusals, form_problem, submitting};
+use crate::data::{Mutation, may_have_applied};
 use crate::i18n::errors::error_text;
 use crate::i18n::form::FieldProblem;
 use crate::i18n::registration::registration;
@@ -75,6 +75,7 @@ impl Registration {
     /// password if an account has just been created.
     pub fn new(email: RwSignal<String>, to_sign_in: Callback<String>) -> Self {
         let field = |id, kind, label| FormField::new(id, kind, label);
+        let full_name = field("register-name", FieldKind::TEXT.filled_with("name"), || registration().full_name);
         Self {
             api: expect_context(),
             session: expect_context(),
@@ -82,8 +83,8 @@ impl Registration {
             form: Form::new(),
             email: FormField { value: email, ..field("register-email", FieldKind::EMAIL, || registration().email) },
             password: field("register-password", FieldKind::NEW_PASSWORD, || registration().password),
-            full_name: field("register-name", FieldKind::TEXT.filled_with("name"), || registration().full_name),
-            contact_name: field("register-name", FieldKind::TEXT.filled_with("name"), || registration().contact_name),
+            full_name,
+            contact_name: FormField { label: || registration().contact_name, ..full_name },
             phone: field("register-phone", FieldKind::PHONE, || registration().phone),
             company: field("register-company", FieldKind::TEXT.filled_with("organization"), || registration().company),
             description: field("register-description", FieldKind::LONG_TEXT, || registration().description),
@@ -93,12 +94,6 @@ impl Registration {
             doubtful: StoredValue::new(None),
             to_sign_in,
         }
-        .sharing_the_name()
-    }
-
-    /// Lets both forms share the field for the user's name, which they label differently.
-    fn sharing_the_name(self) -> Self {
-        Self { contact_name: FormField { value: self.full_name.value, ..self.contact_name }, ..self }
     }
 
     fn fields(self, who: Applicant) -> Vec<FormField> {
@@ -184,10 +179,6 @@ impl Registration {
                     }
                 }
             }
-            Err(ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. }) => {
-                self.doubtful.set_value(Some(email));
-                self.refuse(Problem::Unknown);
-            }
             Err(ApiError::Refused { status: 409, .. }) => {
                 // The address may have been registered by this user's own previous attempt.
                 let own = self.doubtful.with_value(|doubtful| doubtful.as_ref() == Some(&email));
@@ -203,6 +194,10 @@ impl Registration {
             // The answer could not be parsed, for example because it is a web page. If the user can sign in, the
             // account exists.
             Err(ApiError::Decode { .. }) if self.sign_in().await.is_ok() => self.settled(),
+            Err(error) if may_have_applied(&error) => {
+                self.doubtful.set_value(Some(email));
+                self.refuse(Problem::Unknown);
+            }
             Err(error) => {
                 if matches!(error, ApiError::Refused { .. }) {
                     self.settled();
@@ -300,18 +295,10 @@ pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
         state.form.field_with_hint(field, Signal::derive(hint))
     });
     let fields = fields.collect_view();
-    let words = |busy: bool, at_work: &'static str, at_rest: &'static str| if busy { at_work } else { at_rest };
     view! {
-        <form
-            class="card form"
-            novalidate
-            data-testid="register-form"
-            on:submit=submitting(move || state.submit(who))
-        >
+        <form class="card form" novalidate data-testid="register-form" on:submit=submitting(move || state.submit(who))>
             {fields}
-            <p class="form-problem" data-testid="register-error" hidden=move || error.with(String::is_empty)>
-                {error}
-            </p>
+            {form_problem("register-error", error.into())}
             <button
                 type="button"
                 class="btn btn-wide"
@@ -320,7 +307,7 @@ pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
                 aria-busy=move || requests.is_pending(CHECK).then_some("true")
                 on:click=move |_| state.check()
             >
-                {move || words(requests.is_pending(CHECK), registration().checking, registration().check)}
+                {move || if requests.is_pending(CHECK) { registration().checking } else { registration().check }}
             </button>
             <button
                 type="button"
@@ -337,7 +324,7 @@ pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
                 data-testid="register-submit"
                 aria-busy=move || requests.is_pending(Mutation::FORM).then_some("true")
             >
-                {move || words(requests.is_pending(Mutation::FORM), registration().submitting, registration().submit)}
+                {move || if requests.is_pending(Mutation::FORM) { registration().submitting } else { registration().submit }}
             </button>
         </form>
     }

@@ -47,9 +47,8 @@ pub(super) fn own_report(subject: Subject) -> impl IntoView {
             let (view, status) = join(api.cluster_view(index), api.raft_status(index)).await;
             Ok::<_, ApiError>(NodeAnswers { view: view?, status: status? })
         }
-    })
-    .every(PAUSE)
-    .start();
+    });
+    let remote = remote.every(PAUSE).start();
     let content = view! {
         <div class="stack">
             {facts(subject, remote)} <h3>{subject.text(|text| text.others)}</h3>

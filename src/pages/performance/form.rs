@@ -183,11 +183,7 @@ pub fn form(state: Performance) -> impl IntoView {
     let fields = |range: std::ops::Range<usize>| range.map(|index| number(form, index)).collect_view();
     let switches = (0..CHOICES.len()).map(|index| switch(form, index)).collect_view();
     let content = view! {
-        <form
-            class="card form"
-            novalidate
-            on:submit=submitting(move || form.start(Kind::Configured))
-        >
+        <form class="card form" novalidate on:submit=submitting(move || form.start(Kind::Configured))>
             <div class="test-fields">{fields(0..MAIN)}</div>
             <details class="test-options" prop:open=Signal::derive(move || form.options_open.get())
                 on:toggle=move |event| {

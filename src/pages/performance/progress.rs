@@ -19,11 +19,7 @@ fn figure(
     name: Signal<String>,
     read: impl Fn(&TestResults) -> Option<String> + Send + Sync + 'static,
 ) -> Figure {
-    let value = Signal::derive(move || {
-        let known = state.progress.value().with(|progress| read(progress.as_ref()?.results.as_ref()?));
-        known.unwrap_or_else(|| format::ABSENT.to_owned())
-    });
-    (name, value)
+    (name, Signal::derive(move || state.with_results(&read).unwrap_or_else(|| format::ABSENT.to_owned())))
 }
 
 /// Formats the duration of a test, which backends report in seconds.
@@ -57,10 +53,7 @@ fn result_figures(state: Performance) -> impl IntoView {
 fn measures(state: Performance) -> impl IntoView {
     let figure = move |read: fn(&[f64]) -> Option<f64>| {
         move |measure: &Measure| {
-            let known = state.progress.value().with(|progress| {
-                let results = progress.as_ref()?.results.as_ref()?;
-                read(results.reported(*measure))
-            });
+            let known = state.with_results(|results| read(results.reported(*measure)));
             known.map_or_else(|| format::ABSENT.to_owned(), |value| measured(*measure, value))
         }
     };
@@ -85,10 +78,7 @@ fn measures(state: Performance) -> impl IntoView {
 
 /// Renders a note when the units of the results are a guess.
 fn guessed_units(state: Performance) -> impl IntoView {
-    let unsure = Memo::new(move |_| {
-        let of = |progress: &Progress| progress.results.as_ref().map(|results| results.unsure);
-        state.progress.value().with(|known| known.as_ref().and_then(of)).unwrap_or_default()
-    });
+    let unsure = Memo::new(move |_| state.with_results(|results| Some(results.unsure)).unwrap_or_default());
     let words = move || unsure_words(performance(), unsure.get()).unwrap_or_default();
     view! {
         <p class="muted" data-testid="unsure" hidden=move || unsure.get() == GuessedUnits::default()>
@@ -107,12 +97,8 @@ pub(super) fn unsure_words(text: &PerformanceText, unsure: GuessedUnits) -> Opti
 /// Renders causal latency and consensus in one chart, because their comparison is the purpose of a test.
 fn result_charts(state: Performance) -> impl IntoView {
     let line = |measure| {
-        let points = Memo::new(move |_| {
-            state.progress.value().with(|progress| {
-                let results = progress.as_ref().and_then(|progress| progress.results.as_ref());
-                results.map(|results| numbered(results.series(measure))).unwrap_or_default()
-            })
-        });
+        let points =
+            Memo::new(move |_| state.with_results(|it| Some(numbered(it.series(measure)))).unwrap_or_default());
         Line { name: state.words(measure_words(measure)), points: points.into(), steady: false }
     };
     let empty = state.words(|text| text.no_results);
@@ -129,11 +115,8 @@ fn result_charts(state: Performance) -> impl IntoView {
 
 /// Returns the sentence about the last test if it ended early.
 fn interrupted(state: Performance) -> Option<String> {
-    state.progress.value().with(|progress| {
-        let results = progress.as_ref()?.results.as_ref().filter(|results| results.completed == Some(false))?;
-        let lasted = seconds(results.duration?);
-        Some(performance().interrupted.fill([&lasted]))
-    })
+    let lasted = state.with_results(|results| results.duration.filter(|_| results.completed == Some(false)))?;
+    Some(performance().interrupted.fill([&seconds(lasted)]))
 }
 
 /// Renders the progress and the results of the test.
@@ -144,11 +127,7 @@ pub fn progress(state: Performance) -> impl IntoView {
         Memo::new(move |_| state.progress.value().with(|known| known.as_ref().is_some_and(Progress::is_running)));
     let percent =
         Memo::new(move |_| status.with(|status| status.as_ref()?.progress).map(|part| part.clamp(0.0, 100.0)));
-    let has_results = Memo::new(move |_| {
-        state.progress.value().with(|known| {
-            known.as_ref().and_then(|known| known.results.as_ref()).is_some_and(|results| !results.is_empty())
-        })
-    });
+    let has_results = Memo::new(move |_| state.with_results(|results| Some(!results.is_empty())) == Some(true));
     let sentence = Signal::derive(move || {
         let text = performance();
         if running.get() {
@@ -189,7 +168,7 @@ pub fn progress(state: Performance) -> impl IntoView {
         </div>
     };
     let title = move || {
-        let size = state.progress.value().with(|known| Some(size(known.as_ref()?.results.as_ref()?)));
+        let size = state.with_results(|results| Some(size(results)));
         match size.filter(|size| !size.is_empty()) {
             Some(size) => format!("{}\u{a0}: {size}", performance().current),
             None => performance().current.to_owned(),

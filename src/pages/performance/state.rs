@@ -172,9 +172,8 @@ impl Performance {
             known.try_set_value(Some(fresh.clone()));
             let unreadable = fresh.results.as_ref().map(|results| results.unreadable().to_vec()).unwrap_or_default();
             Ok(Partial { unreadable, ..Partial::whole(fresh) })
-        })
-        .every(PAUSE)
-        .start();
+        });
+        let progress = progress.every(PAUSE).start();
         let state = Self {
             api: expect_context(),
             notices: expect_context(),
@@ -185,6 +184,11 @@ impl Performance {
         };
         Effect::new(move |seen: Option<Option<SeenTest>>| state.record(seen.unwrap_or_else(SeenTest::stored)));
         state
+    }
+
+    /// Reads the results of the running test or of the last one, if there are any.
+    pub(super) fn with_results<T>(self, read: impl FnOnce(&TestResults) -> Option<T>) -> Option<T> {
+        self.progress.value().with(|progress| read(progress.as_ref()?.results.as_ref()?))
     }
 
     /// Stores the results of an observed test that has ended. Returns the test to observe from now on.

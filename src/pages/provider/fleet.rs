@@ -15,7 +15,7 @@ use crate::api_service::ApiService;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::offers::Offer;
-use crate::booking::older_backend::list_pause;
+use crate::booking::older_backend::{keeps_terms, list_pause};
 use crate::booking::seats::{self, vehicle_name};
 use crate::components::unique::unique_by;
 use crate::data::{Mutation, Query, Remote};
@@ -170,11 +170,7 @@ impl Fleet {
     /// Returns whether the backend is expected to store a route, a time and a price: it has done so before, or nothing is
     /// published that would say otherwise.
     pub fn keeps_offers(self) -> bool {
-        let has_terms = |Offer { vehicle, .. }: &Offer| {
-            vehicle.departure.is_some() || vehicle.departure_time.is_some() || vehicle.price.is_some()
-        };
-        !self.loses_offers.get()
-            && self.with_offers(|all| all.iter().any(has_terms) || !all.iter().any(|offer| offer.vehicle.published))
+        !self.loses_offers.get() && self.with_offers(keeps_terms)
     }
 }
 

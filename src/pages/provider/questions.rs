@@ -162,10 +162,7 @@ impl Asking {
             if state.bookings.has_seat_counts() { departures().reason_hint } else { departures().reason_unsure }
         };
         view! {
-            <form
-                novalidate
-                on:submit=submitting(move || self.accept())
-            >
+            <form novalidate on:submit=submitting(move || self.accept())>
                 {instead.then(|| view! { <p>{move || departures().not_deletable}</p> })}
                 <p>{effect}</p>
                 {self.form.field_with_hint(self.reason, Signal::derive(move || hint().to_owned()))}

@@ -165,11 +165,7 @@ impl RepeatForm {
         let subject = move || self.vehicle.with_value(route_and_day);
         let content = view! {
             <p class="muted form-subject">{subject}</p>
-            <form
-                class="card form"
-                data-testid="repeat-form"
-                on:submit=submitting(move || self.submit())
-            >
+            <form class="card form" data-testid="repeat-form" on:submit=submitting(move || self.submit())>
                 <fieldset class="choices">
                     <legend class="field-label">{move || fleet().repeat_on}</legend>
                     {(0..7).map(weekday).collect_view()}

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use super::address::NEW;
 use super::draft::Draft;
 use super::fields::{self, FormInput};
-use super::vehicle_form::VehicleForm;
+use super::vehicle_form::{CHECK, VehicleForm};
 use super::warning::Warning;
 use super::{changes, price};
 use crate::api_service::endpoints::fleet::{Seat, Vehicle, VehicleFields};
@@ -107,7 +107,7 @@ impl VehicleForm {
     /// Sends the form. Further calls are ignored while the request is in progress. A change that concerns passengers is
     /// sent only once it is `confirmed`.
     pub fn submit(self, confirmed: bool) {
-        if untrack(|| self.saving.is_busy() || self.checking.is_busy()) {
+        if untrack(|| self.saving.is_busy()) {
             return;
         }
         let (Some(vehicle), Some(provider)) = (self.filled_for.get_untracked(), self.state.session.user_id()) else {
@@ -280,12 +280,9 @@ impl VehicleForm {
     /// Checks whether the vehicle has the data that were sent.
     pub fn check(self) {
         let Some(sent) = self.sent.get_value() else { return };
-        if untrack(|| self.saving.is_busy() || self.checking.is_busy()) {
-            return;
-        }
         let provider = sent.fields.provider_id.clone();
         let call = async move { self.state.api.offers_of(&provider).await };
-        self.checking.run(Mutation::FORM, call, move |result| match result {
+        self.saving.run(CHECK, call, move |result| match result {
             _ if self.problem.is_disposed() => {}
             Ok(offers) => match offers.entries.iter().map(|offer| &offer.vehicle).find(|vehicle| sent.is(vehicle)) {
                 Some(stored) => {

@@ -16,13 +16,15 @@ use super::{price, repeat};
 use crate::api_service::ActionKey;
 use crate::browser::storage::keys;
 use crate::components::field::FieldKind;
-use crate::components::form::{Form, FormField, focus, submitting};
+use crate::components::form::{Form, FormField, focus, form_problem, submitting};
 use crate::components::time_field;
 use crate::data::Mutation;
 use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
 use crate::i18n::format::Currency;
 use crate::time::Moment;
+
+pub(super) const CHECK: &str = "check";
 
 /// A handle to the state of the form. It is `Copy`.
 #[derive(Clone, Copy)]
@@ -43,8 +45,8 @@ pub(super) struct VehicleForm {
     pub problem: RwSignal<Option<Problem>>,
     /// What the passengers would see, while the provider is asked to confirm it.
     pub warning: RwSignal<Option<Warning>>,
+    /// Saves the vehicle ([`Mutation::FORM`]), or checks whether it was saved ([`CHECK`]).
     pub saving: Mutation,
-    pub checking: Mutation,
     pub action: StoredValue<ActionKey, LocalStorage>,
     pub sent: StoredValue<Option<Sent>, LocalStorage>,
 }
@@ -87,8 +89,7 @@ impl VehicleForm {
             restored: RwSignal::new(false),
             problem: RwSignal::new(None),
             warning: RwSignal::new(None),
-            saving: Mutation::new().refreshes(move || state.offers.refresh()),
-            checking: Mutation::new().refreshes(move || state.offers.refresh()),
+            saving: Mutation::one_at_a_time().refreshes(move || state.offers.refresh()),
             action: StoredValue::new_local(ActionKey::default()),
             sent: StoredValue::new_local(None),
         }
@@ -254,7 +255,7 @@ impl VehicleForm {
                     on:submit=submitting(move || self.submit(false))
                     on:beforeinput=move |event| {
                         // A new vehicle has no form any more once it is saved, so what is typed until then would be lost.
-                        if untrack(|| self.saving.is_busy()) && self.is_for_new() {
+                        if untrack(|| self.saving.is_pending(Mutation::FORM)) && self.is_for_new() {
                             event.prevent_default();
                         }
                     }
@@ -293,12 +294,12 @@ impl VehicleForm {
 
     /// Renders the result and the buttons.
     fn answers(self, gone: Memo<bool>) -> impl IntoView {
-        let Self { problem, saving, checking, .. } = self;
+        let Self { problem, saving, .. } = self;
         let error =
             Memo::new(move |_| problem.with(|problem| problem.as_ref().map_or_else(String::new, Problem::text)));
         let unknown = move || problem.with(|problem| matches!(problem, Some(Problem::Unknown | Problem::NotThere)));
         let is_new = move || self.state.edited.with(|edited| edited.as_deref() == Some(NEW));
-        let save = move || match (saving.is_busy(), is_new()) {
+        let save = move || match (saving.is_pending(Mutation::FORM), is_new()) {
             (true, _) => fleet().saving,
             (false, true) => fleet().create,
             (false, false) => fleet().save,
@@ -312,16 +313,14 @@ impl VehicleForm {
                 <p class="form-passengers" data-testid="vehicle-passengers">
                     {passengers}
                 </p>
-                <p class="form-problem" data-testid="vehicle-error" hidden=move || error.with(String::is_empty)>
-                    {error}
-                </p>
+                {form_problem("vehicle-error", error.into())}
                 <div class="form-buttons">
                     <button
                         type="submit"
                         class="btn btn-primary"
                         data-testid="vehicle-save"
                         hidden=move || gone.get()
-                        aria-busy=move || saving.is_busy().then_some("true")
+                        aria-busy=move || saving.is_pending(Mutation::FORM).then_some("true")
                     >
                         {save}
                     </button>
@@ -330,10 +329,10 @@ impl VehicleForm {
                         class="btn"
                         data-testid="vehicle-check"
                         hidden=move || !unknown()
-                        aria-busy=move || checking.is_busy().then_some("true")
+                        aria-busy=move || saving.is_pending(CHECK).then_some("true")
                         on:click=move |_| self.check()
                     >
-                        {move || if checking.is_busy() { fleet().checking } else { fleet().check }}
+                        {move || if saving.is_pending(CHECK) { fleet().checking } else { fleet().check }}
                     </button>
                     <button type="button" class="btn" data-testid="vehicle-close" on:click=move |_| self.close(None)>
                         {move || fleet().give_up}

@@ -152,12 +152,7 @@ impl AccountForm {
         let email = move || self.email.get().map(|email| account().email_is.fill([&email]));
         let content = view! {
             <p class="muted">{move || account().about}</p>
-            <form
-                class="card form form-wide"
-                novalidate
-                data-testid="account-form"
-                on:submit=submitting(move || self.save())
-            >
+            <form class="card form form-wide" novalidate data-testid="account-form" on:submit=submitting(move || self.save())>
                 {self.form.field(self.name)}
                 {self.form.field(self.phone)}
                 <p class="field-note">{email}</p>

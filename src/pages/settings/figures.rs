@@ -11,6 +11,7 @@ use crate::i18n::format;
 use crate::i18n::frame::frame;
 use crate::i18n::settings::settings;
 use crate::routes::AppRoute;
+use crate::store::site_copy::reload_page;
 
 /// A setting: its field, its limits, and its place in the configuration.
 #[derive(Clone, Copy)]
@@ -144,10 +145,7 @@ fn reload_note(panel: SettingsPanel) -> impl IntoView {
                 type="button"
                 class="btn btn-small"
                 data-testid="settings-reload"
-                on:click=move |_| {
-                    // This fails only if the page is already being left.
-                    let _ = window().location().reload();
-                }
+                on:click=move |_| reload_page()
             >
                 {move || settings().reload}
             </button>

@@ -284,12 +284,7 @@ fn add_form(list: NodeList) -> impl IntoView {
     });
     let kind = FieldKind { input_mode: "url", ..FieldKind::TEXT };
     view! {
-        <form
-            class="node-add"
-            novalidate
-            data-testid="node-add-form"
-            on:submit=submitting(move || list.add())
-        >
+        <form class="node-add" novalidate data-testid="node-add-form" on:submit=submitting(move || list.add())>
             <Field id=ADD kind=kind label=label value=list.typed problem=problem hint=hint />
             <button
                 type="submit"
