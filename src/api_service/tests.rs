@@ -51,10 +51,17 @@ struct Cluster {
     /// How much of the log a node has applied that is cut off.
     cut_at: [Option<usize>; NODES],
     is_dead: [bool; NODES],
-    lists_under_way: [u32; NODES],
+    /// Has a clone for each request for the list that is on its way.
+    under_way: Rc<()>,
+    most_under_way: usize,
 }
 
 impl Cluster {
+    fn begin_list(&mut self) -> Rc<()> {
+        self.most_under_way = self.most_under_way.max(Rc::strong_count(&self.under_way));
+        Rc::clone(&self.under_way)
+    }
+
     fn leader(&self) -> Option<usize> {
         let members: Vec<usize> =
             (0..NODES).filter(|node| !self.is_dead[*node] && self.cut_at[*node].is_none()).collect();
@@ -115,11 +122,8 @@ impl Page {
                 if cluster.borrow().is_dead[node] {
                     return Err(TransportError::Network);
                 }
-                let lists = u32::from(request.url().contains("vehicles"));
-                cluster.borrow_mut().lists_under_way[node] += lists;
-                assert!(cluster.borrow().lists_under_way.iter().sum::<u32>() <= 1, "a list is on its way twice");
+                let _under_way = request.url().contains("vehicles").then(|| cluster.borrow_mut().begin_list());
                 clock.sleep(Duration::from_millis(5)).await;
-                cluster.borrow_mut().lists_under_way[node] -= lists;
                 Ok(cluster.borrow().answer(node, request.url()))
             }
         };
@@ -135,12 +139,16 @@ impl Page {
 
     /// Requests the list, for two parts of the page at once, and waits until it is due again.
     fn poll(&mut self) {
+        self.cluster.borrow_mut().most_under_way = 0;
+        // The failover itself repeats a recent read at a node that it has doubts about.
+        let is_whole = self.api.client().snapshot().healthy() == NODES;
         if let Some((_, Ok(listed))) = self.time.run(join(self.api.vehicles(), self.api.vehicles()))
             && self.position.is_replaced_by(self.api, listed.outdated)
         {
             self.shown =
                 listed.entries.into_iter().map(|vehicle| (vehicle.id.parse().unwrap(), vehicle.name)).collect();
         }
+        assert!(!is_whole || self.cluster.borrow().most_under_way <= 1, "the list was on its way twice");
         self.time.advance(POLL);
     }
 
