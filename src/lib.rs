@@ -25,7 +25,7 @@
 //! | [`components`] | the kit (forms, tables, charts, dialogs), `nodes_monitor` and `cluster_view` |
 //! | `booking` | orders, trips and seats; `older_backend` has the ways around what a backend lacks |
 //! | [`shell`] | the frame around every page: header, notices, connection banner |
-//! | [`pages`] | one folder per page; `pages::admin` contains `AdminDashboard` |
+//! | [`pages`] | one file or folder per page; `pages::admin` contains `AdminDashboard` |
 //! | [`app`] | the root component: contexts, routes, route guards |
 //! | `compat` | the names of earlier releases; only a re-export refers to it |
 //!

@@ -144,10 +144,16 @@ fn the_application_calls_no_function_of_compat() {
     let name = |line: &str| Some(line.split_once("pub ")?.1.split_once("fn ")?.1.split(['(', '<']).next()?.to_owned());
     let names: Vec<String> = compat.iter().flat_map(|(_, code)| code.lines().filter_map(name)).collect();
     assert!(names.len() > 40, "only {} functions were found: does the search still match the code?", names.len());
+    // Where another function has the same name, only the usual ways to call this one are recognised.
+    let live: Vec<String> =
+        code_of_the_page().into_iter().filter(|(file, _)| !file.starts_with("compat/")).map(|(_, code)| code).collect();
+    let calls = |name: &String| match live.iter().any(|code| code.contains(&format!("fn {name}"))) {
+        true => ["api.", "Session::", "Situation::", "channel."].map(|owner| format!("{owner}{name}(")),
+        false => [" ", ".", "::", "("].map(|before| format!("{before}{name}(")),
+    };
+    let calls: Vec<String> = names.iter().flat_map(calls).collect();
     for (file, code) in others {
-        let is_called =
-            |name: &&String| code.contains(&format!("api.{name}(")) || code.contains(&format!("hooks::{name}"));
-        assert_eq!(names.iter().find(is_called), None, "{file}");
+        assert_eq!(calls.iter().find(|call| code.contains(*call)), None, "{file}");
     }
 }
 
@@ -248,4 +254,14 @@ fn every_call_of_the_contract_is_made_by_a_page() {
         }
     }
     assert!(calls > 25, "only {calls} calls were found: does the search still match the code?");
+}
+
+#[test]
+fn the_tests_of_accessibility_know_every_page() {
+    let tests = fs::read_to_string("tests/e2e/page/interface/accessibility.rs").expect("the tests");
+    for path in
+        vcube_raft_frontend::routes::ROUTES.iter().map(|def| def.route.path()).filter(|path| *path != "/gallery")
+    {
+        assert!(tests.contains(&format!("\"{path}")), "accessibility.rs does not open {path}");
+    }
 }

@@ -1,12 +1,10 @@
-//! The names of earlier releases, which programs may still use. Each module here is re-exported, hidden from the documentation,
-//! by the module of the same name. The application itself uses none of them.
+//! The names of earlier releases, which programs may still use. They are hidden from the documentation: modules that
+//! are re-exported where they used to be, and methods of types that live elsewhere. The application itself uses none of them.
 
 pub mod api_service;
 pub mod hooks;
 mod near;
 pub mod pending;
-
-use std::sync::Arc;
 
 use leptos::prelude::*;
 
@@ -16,7 +14,6 @@ use crate::booking::orders::{Orders, WantedSeat};
 use crate::browser::channel::Channel;
 use crate::components::disclosure::Disclosure;
 use crate::components::form::Form;
-use crate::components::table::Column;
 use crate::hooks::InProgress;
 use crate::session::{Account, Session};
 use crate::situation::Situation;
@@ -144,6 +141,11 @@ pub mod situation_words {
     }
 }
 
+pub mod session {
+    /// The beginning of the storage keys of everything that a user has typed, but not saved.
+    pub const DRAFTS: &str = crate::browser::storage::keys::DRAFTS.name;
+}
+
 pub mod situation {
     pub use crate::store::cluster::{Leader, Overview, Standing};
 }
@@ -236,18 +238,5 @@ impl Default for Form {
 impl Default for Disclosure {
     fn default() -> Self {
         Self::new()
-    }
-}
-
-#[doc(hidden)]
-impl<R: Send + Sync + 'static> Column<R> {
-    /// Creates a column of controls. `cell` is called once for a row, so that they keep the focus when the row changes.
-    pub fn controls<V: IntoView + 'static>(
-        title: impl IntoView + 'static,
-        cell: impl Fn(Signal<R>) -> V + Send + Sync + 'static,
-    ) -> Self {
-        let title = view! { <th scope="col">{title}</th> };
-        let cell = move |row| view! { <td>{cell(row)}</td> }.into_any();
-        Self { title: title.into_any(), cell: Arc::new(cell) }
     }
 }

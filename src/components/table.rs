@@ -12,8 +12,8 @@ const ROWS_AT_ONCE: usize = 16;
 
 /// A column of a table whose rows are of type `R`.
 pub struct Column<R: Send + Sync + 'static> {
-    pub(crate) title: AnyView,
-    pub(crate) cell: Arc<dyn Fn(Signal<R>) -> AnyView + Send + Sync>,
+    title: AnyView,
+    cell: Arc<dyn Fn(Signal<R>) -> AnyView + Send + Sync>,
 }
 
 /// What the cells of a column contain.
@@ -47,6 +47,16 @@ impl<R: Send + Sync + 'static> Column<R> {
         cell: impl Fn(&R) -> V + Send + Sync + 'static,
     ) -> Self {
         Self::new(Content::Number, title, cell)
+    }
+
+    /// Creates a column of controls. `cell` is called once for a row, so that they keep the focus when the row changes.
+    pub fn controls<V: IntoView + 'static>(
+        title: impl IntoView + 'static,
+        cell: impl Fn(Signal<R>) -> V + Send + Sync + 'static,
+    ) -> Self {
+        let title = view! { <th scope="col">{title}</th> };
+        let cell = move |row| view! { <td>{cell(row)}</td> }.into_any();
+        Self { title: title.into_any(), cell: Arc::new(cell) }
     }
 
     fn new<V: IntoView + 'static>(

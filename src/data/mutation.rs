@@ -1,6 +1,7 @@
 //! A write that a user starts on a page. The page says what to send and what to tell the user; the second click, the end of
 //! the session, the doubt about the outcome and the refresh afterwards are handled here.
 
+use futures_util::future::LocalBoxFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
@@ -53,7 +54,7 @@ pub(crate) const fn may_have_applied(error: &ApiError) -> bool {
 /// The writes of a page, at most one at a time for each item. A handle, which is `Copy`.
 ///
 /// An id names the item, such as a departure; a form uses [`Mutation::FORM`]. A write goes on when its page is closed, and its
-/// result is still reported: whoever handles it may set the signals of the page, but must not read them.
+/// result is still reported: whoever handles it may set the signals of the page, but reading a disposed one panics.
 #[derive(Clone, Copy)]
 pub(crate) struct Mutation {
     session: Session,
@@ -98,21 +99,20 @@ impl Mutation {
         });
     }
 
-    /// Runs an `action` of several calls that reports its own results, unless a write on `id` is pending.
+    /// Runs an `action` of several calls that reports its own results and 401s, unless a write on `id` is pending.
     pub fn track(self, id: &str, action: impl Future<Output = ()> + 'static) {
-        self.track_all(vec![id.to_owned()], action);
+        self.track_all(vec![id.to_owned()], Box::pin(action));
     }
 
-    /// Runs one `action` on several items, unless a write on one of them is pending.
-    pub fn track_all(self, ids: Vec<String>, action: impl Future<Output = ()> + 'static) {
-        if self.is_exclusive && untrack(|| self.is_busy()) || !self.pending.begin_all(&ids) {
-            return;
+    /// Runs one `action` on several items, unless a write on one of them is pending. Not generic, to keep the pages small.
+    pub fn track_all(self, ids: Vec<String>, action: LocalBoxFuture<'static, ()>) {
+        if !(self.is_exclusive && untrack(|| self.is_busy())) && self.pending.begin_all(&ids) {
+            spawn_local(async move {
+                action.await;
+                self.refresh.and_then(|refresh| refresh.try_run(()));
+                ids.iter().for_each(|id| self.pending.end(id));
+            });
         }
-        spawn_local(async move {
-            action.await;
-            self.refresh.and_then(|refresh| refresh.try_run(()));
-            ids.iter().for_each(|id| self.pending.end(id));
-        });
     }
 
     /// Returns whether a write on this item is pending, and tracks that.

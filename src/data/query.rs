@@ -53,7 +53,7 @@ impl<T: PartialEq + Send + Sync + 'static> Query<T> {
         Self { key: Some(Box::new(move || key.track())), ..Self::of_lists(move |api| fetch(api, key.get_untracked())) }
     }
 
-    /// Repeats the request this long after each has ended. Without a pause, it is repeated only by [`Remote::refresh`].
+    /// Repeats the request this long after each has ended. It is also repeated when the page becomes visible again.
     pub fn every(self, pause: Duration) -> Self {
         self.paced(move |_| pause)
     }

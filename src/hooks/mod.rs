@@ -28,6 +28,7 @@ pub use polling::{Polling, use_polling};
 pub use presence::{open_streams, use_presence};
 pub use refresh::PageRefresh;
 pub use scoped::scoped;
+pub(crate) use scoped::use_until;
 pub use stream::{StreamNotice, StreamState, use_stream};
 pub use url_query::{use_query_value, use_query_values, use_set_query_value, value_in};
 pub use visibility::{provide_visibility, use_visibility};

@@ -1,4 +1,4 @@
-//! Signals for the rows of lists, which come and go.
+//! Signals and effects whose subscriptions end early.
 
 use leptos::prelude::*;
 use leptos::reactive::computed::ArcMemo;
@@ -14,6 +14,11 @@ pub fn scoped<T: Clone + PartialEq + Send + Sync + 'static>(read: impl Fn() -> T
     let kept = memo.clone();
     on_cleanup(move || kept.clear_sources(&kept.to_any_subscriber()));
     Memo::from(memo).into()
+}
+
+/// Runs `attempt` as an effect until it returns true.
+pub(crate) fn use_until(attempt: impl Fn() -> bool + 'static) {
+    Effect::new(move |done: Option<bool>| done == Some(true) || attempt());
 }
 
 #[cfg(test)]

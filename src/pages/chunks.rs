@@ -14,21 +14,6 @@ use gloo_timers::future::sleep;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::admin::{AdminDashboard, IncidentsPage};
-use super::bookings::BookingsPage;
-use super::cluster::ClusterPage;
-#[cfg(feature = "gallery")]
-use super::gallery::GalleryPage;
-use super::guide::GuidePage;
-use super::lab::LabPage;
-use super::live::LivePage;
-use super::node::NodePage;
-use super::performance::PerformancePage;
-use super::provider::ProviderPage;
-use super::research::ResearchPage;
-use super::settings::SettingsPage;
-use super::trips::TripsPage;
-use super::user::UserPage;
 use crate::api_service::PendingWrite;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::browser::storage::keys;
@@ -89,7 +74,7 @@ enum Lazy {
 /// would be divided into twice as many files: those that both need, and the rest.
 macro_rules! chunks {
     ($( $chunk:ident $(extends $base:ident)?, $name:ident, $create:ident, $fetch:ident: {
-        $( $(#[$condition:meta])? $lazy:pat => $view:ident, )*
+        $( $(#[$condition:meta])? $lazy:pat => $view:path, )*
     } )*) => {
         #[derive(Clone, Copy, PartialEq, Eq)]
         enum Chunk {
@@ -156,32 +141,32 @@ macro_rules! chunks {
 // `crates/site-build` knows the start pages too, to request them from the HTML.
 chunks! {
     Travel, travel, create_travel, fetch_travel: {
-        Lazy::Page(AppRoute::User) => UserPage,
-        Lazy::Page(AppRoute::Trips) => TripsPage,
+        Lazy::Page(AppRoute::User) => super::user::UserPage,
+        Lazy::Page(AppRoute::Trips) => super::trips::TripsPage,
     }
     Provide, provide, create_provide, fetch_provide: {
-        Lazy::Page(AppRoute::Provider) => ProviderPage,
+        Lazy::Page(AppRoute::Provider) => super::provider::ProviderPage,
     }
     Operate, operate, create_operate, fetch_operate: {
-        Lazy::Page(AppRoute::Admin) => AdminDashboard,
+        Lazy::Page(AppRoute::Admin) => super::admin::AdminDashboard,
         Lazy::NodePill => reporting_node_pill,
         Lazy::DrillBanner => DrillBanner,
     }
     Investigate extends operate, investigate, create_investigate, fetch_investigate: {
-        Lazy::Page(AppRoute::Incidents) => IncidentsPage,
-        Lazy::Page(AppRoute::Bookings) => BookingsPage,
-        Lazy::Page(AppRoute::Node) => NodePage,
-        Lazy::Page(AppRoute::Cluster) => ClusterPage,
-        Lazy::Page(AppRoute::Live) => LivePage,
-        Lazy::Page(AppRoute::Performance) => PerformancePage,
-        Lazy::Page(AppRoute::Research) => ResearchPage,
+        Lazy::Page(AppRoute::Incidents) => super::admin::IncidentsPage,
+        Lazy::Page(AppRoute::Bookings) => super::bookings::BookingsPage,
+        Lazy::Page(AppRoute::Node) => super::node::NodePage,
+        Lazy::Page(AppRoute::Cluster) => super::cluster::ClusterPage,
+        Lazy::Page(AppRoute::Live) => super::live::LivePage,
+        Lazy::Page(AppRoute::Performance) => super::performance::PerformancePage,
+        Lazy::Page(AppRoute::Research) => super::research::ResearchPage,
         #[cfg(feature = "gallery")]
-        Lazy::Page(AppRoute::Gallery) => GalleryPage,
+        Lazy::Page(AppRoute::Gallery) => super::gallery::GalleryPage,
     }
     Assist, assist, create_assist, fetch_assist: {
-        Lazy::Page(AppRoute::Settings) => SettingsPage,
-        Lazy::Page(AppRoute::Guide) => GuidePage,
-        Lazy::Page(AppRoute::Lab) => LabPage,
+        Lazy::Page(AppRoute::Settings) => super::settings::SettingsPage,
+        Lazy::Page(AppRoute::Guide) => super::guide::GuidePage,
+        Lazy::Page(AppRoute::Lab) => super::lab::LabPage,
     }
 }
 

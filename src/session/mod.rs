@@ -15,13 +15,12 @@ use leptos::prelude::*;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::{ApiError, ApiService};
 use crate::browser::storage::{Browser, Format, Key, keys};
+#[doc(hidden)]
+pub use crate::compat::session::*;
 use crate::store::notice::NoticeStore;
 use crate::time::Moment;
 pub use account::Account;
 use machine::{Action, Event, Machine, Opening};
-
-/// The beginning of the storage keys of everything that a user has typed, but not saved.
-pub const DRAFTS: &str = keys::DRAFTS.name;
 
 /// A handle to the session. It is `Copy`.
 #[derive(Clone, Copy)]

@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 
 use crate::api_service::endpoints::auth::UserRole;
+use crate::hooks::use_until;
 use crate::i18n::common::common;
 use crate::routes::{AppRoute, route_at};
 use crate::session::Session;
@@ -36,10 +37,7 @@ pub fn Page(
     let heading = NodeRef::<html::H1>::new();
     let notices = expect_context::<NoticeStore>();
     let arrived_from_another = PAGES_SHOWN.replace(PAGES_SHOWN.get() + 1) > 0;
-    Effect::new(move |done: Option<bool>| {
-        if done == Some(true) {
-            return true;
-        }
+    use_until(move || {
         let Some(heading) = heading.get() else { return false };
         if arrived_from_another {
             // This cannot fail, because the heading is in the page.

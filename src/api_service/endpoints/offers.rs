@@ -36,6 +36,10 @@ pub(crate) struct Offer {
 }
 
 impl Offer {
+    pub const fn is_called_off(&self) -> bool {
+        self.called_off.is_some() && !self.vehicle.published
+    }
+
     fn read(entry: &Value) -> Result<Self, DecodeError> {
         let optional = |name| entry.get(name).filter(|value| !value.is_null());
         Ok(Self {

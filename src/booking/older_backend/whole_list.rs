@@ -32,12 +32,8 @@ pub struct WholeList {
 
 impl WholeList {
     pub fn new() -> Self {
-        Self {
-            session: expect_context(),
-            list: StoredValue::new(None),
-            until_ms: StoredValue::new(0.0),
-            taken: RwSignal::new(None),
-        }
+        let (list, until_ms, taken) = Default::default();
+        Self { session: expect_context(), list, until_ms, taken }
     }
 
     /// Returns the reservations of a departure, or else the `latest` of all.

@@ -84,10 +84,11 @@ impl MyTrips {
         let is_free = |seat: &BookedSeat| !untrack(|| self.writes.is_pending(&seat.reservation.id));
         let seats: Vec<BookedSeat> = seats.into_iter().filter(is_free).collect();
         let ids = seats.iter().map(|seat| seat.reservation.id.clone()).collect();
-        self.writes.track_all(ids, async move {
+        let cancel = async move {
             let given_up = cancel_seats(self.api, self.session, self.notices, &seats, &trip).await;
             self.update_seen(|seen| seen.give_up(&reference, &given_up));
-        });
+        };
+        self.writes.track_all(ids, Box::pin(cancel));
     }
 
     /// Removes a reservation from the list that holds no seat.

@@ -18,14 +18,14 @@ use crate::store::drills::DrillReport;
 /// Whose a stored value is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Owner {
-    /// It says nothing about a person, and lasts as long as its area.
+    /// It lasts as long as its area, so it has nothing that the next person must not see.
     Device,
     /// It is deleted when the session ends, for whichever reason: that of the tab, or the one that is kept on the device.
     Session,
     /// It outlasts an expired session, and is deleted when its person signs out or another one signs in.
     Person,
-    /// A write whose outcome is unknown. It is filed under the id of its author, the only one who can finish it, and is
-    /// deleted when that person signs out.
+    /// A write whose outcome is unknown. It names its author, the only one who can finish it, and is deleted when that
+    /// person signs out.
     Author,
 }
 

@@ -16,7 +16,7 @@ use crate::components::form::{focus, form_problem, read_from_page, submitting};
 use crate::components::tabs::{Tab, Tabs};
 use crate::config::{DemoAccount, DemoAccounts, SiteTexts};
 use crate::data::Mutation;
-use crate::hooks::{use_query_value, use_set_query_value};
+use crate::hooks::{use_query_value, use_set_query_value, use_until};
 use crate::i18n::common::common;
 use crate::i18n::config::site_text;
 use crate::i18n::errors::error_text;
@@ -185,10 +185,7 @@ impl LoginForm {
     /// Prepares for the `expected` page once the user has come to the password and a node has answered.
     fn prepare(self, expected: AppRoute) {
         let overview = expect_context::<ClusterStore>().overview();
-        Effect::new(move |done: Option<bool>| {
-            if done == Some(true) {
-                return true;
-            }
+        use_until(move || {
             let is_due = !self.password.with(String::is_empty) && overview.with(|overview| overview.healthy > 0);
             if is_due {
                 if expected == AppRoute::User {
@@ -207,10 +204,7 @@ impl LoginForm {
         self.keeps.set(early.keeps);
         self.email.set(typed.email.clone());
         self.password.set(typed.password.clone());
-        Effect::new(move |done: Option<bool>| {
-            if done == Some(true) {
-                return true;
-            }
+        use_until(move || {
             // Waits until the fields are in the page.
             if self.element.get().is_none() {
                 return false;

@@ -3,15 +3,15 @@
 use leptos::prelude::*;
 
 use super::bookings::SeatBooking;
-use super::fleet::{Fleet, title};
+use super::fleet::Fleet;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::removal::Removal;
+use crate::booking::departure::{is_ready, title};
 use crate::data::Failure;
 use crate::i18n::booking::booking;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
-use crate::time::Moment;
 
 impl Fleet {
     /// Publishes the departure, or opens the form if a traveller could not book it.
@@ -83,28 +83,5 @@ impl Fleet {
             }
             failure => self.notices.error(error_text(failure.error())),
         }
-    }
-}
-
-/// Returns whether travellers know where the bus goes, when it leaves and what a seat costs, and can still catch it.
-fn is_ready(vehicle: &Vehicle, now: Moment) -> bool {
-    let is_to_come = vehicle.leaves_at().is_none_or(|at| at > now);
-    let has_route = vehicle.departure.is_some() && vehicle.destination.is_some();
-    has_route && vehicle.departure_time.is_some() && is_to_come && vehicle.price.is_some()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::super::samples::vehicle;
-    use super::*;
-
-    #[test]
-    fn a_departure_is_ready_for_sale_when_travellers_know_where_when_and_for_how_much() {
-        let now = Moment::parse("2026-05-04T12:00Z").unwrap();
-        let ready = vehicle("a", Some("2026-05-04T12:01Z"));
-        assert!(is_ready(&ready, now) && is_ready(&vehicle("a", Some("tous les matins")), now));
-        assert!(!is_ready(&vehicle("a", Some("2026-05-04T11:59Z")), now) && !is_ready(&vehicle("a", None), now));
-        assert!(!is_ready(&Vehicle { price: None, ..ready.clone() }, now));
-        assert!(!is_ready(&Vehicle { destination: None, ..ready }, now));
     }
 }

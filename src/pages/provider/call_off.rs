@@ -3,10 +3,11 @@
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
-use super::fleet::{Fleet, find, route_and_day, title};
+use super::fleet::{Fleet, find};
 use super::row::opener_id;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::call_off::CalledOff;
+use crate::booking::departure::{route_and_day, title};
 use crate::browser::storage::keys;
 use crate::components::form::focus;
 use crate::components::section::continue_at;
@@ -66,15 +67,9 @@ impl CallOffs {
     }
 
     fn begin(self, vehicle: &str, reason: &str) {
-        self.store(|all| {
-            all.retain(|begun| begun.vehicle != vehicle);
-            all.push(BegunCallOff {
-                vehicle: vehicle.to_owned(),
-                reason: reason.to_owned(),
-                progress: None,
-                problem: None,
-            });
-        });
+        self.forget(vehicle);
+        let begun = BegunCallOff { vehicle: vehicle.into(), reason: reason.into(), progress: None, problem: None };
+        self.store(|all| all.push(begun));
     }
 
     fn note(self, vehicle: &str, change: impl FnOnce(&mut BegunCallOff)) {

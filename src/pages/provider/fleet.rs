@@ -15,13 +15,12 @@ use crate::api_service::ApiService;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::offers::Offer;
+use crate::booking::departure::title;
 use crate::booking::older_backend::{keeps_terms, list_pause};
-use crate::booking::seats::{self, vehicle_name};
 use crate::components::unique::unique_by;
 use crate::data::{Mutation, Query, Remote};
 use crate::hooks::{use_clock, value_in};
 use crate::i18n::departures::departures;
-use crate::i18n::{format, times};
 use crate::session::Session;
 use crate::store::notice::NoticeStore;
 use crate::time::Moment;
@@ -176,42 +175,4 @@ impl Fleet {
 
 pub fn find<'a>(offers: &'a [Offer], id: &str) -> Option<&'a Offer> {
     offers.iter().find(|offer| offer.vehicle.id == id)
-}
-
-/// Returns the provider's name for a departure, or the name that passengers see if there is none.
-pub fn title(vehicle: &Vehicle) -> String {
-    let name = vehicle.name.trim();
-    if name.is_empty() { vehicle_name(vehicle) } else { name.to_owned() }
-}
-
-/// Returns the route as far as it is known, or else the name.
-pub fn route(vehicle: &Vehicle) -> String {
-    let end = |end: &Option<String>| end.clone().unwrap_or_else(|| format::ABSENT.to_owned());
-    match (&vehicle.departure, &vehicle.destination) {
-        (None, None) => title(vehicle),
-        (from, to) => seats::route(&end(from), &end(to)),
-    }
-}
-
-/// Returns what tells a departure from its repetitions: "Lyon → Paris · lundi 4 mai 2026 à 10:20".
-pub fn route_and_day(vehicle: &Vehicle) -> String {
-    let route = route(vehicle);
-    match &vehicle.departure_time {
-        Some(time) => format!("{route} · {}", times::written(time)),
-        None => route,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::super::samples::vehicle;
-    use super::*;
-
-    #[test]
-    fn what_is_not_known_of_a_departure_leaves_no_gap() {
-        let bus = vehicle("v", None);
-        assert_eq!(title(&bus), "Lyon → Paris", "a departure without a name is titled by its route");
-        assert_eq!(route(&Vehicle { destination: None, ..bus.clone() }), "Lyon → –");
-        assert_eq!(route_and_day(&Vehicle { departure: None, destination: None, name: "Nuit".into(), ..bus }), "Nuit");
-    }
 }

@@ -3,8 +3,9 @@
 use leptos::prelude::*;
 
 use super::bookings::SeatBooking;
-use super::fleet::{Fleet, title};
+use super::fleet::Fleet;
 use super::questions::Question;
+use crate::booking::departure::title;
 use crate::booking::reservations::status_badge;
 use crate::booking::trips::trip::reference;
 use crate::components::print::print_around;

@@ -3,9 +3,10 @@
 use leptos::prelude::*;
 
 use super::bookings::SeatBooking;
-use super::fleet::{Fleet, route_and_day};
+use super::fleet::Fleet;
 use super::row::opener_id;
 use crate::api_service::endpoints::call_off::MAX_REASON_CHARS;
+use crate::booking::departure::route_and_day;
 use crate::components::dialog::Dialog;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField, focus, submitting};

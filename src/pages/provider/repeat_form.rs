@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::fleet::{Fleet, route_and_day, title};
+use super::fleet::Fleet;
 use super::repeat::{self, MOST, Plan, Weekdays};
 use super::row::opener_id;
 use super::row_actions::repeat_id;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
+use crate::booking::departure::{route_and_day, title};
 use crate::components::form::{focus, submitting};
 use crate::components::section::section;
 use crate::data::{Failure, Mutation};

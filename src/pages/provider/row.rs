@@ -4,13 +4,14 @@ use leptos::html::Li;
 use leptos::prelude::*;
 
 use super::call_off;
-use super::fleet::{Fleet, route, route_and_day, title};
+use super::fleet::Fleet;
 use super::listing::{Entry, Group};
 use super::passengers::on_board;
 use super::row_actions::actions;
 use super::seat_list::seat_list;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::offers::Offer;
+use crate::booking::departure::{route, route_and_day, title};
 use crate::booking::seats::description;
 use crate::components::form::focus;
 use crate::components::icon::Icon;
@@ -60,7 +61,7 @@ pub fn row(state: Fleet, first: Entry) -> impl IntoView {
             data-testid="vehicle"
             data-vehicle-id=id.get_value()
             data-published=move || offer.with(|offer| offer.vehicle.published.to_string())
-            data-called-off=move || offer.with(is_called_off).to_string()
+            data-called-off=move || offer.with(Offer::is_called_off).to_string()
             data-chosen=move || is_open.get().to_string()
             data-left=move || has_left.get().to_string()
         >
@@ -73,10 +74,6 @@ pub fn row(state: Fleet, first: Entry) -> impl IntoView {
             {move || is_open.get().then(|| panel(state, offer))}
         </li>
     }
-}
-
-pub fn is_called_off(offer: &Offer) -> bool {
-    offer.called_off.is_some() && !offer.vehicle.published
 }
 
 /// Returns a text such as "Demain · mardi 5 mai". A day of another year has its year.
@@ -130,7 +127,7 @@ fn bus(vehicle: &Vehicle) -> String {
 /// Renders whether the departure is on sale.
 fn sale(offer: &Offer) -> impl IntoView + use<> {
     let (class, words) = match offer {
-        _ if is_called_off(offer) => ("badge badge-down", departures().called_off),
+        _ if offer.is_called_off() => ("badge badge-down", departures().called_off),
         _ if offer.vehicle.published => ("visually-hidden", fleet().published),
         _ => ("badge", fleet().not_published),
     };
@@ -161,7 +158,7 @@ fn occupancy(state: Fleet, offer: Memo<Offer>) -> impl IntoView {
 
 fn panel(state: Fleet, offer: Memo<Offer>) -> impl IntoView {
     let reason = move || {
-        let reason = offer.with(|offer| offer.called_off.as_ref().filter(|_| is_called_off(offer))?.reason.clone())?;
+        let reason = offer.with(|offer| offer.called_off.as_ref().filter(|_| offer.is_called_off())?.reason.clone())?;
         Some(view! { <p class="fleet-reason">{fleet().about.fill([departures().reason, &reason])}</p> })
     };
     let name = Signal::derive(move || offer.with(|offer| title(&offer.vehicle)));

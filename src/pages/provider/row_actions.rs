@@ -4,10 +4,10 @@ use leptos::ev::MouseEvent;
 use leptos::prelude::*;
 
 use super::address::Address;
-use super::fleet::{Fleet, route_and_day, title};
+use super::fleet::Fleet;
 use super::questions::Question;
-use super::row::is_called_off;
 use crate::api_service::endpoints::offers::Offer;
+use crate::booking::departure::{route_and_day, title};
 use crate::components::icon::Icon;
 use crate::hooks::is_repeated_click;
 use crate::i18n::departures::departures;
@@ -63,7 +63,7 @@ pub fn actions(state: Fleet, offer: Memo<Offer>, has_left: Memo<bool>) -> impl I
         let vehicle = offer.get_untracked().vehicle;
         if vehicle.published {
             state.set_published(id.get_value(), title(&vehicle), false)
-        } else if offer.with_untracked(is_called_off) {
+        } else if offer.with_untracked(Offer::is_called_off) {
             state.question.set(Some(Question::Publish(vehicle.id)))
         } else {
             state.publish(&vehicle)

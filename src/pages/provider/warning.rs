@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 
 use super::changes::Change;
-use super::fleet::route_and_day;
 use super::vehicle_form::VehicleForm;
 use crate::api_service::endpoints::wire::WireTime;
+use crate::booking::departure::route_and_day;
 use crate::components::dialog::Dialog;
 use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
