@@ -2,6 +2,7 @@
 
 use std::path::Path;
 use std::process::Stdio;
+use std::time::Duration;
 
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use reference_cluster::harness::ports::free_port;
@@ -60,9 +61,15 @@ impl Machines {
         self.gateway(machine).kill().await.expect("the gateway runs");
         self.start_gateway_with(machine, &dist(), &["--max-connections", "8"]).await;
         let mut streams = Vec::new();
-        for _ in 0..8 {
+        // A request of the page may hold a connection for a moment, so that a stream is refused.
+        for _ in 0..200 {
             let url = format!("{}/node/{machine}/api/metrics/raft/events/stream", self.url(machine));
             streams.extend(reqwest::get(url).await.ok().filter(|stream| stream.status() == 200));
+            // The eighth connection is reserved for other addresses.
+            if streams.len() == 7 {
+                break;
+            }
+            tokio::time::sleep(Duration::from_millis(10)).await;
         }
         let check = reqwest::get(format!("{}/healthz", self.url(machine))).await;
         assert!(check.is_ok_and(|check| check.status() == 503), "the gateway is full");
