@@ -13,11 +13,9 @@ pub(crate) mod circumstances;
 mod connections;
 pub mod finding;
 pub mod opinion;
-#[cfg(test)]
 pub mod scene;
 pub mod steady;
 pub mod store;
-#[cfg(test)]
 mod tests;
 pub mod verdict;
 pub mod words;

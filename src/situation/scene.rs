@@ -1,5 +1,7 @@
 //! Test fixtures: nodes and their reports.
 
+#![cfg(test)]
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

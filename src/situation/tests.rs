@@ -1,6 +1,8 @@
 //! Every combination of up to three nodes that are healthy, failed, silent, cut off, restarting or hold an old claim to
 //! lead, with the kind of situation that it is.
 
+#![cfg(test)]
+
 use super::scene::Scene;
 use super::{Kind, News, Overview, Situation, Standing};
 use crate::api_service::failover::{Failover, NodeState, NodeUrl, Policy, Timestamp};
