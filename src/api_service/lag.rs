@@ -5,7 +5,7 @@
 //! and the older state is the truth from now on. The leader tells the two apart.
 
 use super::ApiService;
-use super::failover::NodeSnapshot;
+use super::failover::{ClusterSnapshot, NodeSnapshot};
 
 /// The position in the log of the data that a page displays.
 #[derive(Clone, Copy, Debug, Default)]
@@ -14,10 +14,13 @@ pub(crate) struct Displayed(u64);
 impl Displayed {
     /// Returns whether an answer that has just arrived replaces the data, and records that.
     pub fn is_replaced_by(&mut self, api: ApiService, is_outdated: bool) -> bool {
-        let is_older = is_outdated && api.freshest_report().is_some_and(|freshest| api.lags(freshest, self.0));
-        if !is_older {
-            self.0 = api.client().newest_log_index();
+        let freshest = api.client().snapshot().nodes.iter().filter(|it| it.state.usable()).filter_map(applied).max();
+        let is_older = is_outdated && freshest.is_some_and(|freshest| api.lags(freshest, self.0));
+        if is_outdated && api.has_lost(api.client().newest_log_index()) {
+            // Otherwise every answer would count as outdated until the new log is as long as the old one.
+            api.client().forget_log_index();
         }
+        self.0 = if is_older { self.0 } else { api.client().newest_log_index() };
         !is_older
     }
 }
@@ -25,19 +28,16 @@ impl Displayed {
 impl ApiService {
     /// Returns whether the state at log index `index` is older than that at `known`, and will catch up with it.
     pub(crate) fn lags(self, index: u64, known: u64) -> bool {
-        let snapshot = self.client().snapshot();
-        let has_lost = |node: &NodeSnapshot| has_quorum(node) && applied(node).is_none_or(|applied| applied < known);
-        let has_roles = snapshot.nodes.iter().any(|node| node.health.as_ref().is_some_and(|it| it.role.is_some()));
-        let was_restored = match has_roles {
-            true => snapshot.leader.and_then(|leader| snapshot.nodes.get(leader)).is_some_and(has_lost),
-            false => snapshot.nodes.iter().filter(|node| has_lost(node)).count() * 2 > snapshot.nodes.len(),
-        };
-        index < known && !was_restored
+        index < known && !self.has_lost(known)
     }
 
-    /// Returns how much of the log the freshest node that responds has applied, by its last health check.
-    fn freshest_report(self) -> Option<u64> {
-        self.client().snapshot().nodes.iter().filter(|node| node.state.usable()).filter_map(applied).max()
+    /// Returns whether a majority with its leader, where nodes name one, has gone back to before log index `known`.
+    fn has_lost(self, known: u64) -> bool {
+        let ClusterSnapshot { nodes, leader, .. } = self.client().snapshot();
+        let has_lost = |node: &&NodeSnapshot| has_quorum(node) && applied(node).is_none_or(|applied| applied < known);
+        let has_roles = nodes.iter().any(|node| node.health.as_ref().is_some_and(|it| it.role.is_some()));
+        let is_led = !has_roles || nodes.iter().filter(has_lost).any(|node| Some(node.index) == leader);
+        is_led && nodes.iter().filter(has_lost).count() * 2 > nodes.len()
     }
 }
 

@@ -108,6 +108,8 @@ struct Page {
     api: ApiService,
     position: Displayed,
     shown: List,
+    /// Whether the page says that the nodes are behind.
+    is_outdated: bool,
 }
 
 impl Page {
@@ -134,7 +136,7 @@ impl Page {
         let api = ApiService::with_transport(options, network, time.clone());
         api.client().start_checks();
         time.advance(POLL);
-        Self { time, cluster, api, position: Displayed::default(), shown: List::new() }
+        Self { time, cluster, api, position: Displayed::default(), shown: List::new(), is_outdated: false }
     }
 
     /// Requests the list, for two parts of the page at once, and waits until it is due again.
@@ -145,6 +147,7 @@ impl Page {
         if let Some((_, Ok(listed))) = self.time.run(join(self.api.vehicles(), self.api.vehicles()))
             && self.position.is_replaced_by(self.api, listed.outdated)
         {
+            self.is_outdated = listed.outdated;
             self.shown =
                 listed.entries.into_iter().map(|vehicle| (vehicle.id.parse().unwrap(), vehicle.name)).collect();
         }
@@ -226,7 +229,9 @@ proptest! {
     fn after_any_restores_a_list_is_that_of_the_cluster_within_the_longest_age_of_a_list(steps in steps(2)) {
         let mut page = Page::open();
         steps.iter().for_each(|step| page.take(step));
-        page.stay_calm(MAX_AGE + SETTLED);
+        page.stay_calm(SETTLED);
+        prop_assert!(!page.is_outdated);
+        page.stay_calm(MAX_AGE);
         prop_assert_eq!(page.truth(), page.shown);
     }
 

@@ -10,7 +10,7 @@ use futures_util::future::select;
 use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 
-use super::{Account, Session};
+use super::{Account, Event, Session};
 use crate::api_service::browser::pause;
 use crate::browser::channel::Channel;
 use crate::browser::lock::{self, Lock};
@@ -31,7 +31,7 @@ const WAIT_WITHOUT_LOCKS_MS: u32 = 250;
 
 /// The messages between tabs, sent as JSON.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-enum Message {
+pub(super) enum Message {
     /// A new tab without a session asks for one. `asker` is a random number that identifies the tab. It is an integer,
     /// because `serde_json` may change the last digit of a fraction.
     WhoIsThere { asker: u32 },
@@ -39,11 +39,13 @@ enum Message {
     Here { asker: u32, offer: Offer },
     /// The session has ended, and ends in every other tab that shares it.
     SignedOut { account: Account },
+    /// The session has another name or token.
+    Changed { account: Account },
 }
 
 /// A session offered to a new tab.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
-struct Offer {
+pub(super) struct Offer {
     account: Account,
     /// Whether the offering tab is visible, as it is when its link was opened in the background.
     shown: bool,
@@ -119,7 +121,8 @@ pub fn share_with_other_tabs(session: Session, shown: Signal<bool>) {
             let offer = Offer { account, shown: shown.get_untracked(), last_shown_ms: last_shown.get_value() };
             channel.post_json(&Message::Here { asker, offer });
         }
-        Message::SignedOut { account } => session.signed_out_elsewhere(account),
+        Message::SignedOut { account } => session.handle(Event::SignedOutElsewhere(account)),
+        Message::Changed { account } => session.handle(Event::Changed(account)),
         Message::Here { .. } => {}
     });
     // The channel stays open as long as its owner lives.
@@ -130,12 +133,10 @@ pub fn share_with_other_tabs(session: Session, shown: Signal<bool>) {
     Effect::new(move |_| lock.set_value(signed_in.get().then(|| Lock::claim(&name, || {})).flatten()));
 }
 
-/// Tells the other tabs that the session of `account` has ended.
-pub(super) fn announce_sign_out(account: Account) {
+/// Tells the other tabs what has happened to a session.
+pub(super) fn announce(message: &Message) {
     // What was sent is delivered although the channel is closed afterwards.
-    if let Some(channel) = Channel::open(CHANNEL) {
-        channel.post_json(&Message::SignedOut { account });
-    }
+    Channel::open(CHANNEL).iter().for_each(|channel| channel.post_json(message));
 }
 
 #[cfg(test)]

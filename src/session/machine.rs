@@ -106,7 +106,9 @@ impl Machine {
         match event {
             Event::SignedIn(new) => return self.sign_in(storage, new),
             Event::Keep if account.role == UserRole::User => storage.set(keys::KEPT_SESSION, &account),
-            Event::Changed(changed) => {
+            Event::Changed(changed)
+                if changed.session_id() == account.session_id() && changed.user_id == account.user_id =>
+            {
                 if is_kept(storage, &account) {
                     storage.set(keys::KEPT_SESSION, &changed);
                 }
@@ -119,7 +121,7 @@ impl Machine {
                     let ended = storage.read(keys::SIGNED_OUT).unwrap_or_default();
                     storage.write(keys::SIGNED_OUT, &with_signed_out(&ended, id));
                 }
-                if stored_kept(storage).is_some_and(|kept| kept.user_id == account.user_id) {
+                if storage.get(keys::KEPT_SESSION).is_some_and(|kept| kept.user_id == account.user_id) {
                     forget(storage, Owner::Session, Area::Local);
                 }
                 let mut actions = self.sign_out(storage, &account);
@@ -134,14 +136,14 @@ impl Machine {
             Event::Rejected { was_ever_accepted } => {
                 // Another tab may have renewed the kept session with a token that is still valid.
                 if is_kept(storage, &account)
-                    && stored_kept(storage).is_some_and(|kept| kept.token() == account.token())
+                    && storage.get(keys::KEPT_SESSION).is_some_and(|kept| kept.token() == account.token())
                 {
                     forget(storage, Owner::Session, Area::Local);
                 }
                 let is_unknown = self.is_new && !was_ever_accepted;
                 return self.end(storage, if is_unknown { Ending::NeverKnown } else { Ending::Expired });
             }
-            Event::Keep | Event::SignedOutElsewhere(_) | Event::Shown | Event::ReturnedLate => {}
+            Event::Keep | Event::Changed(_) | Event::SignedOutElsewhere(_) | Event::Shown | Event::ReturnedLate => {}
         }
         Vec::new()
     }
@@ -181,7 +183,7 @@ impl Machine {
 
     fn sign_in(&mut self, storage: &dyn Storage, account: Account) -> Vec<Action> {
         let notices = match &self.account {
-            None => Some(Action::RemoveErrors),
+            None => Some(if self.ending == Ending::LoggedOut { Action::EndNotices } else { Action::RemoveErrors }),
             Some(before) => (before.user_id != account.user_id).then_some(Action::EndNotices),
         };
         // Otherwise this user's next tab would be signed in as the previous one.
@@ -256,13 +258,9 @@ fn is_another_persons(storage: &dyn Storage, user: &str) -> bool {
     storage.read(keys::PERSON).is_some_and(|person| person != user)
 }
 
-fn stored_kept(storage: &dyn Storage) -> Option<Account> {
-    storage.get(keys::KEPT_SESSION)
-}
-
 /// Returns the traveller who has chosen to stay signed in on this device.
 fn kept_account(storage: &dyn Storage) -> Option<Account> {
-    stored_kept(storage).filter(|account| account.role == UserRole::User && !is_signed_out(storage, account))
+    storage.get(keys::KEPT_SESSION).filter(|account| account.role == UserRole::User && !is_signed_out(storage, account))
 }
 
 fn is_kept(storage: &dyn Storage, account: &Account) -> bool {

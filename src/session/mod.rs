@@ -20,6 +20,7 @@ pub use crate::compat::session::*;
 use crate::store::notice::NoticeStore;
 use crate::time::Moment;
 pub use account::Account;
+use handover::Message;
 use machine::{Action, Event, Machine, Opening};
 
 /// A handle to the session. It is `Copy`.
@@ -128,10 +129,12 @@ impl Session {
         self.handle(Event::Keep);
     }
 
-    /// Takes over what the user has changed in the account: the name, or the token that follows a new password.
+    /// Takes over, in every tab, what the user has changed: the name, or the token that follows a new password.
     pub fn renew(self, name: Option<String>, token: Option<String>) {
         if let Some(account) = self.account.get_untracked() {
-            self.handle(Event::Changed(account.changed(name, token)));
+            let account = account.changed(name, token);
+            self.handle(Event::Changed(account.clone()));
+            handover::announce(&Message::Changed { account });
         }
     }
 
@@ -143,11 +146,6 @@ impl Session {
     /// Signs out if the user has signed out in another tab. Needed when this tab may have missed the message.
     pub fn follow_sign_out(self) {
         self.handle(Event::Shown);
-    }
-
-    /// Signs out if `account`, which another tab has signed out, is of this session.
-    pub(super) fn signed_out_elsewhere(self, account: Account) {
-        self.handle(Event::SignedOutElsewhere(account));
     }
 
     /// Ends the session because the cluster no longer accepts it. Does nothing when nobody is signed in.
@@ -196,7 +194,7 @@ impl Session {
             }
             Action::EndNotices => self.notices.end_session(),
             Action::RemoveErrors => self.notices.remove_errors(),
-            Action::AnnounceSignOut(account) => handover::announce_sign_out(account),
+            Action::AnnounceSignOut(account) => handover::announce(&Message::SignedOut { account }),
         }
     }
 }

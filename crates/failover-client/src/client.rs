@@ -102,6 +102,12 @@ impl Client {
         self.0.driver.newest_log_index()
     }
 
+    /// Stops comparing responses with the log indexes seen so far, because the cluster was restored from a backup.
+    #[doc(hidden)]
+    pub fn forget_log_index(&self) {
+        self.0.driver.forget_log_index();
+    }
+
     /// Records the node that issued the present token. A 401 from this node is final, whereas that of another node has to
     /// be confirmed by a second one.
     #[doc(hidden)]

@@ -222,10 +222,9 @@ impl Registration {
     async fn sign_in(self) -> Result<(), ApiError> {
         let (email, password) = (self.email.typed(), self.password.value.get_untracked());
         let login = self.api.login(&email, &password).await?;
-        let text = registration();
         let account = crate::session::Account::from(login);
-        self.notices.success(text.created.fill([account.display_name()]));
-        self.session.begin(account);
+        self.session.begin(account.clone());
+        self.notices.success(registration().created.fill([account.display_name()]));
         Ok(())
     }
 

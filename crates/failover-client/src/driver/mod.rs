@@ -312,6 +312,10 @@ impl Driver {
         self.0.read_index.borrow().newest()
     }
 
+    pub(crate) fn forget_log_index(&self) {
+        self.0.read_index.borrow_mut().forget();
+    }
+
     /// Returns the present identity.
     pub fn caller(&self) -> Caller {
         self.0.identity.borrow().clone()
@@ -386,7 +390,7 @@ impl Driver {
             }
             Action::StartProbe { probe, node, url } => self.start_probe(probe, node, &url),
             Action::StartControl { control } => self.start_control(control),
-            Action::ForgetReadIndex => self.0.read_index.borrow_mut().forget(),
+            Action::ForgetReadIndex => self.forget_log_index(),
             Action::GiveUpReadIndex { freshest } => self.0.read_index.borrow_mut().give_up(freshest),
             Action::AbortAttempt { attempt }
             | Action::AbortProbe { probe: attempt }

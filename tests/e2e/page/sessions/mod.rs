@@ -303,3 +303,17 @@ async fn a_settings_file_shows_what_it_changes_and_is_taken_with_a_yes_alone() {
         .await;
     assert_eq!(world.browser.count("dialog[open]").await, 0);
 }
+
+/// Regression test: the other tab kept the old name, and lost its session with the old password.
+#[tokio::test]
+async fn a_change_of_the_account_reaches_the_other_tab() {
+    let (world, first, _) = two_signed_in_tabs().await;
+    let browser = &world.browser;
+    world.open("/settings").await;
+    browser.wait_for("the name is filled in", "return document.querySelector('#account-name')?.value").await;
+    browser.type_into("#account-name", " fils").await;
+    browser.click("[data-testid=account-save]").await;
+    browser.wait_for("the name is saved", "return sessionStorage['vcube.session'].includes(' fils')").await;
+    browser.take_tab(&first).await;
+    browser.wait_for("the name has arrived", "return sessionStorage['vcube.session'].includes(' fils')").await;
+}
