@@ -2,7 +2,6 @@
 
 use std::path::Path;
 use std::process::Stdio;
-use std::time::Duration;
 
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use reference_cluster::harness::ports::free_port;
@@ -59,20 +58,15 @@ impl Machines {
     /// Starts the gateway anew with room for few connections, and occupies them all with the returned streams.
     pub async fn fill_gateway(&mut self, machine: usize) -> Vec<reqwest::Response> {
         self.gateway(machine).kill().await.expect("the gateway runs");
-        self.start_gateway_with(machine, &dist(), &["--max-connections", "8"]).await;
+        // A stream takes two places, one of them for its connection to the node. The seventh is reserved for other addresses.
+        self.start_gateway_with(machine, &dist(), &["--max-connections", "7"]).await;
         let mut streams = Vec::new();
-        // A request of the page may hold a connection for a moment, so that a stream is refused.
-        for _ in 0..200 {
+        for _ in 0..8 {
             let url = format!("{}/node/{machine}/api/metrics/raft/events/stream", self.url(machine));
             streams.extend(reqwest::get(url).await.ok().filter(|stream| stream.status() == 200));
-            // The eighth connection is reserved for other addresses.
-            if streams.len() == 7 {
-                break;
-            }
-            tokio::time::sleep(Duration::from_millis(10)).await;
         }
-        let check = reqwest::get(format!("{}/healthz", self.url(machine))).await;
-        assert!(check.is_ok_and(|check| check.status() == 503), "the gateway is full");
+        let check = reqwest::get(format!("{}/healthz", self.url(machine))).await.map(|check| check.status());
+        assert!(check.as_ref().is_ok_and(|status| *status == 503), "{check:?} beside {} streams", streams.len());
         streams
     }
 
