@@ -165,17 +165,17 @@ impl Machine {
         self.account.as_ref().is_some_and(|account| is_kept(storage, account))
     }
 
-    /// Reads a value of [`Owner::Person`] that outlasts the tab, unless it is another person's.
+    /// Reads the user's value of [`Owner::Person`], wherever [`Self::write_own`] has put it.
     pub fn read_own(&self, storage: &dyn Storage, key: Key) -> Option<String> {
         let user = &self.account.as_ref()?.user_id;
-        storage.read(key).filter(|_| !is_another_persons(storage, user))
+        storage.read(key).filter(|_| !is_another_persons(storage, user)).or_else(|| storage.read(key.in_tab()))
     }
 
-    /// Writes a value of [`Owner::Person`] that outlasts the tab. The device keeps those of one person at a time.
+    /// Writes a value of [`Owner::Person`]. The device keeps those of whoever signed in last; anybody else's stay in their tab.
     pub fn write_own(&self, storage: &dyn Storage, key: Key, value: &str) {
         let Some(account) = &self.account else { return };
         if is_another_persons(storage, &account.user_id) {
-            forget(storage, Owner::Person, Area::Local);
+            return storage.write(key.in_tab(), value);
         }
         storage.write(keys::PERSON, &account.user_id);
         storage.write(key, value);
@@ -191,6 +191,7 @@ impl Machine {
         if is_another_persons(storage, &account.user_id) {
             forget(storage, Owner::Person, Area::Local);
         }
+        storage.write(keys::PERSON, &account.user_id);
         self.enter(storage, account);
         self.is_new = true;
         notices.into_iter().chain([self.identify()]).collect()
@@ -240,7 +241,8 @@ impl Machine {
 
 /// Deletes the values of `owner` in `area`.
 fn forget(storage: &dyn Storage, owner: Owner, area: Area) {
-    keys::ALL.iter().filter(|key| key.owner == owner && key.area == area).for_each(|key| storage.remove(*key, None));
+    let keys = keys::ALL.iter().flat_map(|key| [*key, key.in_tab()]);
+    keys.filter(|key| key.owner == owner && key.area == area).for_each(|key| storage.remove(key, None));
 }
 
 /// Deletes what outlasts an expired session of `user`.

@@ -109,6 +109,7 @@ struct Device {
     sign_ins: usize,
     /// Who signed in last, in whichever tab.
     last: Option<String>,
+    has_last_signed_out: bool,
     signed_out: Vec<Account>,
 }
 
@@ -116,7 +117,7 @@ impl Device {
     fn after(steps: impl IntoIterator<Item = (usize, Step)>) -> Self {
         let storage = Memory::default();
         let tabs = [(); TABS].map(|()| Tab { storage: storage.clone(), ..Tab::default() });
-        let mut device = Self { tabs, sign_ins: 0, last: None, signed_out: Vec::new() };
+        let mut device = Self { tabs, sign_ins: 0, last: None, has_last_signed_out: false, signed_out: Vec::new() };
         for (tab, step) in steps {
             device.step(tab, step);
             device.check();
@@ -167,7 +168,7 @@ impl Device {
         if keeps {
             self.handle(tab, Event::Keep);
         }
-        self.last = Some(user.to_owned());
+        (self.last, self.has_last_signed_out) = (Some(user.to_owned()), false);
         assert_eq!(self.tabs[tab].user(), self.last, "the page is that of whoever signed in");
         for (other, _) in PEOPLE.iter().filter(|(other, _)| *other != user) {
             let left = self.tabs[tab].storage.mentions(other);
@@ -202,6 +203,7 @@ impl Device {
             match action {
                 Action::Identify(identity) => self.tabs[tab].identified = identity.map(|identity| identity.user_id),
                 Action::ForgetWrites => {
+                    self.has_last_signed_out |= self.tabs[tab].identified == self.last;
                     assert!(self.tabs[tab].identified.is_some(), "writes are found by their author")
                 }
                 Action::AnnounceSignOut(account) => {
@@ -217,6 +219,13 @@ impl Device {
 
     /// Checks what holds after every step.
     fn check(&self) {
+        if let Some(last) = self.last.as_ref().filter(|_| !self.has_last_signed_out) {
+            let device = self.tabs[0].storage.device.borrow();
+            let others = || PEOPLE.iter().map(|(name, _)| name).filter(|name| *name != last);
+            let is_anothers =
+                |name: &&str| device.get(*name).is_some_and(|it| others().any(|other| it.contains(other)));
+            assert_eq!(device.keys().map(String::as_str).find(is_anothers), None, "the device is {last}'s");
+        }
         for tab in &self.tabs {
             let (user, account) = (tab.user(), tab.machine.account());
             assert_eq!(tab.identified, user, "requests are those of the page's user");
@@ -294,6 +303,13 @@ fn what_somebody_was_doing_is_there_again_after_an_expired_session() {
 fn an_order_with_an_unknown_outcome_waits_for_its_author() {
     let tab = in_one_tab(&[ANA, Step::Work, Step::Reject, BOB, Step::Work, Step::SignOut]);
     assert_eq!(tab.storage.mentions("ana"), ["vcube.orders.ana"]);
+}
+
+#[test]
+fn what_somebody_does_after_another_person_has_signed_in_stays_in_their_tab() {
+    let [Tab { storage, machine, .. }, other, _] = Device::after([(0, ANA), (1, BOB), (0, Step::Work)]).tabs;
+    assert_eq!(machine.read_own(&storage, keys::TRIPS_SEEN.as_text()).as_deref(), Some("ana"));
+    assert_eq!(other.storage.mentions("ana"), [""; 0]);
 }
 
 #[test]

@@ -59,6 +59,10 @@ impl<T> Key<T> {
         Key::new(self.area, self.name, self.owner)
     }
 
+    pub const fn in_tab(self) -> Self {
+        Self::new(Area::Tab, self.name, self.owner)
+    }
+
     /// Returns whether ids follow the name.
     pub fn is_prefix(self) -> bool {
         self.name.ends_with('.')

@@ -48,7 +48,7 @@ keys! {
     /// The tickets of the kept session.
     KEPT_TICKETS: StoredTickets = Local, Session, "vcube.tickets";
 
-    /// The id of the user to whom the values of [`Owner::Person`] in `localStorage` belong.
+    /// The id of the user who signed in last, to whom the values of [`Owner::Person`] in `localStorage` belong.
     PERSON: String = Local, Person, "vcube.person";
     /// Which changes of a trip were read, and the terms as booked where the backend has none.
     TRIPS_SEEN: SeenTrips = Local, Person, "vcube.trips-seen";
