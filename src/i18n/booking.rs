@@ -204,7 +204,7 @@ texts! {
             };
         cannot_cancel =
             "Ce serveur ne permet pas d’annuler une réservation. Contactez votre administrateur.",
-            "This server does not support cancelling reservations. Contact your administrator.";
+            "This server does not let you cancel reservations. Contact your administrator.";
         /// For reservations that had already been cancelled.
         cancelled_before: Counted<2> =
             Counted {

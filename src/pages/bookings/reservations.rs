@@ -17,7 +17,7 @@ use crate::components::figures::figures;
 use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
 use crate::components::table::{Column, Table};
-use crate::data::{Query, Remote};
+use crate::data::{Lookup, Query, Remote};
 use crate::hooks::{use_query_value, use_set_query_value};
 use crate::i18n::admin::admin;
 use crate::i18n::booking::booking;
@@ -46,6 +46,8 @@ struct All {
     reservations: Vec<Reservation>,
     /// `None` if they could not be loaded.
     vehicles: Option<Vec<Vehicle>>,
+    /// Those of the displayed reservations that are no longer on offer.
+    withdrawn: Vec<Vehicle>,
     /// The labels of the displayed seats, by the id of the reservation.
     seats: BTreeMap<String, String>,
 }
@@ -57,9 +59,13 @@ impl All {
         self.reservations.iter().filter(is)
     }
 
+    fn vehicle(&self, id: &str) -> Option<&Vehicle> {
+        self.vehicles.iter().flatten().chain(&self.withdrawn).find(|vehicle| vehicle.id == id)
+    }
+
     /// Adds the names of its vehicle and its seat to a reservation.
     fn listed(&self, reservation: Reservation) -> Listed {
-        let vehicle = self.vehicles.iter().flatten().find(|vehicle| vehicle.id == reservation.vehicle_id);
+        let vehicle = self.vehicle(&reservation.vehicle_id);
         Listed {
             seat: self.seats.get(&reservation.id).unwrap_or(&reservation.seat_id).clone(),
             vehicle: vehicle.map_or_else(|| reservation.vehicle_id.clone(), vehicle_name),
@@ -87,7 +93,7 @@ pub fn reservations() -> impl IntoView {
 }
 
 fn section(status: Memo<Option<String>>) -> impl IntoView {
-    let (labels, excerpt) = (SeatLabels::default(), Excerpt::new(STEP));
+    let (labels, withdrawn, excerpt) = (SeatLabels::default(), Lookup::default(), Excerpt::new(STEP));
     let remote = Query::of_lists(move |api| async move {
         let (reservations, vehicles) = join(api.reservations(), api.vehicles()).await;
         // The list is useful even without the vehicles.
@@ -102,7 +108,11 @@ fn section(status: Memo<Option<String>>) -> impl IntoView {
         let of_status = all.value.of_status(status.try_get_untracked().flatten());
         let displayed: Vec<&Reservation> = of_status.take(excerpt.limit_untracked()).collect();
         labels.look_up(api, displayed.clone()).await;
-        all.value.seats = displayed.into_iter().map(|one| (one.id.clone(), labels.or_id(one))).collect();
+        let missing = displayed.iter().map(|one| &*one.vehicle_id).filter(|id| all.value.vehicle(id).is_none());
+        withdrawn.load(missing.clone().filter(|id| !withdrawn.knows(id)).collect(), |id| api.own_vehicle(id)).await;
+        let found = missing.filter_map(|id| withdrawn.with(id, |vehicle| Some(vehicle.clone()))).collect();
+        let seats = displayed.into_iter().map(|one| (one.id.clone(), labels.or_id(one))).collect();
+        (all.value.seats, all.value.withdrawn) = (seats, found);
         Ok::<_, ApiError>(all)
     });
     let remote = remote.every(PAUSE).start();
