@@ -14,8 +14,8 @@ pub(crate) struct Displayed(u64);
 impl Displayed {
     /// Returns whether an answer that has just arrived replaces the data, and records that.
     pub fn is_replaced_by(&mut self, api: ApiService, is_outdated: bool) -> bool {
-        let freshest = api.client().snapshot().nodes.iter().filter(|it| it.state.usable()).filter_map(applied).max();
-        let is_older = is_outdated && freshest.is_some_and(|freshest| api.lags(freshest, self.0));
+        let freshest = || api.client().snapshot().nodes.iter().filter(|it| it.state.usable()).filter_map(applied).max();
+        let is_older = is_outdated && freshest().is_some_and(|freshest| api.lags(freshest, self.0));
         if is_outdated && api.has_lost(api.client().newest_log_index()) {
             // Otherwise every answer would count as outdated until the new log is as long as the old one.
             api.client().forget_log_index();

@@ -5,11 +5,12 @@ use leptos::prelude::*;
 use crate::api_service::endpoints::reservations::{Reservation, ReservationStatus};
 use crate::components::unique::unique_by;
 use crate::i18n::booking::booking;
+use crate::sorted::Order;
 
 /// Sorts `reservations`, newest first, and removes duplicates, which a node may send.
 pub fn newest_first(reservations: Vec<Reservation>) -> Vec<Reservation> {
     let mut listed = unique_by(reservations, |reservation| reservation.id.clone());
-    listed.sort_by(Reservation::newer_first);
+    listed.order_by(Reservation::newer_first);
     listed
 }
 

@@ -291,8 +291,7 @@ impl Evidence<'_> {
     }
 
     fn since(&self, nodes: &[usize]) -> impl Iterator<Item = Timestamp> {
-        let mut nodes = nodes.to_vec();
-        nodes.sort_unstable();
+        let nodes = BinaryHeap::from(nodes.to_vec()).into_sorted_vec();
         self.nodes.iter().filter(move |node| nodes.binary_search(&node.index).is_ok()).map(|node| node.since)
     }
 

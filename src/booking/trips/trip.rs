@@ -9,6 +9,7 @@ use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::reservations::Reservation;
 use crate::booking::seats::{label_order, vehicle_name};
 use crate::components::unique::unique_by;
+use crate::sorted::Order;
 use crate::time::Moment;
 
 /// How long after its departure a trip is still a ticket, in milliseconds: buses are late, and tickets are checked on board.
@@ -41,7 +42,7 @@ impl Trip {
         let Some(labels) = labels else { return };
         self.seats.iter_mut().zip(labels).for_each(|(seat, label)| seat.label = label);
         // A seat that was cancelled and booked again is listed twice, and the present reservation comes first.
-        self.seats.sort_by_cached_key(|seat| {
+        self.seats.order_by_key(|seat| {
             let is_gone = !seat.reservation.holds();
             (is_gone, label_order(&seat.label), seat.reservation.id.clone())
         });
@@ -107,8 +108,8 @@ pub fn divided(trips: &[Trip], now: Moment) -> (Vec<&Trip>, Vec<&Trip>) {
     earlier.retain(|trip| trip.held().next().is_some());
     let at = |trip: &Trip| trip.leaves_at().map_or(i64::MAX, |at| at.0 as i64);
     // Cancelled trips come last, after those without a time.
-    next.sort_by_cached_key(|trip| (trip.held().next().is_none(), at(trip)));
-    earlier.sort_by_cached_key(|trip| Reverse(at(trip)));
+    next.order_by_key(|trip| (trip.held().next().is_none(), at(trip)));
+    earlier.order_by_key(|trip| Reverse(at(trip)));
     (next, earlier)
 }
 

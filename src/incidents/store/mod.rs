@@ -22,6 +22,7 @@ use crate::incidents::booking_stop::BookingStop;
 use crate::incidents::log::{Incident, IncidentKind, IncidentLog, OPENING};
 use crate::situation::store::SituationStore;
 use crate::situation::{Kind, Situation};
+use crate::sorted::inserted;
 use connection::Connection;
 use database::Part;
 
@@ -217,7 +218,7 @@ impl IncidentStore {
             self.next.try_set_value(api.client().recorded());
         }
         let subscription = api.client().on_change(move || self.look());
-        let uncompared = api.client().snapshot().nodes.into_iter().map(|node| node.url).collect();
+        let uncompared = inserted(api.client().snapshot().nodes.into_iter().map(|node| node.url));
         let recorder = Recorder {
             log,
             stop,

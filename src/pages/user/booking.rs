@@ -24,6 +24,7 @@ use crate::components::unique::unique_by;
 use crate::data::{Query, Remote};
 use crate::hooks::{use_clock, use_query_value, use_query_values};
 use crate::session::Session;
+use crate::sorted::Order;
 use crate::store::notice::NoticeStore;
 use crate::time::{Day, Moment};
 
@@ -197,7 +198,7 @@ impl Booking {
         if search.sort == Sort::FreeSeats {
             found.iter_mut().for_each(|(offer, vehicle)| offer.free = self.free.of(&vehicle.id));
         }
-        found.sort_by(|(a, vehicle), (b, other)| search.order(a, b).then_with(|| vehicle.id.cmp(&other.id)));
+        found.order_by(|(a, vehicle), (b, other)| search.order(a, b).then_with(|| vehicle.id.cmp(&other.id)));
         found
     }
 

@@ -198,13 +198,11 @@ impl ClusterStore {
                     overview.count(node);
                     standings.push(Standing::from(node));
                     let is_healthy = node.state == NodeState::Healthy && !node.foreign;
-                    well_elsewhere.extend(node.same_as.filter(|_| is_healthy));
+                    well_elsewhere.extend(node.same_as.filter(|first| is_healthy && !well_elsewhere.contains(first)));
                 });
             }
         });
         let states: Vec<NodeState> = standings.iter().map(|node| node.state).collect();
-        well_elsewhere.sort_unstable();
-        well_elsewhere.dedup();
         let others = well_elsewhere.iter().filter(|first| states.get(**first) != Some(&NodeState::Healthy));
         overview.healthy += others.count();
         if self.overview.with_untracked(|known| *known != overview) {
