@@ -3,22 +3,15 @@
 
 use std::cmp::Ordering;
 
-pub(crate) trait Order<T> {
-    /// Sorts like `sort_by`.
-    fn order_by(&mut self, compare: impl Fn(&T, &T) -> Ordering);
-    /// Sorts like `sort_by_cached_key`.
-    fn order_by_key<K: Ord>(&mut self, key: impl Fn(&T) -> K);
+/// Sorts like `sort_by`.
+pub(crate) fn by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
+    swaps(items.len(), &|a, b| compare(&items[a], &items[b])).into_iter().zip(0..).for_each(|(a, b)| items.swap(a, b));
 }
 
-impl<T> Order<T> for [T] {
-    fn order_by(&mut self, compare: impl Fn(&T, &T) -> Ordering) {
-        swaps(self.len(), &|a, b| compare(&self[a], &self[b])).into_iter().zip(0..).for_each(|(a, b)| self.swap(a, b));
-    }
-
-    fn order_by_key<K: Ord>(&mut self, key: impl Fn(&T) -> K) {
-        let keys: Vec<K> = self.iter().map(key).collect();
-        swaps(self.len(), &|a, b| keys[a].cmp(&keys[b])).into_iter().zip(0..).for_each(|(a, b)| self.swap(a, b));
-    }
+/// Sorts like `sort_by_cached_key`.
+pub(crate) fn by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
+    let keys: Vec<K> = items.iter().map(key).collect();
+    swaps(items.len(), &|a, b| keys[a].cmp(&keys[b])).into_iter().zip(0..).for_each(|(a, b)| items.swap(a, b));
 }
 
 /// Returns for each position in turn the one to swap it with.
@@ -52,8 +45,8 @@ mod tests {
         fn the_order_is_that_of_the_stable_sort_of_slices(items: Vec<(bool, bool, u8)>) {
             let [mut expected, mut compared, mut keyed] = [(); 3].map(|()| items.clone());
             expected.sort_by_key(|item| (item.0, item.1));
-            compared.order_by(|a, b| (a.0, a.1).cmp(&(b.0, b.1)));
-            keyed.order_by_key(|item| (item.0, item.1));
+            by(&mut compared, |a, b| (a.0, a.1).cmp(&(b.0, b.1)));
+            by_key(&mut keyed, |item| (item.0, item.1));
             assert_eq!([&compared, &keyed], [&expected; 2]);
         }
     }

@@ -201,7 +201,6 @@ pub fn reason_of(word: &str) -> Option<FailureReason> {
     all.into_iter().find(|reason| reason_word(*reason) == word)
 }
 
-/// Returns the details of an event.
 fn details(event: &JournalEvent) -> Value {
     match event {
         JournalEvent::AttemptFailed { call, node, reason, waited } => {

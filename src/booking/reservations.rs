@@ -5,12 +5,11 @@ use leptos::prelude::*;
 use crate::api_service::endpoints::reservations::{Reservation, ReservationStatus};
 use crate::components::unique::unique_by;
 use crate::i18n::booking::booking;
-use crate::sorted::Order;
 
 /// Sorts `reservations`, newest first, and removes duplicates, which a node may send.
 pub fn newest_first(reservations: Vec<Reservation>) -> Vec<Reservation> {
     let mut listed = unique_by(reservations, |reservation| reservation.id.clone());
-    listed.order_by(Reservation::newer_first);
+    crate::sorted::by(&mut listed, Reservation::newer_first);
     listed
 }
 
@@ -28,7 +27,6 @@ pub fn by_status<'a>(reservations: impl Iterator<Item = &'a Reservation>) -> Vec
     counts
 }
 
-/// Renders the status of a reservation.
 pub fn status_badge(status: &ReservationStatus) -> impl IntoView + use<> {
     let class = match status {
         _ if status.is_confirmed() => "badge badge-ok",

@@ -5,7 +5,6 @@ use std::borrow::Cow;
 use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::components::unique::unique_by;
 use crate::i18n::template::isolated;
-use crate::sorted::Order;
 
 /// The seats of one vehicle.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -20,7 +19,7 @@ impl SeatPlan {
     /// Creates the seat plan from a node's answer.
     pub fn new(vehicle_id: String, seats: Vec<Seat>) -> Self {
         let mut seats = unique_by(seats, |seat| seat.id.clone());
-        seats.order_by_key(|seat| (label_order(&seat.label), seat.id.clone()));
+        crate::sorted::by_key(&mut seats, |seat| (label_order(&seat.label), seat.id.clone()));
         Self { vehicle_id, seats }
     }
 }

@@ -24,7 +24,7 @@ pub fn data_section<T: Send + Sync + 'static>(
     data: Remote<T>,
     content: impl IntoView + 'static,
 ) -> impl IntoView {
-    section_frame(id, Signal::derive(title), data.request(), WhileLoading::Skeleton, content.into_any())
+    section_frame(id, Signal::derive(title), data.request(), true, content.into_any())
 }
 
 /// Renders a section like [`data_section`], but without a skeleton: `content` has its final size before the data
@@ -35,14 +35,7 @@ pub fn figures_section<T: Send + Sync + 'static>(
     data: Remote<T>,
     content: impl IntoView + 'static,
 ) -> impl IntoView {
-    section_frame(id, Signal::derive(title), data.request(), WhileLoading::Content, content.into_any())
-}
-
-/// What a section displays before its data has arrived.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum WhileLoading {
-    Skeleton,
-    Content,
+    section_frame(id, Signal::derive(title), data.request(), false, content.into_any())
 }
 
 /// Renders the frame of a section around existing content. It is not generic over the type of the data.
@@ -50,7 +43,7 @@ fn section_frame(
     id: &'static str,
     title: Signal<String>,
     data: RequestState,
-    while_loading: WhileLoading,
+    has_skeleton: bool,
     content: AnyView,
 ) -> impl IntoView {
     let (error, since, freshness, running) = (data.error(), data.since(), data.freshness(), data.running());
@@ -69,11 +62,14 @@ fn section_frame(
     });
     let is = move |wanted: &'static [Freshness]| move || wanted.contains(&freshness.get());
     let loading = is(&[Freshness::Loading]);
-    let shown = is(match while_loading {
-        WhileLoading::Skeleton => &[Freshness::Ready, Freshness::Stale],
-        WhileLoading::Content => &[Freshness::Loading, Freshness::Ready, Freshness::Stale],
+    let shown = is(match has_skeleton {
+        true => &[Freshness::Ready, Freshness::Stale],
+        false => &[Freshness::Loading, Freshness::Ready, Freshness::Stale],
     });
     let troubled = is(&[Freshness::Stale, Freshness::Error]);
+    let outdated = data.outdated();
+    let outdated_note =
+        || view! { <div class="section-note" data-testid="outdated"><p>{move || common().outdated}</p></div> };
     let title_id = format!("{id}-title");
     view! {
         <section
@@ -95,9 +91,9 @@ fn section_frame(
                     {move || common().retry}
                 </button>
             </div>
-            {(while_loading == WhileLoading::Skeleton).then(|| view! { <div hidden=move || !loading()>{skeleton()}</div> })}
+            {has_skeleton.then(|| view! { <div hidden=move || !loading()>{skeleton()}</div> })}
             <div class="section-content" hidden=move || !shown()>
-                {outdated_note(data.outdated())}
+                {move || outdated.get().then(outdated_note)}
                 {left_out(data.unreadable())}
                 {content}
             </div>
@@ -121,19 +117,6 @@ pub fn left_out(unreadable: Signal<Vec<Unreadable>>) -> impl IntoView {
             view! {
                 <div class="section-note" data-testid="unreadable">
                     {lines}
-                </div>
-            }
-        })
-    }
-}
-
-/// Renders a note while the data is older than what the page has already shown.
-fn outdated_note(outdated: Signal<bool>) -> impl IntoView {
-    move || {
-        outdated.get().then(|| {
-            view! {
-                <div class="section-note" data-testid="outdated">
-                    <p>{move || common().outdated}</p>
                 </div>
             }
         })

@@ -15,7 +15,6 @@ use crate::api_service::browser::stream::{self, Presence, StreamKind};
 use crate::api_service::failover::NodeUrl;
 use crate::browser::channel::Channel;
 use crate::browser::lock::{self, Lock};
-use crate::sorted::inserted;
 
 /// Maximum number of nodes to watch. With more, none is watched, because the number of a browser's connections is
 /// limited.
@@ -72,7 +71,7 @@ fn streams_to(url: &str, held: &[String]) -> usize {
 /// Returns the nodes to watch beside the one that the shared stream comes from. The others are only checked.
 fn to_watch(nodes: &[Arc<str>], shared: Option<&Arc<str>>) -> Vec<Arc<str>> {
     let origin = |node: &Arc<str>| NodeUrl::from_normalized(&**node).origin().to_owned();
-    let mut streams: BTreeMap<String, usize> = inserted(shared.map(|node| (origin(node), 1)));
+    let mut streams: BTreeMap<String, usize> = crate::sorted::inserted(shared.map(|node| (origin(node), 1)));
     let others = nodes.iter().filter(|node| Some(*node) != shared);
     others
         .filter(|node| {

@@ -41,7 +41,6 @@ impl PageRefresh {
         }
     }
 
-    /// Returns whether a refresh is in progress.
     pub fn in_progress(self) -> Signal<bool> {
         self.in_progress.into()
     }

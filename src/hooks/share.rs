@@ -14,7 +14,6 @@ use crate::api_service::browser::stream::{self, SharedResume, Stream, StreamEven
 use crate::api_service::sse::Novelty;
 use crate::browser::channel::Channel;
 use crate::browser::lock::Lock;
-use crate::sorted::Order;
 
 /// The prefix for the lock of the tab that reads a stream. The cluster and the path of the stream follow it.
 pub(super) const LOCK: &str = "vcube.stream";
@@ -59,7 +58,7 @@ impl Drop for Share {
 /// matter. Tabs with different builds may obtain different names, and then read streams of their own.
 pub(super) fn cluster(nodes: &[Arc<str>]) -> u64 {
     let mut nodes: Vec<&str> = nodes.iter().map(|node| &**node).collect();
-    nodes.order_by(Ord::cmp);
+    crate::sorted::by(&mut nodes, Ord::cmp);
     let mut hasher = DefaultHasher::new();
     nodes.hash(&mut hasher);
     hasher.finish()

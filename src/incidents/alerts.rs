@@ -127,7 +127,6 @@ impl Alerts {
         Self { choose, on: on.into(), rules: rules.into(), keep_rules }
     }
 
-    /// Returns the rules.
     pub const fn rules(self) -> Signal<AlertRules> {
         self.rules
     }

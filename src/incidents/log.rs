@@ -8,7 +8,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::api_service::export::reason_word;
 use crate::api_service::failover::{Duration, Entry, JournalEvent, NodeState};
-use crate::sorted::inserted;
 
 /// The kind of an incident at its worst.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -205,7 +204,8 @@ impl IncidentLog {
     /// Continues an open incident. `left` means that no page has observed the nodes since an earlier one was closed.
     pub fn resume(&mut self, incident: Incident, left: bool) {
         let open = |trouble: &&AffectedPeriod| trouble.to_ms.is_none();
-        self.failing = inserted(incident.periods.iter().filter(open).map(|trouble| Arc::from(&*trouble.node)));
+        self.failing =
+            crate::sorted::inserted(incident.periods.iter().filter(open).map(|trouble| Arc::from(&*trouble.node)));
         self.resumed = left;
         self.last = Some(incident);
     }

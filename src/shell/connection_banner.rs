@@ -21,7 +21,6 @@ use crate::routes::{AppRoute, is_customer, route_at};
 use crate::session::Session;
 use crate::situation::Kind;
 use crate::situation::store::SituationStore;
-use crate::situation::words::health;
 use crate::store::barrier::{Barrier, BarrierStore};
 use crate::store::cluster::ClusterStore;
 use crate::time::Moment;
@@ -50,11 +49,10 @@ pub fn ConnectionBanner() -> impl IntoView {
     let shown = Memo::new(move |_| !has_box.get() && (lost.get() || is_operator.get() && kind.get() == Kind::Stopped));
     let barrier = expect_context::<BarrierStore>();
     let required = store.part(|overview| overview.required);
-    // The content is updated every second, so it exists only while it is visible.
     view! {
         {move || match barrier.get() {
             Some(barrier) => Some(obstacle(barrier, role.get().is_some_and(is_customer))),
-            None => shown.get().then(|| banner(situation, is_operator, lost)),
+            None => shown.get().then(|| banner(situation, lost)),
         }}
         {move || required.get().map(requirement)}
     }
@@ -91,23 +89,12 @@ fn plain_title(situation: SituationStore, is_booking: bool) -> &'static str {
     }
 }
 
-fn banner(situation: SituationStore, is_operator: Memo<bool>, lost: Memo<bool>) -> AnyView {
-    let api = expect_context::<ApiService>();
-    let orders = expect_context::<Orders>();
-    let tick = use_now(1_000);
-    let kind = situation.kind();
-    let title = move || {
-        tick.track();
-        if is_operator.get() {
-            situation.headline(api.now())
-        } else {
-            plain_title(situation, orders.is_busy()).to_owned()
-        }
-    };
+fn banner(situation: SituationStore, lost: Memo<bool>) -> AnyView {
+    let (orders, kind, words) = (expect_context::<Orders>(), situation.kind(), situation.for_operator);
+    let title = move || words.get().map_or_else(|| plain_title(situation, orders.is_busy()).into(), |it| it.headline);
     let more = move || match kind.get() {
         Kind::Offline if !situation.is_device_offline() => connection().local_fault_text.to_owned(),
-        _ if is_operator.get() => situation.now().with(health),
-        _ => String::new(),
+        _ => words.get().map(|words| words.health).unwrap_or_default(),
     };
     view! {
         <section class="banner" data-tone=move || kind.get().tone() aria-labelledby="situation-title" translate="no">

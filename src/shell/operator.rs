@@ -6,11 +6,13 @@ use leptos::task::spawn_local;
 
 use crate::api_service::ApiService;
 use crate::config::load::problems_on_host;
+use crate::hooks::use_now;
 use crate::i18n::config::{config_text, problem_text};
 use crate::incidents::alerts::Alerts;
-use crate::situation::store::SituationStore;
+use crate::situation::store::{OperatorWords, SituationStore};
 use crate::situation::words::health;
 use crate::situation::{News, Situation};
+use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
 
 /// Announces changes of the situation to operators who use a screen reader, and notifies those who have enabled alerts.
@@ -33,6 +35,13 @@ pub fn report_to_operator() {
     );
     Alerts::from_browser().watch(api, situation, words);
     tell_broken_configuration(notices);
+    let (current, tick) = (expect_context::<ClusterStore>().part(|overview| overview.current), use_now(1_000));
+    Effect::new(move |_| {
+        tick.track();
+        let (summary, headline) = (situation.summary(current.get()), situation.headline(api.now()));
+        situation.for_operator.set(Some(OperatorWords { summary, headline, health: situation.now().with(health) }));
+    });
+    on_cleanup(move || drop(situation.for_operator.try_set(None)));
 }
 
 /// Returns whether an operator is told of this change. The first checks of a healthy cluster are no change.

@@ -6,13 +6,11 @@ use leptos::html;
 use leptos::prelude::*;
 use leptos_router::hooks::use_location;
 
-use crate::api_service::endpoints::auth::UserRole;
 use crate::hooks::use_until;
 use crate::i18n::common::common;
 use crate::routes::{AppRoute, route_at};
 use crate::session::Session;
 use crate::situation::store::SituationStore;
-use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
 
 /// The name of the product in the title of the tab.
@@ -82,14 +80,8 @@ fn tabs() -> impl IntoView {
 
 /// Keeps the title of the tab up to date. For operators it begins with the situation of the cluster.
 fn keep_title(title: Signal<String>) {
-    let session = use_context::<Session>();
-    let (cluster, situation) = (use_context::<ClusterStore>(), use_context::<SituationStore>());
-    let state = Memo::new(move |_| {
-        let is_operator = session.is_some_and(|session| session.role().get() == Some(UserRole::Admin));
-        let (cluster, situation) = cluster.zip(situation).filter(|_| is_operator)?;
-        let current = cluster.overview().with(|overview| overview.current);
-        Some(situation.summary(current))
-    });
+    let situation = use_context::<SituationStore>();
+    let state = Memo::new(move |_| Some(situation?.for_operator.get()?.summary));
     Effect::new(move |_| {
         let page = title.get();
         let words = match state.get() {

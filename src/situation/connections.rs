@@ -5,7 +5,6 @@
 
 use super::opinion::{OpinionMatrix, PeerState};
 use crate::api_service::failover::Duration;
-use crate::sorted::Order;
 
 /// The duration of a failed test before it is reported. A test that failed within this time after a node began to answer
 /// was made before.
@@ -81,7 +80,7 @@ fn parts(matrix: &OpinionMatrix, reached: &[usize], mut group: Vec<usize>) -> Ve
         let places = 0..matrix.members.len();
         places.filter(|to| part.iter().any(|from| matrix.opinions[*from][*to].says(PeerState::Faulty))).count()
     };
-    parts.order_by_key(|part| (std::cmp::Reverse(part.len()), lost(part)));
+    crate::sorted::by_key(&mut parts, |part| (std::cmp::Reverse(part.len()), lost(part)));
     parts
 }
 

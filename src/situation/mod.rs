@@ -138,12 +138,6 @@ impl News {
             Self::Offline | Self::Unreachable | Self::Stopped | Self::Checking | Self::Well => Vec::new(),
         }
     }
-
-    /// Returns whether a passing state of the network could look like this, so that it has to hold before it is
-    /// reported.
-    const fn needs_proof(&self) -> bool {
-        matches!(self, Self::Apart(_))
-    }
 }
 
 /// The situation of the cluster.

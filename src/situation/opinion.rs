@@ -142,7 +142,6 @@ pub struct NodeReport {
 }
 
 impl NodeReport {
-    /// Records a report.
     pub fn record(&mut self, view: ClusterView, asked: Timestamp, now: Timestamp) {
         let before = self.view.take();
         let led = before.as_ref().is_some_and(|before| claims_to_lead(before) && before.term == view.term);

@@ -71,7 +71,8 @@ impl Steady {
 
     /// Replaces a claim that has not held yet.
     fn proven(&mut self, found: Situation, now: Timestamp) -> Situation {
-        if !found.news.needs_proof() {
+        // A passing state of the network could look like this.
+        if !matches!(found.news, News::Apart(_)) {
             self.claimed = None;
             return found;
         }

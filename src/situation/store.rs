@@ -23,6 +23,15 @@ pub struct SituationStore {
     reports: RwSignal<BTreeMap<Arc<str>, NodeReport>>,
     /// What the nodes report about each other; `None` while nobody asks for it.
     heard: RwSignal<Option<(OpinionMatrix, Verdict)>>,
+    /// Set while an operator is signed in, by code that others do not have to load.
+    pub(crate) for_operator: RwSignal<Option<OperatorWords>>,
+}
+
+#[derive(Clone)]
+pub(crate) struct OperatorWords {
+    pub summary: String,
+    pub headline: String,
+    pub health: String,
 }
 
 impl SituationStore {
@@ -60,7 +69,7 @@ impl SituationStore {
                 failing_calls: failing_calls.get(),
             })
         });
-        let store = Self { shown, known, reports: RwSignal::default(), heard };
+        let store = Self { shown, known, reports: RwSignal::default(), heard, for_operator: RwSignal::new(None) };
         let waits = StoredValue::new(false);
         Effect::new(move |_| {
             found.track();
@@ -85,7 +94,6 @@ impl SituationStore {
         set_timeout(look, next);
     }
 
-    /// Returns the situation.
     pub const fn now(self) -> Memo<Situation> {
         self.shown
     }

@@ -8,7 +8,6 @@ use super::connections::{Connections, TEST_LIMIT};
 use super::finding::{Finding, Party};
 use super::opinion::{Opinion, OpinionMatrix, PeerState, ReportStatus};
 use crate::api_service::failover::{Duration, Timestamp};
-use crate::sorted::Order;
 
 /// How long the browser has to fail to reach a node before it is reported.
 const BROWSER_GRACE: Duration = Duration::from_secs(1);
@@ -221,7 +220,7 @@ impl<'a> Judge<'a> {
         let members = members.filter(|member| member.alone_since.is_none());
         let mut leaders: Vec<_> =
             members.filter_map(|member| Some((member.term?, member.leads_since?, member))).collect();
-        leaders.order_by_key(|(term, ..)| std::cmp::Reverse(*term));
+        crate::sorted::by_key(&mut leaders, |(term, ..)| std::cmp::Reverse(*term));
         let (&(term, since, leader), others) = leaders.split_first()?;
         let (old_term, _, deposed) = others.iter().find(|(_, _, other)| other.asked >= since + CLAIM_HOLDS)?;
         let (leader, deposed) = (leader.index, deposed.index);

@@ -53,10 +53,6 @@ impl DrillReport {
             back_ms: seen.back_after.map(ms),
         })
     }
-
-    fn is_of_same_drill(&self, other: &Self) -> bool {
-        (&self.url, self.began_ms) == (&other.url, other.began_ms)
-    }
 }
 
 /// The observed drills, and the position in the journal up to which they were evaluated.
@@ -193,7 +189,7 @@ impl DrillStore {
             if self.is_stored.get_value() {
                 *reports = stored_reports();
             }
-            match reports.iter_mut().find(|known| known.is_of_same_drill(&report)) {
+            match reports.iter_mut().find(|known| (&known.url, known.began_ms) == (&report.url, report.began_ms)) {
                 Some(known) => *known = report,
                 None => reports.insert(0, report),
             }

@@ -10,7 +10,6 @@ use super::fleet::{Provider, Vehicle};
 use super::listed::Listed;
 use super::reservations::{RESERVATIONS, Reservation, ReservationStatus, path_of_user};
 use super::wire::{WireTime, path_part};
-use crate::sorted::Order;
 use crate::time::Moment;
 
 /// A reservation with its optional fields. One that cannot be parsed counts as missing.
@@ -139,7 +138,7 @@ impl ApiService {
         let path = format!("{RESERVATIONS}?limit={limit}");
         Box::pin(async move {
             let mut listed: Listed<Ticket> = self.load_list(self.client().get(&path)).await?;
-            listed.entries.order_by(|a, b| a.reservation.newer_first(&b.reservation));
+            crate::sorted::by(&mut listed.entries, |a, b| a.reservation.newer_first(&b.reservation));
             listed.entries.truncate(limit);
             Ok(listed)
         })

@@ -15,7 +15,6 @@ use crate::api_service::{ApiService, Call, Timestamp};
 use crate::booking::seats::SeatPlan;
 use crate::data::{Lookup, Remote};
 use crate::hooks::{Polling, use_polling};
-use crate::sorted::inserted;
 
 /// The refresh interval in milliseconds.
 const PAUSE_MS: u32 = 30_000;
@@ -64,7 +63,7 @@ impl FreeSeats {
         let api = expect_context::<ApiService>();
         let listed = Memo::new(move |_| {
             let count = |offer: &Offer| Some((offer.vehicle.id.clone(), offer.free_seats? as usize));
-            offers.value().with(|all| inserted(all.iter().flatten().filter_map(count)))
+            offers.value().with(|all| crate::sorted::inserted(all.iter().flatten().filter_map(count)))
         });
         let has_counts = use_seat_counts(offers.request());
         let needs_requests = Memo::new(move |_| has_counts.get() == Some(false));

@@ -31,7 +31,6 @@ use crate::data::{Mutation, Query, Remote};
 use crate::hooks::{InProgress, use_clock};
 use crate::i18n::format::Currency;
 use crate::session::Session;
-use crate::sorted::Order;
 use crate::store::notice::NoticeStore;
 use crate::time::Moment;
 use cancel::Asked;
@@ -122,7 +121,7 @@ impl MyTrips {
         self.all.value().with(|all| {
             let (mut next, earlier) = divided(all.as_deref().unwrap_or_default(), now);
             self.loader.records.with(|records| {
-                next.order_by_key(|trip| {
+                crate::sorted::by_key(&mut next, |trip| {
                     records.get(&trip.vehicle_id).and_then(|record| record.disruption(trip, now)).is_none()
                 });
             });

@@ -8,7 +8,6 @@ use super::trip::{BookedSeat, Trip};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::fleet::{Provider, Vehicle};
 use crate::api_service::endpoints::tickets::{CallOff, Ticket};
-use crate::sorted::{Order, inserted};
 use crate::time::Moment;
 
 /// The records of trips by the id of their vehicle.
@@ -53,7 +52,7 @@ impl Record {
     /// Creates the record from the `tickets` of one trip.
     pub fn of(mut tickets: Vec<&Ticket>) -> Self {
         let booked_at = |ticket: &Ticket| ticket.reservation.created_at.map_or(0.0, |at| at.0);
-        tickets.order_by(|a, b| booked_at(a).total_cmp(&booked_at(b)));
+        crate::sorted::by(&mut tickets, |a, b| booked_at(a).total_cmp(&booked_at(b)));
         let first_held = tickets.iter().find(|ticket| ticket.reservation.holds());
         // A seat that the traveller gave up says nothing about why the others are gone.
         let last = tickets.iter().rfind(|ticket| ticket.cancelled_by != Some(UserRole::User));
@@ -66,8 +65,10 @@ impl Record {
         Self {
             booked: first_held.or(tickets.last()).and_then(|ticket| ticket.booked.clone()),
             provider: tickets.iter().find_map(|ticket| ticket.provider.clone()),
-            prices: inserted(tickets.iter().filter_map(price)),
-            cancelled_by: inserted(tickets.iter().filter_map(|ticket| Some((id(ticket), ticket.cancelled_by?)))),
+            prices: crate::sorted::inserted(tickets.iter().filter_map(price)),
+            cancelled_by: crate::sorted::inserted(
+                tickets.iter().filter_map(|ticket| Some((id(ticket), ticket.cancelled_by?))),
+            ),
             called_off: last.and_then(|ticket| ticket.called_off.clone()),
             last_cancelled_by: last.and_then(|ticket| ticket.cancelled_by),
         }

@@ -8,7 +8,6 @@ use crate::api_service::ApiService;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::browser::storage::{Key, keys};
 use crate::session::Session;
-use crate::sorted::inserted;
 use crate::time::Moment;
 
 /// Maximum number of trips to store, the next ones first.
@@ -39,7 +38,7 @@ impl StoredTickets {
         }
         let trips: Vec<Trip> = next.iter().take(MAX_TRIPS).map(|trip| (*trip).clone()).collect();
         let record = |trip: &Trip| Some((trip.vehicle_id.clone(), Record::clone(records.get(&trip.vehicle_id)?)));
-        let records = inserted(trips.iter().filter_map(record));
+        let records = crate::sorted::inserted(trips.iter().filter_map(record));
         key(session).write(&Self { user, updated_ms: Moment::now().0, index, trips, records });
     }
 

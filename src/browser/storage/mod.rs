@@ -36,7 +36,6 @@ impl dyn Storage + '_ {
     }
 }
 
-/// The storage of the browser.
 pub(crate) struct Browser;
 
 impl Storage for Browser {

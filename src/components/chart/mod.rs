@@ -82,7 +82,6 @@ pub struct Chart {
 }
 
 impl Chart {
-    /// Creates a line chart.
     pub fn lines(
         id: &'static str,
         axis: Axis,

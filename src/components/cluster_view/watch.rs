@@ -11,7 +11,6 @@ use crate::hooks::{use_now, use_polling};
 use crate::situation::opinion::{ASK_EVERY, CHECK_EVERY, NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
 use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
-use crate::sorted::Order;
 use crate::store::cluster::ClusterStore;
 
 /// Maximum number of nodes to ask. A larger matrix is unreadable, and each node is asked once a second.
@@ -52,9 +51,9 @@ pub fn use_watch() -> Watch {
 fn chosen(states: &[NodeState], nodes: usize) -> Vec<usize> {
     let mut places: Vec<usize> = (0..nodes).collect();
     if nodes > WATCHED {
-        places.order_by_key(|place| states.get(*place).copied().unwrap_or(NodeState::Unknown).urgency());
+        crate::sorted::by_key(&mut places, |place| states.get(*place).copied().unwrap_or(NodeState::Unknown).urgency());
         places.truncate(WATCHED);
-        places.order_by(usize::cmp);
+        crate::sorted::by(&mut places, usize::cmp);
     }
     places
 }

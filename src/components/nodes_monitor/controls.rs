@@ -56,10 +56,6 @@ impl NodeControls {
         self.busy.into()
     }
 
-    fn name(self, index: usize) -> String {
-        node_name(index)
-    }
-
     /// Switches to the node at `index`: immediately if it is usable, otherwise after a check and a confirmation.
     pub fn switch(self, index: usize) {
         let snapshot = self.api.client().snapshot();
@@ -122,7 +118,7 @@ impl NodeControls {
         let previous = preferred_url(&self.api.client().snapshot());
         match self.api.switch_to_node(index) {
             Ok(()) => {
-                let words = monitor().switched.sentence([&self.name(index)]);
+                let words = monitor().switched.sentence([&node_name(index)]);
                 self.notices.with_undo_of(Subject::PreferredNode, words, move || self.restore(previous.as_deref()));
             }
             Err(_) => self.notices.error(monitor().no_such_node),
@@ -178,7 +174,7 @@ impl NodeControls {
     /// Checks one node and reports the result.
     pub fn test(self, index: usize) {
         self.probe(index, move |check| match check {
-            Some(check) => self.notices.info(monitor().tested.sentence([&self.name(index), &check_result(&check)])),
+            Some(check) => self.notices.info(monitor().tested.sentence([&node_name(index), &check_result(&check)])),
             None => self.notices.error(monitor().no_such_node),
         });
     }
@@ -187,7 +183,7 @@ impl NodeControls {
     /// to end this.
     pub fn require(self, index: usize) {
         match self.api.client().pin_node(index) {
-            Ok(()) => self.notices.announce(connection().required_title.sentence([&self.name(index)])),
+            Ok(()) => self.notices.announce(connection().required_title.sentence([&node_name(index)])),
             Err(_) => self.notices.error(monitor().no_such_node),
         }
     }
@@ -195,7 +191,7 @@ impl NodeControls {
     /// Clears the failures of one node.
     pub fn reset(self, index: usize) {
         match self.api.client().reset_node(index) {
-            Ok(()) => self.notices.info(monitor().reset_one_done.fill([&self.name(index)])),
+            Ok(()) => self.notices.info(monitor().reset_one_done.fill([&node_name(index)])),
             Err(_) => self.notices.error(monitor().no_such_node),
         }
     }

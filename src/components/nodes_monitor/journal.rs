@@ -95,6 +95,8 @@ pub fn JournalView(
         let more = left.min(PAGE);
         monitor().show_more.of(more).number(more as u64)
     };
+    // A line changes only with the language and with the index of its node.
+    let key = |line: &Line| (line.sequence, line.text.clone(), line.node_index.clone());
     view! {
         <section class="journal" aria-labelledby="journal-heading">
             <div class="journal-head">
@@ -106,7 +108,7 @@ pub fn JournalView(
                 {empty_words}
             </p>
             <ol class="journal-lines">
-                <For each=move || page.with(|page| page.lines.clone()) key=Line::clone_key let:line>
+                <For each=move || page.with(|page| page.lines.clone()) key=key let:line>
                     {line_view(line)}
                 </For>
             </ol>
@@ -120,13 +122,6 @@ pub fn JournalView(
                 {more_words}
             </button>
         </section>
-    }
-}
-
-impl Line {
-    /// The key of a line. A line changes only with the language and with the index of its node.
-    fn clone_key(&self) -> (u64, String, String) {
-        (self.sequence, self.text.clone(), self.node_index.clone())
     }
 }
 

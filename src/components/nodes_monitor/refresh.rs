@@ -48,7 +48,6 @@ impl Refresh {
         }
     }
 
-    /// Returns whether a refresh is in progress.
     pub fn in_progress(self) -> Signal<bool> {
         Signal::derive(move || self.in_progress.get() || self.page.is_some_and(|page| page.in_progress().get()))
     }

@@ -3,7 +3,6 @@
 use std::ops::Range;
 
 use crate::api_service::failover::node::NodeState;
-use crate::sorted::Order;
 
 /// From this number of nodes on, the list can be filtered, begins with the worst states, and renders only a few rows.
 pub const MANY: usize = 24;
@@ -59,7 +58,7 @@ pub fn ordered(states: &[NodeState], filter: StateFilter, matches: impl Fn(usize
     let mut shown: Vec<usize> =
         (0..states.len()).filter(|&index| filter.admits(states[index]) && matches(index)).collect();
     if states.len() >= MANY {
-        shown.order_by_key(|&index| states[index].urgency());
+        crate::sorted::by_key(&mut shown, |&index| states[index].urgency());
     }
     shown
 }

@@ -22,7 +22,6 @@ use crate::incidents::booking_stop::BookingStop;
 use crate::incidents::log::{Incident, IncidentKind, IncidentLog, OPENING};
 use crate::situation::store::SituationStore;
 use crate::situation::{Kind, Situation};
-use crate::sorted::inserted;
 use connection::Connection;
 use database::Part;
 
@@ -218,7 +217,7 @@ impl IncidentStore {
             self.next.try_set_value(api.client().recorded());
         }
         let subscription = api.client().on_change(move || self.look());
-        let uncompared = inserted(api.client().snapshot().nodes.into_iter().map(|node| node.url));
+        let uncompared = crate::sorted::inserted(api.client().snapshot().nodes.into_iter().map(|node| node.url));
         let recorder = Recorder {
             log,
             stop,

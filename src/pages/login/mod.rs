@@ -76,7 +76,8 @@ pub fn LoginPage() -> impl IntoView {
         Ending::NeverKnown => Some(login().never_known),
     };
     let tab = use_query_value("tab");
-    let chosen = Memo::new(move |_| tab.with(|tab| tab_of(tab.as_deref())));
+    let is_named = move |one: &&str| tab.with(|tab| tab.as_deref() == Some(one));
+    let chosen = Memo::new(move |_| [AS_USER, AS_PROVIDER].into_iter().find(is_named).unwrap_or(SIGN_IN));
     let set_tab = use_set_query_value("tab");
     let choose = Callback::new(move |tab: &'static str| set_tab.run((tab != SIGN_IN).then(|| tab.to_owned())));
     let register = Registration::new(
@@ -147,11 +148,6 @@ pub fn LoginPage() -> impl IntoView {
 const SIGN_IN: &str = "sign-in";
 const AS_USER: &str = "user";
 const AS_PROVIDER: &str = "provider";
-
-/// Returns the tab selected by `?tab=`, or the login for any other value.
-fn tab_of(name: Option<&str>) -> &'static str {
-    [AS_USER, AS_PROVIDER].into_iter().find(|tab| name == Some(tab)).unwrap_or(SIGN_IN)
-}
 
 #[derive(Clone, Copy)]
 struct LoginForm {

@@ -276,7 +276,6 @@ fn looks_like_an_email(text: &str) -> bool {
     })
 }
 
-/// Renders the form for `who`.
 pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
     let Registration { problem, requests, .. } = state;
     let error =

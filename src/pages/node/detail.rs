@@ -36,7 +36,6 @@ pub(super) struct Subject {
 }
 
 impl Subject {
-    /// Returns a memo of a part of the node's snapshot.
     pub(super) fn part<T: PartialEq + Send + Sync + 'static>(self, read: fn(&NodeSnapshot) -> T) -> Memo<T> {
         self.handle.with_value(|handle| handle.part(read))
     }

@@ -20,7 +20,6 @@ pub enum Trend {
 }
 
 impl Trend {
-    /// Returns the words for the trend.
     pub const fn word(self, text: &MonitorText) -> &'static str {
         match self {
             Self::Level => text.lag_level,

@@ -177,7 +177,6 @@ fn subscriptions(form: Form) -> impl IntoView {
     }
 }
 
-/// Renders the form.
 pub fn form(state: Performance) -> impl IntoView {
     let form = Form::new(state);
     let fields = |range: std::ops::Range<usize>| range.map(|index| number(form, index)).collect_view();

@@ -20,7 +20,6 @@ use crate::booking::reservations::newest_first;
 use crate::booking::seats::{SeatPlan, label_order};
 use crate::components::show_more::Excerpt;
 use crate::data::{Query, Remote};
-use crate::sorted::Order;
 
 /// The number of latest reservations that are displayed at first. Each may cost a request for the label of its seat.
 const LATEST_AT_FIRST: usize = 20;
@@ -179,8 +178,9 @@ async fn labelled(
 
 /// Sorts the reservations of a departure by seat. Those that hold no seat come last.
 fn by_seat(mut bookings: Vec<SeatBooking>) -> Vec<SeatBooking> {
-    bookings
-        .order_by_key(|booked| (!booked.reservation.holds(), label_order(&booked.seat), booked.reservation.id.clone()));
+    crate::sorted::by_key(&mut bookings, |booked| {
+        (!booked.reservation.holds(), label_order(&booked.seat), booked.reservation.id.clone())
+    });
     bookings
 }
 

@@ -4,7 +4,6 @@ use super::address::Address;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::offers::Offer;
 use crate::components::plain::plain;
-use crate::sorted::Order;
 use crate::time::{Day, Moment};
 
 /// The number of departures on a page.
@@ -53,7 +52,7 @@ impl Listing {
         };
         let mut listed: Vec<_> =
             offers.iter().map(|offer| (offer.vehicle.leaves_at(), offer)).filter(is_listed).collect();
-        listed.order_by_key(|&(leaves, offer)| (rank(leaves, now), offer.vehicle.id.as_str()));
+        crate::sorted::by_key(&mut listed, |&(leaves, offer)| (rank(leaves, now), offer.vehicle.id.as_str()));
         let page = match listed.iter().position(|(_, offer)| is_in_view(offer)) {
             Some(index) => index / PAGE_SIZE,
             None => address.page.min(listed.len().saturating_sub(1) / PAGE_SIZE),

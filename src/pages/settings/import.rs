@@ -77,7 +77,6 @@ fn written(value: &Value) -> String {
     }
 }
 
-/// Renders the dialog.
 pub fn import_dialog(panel: SettingsPanel, asked: RwSignal<Option<ImportQuestion>>) -> impl IntoView {
     let open = Memo::new(move |_| asked.with(Option::is_some));
     let body = move || asked.with(|asked| asked.as_ref().map(evidence));

@@ -24,7 +24,6 @@ use crate::components::unique::unique_by;
 use crate::data::{Query, Remote};
 use crate::hooks::{use_clock, use_query_value, use_query_values};
 use crate::session::Session;
-use crate::sorted::Order;
 use crate::store::notice::NoticeStore;
 use crate::time::{Day, Moment};
 
@@ -198,7 +197,9 @@ impl Booking {
         if search.sort == Sort::FreeSeats {
             found.iter_mut().for_each(|(offer, vehicle)| offer.free = self.free.of(&vehicle.id));
         }
-        found.order_by(|(a, vehicle), (b, other)| search.order(a, b).then_with(|| vehicle.id.cmp(&other.id)));
+        crate::sorted::by(&mut found, |(a, vehicle), (b, other)| {
+            search.order(a, b).then_with(|| vehicle.id.cmp(&other.id))
+        });
         found
     }
 

@@ -17,7 +17,6 @@ use crate::i18n::booking::booking;
 use crate::i18n::format::{self, Currency};
 use crate::i18n::ticket::ticket;
 use crate::i18n::times;
-use crate::sorted::Order;
 use crate::time::Day;
 
 /// The number of departures displayed at first and added by each "show more".
@@ -46,7 +45,9 @@ fn grouped(found: Vec<(Offer, Vehicle)>, sort: Sort) -> Vec<Group> {
 /// Returns the ids of the departures in the order of time, which does not depend on their free seats.
 fn soonest(found: &[(Offer, Vehicle)]) -> Vec<String> {
     let mut found: Vec<&(Offer, Vehicle)> = found.iter().collect();
-    found.order_by(|(a, vehicle), (b, other)| Search::default().order(a, b).then_with(|| vehicle.id.cmp(&other.id)));
+    crate::sorted::by(&mut found, |(a, vehicle), (b, other)| {
+        Search::default().order(a, b).then_with(|| vehicle.id.cmp(&other.id))
+    });
     found.into_iter().map(|(_, vehicle)| vehicle.id.clone()).collect()
 }
 

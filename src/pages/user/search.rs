@@ -4,7 +4,6 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use crate::components::plain::plain;
-use crate::sorted::inserted;
 
 /// The order of the departures.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -175,7 +174,7 @@ pub fn days_near<'a>(day: &str, offers: impl IntoIterator<Item = &'a Offer>) -> 
 /// Returns the places to suggest for a field, each spelling of a place once, in alphabetical order.
 pub fn places<'a>(places: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let named = places.into_iter().map(str::trim).filter(|place| !place.is_empty());
-    let by_name: BTreeMap<String, &str> = inserted(named.map(|place| (plain(place), place)));
+    let by_name: BTreeMap<String, &str> = crate::sorted::inserted(named.map(|place| (plain(place), place)));
     by_name.into_values().map(str::to_owned).collect()
 }
 

@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{NodeReport, ObservedNode, PeerState};
-use crate::sorted::inserted;
 
 /// Maps the names of the nodes to their positions.
 pub struct Names<'a> {
@@ -40,8 +39,9 @@ impl<'a> Names<'a> {
     fn add_dead(&mut self, observed: &[ObservedNode], reports: &[&'a NodeReport]) {
         let peers = reports.iter().filter_map(|report| report.view.as_ref()).flat_map(|view| &view.peers);
         let faulty = peers.filter(|peer| PeerState::of(peer.state.as_deref()) == PeerState::Faulty);
-        let missed: BTreeSet<&str> =
-            inserted(faulty.filter_map(|peer| peer.node_id.as_deref()).filter(|id| !self.by_id.contains_key(id)));
+        let missed: BTreeSet<&str> = crate::sorted::inserted(
+            faulty.filter_map(|peer| peer.node_id.as_deref()).filter(|id| !self.by_id.contains_key(id)),
+        );
         let is_nameless = |place: &usize| observed[*place].id.is_none() && self.id(*place).is_none();
         let dead: Vec<usize> =
             (0..observed.len()).filter(|place| observed[*place].state.is_down()).filter(is_nameless).collect();

@@ -123,6 +123,10 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
     let first = work.join("app.wasm");
     let chunks = cut_into_chunks(&whole, &first, &application)?;
     tools.bind(&first, Bindings { name: "app", kind: Kind::Page }, &application)?;
+    for script in ["app.js", "__wasm_split.js"].map(|name| application.join(name)) {
+        let text = fs::read_to_string(&script).map_err(Error::file("read", &script))?;
+        fs::write(&script, without_layout(&text)).map_err(Error::file("write", &script))?;
+    }
     let source = site::Source::read(release.root)?;
     source.copy_scripts(&application)?;
     for name in source.workers() {
@@ -143,6 +147,12 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
     replace(&staging, dist)?;
     let paths = |names: Vec<String>| names.into_iter().map(|name| format!("{folder}/{name}.wasm")).collect();
     Ok(chunks.into_iter().map(|(chunk, names)| (chunk, paths(names))).collect())
+}
+
+/// Removes the indentation and the comments from a generated script. Neither generator writes a string of several lines.
+fn without_layout(script: &str) -> String {
+    let is_comment = |line: &str| ["//", "/*", "*"].iter().any(|start| line.starts_with(start));
+    script.lines().map(str::trim).filter(|line| !line.is_empty() && !is_comment(line)).collect::<Vec<_>>().join("\n")
 }
 
 /// Compiles a program for the browser and returns its wasm file. The application is linked with the relocations that

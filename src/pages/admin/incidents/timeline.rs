@@ -11,7 +11,6 @@ use crate::hooks::{focused, is_shortcut, scoped, use_now};
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
 use crate::incidents::log::{Incident, IncidentKind};
-use crate::sorted::inserted;
 use crate::store::cluster::ClusterStore;
 use crate::words::node_name_of;
 
@@ -74,8 +73,8 @@ fn bars(all: &[Incident], url: &str, from_ms: u64, to_ms: u64) -> Vec<Bar> {
 fn lanes(listed: Vec<String>, all: &[Incident], from_ms: u64, to_ms: u64) -> Vec<String> {
     let periods = all.iter().flat_map(|incident| &incident.periods);
     let visible = periods.filter(|one| one.from_ms <= to_ms && one.to_ms.is_none_or(|ended| ended >= from_ms));
-    let troubled: BTreeSet<&str> = inserted(visible.map(|trouble| &*trouble.node));
-    let known: BTreeSet<&str> = inserted(listed.iter().map(String::as_str));
+    let troubled: BTreeSet<&str> = crate::sorted::inserted(visible.map(|trouble| &*trouble.node));
+    let known: BTreeSet<&str> = crate::sorted::inserted(listed.iter().map(String::as_str));
     let former: Vec<String> = troubled.difference(&known).map(|node| (*node).to_owned()).collect();
     let mut lanes = listed;
     lanes.extend(former);

@@ -6,7 +6,6 @@ use crate::i18n::incidents::incidents;
 use crate::i18n::template::Counted;
 use crate::incidents::log::{Incident, IncidentKind};
 use crate::situation::words::with_article;
-use crate::sorted::Order;
 
 /// An incident in words.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,7 +28,7 @@ fn positions(incident: &Incident, urls: &[Arc<str>]) -> Vec<usize> {
 /// Returns the affected nodes. If one has left the list, they are named by their addresses.
 fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
     let mut known = positions(incident, urls);
-    known.order_by(usize::cmp);
+    crate::sorted::by(&mut known, usize::cmp);
     if known.len() == incident.nodes.len() { with_article(&known) } else { incident.nodes.join(", ") }
 }
 
