@@ -3,6 +3,7 @@
 //! Each transition returns when the node is to be checked next. Its caller passes in what the transition depends on:
 //! the time, the policy and the source of randomness.
 
+use std::hash::{Hash, Hasher};
 use std::time::Duration;
 
 use super::outcome::FailureReason;
@@ -40,12 +41,22 @@ enum Phase {
     },
 }
 
+/// A time that influences no decision, and is therefore no part of the canonical form.
+#[derive(Debug)]
+struct Displayed(Timestamp);
+
+impl Hash for Displayed {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
 /// The state of one node, and the data that its next transition depends on.
 #[derive(Debug, Hash)]
 pub(crate) struct Health {
     phase: Phase,
     /// When the node entered its present state. The rechecks of a failed node do not begin a new period.
     pub since: Timestamp,
+    /// When the node last ceased to be usable: the one beginning of its outage, whatever follows.
+    lost_at: Displayed,
     /// Why the node is not healthy.
     pub reason: Option<FailureReason>,
     /// The current epoch. Attempts and checks of an older epoch no longer affect the node's state.
@@ -73,6 +84,7 @@ impl Health {
         Self {
             phase: Phase::Unknown,
             since: now,
+            lost_at: Displayed(now),
             reason: None,
             epoch: 0,
             generation_began: None,
@@ -95,6 +107,11 @@ impl Health {
             Phase::Probing { .. } => NodeState::Probing,
             Phase::Recovering { .. } => NodeState::Recovering,
         }
+    }
+
+    /// Returns since when the node has not been usable or, if it is, since when it has been in its state.
+    pub fn shown_since(&self) -> Timestamp {
+        if self.state().usable() { self.since } else { self.lost_at.0 }
     }
 
     /// Returns whether the node has answered once since it failed: in an outage, the most likely node to recover.
@@ -285,14 +302,20 @@ impl Health {
         NextProbe::At(now + random.between(pause / 2, pause))
     }
 
-    /// Clears the node's failures at the operator's request. The node is checked again before it is trusted.
+    /// Clears the node's failures at the operator's request. One that is not usable is checked before it is trusted.
     pub fn reset(&mut self, cx: &mut Context<'_>) -> NextProbe {
         self.begin_epoch();
         self.tries = 0;
         self.recovered_at = None;
         self.clear_evidence();
-        if !matches!(self.phase, Phase::Unknown | Phase::Healthy) {
-            self.enter(Phase::Suspect { back_to_recovering: None }, cx.now);
+        match self.phase {
+            Phase::Unknown | Phase::Healthy => {}
+            // Its outage has ended, and a reset begins no new one.
+            Phase::Recovering { .. } => {
+                self.reason = None;
+                self.enter(Phase::Healthy, cx.now);
+            }
+            _ => self.enter(Phase::Suspect { back_to_recovering: None }, cx.now),
         }
         confirm(cx)
     }
@@ -326,6 +349,9 @@ impl Health {
         let before = self.state();
         self.phase = phase;
         self.is_unproven = false;
+        if before.usable() && !self.state().usable() {
+            self.lost_at = Displayed(now);
+        }
         if self.state() != before && !(before.is_down() && self.state().is_down()) {
             self.since = now;
         }

@@ -148,7 +148,7 @@ pub struct NodeSnapshot {
     /// The normalised base URL, without a trailing slash.
     pub url: Arc<str>,
     pub state: NodeState,
-    /// When the node entered its present state.
+    /// When the node entered its present state. For one that is not usable, when it ceased to be.
     pub since: Timestamp,
     /// Why the node is not healthy; `None` while it is healthy or unknown.
     pub reason: Option<FailureReason>,
@@ -321,7 +321,7 @@ impl Node {
             index,
             url: Arc::clone(&self.url),
             state: self.shown_state(),
-            since: self.health.since,
+            since: self.health.shown_since(),
             reason: self.shown_reason(),
             latency: stats.latency,
             p50: reads.percentile(50),

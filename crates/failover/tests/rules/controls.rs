@@ -192,3 +192,22 @@ fn when_the_last_node_dies_nothing_fails_over_to_one_that_is_dead_already() {
     world.advance(20_000);
     assert_eq!(world.snapshot().nodes[0].since, down, "rechecks begin no new failure");
 }
+
+/// Regression test: a reset restarted the clock of an outage, and began a new one for a node that was coming back.
+#[test]
+fn a_reset_moves_neither_the_beginning_nor_the_end_of_an_outage() {
+    let mut world = World::healthy(3);
+    world.kill(0);
+    world.run(CallSpec::READ);
+    let began = world.snapshot().nodes[0].since;
+    world.advance(30_000);
+    world.command(|core, now| core.reset_node(0, now)).unwrap();
+    world.advance(1_000);
+    assert_eq!((world.state(0).is_down(), world.snapshot().nodes[0].since), (true, began));
+    world.revive(0);
+    while world.state(0) != NodeState::Recovering {
+        world.advance(100);
+    }
+    world.command(|core, now| core.reset_node(0, now)).unwrap();
+    assert_eq!(world.state(0), NodeState::Healthy);
+}
