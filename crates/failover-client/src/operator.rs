@@ -6,8 +6,8 @@ use crate::Client;
 use crate::drill::{Drill, DrillError, DrillImpact, DrillKind};
 use crate::sse::HEARTBEAT;
 use failover::{
-    Candidate, Changes, Check, Duration, Failover, Features, NodeId, NodeSnapshot, NodeState, NodeUrl, Policy,
-    SwitchError, Target, Timestamp, TooSoon,
+    Candidate, Changes, Check, Duration, Failover, Features, Maintenance, NodeId, NodeSnapshot, NodeState, NodeUrl,
+    Policy, SwitchError, Target, Timestamp, TooSoon,
 };
 
 impl Client {
@@ -181,6 +181,22 @@ impl Client {
 
     pub fn watched_until(&self, index: usize) -> Option<Timestamp> {
         self.0.driver.read(|core, _| core.watched_until(index))
+    }
+
+    pub fn maintenance_of(&self, index: usize) -> Option<Maintenance> {
+        self.0.driver.read(|core, _| core.maintenance_of(index))
+    }
+
+    pub fn announces_maintenance(&self, index: usize) -> bool {
+        self.0.driver.read(|core, _| core.announces_maintenance(index))
+    }
+
+    pub fn lists_maintenance(&self) -> bool {
+        self.0.driver.read(|core, _| core.lists_maintenance())
+    }
+
+    pub fn maintenance_configured(&self, urls: &[&str]) {
+        self.0.driver.command(|core, now| core.maintenance_configured(urls, now));
     }
 
     pub fn preferred_url(&self) -> Option<Arc<str>> {

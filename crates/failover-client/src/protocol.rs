@@ -84,6 +84,16 @@ pub(crate) trait Conventions {
     /// Completes an attempt of a read. `min_index` is the log index that its node has to have applied.
     fn prepare_read(&self, _request: &mut Request, _call: &CallRequest, _min_index: Option<u64>) {}
 
+    /// Returns whether the response says that its node is in maintenance.
+    fn marks_maintenance(&self, _response: &Response) -> bool {
+        false
+    }
+
+    /// Returns the ids of the nodes that the response to a health check lists as being in maintenance.
+    fn lists_maintenance(&self, _response: &Response) -> Option<Vec<Arc<str>>> {
+        None
+    }
+
     /// Returns whether a read may join an equal one that is on its way, whose result may be a moment older than itself.
     fn shares_reads(&self) -> bool {
         false

@@ -40,6 +40,7 @@ impl Failover {
             local_fault,
             slowness,
             membership,
+            listed,
             // The timers follow from the other fields, which the audit verifies.
             timers: _,
             actions: _,
@@ -49,6 +50,6 @@ impl Failover {
         } = self;
         (nodes, view, home, choices, calls, attempts).hash(state);
         (budgets, origins, probes, page, outage, recheck, election).hash(state);
-        (line, has_trials, local_fault, slowness, membership).hash(state);
+        (line, has_trials, local_fault, slowness, membership, listed).hash(state);
     }
 }

@@ -225,8 +225,9 @@ impl Failover {
     /// Returns the node that requests would move to if the home failed; `None` when no other node is usable.
     pub fn next_healthy_node(&self, now: Timestamp) -> Option<usize> {
         let home = self.home();
-        let mut others = self.nodes.own_order.iter().copied().filter(|index| Some(*index) != home);
-        others.find(|index| self.nodes[*index].usable() && !self.nodes[*index].held(now))
+        let others = self.nodes.own_order.iter().copied().filter(|index| Some(*index) != home);
+        let usable = others.filter(|index| self.nodes[*index].usable() && !self.nodes[*index].held(now));
+        usable.min_by_key(|index| self.nodes[*index].maintenance.is_out_of_service())
     }
 
     /// Replaces the policy at run time. Calls and attempts in flight keep the values that they began with. A

@@ -16,6 +16,7 @@ use super::journal::{Journal, JournalEvent};
 use super::line::Line;
 use super::list::NodeList;
 use super::local_fault::LocalFault;
+use super::maintenance::Listed;
 use super::node::{FailureReason, Node, NodeState};
 use super::node_url::NodeUrl;
 use super::outage::Outage;
@@ -60,6 +61,7 @@ pub struct Failover {
     pub(crate) local_fault: LocalFault,
     pub(crate) slowness: Slowness,
     pub(crate) membership: Membership,
+    pub(crate) listed: Listed,
 
     pub(crate) timers: Timers,
     pub(crate) actions: VecDeque<Action>,
@@ -94,6 +96,7 @@ impl Failover {
             local_fault: LocalFault::default(),
             slowness: Slowness::default(),
             membership: Membership::default(),
+            listed: Listed::default(),
             timers: Timers::default(),
             actions: VecDeque::new(),
             journal: Journal::default(),
@@ -307,6 +310,9 @@ impl Failover {
         let node = &mut self.nodes[index];
         node.begin_journal_episode();
         let (id, to, reason) = (node.id, node.state(), node.health.reason);
+        if to.usable() {
+            node.maintenance.end_return(None);
+        }
         if from.usable() && !to.usable() {
             self.origins.distrust(node.origin);
         }

@@ -40,7 +40,7 @@ pub enum CandidateStatus {
     LowSuccessRate,
     /// It has no quorum.
     NoQuorum,
-    /// It asked for no requests for a while.
+    /// It asked for no requests for a while, or is in maintenance.
     Held,
     Suspect,
     Failed,
@@ -112,7 +112,7 @@ fn refusal(fitness: Fitness, node: &Node) -> CandidateStatus {
         (Fitness::Watched, _) => CandidateStatus::Flapping,
         (Fitness::Flawed, _) if node.tally.is_low() => CandidateStatus::LowSuccessRate,
         (Fitness::NoQuorum, _) => CandidateStatus::NoQuorum,
-        (Fitness::Held, _) => CandidateStatus::Held,
+        (Fitness::Held | Fitness::OutOfService, _) => CandidateStatus::Held,
         (Fitness::Flawed, _) | (Fitness::AnsweredOnce | Fitness::Suspect, NodeState::Suspect) => {
             CandidateStatus::Suspect
         }

@@ -39,7 +39,8 @@
 //! Independently of its state, a node may be *held* (it asked for no requests for a while), *stale* (behind
 //! the read index), *slow* (a request has been waiting for it longer than the hedging delay), *left as slow*
 //! (another node is much faster), *passed over* (too many of its requests fail), *foreign* (it belongs to
-//! another cluster) or *flapping* (clients had to leave it repeatedly, and do not return to it yet).
+//! another cluster), *flapping* (clients had to leave it repeatedly, and do not return to it yet) or *in maintenance* (it
+//! asks to be left, and is used last).
 //!
 //! # What an answer means
 //!
@@ -116,7 +117,7 @@
 //! | **the nodes**: the list, their addresses | `list`, [`node_url`] |
 //! | … how suitable each is and why, and which is in use | `selection`, [`explain`], `home` |
 //! | … which cluster they belong to, and which addresses are one node | `identity` |
-//! | … which working nodes are avoided nevertheless | `slowness`, `success_rate` |
+//! | … which working nodes are avoided nevertheless | `slowness`, `success_rate`, `maintenance` |
 //! | **a call**: its specification, its attempts, its result | [`call`], [`trace`] |
 //! | … from submission to completion | `calls` |
 //! | … what an answer means (the table above) | [`outcome`] |
@@ -154,6 +155,7 @@ mod line;
 mod list;
 mod load;
 mod local_fault;
+mod maintenance;
 pub mod node;
 pub mod node_url;
 mod outage;
@@ -195,6 +197,7 @@ pub use event::{Action, Event};
 pub use explain::{Candidate, CandidateStatus};
 pub use ids::{AttemptId, CallId, NodeId};
 pub use journal::{Entry, JournalEvent};
+pub use maintenance::Maintenance;
 pub use node::NodeState;
 pub use node_url::NodeUrl;
 pub use outcome::{Answer, Author, FailureReason, Outcome, Replay, Reply, Unsendable};

@@ -12,6 +12,7 @@ use super::flapping::Flapping;
 use super::health::{Context, Health};
 use super::identity::Identity;
 use super::ids::{NodeId, OriginId};
+use super::maintenance::Requests;
 use super::outcome::Outcome;
 use super::policy::{LINES_AN_EPISODE, Policy};
 use super::probe_schedule::{NextProbe, Probe, ProbeSchedule};
@@ -60,6 +61,7 @@ pub(crate) struct Node {
     pub speed: RelativeSpeed,
     pub tally: Tally,
     pub identity: Identity,
+    pub maintenance: Requests,
     /// The node asked for no requests until this time (429, 503).
     pub held_until: Option<Timestamp>,
     /// When the node last asked for that.
@@ -86,6 +88,7 @@ pub(crate) struct Routing {
     trial_is_due: bool,
     routing_changes: u32,
     foreign: bool,
+    is_out_of_service: bool,
     same_as: Option<NodeId>,
 }
 
@@ -107,13 +110,14 @@ impl Hash for Node {
             speed,
             tally,
             identity,
+            maintenance,
             held_until,
             held_since,
             is_hold_unexplained,
             changed_at: _,
             journal_lines: _,
         } = self;
-        (id, origin, health, service, probes, echo, reported, stats).hash(state);
+        (id, origin, health, service, probes, echo, reported, stats, maintenance).hash(state);
         (traffic, flapping, speed, tally, identity, held_until, held_since, is_hold_unexplained).hash(state);
     }
 }
@@ -136,6 +140,7 @@ impl Node {
             speed: RelativeSpeed::default(),
             tally: Tally::default(),
             identity: Identity::default(),
+            maintenance: Requests::default(),
             held_until: None,
             held_since: None,
             is_hold_unexplained: false,
@@ -227,6 +232,7 @@ impl Node {
             trial_is_due: self.service.trial_is_due(),
             routing_changes: self.reported.routing_changes,
             foreign: self.identity.is_foreign(),
+            is_out_of_service: self.maintenance.is_out_of_service(),
             same_as: self.identity.same_as(),
         }
     }
@@ -412,6 +418,7 @@ impl Node {
             Err(reason) => {
                 self.stats.counted(false, cx.now);
                 self.tally.check_ended(false);
+                self.maintenance.end_return(Some(check.began));
                 self.check_failed(reason, check.is_worth_a_trial, cx);
             }
         }

@@ -22,6 +22,8 @@ pub(crate) enum Fitness {
     Stale,
     /// It works, but has not confirmed the last write, and the request is another one.
     LeftWriteOpen,
+    /// It works, but asks to be left.
+    OutOfService,
     /// It works, but too many of its requests fail, or its health checks do.
     Flawed,
     /// It works, but reported that it has no quorum: it cannot write, and what it reads may be old.
@@ -164,6 +166,7 @@ impl Failover {
             _ if node.held(now) => Fitness::Held,
             _ if node.reported.lacks_quorum() => Fitness::NoQuorum,
             _ if node.flaw().is_some() => Fitness::Flawed,
+            _ if node.maintenance.is_out_of_service() => Fitness::OutOfService,
             NodeState::Recovering => Fitness::Watched,
             _ if flapping() => Fitness::Watched,
             _ if left_as_slow() => Fitness::LeftAsSlow,

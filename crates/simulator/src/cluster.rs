@@ -532,7 +532,7 @@ impl Cluster {
 const NO_QUORUM: u16 = 203;
 
 /// Returns the name that a node reports as its id.
-fn name(index: usize) -> Arc<str> {
+pub(crate) fn name(index: usize) -> Arc<str> {
     format!("node-{index}").into()
 }
 

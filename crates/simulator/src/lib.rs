@@ -18,6 +18,7 @@ pub mod existing;
 pub mod history;
 pub mod journal;
 pub mod line;
+mod maintenance;
 mod plain;
 pub mod requests;
 mod retry_loop;
@@ -183,6 +184,7 @@ pub struct Sim {
     pub history: History,
     surroundings: Surroundings,
     lines: Lines,
+    out_of_service: maintenance::OutOfService,
     queue: BinaryHeap<Reverse<Due>>,
     sequence: u64,
     random: Random,
@@ -210,6 +212,7 @@ impl Sim {
             history: History::default(),
             lines: Lines::new(&setup, surroundings.line),
             surroundings,
+            out_of_service: maintenance::OutOfService::new(),
             queue: BinaryHeap::new(),
             sequence: FIRST_AFTER_FAULTS,
             random,
@@ -469,12 +472,14 @@ impl Sim {
         if let Some(report) = &report {
             self.clients[client].reported(report.last_applied);
         }
+        let applied = report.as_ref().and_then(|report| report.last_applied);
         let event = if request.probe {
-            Event::ProbeEnded { probe: request.attempt, reply, report }
+            Event::ProbeEnded { probe: request.attempt, reply: reply.clone(), report }
         } else {
-            Event::AttemptEnded { attempt: request.attempt, reply }
+            Event::AttemptEnded { attempt: request.attempt, reply: reply.clone() }
         };
         self.tell(client, event);
+        self.tell_maintenance(&request, &reply, applied);
     }
 }
 

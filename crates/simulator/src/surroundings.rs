@@ -28,6 +28,8 @@ pub struct Surroundings {
     pub election: Option<Micros>,
     /// The nodes are behind one reverse proxy, so that they share the connections to one origin.
     pub has_one_origin: bool,
+    /// A leader that is taken out of service cannot step down.
+    pub keeps_the_lead: bool,
     /// What changes during the run, and when.
     pub changes: Vec<(Micros, Change)>,
 }
@@ -61,6 +63,8 @@ pub enum Change {
     Health(usize, Option<HealthFault>),
     /// A node sends one packet of each body in this time; `None` ends that.
     Trickle(usize, Option<Micros>),
+    /// A node is taken out of service, or returned to it.
+    Maintenance(usize, bool),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,6 +104,7 @@ impl Sim {
         match change {
             Change::Line(spec) => self.lines.lines.iter_mut().for_each(|line| line.spec = spec),
             Change::Health(node, fault) => self.cluster.set_health_fault(node, fault),
+            Change::Maintenance(node, is_out) => self.set_maintenance(node, is_out),
             Change::Trickle(node, Some(pace)) => drop(self.lines.paces.insert(node, pace)),
             Change::Trickle(node, None) => drop(self.lines.paces.remove(&node)),
         }

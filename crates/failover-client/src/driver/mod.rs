@@ -157,7 +157,7 @@ impl Driver {
     pub(crate) async fn send(&self, request: CallRequest, caller: Caller) -> Result<Response, Error> {
         let number = self.next_number();
         let (sender, receiver) = oneshot::channel();
-        let shown = self.0.read_index.borrow().newest();
+        let shown = self.newest_log_index();
         let waiter = Waiter { number, shown, sender };
         // Calls of an earlier session are not shared with the present one.
         let own = session_of(&caller) == session_of(&self.0.identity.borrow());

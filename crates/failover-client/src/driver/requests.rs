@@ -39,6 +39,7 @@ impl Driver {
             _ => driver.command(|core, now| core.body_arrived(attempt, bytes, now)),
         }));
         self.spawn_attempt(attempt, self.transmit(request, asked.is_streamed), move |driver, result| {
+            let mark = driver.mark_of(&result);
             let reply = result.map_or_else(reply_of, |mut response| {
                 (response.source.node, response.source.node_url) = (Some(node), Some(url));
                 let received = driver.receive(&asked, attempt, response);
@@ -50,6 +51,7 @@ impl Driver {
                 Reply::Answer(answer)
             });
             driver.event(Event::AttemptEnded { attempt, reply });
+            driver.saw_mark(node, mark);
         });
     }
 
@@ -134,6 +136,18 @@ impl Driver {
         wanted.filter(|index| core.applied_by(node) < *index && core.features_of(node).min_index)
     }
 
+    /// Returns whether the response says that its node is in maintenance; `None` without a response.
+    fn mark_of(&self, result: &Result<Response, TransportError>) -> Option<bool> {
+        result.as_ref().ok().map(|response| self.0.protocol.conventions.marks_maintenance(response))
+    }
+
+    fn saw_mark(&self, node: NodeId, mark: Option<bool>) {
+        let was_out = || self.read(|core, _| core.maintenance_of(core.index_of(node)?)).is_some();
+        if let Some(is_marked) = mark.filter(|is_marked| *is_marked || was_out()) {
+            self.command(|core, now| core.maintenance_marked(node, is_marked, now));
+        }
+    }
+
     /// Records the log index of an answer if it is plausible.
     fn saw_index(&self, node: NodeId, index: Option<u64>, applied_there: bool) {
         let newest = self.0.read_index.borrow().newest();
@@ -153,6 +167,7 @@ impl Driver {
         request.may_be_withheld = self.0.protocol.is_path_guessed;
         let url = Arc::from(url);
         self.spawn_attempt(probe, request.exchange(&self.0.transport), move |driver, result| {
+            let (mark, mut listed) = (driver.mark_of(&result), None);
             let (reply, report) = match result {
                 // A report is short.
                 Ok(response) if response.payload.is_too_large => (Reply::Truncated, None),
@@ -161,12 +176,17 @@ impl Driver {
                     (response.source.node, response.source.node_url) = (Some(node), Some(url));
                     let has_reported = driver.0.core.borrow().reported_features_of(node).is_some();
                     let (answer, report) = (driver.0.protocol.health)(&response, has_reported);
+                    listed = report.as_ref().and_then(|_| driver.0.protocol.conventions.lists_maintenance(&response));
                     (Reply::Answer(answer), report)
                 }
                 Err(error) => (reply_of(error), None),
             };
             let applied = report.as_ref().and_then(|report| report.last_applied);
             driver.event(Event::ProbeEnded { probe, reply, report });
+            driver.saw_mark(node, mark);
+            if let Some(ids) = listed {
+                driver.command(|core, now| core.maintenance_listed(node, ids, applied, now));
+            }
             // Only the report shows whether the node belongs to this cluster.
             if !driver.0.core.borrow().is_foreign(node) {
                 driver.0.read_index.borrow_mut().reached(applied);

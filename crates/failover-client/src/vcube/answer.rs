@@ -279,6 +279,13 @@ pub(crate) fn health_report(response: &Response) -> Option<HealthReport> {
     })
 }
 
+/// Returns the ids that a health report lists as being in maintenance; `None` if it has no such list.
+pub(super) fn in_maintenance(response: &Response) -> Option<Vec<Arc<str>>> {
+    let Body::Json(report) = body(response) else { return None };
+    let ids = report.get("maintenance")?.as_array()?.iter();
+    Some(ids.filter_map(|id| name(decode::from_value(id).ok())).collect())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

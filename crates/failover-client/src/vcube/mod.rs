@@ -10,6 +10,7 @@ pub(crate) mod long_list;
 pub(crate) mod session;
 
 use std::rc::Rc;
+use std::sync::Arc;
 
 use futures_util::future::LocalBoxFuture;
 
@@ -25,6 +26,8 @@ use crate::{ApiError, Client, Error, ErrorKind, Protocol};
 pub(crate) const HEALTH_PATH: &str = "/api/health";
 /// The header with the log index that a node had applied.
 pub(crate) const LOG_INDEX: &str = "X-Raft-Index";
+/// The header with which a node, or its gateway, asks to be left.
+const MAINTENANCE: &str = "X-Node-Maintenance";
 
 impl Protocol {
     /// Returns the protocol of a VCube-Raft cluster: its error codes, health reports, log indexes and sessions. Equal reads
@@ -83,6 +86,14 @@ impl Conventions for VcubeRaft {
             let joint = if request.url.contains('?') { '&' } else { '?' };
             request.url.push_str(&format!("{joint}minIndex={index}"));
         }
+    }
+
+    fn marks_maintenance(&self, response: &Response) -> bool {
+        response.header(MAINTENANCE).is_some_and(|value| value.eq_ignore_ascii_case("true"))
+    }
+
+    fn lists_maintenance(&self, response: &Response) -> Option<Vec<Arc<str>>> {
+        answer::in_maintenance(response)
     }
 
     fn shares_reads(&self) -> bool {

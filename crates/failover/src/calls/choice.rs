@@ -30,7 +30,7 @@ impl Failover {
         }
         if !self.asks_in_turn()
             && let Some(expected) = self.expected(call).filter(untried)
-            && matches!(self.fitness(expected, call, now), Fitness::Good | Fitness::Watched)
+            && self.may_be_expected(expected, call, now)
         {
             return Some(expected);
         }
@@ -88,6 +88,16 @@ impl Failover {
         let last_writer = || self.nodes.index_of(self.home.last_writer?);
         let leader = self.leader().or_else(last_writer).filter(|_| call.spec.target == Target::Leader);
         leader.or_else(|| self.home().filter(|_| call.trace.is_empty()))
+    }
+
+    /// Returns whether the call goes to its expected node without comparing it with the others.
+    fn may_be_expected(&self, index: usize, call: &Call, now: Timestamp) -> bool {
+        match self.fitness(index, call, now) {
+            Fitness::Good | Fitness::Watched => true,
+            // It may be unable to hand over the lead, and the others may refuse a write in a way that cannot be repeated.
+            Fitness::OutOfService => call.spec.target == Target::Leader,
+            _ => false,
+        }
     }
 
     /// Returns the most suitable untried node; among equals, the one with the lowest load.

@@ -107,7 +107,7 @@ impl Failover {
     /// Returns a node that can be expected to answer the call beside the one that has it.
     fn second_node(&self, call: &Call, now: Timestamp) -> Option<usize> {
         self.choose(call, now).filter(|index| {
-            matches!(self.fitness(*index, call, now), Fitness::Good | Fitness::Watched)
+            matches!(self.fitness(*index, call, now), Fitness::Good | Fitness::Watched | Fitness::OutOfService)
                 && !self.was_asked_by_another_address(*index, call)
         })
     }

@@ -223,3 +223,10 @@ fn odd_answers_cancellations_and_a_sleep_break_no_rule_in_any_order() {
     must_hold("two writes, odd answers", once.clone().healthy(), 6, &[FAILS, LATE]);
     must_hold("two writes, odd answers, all is down", once.down(), 6, &[ALL_FAIL]);
 }
+
+#[test]
+fn maintenance_breaks_no_rule_in_any_order() {
+    let setup = Setup { maintenance: true, ..Setup::of([CallSpec::READ, CallSpec::write(Replay::Keyed)]) };
+    must_hold("maintenance", setup.clone().healthy(), 7, &[FAILS, ALL_FAIL, LATE]);
+    must_hold("maintenance, all is down", setup.down(), 6, &[RECOVERS, ALL_FAIL]);
+}

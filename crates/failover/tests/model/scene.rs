@@ -25,6 +25,8 @@ pub struct Setup {
     /// Whether to include events that are rarer than failures: [`Odd`] answers, cancelled calls and a sleeping
     /// machine.
     pub odd: bool,
+    /// Whether the node in use may be taken out of service and returned.
+    pub maintenance: bool,
 }
 
 /// An answer that is neither the expected one nor a failure of the node.
@@ -42,7 +44,13 @@ impl Setup {
     /// with them.
     pub fn of(calls: [CallSpec; CALLS]) -> Self {
         let calls = calls.map(|spec| CallSpec { with_headers: true, ..spec });
-        Self { calls, policy: Policy { origin_requests: 2, ..Policy::default() }, before: Vec::new(), odd: false }
+        Self {
+            calls,
+            policy: Policy { origin_requests: 2, ..Policy::default() },
+            before: Vec::new(),
+            odd: false,
+            maintenance: false,
+        }
     }
 
     /// Begins with two nodes that have answered their first checks.
@@ -114,6 +122,8 @@ pub enum Step {
     Switch,
     /// The operator resets all failures, at most once.
     Reset,
+    /// The node in use is taken out of service, or returned to it, at most once each.
+    Maintain,
     /// The caller cancels this call.
     Cancel(usize),
     /// The machine sleeps, at most once.
@@ -182,6 +192,8 @@ pub struct Scene {
     reset: bool,
     odd: bool,
     slept: bool,
+    pub out_of_service: Option<usize>,
+    may_maintain: bool,
 }
 
 impl Scene {
@@ -201,6 +213,8 @@ impl Scene {
             reset: false,
             odd: setup.odd,
             slept: false,
+            out_of_service: None,
+            may_maintain: setup.maintenance,
         };
         scene.tell(Event::Tick);
         scene.perform();
@@ -244,6 +258,9 @@ impl Scene {
         if !self.reset {
             steps.push(Step::Reset);
         }
+        if self.may_maintain {
+            steps.push(Step::Maintain);
+        }
         if self.odd {
             let in_flight = |call: &usize| matches!(self.calls[*call], Stage::UnderWay { .. });
             steps.extend((0..CALLS).filter(in_flight).map(Step::Cancel));
@@ -264,7 +281,9 @@ impl Scene {
             Step::Wake => wakeup.unwrap_or(soon),
             // Actions of the page and the operator take no time. This reduces the number of states without missing
             // any behaviour.
-            Step::OpenStream | Step::CloseStream | Step::StreamBreaks | Step::Switch | Step::Reset => self.now,
+            Step::OpenStream | Step::CloseStream | Step::StreamBreaks | Step::Switch | Step::Reset | Step::Maintain => {
+                self.now
+            }
             Step::Sleep => self.now + SLEEP,
             _ => wakeup.map_or(soon, |at| at.min(soon)),
         };
@@ -305,6 +324,12 @@ impl Scene {
                 self.switched = true;
                 let index = NODES - 1 - self.core.current().unwrap_or_default();
                 assert!(self.core.switch_to_node(index, self.now).is_ok(), "the node is in the list");
+            }
+            Step::Maintain => {
+                self.may_maintain = self.out_of_service.is_none();
+                self.out_of_service = self.core.current().filter(|_| self.may_maintain);
+                let url = self.out_of_service.map(|index| format!("http://node-{index}"));
+                self.core.maintenance_configured(url.as_deref().as_slice(), self.now);
             }
             Step::Reset => {
                 self.reset = true;
@@ -410,9 +435,23 @@ impl Scene {
 
 impl Hash for Scene {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        let Self { core, now: _, calls, out, specs: _, control, stream, switched, reset, odd: _, slept } = self;
+        let Self {
+            core,
+            now: _,
+            calls,
+            out,
+            specs: _,
+            control,
+            stream,
+            switched,
+            reset,
+            odd: _,
+            slept,
+            out_of_service,
+            may_maintain,
+        } = self;
         core.hash_state(state);
-        (calls, out, control, switched, reset, slept).hash(state);
+        (calls, out, control, switched, reset, slept, out_of_service, may_maintain).hash(state);
         match stream {
             Stream::NotYet => 0_usize,
             Stream::Closed => 1,

@@ -108,6 +108,7 @@ impl Watch {
             effects.nonsense.map_or(Ok(()), Err),
             scene.core.audit(scene.now),
             self.judge_starts(scene, effects, setup, usable_before),
+            self.judge_maintenance(scene),
             self.judge_ends(scene, effects, setup, usable_before),
         ];
         if let Some(rule) = rules.into_iter().find_map(Result::err) {
@@ -209,6 +210,13 @@ impl Watch {
             }
         }
         Ok(())
+    }
+
+    /// Checks that a node that is out of service is in use only for want of another.
+    fn judge_maintenance(&self, scene: &Scene) -> Result<(), &'static str> {
+        let Some(node) = scene.out_of_service.filter(|node| scene.core.current() == Some(*node)) else { return Ok(()) };
+        let is_needless = self.nodes[NODES - 1 - node].state.usable();
+        if is_needless { Err("a node that is out of service is left while another is usable") } else { Ok(()) }
     }
 
     /// Checks how calls end.

@@ -11,6 +11,7 @@ mod hedging;
 mod identity;
 mod known_faults;
 mod leader;
+mod maintenance;
 mod network;
 mod operator;
 mod origins;
