@@ -9,6 +9,7 @@ pub const FIELDS: &[&str] = &[
     "nodes",
     "nodeNames",
     "gateways",
+    "maintenance",
     "requestTimeoutMs",
     "healthCheckIntervalMs",
     "monitorRefreshMs",

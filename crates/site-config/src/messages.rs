@@ -9,6 +9,8 @@ use crate::text::{Cause, Fault};
 use crate::topology::MAX_NAME_CHARS;
 use crate::{ConfigProblem, GatewayProblem, Problem};
 
+const EXAMPLE_OF_MAINTENANCE: &str = r#"["/node/0"]"#;
+
 /// The language of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -115,6 +117,17 @@ impl Problem {
                 "«\u{a0}nodeNames\u{a0}»\u{a0}: deux nœuds s’appellent «\u{a0}{0}\u{a0}».",
                 "“nodeNames”: two nodes are called “{0}”.",
                 &[name],
+            ),
+            Self::MaintenanceNotAList => say(
+                "«\u{a0}maintenance\u{a0}» doit être une liste d’adresses de «\u{a0}nodes\u{a0}», comme {0}.",
+                "“maintenance” must be a list of addresses in “nodes”, such as {0}.",
+                &[&EXAMPLE_OF_MAINTENANCE],
+            ),
+            Self::MaintenanceOfNoNode { node } => say(
+                "«\u{a0}maintenance\u{a0}»\u{a0}: «\u{a0}{0}\u{a0}» n’est pas une adresse de «\u{a0}nodes\u{a0}». \
+                 Écrivez par exemple {1}.",
+                "“maintenance”: “{0}” is not an address in “nodes”. Write, for example, {1}.",
+                &[node, &EXAMPLE_OF_MAINTENANCE],
             ),
         }
     }

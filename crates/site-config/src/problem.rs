@@ -32,6 +32,11 @@ pub enum Problem {
     DuplicateName {
         name: String,
     },
+    MaintenanceNotAList,
+    /// An entry of `maintenance` is not among the `nodes`.
+    MaintenanceOfNoNode {
+        node: String,
+    },
 }
 
 /// An invalid value with which the application does not start, with the reason.

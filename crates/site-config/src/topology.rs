@@ -1,4 +1,4 @@
-//! The gateways through which the nodes are reached, and what people call the nodes.
+//! The gateways through which the nodes are reached, what people call the nodes, and which are in maintenance.
 
 use std::sync::Arc;
 
@@ -12,11 +12,12 @@ use crate::Problem;
 /// Maximum length of a node's name in characters, so that it fits into a sentence and a row.
 pub(crate) const MAX_NAME_CHARS: usize = 40;
 
-/// The fields `gateways` and `nodeNames`. A page can work without either.
+/// The fields `gateways`, `nodeNames` and `maintenance`. A page can work without any of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Topology {
     gateways: Vec<String>,
     names: Vec<(NodeUrl, Arc<str>)>,
+    maintenance: Vec<NodeUrl>,
 }
 
 /// Why a text is not the address of a gateway.
@@ -41,7 +42,7 @@ pub fn gateway_url(text: &str) -> Result<String, GatewayProblem> {
 }
 
 impl Topology {
-    /// Reads both fields of a file. An invalid entry is omitted and reported with its reason.
+    /// Reads these fields of a file. An invalid entry is omitted and reported with its reason.
     pub fn read(text: &str) -> (Self, Vec<Problem>) {
         // A text that is not JSON is reported by the reader of the other fields.
         let file: Value = serde_json::from_str(text).unwrap_or_default();
@@ -64,6 +65,14 @@ impl Topology {
             }
             _ => problems.push(Problem::NamesNotAnObject),
         }
+        match &file["maintenance"] {
+            Value::Null => {}
+            Value::Array(entries) => {
+                problems
+                    .extend(entries.iter().filter_map(|entry| topology.add_maintenance(entry, &file["nodes"]).err()));
+            }
+            _ => problems.push(Problem::MaintenanceNotAList),
+        }
         (topology, problems)
     }
 
@@ -77,6 +86,11 @@ impl Topology {
         self.names.iter().find(|(node, _)| node.as_str() == url).map(|(_, name)| name)
     }
 
+    /// Returns whether the file takes the node with the base URL `url` out of service.
+    pub fn is_in_maintenance(&self, url: &str) -> bool {
+        self.maintenance.iter().any(|node| node.as_str() == url)
+    }
+
     fn add_gateway(&mut self, index: usize, entry: &Value) -> Result<(), Problem> {
         let url = entry.as_str().map_or(Err(GatewayProblem::NotAnOrigin), gateway_url);
         let url = url.map_err(|problem| Problem::Gateway { index, problem })?;
@@ -88,12 +102,7 @@ impl Topology {
     }
 
     fn add_name(&mut self, node: &str, name: &Value, nodes: &Value) -> Result<(), Problem> {
-        let is_listed = |url: &NodeUrl| match nodes.as_array() {
-            Some(nodes) => nodes.iter().filter_map(Value::as_str).any(|listed| node_url(listed).as_ref() == Ok(url)),
-            None => crate::DEFAULT_NODES.contains(&url.as_str()),
-        };
-        let url =
-            node_url(node).ok().filter(is_listed).ok_or_else(|| Problem::NameOfNoNode { node: node.to_owned() })?;
+        let url = listed(node, nodes).ok_or_else(|| Problem::NameOfNoNode { node: node.to_owned() })?;
         let is_name =
             |name: &&str| (1..=MAX_NAME_CHARS).contains(&name.chars().count()) && !name.contains(char::is_control);
         let name =
@@ -104,6 +113,20 @@ impl Topology {
         self.names.push((url, name.into()));
         Ok(())
     }
+
+    fn add_maintenance(&mut self, entry: &Value, nodes: &Value) -> Result<(), Problem> {
+        let node = entry.as_str().map_or_else(|| entry.to_string(), str::to_owned);
+        self.maintenance.push(listed(&node, nodes).ok_or(Problem::MaintenanceOfNoNode { node })?);
+        Ok(())
+    }
+}
+
+/// Returns the node that `text` names, if it is among the `nodes` of the file.
+fn listed(text: &str, nodes: &Value) -> Option<NodeUrl> {
+    node_url(text).ok().filter(|url| match nodes.as_array() {
+        Some(nodes) => nodes.iter().filter_map(Value::as_str).any(|listed| node_url(listed).as_ref() == Ok(url)),
+        None => crate::DEFAULT_NODES.contains(&url.as_str()),
+    })
 }
 
 #[cfg(test)]
@@ -135,5 +158,17 @@ mod tests {
         ];
         assert_eq!(problems, expected);
         assert_eq!(Topology::read(r#"{"nodeNames":["Paris"]}"#).1, [Problem::NamesNotAnObject]);
+    }
+
+    #[test]
+    fn a_node_in_maintenance_is_named_by_its_address_and_any_other_entry_is_explained() {
+        let text = r#"{"nodes":["/node/0","/node/1"],"nodeNames":{"/node/0":"Paris"},
+            "maintenance":["/node/1/","/node/1","/node/2","Paris",0]}"#;
+        let (topology, problems) = Topology::read(text);
+        assert_eq!(["/node/0", "/node/1"].map(|url| topology.is_in_maintenance(url)), [false, true]);
+        assert_eq!(problems, ["/node/2", "Paris", "0"].map(|node| Problem::MaintenanceOfNoNode { node: node.into() }));
+        let message = r#"“maintenance”: “Paris” is not an address in “nodes”. Write, for example, ["/node/0"]."#;
+        assert_eq!(problems[1].to_string(), message);
+        assert_eq!(Topology::read(r#"{"maintenance":"/node/1"}"#).1, [Problem::MaintenanceNotAList]);
     }
 }
