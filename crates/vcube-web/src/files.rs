@@ -17,7 +17,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::gateway::compression;
 use crate::headers;
-use site_build::service_worker::is_named_by_content;
+use site_build::service_worker::{PAGES, is_named_by_content};
 
 const PAGE: &str = "index.html";
 /// The compressed copies, as the ending of their names and the name of the encoding, the smallest first.
@@ -27,6 +27,7 @@ const GZIP: &str = "gzip";
 const FOREVER: &str = "max-age=31536000, immutable";
 /// Any other file may be stored, and is checked before each use.
 const REVALIDATED: &str = "no-cache";
+const NOT_STORED: &str = "no-store";
 /// The number of headers for which a response has room, including those that the server adds.
 const MAX_HEADERS: usize = 12;
 
@@ -100,22 +101,31 @@ impl Files {
     /// Returns the response to a request for `path`.
     pub fn response(&self, path: &str, headers: &HeaderMap) -> Response {
         let name = percent_decode_str(path.trim_start_matches('/')).decode_utf8_lossy();
-        match self.0.get(&*name).or_else(|| self.0.get(PAGE).filter(|_| is_page(path))) {
-            Some(file) => file.response(headers),
+        match (self.0.get(&*name), self.0.get(PAGE)) {
+            (Some(file), _) => file.response(headers),
+            (None, Some(page)) if is_page(path) => page.response(headers),
+            (None, Some(page)) if may_be_typed(path) => page.as_not_found(headers),
             // A missing file belongs to another build, which may be installed next.
-            None => (StatusCode::NOT_FOUND, [(CACHE_CONTROL, "no-store")], "There is nothing at this address.\n")
+            _ => (StatusCode::NOT_FOUND, [(CACHE_CONTROL, NOT_STORED)], "There is nothing at this address.\n")
                 .into_response(),
         }
     }
 }
 
-/// Returns whether a path without a file is that of a page, which the application creates. Only names of files contain
-/// a dot, and neither a call that was meant for a node nor a misdirected probe must receive a page.
+/// Returns whether the application has a page at this path. No other path succeeds, so that a monitor which asks a wrong
+/// one does not report a dead cluster as healthy.
 fn is_page(path: &str) -> bool {
+    let parts = || path.trim_end_matches('/').split('/');
+    PAGES.iter().map(|page| page.trim_end_matches('/').split('/')).any(|page| {
+        page.clone().count() == parts().count()
+            && page.zip(parts()).all(|(expected, part)| expected == part || expected.starts_with(':'))
+    })
+}
+
+/// Returns whether a person may have meant a page. Only names of files contain a dot, and calls are meant for a node.
+fn may_be_typed(path: &str) -> bool {
     let is_call = ["/node/", "/api/", "/reservations/"].iter().any(|calls| path.starts_with(calls));
-    let first = path.trim_start_matches('/').split('/').next().unwrap_or_default();
-    let is_probe = ["healthz", "readyz", "metrics"].iter().any(|probe| first.eq_ignore_ascii_case(probe));
-    !is_call && !is_probe && !path.rsplit('/').next().unwrap_or_default().contains('.')
+    !is_call && !path.rsplit('/').next().unwrap_or_default().contains('.')
 }
 
 impl File {
@@ -133,6 +143,17 @@ impl File {
             plain: Variant::new(name, content),
             compressed,
         }
+    }
+
+    /// Returns the page with the status 404. The application then says that there is no such page, and offers its menu.
+    fn as_not_found(&self, headers: &HeaderMap) -> Response {
+        let mut unconditional = headers.clone();
+        unconditional.remove(IF_NONE_MATCH);
+        let mut response = self.response(&unconditional);
+        *response.status_mut() = StatusCode::NOT_FOUND;
+        response.headers_mut().remove(ETAG);
+        response.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static(NOT_STORED));
+        response
     }
 
     fn response(&self, headers: &HeaderMap) -> Response {

@@ -8,7 +8,7 @@ use vcube_web::Files;
 use crate::world::{SCRIPT, World, dead, site};
 
 #[tokio::test]
-async fn every_path_without_a_file_shows_the_page_and_a_missing_file_does_not() {
+async fn every_path_of_the_application_shows_the_page_and_a_missing_file_does_not() {
     let world = World::start(&[dead().await]).await;
     for path in ["/", "/login", "/admin", "/nodes/2?x=1.5", "/admin/", "/index.html"] {
         let answer = world.ask(&format!("GET {path}"), &[]).await;
@@ -25,6 +25,17 @@ async fn every_path_without_a_file_shows_the_page_and_a_missing_file_does_not() 
         assert_eq!((answer.status.as_u16(), answer.header("cache-control")), (404, "no-store"), "{path}");
     }
     assert_eq!(world.ask("POST /login", &[]).await.status, 405);
+}
+
+#[tokio::test]
+async fn a_path_without_a_page_fails_for_a_monitor_and_starts_the_application_for_a_person() {
+    let world = World::start(&[dead().await]).await;
+    let tag = world.ask("GET /", &[]).await.header("etag").to_owned();
+    for path in ["/status", "/ping", "/livez", "/actuator/health", "/api", "/admin/health", "/nodes/1/health"] {
+        let answer = world.ask(&format!("GET {path}"), &[("if-none-match", &tag)]).await;
+        assert_eq!((answer.status.as_u16(), answer.header("cache-control")), (404, "no-store"), "{path}");
+        assert!(answer.text.contains("The page"), "{path}: {}", answer.text);
+    }
 }
 
 #[tokio::test]
