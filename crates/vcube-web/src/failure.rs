@@ -5,6 +5,7 @@ use axum::http::{HeaderValue, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use serde_json::json;
 
+use crate::cause::Cause;
 use crate::headers;
 
 /// Why a request has no response of a node.
@@ -27,8 +28,9 @@ pub enum Failure {
     TooSlow,
     #[error("The gateway has too many connections. Try again in a moment.")]
     Busy,
-    #[error("The node cannot be reached: {0}.")]
-    Unreachable(String),
+    /// `detail` is for the log.
+    #[error("The node cannot be reached: {}.", .cause.words())]
+    Unreachable { cause: Cause, detail: String },
     #[error("The node does not respond.")]
     Silent,
 }
@@ -44,10 +46,16 @@ impl Failure {
             Self::TooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "too_large"),
             Self::TooSlow => (StatusCode::REQUEST_TIMEOUT, "too_slow"),
             Self::Busy => (StatusCode::SERVICE_UNAVAILABLE, "gateway_busy"),
-            Self::Unreachable(_) => (StatusCode::BAD_GATEWAY, "node_unreachable"),
+            Self::Unreachable { .. } => (StatusCode::BAD_GATEWAY, "node_unreachable"),
             Self::Silent => (StatusCode::GATEWAY_TIMEOUT, "node_silent"),
         };
-        let mut response = (status, axum::Json(json!({ "error": code, "message": self.to_string() }))).into_response();
+        let mut body = json!({ "error": code, "message": self.to_string() });
+        match &self {
+            Self::Unreachable { cause, .. } => body["cause"] = cause.code().into(),
+            Self::Silent => body["cause"] = "silent".into(),
+            _ => {}
+        }
+        let mut response = (status, axum::Json(body)).into_response();
         let headers = response.headers_mut();
         headers::for_client(headers);
         match self {

@@ -22,6 +22,7 @@ use http_body_util::Full;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+use crate::cause::Cause;
 use crate::configuration::Configuration;
 use crate::contract::{self, Route};
 use crate::failure::Failure;
@@ -157,7 +158,7 @@ impl Gateway {
     fn returned(&self, response: Response<UpstreamBody>, place: Option<Place>) -> Result<Response, Failure> {
         let (mut head, body) = response.into_parts();
         if head.status.is_informational() || headers::has_unknown_coding(&head.headers) {
-            return Err(Failure::Unreachable("it answers with a protocol or coding that was not requested".into()));
+            return Err(Failure::Unreachable { cause: Cause::Protocol, detail: Cause::Protocol.words().into() });
         }
         let body = Relayed::new(body, place);
         let body = if headers::is_event_stream(&head.headers) { body.until(self.closing.clone()) } else { body };

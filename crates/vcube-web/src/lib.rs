@@ -19,11 +19,13 @@
 //! | `siblings` | the files of the build that other gateways serve during an upgrade |
 //! | `cors` | calls from the pages of other gateways |
 //! | [`contract`] | the calls that reach a node |
-//! | [`gateway`], `failure` | passes a call to its node, and answers in place of a node that does not |
+//! | [`gateway`], `failure`, `cause` | passes a call to its node, and answers in place of a node that does not, with the reason |
 //! | `headers` | which headers are passed on in either direction |
 //! | `upstream` | the connections to a node |
-//! | `node`, `metrics` | health checks, and what Prometheus reads |
+//! | `check`, `node`, `metrics` | health checks, and what Prometheus reads |
 
+mod cause;
+mod check;
 pub mod configuration;
 pub mod contract;
 mod cors;

@@ -60,7 +60,7 @@ fn register_nodes(registry: &mut Registry, nodes: &[Node]) {
             calls.get_or_create(&with("status", &class)).inc_by(count);
         }
         let health = node.health();
-        let Some(result) = health.report else { continue };
+        let Some(result) = health.verdict.believed else { continue };
         up.get_or_create(&labels).set(result.is_ok().into());
         duration.get_or_create(&labels).set(health.duration.as_secs_f64());
         let report = result.unwrap_or_default();

@@ -5,22 +5,16 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use axum::http::header::ACCEPT;
-use axum::http::{HeaderMap, HeaderValue, Request, StatusCode};
-use http_body_util::{BodyExt as _, Full, Limited};
+use axum::http::{HeaderMap, Response, StatusCode};
 use serde_json::Value;
-use tokio::time::{Instant, timeout};
+use tokio::time::Instant;
 
+use crate::check::{self, Fault, Verdict};
 use crate::configuration::NodeAddress;
-use crate::failure::Failure;
 use crate::upstream::{Connector, Upstream};
 use crate::{headers, locked};
 
-/// The interval between two health checks of a node.
-pub const CHECK_EVERY: Duration = Duration::from_secs(1);
-const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 const HEALTH_PATH: &str = "/api/health";
-const HEALTH_LIMIT_BYTES: usize = 64 << 10;
 /// The roles that a node may report.
 pub const ROLES: [&str; 4] = ["leader", "follower", "candidate", "learner"];
 
@@ -42,13 +36,10 @@ pub struct Calls([AtomicU64; 4]);
 /// What the checks of a node have shown.
 #[derive(Clone, Default)]
 pub struct Health {
-    /// What the node has reported, or why it is down. `None` before the first check.
-    pub report: Option<Result<Report, String>>,
+    pub verdict: Verdict<Report>,
     /// The duration of the last check.
     pub duration: Duration,
     checked_at: Option<Instant>,
-    /// Whether the last check has failed. A single failure of a node that was up is not believed.
-    has_failed: bool,
 }
 
 /// What a node says about itself. A backend may leave out either.
@@ -87,66 +78,54 @@ impl Node {
             return;
         }
         let began = Instant::now();
-        let result = match timeout(CHECK_TIMEOUT, self.ask(headers)).await.unwrap_or(Err(Failure::Silent)) {
-            Ok(report) => Ok(report),
-            Err(Failure::Unreachable(reason)) => Err(reason),
-            Err(Failure::Silent) => Err(format!("no answer within {} s", CHECK_TIMEOUT.as_secs())),
-            // The gateway could not ask, which says nothing about the node.
-            Err(_) => return,
-        };
-        let change = locked(&self.health).record(result, began.elapsed());
+        let Some(answer) = check::ask(&self.upstream, HEALTH_PATH, headers).await else { return };
+        let change = locked(&self.health).record(answer, began.elapsed());
         let (label, address) = (&self.label, &self.upstream.address);
         match change {
             Some(Ok(())) => tracing::info!("Node {label} ({address}) is up."),
-            Some(Err(problem)) => {
-                tracing::warn!("Node {label} ({address}) {problem}. It is checked at {address}{HEALTH_PATH}")
+            Some(Err(Fault { detail, .. })) => {
+                tracing::warn!("Node {label} ({address}) {detail}. It is checked at {address}{HEALTH_PATH}")
             }
             None => {}
         }
     }
+}
 
-    async fn ask(&self, headers: HeaderMap) -> Result<Report, Failure> {
-        let mut request = Request::new(Full::default());
-        *request.headers_mut() = headers;
-        request.headers_mut().insert(ACCEPT, HeaderValue::from_static("application/json"));
-        let (head, body) = self.upstream.send(HEALTH_PATH, request).await?.into_parts();
-        let refused = |what: String| Failure::Unreachable(format!("{HEALTH_PATH} answers {what}"));
+impl Report {
+    fn read(response: Response<Value>) -> Result<Self, Fault> {
+        let (head, body) = response.into_parts();
         // A node that limits its callers is working.
         if !head.status.is_success() && head.status != StatusCode::TOO_MANY_REQUESTS {
-            return Err(refused(head.status.to_string()));
+            return Err(Fault::new(format!("{HEALTH_PATH} answers {}", head.status)));
         }
         if head.status.is_success() && headers::media_type(&head.headers).eq_ignore_ascii_case("text/html") {
-            return Err(refused("with a web page".into()));
+            return Err(Fault::new(format!("{HEALTH_PATH} answers with a web page")));
         }
-        let body = Limited::new(body, HEALTH_LIMIT_BYTES).collect().await;
-        let body = body.map_err(|error| refused(format!("incompletely: {error}")))?.to_bytes();
-        let body: Value = serde_json::from_slice(&body).unwrap_or_default();
         let role =
             body["role"].as_str().and_then(|role| ROLES.into_iter().find(|name| name.eq_ignore_ascii_case(role)));
-        Ok(Report { role, quorum: body["quorum"].as_bool() })
+        Ok(Self { role, quorum: body["quorum"].as_bool() })
     }
 }
 
 impl Health {
     /// Returns whether the node can serve, or else why not, as the end of a sentence about it.
-    pub fn can_serve(&self) -> Result<(), String> {
-        match &self.report {
-            None => Err("has not been checked".into()),
-            Some(Err(reason)) => Err(format!("is down: {reason}")),
-            Some(Ok(Report { quorum: Some(false), .. })) => Err("has no quorum".into()),
+    pub fn can_serve(&self) -> Result<(), Fault> {
+        match &self.verdict.believed {
+            None => Err(Fault::new("has not been checked".into())),
+            Some(Err(Fault { public, detail })) => {
+                Err(Fault { public: format!("is down: {public}"), detail: format!("is down: {detail}") })
+            }
+            Some(Ok(Report { quorum: Some(false), .. })) => Err(Fault::new("has no quorum".into())),
             Some(Ok(_)) => Ok(()),
         }
     }
 
     /// Records a check. If the node's state has changed, returns [`Health::can_serve`].
-    fn record(&mut self, result: Result<Report, String>, duration: Duration) -> Option<Result<(), String>> {
-        let state = |health: &Self| (health.report.as_ref().map(Result::is_ok), health.can_serve().is_ok());
+    fn record(&mut self, answer: Result<Response<Value>, Fault>, duration: Duration) -> Option<Result<(), Fault>> {
+        let state = |health: &Self| (health.verdict.believed.as_ref().map(Result::is_ok), health.can_serve().is_ok());
         let before = state(self);
-        let is_first_failure = result.is_err() && !self.has_failed && self.report.is_some();
-        (self.has_failed, self.duration, self.checked_at) = (result.is_err(), duration, Some(Instant::now()));
-        if !is_first_failure {
-            self.report = Some(result);
-        }
+        (self.duration, self.checked_at) = (duration, Some(Instant::now()));
+        self.verdict.record(answer.and_then(Report::read));
         (state(self) != before).then(|| self.can_serve())
     }
 }
@@ -169,15 +148,15 @@ mod tests {
 
     #[test]
     fn each_change_is_reported_once_and_a_single_failure_is_none() {
-        let up = |quorum| Ok(Report { role: None, quorum });
-        let down = |reason: &str| Err(reason.to_owned());
+        let up = |quorum: Option<bool>| Ok(Response::new(serde_json::json!({ "quorum": quorum })));
+        let down = |reason: &str| Err(Fault::new(reason.to_owned()));
         let checks = [
             (up(None), Some(Ok(()))),
             (down("once"), None),
             (up(Some(true)), None),
-            (up(Some(false)), Some(Err("has no quorum".to_owned()))),
+            (up(Some(false)), Some(Err(Fault::new("has no quorum".into())))),
             (down("first"), None),
-            (down("second"), Some(Err("is down: second".to_owned()))),
+            (down("second"), Some(Err(Fault::new("is down: second".into())))),
             (down("third"), None),
             (up(Some(true)), Some(Ok(()))),
         ];

@@ -109,7 +109,7 @@ impl Responder {
         let mut reasons = String::from("No node can serve.");
         for node in &self.gateway.nodes {
             let Err(reason) = node.health().can_serve() else { return Ok(()) };
-            reasons.push_str(&format!("\nNode {} {reason}.", node.label));
+            reasons.push_str(&format!("\nNode {} {}.", node.label, reason.public));
         }
         Err(reasons)
     }

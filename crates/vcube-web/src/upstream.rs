@@ -21,11 +21,14 @@ use hyper::body::{Body, Frame, Incoming, SizeHint};
 use hyper::client::conn::http1::{self, SendRequest};
 use hyper_rustls::{ConfigBuilderExt as _, HttpsConnector, HttpsConnectorBuilder, MaybeHttpsStream};
 use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::client::legacy::connect::dns::GaiResolver;
 use rustls::crypto::ring;
 use rustls::{ClientConfig, RootCertStore};
 use tokio::time::{Instant, timeout};
 use tower::Service as _;
+use tower::util::MapErr;
 
+use crate::cause::{self, Cause, UnknownName};
 use crate::configuration::NodeAddress;
 use crate::failure::Failure;
 use crate::locked;
@@ -42,7 +45,9 @@ const TCP_KEEP_ALIVE: Duration = Duration::from_secs(30);
 
 /// Opens connections, with or without TLS.
 #[derive(Clone)]
-pub struct Connector(HttpsConnector<HttpConnector>);
+pub struct Connector(HttpsConnector<HttpConnector<Resolver>>);
+
+type Resolver = MapErr<GaiResolver, fn(io::Error) -> UnknownName>;
 
 pub struct Upstream {
     pub address: NodeAddress,
@@ -78,7 +83,7 @@ impl Connector {
             .map_err(io::Error::other)?;
         let uses_tls = servers.into_iter().any(|server| server.scheme == Scheme::HTTPS);
         let tls = if uses_tls { tls.with_native_roots()? } else { tls.with_root_certificates(RootCertStore::empty()) };
-        let mut http = HttpConnector::new();
+        let mut http = HttpConnector::new_with_resolver(Resolver::new(GaiResolver::new(), UnknownName));
         http.enforce_http(false);
         http.set_nodelay(true);
         http.set_keepalive(Some(TCP_KEEP_ALIVE));
@@ -197,12 +202,14 @@ impl Drop for UpstreamBody {
 
 /// Returns what an error of a connection says about its server.
 fn failure_of(error: &(dyn Error + 'static)) -> Failure {
-    let cause = std::iter::successors(Some(error), |error| (*error).source()).last().unwrap_or(error);
-    match cause.downcast_ref::<io::Error>() {
-        Some(cause) if cause.kind() == io::ErrorKind::TimedOut => Failure::Silent,
-        Some(cause) if is_out_of_sockets(cause) => Failure::Busy,
-        _ => Failure::Unreachable(cause.to_string()),
+    let of_system = || cause::chain(error).filter_map(|error| error.downcast_ref::<io::Error>());
+    if of_system().any(|error| error.kind() == io::ErrorKind::TimedOut) {
+        return Failure::Silent;
     }
+    if of_system().any(is_out_of_sockets) {
+        return Failure::Busy;
+    }
+    Failure::Unreachable { cause: Cause::of(error), detail: cause::chain(error).last().unwrap_or(error).to_string() }
 }
 
 /// Returns whether this machine has no file descriptor left, for which the server is not to blame.

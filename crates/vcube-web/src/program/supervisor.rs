@@ -15,7 +15,7 @@ use tokio::time::{MissedTickBehavior, interval, sleep};
 use super::Error;
 use super::arguments::Arguments;
 use super::system::{self, Signal, Signals};
-use crate::node::CHECK_EVERY;
+use crate::check::CHECK_EVERY;
 use crate::server::Shared;
 use crate::tls::Certificate;
 use crate::{locked, metrics};

@@ -6,6 +6,8 @@ mod alerts;
 #[cfg(unix)]
 mod capacity;
 #[cfg(unix)]
+mod causes;
+#[cfg(unix)]
 mod certificates;
 mod conditional;
 mod ending;
