@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! server: connections, TLS, limits ─▶ responder ─┬─ /node/0/…, /node/1/…   gateway: calls of the contract, to the nodes
-//!                                                ├─ /healthz, /readyz      node: the gateway's own health checks
+//!                                                ├─ /health, /readyz, …    node: the gateway's own health checks
 //!                                                └─ everything else        files: the site; siblings: another build
 //! ```
 //!

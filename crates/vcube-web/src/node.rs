@@ -40,6 +40,8 @@ pub struct Health {
     /// The duration of the last check.
     pub duration: Duration,
     checked_at: Option<Instant>,
+    /// Whether the node itself has answered the last check with an error. It may serve reads nevertheless.
+    reports_error: bool,
 }
 
 /// What a node says about itself. A backend may leave out either.
@@ -108,7 +110,12 @@ impl Report {
 }
 
 impl Health {
-    /// Returns whether the node can serve, or else why not, as the end of a sentence about it.
+    /// Returns whether the node answers, with or without a quorum, or else why not.
+    pub fn answers(&self) -> Result<(), Fault> {
+        if self.reports_error || self.verdict.report().is_some() { Ok(()) } else { self.can_serve() }
+    }
+
+    /// Returns whether the node can serve bookings, or else why not, as the end of a sentence about it.
     pub fn can_serve(&self) -> Result<(), Fault> {
         match &self.verdict.believed {
             None => Err(Fault::new("has not been checked".into())),
@@ -125,6 +132,10 @@ impl Health {
         let state = |health: &Self| (health.verdict.believed.as_ref().map(Result::is_ok), health.can_serve().is_ok());
         let before = state(self);
         (self.duration, self.checked_at) = (duration, Some(Instant::now()));
+        // A proxy in front of a dead node has these statuses too, but no JSON.
+        self.reports_error = answer
+            .as_ref()
+            .is_ok_and(|answer| matches!(answer.status().as_u16(), 500 | 503) && answer.body().is_object());
         self.verdict.record(answer.and_then(Report::read));
         (state(self) != before).then(|| self.can_serve())
     }

@@ -12,9 +12,11 @@ use axum::response::{IntoResponse as _, Response};
 use site_build::service_worker::is_named_by_content;
 use tokio::sync::watch;
 
+use crate::check::Fault;
 use crate::cors::Cors;
 use crate::failure::Failure;
 use crate::gateway::{self, Gateway};
+use crate::node::Health;
 use crate::proxies::Caller;
 use crate::server::Shared;
 use crate::siblings::Siblings;
@@ -22,8 +24,11 @@ use crate::{Configuration, Files};
 
 /// The page may be part of no other, and connects only to this server and to the gateways that follow.
 const PAGE_POLICY: &str = "frame-ancestors 'none'; connect-src 'self'";
-/// `/readyz` repeats a check that is older, which happens only if nobody checks the nodes regularly.
+/// A probe repeats a check that is older, which happens only if nobody checks the nodes regularly.
 const MAX_CHECK_AGE: Duration = Duration::from_secs(5);
+
+/// What a probe asks of at least one node.
+type Condition = fn(&Health) -> Result<(), Fault>;
 
 pub struct Responder {
     pub gateway: Gateway,
@@ -78,7 +83,8 @@ impl Responder {
         }
         let mut response = match head.uri.path() {
             "/healthz" => state(StatusCode::OK, "ok".into()),
-            "/readyz" => Box::pin(self.readyz(shared)).await,
+            "/readyz" => Box::pin(self.probe(shared, Health::answers, "ready")).await,
+            "/health" => Box::pin(self.probe(shared, Health::can_serve, "ok")).await,
             _ => self.file(&head, caller, shared).await,
         };
         response.headers_mut().insert(CONTENT_SECURITY_POLICY, self.page_policy.clone());
@@ -101,25 +107,31 @@ impl Responder {
         }
     }
 
-    /// Returns whether visitors should be sent to this server, or else why not.
+    /// Returns whether visitors should be sent to this server, or else why not. A cluster without a majority is no reason:
+    /// it is the same for all gateways, and people can still read their tickets.
     pub fn readiness(&self, shared: &Shared) -> Result<(), String> {
+        self.has_node(shared, Health::answers)
+    }
+
+    /// Returns whether this server goes on and has a node that meets `condition`, or else why not.
+    fn has_node(&self, shared: &Shared, condition: Condition) -> Result<(), String> {
         if shared.is_ending() {
             return Err("The gateway is shutting down.".into());
         }
         let mut reasons = String::from("No node can serve.");
         for node in &self.gateway.nodes {
-            let Err(reason) = node.health().can_serve() else { return Ok(()) };
+            let Err(reason) = condition(&node.health()) else { return Ok(()) };
             reasons.push_str(&format!("\nNode {} {}.", node.label, reason.public));
         }
         Err(reasons)
     }
 
-    async fn readyz(&self, shared: &Shared) -> Response {
+    async fn probe(&self, shared: &Shared, condition: Condition, success: &str) -> Response {
         if !shared.is_ending() {
             self.gateway.check_nodes(MAX_CHECK_AGE).await;
         }
-        match self.readiness(shared) {
-            Ok(()) => state(StatusCode::OK, "ready".into()),
+        match self.has_node(shared, condition) {
+            Ok(()) => state(StatusCode::OK, success.into()),
             Err(reason) => state(StatusCode::SERVICE_UNAVAILABLE, reason),
         }
     }

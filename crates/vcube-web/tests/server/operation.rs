@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::process::Stdio;
 
 use axum::Router;
+use axum::http::StatusCode;
 use rustix::process::Signal;
 use tokio::net::UnixDatagram;
 use tokio::sync::watch;
@@ -31,8 +32,27 @@ async fn with_all_nodes_dead_the_gateway_is_alive_and_says_why_it_is_not_ready()
     let (alive, ready) = (world.ask("GET /healthz", &[]).await, world.ask("GET /readyz", &[]).await);
     assert_eq!((alive.status.as_u16(), alive.text.as_str(), alive.header("cache-control")), (200, "ok\n", "no-store"));
     assert_eq!(ready.status, 503);
+    assert_eq!(world.ask("GET /health", &[]).await.status, 503);
     for reason in ["Node 0 is down: Connection refused", "Node 1 is down: /api/health answers 404", "a web page"] {
         assert!(ready.text.contains(reason), "{}", ready.text);
+    }
+}
+
+#[tokio::test]
+async fn a_gateway_stays_ready_while_a_node_may_serve_reads_and_a_monitor_hears_that_bookings_have_stopped() {
+    let answers = [
+        (200, r#"{"quorum":false}"#, 200),
+        (503, r#"{"status":"DOWN"}"#, 200),
+        (500, r#"{"error":"no_leader"}"#, 200),
+        (503, "<h1>No server is available</h1>", 503),
+        (502, r#"{"message":"Bad Gateway"}"#, 503),
+    ];
+    for (status, body, readiness) in answers {
+        let answer = (StatusCode::from_u16(status).unwrap(), body);
+        let last = node(Router::new().fallback(async move || answer)).await;
+        let world = World::start(&[dead().await, dead().await, last]).await;
+        assert_eq!(world.ask("GET /readyz", &[]).await.status, readiness, "{status} {body}");
+        assert_eq!(world.ask("GET /health", &[]).await.status, 503, "{status} {body}");
     }
 }
 
@@ -49,7 +69,7 @@ async fn without_any_visitor_each_change_of_a_node_is_logged_once_and_measured()
     for (body, line, status, sample) in steps {
         health.send_replace(body);
         gateway.wait_for_log(&format!("Node Pa\"ris (http://{node}) {line}")).await;
-        assert_eq!(gateway.ask("GET /readyz", &[]).await.status.as_u16(), status, "{line}");
+        assert_eq!(gateway.ask("GET /health", &[]).await.status.as_u16(), status, "{line}");
         assert!(gateway.metrics().await.contains(&sample), "{sample}: {}", gateway.metrics().await);
     }
     health.send_replace(Some(LEADER));
