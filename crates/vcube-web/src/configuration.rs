@@ -156,7 +156,8 @@ pub(crate) fn origin(text: &str) -> Result<String, &'static str> {
     })
 }
 
-fn path_of(index: usize) -> String {
+/// Returns the path at which a page reaches a node.
+pub(crate) fn path_of(index: usize) -> String {
     format!("{PREFIX}{index}")
 }
 

@@ -2,6 +2,7 @@
 //! node: it never repeats a call, and says at once when a node cannot be reached.
 
 pub(crate) mod compression;
+mod references;
 pub(crate) mod relayed;
 
 use std::io;
@@ -31,6 +32,7 @@ use crate::proxies::Caller;
 use crate::server::places::{Place, Places};
 use crate::upstream::{Connector, UpstreamBody};
 use crate::{headers, request};
+use references::{Call, References};
 use relayed::Relayed;
 
 /// What precedes the index of a node in the path of a call.
@@ -39,6 +41,7 @@ pub(crate) const PREFIX: &str = "/node/";
 pub(crate) struct Gateway {
     pub nodes: Vec<Node>,
     rules: headers::Rules,
+    references: References,
     request_timeout: Duration,
     /// Becomes true when streams have to end.
     closing: watch::Receiver<bool>,
@@ -77,6 +80,7 @@ impl Gateway {
         Ok(Self {
             nodes: nodes.map(|(address, label)| Node::new(label, address, &connector, known)).collect(),
             rules: configuration.rules.clone(),
+            references: References::new(&configuration.nodes),
             request_timeout: configuration.request_timeout,
             closing,
         })
@@ -90,9 +94,12 @@ impl Gateway {
     /// Answers a call. Its connection to the node takes one of `places`, if there is a limit.
     pub async fn answer(&self, head: Parts, body: Bytes, caller: Caller, places: Option<&Arc<Places>>) -> Response {
         let target = head.uri.path_and_query().cloned().unwrap_or(PathAndQuery::from_static("/"));
-        let Some((node, call)) = self.node_of(target.as_str()) else { return Failure::NoSuchCall.response() };
+        let Some((index, node, call)) = self.node_of(target.as_str()) else { return Failure::NoSuchCall.response() };
+        let public_host = headers::public_host(&head, caller).map(str::to_owned);
         let response = self.pass_on(node, call, Request::from_parts(head, body), caller, places).await;
-        let response = response.unwrap_or_else(Failure::response);
+        let mut response = response.unwrap_or_else(Failure::response);
+        let call = Call { node: index, target: call, public_host: public_host.as_deref() };
+        self.references.translate(response.headers_mut(), call);
         node.calls.count(response.status());
         response
     }
@@ -106,12 +113,13 @@ impl Gateway {
         node.clone().check(self.rules.added.clone(), max_age)
     }
 
-    /// Returns the node that a target such as `/node/1/api/health` names, and the rest of the target.
-    fn node_of<'a>(&self, target: &'a str) -> Option<(&Node, &'a str)> {
+    /// Returns the node that a target such as `/node/1/api/health` names, with its index and the rest of the target.
+    fn node_of<'a>(&self, target: &'a str) -> Option<(usize, &Node, &'a str)> {
         let target = target.strip_prefix(PREFIX)?;
         let (index, call) = target.split_at(target.find('/')?);
         let is_canonical = index == "0" || !index.starts_with(['0', '+']);
-        Some((self.nodes.get(index.parse::<usize>().ok().filter(|_| is_canonical)?)?, call))
+        let index = index.parse::<usize>().ok().filter(|_| is_canonical)?;
+        Some((index, self.nodes.get(index)?, call))
     }
 
     async fn pass_on(

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use axum::Router;
 use axum::body::Body;
 use axum::http::StatusCode;
+use axum::response::Redirect;
 use axum::routing::{get, post};
 use futures_util::StreamExt as _;
 use http_body_util::BodyExt as _;
@@ -45,6 +46,15 @@ async fn the_answer_of_a_node_comes_back_and_is_neither_stored_nor_run() {
     for (name, value) in expected {
         assert_eq!(answer.headers[name], value, "{name}");
     }
+}
+
+#[tokio::test]
+async fn a_redirect_to_the_leader_leads_to_its_path() {
+    let leader = echo().await;
+    let redirect = Redirect::temporary(&format!("http://{leader}/reservations/"));
+    let world = World::start(&[node(Router::new().fallback(async move || redirect)).await, leader]).await;
+    let answer = world.ask("POST /node/0/reservations/", &[]).await;
+    assert_eq!((answer.status.as_u16(), answer.header("location")), (307, "/node/1/reservations/"));
 }
 
 #[tokio::test]
