@@ -74,6 +74,11 @@ impl<T> Verdict<T> {
         }
     }
 
+    /// Returns whether there was a check, and the last one has passed.
+    pub fn has_passed(&self) -> bool {
+        self.believed.is_some() && !self.has_failed
+    }
+
     /// Returns what the server has reported, while it is up.
     pub fn report(&self) -> Option<&T> {
         self.believed.as_ref()?.as_ref().ok()

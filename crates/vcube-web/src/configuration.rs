@@ -32,6 +32,8 @@ pub struct Configuration {
     pub(crate) nodes: Vec<NodeAddress>,
     /// The name of each node that has one.
     names: Vec<Option<String>>,
+    /// Whether the file takes each node out of service.
+    pub(crate) maintenance: Vec<bool>,
     /// The public origins of all gateways.
     pub(crate) gateways: Vec<String>,
     /// Further origins at which people open the site.
@@ -92,6 +94,11 @@ impl Configuration {
         let added = headers(settings.get("headers").cloned().unwrap_or_default())?;
         settings.insert("nodes".to_owned(), (0..nodes.len()).map(path_of).collect());
         insert_names(&mut settings, &nodes, &names);
+        for entry in settings.get_mut("maintenance").and_then(Value::as_array_mut).into_iter().flatten() {
+            if let Some(path) = entry.as_str().and_then(|address| path_among(&nodes, address)) {
+                *entry = path.into();
+            }
+        }
         if !sources.gateways.is_empty() {
             settings.insert("gateways".to_owned(), sources.gateways.into());
         }
@@ -102,6 +109,7 @@ impl Configuration {
         settings.retain(|name, _| name != "headers" && FIELDS.contains(&name.as_str()));
         Ok(Self {
             names: (0..nodes.len()).map(|index| topology.name_of(&path_of(index)).map(ToString::to_string)).collect(),
+            maintenance: (0..nodes.len()).map(|index| topology.is_in_maintenance(&path_of(index))).collect(),
             nodes,
             gateways: topology.gateways().to_vec(),
             origins: sources.origins.to_vec(),
@@ -161,6 +169,12 @@ pub(crate) fn path_of(index: usize) -> String {
     format!("{PREFIX}{index}")
 }
 
+/// Returns the path of the node that has this address.
+fn path_among(nodes: &[NodeAddress], address: &str) -> Option<String> {
+    let address = NodeAddress::parse(address)?;
+    nodes.iter().position(|node| *node == address).map(path_of)
+}
+
 fn read(path: &Path) -> Result<Map<String, Value>, ConfigurationError> {
     let bytes = fs::read(path).map_err(|source| ConfigurationError::File { path: path.to_owned(), source })?;
     serde_json::from_str(&site_config::text::decode(&bytes))
@@ -206,9 +220,7 @@ fn insert_names(settings: &mut Map<String, Value>, nodes: &[NodeAddress], given:
         // The application's reader says what is wrong with it.
         Some(_) => return,
     };
-    let index_of =
-        |key: &str| NodeAddress::parse(key).and_then(|address| nodes.iter().position(|node| *node == address));
-    let listed = listed.into_iter().map(|(key, name)| (index_of(&key).map_or(key, path_of), name));
+    let listed = listed.into_iter().map(|(key, name)| (path_among(nodes, &key).unwrap_or(key), name));
     let given = given.iter().enumerate().filter_map(|(index, name)| Some((path_of(index), Value::from((*name)?))));
     let names: Map<String, Value> = listed.chain(given).collect();
     if !names.is_empty() {
@@ -294,6 +306,14 @@ mod tests {
     }
 
     #[test]
+    fn maintenance_names_a_node_by_its_path_or_its_address_and_the_page_learns_the_path() {
+        let made =
+            with_file(&["http://a", "http://b", "http://c"], r#"{"maintenance":["http://A:80/","/node/2"]}"#).unwrap();
+        assert_eq!(made.maintenance, [true, false, true]);
+        assert!(made.text.contains(r#""maintenance":["/node/0","/node/2"]"#), "{}", made.text);
+    }
+
+    #[test]
     fn what_the_page_would_refuse_is_refused_at_the_start_without_showing_a_secret() {
         let files = [
             (r#"{"currency":"€"}"#, "“currency” is “€”"),
@@ -301,6 +321,7 @@ mod tests {
             (r#"{"timeZone":"Europe/Pari"}"#, "Europe/Pari"),
             (r#"{"timezone":"Europe/Paris"}"#, "write “timeZone”"),
             (r#"{"gateways":["a.example"]}"#, "gateways[0]"),
+            (r#"{"maintenance":["/node/1"]}"#, "“/node/1” is not an address in “nodes”"),
             (r#"{"Headers":{"X-Api-Key":"secret"}}"#, "write “headers”"),
             (r#"{"headers":{"Authorization":"secret"}}"#, "Authorization"),
             (r#"{"headers":{"Idempotency-Key":"secret"}}"#, "Idempotency-Key"),

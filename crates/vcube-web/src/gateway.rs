@@ -31,7 +31,7 @@ use crate::node::Node;
 use crate::proxies::Caller;
 use crate::server::places::{Place, Places};
 use crate::upstream::{Connector, UpstreamBody};
-use crate::{headers, request};
+use crate::{headers, maintenance, request};
 use references::{Call, References};
 use relayed::Relayed;
 
@@ -66,19 +66,26 @@ async fn handle(
 ) -> Response {
     let caller = Caller { address: client.ip().to_canonical(), is_secure: false, is_forwarded: false };
     let (head, body) = request.into_parts();
-    match request::read_body(body).await {
+    let is_marked = gateway.marks(head.uri.path());
+    let mut response = match request::read_body(body).await {
         Ok(body) => gateway.answer(head, body, caller, None).await,
         Err(failure) => failure.response(),
+    };
+    if is_marked {
+        maintenance::mark(response.headers_mut());
     }
+    response
 }
 
 impl Gateway {
     /// Creates a gateway. It takes over what is known about those of its nodes that are among `known`.
     pub fn new(configuration: &Configuration, known: &[Node], closing: watch::Receiver<bool>) -> io::Result<Self> {
         let connector = Connector::new(&configuration.nodes)?;
-        let nodes = configuration.nodes.iter().zip(configuration.labels());
+        let nodes = configuration.nodes.iter().zip(configuration.labels()).zip(&configuration.maintenance);
         Ok(Self {
-            nodes: nodes.map(|(address, label)| Node::new(label, address, &connector, known)).collect(),
+            nodes: nodes
+                .map(|((address, label), is_out)| Node::new(label, *is_out, address, &connector, known))
+                .collect(),
             rules: configuration.rules.clone(),
             references: References::new(&configuration.nodes),
             request_timeout: configuration.request_timeout,
@@ -102,6 +109,12 @@ impl Gateway {
         self.references.translate(response.headers_mut(), call);
         node.calls.count(response.status());
         response
+    }
+
+    /// Returns whether `path` is below a node that the configuration has taken out of service. Every response to it has to
+    /// say so, whoever writes it.
+    pub fn marks(&self, path: &str) -> bool {
+        self.node_of(path).is_some_and(|(_, node, _)| node.is_taken_out)
     }
 
     /// Checks the nodes whose last check is older than `max_age`.

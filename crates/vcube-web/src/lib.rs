@@ -23,6 +23,7 @@
 //! | `headers` | which headers are passed on in either direction |
 //! | `upstream` | the connections to a node |
 //! | `check`, `node`, `metrics` | health checks, and what Prometheus reads |
+//! | `maintenance` | which nodes are out of service |
 
 mod cause;
 mod check;
@@ -33,6 +34,7 @@ mod failure;
 pub mod files;
 pub mod gateway;
 mod headers;
+mod maintenance;
 mod metrics;
 mod node;
 pub mod program;

@@ -9,6 +9,7 @@ use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::registry::Registry;
 
+use crate::maintenance;
 use crate::node::{Node, ROLES};
 use crate::server::Shared;
 
@@ -50,16 +51,18 @@ fn in_prometheus_format(text: &str) -> String {
 
 /// Registers what is known about the nodes. What a node has not reported has no sample.
 fn register_nodes(registry: &mut Registry, nodes: &[Node]) {
-    let [up, quorum, role]: [Family<Labels, Gauge>; 3] = Default::default();
+    let [up, quorum, role, in_maintenance]: [Family<Labels, Gauge>; 4] = Default::default();
     let duration = Family::<Labels, Gauge<f64, AtomicU64>>::default();
-    let calls = Family::<Labels, Counter>::default();
-    for node in nodes {
+    let [calls, interruptions]: [Family<Labels, Counter>; 2] = Default::default();
+    for (node, is_in_maintenance) in nodes.iter().zip(maintenance::of(nodes)) {
         let labels = vec![("node", node.label.clone()), ("address", node.upstream.address.to_string())];
         let with = |name, value: &str| [labels.clone(), vec![(name, value.to_owned())]].concat();
         for (class, count) in node.calls.by_class() {
             calls.get_or_create(&with("status", &class)).inc_by(count);
         }
         let health = node.health();
+        in_maintenance.get_or_create(&labels).set(is_in_maintenance.into());
+        interruptions.get_or_create(&labels).inc_by(health.interruptions);
         let Some(result) = health.verdict.believed else { continue };
         up.get_or_create(&labels).set(result.is_ok().into());
         duration.get_or_create(&labels).set(health.duration.as_secs_f64());
@@ -75,5 +78,11 @@ fn register_nodes(registry: &mut Registry, nodes: &[Node]) {
     registry.register("node_check_duration_seconds", "The duration of the last health check", duration);
     registry.register("node_quorum", "Whether the node is in contact with a majority", quorum);
     registry.register("node_role", "Whether the node has this role", role);
+    registry.register("node_maintenance", "Whether the node is in maintenance", in_maintenance);
+    registry.register(
+        "node_interruptions",
+        "Failed checks after one that passed, outside of maintenance",
+        interruptions,
+    );
     registry.register("calls", "Calls by node and class of status, including the gateway's own answers", calls);
 }

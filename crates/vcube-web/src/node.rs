@@ -12,7 +12,7 @@ use tokio::time::Instant;
 use crate::check::{self, Fault, Verdict};
 use crate::configuration::NodeAddress;
 use crate::upstream::{Connector, Upstream};
-use crate::{headers, locked};
+use crate::{headers, locked, maintenance};
 
 const HEALTH_PATH: &str = "/api/health";
 /// The roles that a node may report.
@@ -22,6 +22,8 @@ pub const ROLES: [&str; 4] = ["leader", "follower", "candidate", "learner"];
 pub struct Node {
     /// The name of the node, or else its index.
     pub label: String,
+    /// Whether `config.json` says that it is in maintenance.
+    pub is_taken_out: bool,
     pub upstream: Arc<Upstream>,
     pub calls: Arc<Calls>,
     health: Arc<Mutex<Health>>,
@@ -39,30 +41,64 @@ pub struct Health {
     pub verdict: Verdict<Report>,
     /// The duration of the last check.
     pub duration: Duration,
+    /// What the node has said when it last passed a check, and when that was.
+    pub last_report: Report,
+    pub heard_at: Option<Instant>,
+    /// How often a check has failed after one that had passed, outside of maintenance. A quick restart fails only one.
+    pub interruptions: u64,
+    /// As of the last [`Node::note_maintenance`].
+    is_in_maintenance: bool,
     checked_at: Option<Instant>,
     /// Whether the node itself has answered the last check with an error. It may serve reads nevertheless.
     reports_error: bool,
 }
 
-/// What a node says about itself. A backend may leave out either.
-#[derive(Clone, Copy, Default, PartialEq)]
+/// What a node says about itself. A backend may leave out any of it.
+#[derive(Clone, Default)]
 pub struct Report {
     pub role: Option<&'static str>,
     pub quorum: Option<bool>,
+    pub id: Option<String>,
+    /// The ids of the nodes in maintenance.
+    pub maintenance: Vec<String>,
+    /// Whether the response says that this node is in maintenance.
+    pub is_marked: bool,
 }
 
 impl Node {
     /// Creates a node. If one of `known` has this address, its state is continued.
-    pub fn new(label: String, address: &NodeAddress, connector: &Connector, known: &[Self]) -> Self {
+    pub fn new(
+        label: String,
+        is_taken_out: bool,
+        address: &NodeAddress,
+        connector: &Connector,
+        known: &[Self],
+    ) -> Self {
         let upstream = Upstream::new(address, connector);
         match known.iter().find(|node| node.upstream.address == *address) {
-            Some(node) => Self { label, upstream, ..node.clone() },
-            None => Self { label, upstream, calls: Arc::default(), health: Arc::default(), checking: Arc::default() },
+            Some(node) => Self { label, is_taken_out, upstream, ..node.clone() },
+            None => Self {
+                label,
+                is_taken_out,
+                upstream,
+                calls: Arc::default(),
+                health: Arc::default(),
+                checking: Arc::default(),
+            },
         }
     }
 
     pub fn health(&self) -> Health {
         locked(&self.health).clone()
+    }
+
+    /// Records whether the node is in maintenance, and logs a change.
+    pub fn note_maintenance(&self, is_in_maintenance: bool) {
+        let was_in_maintenance = std::mem::replace(&mut locked(&self.health).is_in_maintenance, is_in_maintenance);
+        if was_in_maintenance != is_in_maintenance {
+            let state = if is_in_maintenance { "is in maintenance" } else { "is no longer in maintenance" };
+            tracing::info!("Node {} ({}) {state}.", self.label, self.upstream.address);
+        }
     }
 
     pub fn is_being_checked(&self) -> bool {
@@ -105,8 +141,19 @@ impl Report {
         }
         let role =
             body["role"].as_str().and_then(|role| ROLES.into_iter().find(|name| name.eq_ignore_ascii_case(role)));
-        Ok(Self { role, quorum: body["quorum"].as_bool() })
+        Ok(Self {
+            role,
+            quorum: body["quorum"].as_bool(),
+            id: id(&body["nodeId"]),
+            maintenance: body["maintenance"].as_array().into_iter().flatten().filter_map(id).collect(),
+            is_marked: maintenance::is_marked(&head.headers),
+        })
     }
+}
+
+/// Reads an id, which is a text or a number.
+fn id(value: &Value) -> Option<String> {
+    value.as_str().map(str::to_owned).or_else(|| value.as_number().map(ToString::to_string))
 }
 
 impl Health {
@@ -136,7 +183,12 @@ impl Health {
         self.reports_error = answer
             .as_ref()
             .is_ok_and(|answer| matches!(answer.status().as_u16(), 500 | 503) && answer.body().is_object());
-        self.verdict.record(answer.and_then(Report::read));
+        let result = answer.and_then(Report::read);
+        match &result {
+            Ok(report) => (self.last_report, self.heard_at) = (report.clone(), self.checked_at),
+            Err(_) => self.interruptions += u64::from(self.verdict.has_passed() && !self.is_in_maintenance),
+        }
+        self.verdict.record(result);
         (state(self) != before).then(|| self.can_serve())
     }
 }
@@ -156,6 +208,28 @@ impl Calls {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    impl Health {
+        /// Returns the health after checks with these bodies. `None` stands for one that fails.
+        pub fn after(bodies: &[Option<Value>]) -> Self {
+            Self::default().and_after(bodies)
+        }
+
+        fn and_after(mut self, bodies: &[Option<Value>]) -> Self {
+            for body in bodies {
+                self.record(body.clone().map(Response::new).ok_or(Fault::new("refused".into())), Duration::ZERO);
+            }
+            self
+        }
+    }
+
+    #[test]
+    fn each_interruption_counts_once_however_short_or_long_it_is_but_not_in_maintenance() {
+        let up = || Some(Value::Null);
+        let checks = [None, up(), None, up(), up(), None, None, None, up()];
+        assert_eq!(Health::after(&checks).interruptions, 2);
+        assert_eq!(Health { is_in_maintenance: true, ..Health::default() }.and_after(&checks).interruptions, 0);
+    }
 
     #[test]
     fn each_change_is_reported_once_and_a_single_failure_is_none() {

@@ -18,7 +18,7 @@ use super::system::{self, Signal, Signals};
 use crate::check::CHECK_EVERY;
 use crate::server::Shared;
 use crate::tls::Certificate;
-use crate::{locked, metrics};
+use crate::{locked, maintenance, metrics};
 
 pub struct Supervisor {
     pub arguments: Arguments,
@@ -94,6 +94,9 @@ impl Supervisor {
             ticks.tick().await;
             let responder = self.server.responder();
             let gateway = &responder.gateway;
+            for (node, is_in_maintenance) in gateway.nodes.iter().zip(maintenance::of(&gateway.nodes)) {
+                node.note_maintenance(is_in_maintenance);
+            }
             // A silent node does not delay the checks of the others.
             for node in gateway.nodes.iter().filter(|node| !node.is_being_checked()) {
                 tokio::spawn(gateway.check(node, Duration::ZERO));

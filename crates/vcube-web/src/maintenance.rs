@@ -1,0 +1,95 @@
+//! Which nodes are in maintenance. Such a node is passed its calls like any other: pages leave it by themselves.
+//!
+//! `config.json` may say so, or the cluster: a node marks its own responses, and each lists the ids of all in its health. The
+//! list is what counts for a node that is stopped.
+
+use std::collections::BTreeSet;
+
+use axum::http::{HeaderMap, HeaderName, HeaderValue};
+
+use crate::node::{Health, Node};
+
+const HEADER: HeaderName = HeaderName::from_static("x-node-maintenance");
+
+/// Marks a response as that of a node in maintenance.
+pub fn mark(headers: &mut HeaderMap) {
+    headers.insert(HEADER, HeaderValue::from_static("true"));
+}
+
+pub fn is_marked(headers: &HeaderMap) -> bool {
+    headers.get(HEADER).is_some_and(|value| value.as_bytes().eq_ignore_ascii_case(b"true"))
+}
+
+/// Returns for each node whether it is in maintenance, according to either source.
+pub fn of(nodes: &[Node]) -> Vec<bool> {
+    let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
+    nodes.iter().zip(in_cluster(&healths)).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
+}
+
+fn in_cluster(nodes: &[Health]) -> Vec<bool> {
+    // A node without a quorum may have missed a change. If none is up, the one that was heard last knows best.
+    let standing = |node: &Health| match node.verdict.report() {
+        Some(report) => (true, report.quorum != Some(false), None),
+        None => (false, false, node.heard_at),
+    };
+    let best = nodes.iter().map(standing).max();
+    let is_believed = |node: &Health| Some(standing(node)) == best;
+    let listed: BTreeSet<&String> =
+        nodes.iter().filter(|node| is_believed(node)).flat_map(|node| &node.last_report.maintenance).collect();
+    // A gateway that has started while a node was stopped does not know its id. It can tell only if each node without
+    // an id can have one of the listed ids that no other has.
+    let ids: Vec<&String> = nodes.iter().filter_map(|node| node.last_report.id.as_ref()).collect();
+    let unknown_are_listed = listed.iter().filter(|id| !ids.contains(id)).count() >= nodes.len() - ids.len();
+    let is_listed = |node: &Health| match &node.last_report.id {
+        Some(id) => listed.contains(id),
+        None => unknown_are_listed && node.verdict.report().is_none(),
+    };
+    nodes.iter().map(|node| is_listed(node) || (is_believed(node) && node.last_report.is_marked)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn up(id: impl Into<Value>, listed: Value) -> Health {
+        Health::after(&[Some(json!({ "nodeId": id.into(), "quorum": true, "maintenance": listed }))])
+    }
+
+    fn stopped(id: u8, listed: Value) -> Health {
+        Health::after(&[Some(json!({ "nodeId": id, "maintenance": listed })), None, None])
+    }
+
+    fn never_seen() -> Health {
+        Health::after(&[None])
+    }
+
+    #[test]
+    fn a_stopped_node_is_in_maintenance_for_as_long_as_the_others_list_its_id() {
+        assert_eq!(in_cluster(&[up(7, json!(["8"])), stopped(8, json!([]))]), [false, true]);
+        assert_eq!(in_cluster(&[up("a", json!([])), stopped(8, json!([8]))]), [false, false]);
+        assert_eq!(in_cluster(&[up("a", json!("8")), stopped(8, json!([8]))]), [false, false]);
+    }
+
+    #[test]
+    fn a_node_without_a_quorum_is_believed_only_if_none_has_one() {
+        let behind = || Health::after(&[Some(json!({ "nodeId": 1, "quorum": false, "maintenance": [0] }))]);
+        assert_eq!(in_cluster(&[up(0, json!([])), behind()]), [false, false]);
+        assert_eq!(in_cluster(&[stopped(0, json!([])), behind()]), [true, false]);
+    }
+
+    #[test]
+    fn with_all_nodes_down_the_last_word_counts() {
+        let (mut earlier, later) = (stopped(0, json!([1])), stopped(1, json!([0])));
+        earlier.heard_at = later.heard_at.map(|time| time - std::time::Duration::from_millis(1));
+        assert_eq!(in_cluster(&[earlier, later]), [true, false]);
+    }
+
+    #[test]
+    fn a_node_that_was_never_seen_is_in_maintenance_only_if_no_other_can_be_meant() {
+        assert_eq!(in_cluster(&[up(0, json!([1])), never_seen(), up(2, json!([1]))]), [false, true, false]);
+        assert_eq!(in_cluster(&[up(0, json!([2])), never_seen(), up(2, json!([2]))]), [false, false, true]);
+        assert_eq!(in_cluster(&[up(0, json!([1])), never_seen(), never_seen()]), [false; 3]);
+    }
+}
