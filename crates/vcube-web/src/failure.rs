@@ -8,6 +8,9 @@ use serde_json::json;
 use crate::cause::Cause;
 use crate::headers;
 
+/// The code of [`Failure::Busy`].
+pub const BUSY: &str = "gateway_busy";
+
 /// Why a request has no response of a node.
 #[derive(Debug, thiserror::Error)]
 pub enum Failure {
@@ -45,7 +48,7 @@ impl Failure {
             Self::ForeignOrigin => (StatusCode::FORBIDDEN, "origin_not_allowed"),
             Self::TooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "too_large"),
             Self::TooSlow => (StatusCode::REQUEST_TIMEOUT, "too_slow"),
-            Self::Busy => (StatusCode::SERVICE_UNAVAILABLE, "gateway_busy"),
+            Self::Busy => (StatusCode::SERVICE_UNAVAILABLE, BUSY),
             Self::Unreachable { .. } => (StatusCode::BAD_GATEWAY, "node_unreachable"),
             Self::Silent => (StatusCode::GATEWAY_TIMEOUT, "node_silent"),
         };

@@ -4,6 +4,7 @@
 //! ```text
 //! server: connections, TLS, limits ─▶ responder ─┬─ /node/0/…, /node/1/…   gateway: calls of the contract, to the nodes
 //!                                                ├─ /health, /readyz, …    node: the gateway's own health checks
+//!                                                ├─ /gateways.json         siblings: the checks of the other gateways
 //!                                                └─ everything else        files: the site; siblings: another build
 //! ```
 //!
@@ -16,7 +17,7 @@
 //! | `request`, `proxies` | reads a request, and finds out who has sent it |
 //! | `responder` | decides who answers |
 //! | [`files`] | the files of a site, with their compressed copies, types and caching |
-//! | `siblings` | the files of the build that other gateways serve during an upgrade |
+//! | `siblings` | the other gateways: their checks, their lists of nodes, and the files of their build during an upgrade |
 //! | `cors` | calls from the pages of other gateways |
 //! | [`contract`] | the calls that reach a node |
 //! | [`gateway`], `failure`, `cause` | passes a call to its node, and answers in place of a node that does not, with the reason |

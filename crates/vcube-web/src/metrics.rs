@@ -12,6 +12,7 @@ use prometheus_client::registry::Registry;
 use crate::maintenance;
 use crate::node::{Node, ROLES};
 use crate::server::Shared;
+use crate::siblings::{Agreement, Finding, Sibling, State};
 
 pub const MEDIA_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -22,6 +23,7 @@ pub fn text(shared: &Shared, certificate_end: Option<i64>) -> Result<String, fmt
     let mut registry = Registry::with_prefix("vcube");
     let (responder, usage) = (shared.responder(), shared.places.usage());
     register_nodes(&mut registry, &responder.gateway.nodes);
+    register_siblings(&mut registry, &responder.siblings);
     let count = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
     let gauges = [
         ("gateway_ready", "Whether /readyz answers 200", responder.readiness(shared).is_ok().into()),
@@ -85,4 +87,22 @@ fn register_nodes(registry: &mut Registry, nodes: &[Node]) {
         interruptions,
     );
     registry.register("calls", "Calls by node and class of status, including the gateway's own answers", calls);
+}
+
+/// Registers what is known about the gateways. What is unknown has no sample.
+fn register_siblings(registry: &mut Registry, siblings: &[Sibling]) {
+    let [up, no_node, same_nodes]: [Family<Labels, Gauge>; 3] = Default::default();
+    for sibling in siblings {
+        let (labels, Finding { state, nodes }) = (vec![("gateway", sibling.origin.clone())], sibling.finding());
+        if state != State::Unknown {
+            up.get_or_create(&labels).set((state != State::Lost).into());
+            no_node.get_or_create(&labels).set((state == State::NoNode).into());
+        }
+        if nodes != Agreement::Unknown {
+            same_nodes.get_or_create(&labels).set((nodes == Agreement::Same).into());
+        }
+    }
+    registry.register("sibling_up", "Whether the gateway answers at its public address", up);
+    registry.register("sibling_without_nodes", "Whether the gateway says that it reaches no node", no_node);
+    registry.register("sibling_same_nodes", "Whether the gateway lists the same nodes in the same order", same_nodes);
 }

@@ -59,6 +59,7 @@ pub struct Report {
     pub role: Option<&'static str>,
     pub quorum: Option<bool>,
     pub id: Option<String>,
+    pub cluster_id: Option<String>,
     /// The ids of the nodes in maintenance.
     pub maintenance: Vec<String>,
     /// Whether the response says that this node is in maintenance.
@@ -145,6 +146,7 @@ impl Report {
             role,
             quorum: body["quorum"].as_bool(),
             id: id(&body["nodeId"]),
+            cluster_id: id(&body["clusterId"]),
             maintenance: body["maintenance"].as_array().into_iter().flatten().filter_map(id).collect(),
             is_marked: maintenance::is_marked(&head.headers),
         })

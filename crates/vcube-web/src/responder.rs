@@ -4,6 +4,7 @@ use std::io;
 use std::net::IpAddr;
 use std::time::Duration;
 
+use axum::Json;
 use axum::body::Bytes;
 use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, STRICT_TRANSPORT_SECURITY, X_CONTENT_TYPE_OPTIONS};
 use axum::http::request::Parts;
@@ -19,7 +20,7 @@ use crate::gateway::{self, Gateway};
 use crate::node::Health;
 use crate::proxies::Caller;
 use crate::server::Shared;
-use crate::siblings::Siblings;
+use crate::siblings::{self, Sibling, builds};
 use crate::{Configuration, Files};
 
 /// The page may be part of no other, and connects only to this server and to the gateways that follow.
@@ -34,8 +35,8 @@ pub struct Responder {
     pub gateway: Gateway,
     /// The certificate should cover one of these.
     pub secure_hosts: Vec<String>,
+    pub siblings: Vec<Sibling>,
     files: Files,
-    siblings: Siblings,
     cors: Option<Cors>,
     page_policy: HeaderValue,
     is_secure: bool,
@@ -49,19 +50,31 @@ impl Responder {
         is_secure: bool,
         closing: watch::Receiver<bool>,
     ) -> io::Result<Self> {
-        Self::with(Gateway::new(configuration, &[], closing)?, files, configuration, is_secure)
+        Self::with(Gateway::new(configuration, &[], closing)?, &[], files, configuration, is_secure)
     }
 
     pub fn reconfigured(&self, configuration: &Configuration) -> io::Result<Self> {
-        Self::with(self.gateway.reconfigured(configuration)?, self.files.clone(), configuration, self.is_secure)
+        Self::with(
+            self.gateway.reconfigured(configuration)?,
+            &self.siblings,
+            self.files.clone(),
+            configuration,
+            self.is_secure,
+        )
     }
 
-    fn with(gateway: Gateway, mut files: Files, configuration: &Configuration, is_secure: bool) -> io::Result<Self> {
+    fn with(
+        gateway: Gateway,
+        known: &[Sibling],
+        mut files: Files,
+        configuration: &Configuration,
+        is_secure: bool,
+    ) -> io::Result<Self> {
         files.insert("config.json", configuration.text.clone());
         let policy =
             configuration.gateways.iter().fold(PAGE_POLICY.to_owned(), |policy, next| format!("{policy} {next}"));
         let page_policy = HeaderValue::try_from(policy).map_err(io::Error::other)?;
-        let (siblings, cors) = (Siblings::of(configuration)?, Cors::of(configuration));
+        let (siblings, cors) = (siblings::of(configuration, known)?, Cors::of(configuration));
         Ok(Self { gateway, secure_hosts: configuration.secure_hosts(), files, siblings, cors, page_policy, is_secure })
     }
 
@@ -85,6 +98,10 @@ impl Responder {
             "/healthz" => state(StatusCode::OK, "ok".into()),
             "/readyz" => Box::pin(self.probe(shared, Health::answers, "ready")).await,
             "/health" => Box::pin(self.probe(shared, Health::can_serve, "ok")).await,
+            siblings::REPORT_PATH => {
+                ([(CACHE_CONTROL, "no-store")], Json(siblings::report(&self.siblings, &self.gateway.nodes)))
+                    .into_response()
+            }
             _ => self.file(&head, caller, shared).await,
         };
         response.headers_mut().insert(CONTENT_SECURITY_POLICY, self.page_policy.clone());
@@ -139,7 +156,7 @@ impl Responder {
     async fn file(&self, head: &Parts, caller: Caller, shared: &Shared) -> Response {
         let response = self.files.response(head.uri.path(), &head.headers);
         if response.status() == StatusCode::NOT_FOUND && is_named_by_content(head.uri.path().trim_start_matches('/')) {
-            return Box::pin(self.siblings.fetch(head, caller, &shared.places)).await.unwrap_or(response);
+            return Box::pin(builds::fetch(&self.siblings, head, caller, &shared.places)).await.unwrap_or(response);
         }
         response
     }

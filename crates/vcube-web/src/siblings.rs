@@ -1,75 +1,37 @@
-//! The files of another build, during an upgrade.
-//!
-//! Behind a shared name or a load balancer, a browser may get the page from one gateway and ask another for the page's
-//! files. Their names contain a hash of their content, so whichever gateway has such a file has the right one. Nothing is
-//! stored, and a gateway that is asked by another does not ask further.
+//! The gateways of the site. This one is among them, because it cannot tell which address is its own.
+
+pub mod builds;
+mod lineup;
+mod sibling;
 
 use std::io;
-use std::sync::Arc;
-use std::time::Duration;
 
-use axum::body::Body;
-use axum::http::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, ETAG, VARY};
-use axum::http::request::Parts;
-use axum::http::{HeaderValue, Request, StatusCode};
-use axum::response::Response;
-use futures_util::StreamExt as _;
-use futures_util::stream::FuturesUnordered;
-use http_body_util::Full;
-use tokio::time::timeout;
+use serde_json::{Value, json};
 
 use crate::configuration::{Configuration, NodeAddress};
-use crate::gateway::relayed::Relayed;
-use crate::proxies::Caller;
-use crate::server::places::Places;
+use crate::node::Node;
 use crate::upstream::{Connector, Upstream};
-use crate::{contract, headers};
+pub use lineup::{Agreement, Lineup};
+pub use sibling::{Finding, Sibling, State};
 
-/// The directive with which a cache asks its siblings (RFC 9111, 5.2.1.7).
-const ONLY_IF_CACHED: &str = "only-if-cached";
-/// How long a file that nobody has is waited for, if a gateway is silent.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
+/// Where pages and other gateways find the [`report`].
+pub const REPORT_PATH: &str = "/gateways.json";
 
-/// All gateways. This one is among them, because it cannot tell which address is its own.
-pub struct Siblings(Vec<Arc<Upstream>>);
-
-impl Siblings {
-    pub fn of(configuration: &Configuration) -> io::Result<Self> {
-        let addresses: Vec<_> = configuration.gateways.iter().filter_map(|origin| NodeAddress::parse(origin)).collect();
-        let connector = Connector::new(&addresses)?;
-        Ok(Self(addresses.iter().map(|address| Upstream::new(address, &connector)).collect()))
-    }
-
-    /// Returns the file from the first gateway that has it.
-    pub async fn fetch(&self, head: &Parts, caller: Caller, places: &Arc<Places>) -> Option<Response> {
-        let is_from_sibling = headers::entries(&head.headers, &CACHE_CONTROL).any(|entry| entry == ONLY_IF_CACHED);
-        if is_from_sibling || !contract::is_plain(head.uri.path()) {
-            return None;
-        }
-        let asked: FuturesUnordered<_> = self.0.iter().map(|sibling| ask(sibling, head, caller, places)).collect();
-        timeout(ANSWER_TIMEOUT, asked.filter_map(std::future::ready).next()).await.ok()?
-    }
+/// Returns the gateways of a configuration, with what is known about those that are among `known`.
+pub fn of(configuration: &Configuration, known: &[Sibling]) -> io::Result<Vec<Sibling>> {
+    let addresses: Vec<_> =
+        configuration.gateways.iter().filter_map(|origin| Some((origin, NodeAddress::parse(origin)?))).collect();
+    let connector = Connector::new(addresses.iter().map(|(_, address)| address))?;
+    let sibling =
+        |(origin, address): &(&String, _)| Sibling::new((*origin).clone(), Upstream::new(address, &connector), known);
+    Ok(addresses.iter().map(sibling).collect())
 }
 
-async fn ask(sibling: &Arc<Upstream>, head: &Parts, caller: Caller, places: &Arc<Places>) -> Option<Response> {
-    let place = places.take(Some(caller.address))?;
-    // Neither cookies nor tokens are passed on.
-    let mut request = Request::new(Full::default());
-    *request.method_mut() = head.method.clone();
-    request.headers_mut().insert(CACHE_CONTROL, HeaderValue::from_static(ONLY_IF_CACHED));
-    for accepted in head.headers.get_all(ACCEPT_ENCODING) {
-        request.headers_mut().append(ACCEPT_ENCODING, accepted.clone());
-    }
-    let (found, body) = sibling.send(head.uri.path(), request).await.ok()?.into_parts();
-    // A host of a single-page application may answer with its page for any path.
-    if found.status != StatusCode::OK || headers::media_type(&found.headers) == "text/html" {
-        return None;
-    }
-    let mut response = Response::new(Body::new(Relayed::new(body, Some(place))));
-    for name in [CONTENT_TYPE, CONTENT_ENCODING, CONTENT_LENGTH, CACHE_CONTROL, ETAG, VARY] {
-        if let Some(value) = found.headers.get(&name) {
-            response.headers_mut().insert(name, value.clone());
-        }
-    }
-    Some(response)
+/// Returns what this gateway has found out about each, for pages, and its `own` nodes, for the others.
+pub fn report(siblings: &[Sibling], nodes: &[Node]) -> Value {
+    let entry = |sibling: &Sibling| {
+        let Finding { state, nodes } = sibling.finding();
+        json!({ "origin": sibling.origin, "state": state, "nodes": nodes })
+    };
+    json!({ "gateways": siblings.iter().map(entry).collect::<Value>(), "own": Lineup::of(nodes) })
 }

@@ -1,4 +1,5 @@
-//! What the program does beside serving: it checks the nodes and its certificate, follows signals, and shows that it is alive.
+//! What the program does beside serving: it checks the nodes, the gateways and its certificate, follows signals, and shows
+//! that it is alive.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -17,6 +18,7 @@ use super::arguments::Arguments;
 use super::system::{self, Signal, Signals};
 use crate::check::CHECK_EVERY;
 use crate::server::Shared;
+use crate::siblings::Lineup;
 use crate::tls::Certificate;
 use crate::{locked, maintenance, metrics};
 
@@ -100,6 +102,10 @@ impl Supervisor {
             // A silent node does not delay the checks of the others.
             for node in gateway.nodes.iter().filter(|node| !node.is_being_checked()) {
                 tokio::spawn(gateway.check(node, Duration::ZERO));
+            }
+            let own = Lineup::of(&gateway.nodes);
+            for sibling in &responder.siblings {
+                tokio::spawn(sibling.clone().check(own.clone()));
             }
             let problem = locked(&self.certificate).as_ref().and_then(Certificate::problem);
             if let Some(new) = problem.as_ref().filter(|_| problem != logged) {

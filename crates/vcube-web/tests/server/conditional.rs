@@ -45,8 +45,7 @@ async fn an_unchanged_list_is_confirmed_with_the_tag_that_the_client_received() 
 #[tokio::test]
 async fn a_page_of_another_gateway_may_send_a_tag_and_read_the_answer() {
     let node = node(tagged(1_000, r#""7""#)).await;
-    let gateway =
-        Running::start(&format!("--node http://{node} --gateway http://a.example --gateway http://b.example"));
+    let gateway = Running::start(&format!("--node http://{node} --origin http://b.example"));
     let origin = ("origin", "http://b.example");
     let asked = [origin, ("access-control-request-method", "GET"), ("access-control-request-headers", "if-none-match")];
     let preflight = gateway.ask("OPTIONS /node/0/reservations/", &asked).await;

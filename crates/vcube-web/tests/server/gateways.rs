@@ -8,28 +8,32 @@ use rustix::process::Signal;
 use crate::running::{Running, free_address};
 use crate::world::{SCRIPT, dead, echo, listen, node, site};
 
-const SITE: &str = "--gateway http://a.example --gateway HTTP://B.example:80/ --origin http://booking.example";
+/// Starts a gateway with these `nodes`, and returns it with the origins of two others. It checks them, so they are local.
+async fn of_site(nodes: &str) -> (Running, String, String) {
+    let (a, b) = (format!("http://{}", dead().await), format!("http://localhost:{}", dead().await.port()));
+    let site = format!("--gateway {a} --gateway {}/ --origin HTTP://Booking.example:80/", b.to_uppercase());
+    (Running::start(&format!("{nodes} {site}")), a, b)
+}
 
 #[tokio::test]
 async fn the_page_learns_the_gateways_and_may_connect_to_nothing_else() {
-    let gateway = Running::start(&format!("--node Paris=http://{} {SITE}", dead().await));
-    let expected =
-        r#"{"gateways":["http://a.example","http://b.example"],"nodeNames":{"/node/0":"Paris"},"nodes":["/node/0"]}"#;
+    let (gateway, a, b) = of_site(&format!("--node Paris=http://{}", dead().await)).await;
+    let expected = format!(r#"{{"gateways":["{a}","{b}"],"nodeNames":{{"/node/0":"Paris"}},"nodes":["/node/0"]}}"#);
     assert_eq!(gateway.ask("GET /config.json", &[]).await.text, expected);
-    let policy = "frame-ancestors 'none'; connect-src 'self' http://a.example http://b.example";
+    let policy = format!("frame-ancestors 'none'; connect-src 'self' {a} {b}");
     assert_eq!(gateway.ask("GET /login", &[]).await.header("content-security-policy"), policy);
 }
 
 #[tokio::test]
 async fn a_page_of_the_site_reads_every_answer_and_no_node_sees_its_origin() {
-    let gateway = Running::start(&format!("--node http://{} --node http://{} {SITE}", echo().await, dead().await));
+    let (gateway, _, b) = of_site(&format!("--node http://{} --node http://{}", echo().await, dead().await)).await;
     let answers = [
         ("POST /node/0/reservations/", 200),
         ("GET /node/1/api/health", 502),
         ("GET /node/0/private", 404),
         ("GET /healthz", 200),
     ];
-    for origin in ["http://b.example", "http://booking.example"] {
+    for origin in [b.as_str(), "http://booking.example"] {
         for (request, status) in answers {
             let answer = gateway.ask(request, &[("origin", origin)]).await;
             assert_eq!((answer.status.as_u16(), answer.header("access-control-allow-origin")), (status, origin));
@@ -41,9 +45,9 @@ async fn a_page_of_the_site_reads_every_answer_and_no_node_sees_its_origin() {
 
 #[tokio::test]
 async fn a_preflight_is_answered_without_the_node_and_may_be_cached() {
-    let gateway = Running::start(&format!("--node http://{} {SITE}", dead().await));
+    let (gateway, a, _) = of_site(&format!("--node http://{}", dead().await)).await;
     let asked = [
-        ("origin", "http://a.example"),
+        ("origin", a.as_str()),
         ("access-control-request-method", "PUT"),
         ("access-control-request-headers", "authorization,idempotency-key"),
     ];
@@ -56,9 +60,14 @@ async fn a_preflight_is_answered_without_the_node_and_may_be_cached() {
 #[tokio::test]
 async fn no_other_page_is_allowed_although_the_node_allows_all() {
     let open = node(Router::new().fallback(async || ([("access-control-allow-origin", "*")], "{}"))).await;
-    let gateway = Running::start(&format!("--node http://{open} {SITE}"));
-    for origin in ["http://c.example", "https://a.example", "http://a.example:1", "http://a.example.c.example", "null"]
-    {
+    let (gateway, ..) = of_site(&format!("--node http://{open}")).await;
+    for origin in [
+        "http://c.example",
+        "https://booking.example",
+        "http://booking.example:1",
+        "http://booking.example.c.example",
+        "null",
+    ] {
         for method in ["GET", "OPTIONS"] {
             let asked = [("origin", origin), ("access-control-request-method", "GET")];
             let answer = gateway.ask(&format!("{method} /node/0/api/health"), &asked).await;
@@ -92,8 +101,8 @@ async fn during_an_upgrade_each_gateway_serves_the_files_of_both_builds() {
 
 #[tokio::test]
 async fn an_address_that_is_not_listed_is_logged_once_and_strangers_cannot_fill_the_log() {
-    let gateway = Running::start(&format!("--node http://{} {SITE}", dead().await));
-    for host in ["booking.example", "b.example:80", "www.example", "www.example"] {
+    let (gateway, ..) = of_site(&format!("--node http://{}", dead().await)).await;
+    for host in ["booking.example", "booking.example:80", "www.example", "www.example"] {
         gateway.ask("GET /config.json", &[("host", host)]).await;
     }
     for number in [0, 0].into_iter().chain(1..70) {

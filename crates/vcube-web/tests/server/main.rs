@@ -26,6 +26,8 @@ mod operation;
 mod program;
 #[cfg(unix)]
 mod running;
+#[cfg(unix)]
+mod siblings;
 mod site;
 mod tls;
 mod world;

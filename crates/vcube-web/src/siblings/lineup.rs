@@ -1,0 +1,152 @@
+//! The nodes of a gateway, in a form that it can publish and that another can compare with its own.
+//!
+//! A page knows a node only by its position, so all gateways have to list the same nodes in the same order. The ids that the
+//! nodes report decide, because two gateways may reach a node at different addresses. Where ids are missing, the addresses do.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+
+use crate::node::{Health, Node};
+
+/// So short that many private addresses have the same digest.
+const ADDRESS_DIGEST_BYTES: usize = 2;
+const ID_DIGEST_BYTES: usize = 8;
+
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Lineup {
+    /// `None` until the checks have shown it.
+    pub reaches_node: Option<bool>,
+    /// A digest of all addresses together, whatever their order.
+    addresses: String,
+    /// For each node, the position of its address among the sorted ones.
+    ranks: Vec<usize>,
+    /// For each node, a digest of the ids of its cluster and of itself, as it has last reported them.
+    ids: Vec<Option<String>>,
+}
+
+/// How the nodes of two gateways compare.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Agreement {
+    Same,
+    OtherOrder,
+    OtherNodes,
+    #[default]
+    Unknown,
+}
+
+impl Lineup {
+    pub fn of(nodes: &[Node]) -> Self {
+        let addresses: Vec<String> = nodes.iter().map(|node| node.upstream.address.to_string()).collect();
+        Self::new(&addresses, &nodes.iter().map(Node::health).collect::<Vec<_>>())
+    }
+
+    fn new(addresses: &[String], healths: &[Health]) -> Self {
+        let sorted: BTreeSet<&String> = addresses.iter().collect();
+        let id = |Health { last_report, .. }: &Health| {
+            Some(digest(last_report.cluster_id.iter().chain([last_report.id.as_ref()?]), ID_DIGEST_BYTES))
+        };
+        let reaches_node = healths.iter().any(|health| health.answers().is_ok());
+        let are_checked = healths.iter().all(|health| health.verdict.believed.is_some());
+        Self {
+            reaches_node: (reaches_node || are_checked).then_some(reaches_node),
+            addresses: digest(sorted.iter().copied(), ADDRESS_DIGEST_BYTES),
+            ranks: addresses.iter().map(|address| sorted.iter().filter(|other| **other < address).count()).collect(),
+            ids: healths.iter().map(id).collect(),
+        }
+    }
+
+    pub fn compare(&self, other: &Self) -> Agreement {
+        let count = self.ranks.len();
+        let (own_ids, other_ids) = (self.known_ids(), other.known_ids());
+        let all: BTreeSet<_> = own_ids.iter().chain(&other_ids).map(|(_, id)| id).collect();
+        // For each id here and each id there: whether they are equal, and whether their positions are.
+        let pairs =
+            || own_ids.iter().flat_map(|own| other_ids.iter().map(move |other| (own.1 == other.1, own.0 == other.0)));
+        let has_same_addresses = self.addresses == other.addresses;
+        if other.ranks.len() != count || all.len() > count {
+            Agreement::OtherNodes
+        } else if pairs().filter(|pair| *pair == (true, true)).count() == count {
+            Agreement::Same
+        } else if pairs().any(|pair| pair == (true, false)) || (has_same_addresses && self.ranks != other.ranks) {
+            Agreement::OtherOrder
+        } else if pairs().any(|pair| pair == (false, true)) {
+            Agreement::OtherNodes
+        } else if has_same_addresses {
+            Agreement::Same
+        } else if all.is_empty() && self.reaches_node.is_some() && other.reaches_node.is_some() {
+            Agreement::OtherNodes
+        } else {
+            Agreement::Unknown
+        }
+    }
+
+    /// Returns the ids with their positions. If two nodes report the same, none says anything.
+    fn known_ids(&self) -> Vec<(usize, &String)> {
+        let ids = self.ids.iter().enumerate();
+        let known: Vec<_> = ids.filter_map(|(position, id)| Some((position, id.as_ref()?))).collect();
+        let distinct: BTreeSet<_> = known.iter().map(|(_, id)| id).collect();
+        if distinct.len() == known.len() { known } else { Vec::new() }
+    }
+}
+
+fn digest<'a>(texts: impl Iterator<Item = &'a String>, bytes: usize) -> String {
+    let digest = texts.fold(Sha256::new(), |digest, text| digest.chain_update(text).chain_update("\n")).finalize();
+    digest.iter().take(bytes).map(|byte| format!("{byte:02x}")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::Agreement::*;
+    use super::*;
+
+    /// Reads nodes such as `a=1 b= c`: at the address `a` with the id 1, at `b` without an id, and at `c`, which is down.
+    fn lineup(nodes: &str) -> Lineup {
+        let node = |node: &str| match node.split_once('=') {
+            Some((address, id)) => {
+                let (cluster, id) = id.split_once('/').unwrap_or(("c", id));
+                let health = json!({ "clusterId": cluster, "nodeId": Some(id).filter(|id| !id.is_empty()) });
+                (address.to_owned(), Health::after(&[Some(health)]))
+            }
+            None => (node.to_owned(), Health::after(&[None])),
+        };
+        let (addresses, healths): (Vec<_>, Vec<_>) = nodes.split(' ').map(node).unzip();
+        Lineup::new(&addresses, &healths)
+    }
+
+    #[test]
+    fn the_ids_of_the_nodes_decide_and_their_addresses_where_there_are_none() {
+        let cases = [
+            ("a=1 b=2 c=3", "a=1 b=2 c=3", Same),
+            ("a=1 b=2 c=3", "a b c", Same),
+            ("own=1 b=2 c=3", "a=1 own=2 c=3", Same),
+            ("a= b= c", "a= b= c", Same),
+            ("a=0 b=0", "a=0 b=0", Same),
+            ("a=1 b=2 c=3", "b=2 a=1 c=3", OtherOrder),
+            ("own=1 b=2 c", "own=2 a=1 c", OtherOrder),
+            ("a b c=3", "b a c=3", OtherOrder),
+            ("a= b= c=", "c= a= b=", OtherOrder),
+            ("a=1 b=2 c=3", "a=1 b=2", OtherNodes),
+            ("a=1 b=2 c=3", "a=1 b=2 d=4", OtherNodes),
+            ("a=1 b c", "a=2 b c", OtherNodes),
+            ("a=1 b=2", "x=test/1 y=test/2", OtherNodes),
+            ("a= b= c=", "a= b= d=", OtherNodes),
+            ("own=1 b=2 c", "a=1 own=2 c", Unknown),
+        ];
+        for (one, other, expected) in cases {
+            assert_eq!(lineup(one).compare(&lineup(other)), expected, "{one} and {other}");
+            assert_eq!(lineup(other).compare(&lineup(one)), expected, "{other} and {one}");
+        }
+    }
+
+    #[test]
+    fn other_addresses_are_no_fault_before_the_nodes_could_say_who_they_are() {
+        let starting = |address: &str| Lineup::new(&[address.to_owned()], &[Health::default()]);
+        assert_eq!(starting("a").compare(&starting("own")), Unknown);
+    }
+}

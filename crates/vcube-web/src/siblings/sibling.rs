@@ -1,0 +1,109 @@
+//! What a gateway knows about another one, from asking it as a page would.
+
+use std::sync::{Arc, Mutex};
+
+use axum::http::{HeaderMap, Response, StatusCode};
+use serde::{Deserialize as _, Serialize};
+use serde_json::Value;
+
+use super::REPORT_PATH;
+use super::lineup::{Agreement, Lineup};
+use crate::check::{self, Fault, Verdict};
+use crate::failure::BUSY;
+use crate::locked;
+use crate::upstream::Upstream;
+
+#[derive(Clone)]
+pub struct Sibling {
+    pub origin: String,
+    pub upstream: Arc<Upstream>,
+    verdict: Arc<Mutex<Verdict<Finding>>>,
+    /// Locked during a check.
+    checking: Arc<tokio::sync::Mutex<()>>,
+}
+
+/// What the checks of a gateway have shown.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct Finding {
+    pub state: State,
+    pub nodes: Agreement,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum State {
+    Up,
+    /// It answers, and says that none of its nodes does.
+    NoNode,
+    Lost,
+    /// It has not been checked.
+    #[default]
+    Unknown,
+}
+
+impl Sibling {
+    /// Creates a sibling. If one of `known` has this origin, its state is continued.
+    pub fn new(origin: String, upstream: Arc<Upstream>, known: &[Self]) -> Self {
+        match known.iter().find(|sibling| sibling.origin == origin) {
+            Some(sibling) => Self { upstream, ..sibling.clone() },
+            None => Self { origin, upstream, verdict: Arc::default(), checking: Arc::default() },
+        }
+    }
+
+    pub fn finding(&self) -> Finding {
+        match locked(&self.verdict).believed {
+            None => Finding::default(),
+            Some(Ok(finding)) => finding,
+            Some(Err(_)) => Finding { state: State::Lost, nodes: Agreement::Unknown },
+        }
+    }
+
+    /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, and logs what has changed.
+    pub async fn check(self, own: Lineup) {
+        let Ok(_checking) = self.checking.try_lock() else { return };
+        let Some(answer) = check::ask(&self.upstream, REPORT_PATH, HeaderMap::new()).await else { return };
+        let before = self.finding();
+        let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
+        let reason = result.as_ref().err().map(|fault| fault.detail.clone());
+        locked(&self.verdict).record(result);
+        self.log(before, self.finding(), &reason.unwrap_or_default());
+    }
+
+    fn log(&self, before: Finding, now: Finding, reason: &str) {
+        const ADVICE: &str = "Pages take one node for another: give all gateways the same --node options.";
+        let origin = &self.origin;
+        match now.state {
+            state if state == before.state => {}
+            State::Up => tracing::info!("The gateway {origin} answers."),
+            State::NoNode => tracing::warn!("The gateway {origin} reaches no node."),
+            State::Lost => tracing::warn!("The gateway {origin} is lost: {reason}."),
+            State::Unknown => {}
+        }
+        match now.nodes {
+            nodes if nodes == before.nodes => {}
+            Agreement::OtherOrder => tracing::error!("The gateway {origin} lists the nodes in another order. {ADVICE}"),
+            Agreement::OtherNodes => tracing::error!("The gateway {origin} lists other nodes. {ADVICE}"),
+            Agreement::Same => tracing::info!("The gateway {origin} lists the same nodes."),
+            Agreement::Unknown => {}
+        }
+    }
+}
+
+impl Finding {
+    fn read(answer: &Response<Value>, own: &Lineup, before: Self) -> Result<Self, Fault> {
+        let (status, body) = (answer.status(), answer.body());
+        if status == StatusCode::SERVICE_UNAVAILABLE && body["error"] == BUSY {
+            // It is alive, and has no room to say more.
+            return Ok(if before.state == State::NoNode { before } else { Self { state: State::Up, ..before } });
+        }
+        if status.is_server_error() {
+            return Err(Fault::new(format!("{REPORT_PATH} answers {status}")));
+        }
+        // Another kind of server, or an earlier version, says nothing about its nodes.
+        let Ok(other) = Lineup::deserialize(&body["own"]) else {
+            return Ok(Self { state: State::Up, ..Self::default() });
+        };
+        let state = if other.reaches_node == Some(false) { State::NoNode } else { State::Up };
+        Ok(Self { state, nodes: own.compare(&other) })
+    }
+}
