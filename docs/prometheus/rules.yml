@@ -1,28 +1,42 @@
 # Alerts for the metrics of vcube-web. Every gateway checks every node, and one that reaches a node is believed.
+# `critical` means that travellers are affected, and maintenance never silences it. An alert gives way to one that names its cause.
 groups:
   - name: vcube
     rules:
-      - alert: VCubeNodeDown
-        expr: max by (node, address) (vcube_node_up) == 0
-        for: 5s
-        labels: { severity: warning }
-        annotations:
-          summary: "Node {{ $labels.node }} ({{ $labels.address }}) is down."
+      - record: vcube:node_up
+        expr: max by (node, address) (vcube_node_up)
+
+      - record: vcube:node_quorum
+        expr: max by (node, address) (vcube_node_quorum)
 
       # Where no node reports whether it has a quorum, a majority of the nodes has to be up.
+      - record: vcube:bookings_possible
+        expr: max(vcube:node_quorum) or (avg(vcube:node_up) > bool 0.5)
+
+      # A gateway that reaches no node has outdated knowledge. It counts only if there is no other, as during a restart.
+      - record: vcube:node_maintenance
+        expr: >-
+          max by (node, address) (vcube_node_maintenance unless on (instance) vcube_gateway_ready == 0)
+          or max by (node, address) (last_over_time(vcube_node_maintenance[5m]))
+
+      # The next two have a sample only for a node that is affected.
+      - record: vcube:node_unstable
+        expr: >-
+          max by (node, address) (round(increase(vcube_node_interruptions_total[10m]))) >= 3
+          unless max_over_time(vcube:node_up[1m]) == 0
+          unless vcube:node_maintenance == 1
+
+      - record: vcube:node_cut_off
+        expr: vcube:node_quorum == 0 and on () vcube:bookings_possible == 1 unless vcube:node_maintenance == 1
+
+      # Bookings
+
       - alert: VCubeBookingsStopped
-        expr: (max(vcube_node_quorum) or (avg(max by (node, address) (vcube_node_up)) > bool 0.5)) == 0
+        expr: vcube:bookings_possible == 0
         for: 10s
         labels: { severity: critical }
         annotations:
           summary: "Bookings have stopped: the cluster has no majority."
-
-      - alert: VCubeGatewayDown
-        expr: up{job="vcube-web"} == 0
-        for: 15s
-        labels: { severity: warning }
-        annotations:
-          summary: "The gateway {{ $labels.instance }} is down."
 
       - alert: VCubeAllGatewaysDown
         expr: max(up{job="vcube-web"}) == 0
@@ -31,19 +45,99 @@ groups:
         annotations:
           summary: "Bookings have stopped: no gateway answers."
 
-      - alert: VCubeGatewayNotReady
-        expr: vcube_gateway_ready == 0
-        for: 15s
+      # Nodes
+
+      - alert: VCubeNodeDown
+        expr: vcube:node_up == 0 unless vcube:node_maintenance == 1 unless vcube:node_unstable
+        for: 5s
         labels: { severity: warning }
         annotations:
-          summary: "The gateway {{ $labels.instance }} reaches no node that can serve: its /readyz says why."
+          summary: "Node {{ $labels.node }} ({{ $labels.address }}) is down."
 
-      - alert: VCubeGatewayMissesNode
-        expr: vcube_node_up == 0 and on (node) vcube_node_up == 1 and on (instance) vcube_gateway_ready == 1
+      - alert: VCubeNodeUnstable
+        expr: vcube:node_unstable
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} ({{ $labels.address }}) fails again and again: it crashes, hangs or loses its network."
+
+      - alert: VCubeNodeCutOff
+        expr: vcube:node_cut_off unless vcube:node_unstable
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "The gateway {{ $labels.instance }} does not reach node {{ $labels.node }}, which others reach."
+          summary: "Node {{ $labels.node }} ({{ $labels.address }}) is up, but cut off from the majority."
+
+      # Only while its checks pass: otherwise another alert has the cause.
+      - alert: VCubeNodeFailsCalls
+        expr: >-
+          sum by (node, address) (
+            rate(vcube_calls_total{status="5xx"}[2m])
+            and ignoring (status) min_over_time(vcube_node_up[2m]) == 1
+            unless ignoring (status) min_over_time(vcube_node_quorum[2m]) == 0
+          ) / sum by (node, address) (rate(vcube_calls_total[2m])) > 0.5
+          and on () min_over_time(vcube:bookings_possible[2m]) == 1
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} ({{ $labels.address }}) passes its checks, but fails most calls."
+
+      - alert: VCubeMaintenanceForgotten
+        expr: vcube:node_maintenance == 1
+        for: 4h
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} ({{ $labels.address }}) has been in maintenance for more than 4 hours."
+
+      # Gateways
+
+      - alert: VCubeGatewayDown
+        expr: up{job="vcube-web"} == 0 and on () max(up{job="vcube-web"}) == 1
+        for: 15s
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway {{ $labels.instance }} is down."
+
+      # It runs, but its name, its public port or its certificate is wrong.
+      - alert: VCubeGatewayUnreachable
+        expr: >-
+          avg by (gateway) (vcube_sibling_up) <= 0.5
+          unless on () count(avg by (gateway) (vcube_sibling_up) <= 0.5)
+            <= count(up{job="vcube-web"} == 0 or vcube_certificate_expiry_timestamp_seconds < time())
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateways do not reach {{ $labels.gateway }}: their logs say why."
+
+      - alert: VCubeGatewayNotReady
+        expr: vcube_gateway_ready == 0 and on () max(vcube_gateway_ready) == 1
+        for: 15s
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway {{ $labels.instance }} reaches no node: its /readyz says why."
+
+      # A machine that is cut off misses the others and is missed by them. VCubeNodeCutOff says that once.
+      - alert: VCubeGatewayMissesNode
+        expr: >-
+          count by (node, address) (
+            vcube_node_up == 0 and on (instance) vcube_gateway_ready == 1
+            unless on (instance) (
+              vcube_node_up == 1 and on (node, address) vcube:node_cut_off unless on (instance) vcube_node_quorum == 1
+            )
+          )
+          and vcube:node_up == 1 unless vcube:node_cut_off unless vcube:node_maintenance == 1
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: >-
+            Node {{ $labels.node }} is up, but these gateways do not reach it:
+            {{- range printf "vcube_node_up{node=%q} == 0" $labels.node | query | sortByLabel "instance" }} {{ .Labels.instance }}{{ end }}.
+
+      - alert: VCubeGatewaysDisagree
+        expr: min(vcube_sibling_same_nodes) == 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateways list different nodes, or in different orders: their logs say which."
 
       - alert: VCubeGatewayFull
         expr: increase(vcube_refusals_total[5m]) > 0
@@ -52,7 +146,7 @@ groups:
           summary: "The gateway {{ $labels.instance }} refuses visitors."
 
       - alert: VCubeCertificateExpires
-        expr: vcube_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600
+        expr: vcube_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600 >= 0
         labels: { severity: warning }
         annotations:
           summary: "The certificate of {{ $labels.instance }} has less than 14 days left."
@@ -62,3 +156,10 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The certificate of {{ $labels.instance }} has expired: browsers refuse this gateway."
+
+      - alert: VCubeNotWatched
+        expr: absent(up{job="vcube-web"})
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Prometheus has no target in the job vcube-web, so no other alert can fire."

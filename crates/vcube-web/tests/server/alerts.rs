@@ -19,9 +19,11 @@ const SAMPLES: &str = "../../docs/prometheus";
 #[test]
 #[ignore = "long: needs Prometheus"]
 fn the_samples_are_valid_and_each_rule_fires_when_it_should() {
-    for arguments in
-        [["check", "config", &format!("{SAMPLES}/prometheus.yml")], ["test", "rules", "tests/server/rules.test.yml"]]
-    {
+    for arguments in [
+        ["check", "config", &format!("{SAMPLES}/prometheus.yml")],
+        ["test", "rules", "tests/server/rules.test.yml"],
+        ["test", "rules", "tests/server/rules-together.test.yml"],
+    ] {
         let output = Command::new("promtool").args(arguments).output().expect("promtool");
         assert!(output.status.success(), "{output:?}");
     }

@@ -89,12 +89,12 @@ tests:
         alertname: VCubeGatewayNotReady
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "The gateway a reaches no node that can serve: its /readyz says why." }
+            exp_annotations: { summary: "The gateway a reaches no node: its /readyz says why." }
       - eval_time: 40s
         alertname: VCubeGatewayMissesNode
         exp_alerts:
-          - exp_labels: { severity: warning, instance: c, node: "0" }
-            exp_annotations: { summary: "The gateway c does not reach node 0, which others reach." }
+          - exp_labels: { severity: warning, node: "0" }
+            exp_annotations: { summary: "Node 0 is up, but these gateways do not reach it: a c." }
 
   - name: a certificate has expired
     interval: 5s
@@ -107,3 +107,61 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
             exp_annotations: { summary: "The certificate of a has expired: browsers refuse this gateway." }
+
+  - name: a node is unstable, cut off, or fails its calls although it is in maintenance
+    interval: 5s
+    input_series:
+      - { series: 'vcube_node_interruptions_total{node="0",address="u0"}', values: 0+1x80 }
+      - { series: 'vcube_node_quorum{node="1",address="u1"}', values: 0x80 }
+      - { series: 'vcube_node_quorum{node="2",address="u2"}', values: 1x80 }
+      - { series: 'vcube_node_maintenance{node="2",address="u2"}', values: 1x80 }
+      - { series: 'vcube_node_up{node="2",address="u2"}', values: 1x80 }
+      - { series: 'vcube_calls_total{node="2",address="u2",status="2xx"}', values: 0+1x80 }
+      - { series: 'vcube_calls_total{node="2",address="u2",status="5xx"}', values: 0+2x80 }
+      - { series: 'vcube_node_up{node="3",address="u3"}', values: 1x80 }
+      - { series: 'vcube_calls_total{node="3",address="u3",status="2xx"}', values: 0+2x80 }
+      - { series: 'vcube_calls_total{node="3",address="u3",status="5xx"}', values: 0+1x80 }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: VCubeNodeUnstable
+        exp_alerts:
+          - exp_labels: { severity: warning, node: "0", address: u0 }
+            exp_annotations: { summary: "Node 0 (u0) fails again and again: it crashes, hangs or loses its network." }
+      - eval_time: 1m
+        alertname: VCubeNodeCutOff
+        exp_alerts:
+          - exp_labels: { severity: warning, node: "1", address: u1 }
+            exp_annotations: { summary: "Node 1 (u1) is up, but cut off from the majority." }
+      - eval_time: 4m
+        alertname: VCubeNodeFailsCalls
+        exp_alerts:
+          - exp_labels: { severity: warning, node: "2", address: u2 }
+            exp_annotations: { summary: "Node 2 (u2) passes its checks, but fails most calls." }
+
+  - name: gateways disagree, one reaches only itself, and Prometheus has no target
+    interval: 5s
+    input_series:
+      - { series: 'vcube_sibling_same_nodes{instance="a",gateway="https://b"}', values: 0x30 }
+      - { series: 'vcube_sibling_same_nodes{instance="b",gateway="https://a"}', values: 0x30 }
+      - { series: 'vcube_sibling_up{instance="a",gateway="https://c"}', values: 0x30 }
+      - { series: 'vcube_sibling_up{instance="b",gateway="https://c"}', values: 0x30 }
+      - { series: 'vcube_sibling_up{instance="c",gateway="https://c"}', values: 1x30 }
+      - { series: 'vcube_sibling_up{instance="a",gateway="https://a"}', values: 0x30 }
+      - { series: 'vcube_sibling_up{instance="b",gateway="https://a"}', values: 1x30 }
+      - { series: 'vcube_sibling_up{instance="c",gateway="https://a"}', values: 1x30 }
+    alert_rule_test:
+      - eval_time: 70s
+        alertname: VCubeGatewaysDisagree
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "The gateways list different nodes, or in different orders: their logs say which." }
+      - eval_time: 70s
+        alertname: VCubeGatewayUnreachable
+        exp_alerts:
+          - exp_labels: { severity: warning, gateway: "https://c" }
+            exp_annotations: { summary: "The gateways do not reach https://c: their logs say why." }
+      - eval_time: 130s
+        alertname: VCubeNotWatched
+        exp_alerts:
+          - exp_labels: { severity: warning, job: vcube-web }
+            exp_annotations: { summary: "Prometheus has no target in the job vcube-web, so no other alert can fire." }
