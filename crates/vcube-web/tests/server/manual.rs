@@ -35,6 +35,17 @@ fn unit(machine: &Path, key: &str, prefix: &str) -> Command {
     shell
 }
 
+#[test]
+fn the_samples_for_other_servers_know_every_page() {
+    for name in ["nginx.conf", "Caddyfile"] {
+        let sample = fs::read_to_string(Path::new("../../docs").join(name)).unwrap();
+        let listed: Vec<&str> = sample.split_once("^/($|(").unwrap().1.split_once(')').unwrap().0.split('|').collect();
+        for word in site_build::service_worker::PAGES.iter().filter_map(|page| page.split(['/', '-']).nth(1)) {
+            assert!(word.is_empty() || listed.contains(&word), "docs/{name} lists the page /{word}");
+        }
+    }
+}
+
 #[tokio::test]
 async fn three_machines_are_set_up_and_renewed_as_the_manual_says() {
     let cluster = Cluster::start(ClusterOptions::default()).await.unwrap();

@@ -6,7 +6,8 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
-use reqwest::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY};
+use reference_cluster::harness::ports::free_port;
+use reqwest::header::{ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, HeaderMap, LOCATION};
 use reqwest::{Response, StatusCode};
 
 use crate::support::browser::{Browser, Look};
@@ -60,7 +61,11 @@ async fn serves_as_documented(kind: Kind) {
     let page = client().get(server.url()).send().await.expect("the page").text().await.expect("a text");
     for path in ["/user?vehicle=1", "/nodes/2"] {
         let linked = client().get(format!("{}{path}", server.url())).send().await.expect("an answer");
+        assert_eq!(linked.status(), StatusCode::OK, "{path}");
         assert_eq!(linked.text().await.expect("a text"), page, "{path}");
+    }
+    for path in ["/health", "/readyz", "/actuator/health"] {
+        assert_eq!(get(path).await.status(), StatusCode::NOT_FOUND, "{path}");
     }
     for ending in [".js", ".wasm", ".css"] {
         let file = get(&named_by_content(ending)).await;
@@ -90,6 +95,28 @@ async fn nginx_compresses_caches_and_forwards_with_the_documented_sample() {
 #[tokio::test]
 async fn caddy_compresses_caches_and_forwards_with_the_documented_sample() {
     serves_as_documented(Kind::Caddy).await;
+}
+
+#[tokio::test]
+async fn the_samples_turn_the_address_in_a_redirect_into_a_path() {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let port = listener.local_addr().expect("an address").port();
+    let redirect = async |headers: HeaderMap| (StatusCode::CREATED, [(LOCATION, headers["x-answer-with"].clone())]);
+    tokio::spawn(axum::serve(listener, axum::Router::new().fallback(redirect)).into_future());
+    let other = free_port().expect("a free port");
+    let cases = [
+        (format!("http://127.0.0.1:{other}/api/a?b"), "/node/0/api/a?b"),
+        ("http://10.0.0.99/api/a".to_owned(), "/node/1/api/a"),
+        ("/api/a".to_owned(), "/node/1/api/a"),
+    ];
+    for kind in [Kind::Nginx, Kind::Caddy] {
+        let server = Server::start(kind, [other, port, free_port().expect("a free port")]).await;
+        for (sent, expected) in &cases {
+            let request = client().get(format!("{}/node/1/api/health", server.url())).header("x-answer-with", sent);
+            let location = header(&request.send().await.expect("an answer"), LOCATION);
+            assert_eq!(location, *expected, "{kind:?}: {sent}");
+        }
+    }
 }
 
 /// Signs in as an administrator, and keeps `/admin` open while a node dies, returns, hangs and answers again, and while the
