@@ -119,11 +119,13 @@ impl Gateway {
 
     /// Checks the nodes whose last check is older than `max_age`.
     pub async fn check_nodes(&self, max_age: Duration) {
-        futures_util::future::join_all(self.nodes.iter().map(|node| self.check(node, max_age))).await;
+        let checks = self.nodes.iter().map(|node| node.clone().check(self.rules.added.clone(), max_age));
+        futures_util::future::join_all(checks).await;
     }
 
-    pub fn check(&self, node: &Node, max_age: Duration) -> impl Future<Output = ()> + use<> {
-        node.clone().check(self.rules.added.clone(), max_age)
+    /// See [`Node::watch`].
+    pub fn watch(&self, node: &Node) -> impl Future<Output = ()> + use<> {
+        node.clone().watch(self.rules.added.clone())
     }
 
     /// Returns the node that a target such as `/node/1/api/health` names, with its index and the rest of the target.

@@ -7,9 +7,9 @@ use std::time::Duration;
 
 use axum::http::{HeaderMap, Response, StatusCode};
 use serde_json::Value;
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep};
 
-use crate::check::{self, Fault, Verdict};
+use crate::check::{self, CHECK_EVERY, Fault, Verdict};
 use crate::configuration::NodeAddress;
 use crate::upstream::{Connector, Upstream};
 use crate::{headers, locked, maintenance};
@@ -26,6 +26,8 @@ pub struct Node {
     pub is_taken_out: bool,
     pub upstream: Arc<Upstream>,
     pub calls: Arc<Calls>,
+    /// The connection of the checks, which no call uses.
+    probe: Arc<Upstream>,
     health: Arc<Mutex<Health>>,
     /// Locked during a check.
     checking: Arc<tokio::sync::Mutex<()>>,
@@ -75,13 +77,14 @@ impl Node {
         connector: &Connector,
         known: &[Self],
     ) -> Self {
-        let upstream = Upstream::new(address, connector);
+        let (upstream, probe) = (Upstream::new(address, connector), Upstream::new(address, connector));
         match known.iter().find(|node| node.upstream.address == *address) {
-            Some(node) => Self { label, is_taken_out, upstream, ..node.clone() },
+            Some(node) => Self { label, is_taken_out, upstream, probe, ..node.clone() },
             None => Self {
                 label,
                 is_taken_out,
                 upstream,
+                probe,
                 calls: Arc::default(),
                 health: Arc::default(),
                 checking: Arc::default(),
@@ -106,6 +109,19 @@ impl Node {
         self.checking.try_lock().is_err()
     }
 
+    /// Checks the node, and once more if it closes the connection before the next check is due. A node that crashes and
+    /// is restarted at once would otherwise pass every check.
+    pub async fn watch(self, headers: HeaderMap) {
+        let next_check = sleep(CHECK_EVERY);
+        self.clone().check(headers.clone(), Duration::ZERO).await;
+        tokio::select! {
+            biased;
+            () = next_check => return,
+            () = self.probe.until_closed() => {}
+        }
+        self.check(headers, Duration::ZERO).await;
+    }
+
     /// Checks the node, unless the last check is younger than `max_age`, and logs what has changed. The request carries `headers`.
     pub async fn check(self, headers: HeaderMap, max_age: Duration) {
         let is_recent = || locked(&self.health).checked_at.is_some_and(|checked_at| checked_at.elapsed() < max_age);
@@ -117,7 +133,7 @@ impl Node {
             return;
         }
         let began = Instant::now();
-        let Some(answer) = check::ask(&self.upstream, HEALTH_PATH, headers).await else { return };
+        let Some(answer) = check::ask(&self.probe, HEALTH_PATH, headers).await else { return };
         let change = locked(&self.health).record(answer, began.elapsed());
         let (label, address) = (&self.label, &self.upstream.address);
         match change {
@@ -209,6 +225,9 @@ impl Calls {
 
 #[cfg(test)]
 mod tests {
+    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+    use tokio::net::TcpListener;
+
     use super::*;
 
     impl Health {
@@ -222,6 +241,30 @@ mod tests {
                 self.record(body.clone().map(Response::new).ok_or(Fault::new("refused".into())), Duration::ZERO);
             }
             self
+        }
+    }
+
+    #[tokio::test]
+    async fn a_crash_is_noticed_before_the_next_check_and_a_closed_connection_alone_is_none() {
+        for (crashes, interruptions) in [(true, 1), (false, 0)] {
+            let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+            let address = NodeAddress::parse(&format!("http://{}", listener.local_addr().unwrap())).unwrap();
+            let node = Node::new("0".into(), false, &address, &Connector::new([&address]).unwrap(), &[]);
+            let watch = tokio::spawn(node.clone().watch(HeaderMap::new()));
+            let (mut connection, _) = listener.accept().await.unwrap();
+            let _ = connection.read(&mut [0; 1_024]).await.unwrap();
+            connection.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n{}").await.unwrap();
+            while !node.health().verdict.has_passed() {
+                tokio::task::yield_now().await;
+            }
+            if crashes {
+                drop(listener);
+            } else {
+                tokio::spawn(axum::serve(listener, axum::Router::new().fallback("{}")).into_future());
+            }
+            drop(connection);
+            watch.await.unwrap();
+            assert_eq!(node.health().interruptions, interruptions);
         }
     }
 

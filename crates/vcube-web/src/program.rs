@@ -135,7 +135,8 @@ async fn run(arguments: Arguments, site: Site) -> Result<(), Error> {
 fn max_connections(arguments: &Arguments, configuration: &Configuration) -> Result<usize, Error> {
     let files = system::allow_open_files().unwrap_or(usize::MAX);
     let servers = configuration.nodes.len() + configuration.gateways.len();
-    let possible = files - (OTHER_FILES + MAX_REFUSALS + servers * upstream::MAX_IDLE).min(files / 2);
+    // Each server has a connection for its checks beside the unused ones.
+    let possible = files - (OTHER_FILES + MAX_REFUSALS + servers * (upstream::MAX_IDLE + 1)).min(files / 2);
     match arguments.max_connections {
         Some(wanted) if wanted > possible => Err(format!(
             "--max-connections {wanted}: the limit of {files} open files allows only {possible}. Raise it with LimitNOFILE \

@@ -125,6 +125,17 @@ impl Upstream {
         Ok(response.map(|incoming| UpstreamBody { incoming, has_ended: false, connection, upstream }))
     }
 
+    /// Resolves when the server closes the unused connection that was used last. Only one task may wait for that.
+    pub async fn until_closed(&self) {
+        std::future::poll_fn(|context| {
+            let mut idle = locked(&self.idle);
+            let Some((_, connection)) = idle.last_mut() else { return Poll::Pending };
+            connection.drive(context);
+            if connection.driver.is_none() { Poll::Ready(()) } else { Poll::Pending }
+        })
+        .await;
+    }
+
     /// Returns the connection that was used last, unless its server has closed it.
     fn reuse(&self) -> Option<Box<Connection>> {
         loop {

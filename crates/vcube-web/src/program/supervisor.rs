@@ -2,7 +2,6 @@
 //! that it is alive.
 
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
 use axum::Router;
 use axum::extract::State;
@@ -101,7 +100,7 @@ impl Supervisor {
             }
             // A silent node does not delay the checks of the others.
             for node in gateway.nodes.iter().filter(|node| !node.is_being_checked()) {
-                tokio::spawn(gateway.check(node, Duration::ZERO));
+                tokio::spawn(gateway.watch(node));
             }
             let own = Lineup::of(&gateway.nodes);
             for sibling in &responder.siblings {
