@@ -63,3 +63,9 @@ async fn a_data_folder_of_747ad01_with_a_snapshot_and_a_performance_test_opens()
 async fn a_data_folder_of_903db39_opens_although_limits_and_names_have_changed() {
     assert_opens("903db39").await;
 }
+
+/// Both its snapshot and the log after it contain tickets and a departure that was called off.
+#[tokio::test]
+async fn a_data_folder_of_eb0fe5c_with_the_terms_of_tickets_opens() {
+    assert_opens("eb0fe5c").await;
+}
