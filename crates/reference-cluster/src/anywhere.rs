@@ -13,9 +13,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::api::{App, Node};
 use crate::peers::PeerError;
-use crate::store::checks;
 use crate::store::entry::{Command, Proposal};
 use crate::store::state::Reply;
+use crate::store::{NodeId, checks};
 
 /// How long a write is attempted.
 const HOLD: Duration = Duration::from_secs(5);
@@ -62,7 +62,8 @@ impl Node {
         let deadline = Instant::now() + HOLD;
         let mut may_be_applied = false;
         loop {
-            let tried = match self.leader() {
+            let leader = self.leader();
+            let tried = match leader {
                 Some(id) if id == self.id => self.write_here(command.clone()).await,
                 Some(id) => self.write_there(id, &command, deadline).await,
                 None => Err(WriteFailure::NotApplied),
@@ -76,10 +77,14 @@ impl Node {
             if !again || Instant::now() >= deadline {
                 return Err(if may_be_applied { WriteFailure::Unknown } else { WriteFailure::NotApplied });
             }
-            let mut metrics = self.raft.metrics();
-            // The wait ends when the leader changes, or after the maximum interval.
-            let _ = tokio::time::timeout(HOLD_STEP, metrics.changed()).await;
+            self.pause_after(leader).await;
         }
+    }
+
+    /// Pauses after an attempt to write at `tried`, until there is another leader or for [`HOLD_STEP`].
+    pub(crate) async fn pause_after(&self, tried: Option<NodeId>) {
+        let mut metrics = self.raft.metrics();
+        let _ = tokio::time::timeout(HOLD_STEP, metrics.wait_for(|now| now.current_leader != tried)).await;
     }
 
     /// Commits `command` to the log if this node is the leader. An invalid one is rejected with status 400, whoever
@@ -97,7 +102,7 @@ impl Node {
             let reply = Reply::refused(400, "invalid", &invalid.to_string());
             return Ok(Written { reply, consensus_ms: 0.0 });
         }
-        self.handover.proposable().await;
+        let _in_progress = self.handover.admit().await;
         let started = Instant::now();
         match tokio::time::timeout(HOLD, self.raft.client_write(proposal)).await {
             Ok(Ok(done)) => {

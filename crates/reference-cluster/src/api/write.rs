@@ -26,8 +26,6 @@ use crate::{auth, clock};
 
 /// How long a write is held while there is no leader, and how long the leader's answer is awaited.
 const HOLD: Duration = Duration::from_secs(5);
-/// Maximum interval between two checks for a leader while a write is held.
-const HOLD_STEP: Duration = Duration::from_millis(50);
 
 /// A login changes nothing, so any node can answer it.
 const LOGIN: &str = "/api/auth/login";
@@ -219,7 +217,8 @@ impl Held {
         let deadline = Instant::now() + HOLD;
         let (mut redirected, mut may_be_applied) = (false, false);
         loop {
-            let outcome = match app.leader() {
+            let leader = app.leader();
+            let outcome = match leader {
                 Some(id) if id == app.id => self.try_here(next.clone()).await,
                 Some(id) => {
                     redirected = true;
@@ -237,9 +236,7 @@ impl Held {
                 let error = if may_be_applied { ApiError::OutcomeUnknown } else { ApiError::NoLeader };
                 return (error.into_response(), redirected);
             }
-            let mut metrics = app.raft.metrics();
-            // The wait ends when the leader changes, or after the maximum interval.
-            let _ = tokio::time::timeout(HOLD_STEP, metrics.changed()).await;
+            app.pause_after(leader).await;
         }
     }
 

@@ -157,6 +157,11 @@ impl Peers {
         self.links.is_empty()
     }
 
+    /// Returns whether this many nodes are a majority of the cluster.
+    pub(crate) fn is_majority(&self, nodes: usize) -> bool {
+        nodes * 2 > self.len()
+    }
+
     /// Reads `path` from a peer.
     ///
     /// # Errors

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::support::{cluster, follower, login};
-use reference_cluster::{Client, Cluster};
+use crate::support::{cluster, cluster_with, follower, login};
+use reference_cluster::{Client, Cluster, ClusterOptions};
 use serde_json::json;
 use tokio::task::JoinSet;
 
@@ -135,6 +135,33 @@ async fn a_follower_is_made_the_leader_and_no_booking_fails_or_happens_twice() {
 }
 
 #[tokio::test]
+async fn among_three_nodes_writes_wait_neither_for_a_lease_nor_for_a_frozen_node() {
+    let lease_ms = 4_000;
+    let options = ClusterOptions { election_ms: Some((1_000, lease_ms)), ..ClusterOptions::default() };
+    let cluster = cluster_with(options).await;
+    let target = follower(&cluster).await;
+    let admin = login(&cluster, target, "admin").await;
+    cluster.pause((target + 1) % 3).unwrap();
+    let (status, body) = elect(&admin).await;
+    assert_eq!(status, 202, "{body}");
+    assert!(body["stalledMs"].as_u64().unwrap() < lease_ms / 2, "{body}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn among_five_nodes_a_follower_is_made_the_leader_too() {
+    let cluster = cluster_with(ClusterOptions { nodes: 5, ..ClusterOptions::default() }).await;
+    let target = follower(&cluster).await;
+    let admin = login(&cluster, target, "admin").await;
+    under_load(&cluster, 0, async {
+        let (status, body) = elect(&admin).await;
+        assert_eq!(status, 202, "{body}");
+        println!("{body}");
+    })
+    .await;
+    assert_eq!(cluster.wait_for_leader().await.unwrap(), target);
+}
+
+#[tokio::test]
 async fn it_is_for_administrators_and_says_why_it_does_not() {
     let cluster = cluster().await;
     let leader = cluster.wait_for_leader().await.unwrap();
@@ -220,12 +247,13 @@ async fn the_leader_does_not_stand_aside_for_a_node_that_is_far_behind() {
 async fn whatever_was_switched_off_is_on_again_if_the_caller_dies() {
     let cluster = cluster().await;
     let target = follower(&cluster).await;
-    let admin = login(&cluster, target, "admin").await;
-    let asking = tokio::spawn(async move { admin.post(ELECT, &json!({})).await });
-    // During the leader's lease.
-    tokio::time::sleep(LEASE / 2).await;
+    let (nodes, asked) = (cluster.as_a_node().await.unwrap(), json!({ "candidate": target, "turn": 1 }));
+    for other in (0..3).filter(|node| *node != target) {
+        let answer: serde_json::Value =
+            nodes.post(other as u64, "/raft/aside", &asked, Duration::from_secs(5)).await.unwrap();
+        assert!(answer["Aside"].is_object(), "{answer}");
+    }
     cluster.kill(target).unwrap();
-    asking.abort();
     let started = Instant::now();
     let leader = cluster.wait_for_leader().await.unwrap();
     login(&cluster, leader, "user").await.book_any("v-mtl-qc").await.unwrap();

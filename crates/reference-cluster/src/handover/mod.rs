@@ -1,25 +1,31 @@
-//! Transfers the leadership to a particular node. This version of Raft has no leadership transfer, and voters reject
-//! a candidate while the leader's lease is valid. The other nodes therefore stand aside for a moment: the leader
-//! stops its heartbeats and holds writes, and no other node starts an election. When the candidate's log is up to
-//! date and the lease has expired, it starts elections until it leads.
+//! Transfers the leadership to a particular node. openraft 0.9 has no leadership transfer, so the other nodes stand
+//! aside for a moment: the leader stops its heartbeats and holds writes, and no other node starts an election. When
+//! the candidate's log is up to date, it starts elections until it leads.
+//!
+//! A follower rejects every candidate for the duration of a lease after it last heard from the leader, and the leader
+//! for one lease after its own election. Among three nodes, the candidate and the leader are a majority, and the
+//! election is held at once. In a larger cluster, writes are held until the followers' lease has expired. No read
+//! relies on the lease.
 //!
 //! Everything that a node does on behalf of another one is reverted by its own timer, even if no further request
 //! arrives.
+
+mod gate;
 
 use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use axum::extract::State;
-use axum::routing::post;
+use axum::routing::{get, post};
 use axum::{Json, Router};
 use serde::{Deserialize, Serialize};
-use tokio::sync::watch;
-use tokio::task::JoinSet;
+use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
 use crate::api::{App, Node};
 use crate::store::NodeId;
 use crate::wire::Elected;
+use gate::{Admitted, Gate};
 
 /// A node that does not answer within this time does not take part.
 const ASK_LIMIT: Duration = Duration::from_millis(500);
@@ -34,7 +40,7 @@ const LEVEL_LIMIT: Duration = Duration::from_millis(500);
 const LEASE_MARGIN: Duration = Duration::from_millis(15);
 /// The interval after which an unsuccessful election is repeated.
 const AGAIN_AFTER: Duration = Duration::from_millis(120);
-/// How long the candidate tries to become the leader after the lease has expired.
+/// How long the candidate tries to become the leader.
 const ELECT_LIMIT: Duration = Duration::from_secs(1);
 /// How much longer than the sum of these limits the other nodes stand aside unless they are asked to stop.
 const ASIDE_MARGIN: Duration = Duration::from_millis(200);
@@ -69,8 +75,7 @@ pub struct Handover {
     /// How long voters reject other candidates after they last heard from the leader.
     lease: Duration,
     aside: Mutex<Option<TransferId>>,
-    /// Writes wait while this is true.
-    held: watch::Sender<bool>,
+    writes: Gate,
 }
 
 /// Identifies a transfer. The number is chosen at random by the candidate.
@@ -100,7 +105,7 @@ struct TransferEnded {
 
 impl Handover {
     pub fn new(lease: Duration) -> Self {
-        Self { lease, aside: Mutex::new(None), held: watch::Sender::new(false) }
+        Self { lease, aside: Mutex::new(None), writes: Gate::default() }
     }
 
     fn aside(&self) -> MutexGuard<'_, Option<TransferId>> {
@@ -109,8 +114,12 @@ impl Handover {
 
     /// Resolves when this node may propose entries, which is immediately unless it is standing aside.
     pub async fn proposable(&self) {
-        // This fails only without a sender, which `self` owns.
-        let _ = self.held.subscribe().wait_for(|held| !*held).await;
+        self.admit().await;
+    }
+
+    /// Waits like [`Handover::proposable`]. A transfer waits for the write until the returned value is dropped.
+    pub(crate) async fn admit(&self) -> Admitted<'_> {
+        self.writes.pass().await
     }
 
     /// Returns the maximum time for which a node stands aside.
@@ -121,15 +130,26 @@ impl Handover {
 
 /// The routes called by other nodes.
 pub fn routes() -> Router<App> {
-    Router::new().route("/raft/aside", post(aside)).route("/raft/aside/over", post(over))
+    Router::new()
+        .route("/raft/lease", get(lease))
+        .route("/raft/aside", post(aside))
+        .route("/raft/aside/over", post(over))
+}
+
+/// Returns for how much longer this node rejects every candidate.
+async fn lease(State(app): State<App>) -> Json<Duration> {
+    let voted = app.raft.with_raft_state(|state| state.vote_last_modified()).await.ok().flatten();
+    Json(voted.map_or(Duration::ZERO, |at| app.handover.lease.saturating_sub(at.elapsed())))
 }
 
 async fn aside(State(app): State<App>, Json(asked): Json<SuspendElections>) -> Json<Answer> {
-    let answer = suspend_elections(&app, asked.candidate, asked.turn);
-    if let Answer::Aside { leads_up_to: Some(last) } = answer
-        && !app.state.wait_applied(last, SETTLE_LIMIT).await
-    {
-        tracing::info!(last, "writes are still in progress while another node stands for election");
+    let mut answer = suspend_elections(&app, asked.candidate, asked.turn);
+    if let Answer::Aside { leads_up_to: Some(last) } = &mut answer {
+        if timeout(SETTLE_LIMIT, app.handover.writes.emptied()).await.is_err() {
+            tracing::info!("writes are still in progress while another node stands for election");
+        }
+        // The leader does not vote for a candidate that lacks one of these writes.
+        *last = app.raft.metrics().borrow().last_log_index.unwrap_or(0).max(app.state.applied_index());
     }
     Json(answer)
 }
@@ -154,14 +174,13 @@ fn suspend_elections(app: &App, candidate: NodeId, turn: TransferId) -> Answer {
     app.raft.runtime_config().elect(false);
     if leads_up_to.is_some() {
         app.raft.runtime_config().heartbeat(false);
-        app.handover.held.send_replace(true);
+        app.handover.writes.set_closed(true);
     }
     let timer = app.clone();
     tokio::spawn(async move {
         let mut metrics = timer.raft.metrics();
-        // A leader that has been replaced no longer needs to hold writes.
-        let replaced = metrics.wait_for(|now| leads_up_to.is_some() && now.current_leader == Some(candidate));
-        let _ = timeout(timer.handover.suspended_for(), replaced).await;
+        let elected = metrics.wait_for(|now| now.current_leader == Some(candidate));
+        let _ = timeout(timer.handover.suspended_for(), elected).await;
         timer.resume_elections(turn);
     });
     Answer::Aside { leads_up_to }
@@ -182,7 +201,7 @@ impl Node {
         if aside.take_if(|now| *now == turn).is_some() {
             self.raft.runtime_config().heartbeat(true);
             self.raft.runtime_config().elect(true);
-            self.handover.held.send_replace(false);
+            self.handover.writes.set_closed(false);
         }
     }
 
@@ -200,47 +219,54 @@ pub async fn lead(app: &App) -> Result<Elected, NotElected> {
         return Err(NotElected::AlreadyLeader);
     }
     let leader = app.leader().filter(|_| app.raft_position().quorum).ok_or(NotElected::NoMajority)?;
+    // Writes go on while a leader that was just elected cannot vote yet.
+    sleep(app.peers.get(leader, "/raft/lease", ASK_LIMIT).await.map_err(|_| NotElected::NoMajority)?).await;
     let turn = rand::random();
-    if suspend_elections(app, app.id, turn) == Answer::Busy {
+    if app.leader() != Some(leader) || suspend_elections(app, app.id, turn) == Answer::Busy {
         return Err(NotElected::Busy);
     }
     let began = Instant::now();
     let led = make_way(app, leader, turn).await;
-    let stalled_ms = began.elapsed().as_millis() as u64;
     app.resume_elections(turn);
-    let mut notifications = JoinSet::new();
-    for peer in app.peers.others() {
-        let app = app.clone();
-        // A node that does not receive this message is released by its timer.
-        notifications.spawn(async move {
-            app.peers.post::<()>(peer, "/raft/aside/over", &TransferEnded { turn }, ASK_LIMIT).await
-        });
+    led.map(|term| Elected { term, stalled_ms: began.elapsed().as_millis() as u64 })
+}
+
+/// Asks `peer` to stand aside, reports its answer, and releases it when the receiver of `answers` is gone. One task
+/// sends both requests, so that the second cannot overtake the first.
+async fn keep_aside(app: App, peer: NodeId, turn: TransferId, answers: mpsc::Sender<(NodeId, Option<Answer>)>) {
+    let asking = SuspendElections { candidate: app.id, turn };
+    let answer = app.peers.post(peer, "/raft/aside", &asking, ASK_LIMIT).await.ok();
+    if answers.send((peer, answer)).await.is_ok() {
+        answers.closed().await;
     }
-    // There is no need to wait for the other nodes.
-    notifications.detach_all();
-    led.map(|term| Elected { term, stalled_ms })
+    // A node that does not receive this message is released by its timer.
+    let _ = app.peers.post::<()>(peer, "/raft/aside/over", &TransferEnded { turn }, ASK_LIMIT).await;
 }
 
 async fn make_way(app: &App, leader: NodeId, turn: TransferId) -> Result<u64, NotElected> {
-    let mut asked = JoinSet::new();
-    // Nodes that are considered faulty would only cause a delay.
-    for peer in app.peers.others().filter(|peer| !app.diagnosis.is_faulty(*peer)) {
-        let (app, asking) = (app.clone(), SuspendElections { candidate: app.id, turn });
-        asked.spawn(async move { (peer, app.peers.post::<Answer>(peer, "/raft/aside", &asking, ASK_LIMIT).await) });
+    let (sender, mut answers) = mpsc::channel(app.peers.len());
+    for peer in app.peers.others() {
+        tokio::spawn(keep_aside(app.clone(), peer, turn, sender.clone()));
     }
-    let (mut standing_aside, mut level_at) = (1, None);
-    while let Some(answered) = asked.join_next().await {
-        match answered {
-            Ok((_, Ok(Answer::Busy))) => return Err(NotElected::Busy),
-            Ok((_, Ok(Answer::Behind))) => return Err(NotElected::Behind),
-            Ok((peer, Ok(Answer::Aside { leads_up_to }))) => {
-                standing_aside += 1;
-                level_at = level_at.or(leads_up_to.filter(|_| peer == leader));
-            }
-            Ok((_, Err(_))) | Err(_) => {}
+    let (mut unanswered, mut standing_aside, mut leader_ends_at) = (app.peers.len() - 1, 1, None);
+    // Writes are held meanwhile, so nobody waits for more than the leader and a majority.
+    let level_at = loop {
+        if let Some(index) = leader_ends_at.filter(|_| app.peers.is_majority(standing_aside)) {
+            break index;
         }
-    }
-    let level_at = level_at.filter(|_| standing_aside * 2 > app.peers.len()).ok_or(NotElected::NoMajority)?;
+        unanswered = unanswered.checked_sub(1).ok_or(NotElected::NoMajority)?;
+        match answers.recv().await.ok_or(NotElected::NoMajority)? {
+            (_, Some(Answer::Busy)) => return Err(NotElected::Busy),
+            (_, Some(Answer::Behind)) => return Err(NotElected::Behind),
+            (peer, Some(Answer::Aside { leads_up_to })) => {
+                standing_aside += 1;
+                if peer == leader {
+                    leader_ends_at = Some(leads_up_to.ok_or(NotElected::Busy)?);
+                }
+            }
+            (_, None) => {}
+        }
+    };
     let mut metrics = app.raft.metrics();
     let level = metrics.wait_for(|now| now.last_log_index.unwrap_or(0) >= level_at);
     if !matches!(timeout(LEVEL_LIMIT, level).await, Ok(Ok(_))) {
@@ -249,11 +275,12 @@ async fn make_way(app: &App, leader: NodeId, turn: TransferId) -> Result<u64, No
     stand(app).await
 }
 
-/// Starts elections after the leader's lease has expired, until this node leads.
+/// Starts elections until this node leads. If it needs the votes of followers, it waits for their lease to expire.
 async fn stand(app: &App) -> Result<u64, NotElected> {
     let lease = app.handover.lease + LEASE_MARGIN;
     let since = || app.meters.since_leader_contact().unwrap_or(lease);
-    while since() < lease {
+    let with_the_leader = 2;
+    while !app.peers.is_majority(with_the_leader) && since() < lease {
         sleep(lease.saturating_sub(since())).await;
     }
     let started = Instant::now();
