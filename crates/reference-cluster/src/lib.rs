@@ -4,7 +4,7 @@
 //! state machine in memory) and [`serve`]s the HTTP contract in [`api`] to clients. A private port handles Raft
 //! ([`raft_net`]) and all other communication with the node's [`peers`]. Besides Raft, the nodes test each other
 //! ([`diagnosis`]), broadcast reservations in causal order ([`vcube`]), transfer the leadership on request
-//! ([`handover`]) and run performance tests ([`performance`]).
+//! and before they end ([`handover`], to a node that `fitness` names) and run performance tests ([`performance`]).
 //!
 //! [`older`] makes a node behave like a backend without the extensions of the contract.
 //!
@@ -21,6 +21,7 @@ pub mod auth;
 pub mod clock;
 pub mod connection_limits;
 pub mod diagnosis;
+mod fitness;
 pub mod handover;
 pub mod harness;
 pub mod meters;

@@ -18,7 +18,7 @@ use crate::api::{self, App, Node, Writes};
 use crate::auth::{self, AuthError};
 use crate::connection_limits::ConnectionLimits;
 use crate::diagnosis::{self, Diagnosis};
-use crate::handover::Handover;
+use crate::handover::{self, Handover};
 use crate::meters::Meters;
 use crate::passwords::Passwords;
 use crate::peers::private_port;
@@ -39,6 +39,9 @@ const FIRST_NODE_GRACE: Duration = Duration::from_secs(3);
 const SEED_AGAIN: Duration = Duration::from_millis(100);
 /// How long requests in progress may take when the node ends.
 const EXIT_GRACE: Duration = Duration::from_secs(2);
+/// How long a node that has handed its leadership over still answers its peers. A write that one of them forwards
+/// before it knows the new leader would otherwise have an unknown outcome.
+const LINGER: Duration = Duration::from_millis(250);
 
 /// The options of a node.
 #[derive(Clone, Debug)]
@@ -139,7 +142,8 @@ enum SeedError {
     Write(#[from] RaftError<NodeId, ClientWriteError<NodeId, BasicNode>>),
 }
 
-/// Runs a node until SIGTERM, SIGINT or, if requested, the end of standard input.
+/// Runs a node until SIGTERM, SIGINT or, if requested, the end of standard input. It then hands its leadership over,
+/// closes its port and answers the requests in progress.
 pub async fn run(options: NodeOptions) -> Result<(), NodeError> {
     check(&options)?;
     let secret = match &options.secret_file {
@@ -158,20 +162,33 @@ pub async fn run(options: NodeOptions) -> Result<(), NodeError> {
     let first = if options.demo { First::Demo } else { First::administrator(options.admin_email.clone()) };
     let tasks = background(&app, members, first, disk);
     tracing::info!(id = app.id, listen = %options.listen, private_port, "serving");
-    let serving = async {
-        let clients = serve(public, for_clients, serve::connection_limits(app.trusted_proxies.clone()), ended.clone());
-        let peers = serve(private, for_peers, ConnectionLimits::new(usize::MAX, usize::MAX), ended.clone());
-        tokio::join!(clients, peers);
-    };
-    let overdue = async {
+    let (closing, closed) = watch::channel(false);
+    let limits = serve::connection_limits(app.trusted_proxies.clone());
+    let mut clients = tokio::spawn(serve(public, for_clients, limits, ended));
+    let mut peers = tokio::spawn(serve(private, for_peers, ConnectionLimits::new(usize::MAX, usize::MAX), closed));
+    let end = async {
         asked_to_end(options.exit_with_parent).await;
+        let handed_over = handover::retire(&app).await;
+        tracing::info!(handed_over, "ending");
         ending.send_replace(true);
-        tokio::time::sleep(EXIT_GRACE).await;
+        let drained = async {
+            // The requests of clients need Raft, and so the private port, until they are answered.
+            let _ = tokio::join!(&mut clients, tokio::time::sleep(if handed_over { LINGER } else { Duration::ZERO }));
+            closing.send_replace(true);
+            (&mut peers).await
+        };
+        if tokio::time::timeout(EXIT_GRACE, drained).await.is_err() {
+            tracing::warn!("requests in progress were cut off");
+        }
     };
-    tokio::select! {
-        () = serving => {}
-        () = overdue => {}
-        fatal = raft_failed(&app) => return Err(fatal.into()),
+    let failure = tokio::select! {
+        () = end => None,
+        fatal = raft_failed(&app) => Some(fatal),
+    };
+    clients.abort();
+    peers.abort();
+    if let Some(fatal) = failure {
+        return Err(fatal.into());
     }
     drop(tasks);
     if let Err(error) = app.raft.shutdown().await {

@@ -11,6 +11,7 @@
 //! arrives.
 
 mod gate;
+mod successor;
 
 use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
@@ -19,13 +20,14 @@ use axum::extract::State;
 use axum::routing::{get, post};
 use axum::{Json, Router};
 use serde::{Deserialize, Serialize};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::{sleep, timeout};
 
 use crate::api::{App, Node};
 use crate::store::NodeId;
 use crate::wire::Elected;
 use gate::{Admitted, Gate};
+pub(crate) use successor::retire;
 
 /// A node that does not answer within this time does not take part.
 const ASK_LIMIT: Duration = Duration::from_millis(500);
@@ -76,9 +78,11 @@ pub struct Handover {
     lease: Duration,
     aside: Mutex<Option<TransferId>>,
     writes: Gate,
+    /// Becomes true when this node is about to end.
+    retiring: watch::Sender<bool>,
 }
 
-/// Identifies a transfer. The number is chosen at random by the candidate.
+/// Identifies a transfer. The number is chosen at random by the node that begins it.
 type TransferId = u64;
 
 /// The candidate's request to the other nodes.
@@ -105,7 +109,7 @@ struct TransferEnded {
 
 impl Handover {
     pub fn new(lease: Duration) -> Self {
-        Self { lease, aside: Mutex::new(None), writes: Gate::default() }
+        Self { lease, aside: Mutex::new(None), writes: Gate::default(), retiring: watch::Sender::new(false) }
     }
 
     fn aside(&self) -> MutexGuard<'_, Option<TransferId>> {
@@ -126,6 +130,15 @@ impl Handover {
     fn suspended_for(&self) -> Duration {
         ASK_LIMIT + LEVEL_LIMIT + self.lease + LEASE_MARGIN + ELECT_LIMIT + ASIDE_MARGIN
     }
+
+    /// Returns the maximum duration of a transfer, which may first wait for the leader's own lease.
+    fn longest_transfer(&self) -> Duration {
+        self.lease + self.suspended_for()
+    }
+
+    pub(crate) fn is_retiring(&self) -> bool {
+        *self.retiring.borrow()
+    }
 }
 
 /// The routes called by other nodes.
@@ -134,6 +147,7 @@ pub fn routes() -> Router<App> {
         .route("/raft/lease", get(lease))
         .route("/raft/aside", post(aside))
         .route("/raft/aside/over", post(over))
+        .route("/raft/succeed", post(successor::succeed))
 }
 
 /// Returns for how much longer this node rejects every candidate.
@@ -171,7 +185,7 @@ fn suspend_elections(app: &App, candidate: NodeId, turn: TransferId) -> Answer {
         None => None,
     };
     *aside = Some(turn);
-    app.raft.runtime_config().elect(false);
+    app.switch_elections(&aside);
     if leads_up_to.is_some() {
         app.raft.runtime_config().heartbeat(false);
         app.handover.writes.set_closed(true);
@@ -200,9 +214,14 @@ impl Node {
         let mut aside = self.handover.aside();
         if aside.take_if(|now| *now == turn).is_some() {
             self.raft.runtime_config().heartbeat(true);
-            self.raft.runtime_config().elect(true);
+            self.switch_elections(&aside);
             self.handover.writes.set_closed(false);
         }
+    }
+
+    /// Lets this node start elections unless it has a reason not to. The lock orders the changes.
+    fn switch_elections(&self, aside: &MutexGuard<'_, Option<TransferId>>) {
+        self.raft.runtime_config().elect(aside.is_none() && !self.handover.is_retiring());
     }
 
     fn is_leader(&self) -> bool {
@@ -215,14 +234,18 @@ impl Node {
 /// # Errors
 /// Returns an error when this node is already the leader or cannot be elected now. In that case nothing has changed.
 pub async fn lead(app: &App) -> Result<Elected, NotElected> {
+    lead_in_turn(app, rand::random()).await
+}
+
+async fn lead_in_turn(app: &App, turn: TransferId) -> Result<Elected, NotElected> {
     if app.is_leader() {
         return Err(NotElected::AlreadyLeader);
     }
     let leader = app.leader().filter(|_| app.raft_position().quorum).ok_or(NotElected::NoMajority)?;
     // Writes go on while a leader that was just elected cannot vote yet.
-    sleep(app.peers.get(leader, "/raft/lease", ASK_LIMIT).await.map_err(|_| NotElected::NoMajority)?).await;
-    let turn = rand::random();
-    if app.leader() != Some(leader) || suspend_elections(app, app.id, turn) == Answer::Busy {
+    let lease = app.peers.get(leader, "/raft/lease", ASK_LIMIT).await.map_err(|_| NotElected::NoMajority)?;
+    let retires = timeout(lease, app.handover.retiring.subscribe().wait_for(|retiring| *retiring)).await.is_ok();
+    if retires || app.leader() != Some(leader) || suspend_elections(app, app.id, turn) == Answer::Busy {
         return Err(NotElected::Busy);
     }
     let began = Instant::now();

@@ -396,7 +396,7 @@ impl Cluster {
     }
 
     /// Repeats a check until it returns a value.
-    async fn until<T, Fut>(&self, what: &str, look: impl Fn() -> Fut) -> Result<T, ClusterError>
+    pub(super) async fn until<T, Fut>(&self, what: &str, look: impl Fn() -> Fut) -> Result<T, ClusterError>
     where
         Fut: Future<Output = Result<Option<T>, ClusterError>>,
     {
@@ -527,7 +527,7 @@ fn keep_secret(file: &Path) -> std::io::Result<()> {
 }
 
 /// Returns the last lines of a log file.
-fn end_of(log: &Path) -> String {
+pub(super) fn end_of(log: &Path) -> String {
     let text = std::fs::read_to_string(log).unwrap_or_default();
     let lines: Vec<_> = text.lines().collect();
     lines[lines.len().saturating_sub(10)..].join("\n")

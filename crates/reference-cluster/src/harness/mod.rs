@@ -12,3 +12,4 @@ mod options;
 pub mod ports;
 pub mod proxy;
 pub mod static_site;
+mod upkeep;

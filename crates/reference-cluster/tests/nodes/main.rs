@@ -16,6 +16,7 @@ mod older;
 mod openapi;
 mod performance;
 mod private;
+mod restarts;
 mod streams;
 mod support;
 mod tickets;

@@ -15,7 +15,7 @@ use reference_cluster::{Client, ClusterOptions, Writes};
 use reqwest::Method;
 use serde_json::json;
 
-const BETWEEN_NODES: [(&str, &str); 13] = [
+const BETWEEN_NODES: [(&str, &str); 16] = [
     ("POST", "/raft/append"),
     ("POST", "/raft/vote"),
     ("POST", "/raft/snapshot"),
@@ -26,6 +26,9 @@ const BETWEEN_NODES: [(&str, &str); 13] = [
     ("POST", "/raft/vcube/tree"),
     ("POST", "/raft/vcube/missing"),
     ("POST", "/raft/vcube/repair"),
+    ("POST", "/raft/succeed"),
+    ("POST", "/raft/fit"),
+    ("GET", "/raft/goal"),
     ("GET", "/raft/lease"),
     ("GET", "/raft/ping"),
     ("GET", "/raft/timings"),

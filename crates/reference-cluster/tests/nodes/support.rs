@@ -1,5 +1,7 @@
 //! Helpers for all tests of the cluster.
 
+use std::time::{Duration, Instant};
+
 use reference_cluster::{Client, Cluster, ClusterOptions};
 
 pub async fn cluster() -> Cluster {
@@ -24,4 +26,13 @@ pub async fn login(cluster: &Cluster, i: usize, account: &str) -> Client {
 pub async fn follower(cluster: &Cluster) -> usize {
     let leader = cluster.wait_for_leader().await.unwrap();
     (leader + 1) % cluster.len()
+}
+
+/// Waits until `holds` returns true.
+pub async fn until(what: &str, holds: impl AsyncFn() -> bool) {
+    let started = Instant::now();
+    while !holds().await {
+        assert!(started.elapsed() < Duration::from_secs(30), "gave up waiting for {what}");
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
 }

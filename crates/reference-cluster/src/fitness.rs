@@ -1,0 +1,73 @@
+//! Finds out which nodes can carry the cluster: those that are in contact with the leader, have applied its log, and
+//! are not about to end. The nodes are asked each time, because the diagnosis needs seconds to notice a failure.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use axum::extract::State;
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use futures_util::future::join_all;
+use serde::{Deserialize, Serialize};
+use tokio::time::timeout;
+
+use crate::api::{App, Node};
+use crate::store::NodeId;
+
+/// A node that needs longer to apply what the leader has is not up to date.
+const CATCH_UP_LIMIT: Duration = Duration::from_millis(300);
+/// A node that does not answer within this time is not in contact.
+const ASK_LIMIT: Duration = Duration::from_millis(600);
+
+/// A leader and the end of its log, at one moment.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+struct Goal {
+    leader: NodeId,
+    term: u64,
+    index: u64,
+}
+
+/// The routes called by other nodes.
+pub(crate) fn routes() -> Router<App> {
+    let goal = |State(app): State<App>| async move { Json(own_goal(&app)) };
+    let fit = |State(app): State<App>, Json(goal): Json<Goal>| async move { Json(reaches(&app, goal).await) };
+    Router::new().route("/raft/goal", get(goal)).route("/raft/fit", post(fit))
+}
+
+/// Returns the nodes that are fit, which may include this one. None is fit unless `leader` confirms that it leads.
+pub(crate) async fn fit_nodes(app: &Node, leader: NodeId) -> BTreeSet<NodeId> {
+    let goal = match leader == app.id {
+        true => own_goal(app),
+        false => app.peers.get(leader, "/raft/goal", ASK_LIMIT).await.ok().flatten(),
+    };
+    let Some(goal) = goal else { return BTreeSet::new() };
+    let ask = |node| async move {
+        let fit = match node == app.id {
+            true => reaches(app, goal).await,
+            false => app.peers.post(node, "/raft/fit", &goal, ASK_LIMIT).await.unwrap_or(false),
+        };
+        fit.then_some(node)
+    };
+    join_all(app.peers.ids().map(ask)).await.into_iter().flatten().collect()
+}
+
+/// Returns the end of this node's log, if it leads.
+fn own_goal(app: &Node) -> Option<Goal> {
+    let metrics = app.raft.metrics();
+    let now = metrics.borrow();
+    let goal = Goal { leader: app.id, term: now.current_term, index: now.last_log_index.unwrap_or(0) };
+    (now.current_leader == Some(app.id)).then_some(goal)
+}
+
+/// Returns whether this node is fit.
+async fn reaches(app: &Node, goal: Goal) -> bool {
+    let mut metrics = app.raft.metrics();
+    let applied = metrics.wait_for(|now| {
+        now.current_term > goal.term || now.last_applied.is_some_and(|applied| applied.index >= goal.index)
+    });
+    if timeout(CATCH_UP_LIMIT, applied).await.is_err() {
+        return false;
+    }
+    let now = app.raft_position();
+    (now.term, now.leader) == (goal.term, Some(goal.leader)) && now.quorum && !app.handover.is_retiring()
+}
