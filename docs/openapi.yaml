@@ -147,6 +147,8 @@ paths:
       responses:
         "200":
           description: Any 2xx means that it can, whatever the body is
+          headers:
+            X-Node-Maintenance: { $ref: "#/components/headers/NodeMaintenance" }
           content: { application/json: { schema: { $ref: "#/components/schemas/Health" } } }
         default: { $ref: "#/components/responses/Error" }
   /api/raft/status:
@@ -200,7 +202,61 @@ paths:
           content: { application/json: { schema: { $ref: "#/components/schemas/Elected" } } }
         "409":
           $ref: "#/components/responses/Error"
-          description: The code is `already_leader`, `no_majority`, `behind` or `busy`.
+          description: The code is `already_leader`, `no_majority`, `behind`, `busy` or `in_maintenance`.
+        default: { $ref: "#/components/responses/Error" }
+  /api/cluster/maintenance:
+    get:
+      operationId: getMaintenance
+      tags: [cluster]
+      summary: The nodes that are out of service or return to it
+      description: >-
+        For administrators and researchers.
+      x-optional: true
+      x-feature: maintenance
+      parameters:
+        - $ref: "#/components/parameters/MinIndex"
+      responses:
+        "200": { $ref: "#/components/responses/Maintenance" }
+        default: { $ref: "#/components/responses/Error" }
+  /api/cluster/maintenance/{nodeId}:
+    parameters: [{ $ref: "#/components/parameters/NodeId" }]
+    put:
+      operationId: beginMaintenance
+      tags: [cluster]
+      summary: Take a node out of service
+      description: >-
+        For administrators. The node still serves, and marks each of its responses with `X-Node-Maintenance`. Repeating the
+        request changes nothing.
+      x-optional: true
+      x-feature: maintenance
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+      responses:
+        "200": { $ref: "#/components/responses/Maintenance" }
+        "404":
+          $ref: "#/components/responses/Error"
+          description: There is no such node.
+        "409":
+          $ref: "#/components/responses/Error"
+          description: >-
+            With the code `no_majority`, the other nodes that are not in maintenance are no majority that is in contact and up
+            to date.
+        default: { $ref: "#/components/responses/Error" }
+    delete:
+      operationId: endMaintenance
+      tags: [cluster]
+      summary: Return a node to service
+      description: >-
+        For administrators. For a node that is in service, the request changes nothing.
+      x-optional: true
+      x-feature: maintenance
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+      responses:
+        "200": { $ref: "#/components/responses/Maintenance" }
+        "404":
+          $ref: "#/components/responses/Error"
+          description: There is no such node.
         default: { $ref: "#/components/responses/Error" }
   /api/integrated/providers:
     get:
@@ -897,6 +953,13 @@ components:
   parameters:
     Id: { name: id, in: path, required: true, schema: { type: string, minLength: 1 }, example: v-mtl-qc }
     UserId: { name: userId, in: path, required: true, schema: { type: string, minLength: 1 }, example: user }
+    NodeId:
+      name: nodeId
+      in: path
+      required: true
+      description: The `nodeId` in the health response of the node.
+      schema: { type: string, minLength: 1 }
+      example: "0"
     IdempotencyKey:
       name: Idempotency-Key
       in: header
@@ -952,6 +1015,10 @@ components:
       x-feature: min-index
       description: The log index that the node has applied.
       schema: { $ref: "#/components/schemas/LogIndex" }
+    NodeMaintenance:
+      x-feature: maintenance
+      description: On every response of a node in maintenance, errors and streams included. Other nodes do not send it.
+      schema: { type: string, enum: ["true"] }
     ETag:
       x-optional: true
       description: Names the content of a list, whichever node sends it.
@@ -963,6 +1030,12 @@ components:
       headers:
         X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
         ETag: { $ref: "#/components/headers/ETag" }
+    Maintenance:
+      description: The nodes that are out of service or return to it
+      headers:
+        X-Raft-Index: { $ref: "#/components/headers/LogIndex" }
+        X-Node-Maintenance: { $ref: "#/components/headers/NodeMaintenance" }
+      content: { application/json: { schema: { $ref: "#/components/schemas/Maintenance" } } }
     Done:
       description: Done. The body may be empty; `success` with the value `false` is a refusal.
       content: { application/json: { schema: { type: object }, example: { success: true } } }
@@ -1120,9 +1193,13 @@ components:
         quorum:
           $ref: "#/components/schemas/Flag"
           description: Whether the node is in contact with a majority. If not, it receives no writes.
+        maintenance:
+          type: [array, "null"]
+          items: { $ref: "#/components/schemas/Id" }
+          description: With the feature `maintenance`, the ids of the nodes in maintenance, without those that are returning.
       examples:
         - status: UP
-          features: [idempotency-key, min-index, event-id, cluster-view, cluster-elect, account]
+          features: [idempotency-key, min-index, event-id, cluster-view, cluster-elect, account, maintenance]
           nodeId: 0
           clusterId: c-41f7
           role: follower
@@ -1131,6 +1208,7 @@ components:
           commitIndex: 912
           lastApplied: 912
           quorum: true
+          maintenance: [1]
     RaftStatus:
       type: object
       required: [nodeId, state, currentTerm]
@@ -1206,6 +1284,31 @@ components:
           description: How long writes were delayed.
       examples:
         - { term: 8, stalledMs: 140 }
+    Maintenance:
+      type: object
+      required: [nodes]
+      properties:
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [nodeId, state]
+            properties:
+              nodeId: { $ref: "#/components/schemas/Id" }
+              state:
+                enum: [leaving, ready, returning]
+                description: >-
+                  `ready` means safe to stop: the node does not lead, and the other nodes that are not in maintenance are a
+                  majority that is in contact and up to date. Whenever that is not so, it is `leaving`. `returning` means that
+                  the maintenance has ended and the node has not caught up yet.
+              since:
+                $ref: "#/components/schemas/Time"
+                description: When the maintenance began.
+              by:
+                $ref: "#/components/schemas/Text"
+                description: The name of the administrator who began it.
+      examples:
+        - nodes: [{ nodeId: 1, state: ready, since: "2026-05-04T08:20:00Z", by: Alice Tremblay }]
 
     Provider:
       type: object
