@@ -5,6 +5,7 @@
 //! ([`raft_net`]) and all other communication with the node's [`peers`]. Besides Raft, the nodes test each other
 //! ([`diagnosis`]), broadcast reservations in causal order ([`vcube`]), transfer the leadership on request
 //! and before they end ([`handover`], to a node that `fitness` names) and run performance tests ([`performance`]).
+//! `maintenance` keeps the leadership away from a node that an administrator has taken out of service.
 //!
 //! [`older`] makes a node behave like a backend without the extensions of the contract.
 //!
@@ -24,6 +25,7 @@ pub mod diagnosis;
 mod fitness;
 pub mod handover;
 pub mod harness;
+mod maintenance;
 pub mod meters;
 pub mod node;
 pub mod older;

@@ -31,7 +31,7 @@ use crate::store::checks;
 use crate::store::entry::{Action, Command};
 use crate::store::{Disk, LogStore, Machine, NodeId, Raft, StoreError};
 use crate::vcube::{self, Vcube};
-use crate::{clock, performance};
+use crate::{clock, maintenance, performance};
 
 /// How long other nodes wait for the first node of the list before they create the cluster instead.
 const FIRST_NODE_GRACE: Duration = Duration::from_secs(3);
@@ -160,7 +160,7 @@ pub async fn run(options: NodeOptions) -> Result<(), NodeError> {
     let for_peers = private_port::private_routes(&app, secret);
     let members = options.peers.iter().map(|(id, url)| (*id, BasicNode::new(url.clone()))).collect();
     let first = if options.demo { First::Demo } else { First::administrator(options.admin_email.clone()) };
-    let tasks = background(&app, members, first, disk);
+    let tasks = background(&app, members, first, disk.clone());
     tracing::info!(id = app.id, listen = %options.listen, private_port, "serving");
     let (closing, closed) = watch::channel(false);
     let limits = serve::connection_limits(app.trusted_proxies.clone());
@@ -194,7 +194,8 @@ pub async fn run(options: NodeOptions) -> Result<(), NodeError> {
     if let Err(error) = app.raft.shutdown().await {
         tracing::warn!(%error, "Raft did not shut down cleanly");
     }
-    Ok(())
+    // With the commit index on disk, the next start knows the last entries at once, such as this node's maintenance.
+    Ok(disk.sync().await?)
 }
 
 fn check(options: &NodeOptions) -> Result<(), NodeError> {
@@ -233,6 +234,9 @@ fn background(app: &App, members: BTreeMap<NodeId, BasicNode>, first: First, dis
     tasks.spawn(vcube::run(app.clone()));
     tasks.spawn(diagnosis::run(app.clone()));
     tasks.spawn(diagnosis::keep_counter(app.clone(), disk));
+    tasks.spawn(maintenance::yield_elections(app.clone()));
+    tasks.spawn(maintenance::shed_leadership(app.clone()));
+    tasks.spawn(maintenance::welcome_back(app.clone()));
     tasks.spawn(performance::run::look_after(app.clone()));
     tasks.spawn(performance::subscribers::look_after(app.clone()));
     for peer in app.peers.others() {

@@ -16,7 +16,8 @@ use crate::wire::{ClusterView, Elected, Health, Peer, PeerView, RaftStatus};
 use crate::{clock, diagnosis, handover};
 
 /// The extensions of the contract that this backend supports.
-const FEATURES: [&str; 6] = ["idempotency-key", "min-index", "event-id", "cluster-view", "cluster-elect", "account"];
+const FEATURES: [&str; 7] =
+    ["idempotency-key", "min-index", "event-id", "cluster-view", "cluster-elect", "account", "maintenance"];
 /// The time without contact to a quorum after which a node reports that it has none. Longer than a normal election.
 const QUORUM_SILENCE: Duration = Duration::from_secs(2);
 
@@ -81,6 +82,7 @@ async fn health(State(app): State<App>) -> Json<Health> {
         commit_index: raft_position.commit_index,
         last_applied: raft_position.last_applied,
         quorum: raft_position.quorum,
+        maintenance: app.state.read(|state| state.roster.in_maintenance().collect()),
     })
 }
 
@@ -100,6 +102,9 @@ async fn status(State(app): State<App>) -> Json<RaftStatus> {
 
 /// Answers when this node has become the leader.
 async fn elect(State(app): State<App>, _: Admin) -> Result<(StatusCode, Json<Elected>), ApiError> {
+    if app.in_maintenance(app.id) {
+        return Err(ApiError::InMaintenance);
+    }
     // The election continues even if the caller disconnects.
     let led = tokio::spawn(async move { handover::lead(&app).await }).await;
     let elected = led.map_err(|error| ApiError::Internal(error.to_string()))??;

@@ -21,6 +21,8 @@ pub enum ApiError {
     /// This node cannot become the leader now.
     #[error("{0}")]
     NotElected(#[from] NotElected),
+    #[error("This node is out of service; return it to service first.")]
+    InMaintenance,
     /// The request is well-formed, but a value is outside its limits.
     #[error("{0}")]
     OutOfBounds(String),
@@ -106,6 +108,7 @@ impl ApiError {
             Self::OutOfBounds(_) => (StatusCode::UNPROCESSABLE_ENTITY, "out_of_bounds"),
             Self::LoginNeeded | Self::TokenRefused(_) => (StatusCode::UNAUTHORIZED, "unauthorized"),
             Self::NotElected(why) => (StatusCode::CONFLICT, why.code()),
+            Self::InMaintenance => (StatusCode::CONFLICT, "in_maintenance"),
             Self::Forbidden => (StatusCode::FORBIDDEN, "forbidden"),
             Self::NotFound(_) => (StatusCode::NOT_FOUND, "not_found"),
             Self::MethodNotAllowed => (StatusCode::METHOD_NOT_ALLOWED, "method_not_allowed"),

@@ -7,6 +7,7 @@ pub(crate) mod error;
 pub(crate) mod extract;
 mod fleet;
 mod identity;
+mod maintenance;
 mod metrics;
 mod offers;
 mod performance;
@@ -105,8 +106,14 @@ type Routes = Vec<(&'static str, MethodRouter<App>)>;
 
 fn handlers() -> impl Iterator<Item = (&'static str, MethodRouter<App>)> {
     let of_bookings = [identity::routes(), fleet::routes(), reservations::routes()];
-    let of_operators =
-        [cluster::routes(), metrics::routes(), streams::routes(), admin::routes(), performance::routes()];
+    let of_operators = [
+        cluster::routes(),
+        maintenance::routes(),
+        metrics::routes(),
+        streams::routes(),
+        admin::routes(),
+        performance::routes(),
+    ];
     of_bookings.into_iter().chain(of_operators).flatten()
 }
 
@@ -120,7 +127,10 @@ pub fn routes(app: App) -> Router {
         .layer(from_fn_with_state(app.clone(), freshness));
     let routes = match app.older {
         true => older::translated(routes, app.clone()),
-        false => routes.layer(from_fn(conditional::tagged)).layer(cors()),
+        false => routes
+            .layer(from_fn(conditional::tagged))
+            .layer(cors())
+            .layer(from_fn_with_state(app.clone(), maintenance::mark)),
     };
     routes.with_state(app)
 }
@@ -147,7 +157,7 @@ fn cors() -> CorsLayer {
             X_USER_ROLE,
             LAST_EVENT_ID,
         ])
-        .expose_headers([X_RAFT_INDEX, RETRY_AFTER, ETAG])
+        .expose_headers([X_RAFT_INDEX, RETRY_AFTER, ETAG, maintenance::X_NODE_MAINTENANCE])
         .max_age(PREFLIGHT_MAX_AGE)
 }
 

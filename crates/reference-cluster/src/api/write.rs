@@ -87,7 +87,7 @@ impl Node {
         self.raft.metrics().borrow().current_leader
     }
 
-    fn leader_for_clients(&self) -> Option<(NodeId, String)> {
+    pub(super) fn leader_for_clients(&self) -> Option<(NodeId, String)> {
         let id = self.leader()?;
         Some((id, self.public_urls.get(&id)?.clone()))
     }

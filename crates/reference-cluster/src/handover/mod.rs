@@ -13,6 +13,7 @@
 mod gate;
 mod successor;
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
@@ -27,7 +28,7 @@ use crate::api::{App, Node};
 use crate::store::NodeId;
 use crate::wire::Elected;
 use gate::{Admitted, Gate};
-pub(crate) use successor::retire;
+pub(crate) use successor::{Succession, hand_over, retire};
 
 /// A node that does not answer within this time does not take part.
 const ASK_LIMIT: Duration = Duration::from_millis(500);
@@ -80,6 +81,8 @@ pub struct Handover {
     writes: Gate,
     /// Becomes true when this node is about to end.
     retiring: watch::Sender<bool>,
+    /// Whether this node leaves elections to the others.
+    yielding: AtomicBool,
 }
 
 /// Identifies a transfer. The number is chosen at random by the node that begins it.
@@ -109,7 +112,13 @@ struct TransferEnded {
 
 impl Handover {
     pub fn new(lease: Duration) -> Self {
-        Self { lease, aside: Mutex::new(None), writes: Gate::default(), retiring: watch::Sender::new(false) }
+        Self {
+            lease,
+            aside: Mutex::new(None),
+            writes: Gate::default(),
+            retiring: watch::Sender::new(false),
+            yielding: AtomicBool::new(false),
+        }
     }
 
     fn aside(&self) -> MutexGuard<'_, Option<TransferId>> {
@@ -134,6 +143,12 @@ impl Handover {
     /// Returns the maximum duration of a transfer, which may first wait for the leader's own lease.
     fn longest_transfer(&self) -> Duration {
         self.lease + self.suspended_for()
+    }
+
+    /// Returns how long the other nodes may need to replace a silent leader: the lease, an election timeout of at
+    /// most the same length, and as much again for the election.
+    pub(crate) fn chance_of_others(&self) -> Duration {
+        self.lease * 3
     }
 
     pub(crate) fn is_retiring(&self) -> bool {
@@ -221,7 +236,14 @@ impl Node {
 
     /// Lets this node start elections unless it has a reason not to. The lock orders the changes.
     fn switch_elections(&self, aside: &MutexGuard<'_, Option<TransferId>>) {
-        self.raft.runtime_config().elect(aside.is_none() && !self.handover.is_retiring());
+        let abstains = self.handover.is_retiring() || self.handover.yielding.load(Ordering::Relaxed);
+        self.raft.runtime_config().elect(aside.is_none() && !abstains);
+    }
+
+    /// Sets whether this node leaves elections to the others. It votes in any case.
+    pub(crate) fn set_yielding(&self, yielding: bool) {
+        self.handover.yielding.store(yielding, Ordering::Relaxed);
+        self.switch_elections(&self.handover.aside());
     }
 
     fn is_leader(&self) -> bool {
@@ -274,7 +296,7 @@ async fn make_way(app: &App, leader: NodeId, turn: TransferId) -> Result<u64, No
     let (mut unanswered, mut standing_aside, mut leader_ends_at) = (app.peers.len() - 1, 1, None);
     // Writes are held meanwhile, so nobody waits for more than the leader and a majority.
     let level_at = loop {
-        if let Some(index) = leader_ends_at.filter(|_| app.peers.is_majority(standing_aside)) {
+        if let Some(index) = leader_ends_at.filter(|_| standing_aside >= app.peers.majority()) {
             break index;
         }
         unanswered = unanswered.checked_sub(1).ok_or(NotElected::NoMajority)?;
@@ -303,7 +325,7 @@ async fn stand(app: &App) -> Result<u64, NotElected> {
     let lease = app.handover.lease + LEASE_MARGIN;
     let since = || app.meters.since_leader_contact().unwrap_or(lease);
     let with_the_leader = 2;
-    while !app.peers.is_majority(with_the_leader) && since() < lease {
+    while with_the_leader < app.peers.majority() && since() < lease {
         sleep(lease.saturating_sub(since())).await;
     }
     let started = Instant::now();

@@ -33,10 +33,13 @@ pub(super) async fn succeed(State(app): State<App>, Json(turn): Json<TransferId>
     Json(matches!(led.await, Ok(Ok(_))))
 }
 
-/// Asks the fit nodes that `may_lead` to take the leadership of this node, one after another.
+/// Asks the fit nodes that `may_lead` to take the leadership of this node, one after another, and those in
+/// maintenance last.
 pub(crate) async fn hand_over(app: &App, may_lead: impl Fn(NodeId) -> bool) -> Succession {
     let mut outcome = Succession::Nobody;
-    for successor in fit_nodes(app, app.id).await.into_iter().filter(|node| *node != app.id && may_lead(*node)) {
+    let mut fit = Vec::from_iter(fit_nodes(app, app.id).await);
+    fit.sort_by_key(|node| app.in_maintenance(*node));
+    for successor in fit.into_iter().filter(|node| *node != app.id && may_lead(*node)) {
         let turn: TransferId = rand::random();
         let limit = app.handover.longest_transfer();
         let led = app.peers.post(successor, "/raft/succeed", &turn, limit).await.unwrap_or(false);

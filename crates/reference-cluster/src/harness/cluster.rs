@@ -250,6 +250,10 @@ impl Cluster {
         self.signal(i, Signal::CONT, false)
     }
 
+    pub(super) fn is_paused(&self, i: usize) -> bool {
+        self.slots.get(i).is_some_and(|slot| slot.process().paused)
+    }
+
     /// Injects a fault into the connection from clients to node `i`. The nodes reach each other without the proxies.
     pub async fn fault(&self, i: usize, fault: Fault) -> Result<(), ClusterError> {
         self.slot(i)?;
@@ -334,6 +338,7 @@ impl Cluster {
             commit_index: status.commit_index,
             last_applied: status.last_applied,
             quorum: true,
+            maintenance: Vec::new(),
         })
     }
 

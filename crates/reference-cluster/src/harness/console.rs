@@ -9,8 +9,10 @@ use rustix::process::Signal;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 
+use super::client::ClientError;
 use super::cluster::{Cluster, ClusterError, ClusterOptions};
 use crate::seed::{DEMO_ACCOUNTS, DemoAccount};
+use crate::wire::Health;
 
 /// The name under which browsers reach the nodes, as in the application's default configuration.
 const HOST: &str = "localhost";
@@ -21,7 +23,8 @@ const WATCH: Duration = Duration::from_millis(250);
 const HELP: &str = "  \
   kill 1      crash node 1
   stop 1      freeze it: its connections stay open, but it answers nothing
-  resume 1    let it continue
+  drain 1     take it out of service: it still serves, and asks to be left
+  resume 1    let it continue if it is frozen, or else return it to service
   restart 1   start it again with its data
   cut 0 2     drop everything that node 0 sends to node 2
   heal 0 2    undo this";
@@ -31,6 +34,7 @@ const HELP: &str = "  \
 enum Command {
     Kill(usize),
     Stop(usize),
+    Drain(usize),
     Resume(usize),
     Restart(usize),
     Cut { from: usize, to: usize },
@@ -47,6 +51,7 @@ impl FromStr for Command {
         match (name, nodes.as_deref()) {
             ("kill", Ok(&[node])) => Ok(Self::Kill(node)),
             ("stop", Ok(&[node])) => Ok(Self::Stop(node)),
+            ("drain", Ok(&[node])) => Ok(Self::Drain(node)),
             ("resume", Ok(&[node])) => Ok(Self::Resume(node)),
             ("restart", Ok(&[node])) => Ok(Self::Restart(node)),
             ("cut", Ok(&[from, to])) if from != to => Ok(Self::Cut { from, to }),
@@ -103,6 +108,13 @@ async fn execute(cluster: &Cluster, line: &str) -> Result<(), String> {
         // `Cluster::kill` would not leave the node to be reported like any other crash.
         Command::Kill(node) => cluster.signal(node, Signal::KILL, false),
         Command::Stop(node) => cluster.pause(node),
+        Command::Drain(node) => {
+            check_drainable(cluster).await?;
+            cluster.begin_maintenance(node).await.map(drop)
+        }
+        Command::Resume(node) if !cluster.is_paused(node) && is_drained(cluster, node).await => {
+            cluster.end_maintenance(node).await.map(drop)
+        }
         Command::Resume(node) => cluster.resume(node),
         Command::Restart(node) => cluster.restart(node).await,
         Command::Cut { from, to } => cluster.cut(from, to),
@@ -113,8 +125,27 @@ async fn execute(cluster: &Cluster, line: &str) -> Result<(), String> {
         ClusterError::NotRunning(node) => format!("{error}; to start it again, type: restart {node}"),
         ClusterError::NoSuchNode(_) => format!("{error}: {numbers}"),
         ClusterError::NoLink { .. } => format!("there is no such connection: {numbers}"),
+        ClusterError::Client(ClientError::Refused { ref text, .. }) => {
+            let body: Value = serde_json::from_str(text).unwrap_or_default();
+            body["message"].as_str().map_or_else(|| error.to_string(), str::to_owned)
+        }
         _ => error.to_string(),
     })
+}
+
+/// Says at once what the console would otherwise wait for in vain.
+async fn check_drainable(cluster: &Cluster) -> Result<(), &'static str> {
+    let health = health_of_leader(cluster).await.ok_or("the cluster has no leader at the moment")?;
+    let knows_it = health.features.iter().any(|feature| feature == "maintenance");
+    if knows_it { Ok(()) } else { Err("an older backend cannot take a node out of service") }
+}
+
+async fn is_drained(cluster: &Cluster, node: usize) -> bool {
+    health_of_leader(cluster).await.is_some_and(|health| health.maintenance.contains(&(node as u64)))
+}
+
+async fn health_of_leader(cluster: &Cluster) -> Option<Health> {
+    cluster.health(cluster.leader().await?).await
 }
 
 fn report_ended_nodes(cluster: &Cluster) {
@@ -135,6 +166,7 @@ mod tests {
     fn commands_name_one_node_or_the_two_ends_of_a_connection() {
         assert_eq!("kill 1".parse(), Ok(Command::Kill(1)));
         assert_eq!("  stop  12 ".parse(), Ok(Command::Stop(12)));
+        assert_eq!("drain 2".parse(), Ok(Command::Drain(2)));
         assert_eq!("resume 0".parse(), Ok(Command::Resume(0)));
         assert_eq!("restart 0".parse(), Ok(Command::Restart(0)));
         assert_eq!("cut 0 2".parse(), Ok(Command::Cut { from: 0, to: 2 }));

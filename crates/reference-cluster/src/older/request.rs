@@ -25,12 +25,14 @@ const OPEN: [(&str, &str); 4] = [
 ];
 
 /// The routes that the older backend does not have.
-const MISSING: [&str; 7] = [
+const MISSING: [&str; 9] = [
     "/api/auth/account",
     "/api/auth/password",
     "/api/cluster/view",
     "/api/cluster/view/stream",
     "/api/cluster/elect",
+    "/api/cluster/maintenance",
+    "/api/cluster/maintenance/{nodeId}",
     "/api/admin/stats",
     "/reservations/{id}/cancel",
 ];

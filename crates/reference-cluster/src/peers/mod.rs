@@ -157,9 +157,9 @@ impl Peers {
         self.links.is_empty()
     }
 
-    /// Returns whether this many nodes are a majority of the cluster.
-    pub(crate) fn is_majority(&self, nodes: usize) -> bool {
-        nodes * 2 > self.len()
+    /// Returns the smallest number of nodes that are a majority of the cluster.
+    pub(crate) fn majority(&self) -> usize {
+        self.len() / 2 + 1
     }
 
     /// Reads `path` from a peer.

@@ -52,9 +52,11 @@ pub fn command(command: &Command) -> Result<(), InvalidEntry> {
     }
     match &command.action {
         Action::InTrial { action, .. } => match action.as_ref() {
-            Action::Bootstrap(_) | Action::InTrial { .. } | Action::Trial(_) | Action::Subscribe(_) => {
-                Err(InvalidEntry("The people of a performance test cannot do this.".into()))
-            }
+            Action::Bootstrap(_)
+            | Action::InTrial { .. }
+            | Action::Trial(_)
+            | Action::Subscribe(_)
+            | Action::Maintenance(_) => Err(InvalidEntry("The people of a performance test cannot do this.".into())),
             action => within(action, CAPACITY_IN_TRIAL),
         },
         action => within(action, CAPACITY),
@@ -77,6 +79,7 @@ fn within(action: &Action, capacity: RangeInclusive<u32>) -> Result<(), InvalidE
         | Action::DeleteReservation { .. }
         | Action::Bootstrap(_)
         | Action::InTrial { .. }
+        | Action::Maintenance(_)
         | Action::Subscribe(None) => Ok(()),
         Action::Trial(action) => trial(action),
         Action::Subscribe(Some((new, config))) => {

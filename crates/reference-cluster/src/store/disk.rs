@@ -58,6 +58,11 @@ impl Disk {
         answered.await.map_err(|_| StoreError::Ended)?
     }
 
+    /// Makes everything durable that was written without a sync.
+    pub(crate) async fn sync(&self) -> Result<(), StoreError> {
+        self.run(|database| Ok(database.begin_write()?.commit()?)).await
+    }
+
     /// Reads one value of the `META` table.
     ///
     /// # Errors

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::maintenance::Change;
 use super::trial::TrialAction;
 use crate::performance::config::SubscriptionConfig;
 use crate::wire::{self, Role, VehicleDraft};
@@ -133,6 +134,8 @@ pub enum Action {
     Trial(Box<TrialAction>),
     /// Starts subscriptions with a new id, or ends them.
     Subscribe(Option<(String, SubscriptionConfig)>),
+    /// Takes a node out of service, or returns it.
+    Maintenance(Change),
 }
 
 /// The initial content of a new cluster.

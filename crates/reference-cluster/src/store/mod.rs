@@ -8,6 +8,7 @@ pub mod entry;
 mod keys;
 mod log;
 mod machine;
+pub(crate) mod maintenance;
 pub mod recent;
 pub mod state;
 mod tickets;

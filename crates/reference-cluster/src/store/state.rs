@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use super::entry::{Account, Action, Bootstrap, Caller, ClusterIdentity, Command, Proposal, RequestKey, Rider};
 use super::keys::KeyTable;
+use super::maintenance::Roster;
 use super::recent::Recent;
 use super::tickets::TicketRecord;
 use super::trial::{Subscriptions, Trial, TrialAction};
@@ -99,7 +100,7 @@ impl Reply {
 }
 
 /// Why an action is rejected: status, `error` and `message`.
-type Refusal = (u16, &'static str, &'static str);
+pub(super) type Refusal = (u16, &'static str, &'static str);
 
 const NO_SUCH_ACCOUNT: Refusal = (401, "unauthorized", "There is no such account.");
 const NO_SUCH_VEHICLE: Refusal = (404, "not_found", "There is no such vehicle.");
@@ -130,6 +131,8 @@ pub struct State {
     /// The departures that were called off and have not been put on sale since, by the id of the vehicle.
     #[serde(default)]
     pub(crate) called_off: BTreeMap<String, wire::CallOff>,
+    #[serde(default)]
+    pub(crate) roster: Roster,
 }
 
 impl State {
@@ -181,6 +184,7 @@ impl State {
             | Action::SetPassword { .. }
             | Action::InTrial { .. }
             | Action::Trial(_)
+            | Action::Maintenance(_)
             | Action::Subscribe(_) => None,
         }
     }
@@ -268,6 +272,7 @@ impl State {
                 }
                 Ok(self.trial_action(at_ms, *action))
             }
+            Action::Maintenance(change) => self.change_roster(at_ms, by, change),
             Action::Subscribe(wanted) => {
                 self.researcher(by)?;
                 Ok(self.set_subscriptions(at_ms, wanted))
@@ -277,7 +282,7 @@ impl State {
 
     /// Returns the caller if an account with this id and role exists. The handlers verify tokens; this check is for
     /// proposals that bypassed them.
-    fn known<'a>(&self, by: Option<&'a Caller>) -> Result<&'a Caller, Refusal> {
+    pub(super) fn known<'a>(&self, by: Option<&'a Caller>) -> Result<&'a Caller, Refusal> {
         let caller = by.ok_or((401, "unauthorized", "Sign in first."))?;
         match self.accounts.get(&caller.id) {
             Some(account) if account.role == caller.role => Ok(caller),

@@ -2,9 +2,13 @@
 //!
 //! They intentionally duplicate the application's own definitions, so that a mistake on either side becomes visible.
 
+mod maintenance;
+
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Deserializer, Serialize};
+
+pub use maintenance::{Maintenance, MaintenanceState, NodeInMaintenance};
 
 /// The role of a user.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -295,6 +299,9 @@ pub struct Health {
     pub commit_index: u64,
     pub last_applied: u64,
     pub quorum: bool,
+    /// The ids of the nodes in maintenance.
+    #[serde(default)]
+    pub maintenance: Vec<u64>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

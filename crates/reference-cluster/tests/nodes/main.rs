@@ -12,6 +12,7 @@ mod durability;
 mod elect;
 mod faults;
 mod lists;
+mod maintenance;
 mod older;
 mod openapi;
 mod performance;

@@ -29,7 +29,7 @@ async fn every_operation_is_served_and_no_other_method_of_its_path() {
     let operations = operations();
     for path in operations.iter().map(|(_, path)| path).collect::<BTreeSet<_>>() {
         let id = if path.contains("/providers/") { "provider" } else { "v-mtl-qc" };
-        let asked = path.replace("{id}", id).replace("{userId}", "user");
+        let asked = path.replace("{id}", id).replace("{userId}", "user").replace("{nodeId}", "0");
         for method in [Method::GET, Method::POST, Method::PUT, Method::DELETE] {
             let is_operation = operations.contains(&(method.to_string(), path.clone()));
             if is_operation && path.ends_with("/stream") {
