@@ -199,6 +199,17 @@ async fn it_leads_if_no_other_node_can_win_and_hands_over_when_one_has_caught_up
 }
 
 #[tokio::test]
+async fn a_leader_that_ends_is_succeeded_by_a_node_in_service() {
+    let cluster = cluster().await;
+    let leader = cluster.wait_for_leader().await.unwrap();
+    let mut others = (0..3).filter(|node| *node != leader);
+    let (out, in_service) = (others.next().unwrap(), others.next().unwrap());
+    drain(&cluster, out).await;
+    cluster.terminate(leader).await.unwrap();
+    assert_eq!(cluster.leader().await, Some(in_service));
+}
+
+#[tokio::test]
 async fn a_node_is_returning_until_it_has_caught_up() {
     let cluster = cluster().await;
     let [leader, out, other] = roles(&cluster).await;
