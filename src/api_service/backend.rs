@@ -14,6 +14,11 @@ impl ApiService {
         self.client().features().is_some_and(|features| features.account)
     }
 
+    /// Returns whether an administrator can take a node out of service through the cluster.
+    pub(crate) fn offers_maintenance(self) -> bool {
+        self.client().lists_maintenance()
+    }
+
     /// Returns whether the nodes report any feature of the contract, and so follow it, for instance in which lists are public.
     pub(super) fn reports_features(self) -> bool {
         self.client().features().unwrap_or_default() != Features::default()

@@ -66,6 +66,7 @@ async fn call_vehicles_and_reservations(api: ApiService, key: &Arc<str>) {
 async fn call_measurements(api: ApiService) {
     use Series::*;
     let _ = (api.cluster_view(0).await, api.raft_status(0).await, api.elect(0).await);
+    let _ = (api.absences().await, api.begin_maintenance("1").await, api.end_maintenance("1").await);
     let _ = (api.raft_metrics().await, api.reservation_metrics().await, api.dashboard_metrics().await);
     let _ = (api.users().await, api.admin_stats().await, api.top_providers().await);
     api.several_series(&[AdminReservations, AdminProcessing, AdminConsensus, AdminHours]).await;

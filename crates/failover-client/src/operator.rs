@@ -183,8 +183,8 @@ impl Client {
         self.0.driver.read(|core, _| core.watched_until(index))
     }
 
-    pub fn maintenance_of(&self, index: usize) -> Option<Maintenance> {
-        self.0.driver.read(|core, _| core.maintenance_of(index))
+    pub fn in_maintenance(&self) -> Vec<(usize, Arc<str>, Maintenance)> {
+        self.0.driver.read(|core, _| core.in_maintenance())
     }
 
     pub fn announces_maintenance(&self, index: usize) -> bool {

@@ -63,6 +63,12 @@ impl Failover {
         self.nodes.get(index)?.maintenance.state()
     }
 
+    /// Returns the nodes that are in maintenance, with their indexes and URLs.
+    pub fn in_maintenance(&self) -> Vec<(usize, Arc<str>, Maintenance)> {
+        let of = |(index, node): (usize, &Node)| node.maintenance.state().map(|it| (index, Arc::clone(&node.url), it));
+        self.nodes.iter().enumerate().filter_map(of).collect()
+    }
+
     /// Returns whether every client learns from a response that the node at `index` is out of service, and not only from its
     /// configuration.
     pub fn announces_maintenance(&self, index: usize) -> bool {

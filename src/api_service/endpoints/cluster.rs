@@ -210,6 +210,12 @@ impl ApiService {
         Ok((reading, is_guessed))
     }
 
+    /// Returns the `cause` that a gateway names in place of the node at `index`; `None` if it names none.
+    pub(crate) async fn gateway_cause(self, index: usize) -> Result<Option<String>, ApiError> {
+        let response = response_of(self, index, self.client().get("/api/health").public()).await?;
+        Ok(response.and_then(|response| Some(vcube::body(&response).json()?.get("cause")?.as_str()?.to_owned())))
+    }
+
     /// Returns until when the node at `index`, which is coming back, is watched before it counts as healthy.
     pub(crate) fn watched_until(self, index: usize) -> Option<Timestamp> {
         self.client().watched_until(index)

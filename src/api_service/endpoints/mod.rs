@@ -10,6 +10,7 @@ pub(crate) mod call_off;
 pub mod cluster;
 pub mod fleet;
 pub mod listed;
+pub mod maintenance;
 pub mod metrics;
 pub(crate) mod offers;
 pub mod performance;

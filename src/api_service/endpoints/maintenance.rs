@@ -1,0 +1,73 @@
+//! Taking a node out of service for everybody. Optional: a node lists the feature `maintenance`.
+
+use serde::Deserialize;
+
+use super::super::calls::load;
+use super::super::{ApiService, Call, lenient};
+use super::wire;
+use crate::time::Moment;
+
+const MAINTENANCE: &str = "/api/cluster/maintenance";
+
+/// How far a node is in leaving or returning.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Progress {
+    Leaving,
+    /// The node is safe to stop.
+    Ready,
+    Returning,
+}
+
+impl Progress {
+    /// Returns the name in the contract, which is also the value for `data-maintenance`.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Leaving => "leaving",
+            Self::Ready => "ready",
+            Self::Returning => "returning",
+        }
+    }
+}
+
+/// What the cluster says about one node in maintenance.
+#[derive(Clone, Debug, Default, Deserialize, PartialEq)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Absence {
+    pub node_id: String,
+    state: String,
+    #[serde(deserialize_with = "lenient::or_none")]
+    pub since: Option<Moment>,
+    /// The name of the administrator who began it.
+    #[serde(deserialize_with = "lenient::or_none")]
+    pub by: Option<String>,
+}
+
+impl Absence {
+    /// A state that this version does not know promises nothing.
+    pub fn progress(&self) -> Progress {
+        let known = [Progress::Ready, Progress::Returning].into_iter().find(|one| one.as_str() == self.state);
+        known.unwrap_or(Progress::Leaving)
+    }
+}
+
+#[derive(Clone, Debug, Default, Deserialize, PartialEq)]
+#[non_exhaustive]
+pub struct Absences {
+    pub nodes: Vec<Absence>,
+}
+
+impl ApiService {
+    pub fn absences(self) -> Call<Absences> {
+        load(self.client().get(MAINTENANCE))
+    }
+
+    /// Takes the node with this id out of service. The cluster refuses with 409 if that would cost the majority.
+    pub fn begin_maintenance(self, node_id: &str) -> Call<Absences> {
+        load(self.client().put(&format!("{MAINTENANCE}/{}", wire::path_part(node_id))).idempotent())
+    }
+
+    pub fn end_maintenance(self, node_id: &str) -> Call<Absences> {
+        load(self.client().delete(&format!("{MAINTENANCE}/{}", wire::path_part(node_id))).idempotent())
+    }
+}
