@@ -25,6 +25,8 @@ use crate::hooks::provide_visibility;
 use crate::i18n::I18n;
 use crate::i18n::common::common;
 use crate::i18n::format::Currency;
+use crate::incidents::episode_store::EpisodeStore;
+use crate::incidents::maintenance::MaintenanceStore;
 use crate::incidents::store::IncidentStore;
 use crate::pages::chunks;
 use crate::pages::forbidden::ForbiddenPage;
@@ -43,6 +45,7 @@ use crate::shell::unfinished::offer_unfinished_writes;
 use crate::situation::store::SituationStore;
 use crate::store::barrier::BarrierStore;
 use crate::store::cluster::ClusterStore;
+use crate::store::configured_maintenance;
 use crate::store::drills::DrillStore;
 use crate::store::membership::keep_cluster;
 use crate::store::notice::NoticeStore;
@@ -115,6 +118,8 @@ fn App(
     provide_context(SituationStore::follow(api, cluster));
     provide_context(DrillStore::new(api));
     provide_context(IncidentStore::default());
+    provide_context(MaintenanceStore::new(cluster));
+    provide_context(EpisodeStore::default());
     let site_copy = SiteCopy::from_browser(loaded.file.service_worker);
     provide_context(site_copy);
     let visible = provide_visibility();
@@ -125,6 +130,7 @@ fn App(
         api.client().set_visible(false);
     }
     Effect::watch(move || visible.get(), move |visible, _, _| api.client().set_visible(*visible), false);
+    configured_maintenance::follow(api, visible);
     press_buttons_once();
     if !loaded.refused.is_empty() {
         tell_refused(&loaded.refused);

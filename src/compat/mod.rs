@@ -177,7 +177,7 @@ impl SituationStore {
 #[doc(hidden)]
 impl Situation {
     pub fn of(overview: &Overview, nodes: &[Standing], reports: Option<&Verdict>) -> Self {
-        Self::with_failing_calls(overview, nodes, reports, &[])
+        Self::of_evidence(overview, nodes, reports, crate::situation::Exceptions::default())
     }
 
     /// Returns the node that leads the cluster now.

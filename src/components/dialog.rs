@@ -37,6 +37,42 @@ pub fn Dialog(
     /// The consequences and other information for the decision.
     children: Children,
 ) -> impl IntoView {
+    let accept = view! {
+        <button
+            type="button"
+            class=if dangerous { "btn btn-danger" } else { "btn btn-primary" }
+            data-testid="confirm-accept"
+            on:click=move |event| {
+                if !is_repeated_click(&event) {
+                    on_accept.run(());
+                }
+            }
+        >
+            {yes}
+        </button>
+    };
+    frame(open, title, no, on_cancel, children(), Some(accept.into_any()))
+}
+
+/// Renders a modal dialog that only informs, with one button to `close` it.
+pub(crate) fn notice_dialog(
+    open: Signal<bool>,
+    title: Signal<String>,
+    close: Signal<String>,
+    on_close: Callback<()>,
+    content: AnyView,
+) -> AnyView {
+    frame(open, title, close, on_close, content, None)
+}
+
+fn frame(
+    open: Signal<bool>,
+    title: Signal<String>,
+    no: Signal<String>,
+    on_cancel: Callback<()>,
+    content: AnyView,
+    accept: Option<AnyView>,
+) -> AnyView {
     // A page may contain several dialogs, so each needs its own id for the title.
     let title_id = format!("dialog-title-{}", DIALOGS_MADE.replace(DIALOGS_MADE.get() + 1));
     let dialog = NodeRef::<html::Dialog>::new();
@@ -62,24 +98,14 @@ pub fn Dialog(
             <h2 id=title_id.clone() class="dialog-title">
                 {title}
             </h2>
-            {children()}
+            {content}
             <div class="dialog-actions">
                 <button type="button" class="btn" data-testid="confirm-cancel" on:click=move |_| on_cancel.run(())>
                     {no}
                 </button>
-                <button
-                    type="button"
-                    class=if dangerous { "btn btn-danger" } else { "btn btn-primary" }
-                    data-testid="confirm-accept"
-                    on:click=move |event| {
-                        if !is_repeated_click(&event) {
-                            on_accept.run(());
-                        }
-                    }
-                >
-                    {yes}
-                </button>
+                {accept}
             </div>
         </dialog>
     }
+    .into_any()
 }

@@ -83,6 +83,11 @@ pub async fn problems_on_host() -> Vec<ConfigProblem> {
     }
 }
 
+/// Returns what the file on the host says about the nodes now; `None` if it cannot be loaded or is invalid.
+pub(crate) async fn topology_on_host() -> Option<Topology> {
+    judge(own_file(PATH, None, RequestCache::NoCache, ANSWER_WITHIN).await, false).ok().map(|file| file.topology)
+}
+
 async fn load_by<Asked, Paused>(
     mut ask: impl FnMut() -> Asked,
     mut pause: impl FnMut(u32) -> Paused,

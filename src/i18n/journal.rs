@@ -44,7 +44,8 @@ texts! {
         moved_by_operator: Template<2> = t("bascule manuelle du {0} vers le {1}"), t("manual failover from {0} to {1}");
         waited: Template<1> = t("attente {0}"), t("waited {0}");
         /// Values: node, term.
-        elected: Template<2> = t("{0} élu leader, {1}"), t("{0} elected leader, {1}");
+        /// The entry has the time at which this page learned of it. No node says when it was elected.
+        elected: Template<2> = t("{0} constaté leader, {1}"), t("{0} found to be the leader, {1}");
 
         /// Values: node, its latency, the faster node, the latency of that one.
         slow_and_left: Template<4> =

@@ -86,7 +86,7 @@ texts! {
         did_not_answer: Template<1> = t("n’a pas répondu\u{a0}: {0}"), t("did not respond: {0}");
 
         /// Begins a sentence: see [`Template::sentence`].
-        switched: Template<1> = t("Le {0} est maintenant le nœud préféré."), t("{0} is now the preferred node.");
+        switched: Template<1> = t("Le {0} est maintenant le nœud préféré de ce navigateur."), t("{0} is now the preferred node of this browser.");
         automatic_again = "Le choix du nœud est de nouveau automatique.", "Node selection is automatic again.";
         no_such_node = "Ce nœud n’est plus dans la liste.", "This node is no longer in the list.";
         reset_none = "Aucun nœud en panne\u{a0}: rien à réinitialiser.", "No failed nodes to reset.";

@@ -1,6 +1,9 @@
 //! Alerts for operators who are not looking at the page: a browser notification, and a mark on the tab's icon. They
 //! are off by default.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
@@ -10,7 +13,9 @@ use crate::api_service::ApiService;
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::browser::lock::Lock;
 use crate::browser::storage::keys;
+use crate::i18n::maintenance::maintenance;
 use crate::incidents::alert_rules::AlertRules;
+use crate::incidents::log::SETTLES_WITHIN;
 use crate::situation::store::SituationStore;
 use crate::situation::{Kind, Situation};
 use crate::store::site_copy;
@@ -204,7 +209,7 @@ impl Alerts {
 
     /// Sends a notification for every change of the cluster that justifies one, with the text that `sentence` returns.
     /// Marks the tab's icon while a node is failed. Of several tabs, one sends the notifications. Ends with the current
-    /// owner.
+    /// owner, and says so.
     pub fn watch(self, api: ApiService, situation: SituationStore, sentence: impl Fn(&Situation) -> String + 'static) {
         let situation = situation.now();
         let watches = self.watch_while_hidden(api);
@@ -216,7 +221,7 @@ impl Alerts {
                 return schedule.set_value(AlertSchedule::default());
             }
             let (rules, now) = (self.rules.get(), api.now());
-            let grace = rules.grace();
+            let grace = rules.grace().max(SETTLES_WITHIN);
             // A failure that a drill simulates is no reason for an alert. A real one is reported afterwards.
             let quiet = rules.is_quiet(minute_of_day()) || api.has_effects_of_drills();
             let due = situation.with(|situation| {
@@ -240,7 +245,19 @@ impl Alerts {
             }
         });
         Effect::new(move |_| mark_icon(self.on.get() && situation.with(|situation| !situation.down.is_empty())));
-        on_cleanup(|| mark_icon(false));
+        let has_to_tell = Arc::new(AtomicBool::new(false));
+        let is_watching = Arc::clone(&has_to_tell);
+        Effect::new(move |_| is_watching.store(self.on.get() && watches.get(), Ordering::Relaxed));
+        on_cleanup(move || {
+            mark_icon(false);
+            // Silence must not be taken for good news.
+            if has_to_tell.load(Ordering::Relaxed) {
+                let text = untrack(|| maintenance().watch_ended);
+                spawn_local(async move {
+                    let _ = notify(text).await;
+                });
+            }
+        });
     }
 }
 

@@ -32,6 +32,8 @@ impl BookingStop {
                 open.nodes.extend(new);
             }
             None => {
+                // Some of the nodes may have been down since before the last stop ended.
+                let since_ms = since_ms.max(self.last.as_ref().and_then(|last| last.ended_ms).unwrap_or_default());
                 self.last = Some(Incident { nodes, ..Incident::new(IncidentKind::Stopped, since_ms) });
                 self.changed = true;
             }
@@ -42,7 +44,7 @@ impl BookingStop {
     pub fn possible(&mut self, at_ms: u64) {
         if let Some(open) = self.last.as_mut().filter(|last| last.is_open()) {
             let end = if self.resumed { IncidentEnd::FoundWell } else { IncidentEnd::Recovered };
-            (open.ended_ms, open.end) = (Some(at_ms), Some(end));
+            (open.ended_ms, open.end) = (Some(at_ms.max(open.began_ms)), Some(end));
             self.changed = true;
         }
     }

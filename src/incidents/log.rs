@@ -1,6 +1,8 @@
 //! Incidents: groups the journal into what an operator regards as one incident, from the first symptom until the last
 //! affected node has recovered. This module is pure: it turns journal entries into incidents.
 
+mod tests;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -167,8 +169,8 @@ pub const OPENING: Duration = Duration::from_secs(10);
 /// The placeholder for the cause while a node is only suspected.
 const SUSPECTED: &str = "suspected";
 
-/// A node that fails again within this time after an incident belongs to the same one.
-const RELAPSE_WINDOW: Duration = Duration::from_secs(60);
+/// An open incident is not reported before this age, at which the other nodes have said whether the absence is planned.
+pub(crate) const SETTLES_WITHIN: Duration = Duration::from_secs(1);
 
 /// Maximum number of periods that are stored for one incident. Nodes that keep failing would otherwise fill the
 /// storage.
@@ -184,6 +186,9 @@ pub struct IncidentLog {
     local_fault: bool,
     /// The nodes whose failure the core has taken back, by making them unknown.
     cleared: BTreeSet<Arc<str>>,
+    /// The nodes in maintenance.
+    planned: Vec<Arc<str>>,
+    /// The failures were reset, and no node has failed since.
     reset: bool,
     /// When the page was opened; `None` if it does not matter.
     opened_ms: Option<u64>,
@@ -226,8 +231,9 @@ impl IncidentLog {
         changed.retain(|finished| !is_slow_start(finished));
         let Some(last) = self.last.as_ref().filter(|_| self.changed) else { return changed };
         // If it lasts, it is reported later.
-        self.changed = last.is_open() && is_slow_start(last);
-        if last.is_reportable() && !is_slow_start(last) {
+        let is_early = is_slow_start(last) || last.is_open() && last.duration(now_ms) < SETTLES_WITHIN;
+        self.changed = last.is_open() && is_early;
+        if last.is_reportable() && !is_early {
             changed.push(last.clone());
         }
         changed
@@ -236,6 +242,11 @@ impl IncidentLog {
     /// Processes a journal entry that was written at `at_ms`.
     pub fn observe(&mut self, entry: &Entry, at_ms: u64) {
         match &entry.event {
+            JournalEvent::NodeChanged { node, .. } | JournalEvent::FoundSlow { node, .. }
+                if self.planned.contains(node) =>
+            {
+                return;
+            }
             JournalEvent::NodeChanged { node, to, reason, .. } => {
                 if *to == NodeState::Unknown {
                     self.cleared.insert(Arc::clone(node));
@@ -251,6 +262,7 @@ impl IncidentLog {
                 }
                 // This page has seen the node fail, and therefore sees it recover.
                 self.resumed &= to.usable();
+                self.reset &= *to != NodeState::Failed;
                 if *to == NodeState::Failed
                     && let Some(incident) = self.open()
                 {
@@ -303,12 +315,35 @@ impl IncidentLog {
             }
             JournalEvent::LocalFaultEnded { .. } => {
                 self.local_fault = false;
-                self.end_if_over(IncidentEnd::Recovered, at_ms);
+                self.end_if_over(Some(IncidentEnd::Recovered), at_ms);
             }
             JournalEvent::FailuresReset { .. } => self.reset |= self.open().is_some(),
             _ => return,
         }
         self.changed = true;
+    }
+
+    /// Sets the nodes in maintenance, whose absence is no incident from now on. Returns those that no longer are.
+    pub(crate) fn set_planned(&mut self, planned: Vec<Arc<str>>, at_ms: u64) -> Vec<Arc<str>> {
+        for node in &planned {
+            if !(self.failing.remove(node) | self.slow.remove(node)) {
+                continue;
+            }
+            self.changed = true;
+            self.close_period(node, at_ms);
+            let is_all = |last: &mut Incident| last.nodes.len() == 1 && last.duration(at_ms) < SETTLES_WITHIN;
+            if self.last.take_if(is_all).is_none() {
+                // The node has not recovered.
+                self.end_if_over(None, at_ms);
+            }
+        }
+        let before = std::mem::replace(&mut self.planned, planned);
+        before.into_iter().filter(|node| !self.planned.contains(node)).collect()
+    }
+
+    /// Returns when the last incident began.
+    pub(crate) fn began_ms(&self) -> Option<u64> {
+        self.last.as_ref().map(|last| last.began_ms)
     }
 
     /// Handles an edit of the list of nodes: a removed node no longer belongs to the open incident.
@@ -323,12 +358,12 @@ impl IncidentLog {
             self.slow.remove(&node);
             self.close_period(&node, at_ms);
         }
-        self.end_if_over(IncidentEnd::Removed, at_ms);
+        self.end_if_over(Some(IncidentEnd::Removed), at_ms);
         self.changed = true;
     }
 
     /// Removes the failures that the core took back at `at_ms`. An incident that consisted of them becomes one of the
-    /// network, and one that they had reopened ends as it did before.
+    /// network, and one that they had prolonged ends with its other nodes.
     fn retract_failures(&mut self, at_ms: u64) {
         let cleared = std::mem::take(&mut self.cleared);
         let Some(incident) = self.last.as_mut().filter(|last| last.ended_ms.is_none_or(|ended| ended == at_ms)) else {
@@ -366,13 +401,7 @@ impl IncidentLog {
     }
 
     fn period_began(&mut self, node: &Arc<str>, kind: IncidentKind, cause: String, at_ms: u64) {
-        let again = |last: &Incident| {
-            last.nodes.iter().any(|known| **known == **node)
-                && last.ended_ms.is_some_and(|ended| at_ms.saturating_sub(ended) <= millis(RELAPSE_WINDOW))
-        };
-        if let Some(relapsed) = self.last.as_mut().filter(|last| again(last)) {
-            (relapsed.ended_ms, relapsed.end) = (None, None);
-        } else if self.open().is_none() {
+        if self.open().is_none() {
             self.begin(kind, cause, at_ms);
         }
         if let Some(incident) = self.open() {
@@ -395,7 +424,7 @@ impl IncidentLog {
             (false, true) => IncidentEnd::Reset,
             (false, false) => IncidentEnd::Recovered,
         };
-        self.end_if_over(end, at_ms);
+        self.end_if_over(Some(end), at_ms);
     }
 
     fn close_period(&mut self, node: &str, at_ms: u64) {
@@ -406,259 +435,16 @@ impl IncidentLog {
         }
     }
 
-    fn end_if_over(&mut self, end: IncidentEnd, at_ms: u64) {
+    fn end_if_over(&mut self, end: Option<IncidentEnd>, at_ms: u64) {
         if !self.failing.is_empty() || !self.slow.is_empty() || self.local_fault {
             return;
         }
         if let Some(incident) = self.open() {
-            (incident.ended_ms, incident.end) = (Some(at_ms), Some(end));
+            (incident.ended_ms, incident.end) = (Some(at_ms), end);
         }
     }
 }
 
 fn millis(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::api_service::failover::{CallId, FailureReason, Timestamp};
-
-    /// A log together with the latest version of each incident that it reported.
-    #[derive(Default)]
-    struct Recording {
-        log: IncidentLog,
-        incidents: Vec<Incident>,
-    }
-
-    impl Recording {
-        fn take_changed(&mut self) {
-            for incident in self.log.take_changed(u64::MAX) {
-                match self.incidents.iter_mut().find(|known| known.began_ms == incident.began_ms) {
-                    Some(known) => *known = incident,
-                    None => self.incidents.push(incident),
-                }
-            }
-        }
-
-        fn event(&mut self, ms: u64, event: JournalEvent) {
-            let entry = Entry { sequence: 0, at: Timestamp::from_millis(ms), event };
-            self.log.observe(&entry, ms);
-            self.take_changed();
-        }
-
-        fn node(&mut self, ms: u64, node: &str, to: NodeState) {
-            let reason = Some(FailureReason::TimedOut);
-            self.event(ms, JournalEvent::NodeChanged { node: node.into(), from: NodeState::Unknown, to, reason });
-        }
-
-        fn moved(&mut self, ms: u64, from: &str, waited: u64) {
-            let (call, to, reason) = (CallId(1), "http://z".into(), FailureReason::TimedOut);
-            let waited = Duration::from_millis(waited);
-            self.event(ms, JournalEvent::RequestMoved { call, from: from.into(), to, reason, waited });
-        }
-
-        fn only(&self) -> &Incident {
-            assert_eq!(self.incidents.len(), 1, "{:?}", self.incidents);
-            &self.incidents[0]
-        }
-    }
-
-    const A: &str = "http://a";
-    const B: &str = "http://b";
-
-    #[test]
-    fn a_hang_of_half_a_minute_is_one_incident_however_often_the_node_was_tried_meanwhile() {
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Suspect);
-        recording.moved(1_200, A, 300);
-        recording.moved(1_200, A, 900);
-        recording.node(1_500, A, NodeState::Failed);
-        for at in [3_000, 7_000, 15_000, 30_000] {
-            recording.node(at, A, NodeState::Probing);
-            recording.node(at + 1_000, A, NodeState::Failed);
-        }
-        assert!(recording.only().is_open());
-        recording.node(33_000, A, NodeState::Probing);
-        recording.node(34_000, A, NodeState::Recovering);
-        recording.node(50_000, A, NodeState::Healthy);
-        let one = recording.only();
-        assert_eq!((one.began_ms, one.ended_ms, one.end), (1_000, Some(34_000), Some(IncidentEnd::Recovered)));
-        assert_eq!((one.kind, one.cause.as_deref()), (IncidentKind::NodeFailed, Some("timed-out")));
-        assert_eq!((one.moved, one.longest_ms, one.nodes.len(), one.periods.len()), (2, Some(900), 1, 1));
-    }
-
-    #[test]
-    fn nodes_that_fail_while_another_is_down_are_in_the_same_incident_which_ends_with_the_last() {
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Failed);
-        recording.node(2_000, B, NodeState::Failed);
-        recording.event(2_000, JournalEvent::OutageBegan);
-        recording.node(5_000, A, NodeState::Recovering);
-        assert!(recording.only().is_open());
-        recording.node(9_000, B, NodeState::Recovering);
-        let one = recording.only();
-        assert_eq!((one.kind, one.ended_ms), (IncidentKind::Outage, Some(9_000)));
-        assert_eq!(one.nodes, [A, B]);
-        assert_eq!(one.periods[0].to_ms, Some(5_000));
-    }
-
-    #[test]
-    fn a_suspicion_that_cost_nobody_anything_is_no_incident_and_one_that_moved_a_request_is() {
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Suspect);
-        recording.node(1_100, A, NodeState::Healthy);
-        assert!(recording.incidents.is_empty());
-        recording.node(100_000, A, NodeState::Suspect);
-        recording.moved(100_050, A, 200);
-        recording.node(100_100, A, NodeState::Healthy);
-        assert_eq!(recording.only().ended_ms, Some(100_100));
-    }
-
-    /// Regression test: two of thirteen openings of the page on a slow machine recorded an incident.
-    #[test]
-    fn a_page_that_opens_on_a_slow_machine_records_no_incident_and_a_node_that_stays_down_is_one() {
-        let changed = |to| JournalEvent::NodeChanged {
-            node: A.into(),
-            from: NodeState::Unknown,
-            to,
-            reason: Some(FailureReason::TimedOut),
-        };
-        let entry = |event| Entry { sequence: 0, at: Timestamp::ZERO, event };
-        let mut log = IncidentLog::since(0);
-        log.observe(&entry(changed(NodeState::Failed)), 1_000);
-        log.observe(&entry(changed(NodeState::Healthy)), 4_000);
-        assert!(log.take_changed(60_000).is_empty());
-        let mut log = IncidentLog::since(0);
-        log.observe(&entry(changed(NodeState::Failed)), 1_000);
-        assert_eq!([5_000, 11_000, 12_000].map(|now| log.take_changed(now).len()), [0, 1, 0]);
-    }
-
-    #[test]
-    fn a_relapse_within_a_minute_goes_on_with_the_incident_and_a_later_one_is_another() {
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Failed);
-        recording.node(5_000, A, NodeState::Recovering);
-        recording.node(20_000, A, NodeState::Failed);
-        assert!(recording.only().is_open());
-        recording.node(30_000, A, NodeState::Recovering);
-        assert_eq!(recording.only().periods.len(), 2);
-        recording.node(90_001, A, NodeState::Failed);
-        assert_eq!(recording.incidents.len(), 2);
-    }
-
-    #[test]
-    fn a_fault_of_the_own_network_is_an_incident_of_the_network_and_not_of_its_nodes() {
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Failed);
-        recording.node(1_100, A, NodeState::Unknown);
-        recording.event(1_100, JournalEvent::LocalFaultBegan);
-        assert!(recording.only().is_open());
-        recording.event(8_000, JournalEvent::LocalFaultEnded { lasted: Duration::from_secs(7) });
-        assert_eq!((recording.only().kind, recording.only().ended_ms), (IncidentKind::Network, Some(8_000)));
-    }
-
-    #[test]
-    fn what_was_open_when_the_page_was_left_ends_when_its_nodes_are_found_well() {
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Failed);
-        let left = recording.only().clone();
-        let mut again = Recording::default();
-        again.log.resume(left, true);
-        again.node(60_000, A, NodeState::Healthy);
-        assert_eq!(again.only().end, Some(IncidentEnd::FoundWell));
-        assert_eq!((again.only().began_ms, again.only().ended_ms), (1_000, Some(60_000)));
-    }
-
-    /// Regression test: an incident of a slow node ended when its page was shown again.
-    #[test]
-    fn a_continued_incident_of_a_slow_node_ends_when_it_keeps_pace_again() {
-        let mut recording = Recording::default();
-        let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
-        recording.event(1_000, JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false });
-        let mut again = Recording::default();
-        again.log.resume(recording.only().clone(), false);
-        again.log.is_still_slow(&A.into());
-        again.event(9_000, JournalEvent::NoLongerSlow { node: A.into(), than: None });
-        assert_eq!(again.only().ended_ms, Some(9_000));
-    }
-
-    #[test]
-    fn a_node_that_leaves_the_list_or_is_reset_by_hand_ends_its_incident_as_what_it_is() {
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Failed);
-        recording.log.retain_listed(|node| node == B, 3_000);
-        recording.take_changed();
-        assert_eq!(recording.only().end, Some(IncidentEnd::Removed));
-        recording.node(200_000, B, NodeState::Failed);
-        recording.event(201_000, JournalEvent::FailuresReset { node: None });
-        recording.node(202_000, B, NodeState::Healthy);
-        assert_eq!(recording.incidents[1].end, Some(IncidentEnd::Reset));
-    }
-
-    #[test]
-    fn incidents_that_end_and_begin_between_two_looks_are_all_reported() {
-        let mut log = IncidentLog::default();
-        let changed = |to| JournalEvent::NodeChanged { node: A.into(), from: NodeState::Unknown, to, reason: None };
-        for (ms, to) in [(1_000, NodeState::Failed), (2_000, NodeState::Healthy), (100_000, NodeState::Failed)] {
-            log.observe(&Entry { sequence: 0, at: Timestamp::from_millis(ms), event: changed(to) }, ms);
-        }
-        let began = |incidents: Vec<Incident>| incidents.iter().map(|one| one.began_ms).collect::<Vec<_>>();
-        assert_eq!(began(log.take_changed(u64::MAX)), [1_000, 100_000]);
-        assert_eq!(began(log.take_changed(u64::MAX)), [0; 0]);
-    }
-
-    #[test]
-    fn a_slow_node_is_an_incident_until_it_keeps_pace_again() {
-        let mut recording = Recording::default();
-        let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
-        let found = JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false };
-        recording.event(1_000, found);
-        assert_eq!((recording.only().kind, recording.only().is_open()), (IncidentKind::Slow, true));
-        recording.event(9_000, JournalEvent::NoLongerSlow { node: A.into(), than: None });
-        assert_eq!(recording.only().ended_ms, Some(9_000));
-    }
-
-    #[test]
-    fn an_incident_of_a_slow_node_becomes_one_of_a_failed_node_when_a_node_fails() {
-        let mut recording = Recording::default();
-        let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
-        recording.event(1_000, JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false });
-        recording.node(2_000, B, NodeState::Failed);
-        assert_eq!(recording.only().kind, IncidentKind::NodeFailed);
-        assert_eq!(recording.only().cause.as_deref(), Some("slow"), "what it began with");
-    }
-
-    #[test]
-    fn suspicions_that_a_local_fault_takes_back_leave_one_incident_against_no_node() {
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Suspect);
-        recording.moved(1_000, A, 5);
-        recording.node(1_020, B, NodeState::Failed);
-        recording.event(1_020, JournalEvent::OutageBegan);
-        [A, B].into_iter().for_each(|node| recording.node(1_100, node, NodeState::Unknown));
-        recording.event(1_100, JournalEvent::LocalFaultBegan);
-        let expected = Incident { cause: Some("network".to_owned()), ..Incident::new(IncidentKind::Network, 1_000) };
-        assert_eq!(*recording.only(), Incident { longest_ms: Some(5), ..expected }, "the request did wait");
-    }
-
-    #[test]
-    fn a_local_fault_neither_prolongs_nor_clears_an_earlier_failure() {
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Failed);
-        recording.node(5_000, A, NodeState::Healthy);
-        [A, B].into_iter().for_each(|node| recording.node(20_000, node, NodeState::Suspect));
-        [A, B].into_iter().for_each(|node| recording.node(20_100, node, NodeState::Unknown));
-        recording.event(20_100, JournalEvent::LocalFaultBegan);
-        let all: Vec<_> = recording.incidents.iter().map(|one| (one.kind, one.nodes.len(), one.ended_ms)).collect();
-        assert_eq!(all, [(IncidentKind::NodeFailed, 1, Some(5_000)), (IncidentKind::Network, 0, None)]);
-
-        let mut recording = Recording::default();
-        recording.node(1_000, A, NodeState::Failed);
-        recording.node(20_000, B, NodeState::Suspect);
-        recording.node(20_100, B, NodeState::Unknown);
-        recording.event(20_100, JournalEvent::LocalFaultBegan);
-        assert_eq!(recording.only().nodes, [A]);
-    }
 }

@@ -203,7 +203,8 @@ fn make_offer(offer: Offer, writes: Vec<PendingWrite>) -> Result<(), Missing> {
     leptos::wasm_split::wasm_split(operate, wasm_split_path = ::leptos::wasm_split, fallible)
 )]
 fn read_incidents() -> Result<futures_util::future::LocalBoxFuture<'static, String>, Missing> {
-    Ok(crate::incidents::store::kept().map(|kept| serde_json::to_string(&kept).unwrap_or_default()).boxed_local())
+    let episodes = keys::EPISODES.read().unwrap_or_default();
+    Ok(crate::incidents::store::kept().map(move |kept| episodes.to_json_among(&kept)).boxed_local())
 }
 
 /// Returns the stored incidents as JSON, for test scripts. The code for it is loaded with that for operators.

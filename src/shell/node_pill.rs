@@ -34,7 +34,8 @@ pub fn NodePill() -> impl IntoView {
     let popup = Disclosure::new();
     let Disclosure { open, button, frame } = popup;
     let current = store.part(|overview| overview.current);
-    let gateways = LostGateways::follow(api, situation.kind());
+    let gateways = LostGateways::follow(api, situation);
+    gateways.watch(api);
     let words = Memo::new(move |_| {
         let nodes = situation.summary(current.get());
         gateways.sentence().map_or_else(|| nodes.clone(), |lost| format!("{nodes} · {lost}"))
@@ -48,7 +49,7 @@ pub fn NodePill() -> impl IntoView {
                 class="pill"
                 node_ref=button
                 data-testid="node-pill"
-                data-tone=move || kind.get().tone()
+                data-tone=move || situation.hooks_of(kind.get()).1
                 aria-expanded=move || open.get().to_string()
                 aria-controls="node-pill-list"
                 title=words
@@ -56,7 +57,7 @@ pub fn NodePill() -> impl IntoView {
                 on:click=move |_| open.update(|open| *open = !*open)
             >
                 <span class="dot" aria-hidden="true"></span>
-                <span data-testid="situation" data-kind=move || kind.get().as_str()>
+                <span data-testid="situation" data-kind=move || situation.hooks_of(kind.get()).0>
                     {count} <span class="visually-hidden">{words}</span>
                 </span>
             </button>

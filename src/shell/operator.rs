@@ -5,10 +5,13 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use crate::api_service::ApiService;
+use crate::api_service::endpoints::maintenance::Absences;
 use crate::config::load::problems_on_host;
+use crate::data::{Freshness, Query};
 use crate::hooks::use_now;
 use crate::i18n::config::{config_text, problem_text};
 use crate::incidents::alerts::Alerts;
+use crate::incidents::maintenance::{ASK_EVERY, MaintenanceStore};
 use crate::situation::store::{OperatorWords, SituationStore};
 use crate::situation::words::health;
 use crate::situation::{News, Situation};
@@ -35,6 +38,7 @@ pub fn report_to_operator() {
     );
     Alerts::from_browser().watch(api, situation, words);
     tell_broken_configuration(notices);
+    follow_maintenance(api);
     let (current, tick) = (expect_context::<ClusterStore>().part(|overview| overview.current), use_now(1_000));
     Effect::new(move |_| {
         tick.track();
@@ -42,6 +46,24 @@ pub fn report_to_operator() {
         situation.for_operator.set(Some(OperatorWords { summary, headline, health: situation.now().with(health) }));
     });
     on_cleanup(move || drop(situation.for_operator.try_set(None)));
+}
+
+/// Records maintenance, and asks the cluster how it stands while a node is in it.
+fn follow_maintenance(api: ApiService) {
+    let store = expect_context::<MaintenanceStore>();
+    store.record(api);
+    let is_asked = Memo::new(move |_| store.is_worth_asking() && api.offers_maintenance());
+    // What is created in an effect ends when it runs again.
+    Effect::new(move |_| {
+        if is_asked.get() {
+            let said = untrack(|| Query::new(ApiService::absences).every(ASK_EVERY).start());
+            Effect::new(move |_| match said.request().freshness().get() {
+                Freshness::Loading => {}
+                Freshness::Ready => store.take(said.value().get().unwrap_or_default()),
+                Freshness::Stale | Freshness::Error => store.take(Absences::default()),
+            });
+        }
+    });
 }
 
 /// Returns whether an operator is told of this change. The first checks of a healthy cluster are no change.

@@ -16,6 +16,10 @@ pub(crate) struct Circumstances {
     pub watched_until: Option<Timestamp>,
     /// The nodes for which [`fails_calls`] holds.
     pub failing_calls: Vec<usize>,
+    /// The nodes in maintenance.
+    pub planned: Vec<usize>,
+    /// When the majority was back that ended the last stop of bookings.
+    pub stop_ended: Option<Timestamp>,
 }
 
 /// Returns whether a node is not used although it answers its health checks. It is alive, and votes in Raft.

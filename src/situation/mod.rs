@@ -173,20 +173,22 @@ impl Situation {
     }
 
     /// Evaluates what this browser knows about all nodes and, if there are few enough to ask them, what they report about each
-    /// other. The nodes in `failing_calls` are alive, and therefore neither down nor out of reach.
-    pub(crate) fn with_failing_calls(
+    /// other.
+    pub(crate) fn of_evidence(
         overview: &Overview,
         nodes: &[Standing],
         reports: Option<&Verdict>,
-        failing_calls: &[usize],
+        Exceptions { failing_calls, planned }: Exceptions<'_>,
     ) -> Self {
         let mut ours = merged(nodes);
         for node in ours.iter_mut().filter(|node| node.state.is_down() && failing_calls.contains(&node.index)) {
             node.state = NodeState::Suspect;
         }
-        let found = Evidence { overview, list: nodes, nodes: ours, reports, failing_calls };
-        let down = found.in_state(NodeState::is_down);
-        let news = found.news(&down);
+        let found = Evidence { overview, list: nodes, nodes: ours, reports, failing_calls, planned };
+        let absent = found.where_it_holds(|node| node.state.is_down());
+        let news = found.news(&absent);
+        // A planned absence is no news, unless bookings wait for the node.
+        let down = if news.kind().stops_bookings() { absent } else { found.in_state(NodeState::is_down) };
         let since = match (&news, overview.mode) {
             (News::Offline, _) => overview.local_fault,
             (News::Unreachable, ClusterMode::Outage { since, .. }) => Some(since),
@@ -198,9 +200,11 @@ impl Situation {
             Kind::Offline | Kind::Unreachable | Kind::Stopped => Some(0),
             Kind::Checking => None,
             kind => {
+                let spare =
+                    found.spare(&found.where_it_holds(|node| node.state.is_down() || planned.contains(&node.index)));
                 // The reports also know of nodes that are cut off or not listed. One that is merely late is no news.
                 let reports = reports.filter(|reports| kind != Kind::Ok || !reports.is_unsettled());
-                reports.and_then(|reports| reports.may_fail).into_iter().chain([found.spare(&down)]).min()
+                reports.and_then(|reports| reports.may_fail).into_iter().chain([spare]).min()
             }
         };
         Self {
@@ -233,6 +237,15 @@ impl Situation {
     }
 }
 
+/// The nodes whose state does not mean what it usually does.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Exceptions<'a> {
+    /// They are alive, and therefore neither down nor out of reach.
+    pub failing_calls: &'a [usize],
+    /// They are in maintenance. They count for the majority, but nothing else about them is news.
+    pub planned: &'a [usize],
+}
+
 /// Everything that a situation is derived from.
 struct Evidence<'a> {
     overview: &'a Overview,
@@ -242,6 +255,7 @@ struct Evidence<'a> {
     nodes: Vec<Merged>,
     reports: Option<&'a Verdict>,
     failing_calls: &'a [usize],
+    planned: &'a [usize],
 }
 
 impl Evidence<'_> {
@@ -267,21 +281,26 @@ impl Evidence<'_> {
         let some = |nodes: Vec<usize>, news: fn(Vec<usize>) -> News| (!nodes.is_empty()).then(|| news(nodes));
         self.mistake_in_the_list()
             .or_else(|| self.cut())
-            .or_else(|| some(down.to_vec(), News::Down))
+            .or_else(|| some(self.in_state(NodeState::is_down), News::Down))
             .or_else(|| some(self.in_state(|state| state == NodeState::Suspect), News::Irregular))
             .or_else(|| some(self.slow(), News::Slow))
             .or_else(|| some(self.in_state(|state| state == NodeState::Recovering), News::ComingBack))
             .or_else(|| some(self.in_state(|state| state == NodeState::Unknown), |_| News::Checking))
-            .or_else(|| self.reports?.misses_a_node.then_some(News::Checking))
+            .or_else(|| (self.reports?.misses_a_node && self.planned.is_empty()).then_some(News::Checking))
             .unwrap_or(News::Well)
     }
 
+    fn where_it_holds(&self, holds: impl Fn(&Merged) -> bool) -> Vec<usize> {
+        self.nodes.iter().filter(|node| holds(node)).map(|node| node.index).collect()
+    }
+
+    /// Returns the nodes in service that are in such a state.
     fn in_state(&self, is: impl Fn(NodeState) -> bool) -> Vec<usize> {
-        self.nodes.iter().filter(|node| is(node.state)).map(|node| node.index).collect()
+        self.where_it_holds(|node| is(node.state) && !self.planned.contains(&node.index))
     }
 
     fn slow(&self) -> Vec<usize> {
-        self.nodes.iter().filter(|node| node.slow).map(|node| node.index).collect()
+        self.where_it_holds(|node| node.slow && !self.planned.contains(&node.index))
     }
 
     fn since(&self, nodes: &[usize]) -> impl Iterator<Item = Timestamp> {
@@ -328,8 +347,9 @@ impl Evidence<'_> {
     /// Returns what is cut between nodes that all answer this browser, or between it and nodes that all others reach.
     fn cut(&self) -> Option<News> {
         let reports = self.reports?;
-        let answers = |index: usize| self.nodes.iter().any(|node| node.index == index && node.state.usable());
-        let is_out_of_reach = |node: &usize| !answers(*node) && !self.failing_calls.contains(node);
+        let answers = |index: usize| self.in_state(NodeState::usable).contains(&index);
+        let is_out_of_reach =
+            |node: &usize| !answers(*node) && !self.failing_calls.contains(node) && !self.planned.contains(node);
         let from_here: Vec<usize> = reports.from_here.iter().copied().filter(is_out_of_reach).collect();
         let between = reports.findings.iter().find_map(|finding| match finding {
             Finding::Split { others, .. } => {

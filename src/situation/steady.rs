@@ -54,6 +54,11 @@ impl Steady {
         self.follows_a_stop && self.stop_began.is_none()
     }
 
+    /// Returns when the majority was back that has ended the last stop of bookings.
+    pub(crate) fn stop_ended(&self) -> Option<Timestamp> {
+        self.resumed.filter(|_| !self.stopped)
+    }
+
     /// Returns when to look again even if nothing changes; `None` while nothing is pending.
     pub fn next_look(&self, now: Timestamp) -> Option<Duration> {
         self.next.map(|next| next.since(now))
@@ -87,7 +92,7 @@ impl Steady {
     fn with_majority(&mut self, found: Situation, now: Timestamp) -> Situation {
         match found.kind() {
             Kind::Stopped => (self.stopped, self.resumed) = (true, None),
-            Kind::Offline | Kind::Unreachable => self.stopped = false,
+            Kind::Offline | Kind::Unreachable => (self.stopped, self.resumed) = (false, None),
             _ if self.stopped => {
                 let since = *self.resumed.get_or_insert(now);
                 if !self.has_held(since, now) {

@@ -7,11 +7,12 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
+use crate::api_service::Timestamp;
 use crate::situation::circumstances::{Circumstances, fails_calls};
 use crate::situation::opinion::{NodeReport, OpinionMatrix, ReportStatus};
 use crate::situation::steady::Steady;
 use crate::situation::verdict::Verdict;
-use crate::situation::{Kind, Situation};
+use crate::situation::{Exceptions, Kind, Situation};
 use crate::store::cluster::ClusterStore;
 
 /// A handle to the situation. It is `Copy` and available through `expect_context`.
@@ -23,8 +24,20 @@ pub struct SituationStore {
     reports: RwSignal<BTreeMap<Arc<str>, NodeReport>>,
     /// What the nodes report about each other; `None` while nobody asks for it.
     heard: RwSignal<Option<(OpinionMatrix, Verdict)>>,
+    /// How much earlier than this page has seen it the situation began, according to the record of incidents.
+    pub(crate) earlier_ms: RwSignal<f64>,
+    /// What the gateway that has served the page says about all gateways.
+    pub(crate) gateways: RwSignal<GatewayReport>,
     /// Set while an operator is signed in, by code that others do not have to load.
     pub(crate) for_operator: RwSignal<Option<OperatorWords>>,
+}
+
+/// The origins of the gateways that are amiss.
+#[derive(Clone, Default)]
+pub(crate) struct GatewayReport {
+    pub without_nodes: Vec<String>,
+    /// They list other nodes than the gateway that reports, or the same in another order.
+    pub with_other_nodes: Vec<String>,
 }
 
 #[derive(Clone)]
@@ -40,12 +53,13 @@ impl SituationStore {
         let heard = RwSignal::new(None);
         let failing_calls = failing_calls(cluster);
         let found = Memo::new(move |_| {
-            let (nodes, failing) = (cluster.standings().get(), failing_calls.get());
+            let (nodes, failing, planned) = (cluster.standings().get(), failing_calls.get(), cluster.in_maintenance());
+            let exceptions = Exceptions { failing_calls: &failing, planned: &planned };
             heard.with(|heard: &Option<(OpinionMatrix, Verdict)>| {
                 // Of a large cluster, only some nodes are asked. These say nothing about the majority.
                 let all = heard.as_ref().filter(|(matrix, _)| matrix.members.len() == nodes.len());
                 let verdict = all.map(|(_, verdict)| verdict);
-                cluster.overview().with(|overview| Situation::with_failing_calls(overview, &nodes, verdict, &failing))
+                cluster.overview().with(|overview| Situation::of_evidence(overview, &nodes, verdict, exceptions))
             })
         });
         let steady = StoredValue::new(Steady::default());
@@ -67,9 +81,19 @@ impl SituationStore {
                 resumed: steady.try_with_value(Steady::has_resumed).unwrap_or(false),
                 watched_until: shown.returning.iter().filter_map(|node| api.watched_until(*node)).max(),
                 failing_calls: failing_calls.get(),
+                planned: cluster.in_maintenance(),
+                stop_ended: steady.try_with_value(Steady::stop_ended).flatten(),
             })
         });
-        let store = Self { shown, known, reports: RwSignal::default(), heard, for_operator: RwSignal::new(None) };
+        let store = Self {
+            shown,
+            known,
+            reports: RwSignal::default(),
+            heard,
+            earlier_ms: RwSignal::new(0.0),
+            gateways: RwSignal::default(),
+            for_operator: RwSignal::new(None),
+        };
         let waits = StoredValue::new(false);
         Effect::new(move |_| {
             found.track();
@@ -113,6 +137,17 @@ impl SituationStore {
     /// Returns whether the browser confirms that the network of this device is the cause.
     pub fn is_device_offline(self) -> bool {
         self.known.with(|known| known.offline)
+    }
+
+    /// Returns when the last stop of bookings ended, if that was before the situation said so.
+    pub(crate) fn stop_ended(self) -> Option<Timestamp> {
+        self.known.try_with_untracked(|known| known.stop_ended).flatten()
+    }
+
+    /// Returns the values for `data-kind` and `data-tone` of a situation of this kind.
+    pub(crate) fn hooks_of(self, kind: Kind) -> (&'static str, &'static str) {
+        let is_planned = kind == Kind::Ok && self.known.with(|known| !known.planned.is_empty());
+        if is_planned { ("maintenance", Kind::Recovering.tone()) } else { (kind.as_str(), kind.tone()) }
     }
 
     /// Returns what is known beside the situation.

@@ -4,7 +4,7 @@
 #![cfg(test)]
 
 use super::scene::Scene;
-use super::{Kind, News, Overview, Situation, Standing};
+use super::{Exceptions, Kind, News, Overview, Situation, Standing};
 use crate::api_service::failover::{Failover, NodeState, NodeUrl, Policy, Timestamp};
 
 /// What has happened to a node.
@@ -78,7 +78,11 @@ fn situation_of(scene: &Scene) -> Situation {
     with_failing_calls(scene, &[])
 }
 
-fn with_failing_calls(scene: &Scene, failing: &[usize]) -> Situation {
+fn with_failing_calls(scene: &Scene, failing_calls: &[usize]) -> Situation {
+    with_exceptions(scene, Exceptions { failing_calls, planned: &[] })
+}
+
+fn with_exceptions(scene: &Scene, exceptions: Exceptions<'_>) -> Situation {
     let urls: Vec<NodeUrl> =
         (0..scene.observed.len()).map(|node| NodeUrl::from_normalized(format!("http://node-{node}"))).collect();
     let mut snapshot = Failover::new(&urls, Policy::default(), 1, Timestamp::ZERO).snapshot(Timestamp::ZERO);
@@ -88,7 +92,7 @@ fn with_failing_calls(scene: &Scene, failing: &[usize]) -> Situation {
         overview.count(node);
     }
     let nodes: Vec<Standing> = snapshot.nodes.iter().map(Standing::from).collect();
-    Situation::with_failing_calls(&overview, &nodes, Some(&scene.verdict()), failing)
+    Situation::of_evidence(&overview, &nodes, Some(&scene.verdict()), exceptions)
 }
 
 fn all_of(nodes: usize) -> Vec<Vec<Case>> {
@@ -199,6 +203,20 @@ fn a_node_that_fails_calls_is_neither_out_of_reach_nor_lost_to_the_majority() {
     scene.observed[2].state = NodeState::Probing;
     assert_eq!(situation_of(&scene).news, News::Stopped);
     assert_eq!(with_failing_calls(&scene, &[2]).news, News::Down(vec![0]));
+}
+
+#[test]
+fn a_node_in_maintenance_is_no_news_but_leaves_none_to_spare_and_is_named_when_bookings_stop() {
+    let mut scene = Scene::new(3);
+    let found = |scene: &Scene| {
+        let found = with_exceptions(scene, Exceptions { planned: &[1], ..Exceptions::default() });
+        (found.news, found.down, found.may_fail)
+    };
+    assert_eq!(found(&scene), (News::Well, vec![], Some(0)));
+    scene.kill(1);
+    assert_eq!(found(&scene), (News::Well, vec![], Some(0)));
+    scene.kill(2);
+    assert_eq!(found(&scene), (News::Stopped, vec![1, 2], Some(0)));
 }
 
 #[test]

@@ -3,10 +3,11 @@
 
 use leptos::prelude::Get;
 
-use crate::api_service::failover::{NodeState, Timestamp};
+use crate::api_service::failover::{Duration, NodeState, Timestamp};
 #[doc(hidden)]
 pub use crate::compat::situation_words::*;
 use crate::i18n::connection::connection;
+use crate::i18n::maintenance::planned;
 use crate::i18n::situation::{SituationText, evidence, situation as texts};
 use crate::i18n::status::status;
 use crate::i18n::template::capitalised;
@@ -20,7 +21,8 @@ use crate::words::{count, node_label, node_name, whole_seconds};
 impl SituationStore {
     /// Returns what travellers experience and why, in one line.
     pub(crate) fn headline(self, now: Timestamp) -> String {
-        headline_in(&self.now().get(), &self.circumstances(), now)
+        let earlier = Duration::from_millis(self.earlier_ms.get() as u64);
+        headline_in(&self.now().get(), &self.circumstances(), now + earlier)
     }
 
     /// Returns the reason, the consequences and the one thing to do.
@@ -69,19 +71,33 @@ pub(crate) fn headline_in(situation: &Situation, known: &Circumstances, now: Tim
         Kind::Cut | Kind::Degraded | Kind::Recovering => {
             format!("{about}. {}", if known.resumed { evidence().bookings_resumed } else { text.bookings_continue })
         }
+        Kind::Ok if !known.planned.is_empty() => format!("{} {}", out_of_service(known), text.bookings_continue),
         Kind::Offline if known.offline => text.offline.to_owned(),
         Kind::Offline | Kind::Unreachable | Kind::Misconfigured | Kind::Checking | Kind::Ok => about,
     }
 }
 
+/// Returns "Node 1 is out of service."
+fn out_of_service(known: &Circumstances) -> String {
+    format!("{}.", planned().is_out.of(known.planned.len()).sentence([&with_article(&known.planned)]))
+}
+
 /// Returns "Gateway b.example cannot be reached."; `None` if `origins` is empty.
 pub(crate) fn gateways_lost(origins: &[String]) -> Option<String> {
-    let hosts: Vec<&str> = origins.iter().map(|origin| origin.rsplit('/').next().unwrap_or(origin)).collect();
-    let listed = match hosts.split_last()? {
+    Some(texts().gateways_lost.of(origins.len()).fill([&hosts(origins)?]))
+}
+
+/// Returns "a.example and b.example"; `None` if `origins` is empty.
+pub(crate) fn hosts(origins: &[String]) -> Option<String> {
+    let hosts: Vec<&str> = origins.iter().map(|origin| host(origin)).collect();
+    Some(match hosts.split_last()? {
         (only, []) => (*only).to_owned(),
         (last, before) => format!("{}{}{last}", before.join(", "), texts().and),
-    };
-    Some(texts().gateways_lost.of(hosts.len()).fill([&listed]))
+    })
+}
+
+pub(crate) fn host(origin: &str) -> &str {
+    origin.rsplit('/').next().unwrap_or(origin)
 }
 
 /// Returns what has happened, without a full stop.
@@ -161,6 +177,9 @@ pub(crate) fn details_in(
         say(&format!("{}.", statement(text, &News::Down(others))));
     }
     if situation.kind() > Kind::Stopped {
+        if !known.planned.is_empty() && situation.kind() != Kind::Ok {
+            say(&out_of_service(known));
+        }
         let failing = &known.failing_calls;
         if !failing.is_empty() {
             say(&evidence().fails_calls.of(failing.len()).sentence([&with_article(failing)]));
@@ -169,17 +188,18 @@ pub(crate) fn details_in(
             say(&evidence().watched_until.fill([&time_of_day(until)]));
         }
     }
-    if let Some(spare) = margin(text, situation) {
+    if let Some(spare) = margin(text, situation, known) {
         say(&spare);
     }
     sentences.join(" ")
 }
 
 /// Returns how many more nodes may fail.
-fn margin(text: &SituationText, situation: &Situation) -> Option<String> {
+fn margin(text: &SituationText, situation: &Situation, known: &Circumstances) -> Option<String> {
     let spare = situation.may_fail?;
     let number = |count: usize| count.to_string();
-    match (situation.kind(), spare) {
+    let is_planned = situation.kind() == Kind::Ok && !known.planned.is_empty();
+    match (if is_planned { Kind::Degraded } else { situation.kind() }, spare) {
         (Kind::Ok, 0) => Some(text.none_may_fail.to_owned()),
         (Kind::Ok, 1) => Some(text.one_may_fail.to_owned()),
         (Kind::Ok, _) => Some(text.may_fail.of(spare).fill([&number(spare)])),
@@ -220,6 +240,7 @@ pub(crate) fn summary_in(situation: &Situation, known: &Circumstances, current: 
     let text = texts();
     let name = || capitalised(&names(&situation.news.nodes()));
     let words = match &situation.news {
+        News::Well if !known.planned.is_empty() => Some(planned().short.fill([&capitalised(&names(&known.planned))])),
         News::Well => current.map(node_name),
         News::Offline if known.offline => Some(text.short_offline.to_owned()),
         News::Offline => Some(evidence().short_site_unreachable.to_owned()),

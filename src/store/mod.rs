@@ -3,6 +3,7 @@
 
 pub mod barrier;
 pub mod cluster;
+pub(crate) mod configured_maintenance;
 pub mod drills;
 pub mod membership;
 pub mod notice;

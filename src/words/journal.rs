@@ -260,6 +260,6 @@ mod tests {
     #[test]
     fn a_node_that_left_the_list_is_named_by_its_address() {
         let event = JournalEvent::LeaderChanged { node: "http://gone:9".into(), term: 4 };
-        assert_eq!(speaking(Lang::En, || words(&event)), "http://gone:9 elected leader, term 4");
+        assert_eq!(speaking(Lang::En, || words(&event)), "http://gone:9 found to be the leader, term 4");
     }
 }

@@ -9,6 +9,7 @@ use crate::api_service::browser;
 use crate::booking::orders::order::Request;
 use crate::booking::trips::seen::SeenTrips;
 use crate::booking::trips::stored::StoredTickets;
+use crate::incidents::episodes::Episodes;
 use crate::pages::performance::history::History;
 use crate::pages::provider::call_off::BegunCallOff;
 use crate::pages::provider::draft::Draft;
@@ -99,6 +100,8 @@ keys! {
     SITE_COPY: String = Local, Device, "vcube.site-copy";
     /// The reports of drills.
     DRILLS: Vec<DrillReport> = Local, Device, "vcube.drills";
+    /// When nodes were out of service, and when gateways were lost.
+    EPISODES: Episodes = Local, Device, "vcube.episodes";
     /// The form of the load test: one number a line, and then one line for each option.
     LOAD_TEST_FORM: String = Local, Device, "vcube.performance.form";
     /// The results of earlier load tests.
@@ -110,6 +113,7 @@ keys! {
 impl Json for StoredTickets {}
 impl Json for SeenTrips {}
 impl Json for Draft {}
+impl Json for Episodes {}
 impl Json for Vec<BegunCallOff> {}
 impl Json for Vec<Request> {}
 impl Json for Vec<DrillReport> {}

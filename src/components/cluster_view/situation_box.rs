@@ -25,8 +25,8 @@ pub fn SituationBox(
 ) -> impl IntoView {
     let (api, store) = (expect_context::<ApiService>(), expect_context::<ClusterStore>());
     let situation = expect_context::<SituationStore>();
-    let (now, nodes_kind) = (situation.now(), situation.kind());
-    let gateways = LostGateways::follow(api, nodes_kind);
+    let now = situation.now();
+    let gateways = LostGateways::follow(api, situation);
     // A lost gateway is the headline while nothing is wrong with the nodes, and a further sentence otherwise.
     let also_lost =
         Memo::new(move |_| gateways.sentence().filter(|_| !gateways.are_the_only_trouble()).map(|lost| lost + " "));
@@ -42,14 +42,18 @@ pub fn SituationBox(
     let status = Memo::new(move |_| now.with(health));
     let watch = use_watch();
     let count = watch.listed();
+    let time_of_day = move |at| {
+        let earlier_ms = if now.with(|now| now.since) == Some(at) { situation.earlier_ms.get() } else { 0.0 };
+        format::time_of_day(api.wall_clock_ms(at) - earlier_ms)
+    };
     let why = Memo::new(move |_| {
         let explained = |verdict: &Verdict| {
             (expert && now.with(|now| now.is_explained_by(verdict))).then(|| reported(verdict, count.get()))
         };
         // How many nodes may fail says nothing about a machine that also has the last gateway.
         let plain = || match gateways.are_the_only_trouble() {
-            true => texts().gateway_advice.to_owned(),
-            false => situation.details(|at| format::time_of_day(api.wall_clock_ms(at))),
+            true => gateways.advice().to_owned(),
+            false => situation.details(time_of_day),
         };
         watch.verdict().with(explained).unwrap_or_else(plain)
     });
@@ -63,8 +67,8 @@ pub fn SituationBox(
         <section
             class="situation"
             data-testid="situation"
-            data-kind=move || kind.get().as_str()
-            data-tone=move || kind.get().tone()
+            data-kind=move || situation.hooks_of(kind.get()).0
+            data-tone=move || situation.hooks_of(kind.get()).1
             aria-labelledby="situation-title"
             translate="no"
         >

@@ -11,6 +11,8 @@ mod journal;
 mod node_list;
 mod node_row;
 mod refresh;
+mod service;
+mod service_controls;
 mod toolbar;
 mod view_order;
 
@@ -36,6 +38,7 @@ use interval::Interval;
 use node_list::NodeList;
 use node_row::RowContext;
 use refresh::Refresh;
+use service_controls::ServiceControls;
 use toolbar::Toolbar;
 
 /// The monitor. It requests a round of health checks immediately, and again after every interval while the page is
@@ -60,7 +63,11 @@ pub fn NodesMonitor(
         api.now()
     });
     let expected = expected_interval(refresh.interval.into(), background_ms);
+    let service = ServiceControls::new();
     let row = RowContext {
+        api,
+        service,
+        incidents: expect_context(),
         store,
         situation: expect_context(),
         now: now.into(),
@@ -95,6 +102,7 @@ pub fn NodesMonitor(
             {preference(store, controls)}
             <SwitchConfirmation controls=controls />
             <FollowConfirmation controls=controls />
+            {service.dialogs()}
         </section>
     }
 }

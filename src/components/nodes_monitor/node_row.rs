@@ -5,14 +5,20 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos_router::components::A;
 
+use super::service::Status;
+use super::service_controls::ServiceControls;
 use super::view_order::MANY;
+use crate::api_service::ApiService;
 use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Duration, FailureReason, NodeState, Timestamp};
 use crate::components::check_bar::{CheckMarks, bars};
+use crate::hooks::is_repeated_click;
 use crate::i18n::connection::connection;
 use crate::i18n::format;
+use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
+use crate::incidents::store::IncidentStore;
 use crate::situation::store::SituationStore;
 use crate::situation::{Kind, Situation};
 use crate::store::cluster::{ClusterStore, NodeHandle};
@@ -23,6 +29,9 @@ use crate::words::{
 /// The context shared by all rows.
 #[derive(Clone, Copy)]
 pub struct RowContext {
+    pub api: ApiService,
+    pub(super) service: ServiceControls,
+    pub incidents: IncidentStore,
     pub store: ClusterStore,
     pub situation: SituationStore,
     /// The present time, updated about once a second.
@@ -92,6 +101,7 @@ pub fn NodeRow(
         is_stale(since, row.interval.get())
     });
     let slow = node.part(|node| node.slower.is_some());
+    let service = Memo::new(move |_| row.service.status(index.get(), row.now));
     let cells = Cells { row, node };
     let foreign = cells.is(|node| node.foreign);
     let same_as = cells.text(|node| node.same_as.map_or_else(String::new, |first| first.to_string()));
@@ -110,9 +120,10 @@ pub fn NodeRow(
             data-slow=move || slow.get().to_string()
             data-foreign=move || foreign.get().to_string()
             data-same-as=same_as
+            data-maintenance=move || service.get().map(|status| status.progress.as_str())
         >
             {identity(&cells, url_shown, index, is_current, is_preferred)}
-            {condition(&cells, index, state, stale)}
+            {condition(&cells, index, state, stale, service)}
             {response(&cells)}
             {checks(&cells, index)}
             {ages(&cells)}
@@ -155,11 +166,11 @@ fn identity(
 }
 
 /// Returns the state of a node in plain words. `is_alone` means that it answers, but there is no majority.
-fn state_words(node: &NodeSnapshot, is_alone: bool, now: Timestamp) -> String {
+fn state_words(node: &NodeSnapshot, is_alone: bool, down_for: Duration) -> String {
     let text = monitor();
     match node.state {
         _ if node.foreign => text.other_cluster.to_owned(),
-        NodeState::Failed | NodeState::Probing => text.down_for.fill([&whole_seconds(now.since(node.since).as_secs())]),
+        NodeState::Failed | NodeState::Probing => text.down_for.fill([&whole_seconds(down_for.as_secs())]),
         NodeState::Suspect => text.irregular.to_owned(),
         NodeState::Recovering => text.coming_back.to_owned(),
         NodeState::Unknown => text.being_checked.to_owned(),
@@ -176,12 +187,21 @@ fn reason_words(code: FailureReason) -> String {
     }
 }
 
-fn condition(cells: &Cells, index: Memo<usize>, state: Memo<NodeState>, stale: Memo<bool>) -> impl IntoView + use<> {
-    let RowContext { now, situation, .. } = cells.row;
+fn condition(
+    cells: &Cells,
+    index: Memo<usize>,
+    state: Memo<NodeState>,
+    stale: Memo<bool>,
+    service: Memo<Option<Status>>,
+) -> impl IntoView + use<> {
+    let RowContext { api, incidents, now, situation, on_reset, .. } = cells.row;
     let node = cells.node.clone();
     let detail = move || {
         if stale.get() && !node.with(|node| node.foreign) {
             return monitor().old_data.to_owned();
+        }
+        if let Some(status) = service.get() {
+            return status.why.to_owned();
         }
         if let Some(words) = node.with(identity_words) {
             return words;
@@ -198,14 +218,37 @@ fn condition(cells: &Cells, index: Memo<usize>, state: Memo<NodeState>, stale: M
     let node = cells.node.clone();
     let words = move || {
         index.track();
-        node.with(|node| state_words(node, is_alone.get(), shown_at.get()))
+        if let Some(status) = service.get() {
+            return status.words.to_owned();
+        }
+        node.with(|node| {
+            // The record of the outage may be older than this page.
+            let recorded = node.state.is_down().then(|| incidents.down_since_ms(&node.url)).flatten();
+            let since_ms = recorded.map_or_else(|| api.wall_clock_ms(node.since), |ms| ms as f64);
+            state_words(
+                node,
+                is_alone.get(),
+                Duration::from_millis((api.wall_clock_ms(shown_at.get()) - since_ms) as u64),
+            )
+        })
     };
+    let has_failed = cells.is(|node| node.state.is_in_trouble() || node.slower.is_some());
     view! {
         <div class="node-condition">
             <span class="node-state">
                 <span class="dot" aria-hidden="true"></span>
                 {words}
             </span>
+            <button
+                type="button"
+                class="btn btn-quiet node-reset"
+                class:is-needless=move || !has_failed.get() || service.get().is_some()
+                data-testid="node-reset"
+                aria-label=move || maintenance().reset_here.fill([&node_name(index.get())])
+                on:click=move |_| on_reset.run(index.get_untracked())
+            >
+                {|| monitor().reset}
+            </button>
             <span class="node-reason">{detail}</span>
         </div>
     }
@@ -265,29 +308,53 @@ fn actions(
 ) -> impl IntoView + use<> {
     let row = cells.row;
     let busy = Memo::new(move |_| row.busy.get() == Some(index.get()));
-    let button = move |id: &'static str, words: fn() -> &'static str, act: Callback<usize>, off: Signal<bool>| {
+    let name = move || node_name(index.get());
+    let is_out = Memo::new(move |_| row.store.is_out_of_service(index.get()));
+    let service = move || if is_out.get() { maintenance().give_back } else { maintenance().take_out };
+    let follow = move || {
         view! {
             <button
                 type="button"
                 class="btn btn-quiet"
-                data-testid=id
-                aria-label=move || format!("{} – {}", words(), node_name(index.get()))
-                aria-disabled=move || off.get().then_some("true")
-                title=move || off.get().then(|| monitor().already_preferred)
-                aria-busy=move || busy.get().then_some("true")
-                on:click=move |_| act.run(index.get_untracked())
+                data-testid="node-follow"
+                aria-label=move || format!("{} – {}", connection().follow, name())
+                on:click=move |_| row.on_follow.run(index.get_untracked())
             >
-                {move || words()}
+                {|| connection().follow}
             </button>
         }
-        .into_any()
     };
-    let never = Signal::stored(false);
     view! {
         <div class="node-actions">
-            {button("node-switch", || monitor().switch, row.on_switch, is_preferred.into())}
-            {move || foreign.get().then(|| button("node-follow", || connection().follow, row.on_follow, never))}
-            {button("node-reset", || monitor().reset, row.on_reset, never)}
+            <button
+                type="button"
+                class="btn btn-quiet"
+                data-testid="node-switch"
+                aria-label=move || maintenance().use_here.fill([&name()])
+                aria-disabled=move || is_preferred.get().then_some("true")
+                title=move || is_preferred.get().then(|| monitor().already_preferred)
+                aria-busy=move || busy.get().then_some("true")
+                on:click=move |_| row.on_switch.run(index.get_untracked())
+            >
+                {|| monitor().switch}
+            </button>
+            {move || foreign.get().then(follow)}
+            // One button for both, which keeps the focus.
+            <button
+                type="button"
+                class="btn btn-quiet node-service"
+                hidden=foreign
+                data-testid=move || if is_out.get() { "node-maintenance-end" } else { "node-maintenance" }
+                aria-label=move || format!("{} – {}", service(), name())
+                aria-busy=move || row.service.is_pending(index.get()).then_some("true")
+                on:click=move |event| {
+                    if !is_repeated_click(&event) {
+                        row.service.press(index.get_untracked(), !is_out.get_untracked());
+                    }
+                }
+            >
+                {service}
+            </button>
         </div>
     }
 }

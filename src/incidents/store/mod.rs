@@ -19,9 +19,9 @@ use crate::api_service::{ApiService, Drill, Entry, Subscription};
 use crate::browser::channel::Channel;
 use crate::browser::lock::Lock;
 use crate::incidents::booking_stop::BookingStop;
-use crate::incidents::log::{Incident, IncidentKind, IncidentLog, OPENING};
+use crate::incidents::log::{Incident, IncidentKind, IncidentLog, OPENING, SETTLES_WITHIN};
 use crate::situation::store::SituationStore;
-use crate::situation::{Kind, Situation};
+use crate::situation::{Kind, News, Situation};
 use connection::Connection;
 use database::Part;
 
@@ -92,6 +92,25 @@ impl IncidentStore {
         self.incidents.into()
     }
 
+    /// Returns when the present outage of the node at `url` began, which may be before this page was opened.
+    pub(crate) fn down_since_ms(self, url: &str) -> Option<u64> {
+        self.incidents.with(|all| {
+            let periods = all.iter().filter(|one| one.is_open()).flat_map(|one| &one.periods);
+            periods.filter(|period| period.node == url && period.to_ms.is_none()).map(|period| period.from_ms).max()
+        })
+    }
+
+    /// Returns when what the situation is about began, if there is a record of it.
+    fn began_ms(self, api: ApiService, now: &Situation) -> Option<u64> {
+        if now.kind().stops_bookings() {
+            let is_stop = |one: &&Incident| one.kind == IncidentKind::Stopped && one.is_open();
+            return self.incidents.with(|all| Some(all.iter().find(is_stop)?.began_ms));
+        }
+        let (News::Down(down) | News::FromHere(down)) = &now.news else { return None };
+        let nodes = api.client().snapshot().nodes;
+        down.iter().filter_map(|index| self.down_since_ms(&nodes.get(*index)?.url)).min()
+    }
+
     /// Records incidents while the page is `visible`, or displays those recorded by another tab, until the current owner is
     /// cleaned up.
     pub fn follow(self, api: ApiService, situation: SituationStore, visible: Signal<bool>) {
@@ -125,12 +144,16 @@ impl IncidentStore {
             }
             is_visible
         });
-        let stops = situation.part(|situation| (situation.kind().stops_bookings(), situation.down.clone()));
+        let news = situation.part(|situation| (situation.news.clone(), situation.down.clone()));
         Effect::new(move |_| {
-            if stops.get().0 {
-                set_timeout(move || self.look(), STOP_LASTS);
-            }
+            let lasts = if news.get().0.kind().stops_bookings() { STOP_LASTS } else { SETTLES_WITHIN };
+            set_timeout(move || self.look(), lasts);
             self.look();
+        });
+        Effect::new(move |_| {
+            let earlier_ms =
+                situation.now().with(|now| Some(api.wall_clock_ms(now.since?) - self.began_ms(api, now)? as f64));
+            situation.earlier_ms.set(earlier_ms.unwrap_or_default());
         });
         on_cleanup(move || {
             // The signals may already have been disposed with the page.
@@ -265,7 +288,9 @@ impl IncidentStore {
         self.discard_stop();
         let idle = self.update(|following| {
             let Following { api, situation, recorder: Some(recorder), .. } = following else { return false };
-            observe_bookings(*api, *situation, recorder);
+            let planned = api.client().in_maintenance().into_iter().map(|(_, url, _)| url).collect();
+            // A node that is down when its maintenance has ended begins an incident then.
+            recorder.uncompared.extend(recorder.log.set_planned(planned, api.wall_clock_ms(api.now()) as u64));
             for entry in api.client().journal_since(self.next.get_value()) {
                 self.next.set_value(entry.sequence + 1);
                 if is_simulated(*api, &entry) {
@@ -273,6 +298,7 @@ impl IncidentStore {
                 }
                 recorder.log.observe(&entry, api.wall_clock_ms(entry.at) as u64);
             }
+            observe_bookings(*api, *situation, recorder);
             !std::mem::replace(&mut recorder.scheduled, true)
         });
         if idle == Some(true) {
@@ -293,7 +319,7 @@ impl IncidentStore {
             Some(following.api.wall_clock_ms(began) as u64)
         });
         if let Some(began_ms) = began_ms.flatten() {
-            spawn_local(self.forget(move |one| one.kind == IncidentKind::Stopped && one.began_ms == began_ms));
+            spawn_local(self.forget(move |one| one.kind == IncidentKind::Stopped && one.began_ms >= began_ms));
         }
     }
 
@@ -407,11 +433,13 @@ fn observe_bookings(api: ApiService, situation: SituationStore, recorder: &mut R
         }
         let since = now.since.unwrap_or_else(|| api.now());
         let nodes = down.into_iter().map(|node| node.url.to_string()).collect();
+        // The beginning identifies an incident, and that of the nodes may have the same.
+        let since_ms = api.wall_clock_ms(since) as u64;
         recorder.stop_began.get_or_insert(since);
-        recorder.stop.stopped(nodes, api.wall_clock_ms(since) as u64);
+        recorder.stop.stopped(nodes, since_ms + u64::from(recorder.log.began_ms() == Some(since_ms)));
     } else if now.kind() > Kind::Stopped && now.kind() != Kind::Checking {
         recorder.stop_began = None;
-        recorder.stop.possible(api.wall_clock_ms(api.now()) as u64);
+        recorder.stop.possible(api.wall_clock_ms(situation.stop_ended().unwrap_or_else(|| api.now())) as u64);
     }
 }
 
@@ -437,7 +465,6 @@ pub async fn kept() -> Vec<Incident> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::situation::News;
 
     #[test]
     fn only_a_stop_that_began_with_a_local_fault_is_part_of_it() {

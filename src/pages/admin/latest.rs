@@ -2,11 +2,12 @@
 
 use leptos::prelude::*;
 
-use super::incidents::{Summary, summary};
+use super::incidents::{Summary, episode, listed_keys, summary};
 use crate::api_service::ApiService;
 use crate::hooks::use_now;
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
+use crate::incidents::episodes::Key;
 use crate::incidents::log::{Incident, IncidentEnd};
 use crate::incidents::store::IncidentStore;
 use crate::routes::AppRoute;
@@ -18,8 +19,13 @@ const SHOWN: usize = 4;
 
 pub(super) fn latest_incidents() -> impl IntoView {
     let all = expect_context::<IncidentStore>().incidents();
-    let none = Memo::new(move |_| all.with(Vec::is_empty));
-    let shown = move || all.with(|all| all.iter().take(SHOWN).map(|incident| incident.began_ms).collect::<Vec<_>>());
+    let keys = listed_keys();
+    let none = Memo::new(move |_| keys.with(Vec::is_empty));
+    let shown = move || keys.with(|keys| keys.iter().take(SHOWN).cloned().collect::<Vec<_>>());
+    let entry = move |(began_ms, subject): Key| match subject {
+        Some(subject) => episode::entry(began_ms, subject, true),
+        None => line(all, began_ms).into_any(),
+    };
     view! {
         <section class="section" data-testid="incidents-latest" aria-labelledby="incidents-latest-title" translate="no">
             <div class="section-head">
@@ -33,9 +39,7 @@ pub(super) fn latest_incidents() -> impl IntoView {
                     {move || incidents().none}
                 </p>
                 <ul class="lines" hidden=none>
-                    <For each=shown key=|began_ms| *began_ms let(began_ms)>
-                        {line(all, began_ms)}
-                    </For>
+                    <For each=shown key=Key::clone children=entry />
                 </ul>
             </div>
         </section>

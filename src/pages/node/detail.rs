@@ -81,6 +81,7 @@ pub fn node_detail(handle: NodeHandle, refresh_ms: u32) -> impl IntoView {
     });
     view! {
         {head(subject, controls)}
+        {super::cause::cause(subject)}
         {super::diagnosis::diagnosis(subject)}
         {super::opinions::opinions(subject)}
         {figures_and_checks(subject)}

@@ -84,7 +84,9 @@ const fn is_unexplained(reason: Option<FailureReason>) -> bool {
 /// Renders the section, which is displayed while the last result of the node is a failed connection.
 pub(super) fn diagnosis(subject: Subject) -> impl IntoView {
     let shown = subject.part(|node| {
-        is_unexplained(node.last_check_failure()) || (!node.state.usable() && is_unexplained(node.reason))
+        let has_gateway = super::cause::is_told_by_gateway(node);
+        !has_gateway
+            && (is_unexplained(node.last_check_failure()) || (!node.state.usable() && is_unexplained(node.reason)))
     });
     view! { {move || shown.get().then(|| checklist(subject))} }
 }

@@ -1,5 +1,6 @@
 //! The page of one node: `/nodes/0` is the first of the list.
 
+mod cause;
 mod detail;
 mod diagnosis;
 mod drill;

@@ -15,6 +15,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
+use crate::api_service::failover::Maintenance;
 use crate::api_service::failover::journal::Entry;
 use crate::api_service::failover::node::NodeState;
 use crate::api_service::failover::policy::JOURNAL_CAPACITY;
@@ -80,6 +81,7 @@ pub struct ClusterStore {
     standings: RwSignal<Vec<Standing>>,
     states: RwSignal<Vec<NodeState>>,
     journal: RwSignal<Vec<Entry>>,
+    maintenance: RwSignal<Vec<(usize, Arc<str>, Maintenance)>>,
     readers: Readers,
     /// The core's revision and the length of its journal at the last update.
     seen: StoredValue<(u64, u64)>,
@@ -117,6 +119,7 @@ impl ClusterStore {
             standings,
             states,
             journal,
+            maintenance: RwSignal::default(),
             readers,
             seen: StoredValue::new((0, 0)),
             owner: StoredValue::new(Owner::current()),
@@ -173,6 +176,10 @@ impl ClusterStore {
                     handle.write(node);
                 }
             }
+        }
+        let maintenance = api.client().in_maintenance();
+        if self.maintenance.with_untracked(|known| *known != maintenance) {
+            self.maintenance.set(maintenance);
         }
         self.summarise(&changes.snapshot);
         if length != recorded {
@@ -264,6 +271,23 @@ impl ClusterStore {
     /// Returns the state of each node, in the order of the configuration.
     pub const fn states(self) -> Signal<Vec<NodeState>> {
         self.readers.states
+    }
+
+    /// Returns the nodes whose absence is expected: those that are out of service, or have just been returned to it.
+    pub(crate) fn in_maintenance(self) -> Vec<usize> {
+        self.maintenance.with(|all| all.iter().map(|(index, ..)| *index).collect())
+    }
+
+    pub(crate) fn maintenance_of(self, index: usize) -> Option<Maintenance> {
+        self.maintenance.with(|all| all.iter().find(|(known, ..)| *known == index).map(|(.., state)| *state))
+    }
+
+    pub(crate) fn is_out_of_service(self, index: usize) -> bool {
+        self.maintenance_of(index) == Some(Maintenance::OutOfService)
+    }
+
+    pub(crate) fn out_of_service(self) -> Vec<usize> {
+        self.in_maintenance().into_iter().filter(|index| self.is_out_of_service(*index)).collect()
     }
 
     /// Returns the node at `index`.

@@ -15,7 +15,8 @@ use crate::workspace::Workspace;
 use crate::{cluster_process, process, release, test};
 
 /// The page tests in which nodes are killed and stopped while a page reads, reserves seats and receives events.
-const OUTAGES: [&str; 2] = ["failover::endurance::", "failover::streams::a_stream_goes_on"];
+const OUTAGES: [&str; 3] =
+    ["failover::endurance::", "failover::rolling_restart::", "failover::streams::a_stream_goes_on"];
 
 /// The page tests that measure how long users wait.
 const WAITS: &str = "figures::waits::";

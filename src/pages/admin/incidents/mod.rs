@@ -1,5 +1,6 @@
 //! The incidents: a timeline, followed by a list with the effects, the end and the operator's note of each.
 
+pub(super) mod episode;
 mod table;
 mod timeline;
 mod words;
@@ -18,6 +19,8 @@ use crate::i18n::chart::chart;
 use crate::i18n::common::common;
 use crate::i18n::format;
 use crate::i18n::incidents::{IncidentText, incidents};
+use crate::incidents::episode_store::EpisodeStore;
+use crate::incidents::episodes::{Key, Listed};
 use crate::incidents::log::{Incident, IncidentEnd};
 use crate::incidents::store::IncidentStore;
 use crate::spreadsheet;
@@ -28,24 +31,35 @@ use crate::words::{duration, reason_of_word};
 /// The number of incidents displayed at first, which suffices for an operator on call.
 const FIRST: usize = 5;
 
+/// Returns the keys of the incidents and of the episodes, newest first.
+pub(super) fn listed_keys() -> Memo<Vec<Key>> {
+    let (all, episodes) = (expect_context::<IncidentStore>().incidents(), expect_context::<EpisodeStore>());
+    Memo::new(move |_| {
+        all.with(|all| episodes.with(|episodes| episodes.among(all).into_iter().map(Listed::key).collect()))
+    })
+}
+
 /// Renders all incidents.
 pub(super) fn incident_section() -> impl IntoView {
     let store = expect_context::<IncidentStore>();
     let all = store.incidents();
-    let none = Memo::new(move |_| all.with(Vec::is_empty));
+    let keys = listed_keys();
+    let none = Memo::new(move |_| keys.with(Vec::is_empty));
     let every = RwSignal::new(false);
     let list = NodeRef::<Ol>::new();
-    let count = Memo::new(move |_| all.with(Vec::len));
+    let count = Memo::new(move |_| keys.with(Vec::len));
     // The oldest incident that is displayed. It remains when others begin, because its note may be being edited.
     let oldest = Memo::new(move |before: Option<&Option<u64>>| {
-        let first = || all.with(|all| all.get(FIRST - 1).map(|incident| incident.began_ms));
-        before.copied().flatten().or_else(first)
+        before.copied().flatten().or_else(|| keys.with(|keys| Some(keys.get(FIRST - 1)?.0)))
     });
     let shown = Memo::new(move |_| {
         let oldest = oldest.get().filter(|_| !every.get()).unwrap_or_default();
-        let began = |all: &Vec<Incident>| all.iter().map(|incident| incident.began_ms).collect::<Vec<_>>();
-        all.with(began).into_iter().filter(|began_ms| *began_ms >= oldest).collect::<Vec<_>>()
+        keys.get().into_iter().filter(|(began_ms, _)| *began_ms >= oldest).collect::<Vec<_>>()
     });
+    let entry = move |(began_ms, subject): Key| match subject {
+        Some(subject) => episode::entry(began_ms, subject, false),
+        None => incident_view(store, began_ms).into_any(),
+    };
     let content = view! {
         <p class="muted">{move || incidents().seen_here}</p>
         <p class="muted" data-testid="no-incidents" hidden=move || !none.get()>
@@ -54,9 +68,7 @@ pub(super) fn incident_section() -> impl IntoView {
         <div class="incidents-frame" translate="no" hidden=move || none.get()>
             <div class="incidents-time">{timeline::timeline(all)}</div>
             <ol class="incidents" tabindex="-1" node_ref=list>
-                <For each=keep_focus(move || shown.get()) key=|began_ms| *began_ms let(began_ms)>
-                    {incident_view(store, began_ms)}
-                </For>
+                <For each=keep_focus(move || shown.get()) key=Key::clone children=entry />
             </ol>
             <div class="form-buttons incidents-end">
                 <button
@@ -90,10 +102,12 @@ fn export(
 ) -> impl IntoView {
     let api = expect_context::<ApiService>();
     let notices = expect_context::<NoticeStore>();
+    let episodes = expect_context::<EpisodeStore>();
     let save = move |_| {
+        let episodes = episodes.with(Clone::clone);
         let text = all.with_untracked(|all| match kind {
-            FileKind::Json => serde_json::to_string_pretty(all).unwrap_or_default(),
-            FileKind::Csv => table::csv(all, |ms| spreadsheet::time(ms as f64)),
+            FileKind::Json => episodes.to_json_among(all),
+            FileKind::Csv => table::csv(&episodes.among(all), |ms| spreadsheet::time(ms as f64)),
         });
         if download::save(&text, kind, "vcube-incidents", api.wall_clock_ms(api.now())).is_err() {
             notices.error(common().export_failed);

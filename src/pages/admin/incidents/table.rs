@@ -1,6 +1,7 @@
 //! Incidents as a table for spreadsheets.
 
-use crate::incidents::log::{Incident, IncidentEnd};
+use crate::incidents::episodes::{Episode, Listed};
+use crate::incidents::log::{Incident, IncidentEnd, IncidentKind};
 use crate::spreadsheet;
 
 const HEADINGS: [&str; 14] = [
@@ -21,16 +22,27 @@ const HEADINGS: [&str; 14] = [
 ];
 
 /// Formats incidents as CSV. `time` formats a time in milliseconds since 1970.
-pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
+pub fn csv(incidents: &[Listed<'_>], time: impl Fn(u64) -> String) -> String {
     let tenths = |seconds: f64| spreadsheet::number(Some((seconds * 10.0).round() / 10.0));
-    let records = incidents.iter().map(|incident| {
+    let records = incidents.iter().map(|listed| {
+        let (kind, incident) = match listed {
+            Listed::Incident(incident) => (incident.kind.as_str(), (*incident).clone()),
+            // It has the columns of an incident that cost nothing, with the administrator in that of the note.
+            Listed::Episode(Episode { subject, began_ms, ended_ms, by, .. }) => {
+                let (nodes, note) = (vec![subject.address().to_owned()], by.clone().unwrap_or_default());
+                (
+                    subject.kind(),
+                    Incident { ended_ms: *ended_ms, nodes, note, ..Incident::new(IncidentKind::Slow, *began_ms) },
+                )
+            }
+        };
         let lasted = incident.ended_ms.map(|ended| incident.duration(ended).as_secs_f64());
         [
             time(incident.began_ms),
             incident.ended_ms.map(&time).unwrap_or_default(),
             lasted.map(tenths).unwrap_or_default(),
             incident.outage_ms.map(|ms| tenths(ms as f64 / 1_000.0)).unwrap_or_default(),
-            incident.kind.as_str().to_owned(),
+            kind.to_owned(),
             spreadsheet::text(&incident.nodes.join(" ")),
             spreadsheet::text(incident.cause.as_deref().unwrap_or_default()),
             incident.moved.to_string(),
@@ -49,7 +61,6 @@ pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
-    use crate::incidents::log::IncidentKind;
 
     #[test]
     fn a_row_has_the_duration_in_seconds_and_the_note_in_one_field() {
@@ -69,7 +80,7 @@ mod tests {
             note: "a \"test\", planned".into(),
         };
         crate::time::zone::set_site(Some("UTC".into()));
-        let written = speaking(Lang::En, || csv(&[incident], |ms| ms.to_string()));
+        let written = speaking(Lang::En, || csv(&[Listed::Incident(&incident)], |ms| ms.to_string()));
         let row = written.lines().nth(1).unwrap_or_default().replace('"', "");
         assert_eq!(
             row,

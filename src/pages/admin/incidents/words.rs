@@ -42,21 +42,24 @@ pub fn summary(incident: &Incident, all: &[Incident], urls: &[Arc<str>]) -> Summ
         // An address is no word that could be capitalised.
         if nodes.contains("://") { form.fill([&nodes]) } else { form.sentence([&nodes]) }
     };
+    let end = |one: &Incident| one.ended_ms.unwrap_or(u64::MAX);
+    // A stop of bookings is listed once, with its own length.
+    let has_stop = all.iter().any(|other| {
+        let overlaps = other.began_ms <= end(incident) && incident.began_ms <= end(other);
+        other.kind == IncidentKind::Stopped && overlaps && (!open || other.is_open())
+    });
     let what = match incident.present_kind() {
         IncidentKind::Slow => about(text.slow_now, text.slow),
-        IncidentKind::NodeFailed => about(text.down_now, text.down),
-        IncidentKind::Outage => (if open { text.outage_now } else { text.outage }).to_owned(),
+        IncidentKind::Outage if open => text.outage_now.to_owned(),
+        IncidentKind::Outage if !has_stop => text.outage.to_owned(),
+        IncidentKind::NodeFailed | IncidentKind::Outage => about(text.down_now, text.down),
         IncidentKind::Network => (if open { text.network_now } else { text.network }).to_owned(),
         IncidentKind::Stopped => text.stopped.to_owned(),
     };
-    let end = |one: &Incident| one.ended_ms.unwrap_or(u64::MAX);
-    let stops = |other: &Incident| {
-        other.kind == IncidentKind::Stopped && other.began_ms <= end(incident) && incident.began_ms <= end(other)
-    };
-    let effect = match incident.kind {
+    let effect = match incident.present_kind() {
         IncidentKind::Stopped => nodes,
-        IncidentKind::Network => String::new(),
-        _ if all.iter().any(stops) => text.interrupted.to_owned(),
+        IncidentKind::Network | IncidentKind::Outage => String::new(),
+        _ if has_stop => String::new(),
         _ => (if open { text.continue_now } else { text.continued }).to_owned(),
     };
     Summary { what, effect }
@@ -83,7 +86,7 @@ mod tests {
             let Summary { what, effect } = speaking(lang, || summary(one, &all, &urls));
             format!("{what} – {effect}").replace('\u{a0}', " ")
         };
-        assert_eq!(summarised(Lang::En, &down), "Nodes 0 and 2 were down – bookings stopped");
+        assert_eq!(summarised(Lang::En, &down), "Nodes 0 and 2 were down – ", "the stop is listed once");
         assert_eq!(summarised(Lang::En, &stop), "Bookings stopped – nodes 0 and 2");
         assert_eq!(summarised(Lang::Fr, &before), "Le nœud 1 était en panne – les réservations continuaient");
         assert_eq!(indexes(&down, &urls), "2,0");

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use reference_cluster::api::Writes;
 use reference_cluster::harness::cluster::ClusterOptions;
+use reference_cluster::harness::ports::free_port;
 use serde_json::json;
 
 use crate::deployment::offline::{copy_all, make_another_build, wait_until_kept};
@@ -79,6 +80,26 @@ async fn a_rolling_upgrade_of_the_gateways_fails_no_call_and_no_page_load() {
     let calls = scene.traveller.evaluate("window.calls").await;
     println!("calls during the upgrade: {calls}");
     assert!(calls["failed"] == json!([]) && calls["answered"].as_u64() > Some(0), "{calls}");
+}
+
+#[tokio::test]
+async fn the_operator_reads_which_gateway_is_amiss_and_why_a_gateway_does_not_reach_a_node() {
+    let look = Look { language: "en", ..Look::default() };
+    let (mut machines, browser) = tokio::join!(Machines::start(ClusterOptions::default()), Browser::start(look));
+    log_in(&browser, &machines.url(0), "admin").await;
+    let host = machines.url(2).replace("http://", "");
+    machines.misconfigure_gateway(2, [1, 0, 2].map(|node| machines.cluster.url(node))).await;
+    browser.wait_for_text(SITUATION, &format!("Gateway {host} lists the nodes differently.")).await;
+    let nobody = [(); 3].map(|()| format!("http://127.0.0.1:{}", free_port().expect("a free port")));
+    machines.misconfigure_gateway(2, nobody).await;
+    browser.wait_for_text(SITUATION, &format!("Gateway {host} reaches no node.")).await;
+    browser.wait_for_text("[data-testid=incident][data-kind=gateway][data-open=true]", &host).await;
+    machines.misconfigure_gateway(2, [0, 1, 2].map(|node| machines.cluster.url(node))).await;
+    browser.wait_for_element("[data-testid=incident][data-kind=gateway][data-open=false]").await;
+
+    machines.cluster.kill(1).expect("the node runs");
+    browser.goto(&format!("{}/nodes/1", machines.url(0))).await;
+    browser.wait_for_text("[data-testid=finding][data-finding=refused]", "The node is not running.").await;
 }
 
 /// Lets each of `parts` fail in each way, on the leader's machine and on a follower's. One of them has served the pages.

@@ -135,7 +135,8 @@ async fn survives_behind(kind: Kind) {
         browser
             .wait_for_element("[data-node-index='2']:is([data-node-state=recovering], [data-node-state=healthy])")
             .await;
-        browser.click("[data-node-index='2'] [data-testid=node-reset]").await;
+        // A healthy node displays no such button.
+        browser.run("document.querySelector(\"[data-node-index='2'] [data-testid=node-reset]\").click()").await;
         status("3/3").await;
     };
     status("3/3").await;

@@ -8,6 +8,7 @@ pub mod leaks;
 pub mod lines;
 pub mod local_network;
 pub mod one_page_each;
+pub mod rolling_restart;
 pub mod scale;
 pub mod streams;
 

@@ -109,7 +109,7 @@ async fn the_worst_come_first_the_filter_counts_and_finds_and_a_focused_row_stay
     assert!(crowd.browser.address().await.contains("nodes=trouble"), "the filter is in the URL");
     crowd.browser.click("[data-testid=nodes-filter][data-filter=all]").await;
     // The order of the rows is kept while a row has the focus.
-    crowd.browser.run("document.querySelector('[data-testid=node] [data-testid=node-reset]').focus()").await;
+    crowd.browser.run("document.querySelector('[data-testid=node] [data-testid=node-switch]').focus()").await;
     let before = crowd.browser.run(FIRST_ROWS).await;
     crowd.nodes.behave(900, NodeBehaviour::Failing);
     crowd.browser.run("document.querySelector('[data-testid=nodes-refresh]').click()").await;

@@ -5,6 +5,7 @@ pub mod cluster_page;
 pub mod drill;
 pub mod identity;
 pub mod incidents;
+pub mod maintenance;
 pub mod node_names;
 pub mod node_page;
 pub mod presence;

@@ -70,12 +70,22 @@ impl Machines {
         streams
     }
 
+    /// Starts the gateway anew with these addresses as those of the nodes.
+    pub async fn misconfigure_gateway(&mut self, machine: usize, nodes: [String; 3]) {
+        self.gateway(machine).kill().await.expect("the gateway runs");
+        self.start_gateway_before(machine, &dist(), &[], nodes).await;
+    }
+
     async fn start_gateway_with(&mut self, machine: usize, site: &Path, options: &[&str]) {
+        self.start_gateway_before(machine, site, options, [0, 1, 2].map(|node| self.cluster.url(node))).await;
+    }
+
+    async fn start_gateway_before(&mut self, machine: usize, site: &Path, options: &[&str], nodes: [String; 3]) {
         let tests = std::env::current_exe().expect("this program, in the folder `deps`");
         let mut command = Command::new(tests.ancestors().nth(2).expect("the folder of programs").join("vcube-web"));
         command.args(["--listen", &self.addresses[machine], "--site"]).arg(site).args(options);
         for (other, name) in NAMES.iter().enumerate() {
-            command.args(["--node", &format!("{name}={}", self.cluster.url(other)), "--gateway", &self.url(other)]);
+            command.args(["--node", &format!("{name}={}", nodes[other]), "--gateway", &self.url(other)]);
         }
         let mut child = command.stdout(Stdio::piped()).kill_on_drop(true).spawn().expect("vcube-web starts");
         let mut lines = BufReader::new(child.stdout.as_mut().expect("its output")).lines();

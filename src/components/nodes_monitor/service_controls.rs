@@ -1,0 +1,197 @@
+//! "Take out of service" and "Return to service": by the cluster where it has the feature, and otherwise by a line in
+//! `config.json`.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use super::service::{Evidence, Status, spare_without};
+use crate::api_service::failover::Timestamp;
+use crate::api_service::{ApiError, ApiService};
+use crate::components::dialog::{Dialog, notice_dialog};
+use crate::config::topology;
+use crate::data::{Failure, Mutation};
+use crate::hooks::use_polling;
+use crate::i18n::errors::error_text;
+use crate::i18n::maintenance::maintenance;
+use crate::incidents::episode_store::EpisodeStore;
+use crate::incidents::episodes::{Episode, Subject};
+use crate::incidents::maintenance::MaintenanceStore;
+use crate::store::cluster::ClusterStore;
+use crate::store::configured_maintenance::{READ_EVERY, read_again};
+use crate::store::notice::NoticeStore;
+use crate::words::node_name;
+
+/// How often the file is read while its line is displayed.
+const READ_WHILE_WAITING_MS: u32 = 2_000;
+
+/// What the operator has asked for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Asked {
+    index: usize,
+    takes_out: bool,
+    is_by_file: bool,
+}
+
+/// A handle to the controls. It is `Copy`.
+#[derive(Clone, Copy)]
+pub(super) struct ServiceControls {
+    api: ApiService,
+    cluster: ClusterStore,
+    store: MaintenanceStore,
+    episodes: EpisodeStore,
+    notices: NoticeStore,
+    writes: Mutation,
+    asked: RwSignal<Option<Asked>>,
+}
+
+impl ServiceControls {
+    pub fn new() -> Self {
+        let (cluster, asked) = (expect_context::<ClusterStore>(), RwSignal::new(None));
+        cluster.on_list_change(move || asked.set(None));
+        let (api, store, notices) = (expect_context(), expect_context(), expect_context());
+        Self { api, cluster, store, episodes: expect_context(), notices, writes: Mutation::new(), asked }
+    }
+
+    /// Returns what the row of a node says about its maintenance, and tracks that. Only a node in maintenance tracks `now`.
+    pub fn status(self, index: usize, now: Signal<Timestamp>) -> Option<Status> {
+        let (own, said) = (self.cluster.maintenance_of(index), self.store.progress_of(index));
+        if own.is_none() && said.is_none() {
+            return None;
+        }
+        let now_ms = self.api.wall_clock_ms(now.get()) as u64;
+        let has_lasted = |open: &Episode| now_ms.saturating_sub(open.began_ms) >= READ_EVERY.as_millis() as u64;
+        let (url, state) = self.cluster.node(index)?.with(|node| (Arc::clone(&node.url), node.state));
+        let evidence = Evidence {
+            own,
+            said,
+            is_by_file: said.is_none() && self.is_by_file(&url),
+            is_known_to_all: self.api.client().announces_maintenance(index)
+                || self.episodes.with(|all| all.open(&Subject::Maintenance(url.to_string())).is_some_and(has_lasted)),
+            can_be_spared: self.spare_without(index).is_some(),
+            answers: state.usable(),
+        };
+        evidence.status()
+    }
+
+    fn is_by_file(self, url: &Arc<str>) -> bool {
+        !self.api.offers_maintenance() || topology::in_maintenance(self.api).contains(url)
+    }
+
+    fn spare_without(self, index: usize) -> Option<usize> {
+        self.cluster.standings().with(|nodes| spare_without(index, nodes, &self.cluster.out_of_service()))
+    }
+
+    pub fn is_pending(self, index: usize) -> bool {
+        self.writes.is_pending(&index.to_string())
+    }
+
+    /// Handles the button of a row. Returning a node needs no confirmation.
+    pub fn press(self, index: usize, takes_out: bool) {
+        let Some(node) = self.cluster.node(index) else { return };
+        let asked = Asked { index, takes_out, is_by_file: self.is_by_file(&node.url) };
+        if takes_out || asked.is_by_file { self.asked.set(Some(asked)) } else { self.send(asked) }
+    }
+
+    fn send(self, Asked { index, takes_out, .. }: Asked) {
+        let (api, text, name) = (self.api, maintenance(), node_name(index));
+        let Some(id) = untrack(|| self.store.id_of(index)) else {
+            return self.notices.error(text.unknown_id.fill([&name]));
+        };
+        let call = async move {
+            let result = if takes_out { api.begin_maintenance(&id) } else { api.end_maintenance(&id) }.await;
+            // The client learns of it as that of every other page does.
+            spawn_local(async move { api.client().perform_health_check().await });
+            result
+        };
+        self.writes.run(&index.to_string(), call, move |result| match result {
+            Ok(absences) => {
+                self.store.take(absences);
+                let words = if takes_out { text.taken_out.fill([&name]) } else { text.given_back.sentence([&name]) };
+                self.notices.announce(words);
+            }
+            Err(Failure::Rejected(ApiError::Refused { status: 409, .. })) => {
+                self.notices.error(text.refused.fill([&name]))
+            }
+            Err(Failure::Unknown(_)) => self.notices.error(text.unknown.fill([&name])),
+            Err(failure) => self.notices.error(error_text(failure.error())),
+        });
+    }
+
+    /// Returns the line of `config.json` that does what the operator has asked for.
+    fn line(self, asked: Asked) -> String {
+        let is_out =
+            |index: usize| if index == asked.index { asked.takes_out } else { self.cluster.is_out_of_service(index) };
+        let urls = self.cluster.urls();
+        let out: Vec<&str> =
+            urls.iter().enumerate().filter(|(index, _)| is_out(*index)).map(|(_, url)| &**url).collect();
+        format!("\"maintenance\": {}", serde_json::to_string(&out).unwrap_or_default())
+    }
+
+    /// Renders the confirmation, the refusal, and the steps for the file. Which one is open follows the state of the cluster.
+    pub fn dialogs(self) -> impl IntoView {
+        let asked = self.asked;
+        let spare = Memo::new(move |_| asked.get().and_then(|asked| self.spare_without(asked.index)));
+        let is = move |wanted: fn(Asked, bool) -> bool| {
+            Signal::derive(move || {
+                asked.get().is_some_and(|asked| wanted(asked, asked.takes_out && spare.get().is_none()))
+            })
+        };
+        let name = move || asked.get().map(|asked| node_name(asked.index)).unwrap_or_default();
+        let close = Callback::new(move |()| asked.set(None));
+        let accept = move |()| asked.try_update(Option::take).flatten().into_iter().for_each(|asked| self.send(asked));
+        let risk = move || match spare.get() {
+            Some(count @ 1..) => maintenance().to_spare.of(count).number(count as u64),
+            _ => maintenance().none_to_spare.to_owned(),
+        };
+        let by_file = is(|asked, is_refused| asked.is_by_file && !is_refused);
+        self.wait_for_file(by_file);
+        let takes_out = move || asked.get().is_some_and(|asked| asked.takes_out);
+        let file_title = move || {
+            (if takes_out() { maintenance().file_title } else { maintenance().file_back_title }).fill([&name()])
+        };
+        let steps = view! {
+            <p>{move || maintenance().file_steps}</p>
+            <p><code class="line-to-copy" data-testid="maintenance-line">{move || asked.get().map(|asked| self.line(asked))}</code></p>
+            <p hidden=move || !takes_out()>{move || format!("{} {}", risk(), maintenance().file_limit)}</p>
+        };
+        let refusal =
+            view! { <p data-testid="maintenance-refused">{move || maintenance().refused.fill([&name()])}</p> };
+        let refused_title = Signal::derive(move || maintenance().refused_title.fill([&name()]));
+        let close_label = Signal::derive(move || maintenance().close.to_owned());
+        view! {
+            <Dialog
+                open=is(|asked, is_refused| !asked.is_by_file && !is_refused)
+                title=Signal::derive(move || maintenance().title.fill([&name()]))
+                on_cancel=close
+                on_accept=Callback::new(accept)
+                no=Signal::derive(move || maintenance().cancel)
+                yes=Signal::derive(move || maintenance().accept)
+            >
+                <p>{move || maintenance().effect.fill([&name()])}</p>
+                <p>{risk}</p>
+            </Dialog>
+            {notice_dialog(is(|_, is_refused| is_refused), refused_title, close_label, close, refusal.into_any())}
+            {notice_dialog(by_file, Signal::derive(file_title), close_label, close, steps.into_any())}
+        }
+    }
+
+    /// Reads the file often while its line is displayed, and closes the dialog when the line has been written.
+    fn wait_for_file(self, is_open: Signal<bool>) {
+        let pause = Signal::derive(move || if is_open.get() { READ_WHILE_WAITING_MS } else { 0 });
+        let was_open = StoredValue::new(false);
+        use_polling(pause, move || async move {
+            // Once more after the dialog has closed.
+            if was_open.try_update_value(|was| std::mem::replace(was, is_open.get_untracked()) || *was) == Some(true) {
+                read_again(self.api).await;
+            }
+        });
+        Effect::new(move |_| {
+            let is_done = |asked: Asked| asked.takes_out == self.cluster.is_out_of_service(asked.index);
+            if self.asked.get().is_some_and(is_done) {
+                self.asked.set(None);
+            }
+        });
+    }
+}

@@ -1,0 +1,105 @@
+//! Texts for operators about nodes that are out of service, and about gateways.
+
+use super::template::{Counted, Template, t};
+use super::texts;
+
+texts! {
+    /// What the situation says. Values: the nodes, with the article that French requires.
+    pub(crate) fn planned() -> PlannedText {
+        is_out: Counted<1> =
+            Counted { one: t("{0} est hors service"), many: t("{0} sont hors service") },
+            Counted { one: t("{0} is out of service"), many: t("{0} are out of service") };
+        short: Template<1> = t("{0} hors service"), t("{0} out of service");
+    }
+}
+
+texts! {
+    /// The texts of the monitor and of the incidents. Unless noted, the value is the node.
+    pub(crate) fn maintenance() -> MaintenanceText {
+        take_out = "Mettre hors service…", "Take out of service…";
+        give_back = "Remettre en service", "Return to service";
+
+        leaving = "en cours de retrait", "leaving";
+        ready = "hors service\u{a0}: peut être arrêté", "out of service: safe to stop";
+        stopped = "hors service\u{a0}: arrêté", "out of service: stopped";
+        needed = "hors service\u{a0}: ne pas l’arrêter", "out of service: do not stop";
+        returning = "de retour", "returning";
+        why_needed = "les autres nœuds ne forment pas une majorité", "the other nodes are no majority";
+        why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
+        why_election = "s’il est leader, l’arrêter coûte une élection", "if it leads, stopping it costs an election";
+        why_returning = "rattrape les autres nœuds", "catching up with the others";
+
+        title: Template<1> = t("Mettre le {0} hors service\u{a0}?"), t("Take {0} out of service?");
+        accept = "Mettre hors service", "Take out of service";
+        cancel = "Annuler", "Cancel";
+        close = "Fermer", "Close";
+        effect: Template<1> =
+            t("Les pages de tous les utilisateurs quittent le {0}, et un autre nœud devient leader s’il l’est. Les voyageurs ne remarquent rien. Sa ligne indiquera quand il peut être arrêté."),
+            t("Everybody’s pages leave {0}, and another node takes over if it leads. Travellers notice nothing. Its row will say when it is safe to stop.");
+        none_to_spare =
+            "Si un autre nœud tombe en panne pendant qu’il est arrêté, les réservations s’interrompent.",
+            "If another node fails while it is stopped, bookings stop.";
+        /// Value: how many other nodes may fail.
+        to_spare: Counted<1> =
+            Counted {
+                one: t("Pendant qu’il est arrêté, les réservations continuent même si {0} autre nœud tombe en panne."),
+                many: t("Pendant qu’il est arrêté, les réservations continuent même si {0} autres nœuds tombent en panne."),
+            },
+            Counted {
+                one: t("While it is stopped, bookings continue even if {0} other node fails."),
+                many: t("While it is stopped, bookings continue even if {0} other nodes fail."),
+            };
+
+        refused_title: Template<1> = t("Le cluster a besoin du {0}"), t("The cluster needs {0}");
+        refused: Template<1> =
+            t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité, et les réservations s’interrompraient. Rétablissez d’abord les autres."),
+            t("Without {0}, the nodes that are in service, in contact and up to date are no majority, and bookings would stop. Bring the others back first.");
+        unknown_id: Template<1> =
+            t("Le {0} n’a pas répondu depuis l’ouverture de cette page, qui ignore donc son identifiant. Les pages l’évitent déjà."),
+            t("This page does not know the id of {0}, which has not responded since it was opened. Pages avoid the node already.");
+
+        file_title: Template<1> = t("Mettre le {0} hors service"), t("Take {0} out of service");
+        file_back_title: Template<1> = t("Remettre le {0} en service"), t("Return {0} to service");
+        file_steps =
+            "Écrivez cette ligne dans config.json, sur chaque machine qui sert le site, puis rechargez vcube-web (SIGHUP). Sans passerelle, les pages la lisent sous une minute.",
+            "Write this line into config.json on every machine that serves the site, then reload vcube-web (SIGHUP). Without a gateway, pages read it within a minute.";
+        file_limit =
+            "Ce serveur ne peut pas changer de leader à la demande\u{a0}: arrêter le leader coûte une élection, pendant laquelle les réservations attendent.",
+            "This backend cannot hand over its leadership: stopping the leader costs an election, during which bookings wait.";
+
+        taken_out: Template<1> = t("Les pages de tous les utilisateurs quittent le {0}."), t("Everybody’s pages are leaving {0}.");
+        /// Begins a sentence.
+        given_back: Template<1> = t("Le {0} est remis en service."), t("{0} is returned to service.");
+        unknown: Template<1> =
+            t("Le cluster n’a pas confirmé le changement. La ligne du {0} indique ce qu’il en est."),
+            t("The cluster has not confirmed the change. The row of {0} shows how it stands.");
+
+        watch_ended =
+            "Les alertes sont interrompues, car la session est terminée. Reconnectez-vous pour les reprendre.",
+            "Alerts have stopped, because the session has ended. Sign in again to resume them.";
+        /// The labels of a row's buttons for screen readers.
+        use_here: Template<1> = t("Utiliser le {0} dans ce navigateur"), t("Use {0} in this browser");
+        reset_here: Template<1> =
+            t("Réinitialiser les échecs du {0} dans ce navigateur"),
+            t("Reset the failures of {0} in this browser");
+
+        /// Values of the following: the hosts of gateways.
+        gateways_without_nodes: Counted<1> =
+            Counted { one: t("La passerelle {0} n’atteint aucun nœud."), many: t("Les passerelles {0} n’atteignent aucun nœud.") },
+            Counted { one: t("Gateway {0} reaches no node."), many: t("Gateways {0} reach no node.") };
+        gateways_with_other_nodes: Counted<1> =
+            Counted { one: t("La passerelle {0} a une autre liste de nœuds."), many: t("Les passerelles {0} ont une autre liste de nœuds.") },
+            Counted { one: t("Gateway {0} lists the nodes differently."), many: t("Gateways {0} list the nodes differently.") };
+        same_nodes_advice =
+            "Cette page peut prendre un nœud pour un autre. Donnez les mêmes options --node, dans le même ordre, à toutes les passerelles.",
+            "This page may take one node for another. Give all gateways the same --node options, in the same order.";
+        gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is down");
+        gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was down");
+
+        /// Value: the node with the article that French requires.
+        was_out: Template<1> = t("{0} était hors service"), t("{0} was out of service");
+        is_planned = "maintenance", "maintenance";
+        /// Value: the administrator.
+        planned_by: Template<1> = t("maintenance, par {0}"), t("maintenance, by {0}");
+    }
+}

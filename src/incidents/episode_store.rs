@@ -1,0 +1,41 @@
+//! Keeps the [`Episodes`] in the browser. Every operator's tab records what it sees change.
+
+use leptos::prelude::*;
+
+use super::episodes::{Episodes, Subject};
+use crate::api_service::ApiService;
+use crate::browser::storage::keys;
+
+/// A handle, which is `Copy` and available through `expect_context`.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct EpisodeStore(RwSignal<Episodes>);
+
+impl EpisodeStore {
+    pub fn with<T>(self, read: impl FnOnce(&Episodes) -> T) -> T {
+        self.0.with(read)
+    }
+
+    /// Records what `observe` returns, until the current owner is cleaned up: whether each subject holds, as far as that is known.
+    pub fn follow(self, api: ApiService, observe: Box<dyn Fn() -> Vec<(Subject, bool)>>) {
+        Effect::new(move |before: Option<Vec<(Subject, bool)>>| {
+            let (seen, now_ms) = (observe(), api.wall_clock_ms(api.now()) as u64);
+            // A tab that has yet to learn of a change must not undo what another has recorded.
+            let news = seen.iter().filter(|one| !before.as_ref().is_some_and(|before| before.contains(one)));
+            self.change(&|episodes| news.clone().for_each(|(subject, holds)| episodes.see(subject, *holds, now_ms)));
+            seen
+        });
+    }
+
+    /// Changes the stored version, which other tabs write too.
+    pub fn change(self, change: &dyn Fn(&mut Episodes)) {
+        let before = keys::EPISODES.read().unwrap_or_else(|| self.0.get_untracked());
+        let mut after = before.clone();
+        change(&mut after);
+        if after != before {
+            keys::EPISODES.write(&after);
+        }
+        if self.0.with_untracked(|shown| *shown != after) {
+            self.0.set(after);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! What is listed among the incidents without being one of the nodes: maintenance, and the loss of a gateway. This module is pure.
+
+use serde::{Deserialize, Serialize, Serializer};
+use serde_json::json;
+
+use super::log::Incident;
+
+/// Maximum number of episodes, the newest ones.
+const KEPT: usize = 200;
+
+/// What an episode is about.
+#[derive(Clone, Debug, Deserialize, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Subject {
+    /// The node with this base URL is out of service.
+    Maintenance(String),
+    /// The gateway with this origin cannot be reached, or reaches no node.
+    Gateway(String),
+}
+
+impl Subject {
+    /// Returns the value for `data-kind`, which is also the kind in exports.
+    pub const fn kind(&self) -> &'static str {
+        match self {
+            Self::Maintenance(_) => "maintenance",
+            Self::Gateway(_) => "gateway",
+        }
+    }
+
+    pub fn address(&self) -> &str {
+        let (Self::Maintenance(address) | Self::Gateway(address)) = self;
+        address
+    }
+}
+
+/// Times are in milliseconds since 1970.
+#[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
+pub(crate) struct Episode {
+    pub subject: Subject,
+    pub began_ms: u64,
+    pub ended_ms: Option<u64>,
+    /// The administrator, if the cluster names one.
+    pub by: Option<String>,
+    /// When the cluster says that it began, by its own clock. This tells one maintenance of a node from the next.
+    said_ms: Option<u64>,
+}
+
+/// An entry of the list of incidents.
+#[derive(Clone, Copy)]
+pub(crate) enum Listed<'a> {
+    Incident(&'a Incident),
+    Episode(&'a Episode),
+}
+
+/// Identifies a [`Listed`] by its beginning and, for an episode, its subject.
+pub(crate) type Key = (u64, Option<Subject>);
+
+impl Listed<'_> {
+    pub fn key(self) -> Key {
+        match self {
+            Self::Incident(incident) => (incident.began_ms, None),
+            Self::Episode(episode) => (episode.began_ms, Some(episode.subject.clone())),
+        }
+    }
+}
+
+impl Serialize for Listed<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::Incident(incident) => incident.serialize(serializer),
+            Self::Episode(Episode { subject, began_ms, ended_ms, by, said_ms: _ }) => {
+                let (kind, nodes) = (subject.kind(), [subject.address()]);
+                json!({ "began_ms": began_ms, "ended_ms": ended_ms, "kind": kind, "nodes": nodes, "by": by })
+                    .serialize(serializer)
+            }
+        }
+    }
+}
+
+/// Newest first.
+#[derive(Clone, Debug, Default, Deserialize, PartialEq, Eq, Serialize)]
+#[serde(transparent)]
+pub(crate) struct Episodes(Vec<Episode>);
+
+impl Episodes {
+    pub fn all(&self) -> &[Episode] {
+        &self.0
+    }
+
+    /// Returns the episodes together with `incidents`, newest first.
+    pub fn among<'a>(&'a self, incidents: &'a [Incident]) -> Vec<Listed<'a>> {
+        let mut all: Vec<_> =
+            incidents.iter().map(Listed::Incident).chain(self.0.iter().map(Listed::Episode)).collect();
+        crate::sorted::by_key(&mut all, |listed| std::cmp::Reverse(listed.key().0));
+        all
+    }
+
+    pub fn to_json_among(&self, incidents: &[Incident]) -> String {
+        serde_json::to_string_pretty(&self.among(incidents)).unwrap_or_default()
+    }
+
+    /// Returns the episode of `subject` that has not ended.
+    pub fn open(&self, subject: &Subject) -> Option<&Episode> {
+        self.0.iter().find(|episode| episode.subject == *subject && episode.ended_ms.is_none())
+    }
+
+    fn open_mut(&mut self, subject: &Subject) -> Option<&mut Episode> {
+        self.0.iter_mut().find(|episode| episode.subject == *subject && episode.ended_ms.is_none())
+    }
+
+    /// Records whether `subject` holds at `now_ms`.
+    pub fn see(&mut self, subject: &Subject, holds: bool, now_ms: u64) {
+        match (self.open_mut(subject), holds) {
+            (Some(open), false) => open.ended_ms = Some(now_ms.max(open.began_ms)),
+            (None, true) => {
+                let subject = subject.clone();
+                self.0.insert(0, Episode { subject, began_ms: now_ms, ended_ms: None, by: None, said_ms: None });
+                self.0.truncate(KEPT);
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds to the open episode of `subject` when the cluster says that it began, and who began it.
+    pub fn complete(&mut self, subject: &Subject, said_ms: u64, by: Option<&str>) {
+        if self.open(subject).and_then(|open| open.said_ms).is_some_and(|known| known != said_ms) {
+            // The one before has ended while no page was open.
+            self.see(subject, false, said_ms);
+            self.see(subject, true, said_ms);
+        }
+        if let Some(open) = self.open_mut(subject) {
+            (open.began_ms, open.said_ms, open.by) = (open.began_ms.min(said_ms), Some(said_ms), by.map(str::to_owned));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn times(episodes: &Episodes) -> Vec<(u64, Option<u64>, Option<&str>)> {
+        episodes.all().iter().map(|one| (one.began_ms, one.ended_ms, one.by.as_deref())).collect()
+    }
+
+    #[test]
+    fn a_maintenance_is_one_entry_from_when_the_cluster_says_that_it_began() {
+        let (mut episodes, a) = (Episodes::default(), Subject::Maintenance("a".into()));
+        for now in [50, 60] {
+            episodes.see(&a, true, now);
+            episodes.see(&Subject::Gateway("a".into()), false, now);
+            episodes.complete(&a, 10, Some("Ana"));
+        }
+        [70, 80].into_iter().for_each(|now| episodes.see(&a, false, now));
+        episodes.complete(&a, 10, None);
+        assert_eq!(times(&episodes), [(10, Some(70), Some("Ana"))]);
+    }
+
+    #[test]
+    fn one_that_began_while_no_page_was_open_does_not_continue_the_one_before() {
+        let (mut episodes, a) = (Episodes::default(), Subject::Maintenance("a".into()));
+        episodes.see(&a, true, 10);
+        episodes.complete(&a, 10, Some("Ana"));
+        episodes.complete(&a, 500, Some("Bob"));
+        assert_eq!(times(&episodes), [(500, None, Some("Bob")), (10, Some(500), Some("Ana"))]);
+    }
+}

@@ -1,0 +1,110 @@
+//! What an operator's pages know about maintenance beyond the client: how far each node is, and who took it out of
+//! service.
+
+use std::time::Duration;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+
+use super::episode_store::EpisodeStore;
+use super::episodes::Subject;
+use crate::api_service::ApiService;
+use crate::api_service::endpoints::maintenance::{Absence, Absences, Progress};
+use crate::api_service::failover::NodeState;
+use crate::store::cluster::ClusterStore;
+
+/// The interval at which the cluster is asked while a node leaves, is away or returns.
+pub(crate) const ASK_EVERY: Duration = Duration::from_secs(1);
+
+/// A handle, which is `Copy` and available through `expect_context`.
+#[derive(Clone, Copy)]
+pub(crate) struct MaintenanceStore {
+    cluster: ClusterStore,
+    /// What the cluster has just said. Empty while it cannot be asked, because "safe to stop" must not outlast its evidence.
+    said: RwSignal<Absences>,
+}
+
+impl MaintenanceStore {
+    pub fn new(cluster: ClusterStore) -> Self {
+        Self { cluster, said: RwSignal::default() }
+    }
+
+    pub fn progress_of(self, index: usize) -> Option<Progress> {
+        self.absence_of(index).map(|absence| absence.progress())
+    }
+
+    /// Returns the id by which the cluster knows the node at `index`.
+    pub fn id_of(self, index: usize) -> Option<String> {
+        self.reported_id(index).or_else(|| Some(self.absence_of(index)?.node_id))
+    }
+
+    fn reported_id(self, index: usize) -> Option<String> {
+        self.cluster.node(index)?.with_untracked(|node| Some(node.health.as_ref()?.node_id.as_deref()?.to_owned()))
+    }
+
+    /// A node that has not answered since the page was opened has the id that no other one has, if there is just one.
+    fn absence_of(self, index: usize) -> Option<Absence> {
+        self.said.with(|said| {
+            said.nodes.first()?;
+            if let Some(id) = self.reported_id(index) {
+                return said.nodes.iter().find(|absence| absence.node_id == id).cloned();
+            }
+            self.cluster.maintenance_of(index)?;
+            let known: Vec<String> =
+                (0..self.cluster.urls().len()).filter_map(|other| self.reported_id(other)).collect();
+            let mut left_over = said.nodes.iter().filter(|absence| !known.contains(&absence.node_id));
+            left_over.next().filter(|_| left_over.next().is_none()).cloned()
+        })
+    }
+
+    /// Takes over what the cluster has said.
+    pub fn take(self, said: Absences) {
+        if self.said.try_with_untracked(|known| *known != said) == Some(true) {
+            self.said.set(said);
+        }
+    }
+
+    /// Returns whether the cluster has something to say, and tracks that.
+    pub fn is_worth_asking(self) -> bool {
+        !self.cluster.in_maintenance().is_empty() || self.said.with(|said| !said.nodes.is_empty())
+    }
+
+    /// Keeps the record until the current owner is cleaned up.
+    pub fn record(self, api: ApiService) {
+        let Self { cluster, .. } = self;
+        on_cleanup(move || self.take(Absences::default()));
+        let episodes = expect_context::<EpisodeStore>();
+        let subjects = move || cluster.urls().into_iter().map(|url| Subject::Maintenance(url.to_string())).enumerate();
+        let observe = move || {
+            // Before every node has been checked, a maintenance may not be known yet.
+            let is_checked = cluster.states().with(|states| !states.contains(&NodeState::Unknown));
+            let is_known = is_checked && cluster.overview().with_untracked(|overview| overview.usable > 0);
+            let all = subjects().map(|(index, subject)| (subject, cluster.is_out_of_service(index)));
+            all.filter(|(_, is_out)| *is_out || is_known).collect()
+        };
+        episodes.follow(api, Box::new(observe));
+        Effect::new(move |_| {
+            for (index, subject) in subjects().filter(|(_, subject)| episodes.with(|all| all.open(subject).is_some())) {
+                if let Some(Absence { since: Some(since), by, .. }) = self.absence_of(index) {
+                    episodes.change(&|episodes| episodes.complete(&subject, since.0 as u64, by.as_deref()));
+                }
+            }
+        });
+        ask_when_a_node_is_lost(api, cluster);
+    }
+}
+
+/// A script may take a node out of service and stop it between two health checks. The others say so before that is an incident.
+fn ask_when_a_node_is_lost(api: ApiService, cluster: ClusterStore) {
+    let usable = cluster.part(|overview| overview.usable);
+    let ask = move |now: &usize, before: Option<&usize>, _| {
+        let current = cluster.overview().with_untracked(|overview| overview.current);
+        if let Some(index) = current.filter(|_| before > Some(now) && *now > 0 && api.offers_maintenance()) {
+            // An error only means that the list was edited meanwhile.
+            spawn_local(async move {
+                let _ = api.client().probe_node(index).await;
+            });
+        }
+    };
+    Effect::watch(move || usable.get(), ask, false);
+}

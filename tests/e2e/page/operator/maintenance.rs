@@ -1,0 +1,152 @@
+//! Tests "Take out of service" and "Return to service", with the reference cluster and with a backend that lacks the feature.
+
+use reference_cluster::harness::cluster::ClusterOptions;
+use reference_cluster::harness::static_site::StaticSite;
+use serde_json::json;
+
+use crate::support::browser::{Browser, Look};
+use crate::support::world::{World, link_site, log_in};
+
+const SITUATION: &str = "main [data-testid=situation]";
+const INCIDENT: &str = "[data-testid=incident]";
+
+/// Records the notifications of the page, and turns its alerts on.
+pub const ALERTS: &str = "localStorage.setItem('vcube.alerts', 'on'); window.told = []; \
+    window.Notification = class { static permission = 'granted'; constructor(title, {body}) { told.push(body); } }";
+
+pub fn row(node: usize, inside: &str) -> String {
+    format!("[data-testid=node][data-node-index='{node}']{inside}")
+}
+
+pub async fn take_out(browser: &Browser, node: usize) {
+    browser.click(&row(node, " [data-testid=node-maintenance]")).await;
+    browser.click("dialog[open] [data-testid=confirm-accept]").await;
+    browser.wait_for_element(&row(node, "[data-maintenance=ready]")).await;
+}
+
+pub async fn give_back(browser: &Browser, node: usize) {
+    browser.click(&row(node, " [data-testid=node-maintenance-end]")).await;
+    browser.wait_for_element(&row(node, ":not([data-maintenance])")).await;
+}
+
+async fn operator_of(options: ClusterOptions) -> World {
+    let world = World::with(options, Look { language: "en", ..Look::default() }).await;
+    world.browser.before_every_page(ALERTS).await;
+    world.log_in("admin").await;
+    world.wait_until_all_healthy().await;
+    world
+}
+
+async fn kinds(browser: &Browser) -> serde_json::Value {
+    browser.run_async("return (await apiService.incidents()).map(one => one.kind)").await
+}
+
+#[tokio::test]
+async fn the_leader_is_restarted_without_an_alert_and_with_one_entry_that_says_who_did_it() {
+    let world = operator_of(ClusterOptions::default()).await;
+    let (browser, leader) = (&world.browser, world.cluster.wait_for_leader().await.unwrap());
+    take_out(browser, leader).await;
+    assert_ne!(world.cluster.leader().await, Some(leader));
+    assert_ne!(world.current().await, leader);
+    world.cluster.terminate(leader).await.unwrap();
+    browser.wait_for_text(&row(leader, "[data-node-state=failed][data-maintenance=ready]"), "stopped").await;
+    assert_eq!(browser.evaluate("told").await, json!([]));
+    // The page has then never heard the node's id.
+    browser.reload().await;
+    let calm = format!("{SITUATION}[data-kind=maintenance]");
+    browser.wait_for_text(&calm, "is out of service. Bookings continue.").await;
+    browser.wait_for_text(&calm, "If another node fails, bookings stop.").await;
+    browser.wait_for_element(&row(leader, "[data-node-state=failed][data-maintenance=ready]")).await;
+    world.cluster.restart(leader).await.unwrap();
+    give_back(browser, leader).await;
+    browser.wait_for_text(&format!("{INCIDENT}[data-kind=maintenance][data-open=false]"), "maintenance, by ").await;
+    assert_eq!((kinds(browser).await, browser.evaluate("told").await), (json!(["maintenance"]), json!([])));
+}
+
+#[tokio::test]
+async fn a_node_that_the_majority_needs_is_refused_and_is_no_longer_safe_to_stop() {
+    let world = operator_of(ClusterOptions::default()).await;
+    let browser = &world.browser;
+    take_out(browser, 1).await;
+    browser.click(&row(2, " [data-testid=node-maintenance]")).await;
+    browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "no majority").await;
+    assert_eq!(browser.count("dialog[open] [data-testid=confirm-accept]").await, 0);
+    browser.click("dialog[open] [data-testid=confirm-cancel]").await;
+    world.cluster.kill(2).unwrap();
+    browser.wait_for_text(&row(1, "[data-maintenance=leaving]"), "do not stop").await;
+    browser.wait_for_text(&format!("{SITUATION}[data-kind=degraded]"), "Node 1 is out of service.").await;
+    browser.wait_for("an alert", "return told.length === 1").await;
+}
+
+#[tokio::test]
+async fn a_script_that_stops_the_node_at_once_causes_no_incident_and_a_node_that_it_forgets_does() {
+    let world = operator_of(ClusterOptions::default()).await;
+    let browser = &world.browser;
+    world.cluster.begin_maintenance(2).await.unwrap();
+    world.cluster.terminate(2).await.unwrap();
+    browser.wait_for_element(&row(2, "[data-node-state=failed][data-maintenance=ready]")).await;
+    assert_eq!((kinds(browser).await, browser.evaluate("told").await), (json!(["maintenance"]), json!([])));
+    world.cluster.end_maintenance(2).await.unwrap();
+    browser.wait_for_element(&format!("{INCIDENT}[data-kind=node-failed][data-nodes='2'][data-open=true]")).await;
+    browser.wait_for_text(&row(2, ":not([data-maintenance])"), "down for").await;
+}
+
+#[tokio::test]
+async fn before_an_older_backend_the_page_shows_the_line_for_the_file_and_follows_it() {
+    let World { browser, cluster, .. } = World::with(
+        ClusterOptions { older: true, ..ClusterOptions::default() },
+        Look { language: "en", ..Look::default() },
+    )
+    .await;
+    let folder = tempfile::tempdir().unwrap();
+    link_site(folder.path(), &json!({ "nodes": cluster.urls() }).to_string());
+    let site = StaticSite::start(folder.path(), None, None).await.unwrap();
+    log_in(&browser, &site.url(), "admin").await;
+    browser.wait_for_text("[data-testid=cluster-status]", "3 of 3").await;
+    for (button, expected) in [
+        ("node-maintenance", "[data-maintenance=leaving][data-current=false]"),
+        ("node-maintenance-end", ":not([data-maintenance])"),
+    ] {
+        browser.click(&row(0, &format!(" [data-testid={button}]"))).await;
+        browser.wait_for_text("dialog[open] [data-testid=maintenance-line]", "maintenance").await;
+        let line = browser.evaluate("document.querySelector('[data-testid=maintenance-line]').textContent").await;
+        let file = format!(r#"{{"nodes": {}, {}}}"#, json!(cluster.urls()), line.as_str().unwrap());
+        std::fs::write(folder.path().join("config.json"), file).unwrap();
+        browser.wait_for_element(&row(0, expected)).await;
+        browser.wait_for("the dialog closes", "return !document.querySelector('dialog[open]')").await;
+    }
+}
+
+/// Regression test: the watch ended in silence.
+#[tokio::test]
+async fn alerts_say_that_they_have_stopped_when_the_session_ends() {
+    let world = operator_of(ClusterOptions::default()).await;
+    world
+        .browser
+        .wait_for("the watch", "return (await navigator.locks.query()).held.some(lock => lock.name === 'vcube.alerts')")
+        .await;
+    world.browser.click("[data-testid=logout]").await;
+    world.browser.wait_for("a notification", "return told.some(text => text.includes('Alerts have stopped'))").await;
+}
+
+/// Regression test: "Reset" and a reload restarted the clock of the row, and the notice of "Use" moved it.
+#[tokio::test]
+async fn a_row_keeps_its_place_and_the_beginning_of_its_outage() {
+    let world = operator_of(ClusterOptions::default()).await;
+    let browser = &world.browser;
+    let of_row = |what: &str| format!("document.querySelector(\"{}\").{what}", row(2, ""));
+    let top = browser.evaluate(&of_row("getBoundingClientRect().top")).await;
+    browser.click(&row(1, " [data-testid=node-switch]")).await;
+    browser.wait_for_text("[data-testid=notice]", "this browser").await;
+    assert_eq!(browser.evaluate(&of_row("getBoundingClientRect().top")).await, top);
+    assert_eq!(browser.evaluate(&of_row("querySelector('[data-testid=node-reset]').checkVisibility()")).await, false);
+
+    world.cluster.kill(2).unwrap();
+    let seconds = format!("Number({}?.[1])", of_row(r"textContent.match(/down for (\d+)/)"));
+    browser.wait_for("an outage of some seconds", &format!("return {seconds} >= 6")).await;
+    browser.click(&row(2, " [data-testid=node-reset]")).await;
+    browser.reload().await;
+    browser.wait_for_element(&format!("{INCIDENT}[data-open=true]")).await;
+    browser.wait_for_text(&row(2, ""), "down for").await;
+    assert!(browser.evaluate(&seconds).await.as_u64() >= Some(6));
+}
