@@ -247,10 +247,10 @@ const OPERATE: &[Topic] = &[
         title: "Before you stop or upgrade a node",
         blocks: &[Block::Steps(&[
             "Open “Cluster” and go through the checklist. It shows what was measured and, for each check that does not pass, what to do. You can print it on one page.",
-            "Under “Transfer leadership”, read the line of the node: it shows whether the cluster keeps its quorum without it.",
-            "If the node is the leader, select “Replace the leader”. Reservations usually wait for less than a second, and none is lost.",
+            "In the list of nodes, select “Take out of service…” in the row of the node, and confirm. With a backend that lacks this feature, write the line that the dialog shows into config.json.",
+            "Wait until the row says “safe to stop”.",
             "Stop the node, do your maintenance, and start it again.",
-            "Wait until the diagnosis says that all nodes can reach each other before you continue with the next node.",
+            "Select “Return to service”, and wait until the row no longer says “returning” before you continue with the next node.",
         ])],
     },
     Topic {
@@ -259,13 +259,17 @@ const OPERATE: &[Topic] = &[
         blocks: &[Block::Terms(&[
             (
                 "Use",
-                "Makes the node the preferred one, immediately. “Undo” reverts this. If the node is not healthy, a dialog shows its state and the effect first.",
+                "Makes the node the preferred one of this browser, immediately. Other people’s pages stay where they are. “Undo” reverts this. If the node is not healthy, a dialog shows its state and the effect first.",
+            ),
+            (
+                "Take out of service",
+                "Makes everybody’s pages leave the node. It still serves if no other node is left, and its absence raises no alert. This is refused if the other nodes are no majority.",
             ),
             ("Back to automatic", "Clears the preferred node."),
             ("Test", "Runs a health check now and shows the result."),
             (
                 "Reset",
-                "Clears the failures of the node and checks it again. For all nodes, this is possible every five seconds.",
+                "Clears the failures that this browser has counted for the node, and checks it again. It repairs nothing. For all nodes, this is possible every five seconds.",
             ),
             (
                 "Pin this node",
@@ -281,7 +285,7 @@ const OPERATE: &[Topic] = &[
                 "The event log shows which nodes failed and why, where requests went, how long they waited, and which changes were made manually. It keeps the last 512 events since the page was opened. You can filter it and export it as JSON, without tokens.",
             ),
             Block::Text(
-                "If you turn on alerts, this browser notifies you when a node fails, when the cluster becomes unavailable, and when everything has recovered. This also works while the page is hidden: a single tab then checks the cluster once a minute. Each alert says how many more failures the cluster can tolerate. In the settings you choose how long a failure must last before it is reported, and your quiet hours.",
+                "If you turn on alerts, this browser notifies you when a node fails, when the cluster becomes unavailable, and when everything has recovered. This also works while the page is hidden: a single tab then checks the cluster once a minute. When the session ends, a last notification says that alerts have stopped; a closed browser cannot say so. Each alert says how many more failures the cluster can tolerate. In the settings you choose how long a failure must last before it is reported, and your quiet hours.",
             ),
         ],
     },

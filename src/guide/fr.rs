@@ -258,10 +258,10 @@ const OPERATE: &[Topic] = &[
         title: "Avant d’arrêter ou de mettre à jour un nœud",
         blocks: &[Block::Steps(&[
             "Ouvrez «\u{a0}Cluster\u{a0}» et parcourez la liste de vérification. Elle indique ce qui a été mesuré et, pour chaque vérification qui échoue, que faire. Vous pouvez l’imprimer sur une page.",
-            "Sous «\u{a0}Changer de leader\u{a0}», lisez la ligne du nœud\u{a0}: elle indique si le quorum est conservé sans lui.",
-            "Si le nœud est leader, sélectionnez «\u{a0}Remplacer le leader\u{a0}». Les réservations attendent en général moins d’une seconde, et aucune n’est perdue.",
+            "Dans la liste des nœuds, sélectionnez «\u{a0}Mettre hors service…\u{a0}» sur la ligne du nœud, puis confirmez. Si le serveur n’a pas cette fonction, écrivez dans config.json la ligne que la boîte de dialogue affiche.",
+            "Attendez que la ligne indique «\u{a0}peut être arrêté\u{a0}».",
             "Arrêtez le nœud, faites votre intervention, puis redémarrez-le.",
-            "Attendez que le diagnostic indique que tous les nœuds communiquent entre eux avant de passer au nœud suivant.",
+            "Sélectionnez «\u{a0}Remettre en service\u{a0}», et attendez que la ligne n’indique plus «\u{a0}de retour\u{a0}» avant de passer au nœud suivant.",
         ])],
     },
     Topic {
@@ -270,13 +270,17 @@ const OPERATE: &[Topic] = &[
         blocks: &[Block::Terms(&[
             (
                 "Utiliser",
-                "Fait du nœud le nœud préféré, immédiatement. «\u{a0}Annuler\u{a0}» revient en arrière. Si le nœud n’est pas sain, une boîte de dialogue montre d’abord son état et l’effet.",
+                "Fait du nœud le nœud préféré de ce navigateur, immédiatement. Les pages des autres restent où elles sont. «\u{a0}Annuler\u{a0}» revient en arrière. Si le nœud n’est pas sain, une boîte de dialogue montre d’abord son état et l’effet.",
+            ),
+            (
+                "Mettre hors service",
+                "Les pages de tous les utilisateurs quittent le nœud. Il sert encore s’il n’en reste aucun autre, et son absence ne déclenche pas d’alerte. C’est refusé si les autres nœuds ne forment pas une majorité.",
             ),
             ("Revenir au choix automatique", "Supprime la préférence pour un nœud."),
             ("Tester", "Lance un contrôle de santé et affiche le résultat."),
             (
                 "Réinitialiser",
-                "Efface les échecs du nœud et le contrôle de nouveau. Pour tous les nœuds, c’est possible toutes les cinq secondes.",
+                "Efface les échecs que ce navigateur a comptés pour le nœud, et le contrôle de nouveau. Cela ne répare rien. Pour tous les nœuds, c’est possible toutes les cinq secondes.",
             ),
             (
                 "Imposer ce nœud",
@@ -292,7 +296,7 @@ const OPERATE: &[Topic] = &[
                 "Le journal indique les nœuds en panne et la cause, la destination des requêtes, leur attente et les actions manuelles. Il conserve les 512 derniers événements depuis l’ouverture de la page. Vous pouvez le filtrer et l’exporter en JSON, sans jeton.",
             ),
             Block::Text(
-                "Si vous activez les alertes, ce navigateur vous prévient quand un nœud tombe en panne, quand le cluster devient indisponible et quand tout est rétabli. Cela fonctionne aussi quand la page est masquée\u{a0}: un seul onglet contrôle alors le cluster, une fois par minute. Chaque alerte indique combien de pannes le cluster peut encore supporter. Dans les réglages, choisissez combien de temps une panne doit durer avant d’être signalée, et vos heures calmes.",
+                "Si vous activez les alertes, ce navigateur vous prévient quand un nœud tombe en panne, quand le cluster devient indisponible et quand tout est rétabli. Cela fonctionne aussi quand la page est masquée\u{a0}: un seul onglet contrôle alors le cluster, une fois par minute. Quand la session se termine, une dernière notification signale l’arrêt des alertes\u{a0}; un navigateur fermé ne le peut pas. Chaque alerte indique combien de pannes le cluster peut encore supporter. Dans les réglages, choisissez combien de temps une panne doit durer avant d’être signalée, et vos heures calmes.",
             ),
         ],
     },

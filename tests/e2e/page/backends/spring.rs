@@ -79,6 +79,27 @@ async fn a_traveller_books_and_cancels_where_everything_needs_credentials_until_
     scene.browser.wait_for_element("[data-testid=vehicle]").await;
 }
 
+/// Regression test: after the page had closed a stream, Tomcat cut a later response off, and the node became suspect.
+#[tokio::test]
+#[ignore = "takes two minutes"]
+async fn a_healthy_node_is_never_suspect_while_streams_come_and_go() {
+    let scene = Scene::start(&[]).await;
+    scene.log_in("admin").await;
+    scene.wait_for_healthy(3).await;
+    let watched = "const began = performance.now(); window.watch = {}; \
+                   setInterval(() => { watch.isOver = performance.now() - began > 90000 }, 500)";
+    scene.browser.run(watched).await;
+    while scene.browser.evaluate("!!watch.isOver").await == false {
+        // Each change of the page closes the streams of the monitor.
+        scene.browser.follow_menu("/settings").await;
+        scene.browser.wait_for_element("main[data-page=settings]").await;
+        scene.browser.follow_menu("/admin").await;
+        scene.browser.run_async("await new Promise(done => setTimeout(done, 3000))").await;
+    }
+    let doubts = "return (await apiService.journal()).filter(entry => entry.to === 'suspect')";
+    assert_eq!(scene.browser.run_async(doubts).await, json!([]));
+}
+
 /// Returns the departure of the vehicle with this name, as the backend writes it.
 async fn departure(scene: &Scene, name: &str) -> Value {
     let vehicles = scene.backend.get("provider", "/api/integrated/vehicles").await;
