@@ -6,12 +6,12 @@ use failover::{Answer, CallSpec, HealthReport, Maintenance, NodeState, Replay, R
 use crate::world::{Behaviour, World, answered, report};
 
 fn mark(world: &mut World, node: usize, is_marked: bool) {
-    world.command(|core, now| core.maintenance_marked(core.node_at(node).unwrap(), is_marked, now));
+    world.command(|core, now| core.maintenance_marked(core.node_at(node).expect("a node"), is_marked, now));
 }
 
 fn list(world: &mut World, from: usize, ids: &[&str], index: u64) {
     let ids = ids.iter().map(|id| (*id).into()).collect();
-    world.command(|core, now| core.maintenance_listed(core.node_at(from).unwrap(), ids, Some(index), now));
+    world.command(|core, now| core.maintenance_listed(core.node_at(from).expect("a node"), ids, Some(index), now));
 }
 
 fn all(world: &World) -> [Option<Maintenance>; 3] {
