@@ -34,8 +34,8 @@ texts! {
         cancel = "Annuler", "Cancel";
         close = "Fermer", "Close";
         effect: Template<1> =
-            t("Les pages de tous les utilisateurs quittent le {0}, et un autre nœud devient leader s’il l’est. Les voyageurs ne remarquent rien. Sa ligne indiquera quand il peut être arrêté."),
-            t("Everybody’s pages leave {0}, and another node takes over if it leads. Travellers notice nothing. Its row will say when it is safe to stop.");
+            t("Les pages de tous les utilisateurs quittent le {0}. S’il est leader, un autre nœud le devient. Les voyageurs ne remarquent rien. Sa ligne indiquera quand il peut être arrêté."),
+            t("Everybody’s pages leave {0}. If it is the leader, another node takes the lead. Travellers notice nothing. Its row will say when it is safe to stop.");
         none_to_spare =
             "Si un autre nœud tombe en panne pendant qu’il est arrêté, les réservations s’interrompent.",
             "If another node fails while it is stopped, bookings stop.";

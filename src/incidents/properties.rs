@@ -12,10 +12,10 @@ use simulator::{Setup, Sim, ms};
 use super::log::{Incident, IncidentEnd, IncidentLog};
 use crate::api_service::failover::{Event, Timestamp};
 
-/// A node is checked at least every 10 s, and a check of a frozen one takes a second to fail.
+/// The monitor checks every node every 10 s, and a check of a frozen one takes a second to fail.
 const FOUND_WITHIN_MS: u64 = 11_500;
-/// A failed node is checked at least every 20 s, and twice before it is used.
-const BACK_WITHIN_MS: u64 = 23_000;
+/// A failed node is checked twice before it is used.
+const BACK_WITHIN_MS: u64 = 13_000;
 const STEP_MS: u64 = 250;
 
 #[derive(Clone, Copy, Debug)]
@@ -58,6 +58,9 @@ fn record(seed: u64, outages: &[Outage], acts: &BTreeMap<u64, Act>) -> Vec<Incid
         let now = Timestamp::from_millis(step * STEP_MS);
         sim.run_until(now.as_micros());
         let core = sim.clients[0].rules.core().unwrap();
+        if (step * STEP_MS).is_multiple_of(10_000) {
+            core.ask_for_round(now);
+        }
         match acts.get(&step) {
             Some(Act::Reset(node)) => core.reset_node(*node, now).unwrap(),
             Some(Act::ResetAll) => drop(core.reset_failed_nodes(now)),

@@ -56,7 +56,7 @@ fn follow_maintenance(api: ApiService) {
     // What is created in an effect ends when it runs again.
     Effect::new(move |_| {
         if is_asked.get() {
-            let said = untrack(|| Query::new(ApiService::absences).every(ASK_EVERY).start());
+            let said = untrack(|| Query::new(|api| api.absences()).every(ASK_EVERY).start());
             Effect::new(move |_| match said.request().freshness().get() {
                 Freshness::Loading => {}
                 Freshness::Ready => store.take(said.value().get().unwrap_or_default()),

@@ -239,6 +239,7 @@ fn condition(
                 <span class="dot" aria-hidden="true"></span>
                 {words}
             </span>
+            <span class="node-reason">{detail}</span>
             <button
                 type="button"
                 class="btn btn-quiet node-reset"
@@ -249,7 +250,6 @@ fn condition(
             >
                 {|| monitor().reset}
             </button>
-            <span class="node-reason">{detail}</span>
         </div>
     }
 }
