@@ -14,12 +14,14 @@ pub struct BookingStop {
     resumed: bool,
     /// Whether `last` may have changed since [`BookingStop::take_changed`].
     changed: bool,
+    /// Whether `last` was reported. Its end is then reported too, even if that turns out to have been early.
+    noticed: bool,
 }
 
 impl BookingStop {
     /// Continues an open incident. `left` means that no page has observed the cluster since an earlier one was closed.
     pub fn resume(&mut self, incident: Incident, left: bool) {
-        (self.last, self.resumed) = (Some(incident), left);
+        (self.last, self.resumed, self.noticed) = (Some(incident), left, true);
     }
 
     /// Records that bookings have been impossible since `since_ms` because these nodes are down.
@@ -35,7 +37,7 @@ impl BookingStop {
                 // Some of the nodes may have been down since before the last stop ended.
                 let since_ms = since_ms.max(self.last.as_ref().and_then(|last| last.ended_ms).unwrap_or_default());
                 self.last = Some(Incident { nodes, ..Incident::new(IncidentKind::Stopped, since_ms) });
-                self.changed = true;
+                (self.changed, self.noticed) = (true, false);
             }
         }
     }
@@ -52,9 +54,9 @@ impl BookingStop {
     /// Returns the incident if it has changed since the last call and has lasted long enough to be noticed.
     pub fn take_changed(&mut self, now_ms: u64) -> Option<Incident> {
         let last = self.last.as_ref().filter(|_| self.changed)?;
-        let is_noticed = last.duration(now_ms) >= NOTICED_AFTER;
-        self.changed = !is_noticed && last.is_open();
-        is_noticed.then(|| last.clone())
+        self.noticed |= last.duration(now_ms) >= NOTICED_AFTER;
+        self.changed = !self.noticed && last.is_open();
+        self.noticed.then(|| last.clone())
     }
 }
 
@@ -92,6 +94,15 @@ mod tests {
         stop.stopped(nodes(&["a"]), 20_000);
         assert_eq!(stop.take_changed(20_500), None);
         assert!(stop.take_changed(22_500).is_some());
+    }
+
+    #[test]
+    fn a_stop_that_was_reported_is_ended_although_it_turns_out_to_have_been_short() {
+        let mut stop = BookingStop::default();
+        stop.stopped(nodes(&["a"]), 1_000);
+        assert!(stop.take_changed(3_500).is_some());
+        stop.possible(2_500);
+        assert_eq!(stop.take_changed(4_000).and_then(|one| one.ended_ms), Some(2_500));
     }
 
     #[test]
