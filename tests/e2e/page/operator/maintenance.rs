@@ -55,7 +55,7 @@ async fn the_leader_is_restarted_without_an_alert_and_with_one_entry_that_says_w
     browser.reload().await;
     let calm = format!("{SITUATION}[data-kind=maintenance]");
     browser.wait_for_text(&calm, "is out of service. Bookings continue.").await;
-    browser.wait_for_text(&calm, "If another node fails, bookings stop.").await;
+    browser.wait_for_text(&calm, "If another one fails, bookings stop.").await;
     browser.wait_for_element(&row(leader, "[data-node-state=failed][data-maintenance=ready]")).await;
     world.cluster.restart(leader).await.unwrap();
     give_back(browser, leader).await;
@@ -74,7 +74,7 @@ async fn a_node_that_the_majority_needs_is_refused_and_is_no_longer_safe_to_stop
     browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     world.cluster.kill(2).unwrap();
     browser.wait_for_text(&row(1, "[data-maintenance=leaving]"), "do not stop").await;
-    browser.wait_for_text(&format!("{SITUATION}[data-kind=degraded]"), "Node 1 is out of service.").await;
+    browser.wait_for_text(&format!("{SITUATION}[data-kind=degraded]"), "Node\u{a0}1 is out of service.").await;
     browser.wait_for("an alert", "return told.length === 1").await;
 }
 
