@@ -55,6 +55,8 @@ async fn vcube_web_works_after_an_installation_with_cargo() {
     let repository = Path::new("../..").canonicalize().expect("the repository");
     let mut cargo = Command::new("cargo");
     cargo.env("PATH", without_web_tools(&folder.path().join("programs")));
+    // In a shared target folder, cargo would reuse the libraries and the site that it has compiled from an earlier commit.
+    cargo.env("CARGO_TARGET_DIR", folder.path().join("target"));
     cargo.args(["install", "--locked", "--git", &format!("file://{}", repository.display()), "vcube-web", "--root"]);
     run(cargo.arg(folder.path()), folder.path()).await;
     try_out(&folder.path().join("bin/vcube-web")).await;
