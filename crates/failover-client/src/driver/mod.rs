@@ -2,6 +2,7 @@
 //! answers to the callers. All decisions are made by the core.
 
 mod checks;
+mod cut_off;
 mod fresh_reads;
 mod headers;
 mod listeners;

@@ -10,12 +10,12 @@ use failover::{
 use futures_util::future::{Either, LocalBoxFuture, abortable, select};
 
 use super::results::result_of;
-use super::{Caller, Driver, PendingCall};
+use super::{Caller, Driver, PendingCall, cut_off};
 use crate::call::{Access, CallRequest};
 use crate::http::{Cache, Headers, Request, Resend, Response, Transport as _, TransportError};
 use crate::{Error, address, gateways};
 
-type Receiving = LocalBoxFuture<'static, Result<Response, TransportError>>;
+pub(super) type Receiving = LocalBoxFuture<'static, Result<Response, TransportError>>;
 
 impl Driver {
     pub(super) fn start_attempt(
@@ -108,7 +108,12 @@ impl Driver {
     }
 
     /// Sends a request, and reads its response unless the caller reads a success as a stream.
-    fn transmit(&self, mut request: Request, is_streamed: bool) -> Receiving {
+    fn transmit(&self, request: Request, is_streamed: bool) -> Receiving {
+        let driver = self.clone();
+        cut_off::once_more(request, move |request| driver.transmit_once(request, is_streamed))
+    }
+
+    fn transmit_once(&self, mut request: Request, is_streamed: bool) -> Receiving {
         // A request with headers must not bypass the cache, because it would bypass that of preflights too.
         let url = (request.cache == Cache::Bypassed && !request.headers.is_empty()).then(|| request.url.clone());
         if let Some(url) = &url {
@@ -166,7 +171,9 @@ impl Driver {
         let mut request = Request::health_check(address::at(url, &self.0.protocol.health_path), headers);
         request.may_be_withheld = self.0.protocol.is_path_guessed;
         let url = Arc::from(url);
-        self.spawn_attempt(probe, request.exchange(&self.0.transport), move |driver, result| {
+        let driver = self.clone();
+        let receiving = cut_off::once_more(request, move |request| request.exchange(&driver.0.transport));
+        self.spawn_attempt(probe, receiving, move |driver, result| {
             let (mark, mut listed) = (driver.mark_of(&result), None);
             let (reply, report) = match result {
                 // A report is short.

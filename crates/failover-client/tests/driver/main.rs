@@ -62,6 +62,28 @@ fn a_body_that_breaks_off_is_a_failure_of_its_node() {
     assert_eq!(delivered.map(|delivered| delivered.trace.len()), Ok(2));
 }
 
+/// Regression test: after the page had closed a stream, Tomcat cut one response off, and its node became suspect.
+#[test]
+fn one_short_response_that_breaks_off_is_asked_for_again_unless_it_answers_a_write() {
+    let mut stage = Stage::new(2);
+    let is_cut = Cell::new(false);
+    let every_other: Script = Rc::new(move |_| match is_cut.replace(!is_cut.get()) {
+        false => Reaction::Fail { after_ms: 5, error: TransportError::Truncated },
+        true => json(200, HEALTH),
+    });
+    stage.script(0, Rc::clone(&every_other));
+    stage.script(1, every_other);
+    let api = stage.api;
+    stage.run(async move { api.perform_health_check().await });
+    assert_eq!(api.snapshot().healthy(), 2);
+    let read = stage.run(async move { api.get("/x").send().await });
+    assert!(read.is_ok());
+    assert_eq!((stage.requests().len(), api.snapshot().healthy()), (2, 2));
+    let write = stage.run(async move { api.post("/x").once().send().await });
+    assert!(write.is_err());
+    assert_eq!(stage.requests().len(), 3);
+}
+
 /// Regression test: every node was blamed, one after another.
 #[test]
 fn what_the_browser_refuses_to_send_is_an_error_of_its_own_and_blames_no_node() {

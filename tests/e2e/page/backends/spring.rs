@@ -81,20 +81,24 @@ async fn a_traveller_books_and_cancels_where_everything_needs_credentials_until_
 
 /// Regression test: after the page had closed a stream, Tomcat cut a later response off, and the node became suspect.
 #[tokio::test]
-#[ignore = "takes two minutes"]
+#[ignore = "takes a minute"]
 async fn a_healthy_node_is_never_suspect_while_streams_come_and_go() {
-    let scene = Scene::start(&[]).await;
+    // Tomcat notices that a stream was closed when it writes to it.
+    let scene = Scene::start(&["--comments-ms=20"]).await;
     scene.log_in("admin").await;
     scene.wait_for_healthy(3).await;
-    let watched = "const began = performance.now(); window.watch = {}; \
-                   setInterval(() => { watch.isOver = performance.now() - began > 90000 }, 500)";
-    scene.browser.run(watched).await;
-    while scene.browser.evaluate("!!watch.isOver").await == false {
-        // Each change of the page closes the streams of the monitor.
-        scene.browser.follow_menu("/settings").await;
-        scene.browser.wait_for_element("main[data-page=settings]").await;
-        scene.browser.follow_menu("/admin").await;
-        scene.browser.run_async("await new Promise(done => setTimeout(done, 3000))").await;
+    let count_cuts = "window.cuts = 0; const real = fetch; window.fetch = async (...all) => { \
+            const response = await real(...all); \
+            if (response.url.endsWith('/api/health')) response.clone().text().catch(() => { cuts += 1 }); \
+            return response; }";
+    scene.browser.run(count_cuts).await;
+    let close_a_stream = "const stream = await apiService.openStream('/api/metrics/raft/events/stream', () => {}); \
+            await apiService.performHealthCheck(); stream.close(); \
+            for (let check = 0; check < 5; check++) await apiService.performHealthCheck(); \
+            return cuts >= 3";
+    let mut rounds = 0..2_000;
+    while scene.browser.run_async(close_a_stream).await == false {
+        assert!(rounds.next().is_some(), "Tomcat has cut no response off");
     }
     let doubts = "return (await apiService.journal()).filter(entry => entry.to === 'suspect')";
     assert_eq!(scene.browser.run_async(doubts).await, json!([]));
