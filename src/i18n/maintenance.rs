@@ -9,6 +9,10 @@ texts! {
         is_out: Counted<1> =
             Counted { one: t("{0} est hors service"), many: t("{0} sont hors service") },
             Counted { one: t("{0} is out of service"), many: t("{0} are out of service") };
+        /// While such a node still runs.
+        next_stops =
+            "Si un autre nœud tombe en panne pendant cet arrêt, les réservations s’arrêtent.",
+            "If another node fails while it is stopped, bookings stop.";
         short: Template<1> = t("{0} hors service"), t("{0} out of service");
     }
 }
@@ -27,6 +31,7 @@ texts! {
         why_needed = "les autres nœuds ne forment pas une majorité", "the other nodes are no majority";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election = "s’il est leader, l’arrêter coûte une élection", "if it leads, stopping it costs an election";
+        why_forgotten = "depuis plus de 4\u{a0}heures\u{a0}: un oubli\u{a0}?", "for more than 4\u{a0}hours: forgotten?";
         why_returning = "rattrape les autres nœuds", "catching up with the others";
 
         title: Template<1> = t("Mettre le {0} hors service\u{a0}?"), t("Take {0} out of service?");

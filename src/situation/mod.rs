@@ -22,10 +22,8 @@ pub mod words;
 
 #[doc(hidden)]
 pub use crate::compat::situation::*;
-use std::collections::BinaryHeap;
-
 use crate::api_service::failover::{ClusterMode, NodeState, Timestamp};
-use crate::store::cluster::standing::{self, Merged, merged};
+use crate::store::cluster::standing::{self, Merged, majority, merged};
 use finding::{Finding, Party};
 use verdict::Verdict;
 
@@ -304,7 +302,8 @@ impl Evidence<'_> {
     }
 
     fn since(&self, nodes: &[usize]) -> impl Iterator<Item = Timestamp> {
-        let nodes = BinaryHeap::from(nodes.to_vec()).into_sorted_vec();
+        let mut nodes = nodes.to_vec();
+        crate::sorted::by(&mut nodes, Ord::cmp);
         self.nodes.iter().filter(move |node| nodes.binary_search(&node.index).is_ok()).map(|node| node.since)
     }
 
@@ -318,7 +317,7 @@ impl Evidence<'_> {
 
     fn has_no_majority(&self, down: &[usize]) -> bool {
         let (size, lost) = self.voters(down);
-        let too_few = size.saturating_sub(lost.len()) < size / 2 + 1;
+        let too_few = size.saturating_sub(lost.len()) < majority(size);
         let reported = self.reports.map_or(self.overview.quorum == Some(false), Verdict::is_quorum_lost);
         too_few || reported
     }
@@ -326,14 +325,15 @@ impl Evidence<'_> {
     /// Returns when the node failed without which there was no majority any more.
     fn majority_lost_at(&self, down: &[usize]) -> Option<Timestamp> {
         let (size, lost) = self.voters(down);
-        let failed = self.since(&lost).collect::<BinaryHeap<Timestamp>>().into_sorted_vec();
-        failed.get(size.saturating_sub(size / 2 + 1)).copied()
+        let mut failed: Vec<Timestamp> = self.since(&lost).collect();
+        crate::sorted::by(&mut failed, Ord::cmp);
+        failed.get(size.saturating_sub(majority(size))).copied()
     }
 
     /// Returns how many more nodes may fail before there is no majority.
     fn spare(&self, down: &[usize]) -> usize {
         let (size, lost) = self.voters(down);
-        size.saturating_sub(lost.len()).saturating_sub(size / 2 + 1)
+        size.saturating_sub(lost.len()).saturating_sub(majority(size))
     }
 
     fn mistake_in_the_list(&self) -> Option<News> {
@@ -347,7 +347,8 @@ impl Evidence<'_> {
     /// Returns what is cut between nodes that all answer this browser, or between it and nodes that all others reach.
     fn cut(&self) -> Option<News> {
         let reports = self.reports?;
-        let answers = |index: usize| self.in_state(NodeState::usable).contains(&index);
+        let usable = self.in_state(NodeState::usable);
+        let answers = |index: usize| usable.contains(&index);
         let is_out_of_reach =
             |node: &usize| !answers(*node) && !self.failing_calls.contains(node) && !self.planned.contains(node);
         let from_here: Vec<usize> = reports.from_here.iter().copied().filter(is_out_of_reach).collect();

@@ -3,7 +3,6 @@
 //! Bad news is passed on at once, together with the state of the node that it comes from. Nothing that a node's present
 //! state contradicts is ever repeated; the time until good news has held is bridged by a weaker statement.
 
-use std::collections::BinaryHeap;
 use std::time::Duration;
 
 use super::{Kind, News, Situation};
@@ -111,7 +110,7 @@ impl Steady {
             let nodes = self.trouble.get_or_insert_default();
             nodes.extend(found.news.nodes());
             nodes.extend(found.down.iter().chain(&found.returning));
-            *nodes = BinaryHeap::from(std::mem::take(nodes)).into_sorted_vec();
+            crate::sorted::by(nodes, Ord::cmp);
             nodes.dedup();
             self.recovered = None;
             return found;

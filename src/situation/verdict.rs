@@ -8,6 +8,7 @@ use super::connections::{Connections, TEST_LIMIT};
 use super::finding::{Finding, Party};
 use super::opinion::{Opinion, OpinionMatrix, PeerState, ReportStatus};
 use crate::api_service::failover::{Duration, Timestamp};
+use crate::store::cluster::standing::majority;
 
 /// How long the browser has to fail to reach a node before it is reported.
 const BROWSER_GRACE: Duration = Duration::from_secs(1);
@@ -178,7 +179,7 @@ impl<'a> Judge<'a> {
         if size == 0 {
             return Majority::Unknown;
         }
-        let needed = size / 2 + 1;
+        let needed = majority(size);
         let main = self.main_part();
         let elsewhere = |place: &usize| !self.connections.reached.contains(place);
         // Nodes that report no opinions, and nodes that only the browser cannot reach, are not lost.

@@ -17,6 +17,7 @@ use crate::situation::store::SituationStore;
 use crate::situation::{Kind, News, Situation};
 use crate::store::cluster::Overview;
 use crate::words::{count, node_label, node_name, whole_seconds};
+use crate::store::cluster::standing::majority;
 
 impl SituationStore {
     /// Returns what travellers experience and why, in one line.
@@ -200,6 +201,7 @@ fn margin(text: &SituationText, situation: &Situation, known: &Circumstances) ->
     let number = |count: usize| count.to_string();
     let is_planned = situation.kind() == Kind::Ok && !known.planned.is_empty();
     match (if is_planned { Kind::Degraded } else { situation.kind() }, spare) {
+        (_, 0) if is_planned && situation.healthy == situation.total => Some(planned().next_stops.to_owned()),
         (Kind::Ok, 0) => Some(text.none_may_fail.to_owned()),
         (Kind::Ok, 1) => Some(text.one_may_fail.to_owned()),
         (Kind::Ok, _) => Some(text.may_fail.of(spare).fill([&number(spare)])),
@@ -219,8 +221,8 @@ fn why_stopped(text: &SituationText, situation: &Situation) -> String {
         sentences.push(format!("{}.", statement(text, &News::Down(down.clone()))));
     }
     // With this many nodes down, there is a majority.
-    let tolerated = total.saturating_sub(total / 2 + 1);
-    let is_majority_returning = !returning.is_empty() && healthy + returning.len() > total / 2;
+    let tolerated = total.saturating_sub(majority(*total));
+    let is_majority_returning = !returning.is_empty() && healthy + returning.len() >= majority(*total);
     sentences.push(match (down.len().saturating_sub(tolerated), down.len()) {
         (0, _) if is_majority_returning => text.resuming.to_owned(),
         (0, 0) => text.no_agreement.to_owned(),
@@ -467,6 +469,14 @@ mod tests {
         assert!(told(Lang::Fr, &situation, &known).contains("ont repris. | En observation jusque vers 09:34."));
         let without_a_stop = told(Lang::En, &with(News::Back(vec![1])), &Circumstances::default());
         assert!(without_a_stop.starts_with("Node 1 is back. Bookings continue."), "{without_a_stop}");
+    }
+
+    #[test]
+    fn a_node_that_is_out_of_service_and_still_runs_would_keep_the_majority() {
+        let known = Circumstances { planned: vec![1], ..Circumstances::default() };
+        let words = |healthy| told(Lang::En, &Situation { healthy, may_fail: Some(0), ..with(News::Well) }, &known);
+        assert!(words(3).contains("If another node fails while it is stopped, bookings stop."), "{}", words(3));
+        assert!(words(2).contains("If another one fails, bookings stop."), "{}", words(2));
     }
 
     #[test]

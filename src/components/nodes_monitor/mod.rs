@@ -126,13 +126,7 @@ fn save_journal(api: ApiService, notices: NoticeStore) {
 
 /// Renders which node the operator prefers, below the rows, so that a switch does not move them.
 fn preference(store: ClusterStore, controls: NodeControls) -> impl IntoView {
-    let words = store.part(move |overview| {
-        // A node that is out of service is not on its way back, however well it answers.
-        let is_out = overview.preferred.is_some_and(|node| store.in_maintenance().contains(&node));
-        let mut overview = overview.clone();
-        overview.preferred_state.take_if(|_| is_out);
-        preferred_sentence(&overview).unwrap_or_default()
-    });
+    let words = store.part(|overview| preferred_sentence(overview).unwrap_or_default());
     let chosen = store.part(|overview| overview.preferred.is_some());
     view! {
         <div class="monitor-preference" hidden=move || !chosen.get()>

@@ -1,10 +1,13 @@
 //! Whether a node can be spared, and what its row says while it is out of service. Pure functions.
 
 use crate::api_service::endpoints::maintenance::Progress;
-use crate::api_service::failover::Maintenance;
+use crate::api_service::failover::{Duration, Maintenance};
 use crate::i18n::maintenance::maintenance;
 use crate::store::cluster::Standing;
-use crate::store::cluster::standing::merged;
+use crate::store::cluster::standing::{majority, merged};
+
+/// As in the sample rules for Prometheus.
+pub(super) const FORGOTTEN_AFTER: Duration = Duration::from_secs(4 * 3_600);
 
 /// Returns how many more nodes may fail while the one at `index` is stopped; `None` if the others are no majority. Those in `out`
 /// may be stopped at any time, and do not count.
@@ -14,7 +17,7 @@ pub(super) fn spare_without(index: usize, nodes: &[Standing], out: &[usize]) -> 
     let is_in_contact = |node: usize| nodes.get(node).is_some_and(|node| node.quorum != Some(false));
     let all = merged(nodes);
     let left = all.iter().filter(|node| node.state.answers() && is_in_contact(node.index) && !is_gone(node.index));
-    left.count().checked_sub(all.len() / 2 + 1)
+    left.count().checked_sub(majority(all.len()))
 }
 
 /// What is known about a node that may be in maintenance.
@@ -28,6 +31,8 @@ pub(super) struct Evidence {
     pub is_by_file: bool,
     /// Every page has had the time to learn of it from the file.
     pub is_known_to_all: bool,
+    /// The maintenance has lasted for [`FORGOTTEN_AFTER`].
+    pub may_be_forgotten: bool,
     pub can_be_spared: bool,
     pub answers: bool,
 }
@@ -53,6 +58,9 @@ impl Evidence {
         match (self.can_be_spared, has_left, self.answers) {
             (false, _, true) => status(Progress::Leaving, text.needed, text.why_needed),
             (false, _, false) => status(Progress::Leaving, text.stopped, text.why_needed),
+            (true, true, answers) if self.may_be_forgotten => {
+                status(Progress::Ready, if answers { text.ready } else { text.stopped }, text.why_forgotten)
+            }
             (true, true, true) => {
                 status(Progress::Ready, text.ready, if self.is_by_file { text.why_election } else { "" })
             }
@@ -110,6 +118,8 @@ mod tests {
         assert_eq!([ready, Evidence { is_known_to_all: true, ..by_file }].map(progress), [said; 2]);
         let doubts = [Evidence { can_be_spared: false, ..ready }, Evidence { said: None, ..ready }, by_file];
         assert_eq!(doubts.map(progress), [Some(Progress::Leaving); 3]);
+        let why = |evidence: Evidence| evidence.status().map(|status| status.why.is_empty());
+        assert_eq!([ready, Evidence { may_be_forgotten: true, ..ready }].map(why), [Some(true), Some(false)]);
         let dead = Evidence { own: None, said: Some(Progress::Returning), answers: false, ..ready };
         assert_eq!(progress(dead), None, "a node that was not restarted is down");
     }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::service::{Evidence, Status, spare_without};
-use crate::api_service::failover::Timestamp;
+use super::service::{Evidence, FORGOTTEN_AFTER, Status, spare_without};
+use crate::api_service::failover::{Duration, Timestamp};
 use crate::api_service::{ApiError, ApiService};
 use crate::components::dialog::{Dialog, notice_dialog};
 use crate::config::topology;
@@ -16,7 +16,7 @@ use crate::hooks::use_polling;
 use crate::i18n::errors::error_text;
 use crate::i18n::maintenance::maintenance;
 use crate::incidents::episode_store::EpisodeStore;
-use crate::incidents::episodes::{Episode, Subject};
+use crate::incidents::episodes::Subject;
 use crate::incidents::maintenance::MaintenanceStore;
 use crate::store::cluster::ClusterStore;
 use crate::store::configured_maintenance::{READ_EVERY, read_again};
@@ -61,14 +61,15 @@ impl ServiceControls {
             return None;
         }
         let now_ms = self.api.wall_clock_ms(now.get()) as u64;
-        let has_lasted = |open: &Episode| now_ms.saturating_sub(open.began_ms) >= READ_EVERY.as_millis() as u64;
         let (url, state) = self.cluster.node(index)?.with(|node| (Arc::clone(&node.url), node.state));
+        let began_ms = self.episodes.with(|all| Some(all.open(&Subject::Maintenance(url.to_string()))?.began_ms));
+        let lasted = Duration::from_millis(now_ms.saturating_sub(began_ms.unwrap_or(now_ms)));
         let evidence = Evidence {
             own,
             said,
             is_by_file: said.is_none() && self.is_by_file(&url),
-            is_known_to_all: self.api.client().announces_maintenance(index)
-                || self.episodes.with(|all| all.open(&Subject::Maintenance(url.to_string())).is_some_and(has_lasted)),
+            is_known_to_all: self.api.client().announces_maintenance(index) || lasted >= READ_EVERY,
+            may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
             answers: state.usable(),
         };

@@ -212,6 +212,9 @@ impl ClusterStore {
         let states: Vec<NodeState> = standings.iter().map(|node| node.state).collect();
         let others = well_elsewhere.iter().filter(|first| states.get(**first) != Some(&NodeState::Healthy));
         overview.healthy += others.count();
+        // A node in maintenance is not on its way back, however well it answers.
+        let is_out = untrack(|| overview.preferred.and_then(|node| self.maintenance_of(node))).is_some();
+        overview.preferred_state.take_if(|_| is_out);
         if self.overview.with_untracked(|known| *known != overview) {
             self.overview.set(overview);
         }
@@ -287,7 +290,8 @@ impl ClusterStore {
     }
 
     pub(crate) fn out_of_service(self) -> Vec<usize> {
-        self.in_maintenance().into_iter().filter(|index| self.is_out_of_service(*index)).collect()
+        let is_out = |(index, _, state): &(usize, _, _)| (*state == Maintenance::OutOfService).then_some(*index);
+        self.maintenance.with(|all| all.iter().filter_map(is_out).collect())
     }
 
     /// Returns the node at `index`.

@@ -18,6 +18,7 @@ pub struct Overview {
     pub current: Option<usize>,
     /// The node that the operator chose.
     pub preferred: Option<usize>,
+    /// Its state, unless it is in maintenance.
     pub preferred_state: Option<NodeState>,
     /// The highest commit index reported by any node.
     pub highest_commit: Option<u64>,

@@ -65,6 +65,11 @@ pub(crate) fn leader(nodes: &[Standing], reported: Option<usize>) -> Option<Lead
     Some(Leader { node: last.index, leads })
 }
 
+/// Returns how many of `size` nodes are a majority.
+pub(crate) const fn majority(size: usize) -> usize {
+    size / 2 + 1
+}
+
 /// A node of this cluster. Its state is the best of those at its addresses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Merged {
