@@ -1633,6 +1633,9 @@ components:
         progress:
           $ref: "#/components/schemas/Number"
           description: In percent.
+        elapsed:
+          $ref: "#/components/schemas/Number"
+          description: Seconds since the load began, also after its end. The page places the outages that it sees by it.
       examples:
         - { running: true, testId: pt-17, progress: 42.5 }
     TestResults:
@@ -1645,7 +1648,15 @@ components:
         duration:
           $ref: "#/components/schemas/Number"
           description: In seconds.
+        phase:
+          description: "`aborted` and `failed` say that the test has missed what ended it. It then has no percentages."
+          enum: [preparing, running, completed, stopped, aborted, failed]
+        node:
+          $ref: "#/components/schemas/OptionalId"
+          description: The node that runs the test.
+        bookings: { anyOf: [{ $ref: "#/components/schemas/TestBookings" }, { type: "null" }] }
         metrics:
+          description: Series have a reading for each second that has one. `throughput` counts cancellations too.
           type: object
           properties:
             vcubeLatency: { $ref: "#/components/schemas/History" }
@@ -1663,6 +1674,58 @@ components:
             securityValidations: { $ref: "#/components/schemas/Count" }
       examples:
         - { testId: pt-17, completed: true, duration: 30, metrics: { throughput: [19, 21], successRate: 96.4 } }
+    TestBookings:
+      description: >-
+        What the bookings of an open load experienced. They are due at the rate whatever the cluster does, and are timed from when
+        they were due. `requested` is the sum of the five other counts. Times without a unit in their name are in seconds since
+        the load began.
+      type: object
+      required: [requested, booked, refused, failed, unknown]
+      properties:
+        requested: { type: integer, minimum: 0 }
+        booked: { type: integer, minimum: 0 }
+        refused: { type: integer, minimum: 0, description: The seat was taken. }
+        failed: { type: integer, minimum: 0, description: Certainly not booked. }
+        unknown: { type: integer, minimum: 0, description: Perhaps booked. }
+        pending: { type: integer, minimum: 0, description: 0 once the test has ended. }
+        timeMs: { $ref: "#/components/schemas/Spread", description: Over the bookings that were made. }
+        consensusMs: { $ref: "#/components/schemas/Spread", description: Over the writes of the test. }
+        causalMs: { $ref: "#/components/schemas/Spread", description: Over the causal deliveries at the node of the test. }
+        longestPause:
+          description: The longest time in which no booking was made.
+          type: [object, "null"]
+          required: [from, to]
+          properties: { from: { type: number }, to: { type: number } }
+        seconds:
+          description: Every second of the clock, with the bookings that were confirmed in it.
+          type: array
+          items:
+            type: object
+            required: [booked]
+            properties:
+              booked: { type: integer, minimum: 0 }
+              p50Ms: { $ref: "#/components/schemas/Number" }
+              maxMs: { $ref: "#/components/schemas/Number" }
+        events:
+          type: array
+          items:
+            type: object
+            required: [kind, at]
+            properties:
+              kind:
+                description: >-
+                  `leader`: `node` has taken the lead from `previous`. `stall`: `node`, which runs the test, has stood still
+                  `until`. Other kinds are ignored.
+                type: string
+              at: { type: number }
+              until: { type: number }
+              node: { $ref: "#/components/schemas/OptionalId" }
+              previous: { $ref: "#/components/schemas/OptionalId" }
+    Spread:
+      description: In milliseconds.
+      type: [object, "null"]
+      required: [mean, p50, p99, max]
+      properties: { mean: { type: number }, p50: { type: number }, p95: { type: number }, p99: { type: number }, max: { type: number } }
     SubscriptionMetrics:
       type: object
       required: [active]

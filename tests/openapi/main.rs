@@ -58,6 +58,7 @@ fn the_contract_allows_the_bodies_that_the_application_accepts_and_none_that_it_
     for (name, path) in [
         ("metrics/chart-data", "/api/metrics/raft/chart-data"),
         ("performance/current-results", "/api/performance-test/current-results"),
+        ("performance/current-results-bookings", "/api/performance-test/current-results"),
         ("performance/status", "/api/performance-test/status"),
     ] {
         assert_eq!(contract.validate_response("GET", path, &fixture(name)), Ok(()), "{name}");

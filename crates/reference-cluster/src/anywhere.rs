@@ -44,8 +44,8 @@ pub fn routes() -> Router<App> {
     Router::new().route("/raft/propose", post(propose))
 }
 
-async fn propose(State(app): State<App>, Json(command): Json<Command>) -> Response {
-    match app.write_here(command).await {
+async fn propose(State(app): State<App>, Json(proposal): Json<Proposal>) -> Response {
+    match app.commit(proposal).await {
         Ok(written) => Json(written).into_response(),
         Err(WriteFailure::NotApplied) => StatusCode::SERVICE_UNAVAILABLE.into_response(),
         Err(WriteFailure::Unknown) => StatusCode::GATEWAY_TIMEOUT.into_response(),
@@ -59,13 +59,18 @@ impl Node {
     /// Returns [`WriteFailure::Unknown`] only for a command without a key. With a key, the write is repeated until it
     /// is answered or the time limit is reached.
     pub async fn write_anywhere(&self, command: Command) -> Result<Written, WriteFailure> {
+        self.commit_anywhere(command.into()).await
+    }
+
+    /// Commits a command with its rider like [`Node::write_anywhere`].
+    pub(crate) async fn commit_anywhere(&self, proposal: Proposal) -> Result<Written, WriteFailure> {
         let deadline = Instant::now() + HOLD;
         let mut may_be_applied = false;
         loop {
             let leader = self.leader();
             let tried = match leader {
-                Some(id) if id == self.id => self.write_here(command.clone()).await,
-                Some(id) => self.write_there(id, &command, deadline).await,
+                Some(id) if id == self.id => self.commit(proposal.clone()).await,
+                Some(id) => self.write_there(id, &proposal, deadline).await,
                 None => Err(WriteFailure::NotApplied),
             };
             match tried {
@@ -73,7 +78,7 @@ impl Node {
                 Err(WriteFailure::NotApplied) => {}
                 Err(WriteFailure::Unknown) => may_be_applied = true,
             }
-            let again = !may_be_applied || command.key.is_some();
+            let again = !may_be_applied || proposal.command.key.is_some();
             if !again || Instant::now() >= deadline {
                 return Err(if may_be_applied { WriteFailure::Unknown } else { WriteFailure::NotApplied });
             }
@@ -119,10 +124,10 @@ impl Node {
         }
     }
 
-    async fn write_there(&self, leader: u64, command: &Command, deadline: Instant) -> Result<Written, WriteFailure> {
+    async fn write_there(&self, leader: u64, proposal: &Proposal, deadline: Instant) -> Result<Written, WriteFailure> {
         let limit = deadline.saturating_duration_since(Instant::now());
         let answered = async {
-            match self.peers.post(leader, "/raft/propose", command, limit).await {
+            match self.peers.post(leader, "/raft/propose", proposal, limit).await {
                 Ok(written) => Ok(written),
                 Err(PeerError::NotReached(_) | PeerError::Refused(StatusCode::SERVICE_UNAVAILABLE)) => {
                     Err(WriteFailure::NotApplied)

@@ -226,6 +226,16 @@ impl Meters {
         lock(&self.charts).clone()
     }
 
+    /// Adds the whole seconds of `time` in which this node has not run, and has therefore applied nothing.
+    pub(crate) fn stood_still(&self, time: Duration) {
+        let (now, mut charts) = (clock::now_ms(), lock(&self.charts));
+        for ago in (1..=time.as_secs().min(POINTS_KEPT as u64)).rev() {
+            let point = Point { timestamp: now.saturating_sub(ago * 1_000), value: 0.0 };
+            keep(&mut charts.reservations, point);
+            keep(&mut charts.throughput, point);
+        }
+    }
+
     /// Adds one point to every chart. To be called once a second.
     pub fn sample(&self) {
         let timestamp = clock::now_ms();

@@ -388,9 +388,10 @@ async fn seed_once(app: &Node, first: &First) -> Result<(), SeedError> {
 
 async fn sample(app: App) {
     let mut every_second = tokio::time::interval(Duration::from_secs(1));
-    every_second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    every_second.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
     loop {
-        every_second.tick().await;
+        let due = every_second.tick().await;
+        app.meters.stood_still(due.elapsed());
         app.meters.sample();
         app.vcube.sample();
     }

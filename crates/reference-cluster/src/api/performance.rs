@@ -11,6 +11,7 @@ use super::extract::{Body, Params, Researcher};
 use super::write::Write;
 use super::{App, Routes};
 use crate::performance::config::{OutOfBounds, WantedPreset, WantedSubscriptions, WantedTest};
+use crate::performance::runner;
 use crate::store::entry::Action;
 use crate::store::trial::{Figures, Phase, Trial, TrialAction};
 use crate::{auth, clock};
@@ -35,10 +36,10 @@ impl From<OutOfBounds> for ApiError {
     }
 }
 
-/// Starts a test. This node is the leader, because the write was routed here, and will run the test.
+/// Starts a test. This node is the leader, because the write was routed here.
 async fn start(app: &App, write: Write, by: Researcher, wanted: WantedTest) -> Result<Response, ApiError> {
     let config = wanted.checked(app.peers.len())?;
-    let start = TrialAction::Start { id: auth::random_id("pt-"), runner: app.as_runner(), config };
+    let start = TrialAction::Start { id: auth::random_id("pt-"), runner: runner::choose(app).await, config };
     app.propose(write, Some(by.0), Action::Trial(Box::new(start))).await
 }
 
@@ -86,6 +87,7 @@ async fn status(State(app): State<App>, _: Researcher) -> Json<Value> {
             "stopping": trial.stopping && trial.running(),
             "startedAt": clock::iso(trial.started_ms),
             "node": trial.runner.node,
+            "elapsed": trial.load_began_ms.map(|began| clock::now_ms().saturating_sub(began) as f64 / 1_000.0),
         }),
     }))
 }
@@ -99,7 +101,7 @@ async fn results(State(app): State<App>, _: Researcher) -> Json<Value> {
             "configuration": null,
             "completed": false,
             "duration": null,
-            "metrics": metrics(&Figures::default()),
+            "metrics": metrics(&Figures::default(), false),
         }),
     }))
 }
@@ -115,14 +117,16 @@ fn shown(trial: &Trial) -> Value {
         "startedAt": clock::iso(trial.started_ms),
         "node": trial.runner.node,
         "counts": trial.figures.counts,
-        "metrics": metrics(&trial.figures),
+        "metrics": metrics(&trial.figures, trial.is_cut_short()),
+        "bookings": trial.bookings,
     })
 }
 
-/// A percentage without a base is null.
-fn metrics(figures: &Figures) -> Value {
+/// A percentage without a base is null, and so is that of a test that was cut short.
+fn metrics(figures: &Figures, is_cut_short: bool) -> Value {
     let counts = &figures.counts;
-    let percent = |part: u64, of: u64| (of > 0).then(|| (part as f64 * 10_000.0 / of as f64).round() / 100.0);
+    let percent =
+        |part: u64, of: u64| (of > 0 && !is_cut_short).then(|| (part as f64 * 10_000.0 / of as f64).round() / 100.0);
     json!({
         "vcubeLatency": figures.vcube_latency,
         "raftConsensusTime": figures.raft_consensus_time,

@@ -183,11 +183,12 @@ fn test_status(status: &Value) -> Value {
 fn test_results(results: &Value) -> Value {
     let metrics = &results["metrics"];
     let last = |name: &str| metrics[name].as_array().and_then(|all| all.last()).and_then(Value::as_f64).unwrap_or(0.0);
+    let count = |name: &str| results["counts"][name].as_f64().unwrap_or(0.0);
     json!({
         "vcubeLatency": last("vcubeLatency"),
         "raftConsensusTime": last("raftConsensusTime"),
         "throughput": last("throughput"),
-        "successRate": metrics["successRate"].as_f64().map_or(0.0, |percent| percent / 100.0),
+        "successRate": count("committed") / count("attempted").max(1.0),
         "duration": results["duration"].as_f64().map_or(0, |seconds| (seconds * 1_000.0).round() as u64),
         "completed": results["completed"],
         "testId": results["testId"],

@@ -8,6 +8,7 @@ use axum::routing::post;
 use axum::{Json, Router};
 use serde::{Deserialize, Serialize};
 
+use crate::anywhere::WriteFailure;
 use crate::api::{App, Node};
 use crate::auth;
 use crate::clock;
@@ -15,6 +16,10 @@ use crate::peers::{Ask, PeerError};
 use crate::store::NodeId;
 use crate::store::entry::{Action, Command, RequestKey, TokenHolder};
 use crate::vcube::Content;
+
+/// The status of an action that was certainly not applied, and of one that may have been.
+pub(super) const NOT_APPLIED: u16 = 503;
+pub(super) const NO_ANSWER: u16 = 504;
 
 /// An action requested by a simulated user.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -27,7 +32,7 @@ pub struct UserAction {
 /// The result of an action. The token was verified in any case.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct ActionResult {
-    /// The status according to the contract; 504 without an answer.
+    /// The status according to the contract; 503 if it has reached no leader, and 504 without an answer.
     pub status: u16,
     pub consensus_ms: Option<f64>,
 }
@@ -57,7 +62,7 @@ impl Node {
         }
         self.result(node, token, &action).await.unwrap_or_else(|error| {
             tracing::debug!(%error, node, "a node did not take part in a performance test");
-            ActionResult::refused(504)
+            ActionResult::refused(if matches!(error, PeerError::NotReached(_)) { NOT_APPLIED } else { NO_ANSWER })
         })
     }
 
@@ -70,7 +75,9 @@ impl Node {
     }
 
     async fn perform(&self, token: &str, action: UserAction) -> ActionResult {
-        let Some(identity) = self.state.read(|state| state.identity.clone()) else { return ActionResult::refused(503) };
+        let Some(identity) = self.state.read(|state| state.identity.clone()) else {
+            return ActionResult::refused(NOT_APPLIED);
+        };
         let Ok(TokenHolder { caller, .. }) = auth::read_token(&identity, token, self.token_leeway_secs) else {
             return ActionResult::refused(401);
         };
@@ -91,7 +98,8 @@ impl Node {
                 let counts = (200..300).contains(&status);
                 ActionResult { status, consensus_ms: counts.then_some(written.consensus_ms) }
             }
-            Err(_) => ActionResult::refused(504),
+            Err(WriteFailure::NotApplied) => ActionResult::refused(NOT_APPLIED),
+            Err(WriteFailure::Unknown) => ActionResult::refused(NO_ANSWER),
         }
     }
 }

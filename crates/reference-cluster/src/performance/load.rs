@@ -1,30 +1,42 @@
-//! The load of one test: its users, its seats and their reservations.
+//! The load of one test. It is open, as in wrk2: bookings are due at the chosen rate whatever the cluster does, and each is
+//! timed from when it was due.
 
-use std::collections::VecDeque;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use tokio::sync::{Semaphore, broadcast};
+use futures_util::future::join_all;
+use tokio::sync::{Semaphore, broadcast, mpsc};
 use tokio::task::JoinSet;
-use tokio::time::{MissedTickBehavior, interval};
+use tokio::time::{Instant, interval, sleep, sleep_until, timeout, timeout_at};
 
 use super::config::{MAX_RATE, TestConfig};
-use super::entry::{ActionResult, UserAction};
-use super::tally::Tally;
+use super::entry::{ActionResult, NO_ANSWER, NOT_APPLIED, UserAction};
+use super::stalls::{Held, Stalls, provider_id, vehicle_id};
+use super::tally::{Outcome, Tally, seconds};
 use crate::api::App;
 use crate::auth;
 use crate::store::NodeId;
+use crate::store::bookings::Event;
 use crate::store::entry::Action;
-use crate::store::state::seat_id;
 use crate::vcube::{Content, Delivered};
 use crate::wire::NewReservation;
 
-/// Maximum number of concurrent reservations, whatever the number of users. More would only wait for the log and
-/// delay Raft.
+/// Maximum number of bookings on their way. The others wait for their turn, and that wait counts.
 const AT_ONCE: usize = 32;
+/// A booking fails at once while this many have not ended: ten seconds at the highest rate.
+const BACKLOG: u64 = 2_000;
+/// A booking is given up this long after it was due.
+const PATIENCE: Duration = Duration::from_secs(30);
+/// A write that another node has not answered in this time is repeated at the node that runs the test.
+const ENTRY_LIMIT: Duration = Duration::from_secs(1);
+/// The pause before a write is repeated there.
+const REPEAT_AFTER: Duration = Duration::from_millis(20);
 /// When failures are enabled, one reservation in this many loses its answer.
 const ANSWERS_LOST: usize = 10;
+/// The interval at which the leader is looked at. A look that is late by [`STALL`] shows that this node has stood still.
+const LOOK_EVERY: Duration = Duration::from_millis(20);
+const STALL: Duration = Duration::from_millis(500);
 
 /// A simulated user.
 pub struct Person {
@@ -32,13 +44,15 @@ pub struct Person {
     pub token: String,
 }
 
-/// A provider with one vehicle, and the state of its seats as known to this load generator.
-struct Stall {
-    provider: String,
-    vehicle: String,
-    free: Vec<String>,
-    /// Reservation, index of its owner and seat; oldest first.
-    taken: VecDeque<(String, usize, String)>,
+/// What the users ask for at one moment.
+#[derive(Clone, Copy)]
+pub struct Order {
+    due: Duration,
+    /// The index of the provider.
+    place: usize,
+    /// How many of them want the same seat.
+    rivals: usize,
+    takes_any_seat: bool,
 }
 
 pub struct Load {
@@ -48,22 +62,14 @@ pub struct Load {
     people: Vec<Person>,
     /// The nodes that receive reservations.
     entries: Vec<NodeId>,
-    stalls: Mutex<Vec<Stall>>,
+    stalls: Stalls,
     pub tally: Tally,
-    at_once: Arc<Semaphore>,
-    turn: AtomicUsize,
-    /// The number of reservations that aggressive subscribers may still make in the present second.
+    pub began: Instant,
+    at_once: Semaphore,
+    next_person: AtomicUsize,
+    next_entry: AtomicUsize,
+    /// The number of reservations that aggressive subscribers may still make.
     aggressive: AtomicI64,
-}
-
-/// Returns the id of the provider with this index.
-pub fn provider_id(place: usize) -> String {
-    format!("provider-{place}")
-}
-
-/// Returns the id of that provider's vehicle.
-pub fn vehicle_id(place: usize) -> String {
-    format!("vehicle-{place}")
 }
 
 impl Load {
@@ -72,55 +78,40 @@ impl Load {
         let others = app.peers.ids().filter(|id| *id > app.id);
         let before = app.peers.ids().filter(|id| *id < app.id);
         let nodes = std::iter::once(app.id).chain(others).chain(before);
-        let entries = nodes.take(config.number_of_nodes).collect();
-        let stalls = (0..config.number_of_providers).map(|place| Stall::new(place, config.seats_per_provider));
-        let stalls = Mutex::new(stalls.collect());
-        let at_once = Arc::new(Semaphore::new(config.number_of_users.min(AT_ONCE)));
-        let (turn, aggressive) = (AtomicUsize::new(0), AtomicI64::new(0));
         Arc::new(Self {
+            entries: nodes.take(config.number_of_nodes).collect(),
+            stalls: Stalls::new(config.number_of_providers, config.seats_per_provider),
             app,
             test,
             config,
             people,
-            entries,
-            stalls,
             tally: Tally::default(),
-            at_once,
-            turn,
-            aggressive,
+            began: Instant::now(),
+            at_once: Semaphore::new(AT_ONCE),
+            next_person: AtomicUsize::new(0),
+            next_entry: AtomicUsize::new(0),
+            aggressive: AtomicI64::new(0),
         })
     }
 
-    fn stalls(&self) -> MutexGuard<'_, Vec<Stall>> {
-        self.stalls.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
-    }
-
-    fn rate(&self) -> f64 {
-        if self.config.enable_stress { MAX_RATE } else { self.config.reservation_rate }
-    }
-
-    /// Makes reservations at the configured rate until it is dropped.
-    pub async fn pace(self: Arc<Self>) {
-        let mut in_flight = JoinSet::new();
-        let mut tick = interval(Duration::from_secs_f64(1.0 / self.rate()));
-        tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        // The fraction of attempts that create a contended pair. Each of them consists of two reservations.
+    /// Places the orders of `length` at the configured rate. Those that were due while this node stood still follow at once.
+    pub async fn pace(&self, length: Duration, orders: mpsc::UnboundedSender<Order>) {
+        let rate = if self.config.enable_stress { MAX_RATE } else { self.config.reservation_rate };
+        // A length of 0.1 minutes is not exactly 6 s.
+        let slots = (length.as_secs_f64() * rate - 1e-6).ceil() as u64;
+        // The fraction of orders that are a contended pair, which takes two slots.
         let intensity = self.config.conflict_intensity;
         let pairs = if self.people.len() > 1 { intensity / (2.0 - intensity) } else { 0.0 };
-        loop {
-            tick.tick().await;
-            let Ok(permit) = self.at_once.clone().acquire_owned().await else { return };
-            let (this, contended) = (self.clone(), rand::random_bool(pairs));
-            if contended {
-                tick.tick().await;
-            }
-            in_flight.spawn(async move {
-                let place = this.choose_provider();
-                this.book(place, contended).await;
-                drop(permit);
-            });
-            while in_flight.try_join_next().is_some() {}
+        let mut slot = 0;
+        while slot < slots {
+            let rivals = if slot + 1 < slots && rand::random_bool(pairs) { 2 } else { 1 };
+            let due = Duration::from_secs_f64(slot as f64 / rate);
+            sleep_until(self.began + due).await;
+            self.aggressive.fetch_add(rivals as i64, Ordering::Relaxed);
+            let _ = orders.send(Order { due, place: self.choose_provider(), rivals, takes_any_seat: false });
+            slot += rivals as u64;
         }
+        sleep_until(self.began + length).await;
     }
 
     /// Chooses a provider. Hot producers, if there are any, receive half of the reservations.
@@ -132,110 +123,132 @@ impl Load {
         rand::random_range(0..self.config.number_of_providers)
     }
 
-    fn next_person(&self) -> usize {
-        self.turn.fetch_add(1, Ordering::Relaxed) % self.people.len().max(1)
-    }
-
-    /// Reserves a free seat. If `contended`, two users request it at the same time.
-    async fn book(&self, place: usize, contended: bool) {
-        let Some(seat) = self.take_free_seat(place).await else { return };
-        let first = self.next_person();
-        let booked = if contended {
-            let (one, two) = tokio::join!(self.try_seat(place, &seat, first), {
-                let second = self.next_person();
-                self.try_seat(place, &seat, second)
-            });
-            one || two
-        } else {
-            self.try_seat(place, &seat, first).await
-        };
-        if !booked && let Some(stall) = self.stalls().get_mut(place) {
-            stall.give_back(seat);
-        }
-    }
-
-    /// Returns a seat that is free as far as this load generator knows. If there is none, the oldest reservation is
-    /// cancelled.
-    async fn take_free_seat(&self, place: usize) -> Option<String> {
-        let (reservation, owner, seat) = {
-            let mut stalls = self.stalls();
-            let stall = stalls.get_mut(place)?;
-            if !stall.free.is_empty() {
-                let at = rand::random_range(0..stall.free.len());
-                return Some(stall.free.swap_remove(at));
-            }
-            stall.taken.pop_front()?
-        };
-        let action = Action::DeleteReservation { id: reservation.clone() };
-        let freed = self.action(owner, None, action).await;
-        self.committed(freed);
-        if freed.status == 200 {
-            self.tally.count(|counts| counts.freed += 1);
-            return Some(seat);
-        }
-        if let Some(stall) = self.stalls().get_mut(place) {
-            stall.taken.push_back((reservation, owner, seat));
-        }
-        None
-    }
-
-    /// Makes a reservation for one user. Returns whether it was committed.
-    async fn try_seat(&self, place: usize, seat: &str, person: usize) -> bool {
-        let (Some(by), names) = (self.people.get(person), self.stalls().get(place).map(Stall::names)) else {
-            return false;
-        };
-        let Some((provider_id, vehicle_id)) = names else { return false };
-        let (user_id, seat_id) = (by.id.clone(), seat.to_owned());
-        let wanted = Box::new(NewReservation { user_id, provider_id, vehicle_id, seat_id });
-        let id = auth::random_id("t-");
-        let loses = self.config.enable_failures && rand::random_range(0..ANSWERS_LOST) == 0;
-        let key = loses.then(|| id.clone());
-        let action = Action::Reserve { id: id.clone(), wanted };
-        let mut booked = self.action(person, key.clone(), action.clone()).await;
-        if loses {
-            // Simulates a lost answer: the next node returns the same result without another reservation.
-            self.tally.count(|counts| counts.retried += 1);
-            booked = self.action(person, key, action).await;
-        }
-        self.committed(booked);
-        let hot = u64::from(place < self.config.hot_producer_count);
-        self.tally.count(|counts| {
-            counts.attempted += 1;
-            counts.hot_attempted += hot;
-            match booked.status {
-                201 => {
-                    counts.committed += 1;
-                    counts.hot_committed += hot;
+    /// Carries out orders until there are no more, and all have ended.
+    pub async fn serve(self: Arc<Self>, mut orders: mpsc::UnboundedReceiver<Order>) {
+        let (mut bookings, mut cancellations) = (JoinSet::new(), JoinSet::new());
+        loop {
+            tokio::select! {
+                Some(order) = orders.recv() => {
+                    let waiting = (0..order.rivals).map(|_| self.tally.requested()).min();
+                    if waiting < Some(BACKLOG) {
+                        let this = self.clone();
+                        bookings.spawn(async move { (order.place, this.book(order).await) });
+                    } else {
+                        self.fail(order);
+                    }
                 }
-                409 => counts.conflicts += 1,
-                _ => counts.failed += 1,
+                Some(Ok((place, surplus))) = bookings.join_next() => {
+                    for held in surplus {
+                        cancellations.spawn(self.clone().cancel(place, held));
+                    }
+                    while cancellations.try_join_next().is_some() {}
+                }
+                else => return,
             }
-        });
-        if booked.status == 201
-            && let Some(stall) = self.stalls().get_mut(place)
-        {
-            stall.taken.push_back((id, person, seat.to_owned()));
         }
-        booked.status == 201
     }
 
-    /// Sends actions to the nodes in turn.
-    async fn action(&self, person: usize, key: Option<String>, action: Action) -> ActionResult {
-        let turn = self.turn.fetch_add(1, Ordering::Relaxed);
-        let entry = self.entries.get(turn % self.entries.len().max(1)).copied().unwrap_or(self.app.id);
-        let token = self.people.get(person).map_or("", |person| person.token.as_str());
-        let action = UserAction { test: self.test.clone(), key, action };
-        let result = self.app.perform_at(entry, token, action).await;
-        if result.status != 504 {
-            self.tally.count(|counts| counts.security_validations += 1);
+    fn ended(&self, order: Order, outcome: Outcome) {
+        self.tally.ended(outcome, order.place < self.config.hot_producer_count, order.due, self.began.elapsed());
+    }
+
+    fn fail(&self, order: Order) {
+        (0..order.rivals).for_each(|_| self.ended(order, Outcome::Failed));
+    }
+
+    /// Carries out an order, and returns the reservations to cancel.
+    async fn book(&self, order: Order) -> Vec<Held> {
+        let turn = async {
+            let permit = self.at_once.acquire().await;
+            let any_seat = order.takes_any_seat.then(|| self.stalls.any_seat(order.place));
+            (permit, if let Some(seat) = any_seat { seat } else { self.stalls.free_seat(order.place).await })
+        };
+        let Ok((_permit, seat)) = timeout_at(self.began + order.due + PATIENCE, turn).await else {
+            self.fail(order);
+            return Vec::new();
+        };
+        let tried = join_all((0..order.rivals).map(|_| self.try_seat(order, &seat))).await;
+        // Whoever has taken a seat that was refused records that.
+        if !order.takes_any_seat && tried.iter().all(|(outcome, _)| *outcome == Outcome::Failed) {
+            self.stalls.give_back(order.place, seat);
         }
-        result
+        let held = tried.into_iter().filter(|(outcome, _)| matches!(outcome, Outcome::Booked | Outcome::Unknown));
+        held.filter_map(|(_, held)| self.stalls.hold(order.place, held)).collect()
+    }
+
+    /// Makes a reservation for one user.
+    async fn try_seat(&self, order: Order, seat: &str) -> (Outcome, Held) {
+        let person = self.next_person.fetch_add(1, Ordering::Relaxed) % self.people.len().max(1);
+        let wanted = Box::new(NewReservation {
+            user_id: self.people.get(person).map(|by| by.id.clone()).unwrap_or_default(),
+            provider_id: provider_id(order.place),
+            vehicle_id: vehicle_id(order.place),
+            seat_id: seat.to_owned(),
+        });
+        let id = auth::random_id("t-");
+        let action = self.action(Some(id.clone()), Action::Reserve { id: id.clone(), wanted });
+        let mut may_be_applied = false;
+        let answered = async {
+            let result = self.write(person, &action, &mut may_be_applied).await;
+            if self.config.enable_failures && rand::random_range(0..ANSWERS_LOST) == 0 {
+                // Simulates a lost answer: the next node returns the same result without another reservation.
+                self.tally.count(|counts| counts.retried += 1);
+                return self.write(person, &action, &mut may_be_applied).await;
+            }
+            result
+        };
+        let result = timeout_at(self.began + order.due + PATIENCE, answered).await;
+        let outcome = match result.inspect(|result| self.committed(*result)).map(|result| result.status) {
+            Ok(201) => Outcome::Booked,
+            Ok(409) => Outcome::Refused,
+            Err(_) if may_be_applied => Outcome::Unknown,
+            _ => Outcome::Failed,
+        };
+        self.ended(order, outcome);
+        (outcome, Held { reservation: id, person, seat: seat.to_owned() })
+    }
+
+    async fn cancel(self: Arc<Self>, place: usize, Held { reservation, person, seat }: Held) {
+        // It needs no key: a repetition finds the reservation gone.
+        let action = self.action(None, Action::DeleteReservation { id: reservation });
+        let result = self.write(person, &action, &mut false).await;
+        self.committed(result);
+        self.tally.count(|counts| counts.freed += u64::from(result.status == 200));
+        self.stalls.give_back(place, seat);
+    }
+
+    fn action(&self, key: Option<String>, action: Action) -> UserAction {
+        UserAction { test: self.test.clone(), key, action }
+    }
+
+    /// Sends a write to the next entry that is not known to have failed, and then to this node until it is answered, as a page
+    /// would. `may_be_applied` is right whenever this is dropped.
+    async fn write(&self, person: usize, action: &UserAction, may_be_applied: &mut bool) -> ActionResult {
+        let token = self.people.get(person).map_or("", |person| person.token.as_str());
+        let turn = self.next_entry.fetch_add(1, Ordering::Relaxed) % self.entries.len().max(1);
+        let entry = self.entries.get(turn).copied().filter(|entry| !self.app.diagnosis.is_faulty(*entry));
+        let mut entry = entry.unwrap_or(self.app.id);
+        loop {
+            let was_open = std::mem::replace(may_be_applied, true);
+            let limit = if entry == self.app.id { Duration::MAX } else { ENTRY_LIMIT };
+            match timeout(limit, self.app.perform_at(entry, token, action.clone())).await {
+                Ok(ActionResult { status: NOT_APPLIED, .. }) => *may_be_applied = was_open,
+                Ok(ActionResult { status: NO_ANSWER, .. }) | Err(_) => {}
+                Ok(result) => {
+                    self.tally.count(|counts| counts.security_validations += 1);
+                    return result;
+                }
+            }
+            if std::mem::replace(&mut entry, self.app.id) == self.app.id {
+                sleep(REPEAT_AFTER).await;
+            }
+        }
     }
 
     /// Records a committed write that changed something.
     fn committed(&self, result: ActionResult) {
         if let Some(consensus_ms) = result.consensus_ms {
-            self.tally.committed(consensus_ms);
+            self.tally.committed(consensus_ms, self.began.elapsed());
         }
     }
 
@@ -244,36 +257,54 @@ impl Load {
         let mut deliveries = self.app.vcube.deliveries();
         loop {
             match deliveries.recv().await {
-                Ok(delivered) => {
-                    delivered.delivery.iter().for_each(|delivery| self.tally.delivered(delivery.latency_ms))
+                Ok(Delivered { delivery: Some(delivery), .. }) => {
+                    self.tally.delivered(delivery.latency_ms, self.began.elapsed());
                 }
-                Err(broadcast::error::RecvError::Lagged(_)) => {}
+                Ok(_) | Err(broadcast::error::RecvError::Lagged(_)) => {}
                 Err(broadcast::error::RecvError::Closed) => return,
+            }
+        }
+    }
+
+    /// Records the changes of the leader, and when this node stands still, until it is dropped.
+    pub async fn watch(self: Arc<Self>) {
+        let (mut leader, mut looked) = (self.app.leader(), self.began.elapsed());
+        loop {
+            sleep(LOOK_EVERY).await;
+            let now = self.began.elapsed();
+            if now - looked > STALL {
+                self.tally.happened(Event::Stall { at: seconds(looked), until: seconds(now), node: self.app.id });
+            }
+            looked = now;
+            if let Some(node) = self.app.leader()
+                && let Some(previous) = leader.replace(node).filter(|previous| *previous != node)
+            {
+                self.tally.happened(Event::Leader { at: seconds(now), node, previous });
             }
         }
     }
 
     /// Lets users subscribe at the configured rate, each to one provider. The aggressive ones subscribe immediately.
     /// Runs until it is dropped.
-    pub async fn subscribe(self: Arc<Self>) {
+    pub async fn subscribe(self: Arc<Self>, orders: mpsc::WeakUnboundedSender<Order>) {
         let mut subscribers = JoinSet::new();
         let providers = self.config.number_of_providers;
         for number in 0..self.config.aggressive_subscriber_count {
             let place = number % self.config.hot_producer_count.max(1);
-            subscribers.spawn(self.clone().follow(place, true));
+            subscribers.spawn(self.clone().follow(place, Some(orders.clone())));
         }
         if self.config.enable_auto_subscription {
             let mut tick = interval(Duration::from_secs_f64(1.0 / self.config.subscription_rate));
             for number in 0..self.config.number_of_users {
                 tick.tick().await;
-                subscribers.spawn(self.clone().follow(number % providers.max(1), false));
+                subscribers.spawn(self.clone().follow(number % providers.max(1), None));
             }
         }
         while subscribers.join_next().await.is_some() {}
-        std::future::pending().await
     }
 
-    async fn follow(self: Arc<Self>, place: usize, aggressive: bool) {
+    /// Follows a provider. An aggressive subscriber has `orders`.
+    async fn follow(self: Arc<Self>, place: usize, orders: Option<mpsc::WeakUnboundedSender<Order>>) {
         self.tally.count(|counts| counts.subscriptions += 1);
         let provider = provider_id(place);
         let mut deliveries = self.app.vcube.deliveries();
@@ -288,45 +319,12 @@ impl Load {
             }
             self.tally.count(|counts| counts.subscriber_deliveries += 1);
             // Reservations cause deliveries and vice versa, so their number is limited to that of the normal ones.
-            if aggressive && self.aggressive.fetch_sub(1, Ordering::Relaxed) > 0 {
-                self.book_any_seat(place).await;
+            let one_less = |left| (left > 0).then_some(left - 1);
+            if let Some(orders) = orders.as_ref().and_then(mpsc::WeakUnboundedSender::upgrade)
+                && self.aggressive.fetch_update(Ordering::Relaxed, Ordering::Relaxed, one_less).is_ok()
+            {
+                let _ = orders.send(Order { due: self.began.elapsed(), place, rivals: 1, takes_any_seat: true });
             }
         }
-    }
-
-    /// Reserves any seat of the provider, whether free or not.
-    async fn book_any_seat(&self, place: usize) {
-        let Ok(_permit) = self.at_once.acquire().await else { return };
-        let seat = seat_id(&vehicle_id(place), rand::random_range(0..self.config.seats_per_provider as u32));
-        let person = self.next_person();
-        let booked = self.try_seat(place, &seat, person).await;
-        if booked && let Some(stall) = self.stalls().get_mut(place) {
-            stall.free.retain(|free| *free != seat);
-        }
-    }
-
-    /// Handles the end of a second.
-    pub fn second_over(&self) {
-        self.aggressive.store(self.rate().ceil() as i64, Ordering::Relaxed);
-    }
-}
-
-impl Stall {
-    fn new(place: usize, seats: usize) -> Self {
-        let vehicle = vehicle_id(place);
-        let free = (0..seats as u32).map(|number| seat_id(&vehicle, number)).collect();
-        Self { provider: provider_id(place), vehicle, free, taken: VecDeque::new() }
-    }
-
-    /// Returns a seat that could not be reserved to the free ones.
-    fn give_back(&mut self, seat: String) {
-        let held = self.taken.iter().any(|(_, _, taken)| *taken == seat);
-        if !held && !self.free.contains(&seat) {
-            self.free.push(seat);
-        }
-    }
-
-    fn names(&self) -> (String, String) {
-        (self.provider.clone(), self.vehicle.clone())
     }
 }

@@ -1,26 +1,29 @@
-//! Runs the tests requested from this node, and aborts those of nodes that have failed.
+//! Runs the tests that were given to this node, and aborts those of nodes that have failed.
 
-use std::time::{Duration, Instant};
+use std::convert::Infallible;
+use std::time::Duration;
 
+use tokio::sync::mpsc;
 use tokio::task::JoinSet;
-use tokio::time::{MissedTickBehavior, interval, sleep, timeout};
+use tokio::time::{MissedTickBehavior, interval_at, sleep, timeout};
 
 use super::config::TestConfig;
-use super::load::{Load, Person, provider_id, vehicle_id};
+use super::load::{Load, Person};
+use super::runner::Absence;
+use super::stalls::{provider_id, vehicle_id};
 use crate::anywhere::WriteFailure;
 use crate::api::{App, Node};
 use crate::auth::{self, AuthError};
 use crate::clock;
-use crate::store::entry::{Account, Action, Caller, Command};
-use crate::store::trial::{Phase, Report, Runner, Second, Trial, TrialAction};
+use crate::store::bookings::BookedSecond;
+use crate::store::entry::{Account, Action, Caller, Command, Proposal, RequestKey, Rider};
+use crate::store::trial::{Phase, Report, Runner, SECONDS_KEPT, Second, Trial, TrialAction};
 use crate::wire::{Role, VehicleDraft};
 
-/// The time after which an action of a simulated user counts as failed.
+/// The longest wait for another node's answer to an action of a simulated user.
 pub const ANSWER_LIMIT: Duration = Duration::from_secs(6);
 /// Maximum interval between two checks of the tests.
 const LOOK_AGAIN: Duration = Duration::from_millis(500);
-/// The number of attempts to write the final results. Each may take as long as a write.
-const LAST_REPORTS: usize = 3;
 /// Maximum number of concurrent writes during the preparation of a test.
 const PREPARED_AT_ONCE: usize = 16;
 /// How much longer than the test its tokens are valid.
@@ -59,15 +62,15 @@ impl Node {
         self.state.read(|state| state.trial.as_deref().filter(|trial| trial.running()).map(seen))
     }
 
-    async fn write_of_trial(&self, action: TrialAction) -> Result<u16, WriteFailure> {
+    async fn write_of_trial(&self, action: TrialAction, rider: Option<Rider>) -> Result<u16, WriteFailure> {
         let command = Command { at_ms: clock::now_ms(), by: None, key: None, action: Action::Trial(Box::new(action)) };
-        Ok(self.write_anywhere(command).await?.reply.status)
+        Ok(self.commit_anywhere(Proposal { command, rider }).await?.reply.status)
     }
 
     /// Ends a test. This is repeated for as long as the test counts as running.
     async fn end_test(&self, id: &str, phase: Phase) {
         while self.running_test().is_some_and(|test| test.id == id) {
-            match self.write_of_trial(TrialAction::End { id: id.to_owned(), phase }).await {
+            match self.write_of_trial(TrialAction::End { id: id.to_owned(), phase }, None).await {
                 Ok(_) => return,
                 Err(error) => tracing::info!(%error, id, "the end of a test could not be written yet"),
             }
@@ -80,12 +83,15 @@ impl Node {
 pub async fn look_after(app: App) {
     let mut applied = app.state.applied();
     let mut runs: JoinSet<()> = JoinSet::new();
-    let mut begun = String::new();
+    let (mut begun, mut absence) = (String::new(), Absence::default());
     loop {
         // The wait ends when an entry is applied, or after the maximum interval.
         let _ = timeout(LOOK_AGAIN, applied.changed()).await;
         while runs.try_join_next().is_some() {}
-        let Some(test) = app.running_test() else { continue };
+        let Some(test) = app.running_test() else {
+            absence = Absence::default();
+            continue;
+        };
         if test.runner == app.as_runner() {
             if test.id != begun {
                 begun.clone_from(&test.id);
@@ -95,9 +101,7 @@ pub async fn look_after(app: App) {
             }
             continue;
         }
-        let restarted = test.runner.node == app.id;
-        let gone = app.leader() == Some(app.id) && app.diagnosis.is_faulty(test.runner.node);
-        if restarted || gone {
+        if absence.is_gone(&app, test.runner) {
             tracing::info!(id = test.id, node = test.runner.node, "the node that ran a test has failed");
             app.end_test(&test.id, Phase::Aborted).await;
         }
@@ -110,7 +114,8 @@ async fn run(app: App, id: String, config: TestConfig) {
             tracing::warn!(%error, id, "a performance test failed");
             Phase::Failed
         }),
-        () = stop_requested(&app, &id) => Phase::Stopped,
+        // Another node has aborted it.
+        () = until(&app, &id, |_| false) => return,
     };
     app.end_test(&id, phase).await;
 }
@@ -118,42 +123,35 @@ async fn run(app: App, id: String, config: TestConfig) {
 async fn conduct(app: &App, id: &str, config: &TestConfig) -> Result<Phase, RunError> {
     let people = prepare(app, id, config).await?;
     let load = Load::new(app.clone(), id.to_owned(), config.clone(), people);
-    let wanted = Duration::from_secs_f64(config.test_duration_minutes * 60.0);
-    let started = Instant::now();
-    let mut load_tasks = JoinSet::new();
-    load_tasks.spawn(load.clone().pace());
-    load_tasks.spawn(load.clone().listen());
-    load_tasks.spawn(load.clone().subscribe());
-    let mut second = interval(Duration::from_secs(1).min(wanted));
-    second.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    second.tick().await;
-    load.second_over();
-    let mut reporter = Reporter { app, id, load: &load, wanted, unwritten: Vec::new(), written: 0 };
-    reporter.say(started.elapsed()).await;
-    while started.elapsed() < wanted {
-        second.tick().await;
-        load.second_over();
-        reporter.unwritten.push(load.tally.take_second());
-        reporter.say(started.elapsed()).await;
-    }
-    load_tasks.shutdown().await;
-    for _ in 0..LAST_REPORTS {
-        if reporter.unwritten.is_empty() {
-            break;
+    let wanted = Duration::from_millis((config.test_duration_minutes * 60_000.0).round() as u64);
+    let mut reporter =
+        Reporter { app, id, load: &load, wanted, began_ms: clock::now_ms(), unwritten: Vec::new(), written: 0 };
+    let (orders, placed) = mpsc::unbounded_channel();
+    let mut beside = JoinSet::new();
+    beside.spawn(load.clone().listen());
+    beside.spawn(load.clone().watch());
+    beside.spawn(load.clone().subscribe(orders.downgrade()));
+    let ordering = async {
+        tokio::select! {
+            () = load.pace(wanted, orders) => (Phase::Completed, wanted),
+            () = until(app, id, |trial| trial.stopping) => (Phase::Stopped, load.began.elapsed().min(wanted)),
         }
-        reporter.say(wanted).await;
-    }
-    Ok(Phase::Completed)
+    };
+    let booking = async { tokio::join!(ordering, load.clone().serve(placed)).0 };
+    let (phase, lasted) = tokio::select! {
+        ended = booking => ended,
+        never = reporter.report_each_second() => match never {},
+    };
+    beside.shutdown().await;
+    reporter.report_the_end(lasted).await;
+    Ok(phase)
 }
 
-/// Resolves when a user stops the test or another node aborts it.
-async fn stop_requested(app: &Node, id: &str) {
+/// Resolves when the test is over, or `holds` for it.
+async fn until(app: &Node, id: &str, holds: fn(&Trial) -> bool) {
     let mut applied = app.state.applied();
-    let goes_on = || {
-        let wanted = |trial: &Trial| trial.id == id && trial.running() && !trial.stopping;
-        app.state.read(|state| state.trial.as_deref().is_some_and(wanted))
-    };
-    while goes_on() {
+    let goes_on = |trial: &Trial| trial.id == id && trial.running() && !holds(trial);
+    while app.state.read(|state| state.trial.as_deref().is_some_and(goes_on)) {
         let _ = timeout(LOOK_AGAIN, applied.changed()).await;
     }
 }
@@ -164,28 +162,59 @@ struct Reporter<'a> {
     id: &'a str,
     load: &'a Load,
     wanted: Duration,
+    began_ms: u64,
     /// The seconds that may be missing in the log.
-    unwritten: Vec<Second>,
+    unwritten: Vec<(Second, BookedSecond)>,
     /// The number of seconds that are known to be in the log.
     written: usize,
 }
 
 impl Reporter<'_> {
-    async fn say(&mut self, elapsed: Duration) {
-        let share = elapsed.as_secs_f64() / self.wanted.as_secs_f64();
+    async fn report_each_second(&mut self) -> Infallible {
+        let mut second = interval_at(self.load.began, Duration::from_secs(1));
+        second.set_missed_tick_behavior(MissedTickBehavior::Skip);
+        loop {
+            second.tick().await;
+            let now = self.load.began.elapsed();
+            // The last second waits for the last bookings.
+            let closed = now.as_secs().saturating_sub(u64::from(now >= self.wanted));
+            self.unwritten.extend(self.load.tally.take_seconds(closed));
+            self.say(now.min(self.wanted), now).await;
+        }
+    }
+
+    /// Writes the final results of a load that has `lasted`, however long that takes.
+    async fn report_the_end(&mut self, lasted: Duration) {
+        let now = self.load.began.elapsed();
+        let end = now.as_secs().max(lasted.as_secs_f64().round() as u64);
+        self.unwritten.extend(self.load.tally.take_last_seconds(end));
+        while !self.say(lasted, now).await {
+            sleep(LOOK_AGAIN).await;
+        }
+    }
+
+    /// Writes the results until `now`, and returns whether that is known to have succeeded.
+    async fn say(&mut self, lasted: Duration, now: Duration) -> bool {
+        self.unwritten.truncate(SECONDS_KEPT.saturating_sub(self.written));
+        let (counts, mut bookings) = self.load.tally.figures(now);
+        let seconds;
+        (seconds, bookings.seconds) = self.unwritten.iter().copied().unzip();
         let report = Report {
             id: self.id.to_owned(),
-            progress: (share * 1_000.0).round().min(1_000.0) / 10.0,
-            duration: (elapsed.min(self.wanted).as_secs_f64() * 10.0).round() / 10.0,
-            seconds: self.unwritten.clone(),
+            progress: (lasted.as_secs_f64() / self.wanted.as_secs_f64() * 1_000.0).round() / 10.0,
+            duration: (lasted.as_secs_f64() * 10.0).round() / 10.0,
+            seconds,
             first: self.written,
-            counts: self.load.tally.counts(),
+            counts,
         };
-        match self.app.write_of_trial(TrialAction::Report(report)).await {
+        let rider = Rider::Bookings(Box::new(bookings), self.began_ms);
+        let written = self.app.write_of_trial(TrialAction::Report(report), Some(rider)).await;
+        match written {
             Ok(_) => self.written += std::mem::take(&mut self.unwritten).len(),
             // The next report includes the same data.
             Err(error) => tracing::info!(%error, id = self.id, "the progress of a test could not be written yet"),
         }
+        written.is_ok()
     }
 }
 
@@ -221,7 +250,9 @@ async fn make(app: &App, id: &str, all: &[(Option<Caller>, Action)]) -> Result<(
         let mut writes = JoinSet::new();
         for (by, action) in part.iter().cloned() {
             let (app, action) = (app.clone(), Action::InTrial { test: id.to_owned(), action: Box::new(action) });
-            let command = Command { at_ms: clock::now_ms(), by, key: None, action };
+            // With a key, the write outlasts an election.
+            let key = Some(RequestKey { key: auth::random_id("p-"), fingerprint: String::new() });
+            let command = Command { at_ms: clock::now_ms(), by, key, action };
             writes.spawn(async move { app.write_anywhere(command).await });
         }
         while let Some(written) = writes.join_next().await {

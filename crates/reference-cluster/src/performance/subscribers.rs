@@ -13,7 +13,7 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::task::JoinSet;
 use tokio::time::{interval, timeout};
 
-use super::load::provider_id;
+use super::stalls::provider_id;
 use crate::api::{App, Node};
 use crate::store::trial::Subscriptions;
 use crate::vcube::Content;

@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 
 use argon2::PasswordHash;
 
+use super::bookings::EVENTS_KEPT;
 use super::entry::{Account, Action, Command, Proposal, Rider};
 use super::trial::{SECONDS_KEPT, TrialAction};
 use crate::wire::{Role, VehicleDraft};
@@ -39,7 +40,12 @@ pub(crate) fn proposal(proposal: &Proposal) -> Result<(), InvalidEntry> {
         Some(Rider::Terms(seen)) => [&seen.departure, &seen.destination, &seen.boarding_point, &seen.departure_time]
             .into_iter()
             .try_for_each(|text| optional("expected", text.as_ref().and_then(Option::as_deref), LONG_CHARS)),
-        None => Ok(()),
+        Some(Rider::Bookings(report, _))
+            if report.seconds.len() > SECONDS_KEPT || report.events.len() > EVENTS_KEPT =>
+        {
+            Err(InvalidEntry(format!("A report has at most {SECONDS_KEPT} seconds and {EVENTS_KEPT} events.")))
+        }
+        Some(Rider::Bookings(..)) | None => Ok(()),
     }
 }
 

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::bookings::Bookings;
 use super::maintenance::Change;
 use super::trial::TrialAction;
 use crate::performance::config::SubscriptionConfig;
@@ -29,6 +30,8 @@ pub(crate) enum Rider {
     Terms(Box<wire::ExpectedTerms>),
     /// With an [`Action::SetPublished`] that ends the sale: every reserved seat is cancelled.
     CallOff(wire::CallOff),
+    /// With a [`TrialAction::Report`]: what the bookings experienced, and when the load began in milliseconds since 1970.
+    Bookings(Box<Bookings>, u64),
 }
 
 /// What somebody wants.

@@ -1,5 +1,6 @@
 //! The data of a node: the Raft log and vote on disk, and the state machine in memory with its snapshots on disk.
 
+pub(crate) mod bookings;
 pub(crate) mod changes;
 pub mod checks;
 mod counters;

@@ -270,7 +270,7 @@ impl State {
                 if matches!(*action, TrialAction::Start { .. } | TrialAction::Stop) {
                     self.researcher(by)?;
                 }
-                Ok(self.trial_action(at_ms, *action))
+                Ok(self.trial_action(at_ms, *action, rider))
             }
             Action::Maintenance(change) => self.change_roster(at_ms, by, change),
             Action::Subscribe(wanted) => {

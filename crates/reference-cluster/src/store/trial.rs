@@ -7,12 +7,13 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::NodeId;
-use super::entry::Command;
+use super::bookings::Bookings;
+use super::entry::{Command, Rider};
 use super::state::{Effect, Reply, State};
 use crate::performance::config::{SubscriptionConfig, TestConfig};
 
-/// The number of values per series: one per second of the longest test.
-pub(super) const SECONDS_KEPT: usize = 1_800;
+/// The number of values per series: one per second of the longest test, and of the wait for its last bookings.
+pub(crate) const SECONDS_KEPT: usize = 1_860;
 
 /// The phase of a test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,6 +107,12 @@ pub struct Trial {
     /// The percentage of the configured time that has passed.
     pub progress: f64,
     pub figures: Figures,
+    /// `None` before the first report, and for the test of an earlier version.
+    #[serde(default)]
+    pub(crate) bookings: Option<Bookings>,
+    /// When the load began, in milliseconds since 1970.
+    #[serde(default)]
+    pub(crate) load_began_ms: Option<u64>,
     /// The number of seconds reported so far.
     reported: usize,
     sandbox: Option<Box<State>>,
@@ -161,7 +168,22 @@ impl Trial {
         !self.phase.over()
     }
 
-    fn report(&mut self, report: Report) {
+    /// Returns whether the test has ended before it could tell what became of its bookings.
+    pub(crate) const fn is_cut_short(&self) -> bool {
+        matches!(self.phase, Phase::Aborted | Phase::Failed)
+    }
+
+    fn report(&mut self, report: Report, rider: Option<Rider>) {
+        // A report with an unknown outcome may be applied after the next one.
+        if report.counts.attempted < self.figures.counts.attempted
+            || report.first + report.seconds.len() < self.reported
+        {
+            return;
+        }
+        if let Some(Rider::Bookings(bookings, began_ms)) = rider {
+            self.bookings.get_or_insert_default().follow(*bookings, report.first);
+            self.load_began_ms = Some(began_ms);
+        }
         self.phase = Phase::Running;
         self.progress = report.progress;
         self.figures.duration = report.duration;
@@ -190,7 +212,7 @@ impl State {
         reply
     }
 
-    pub(super) fn trial_action(&mut self, at_ms: u64, action: TrialAction) -> Reply {
+    pub(super) fn trial_action(&mut self, at_ms: u64, action: TrialAction, rider: Option<Rider>) -> Reply {
         let running = self.trial.as_mut().filter(|trial| trial.running());
         match (action, running) {
             (TrialAction::Start { .. }, Some(_)) => {
@@ -198,7 +220,7 @@ impl State {
             }
             (TrialAction::Start { id, runner, config }, None) => self.start_trial(at_ms, id, runner, config),
             (TrialAction::Report(report), Some(trial)) if trial.id == report.id => {
-                trial.report(report);
+                trial.report(report, rider);
                 Reply::quiet(json!({}))
             }
             (TrialAction::Stop, running) => {
@@ -213,6 +235,7 @@ impl State {
                 if phase == Phase::Completed {
                     trial.progress = 100.0;
                 }
+                trial.bookings.iter_mut().for_each(Bookings::end);
                 trial.sandbox = None;
                 Reply::quiet(json!({}))
             }
@@ -233,6 +256,8 @@ impl State {
             stopping: false,
             progress: 0.0,
             figures: Figures::default(),
+            bookings: None,
+            load_began_ms: None,
             reported: 0,
             sandbox: Some(Box::default()),
         }));
@@ -256,13 +281,13 @@ mod tests {
         let Ok(config) = WantedTest::quick(size, 1).checked(1) else { panic!("the preset") };
         let (id, runner) = ("a".to_owned(), Runner { node: 0, started: 1 });
         let mut state = State::default();
-        state.trial_action(0, TrialAction::Start { id, runner, config });
+        state.trial_action(0, TrialAction::Start { id, runner, config }, None);
         let mut say = |id: &str, first: usize, committed: &[f64]| {
             let second = |committed: &f64| Second { consensus_ms: None, vcube_ms: None, committed: *committed };
             let seconds = committed.iter().map(second).collect();
             let (id, counts) = (id.to_owned(), Counts::default());
             let report = Report { id, progress: 1.0, duration: 1.0, seconds, first, counts };
-            state.trial_action(0, TrialAction::Report(report)).status
+            state.trial_action(0, TrialAction::Report(report), None).status
         };
         let statuses = [say("a", 0, &[]), say("a", 0, &[1.0]), say("a", 0, &[1.0, 2.0]), say("b", 2, &[9.0])];
         assert_eq!(statuses, [200, 200, 200, 409]);

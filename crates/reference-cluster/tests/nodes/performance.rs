@@ -88,6 +88,8 @@ async fn a_test_runs_for_the_asked_time_is_seen_from_every_node_and_measures() {
     assert_eq!(count("attempted"), count("committed") + count("conflicts") + count("failed"));
     assert!(count("committed") > 40 && count("failed") == 0 && count("retried") > 0 && count("freed") > 0, "{counts}");
     assert!(metrics["securityValidations"].as_u64().unwrap() >= count("attempted"));
+    let seconds = results["bookings"]["seconds"].as_array().unwrap();
+    assert_eq!(seconds.iter().filter_map(|second| second["booked"].as_u64()).sum::<u64>(), count("committed"));
     assert!(count("subscriptions") == 9 && count("subscriberDeliveries") > 0, "{counts}");
 }
 
@@ -152,51 +154,86 @@ async fn a_test_is_stopped_from_any_node_and_keeps_what_it_measured() {
     until(&here, "the end", |status| status["running"] == json!(false)).await;
 }
 
-#[tokio::test]
-async fn a_test_whose_node_is_killed_is_aborted_with_what_was_measured_and_another_one_can_run() {
-    let cluster = cluster().await;
+/// Starts a test of twenty bookings a second. Returns a client at its node, and that node, once the load runs.
+async fn running(cluster: &Cluster, seconds: u32) -> (Client, usize) {
     let leader = cluster.wait_for_leader().await.unwrap();
-    let there = researcher(&cluster, (leader + 1) % 3).await;
-    let id = there.post(RUN, &config(1.0)).await.unwrap().success().unwrap().value()["testId"].clone();
-    let status = until(&there, "figures", |status| status["progress"].as_f64().is_some_and(|now| now > 4.0)).await;
-    assert_eq!(status["node"], leader);
+    let here = researcher(cluster, leader).await;
+    let config = json!({ "numberOfProviders": 2, "seatsPerProvider": 10, "numberOfNodes": 3, "numberOfUsers": 8,
+                         "testDurationMinutes": f64::from(seconds) / 60.0, "reservationRate": 20 });
+    here.post(RUN, &config).await.unwrap().success().unwrap();
+    let status = until(&here, "a second of load", |status| status["progress"].as_f64() > Some(0.0)).await;
+    let runner = status["node"].as_u64().unwrap() as usize;
+    assert_ne!(runner, leader);
+    (here.at(cluster.url(runner)), runner)
+}
+
+async fn results_at_the_end(client: &Client) -> Value {
+    until(client, "the end", |status| status["running"] == json!(false)).await;
+    get(client, RESULTS).await
+}
+
+fn counts(bookings: &Value) -> [u64; 6] {
+    ["requested", "booked", "refused", "failed", "unknown", "pending"].map(|name| bookings[name].as_u64().unwrap())
+}
+
+#[tokio::test]
+async fn a_test_outlives_the_leader_and_says_when_bookings_paused() {
+    let cluster = cluster().await;
+    let (here, _) = running(&cluster, 6).await;
+    let leader = cluster.wait_for_leader().await.unwrap();
     cluster.kill(leader).unwrap();
-    let killed = Instant::now();
-    let status = until(&there, "the end", |status| status["running"] == json!(false)).await;
-    println!("aborted {:?} after its node was killed: {status}", killed.elapsed());
-    assert_eq!((&status["phase"], &status["testId"]), (&json!("aborted"), &id));
-    let results = get(&there.at(cluster.url((leader + 2) % 3)), RESULTS).await;
+    let results = results_at_the_end(&here).await;
+    let bookings = &results["bookings"];
+    assert_eq!((&results["phase"], counts(bookings)), (&json!("completed"), [120, 120, 0, 0, 0, 0]), "{results}");
+    let election = bookings["events"].as_array().unwrap().iter().find(|event| event["previous"] == leader).unwrap();
+    let [from, to] = ["from", "to"].map(|end| bookings["longestPause"][end].as_f64().unwrap());
+    assert!((from..to + 0.5).contains(&election["at"].as_f64().unwrap()), "{bookings}");
+    assert!(bookings["timeMs"]["max"].as_f64().unwrap() > (to - from - 0.1) * 1_000.0, "{bookings}");
+}
+
+#[tokio::test]
+async fn a_test_whose_node_is_killed_is_cut_short_and_claims_no_rate_and_another_one_can_run() {
+    let cluster = cluster().await;
+    let (here, runner) = running(&cluster, 60).await;
+    cluster.kill(runner).unwrap();
+    let there = here.at(cluster.url((runner + 1) % 3));
+    let results = results_at_the_end(&there).await;
+    assert_eq!((&results["phase"], &results["metrics"]["successRate"]), (&json!("aborted"), &Value::Null));
     assert!(!numbers(&results["metrics"]["throughput"]).is_empty());
+    let [requested, ended @ .., pending] = counts(&results["bookings"]);
+    assert_eq!((ended.iter().sum::<u64>(), pending), (requested, 0));
     there.post(RUN, &config(0.05)).await.unwrap().success().unwrap();
     until(&there, "the next test", |status| status["phase"] == json!("completed")).await;
 }
 
 #[tokio::test]
-async fn a_test_whose_node_is_restarted_at_once_is_aborted_and_one_whose_leader_changes_goes_on() {
+async fn a_test_whose_node_is_restarted_at_once_is_cut_short() {
     let cluster = cluster().await;
-    let leader = cluster.wait_for_leader().await.unwrap();
-    let there = researcher(&cluster, (leader + 1) % 3).await;
-    there.post(RUN, &config(1.0)).await.unwrap().success().unwrap();
-    until(&there, "the load", |status| status["phase"] == json!("running")).await;
-    cluster.restart(leader).await.unwrap();
-    let status = until(&there, "the end", |status| status["running"] == json!(false)).await;
-    assert_eq!(status["phase"], "aborted");
+    let (here, runner) = running(&cluster, 60).await;
+    cluster.restart(runner).await.unwrap();
+    assert_eq!(results_at_the_end(&here.at(cluster.url((runner + 1) % 3))).await["phase"], "aborted");
+}
 
-    // The pause lasts for an election. After a split vote that is so long that the node counts as faulty, and its test is aborted.
-    for _ in 0..4 {
-        let runner = cluster.wait_for_leader().await.unwrap();
-        let there = there.at(cluster.url((runner + 1) % 3));
-        there.post(RUN, &config(0.2)).await.unwrap().success().unwrap();
-        until(&there, "the load", |status| status["phase"] == json!("running")).await;
-        cluster.pause(runner).unwrap();
-        cluster.wait_for_leader().await.unwrap();
-        cluster.resume(runner).unwrap();
-        let status = until(&there, "the end", |status| status["running"] == json!(false)).await;
-        if status["phase"] != "aborted" {
-            return assert_eq!((&status["phase"], &status["node"]), (&json!("completed"), &json!(runner)));
-        }
-    }
-    panic!("every change of the leader has aborted the test");
+#[tokio::test]
+#[ignore = "long: waits until bookings are given up"]
+async fn without_a_majority_the_backlog_ends_at_its_limit_and_every_booking_is_accounted_for() {
+    let cluster = cluster().await;
+    let here = researcher(&cluster, 0).await;
+    let config = json!({ "numberOfProviders": 5, "seatsPerProvider": 100, "numberOfNodes": 1, "numberOfUsers": 50,
+                         "testDurationMinutes": 0.25, "reservationRate": 200 });
+    here.post(RUN, &config).await.unwrap().success().unwrap();
+    let status = until(&here, "a second of load", |status| status["progress"].as_f64() > Some(0.0)).await;
+    let runner = status["node"].as_u64().unwrap() as usize;
+    let others = [1, 2].map(|step| (runner + step) % 3);
+    others.iter().for_each(|node| cluster.pause(*node).unwrap());
+    tokio::time::sleep(Duration::from_secs(47)).await;
+    others.iter().for_each(|node| cluster.resume(*node).unwrap());
+    let results = results_at_the_end(&here.at(cluster.url(runner))).await;
+    let [requested, booked, refused, failed, unknown, pending] = counts(&results["bookings"]);
+    assert_eq!((requested, booked + failed + unknown, refused, pending), (3_000, 3_000, 0, 0), "{}", results["counts"]);
+    assert!(booked < 600 && unknown > 0 && failed > 0, "{}", results["counts"]);
+    let pause = &results["bookings"]["longestPause"];
+    assert!(pause["to"].as_f64().unwrap() - pause["from"].as_f64().unwrap() > 30.0, "{pause}");
 }
 
 #[tokio::test]
