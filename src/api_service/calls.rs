@@ -66,7 +66,7 @@ pub(super) fn as_text(request: RequestBuilder) -> RequestBuilder {
 }
 
 /// Sends `request` and parses the answer as a `T`.
-pub(super) fn load<T: DeserializeOwned + 'static>(request: RequestBuilder) -> Call<T> {
+pub(crate) fn load<T: DeserializeOwned + 'static>(request: RequestBuilder) -> Call<T> {
     Box::pin(async move { Answer::to(as_json(request)).await?.read() })
 }
 

@@ -6,10 +6,13 @@ use futures_util::FutureExt;
 use serde::de::DeserializeOwned;
 
 use crate::api_service::calls::Answer;
+use crate::api_service::calls::load;
 use crate::api_service::drill::{Drill, DrillError, DrillImpact, DrillKind};
 use crate::api_service::endpoints::cluster::{ClockReading, NodeAnswer};
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Listed;
+use crate::api_service::endpoints::metrics::DashboardMetrics;
+use crate::api_service::endpoints::performance::TestConfiguration;
 use crate::api_service::endpoints::reservations::{NewReservation, Reservation};
 use crate::api_service::failover::{
     self, Candidate, Check, ClusterSnapshot, Duration, Entry, NodeId, NodeState, NodeUrl, Policy, SwitchError, Target,
@@ -61,6 +64,16 @@ impl ApiService {
 /// Forwarders to [`ApiService::client`].
 #[doc(hidden)]
 impl ApiService {
+    /// Starts the backend's own stress test, of the size given by `configuration`.
+    pub async fn stress_test(self, configuration: &TestConfiguration) -> Result<(), ApiError> {
+        self.run_preset("stress-test", configuration).await
+    }
+
+    /// Returns the metrics of the leader.
+    pub fn dashboard_metrics(self) -> Call<DashboardMetrics> {
+        load(self.client().get("/api/metrics/dashboard").public().target(Target::Leader))
+    }
+
     pub fn start_checks(self) {
         self.client().start_checks();
     }

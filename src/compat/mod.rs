@@ -9,11 +9,13 @@ pub mod pending;
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
+use crate::api_service::failover::Duration;
 use crate::api_service::failover::NodeSnapshot;
 use crate::booking::orders::{Orders, WantedSeat};
 use crate::browser::channel::Channel;
 use crate::components::disclosure::Disclosure;
 use crate::components::form::Form;
+use crate::components::recovery::Recovery;
 use crate::hooks::InProgress;
 use crate::session::{Account, Session};
 use crate::situation::Situation;
@@ -44,6 +46,17 @@ pub mod components {
     pub mod seat_labels {
         pub use crate::booking::older_backend::seat_labels::SeatLabels;
         pub use crate::data::AT_A_TIME;
+    }
+}
+
+pub mod figures {
+    use leptos::prelude::IntoView;
+
+    use crate::components::figures::{Figure, description};
+
+    /// Renders large figures, without those that have not been measured.
+    pub fn known_figures(list: Vec<Figure>) -> impl IntoView {
+        description(list, "figures known-figures")
     }
 }
 
@@ -238,5 +251,12 @@ impl Default for Form {
 impl Default for Disclosure {
     fn default() -> Self {
         Self::new()
+    }
+}
+
+impl Recovery {
+    /// Returns the longest time for which a user could not go on, whether requests moved, failed, or had no node at all.
+    pub fn longest_interruption(&self) -> Option<Duration> {
+        self.longest_wait.max(self.longest_failure).max(self.longest_outage)
     }
 }

@@ -2,6 +2,8 @@
 
 use leptos::prelude::*;
 
+#[doc(hidden)]
+pub use crate::compat::figures::*;
 use crate::data::Remote;
 use crate::i18n::format::ABSENT;
 
@@ -23,9 +25,9 @@ pub fn figures(list: Vec<Figure>) -> impl IntoView {
     description(list, "figures")
 }
 
-/// Renders [`figures`] without those that have not been measured.
-pub fn known_figures(list: Vec<Figure>) -> impl IntoView {
-    description(list, "figures known-figures")
+/// Renders the figures that have been measured as a line of text, which wraps at any width.
+pub(crate) fn counts(list: Vec<Figure>) -> impl IntoView {
+    description(list, "counts known-figures")
 }
 
 /// Renders values that identify something, such as a leader or a term, in a style that distinguishes them from

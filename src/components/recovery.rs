@@ -4,8 +4,7 @@ use leptos::prelude::*;
 
 use crate::api_service::ApiService;
 use crate::api_service::failover::{Duration, Entry, JournalEvent, Timestamp};
-use crate::components::chart::{Chart, Line, Point, words};
-use crate::components::figures::{Figure, known_figures};
+use crate::components::figures::{Figure, counts};
 use crate::components::table::{Column, Table};
 use crate::i18n::format;
 use crate::i18n::live::{LiveText, live};
@@ -59,11 +58,6 @@ impl Recovery {
             }
         }
         found
-    }
-
-    /// Returns the longest time for which a user could not go on, whether requests moved, failed, or had no node at all.
-    pub fn longest_interruption(&self) -> Option<Duration> {
-        self.longest_wait.max(self.longest_failure).max(self.longest_outage)
     }
 }
 
@@ -129,35 +123,14 @@ pub fn move_list(note: bool) -> impl IntoView {
     }
 }
 
-/// Renders the wait of the first affected caller at each change, and the cost of outages.
+/// Renders what failures have cost the requests of this page.
 pub fn recovery_content() -> impl IntoView {
-    let api = expect_context::<ApiService>();
     let recovery = use_recovery();
     let mut list = move_figures(recovery);
-    list.push(figure_of(recovery, |text| text.outages, |found| format::integer(found.outages)));
     list.push(figure_of(recovery, |text| text.longest_outage, |found| optional(found.longest_outage)));
-    let waits = Signal::derive(move || {
-        recovery.with(|found| {
-            let wait = |(index, moved): (usize, &Moved)| Point {
-                at: index as f64,
-                value: moved.waited.map(|waited| waited.as_secs_f64() * 1_000.0),
-            };
-            found.moves.iter().enumerate().map(wait).collect::<Vec<_>>()
-        })
-    });
-    let labels = Signal::derive(move || {
-        let time = |moved: &Moved| format::time_of_day(api.wall_clock_ms(moved.at));
-        recovery.with(|found| found.moves.iter().map(time).collect::<Vec<_>>())
-    });
-    let name = words(|| live().recovery_chart);
-    let empty = words(|| live().no_waits);
-    let chart = Chart::bars("chart-recovery", name, words(|| "ms"), labels, empty);
     view! {
         <p class="muted">{move || live().recovery_text}</p>
-        <div class="stack">
-            {known_figures(list)}
-            {Chart { whole: false, ..chart }.view(vec![Line { name, points: waits, steady: false }])} {move_list(false)}
-        </div>
+        <div class="stack">{counts(list)} {move_list(false)}</div>
     }
 }
 

@@ -338,7 +338,7 @@ const RESEARCH: &[Topic] = &[
         id: "research-live",
         title: "Live demo",
         blocks: &[Block::Text(
-            "“Live” shows what the cluster measures right now: causal delivery and consensus, fault tolerance, hot producers, and access by role. All figures are measured; a dash means that there is no measurement yet.",
+            "“Live” shows what the cluster measures right now: causal delivery and consensus, fault tolerance, hot producers, and access by role. Each figure says who has counted it; one that has not been measured yet is left out.",
         )],
     },
     Topic {
@@ -346,12 +346,12 @@ const RESEARCH: &[Topic] = &[
         title: "Performance tests",
         blocks: &[
             Block::Steps(&[
-                "Set the sizes and the duration, then select “Start test”. “Quick test” and “Stress test” need the sizes only.",
-                "Follow the progress. The test runs inside the cluster, so it continues if you reload the page. It is interrupted if the node that runs it fails.",
-                "Stop the test whenever you like. Its measurements are kept.",
+                "Set the rate and the duration, or choose a preset, then select “Start test”. Bookings are due at that rate whatever the cluster does, and each is timed from when it was due.",
+                "To learn what a failure costs, stop a node while the test runs. Leave the node that runs it, which the page names: without it, the test is cut short and claims nothing.",
+                "Read the sentence. The longest pause is the time in which no booking was made; the charts show it beside the failures and the changes of leader. You can stop a test at any time.",
             ]),
             Block::Text(
-                "The history is saved in this browser. You can export it as CSV or JSON, and compare two tests.",
+                "The history is saved in this browser. You can name tests, compare two, and export them as JSON or CSV, also second by second. “Research” judges its objectives by the last test. With a server that reports only averages, pauses are not measured.",
             ),
         ],
     },

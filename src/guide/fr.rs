@@ -352,7 +352,7 @@ const RESEARCH: &[Topic] = &[
         id: "research-live",
         title: "Démonstration en direct",
         blocks: &[Block::Text(
-            "«\u{a0}En direct\u{a0}» montre ce que le cluster mesure en ce moment\u{a0}: livraison causale et consensus, tolérance aux pannes, producteurs très actifs et accès par rôle. Tous les chiffres sont mesurés\u{a0}; un tiret signifie qu’il n’y a pas encore de mesure.",
+            "«\u{a0}En direct\u{a0}» montre ce que le cluster mesure en ce moment\u{a0}: livraison causale et consensus, tolérance aux pannes, producteurs très actifs et accès par rôle. Chaque chiffre dit qui l’a compté\u{a0}; celui qui n’a pas encore été mesuré n’apparaît pas.",
         )],
     },
     Topic {
@@ -360,12 +360,12 @@ const RESEARCH: &[Topic] = &[
         title: "Tests de performance",
         blocks: &[
             Block::Steps(&[
-                "Réglez les tailles et la durée, puis sélectionnez «\u{a0}Lancer le test\u{a0}». «\u{a0}Test rapide\u{a0}» et «\u{a0}Test de charge\u{a0}» n’utilisent que les tailles.",
-                "Suivez la progression. Le test s’exécute dans le cluster\u{a0}: il continue si vous rechargez la page. Il est interrompu si le nœud qui l’exécute tombe en panne.",
-                "Arrêtez le test quand vous voulez. Ses mesures sont conservées.",
+                "Réglez le rythme et la durée, ou choisissez un préréglage, puis sélectionnez «\u{a0}Lancer le test\u{a0}». Les réservations sont prévues à ce rythme quoi que fasse le cluster, et chacune est chronométrée depuis l’instant où elle était prévue.",
+                "Pour savoir ce que coûte une panne, arrêtez un nœud pendant le test. Épargnez celui qui l’exécute, que la page indique\u{a0}: sans lui, le test est coupé et n’affirme rien.",
+                "Lisez la phrase. La plus longue pause est le temps pendant lequel aucune réservation n’a abouti\u{a0}; les graphiques la montrent à côté des pannes et des changements de leader. Vous pouvez arrêter un test à tout moment.",
             ]),
             Block::Text(
-                "L’historique est enregistré dans ce navigateur. Vous pouvez l’exporter en CSV ou en JSON, et comparer deux tests.",
+                "L’historique est enregistré dans ce navigateur. Vous pouvez nommer les tests, en comparer deux, et les exporter en JSON ou en CSV, y compris seconde par seconde. «\u{a0}Recherche\u{a0}» juge ses objectifs d’après le dernier test. Avec un serveur qui ne donne que des moyennes, les pauses ne sont pas mesurées.",
             ),
         ],
     },

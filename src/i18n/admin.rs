@@ -19,22 +19,8 @@ texts! {
         reservations = "Réservations", "Reservations";
         seats = "Places", "Seats";
         free_seats = "Places libres", "Free seats";
-        processing_time = "Traitement moyen", "Avg. processing time";
+        processing_time = "Traitement moyen, aux nœuds en marche", "Avg. processing, at the running nodes";
 
-        raft = "Raft et réservations", "Raft and reservations";
-        term = "Mandat", "Term";
-        leader = "Leader", "Leader";
-        node_state = "Rôle", "Role";
-        votes = "Demandes de vote", "Vote requests";
-        appends = "AppendEntries", "AppendEntries";
-        elections = "Élections", "Elections";
-        asked_for = "Réservations demandées", "Reservations requested";
-        made = "Réservations confirmées", "Reservations confirmed";
-        refused = "Réservations refusées", "Reservations rejected";
-        redirected = "Réservations redirigées vers le leader", "Reservations redirected to the leader";
-        counted_by =
-            "Compteurs du leader, depuis son démarrage.",
-            "Counters of the leader, since it started.";
         counted_from_lists =
             "Calculé d’après les listes du serveur, qui ne fournit pas ces chiffres.",
             "Calculated from the server’s lists, because it does not provide these figures.";
@@ -42,13 +28,14 @@ texts! {
         charts = "Activité", "Activity";
         chart_reservations = "Réservations", "Reservations";
         chart_processing = "Temps de traitement", "Processing time";
-        chart_consensus = "Consensus Raft", "Raft consensus";
-        chart_hours = "Réservations par heure (UTC)", "Reservations by hour (UTC)";
+        /// Value: the offset of the site from UTC.
+        chart_site_hours: Template<1> = t("Réservations par heure ({0})"), t("Reservations by hour ({0})");
+        no_reservations_yet = "Aucune réservation pour l’instant.", "No reservations yet.";
         per_second = "par s", "per s";
         hour: fn(usize) -> String = |hour| format!("{hour}\u{a0}h"), |hour| format!("{hour:02}:00");
         chart_empty =
-            "Aucune mesure pour l’instant. La courbe commence à la première réservation.",
-            "No data yet. The chart starts with the first reservation.";
+            "Aucune mesure. Un nœud ne garde que ses mesures récentes, et les perd quand il s’arrête. La prochaine réservation en apporte une.",
+            "No measurements. A node keeps only its recent ones, and loses them when it stops. The next reservation brings one.";
 
         top_providers = "Prestataires les plus réservés", "Top providers";
         provider = "Prestataire", "Provider";
@@ -67,5 +54,37 @@ texts! {
         account_name = "Nom", "Name";
         account_email = "E-mail", "Email";
         account_role = "Rôle", "Role";
+
+        // No page has these any more. Programs may still name them.
+        #[doc(hidden)]
+        raft = "Raft et réservations", "Raft and reservations";
+        #[doc(hidden)]
+        term = "Mandat", "Term";
+        #[doc(hidden)]
+        leader = "Leader", "Leader";
+        #[doc(hidden)]
+        node_state = "Rôle", "Role";
+        #[doc(hidden)]
+        votes = "Demandes de vote", "Vote requests";
+        #[doc(hidden)]
+        appends = "AppendEntries", "AppendEntries";
+        #[doc(hidden)]
+        elections = "Élections", "Elections";
+        #[doc(hidden)]
+        asked_for = "Réservations demandées", "Reservations requested";
+        #[doc(hidden)]
+        made = "Réservations confirmées", "Reservations confirmed";
+        #[doc(hidden)]
+        refused = "Réservations refusées", "Reservations rejected";
+        #[doc(hidden)]
+        redirected = "Réservations redirigées vers le leader", "Reservations redirected to the leader";
+        #[doc(hidden)]
+        counted_by =
+            "Compteurs du leader, depuis son démarrage.",
+            "Counters of the leader, since it started.";
+        #[doc(hidden)]
+        chart_consensus = "Consensus Raft", "Raft consensus";
+        #[doc(hidden)]
+        chart_hours = "Réservations par heure (UTC)", "Reservations by hour (UTC)";
     }
 }

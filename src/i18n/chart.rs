@@ -10,6 +10,8 @@ texts! {
         as_graph = "Graphique", "Chart";
         time = "Heure", "Time";
         reading = "Mesure", "Sample";
+        second = "Seconde", "Second";
+        by_number = "Numéro de la mesure, de la plus ancienne à la dernière", "Number of the sample, from the oldest to the latest";
         bar = "Barre", "Bar";
         reading_number: Template<1> = t("mesure\u{a0}{0}"), t("sample\u{a0}{0}");
         lacking = "Ce serveur ne fournit pas cette mesure.", "This server does not provide this metric.";

@@ -28,10 +28,12 @@ texts! {
             "A causal message is delivered as soon as its causes are; a Raft write waits for a majority of nodes.";
         vcube = "VCube (causal)", "VCube (causal)";
         raft = "Raft (consensus)", "Raft (consensus)";
-        latency_now = "Dernière livraison causale", "Latest causal delivery";
-        latency_mean = "Livraison causale moyenne", "Average causal delivery";
-        overhead_now = "Surcoût causal (part des octets envoyés)", "Causal overhead (share of the bytes sent)";
-        consensus_mean = "Consensus Raft moyen", "Average Raft consensus";
+        latency_mean =
+            "Livraison causale, moyenne des dernières au nœud qui répond",
+            "Causal delivery, average of the latest at the node that responds";
+        consensus_mean =
+            "Consensus Raft, moyenne des derniers relevés",
+            "Raft consensus, average of the latest readings";
         latency_chart = "Temps de livraison et de consensus", "Delivery and consensus time";
         /// The title where the series have no times.
         latency_readings =
@@ -43,8 +45,8 @@ texts! {
 
         tolerance = "Tolérance aux pannes", "Fault tolerance";
         tolerance_text =
-            "Arrêtez un nœud\u{a0}: les requêtes basculent vers le suivant, et rien de ce qui est affiché ici n’est perdu.",
-            "Stop a node: requests fail over to the next one, and nothing shown here is lost.";
+            "Arrêtez un nœud\u{a0}: les requêtes basculent vers le suivant. Un test de performance mesure ce que cela coûte aux réservations.",
+            "Stop a node: requests fail over to the next one. A performance test measures what that costs bookings.";
         healthy = "Nœuds sains", "Healthy nodes";
         in_use = "Nœud utilisé", "Node in use";
         term = "Mandat Raft", "Raft term";
@@ -52,8 +54,8 @@ texts! {
         elections = "Élections", "Elections";
         replications = "Réplications (AppendEntries)", "Replications (AppendEntries)";
         votes = "Demandes de vote", "Vote requests";
-        moves = "Bascules pendant cette session", "Failovers in this session";
-        longest_wait = "Attente maximale", "Longest wait";
+        moves = "Bascules", "Failovers";
+        longest_wait = "Attente maximale à une bascule", "Longest wait at a failover";
         calls_failed = "Requêtes sans réponse", "Unanswered requests";
         no_moves = "Aucune bascule depuis l’ouverture de la page.", "No failovers since the page was opened.";
         move_time = "Heure", "Time";
@@ -68,10 +70,9 @@ texts! {
             "The nodes that broadcast the most, and how reservations fare in the meantime.";
         total = "Réservations demandées", "Reservations requested";
         success_rate = "Réussies", "Successful";
-        redirected = "Redirigées vers le leader", "Redirected to the leader";
         failed = "Échouées", "Failed";
         processing_time = "Traitement moyen", "Average processing time";
-        efficiency = "Efficacité des producteurs très actifs, dernier test", "Hot producer efficiency, last test";
+        efficiency = "Efficacité des producteurs très actifs", "Hot producer efficiency";
         by_origin =
             "Messages causals reçus par le nœud connecté, par nœud d’origine, depuis l’ouverture de la page",
             "Causal messages received by the connected node, by origin, since the page was opened";
@@ -81,10 +82,10 @@ texts! {
         origin_unknown =
             "Ce serveur ne propose pas le flux VCube, seule source de l’origine des messages.",
             "This server does not provide the VCube stream, the only source for the origin of messages.";
-        reservations_chart = "Réservations", "Reservations";
+        reservations_chart = "Réservations enregistrées, hors tests", "Reservations stored, without tests";
         reservations_empty =
-            "Aucune réservation mesurée pour l’instant. Réservez une place ou lancez un test de performance.",
-            "No reservations measured yet. Book a seat or run a performance test.";
+            "Aucune réservation mesurée pour l’instant. Réservez une place.",
+            "No reservations measured yet. Book a seat.";
         per_second = "par s", "per s";
 
         access = "JWT et rôles", "JWT and roles";
@@ -116,13 +117,15 @@ texts! {
         objective = "Objectif", "Objective";
         target = "Cible", "Target";
         measured_value = "Mesuré", "Measured";
-        ratio = "Latence causale / consensus", "Causal latency / consensus";
+        ratio = "Latence causale / consensus, en moyenne", "Causal latency / consensus, on average";
         ratio_target = "< 0,5", "< 0.5";
         /// The longest time in which no request succeeded.
-        longest_interruption = "Interruption maximale", "Longest interruption";
+        longest_interruption =
+            "Interruption\u{a0}: plus longue pause entre deux réservations",
+            "Interruption: longest pause between two bookings";
         recovery_target = "< 1\u{a0}s", "< 1\u{a0}s";
         efficiency_target = "> 85\u{a0}%", "> 85%";
-        access_rate = "Contrôles d’accès par seconde, dernier test", "Access checks per second, last test";
+        access_rate = "Contrôles d’accès par seconde", "Access checks per second";
         access_target = "> 1\u{a0}000", "> 1,000";
         target_met = "atteint", "met";
         target_missed = "manqué", "missed";
@@ -131,8 +134,8 @@ texts! {
             "Séries longues, de la mesure la plus ancienne à la plus récente, telles que le nœud interrogé les a enregistrées.",
             "Long series, from the oldest measurement to the latest, as stored by the queried node.";
         measured = "Mesures du cluster", "Cluster measurements";
-        throughput = "Débit", "Throughput";
-        throughput_unit = "op/s", "op/s";
+        throughput = "Écritures, annulations et tests compris", "Writes, with cancellations and tests";
+        throughput_unit = "par s", "per s";
         overhead = "Surcoût des métadonnées causales", "Causal metadata overhead";
         compaction = "Compaction du journal", "Log compaction";
         entries = "entrées", "entries";
@@ -142,17 +145,39 @@ texts! {
         compaction_empty =
             "Le journal n’a pas encore été compacté. Il le sera quand il deviendra long.",
             "The log has not been compacted yet. This happens once it grows long.";
-        recovery = "Reprise après panne", "Failure recovery";
+        recovery = "Bascules de ce navigateur", "Failovers of this browser";
         recovery_text =
-            "Mesuré par ce navigateur depuis l’ouverture de la page, d’après son journal des événements.",
-            "Measured by this browser since the page was opened, from its event log.";
+            "Les requêtes de cette page depuis son ouverture, surtout des lectures. Les réservations peuvent avoir attendu plus longtemps.",
+            "The requests of this page since it was opened, most of them reads. Bookings may have waited longer.";
+        longest_outage = "Plus longue période sans aucun nœud", "Longest time without any node";
+        counted_by_node =
+            "Compté par le nœud qui répond, depuis son démarrage.",
+            "Counted by the node that responds, since it started.";
+        counted_by_leader =
+            "Compté par le leader actuel depuis son démarrage, sans les réservations des tests. Un autre leader a d’autres chiffres.",
+            "Counted by the present leader since it started, without the bookings of tests. Another leader has other figures.";
+        targets_text =
+            "Jugés d’après le dernier test de performance du cluster.",
+            "Judged by the cluster’s last performance test.";
+        not_measured = "non mesuré", "not measured";
+        load_too_low = "charge trop faible pour juger", "load too low to tell";
+
+        // No page has these any more. Programs may still name them.
+        #[doc(hidden)]
+        latency_now = "Dernière livraison causale", "Latest causal delivery";
+        #[doc(hidden)]
+        overhead_now = "Surcoût causal (part des octets envoyés)", "Causal overhead (share of the bytes sent)";
+        #[doc(hidden)]
+        redirected = "Redirigées vers le leader", "Redirected to the leader";
+        #[doc(hidden)]
         recovery_chart =
             "Attente de la première requête à chaque bascule",
             "Wait of the first request at each failover";
+        #[doc(hidden)]
         no_waits =
             "Aucune attente mesurée\u{a0}: il n’y a pas eu de bascule, ou aucune requête n’attendait.",
             "No waits measured: there was no failover, or no request was waiting.";
+        #[doc(hidden)]
         outages = "Pannes complètes", "Complete outages";
-        longest_outage = "Panne la plus longue", "Longest outage";
     }
 }

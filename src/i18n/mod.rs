@@ -68,6 +68,7 @@ pub mod monitor;
 pub mod node;
 pub mod performance;
 pub mod registration;
+pub(crate) mod results;
 pub mod settings;
 pub mod situation;
 pub mod status;

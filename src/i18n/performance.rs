@@ -11,7 +11,7 @@ texts! {
         configure = "Configurer un test", "Configure a test";
         providers = "Prestataires", "Providers";
         seats = "Places par prestataire", "Seats per provider";
-        nodes = "Nœuds", "Nodes";
+        nodes = "Nœuds d’entrée", "Entry nodes";
         users = "Utilisateurs", "Users";
         minutes = "Durée (minutes)", "Duration (minutes)";
         reservation_rate = "Réservations par seconde", "Reservations per second";
@@ -21,18 +21,43 @@ texts! {
         hot = "Producteurs très actifs", "Hot producers";
         more = "Options", "Options";
         stress = "Charge maximale", "Maximum load";
-        failures = "Simuler des pannes", "Simulate failures";
+        failures = "Perdre des réponses", "Lose responses";
         auto_subscription = "Abonnements automatiques", "Automatic subscriptions";
         conflicts = "Simuler des conflits", "Simulate conflicts";
+        providers_hint = "Un car chacun.", "One coach each.";
+        seats_hint = "La moitié est gardée libre.", "Half are kept free.";
+        nodes_hint = "Reçoivent les réservations.", "They receive the bookings.";
+        users_hint = "Réservent à tour de rôle.", "They book in turn.";
+        minutes_hint = "De 0,1 à 30.", "From 0.1 to 30.";
+        reservation_rate_hint = "Quoi que fasse le cluster.", "Whatever the cluster does.";
+        subscription_rate_hint = "Rythme des abonnements automatiques.", "The pace of automatic subscriptions.";
+        conflict_intensity_hint =
+            "Part des réservations qui se disputent une place.",
+            "The share of bookings that compete for a seat.";
+        aggressive_hint =
+            "Répondent à chaque réservation par une autre.",
+            "They respond to each booking with another.";
+        hot_hint =
+            "Prestataires qui reçoivent la moitié des réservations.",
+            "Providers that receive half of the bookings.";
+        stress_hint =
+            "Le rythme le plus élevé du serveur, à la place du vôtre.",
+            "The server’s highest rate, in place of yours.";
+        failures_hint =
+            "Une réponse sur dix est perdue, et la réservation répétée. Aucun nœud n’est arrêté.",
+            "One response in ten is lost, and the booking repeated. No node is stopped.";
+        auto_subscription_hint = "Chaque utilisateur suit un prestataire.", "Each user follows a provider.";
+        conflicts_hint =
+            "Deux utilisateurs veulent la même place\u{a0}: l’un est refusé.",
+            "Two users want the same seat: one is refused.";
+        presets = "Préréglages\u{a0}:", "Presets:";
+        filled_in = "Le formulaire est rempli. Lancez le test.", "The form is filled in. Start the test.";
+        no_readings = "Aucune mesure.", "No measurements.";
         bounds: Template<2> = t("Un nombre de {0} à {1}."), t("A number from {0} to {1}.");
         bounds_whole: Template<2> = t("Un nombre entier de {0} à {1}."), t("A whole number from {0} to {1}.");
-        optional = "facultatif", "optional";
         hot_over_providers = "Au plus le nombre de prestataires.", "At most the number of providers.";
         start = "Lancer le test", "Start test";
         quick = "Test rapide", "Quick test";
-        quick_hint =
-            "Le test rapide et le test de charge n’utilisent que les tailles\u{a0}: prestataires, places, nœuds, utilisateurs.",
-            "The quick test and the stress test only use the sizes: providers, seats, nodes, users.";
         stress_test = "Test de charge", "Stress test";
         starting = "Lancement…", "Starting…";
         started = "Test lancé.", "Test started.";
@@ -47,10 +72,6 @@ texts! {
         running = "Un test est en cours.", "A test is running.";
         progress = "Progression du test", "Test progress";
         idle = "Aucun test en cours.", "No test is running.";
-        /// Value: the duration of the test.
-        interrupted: Template<1> =
-            t("Le test a été interrompu après {0}."),
-            t("The test was interrupted after {0}.");
         stop = "Arrêter le test", "Stop test";
         stopping = "Arrêt…", "Stopping…";
         stopped =
@@ -60,8 +81,8 @@ texts! {
             "Le test est terminé. Ses résultats sont dans l’historique.",
             "The test has finished. Its results are in the history.";
         no_results =
-            "Aucun résultat pour l’instant. Configurez un test, puis lancez-le.",
-            "No results yet. Configure a test, then start it.";
+            "Aucun résultat pour l’instant. Pour savoir ce que coûte une panne, lancez un test et arrêtez un nœud pendant qu’il tourne.",
+            "No results yet. To learn what a failure costs, start a test and stop a node while it runs.";
         duration = "Durée", "Duration";
         failure_rate = "Échecs", "Failures";
         mean = "moyenne", "average";
@@ -73,9 +94,7 @@ texts! {
         times = "Latence causale et consensus", "Causal latency and consensus";
         vcube_latency = "Latence causale (VCube)", "Causal latency (VCube)";
         raft_time = "Consensus Raft", "Raft consensus";
-        throughput = "Débit", "Throughput";
-        throughput_unit = "op/s", "op/s";
-        mean_of: Template<1> = t("{0}, moyenne"), t("{0}, average");
+        throughput = "Écritures par seconde, annulations comprises", "Writes per second, with cancellations";
         unsure_rates =
             "Unité incertaine\u{a0}: le serveur n’indique pas si ses taux sont des fractions ou des pourcentages.",
             "Uncertain unit: the server does not say whether its rates are fractions or percentages.";
@@ -85,7 +104,6 @@ texts! {
         /// The note next to figures whose units are a guess.
         unsure = "unité incertaine", "uncertain unit";
 
-        subscriptions = "Abonnements", "Subscriptions";
         /// The values of an option of a test.
         switched_on = "oui", "yes";
         switched_off = "non", "no";
@@ -103,15 +121,10 @@ texts! {
         history_empty =
             "Aucun test enregistré. Un test apparaît ici quand il se termine ou qu’il est arrêté.",
             "No saved tests. A test appears here when it finishes or is stopped.";
-        run = "Test", "Test";
         /// The numbers of providers, of seats per provider and of users.
         size: Template<3> =
             t("{0} prestataires × {1} places, {2} utilisateurs"),
             t("{0} providers × {1} seats, {2} users");
-        seen_at = "Enregistré", "Recorded";
-        state = "État", "Status";
-        complete = "complet", "complete";
-        partial = "interrompu", "interrupted";
         /// For a test during which a node was down.
         disturbed = "nœud en panne", "node down";
         compare_a = "A", "A";
@@ -135,5 +148,33 @@ texts! {
         difference = "Écart B / A", "B vs. A";
         run_a = "A", "A";
         run_b = "B", "B";
+
+        // No page has these any more. Programs may still name them.
+        #[doc(hidden)]
+        optional = "facultatif", "optional";
+        #[doc(hidden)]
+        quick_hint =
+            "Le test rapide et le test de charge n’utilisent que les tailles\u{a0}: prestataires, places, nœuds, utilisateurs.",
+            "The quick test and the stress test only use the sizes: providers, seats, nodes, users.";
+        #[doc(hidden)]
+        interrupted: Template<1> =
+            t("Le test a été interrompu après {0}."),
+            t("The test was interrupted after {0}.");
+        #[doc(hidden)]
+        throughput_unit = "op/s", "op/s";
+        #[doc(hidden)]
+        mean_of: Template<1> = t("{0}, moyenne"), t("{0}, average");
+        #[doc(hidden)]
+        subscriptions = "Abonnements", "Subscriptions";
+        #[doc(hidden)]
+        run = "Test", "Test";
+        #[doc(hidden)]
+        seen_at = "Enregistré", "Recorded";
+        #[doc(hidden)]
+        state = "État", "Status";
+        #[doc(hidden)]
+        complete = "complet", "complete";
+        #[doc(hidden)]
+        partial = "interrompu", "interrupted";
     }
 }

@@ -1,192 +1,172 @@
-//! Long-term series: causal latency and consensus, throughput, overhead, compaction, recovery.
+//! The research objectives, judged by the last performance test, and the long series of a node.
 
 use std::time::Duration;
 
 use leptos::prelude::*;
+use leptos_router::components::A;
 
-use crate::api_service::endpoints::performance::Rate;
+use crate::api_service::endpoints::performance::{Measure, Rate, TestResults};
 use crate::api_service::endpoints::series::Series;
 use crate::components::chart::geometry::Summary;
-use crate::components::chart::series::{Readings, by_number, part, use_series};
-use crate::components::chart::{Axis, Chart, Line, TimeRange, words};
-use crate::components::recovery::{recovery_content, use_recovery};
-use crate::components::section::{data_section, section};
+use crate::components::chart::series::{part, use_series};
+use crate::components::chart::{Axis, Chart, Line, words};
+use crate::components::section::data_section;
 use crate::components::table::{Column, Table};
-use crate::data::{Query, Remote};
-use crate::i18n::chart::chart;
+use crate::data::Query;
 use crate::i18n::format;
 use crate::i18n::live::{LiveText, live};
+use crate::pages::performance::{Unit, asked_rate, sentence};
+use crate::routes::AppRoute;
 use crate::shell::page::Page;
 
-const ALL: [Series; 5] = [Series::Latency, Series::RaftChart, Series::Throughput, Series::Overhead, Series::Compaction];
+const PAUSE: Duration = Duration::from_secs(10);
 
-/// The target value of a research objective.
-#[derive(Clone, Copy, Debug, PartialEq)]
-enum Target {
-    Below(f64),
-    Above(f64),
-    /// Like [`Target::Above`], for a value that also depends on the load: a smaller one does not mean that the target cannot
-    /// be met.
-    AboveUnderLoad(f64),
+/// At this many bookings a second or fewer, their own distance would be half of the pause that is allowed.
+const TOO_FEW_FOR_PAUSES: f64 = 2.0;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Verdict {
+    Met,
+    Missed,
+    /// The figure would have been better with more load.
+    LoadTooLow,
+    NotMeasured,
 }
 
-impl Target {
-    /// The latency of causal delivery as a fraction of that of consensus.
-    const RATIO: Self = Self::Below(0.5);
-    /// The time in seconds until requests succeed again after a failure.
-    const RECOVERY: Self = Self::Below(1.0);
-    /// The fraction of the hot producers' work that is completed.
-    const EFFICIENCY: Self = Self::Above(0.85);
-    /// Verifications of tokens and roles per second.
-    const ACCESS: Self = Self::AboveUnderLoad(1_000.0);
-
-    /// Returns whether the target is met; `None` while that is unknown.
-    fn is_met(self, measured: Option<f64>) -> Option<bool> {
-        let value = measured?;
-        match self {
-            Self::Below(most) => Some(value < most),
-            Self::Above(least) => Some(value > least),
-            Self::AboveUnderLoad(least) => (value > least).then_some(true),
-        }
-    }
-}
-
-/// A research objective with its present measurement.
-#[derive(Clone, Copy)]
+/// A research objective.
 struct Objective {
     name: fn(&LiveText) -> &'static str,
-    wanted: fn(&LiveText) -> &'static str,
-    target: Target,
-    measured: Signal<Option<f64>>,
+    target: fn(&LiveText) -> &'static str,
+    measure: fn(&TestResults) -> Option<f64>,
+    is_met: fn(f64) -> bool,
+    /// Returns whether the load of the test was high enough to call the target missed.
+    can_miss: fn(&TestResults) -> bool,
     written: fn(f64) -> String,
 }
 
+static OBJECTIVES: [Objective; 4] = [
+    Objective {
+        name: |text| text.ratio,
+        target: |text| text.ratio_target,
+        measure: ratio,
+        is_met: |ratio| ratio < 0.5,
+        can_miss: |_| true,
+        written: format::measured,
+    },
+    Objective {
+        name: |text| text.longest_interruption,
+        target: |text| text.recovery_target,
+        measure: TestResults::interruption,
+        is_met: |seconds| seconds < 1.0,
+        can_miss: |results| asked_rate(results).is_none_or(|rate| rate > TOO_FEW_FOR_PAUSES),
+        written: |seconds| Unit::Milliseconds.written(seconds * 1_000.0),
+    },
+    Objective {
+        name: |text| text.efficiency,
+        target: |text| text.efficiency_target,
+        measure: |results| results.rate(Rate::HotProducerEfficiency),
+        is_met: |percent| percent > 85.0,
+        can_miss: |_| true,
+        written: |percent| Unit::Percent.written(percent),
+    },
+    Objective {
+        name: |text| text.access_rate,
+        target: |text| text.access_target,
+        measure: |results| {
+            Some(results.rate(Rate::SecurityValidations)? / results.duration.filter(|time| *time > 0.0)?)
+        },
+        is_met: |rate| rate > 1_000.0,
+        can_miss: |_| false,
+        written: format::measured,
+    },
+];
+
+/// Returns the mean latency of causal delivery as a fraction of that of consensus.
+fn ratio(results: &TestResults) -> Option<f64> {
+    let of_readings = |measure| Some(Summary::of(results.reported(measure).iter().copied())?.mean);
+    let (causal, consensus) = match results.bookings() {
+        Some(all) => (all.causal_ms?.mean, all.consensus_ms?.mean),
+        None => (of_readings(Measure::VcubeLatency)?, of_readings(Measure::RaftConsensus)?),
+    };
+    (consensus > 0.0).then(|| causal / consensus)
+}
+
 impl Objective {
-    fn is_met(self) -> Option<bool> {
-        self.target.is_met(self.measured.get())
+    /// Returns the measurement and what follows from it.
+    fn judged(&self, results: Option<&TestResults>) -> (Option<f64>, Verdict) {
+        let measured = results.filter(|results| results.saw_it_all() && !results.is_empty()).and_then(self.measure);
+        let verdict = match measured {
+            None => Verdict::NotMeasured,
+            Some(value) if (self.is_met)(value) => Verdict::Met,
+            Some(_) if results.is_some_and(self.can_miss) => Verdict::Missed,
+            Some(_) => Verdict::LoadTooLow,
+        };
+        (measured, verdict)
     }
 }
 
 /// Renders the four objectives with target, measurement and result.
-fn targets(remote: Remote<Vec<Readings>>) -> impl IntoView {
-    const PAUSE: Duration = Duration::from_secs(30);
-    let results = Query::new(|api| async move { Ok(api.test_results().await.ok().flatten()) }).every(PAUSE).start();
-    let mean = move |index| {
-        let (points, _) = part(remote, index, || "");
-        move || points.with(|points| Summary::of(points.iter().filter_map(|point| point.value))).map(|found| found.mean)
+fn targets() -> impl IntoView {
+    let last = Query::new(|api| async move {
+        let (status, results) = (api.test_status().await, api.test_results().await?);
+        Ok((results, status.is_ok_and(|status| status.running == Some(true))))
+    });
+    let last = last.every(PAUSE).start();
+    let judged = move |row: usize| {
+        last.value().with(|last| OBJECTIVES[row].judged(last.as_ref().and_then(|last| last.0.as_ref())))
     };
-    let (latency, consensus) = (mean(0), mean(1));
-    let ratio = Signal::derive(move || latency().zip(consensus().filter(|mean| *mean > 0.0)).map(|(a, b)| a / b));
-    let recovery = use_recovery();
-    let longest =
-        Signal::derive(move || recovery.with(|found| found.longest_interruption().map(|wait| wait.as_secs_f64())));
-    let efficiency = Signal::derive(move || {
-        let rate = results.value().with(|results| results.as_ref()?.as_ref()?.rate(Rate::HotProducerEfficiency));
-        rate.map(|percent| percent / 100.0)
-    });
-    let checks = Signal::derive(move || {
-        results.value().with(|results| {
-            let results = results.as_ref()?.as_ref()?;
-            let duration = results.duration.filter(|duration| *duration > 0.0)?;
-            results.rate(Rate::SecurityValidations).map(|count| count / duration)
-        })
-    });
-    let seconds = |value| format!("{}\u{a0}s", format::measured(value));
-    let objectives = [
-        Objective {
-            name: |text| text.ratio,
-            wanted: |text| text.ratio_target,
-            target: Target::RATIO,
-            measured: ratio,
-            written: format::measured,
-        },
-        Objective {
-            name: |text| text.longest_interruption,
-            wanted: |text| text.recovery_target,
-            target: Target::RECOVERY,
-            measured: longest,
-            written: seconds,
-        },
-        Objective {
-            name: |text| text.efficiency,
-            wanted: |text| text.efficiency_target,
-            target: Target::EFFICIENCY,
-            measured: efficiency,
-            written: format::percent,
-        },
-        Objective {
-            name: |text| text.access_rate,
-            wanted: |text| text.access_target,
-            target: Target::ACCESS,
-            measured: checks,
-            written: format::measured,
-        },
-    ];
+    let said = move || {
+        let of = |(results, is_running): &(Option<TestResults>, bool)| {
+            Some(sentence(results.as_ref().filter(|all| all.says_something())?, *is_running, &[]))
+        };
+        last.value().with(|last| last.as_ref().and_then(of))
+    };
+    let verdict = move |row: &usize| match judged(*row).1 {
+        Verdict::Met => live().target_met,
+        Verdict::Missed => live().target_missed,
+        Verdict::LoadTooLow => live().load_too_low,
+        Verdict::NotMeasured => live().not_measured,
+    };
+    let measured =
+        move |row: &usize| judged(*row).0.map_or_else(|| format::ABSENT.to_owned(), OBJECTIVES[*row].written);
     let columns = vec![
-        Column::name(|| live().objective, move |row: &usize| (objectives[*row].name)(live())),
-        Column::text(|| live().target, move |row: &usize| (objectives[*row].wanted)(live())),
-        Column::number(
-            || live().measured_value,
-            move |row: &usize| {
-                let Objective { measured, written, .. } = objectives[*row];
-                measured.get().map_or_else(|| format::ABSENT.to_owned(), written)
-            },
-        ),
-        Column::text(
-            || live().verdict,
-            move |row: &usize| match objectives[*row].is_met() {
-                Some(true) => live().target_met,
-                Some(false) => live().target_missed,
-                None => format::ABSENT,
-            },
-        ),
+        Column::name(|| live().objective, |row: &usize| (OBJECTIVES[*row].name)(live())),
+        Column::text(|| live().target, |row: &usize| (OBJECTIVES[*row].target)(live())),
+        Column::number(|| live().measured_value, measured),
+        Column::text(|| live().verdict, verdict),
     ];
     let row = move |row: Signal<usize>, cells| {
-        let met = move || objectives[row.get()].is_met().map(|met| met.to_string());
+        let met = move || match judged(row.get()).1 {
+            Verdict::Met => Some("true"),
+            Verdict::Missed => Some("false"),
+            Verdict::LoadTooLow | Verdict::NotMeasured => None,
+        };
         view! { <tr data-testid="objective" data-met=met>{cells}</tr> }.into_any()
     };
-    let rows = Signal::stored((0..objectives.len()).collect::<Vec<_>>());
-    view! { <Table columns=columns rows=rows key=|row| *row row=row /> }
+    let rows = Signal::stored((0..OBJECTIVES.len()).collect::<Vec<_>>());
+    let content = view! {
+        <p class="muted">
+            {|| live().targets_text} " " {said} " " <A href=AppRoute::Performance.path()>{|| live().quick_test_more}</A>
+        </p>
+        <Table columns=columns rows=rows key=|row| *row row=row class="table-narrow" />
+    };
+    data_section("targets", || live().targets.to_owned(), last, content.into_any())
 }
 
-fn measurements(remote: Remote<Vec<Readings>>) -> impl IntoView {
+fn measurements() -> impl IntoView {
+    let remote = use_series(&[Series::Throughput, Series::Overhead, Series::Compaction]);
     let single = move |index, id, title: fn() -> &'static str, unit: fn() -> &'static str, empty| {
         let (points, empty) = part(remote, index, empty);
         let name = words(title);
-        let line = Line { name, points, steady: false };
-        Chart::lines(id, Axis::Sample, name, words(unit), empty).view(vec![line])
+        Chart::lines(id, Axis::Sample, name, words(unit), empty).view(vec![Line { name, points, steady: false }])
     };
     let history_empty = || live().history_empty;
-    let (latency, empty) = part(remote, 0, history_empty);
-    let (consensus, no_consensus) = part(remote, 1, history_empty);
-    // The chart itself gives a reason only if both series are missing.
-    let without_consensus = Memo::new(move |_| consensus.with(Vec::is_empty) && !latency.with(Vec::is_empty));
-    let title = words(|| live().latency_readings);
-    let both = Chart::lines("chart-latency", Axis::Sample, title, words(|| "ms"), empty).view(vec![
-        Line { name: words(|| live().vcube), points: by_number(latency), steady: false },
-        Line { name: words(|| live().raft), points: by_number(consensus), steady: false },
-    ]);
     let content = view! {
-        <p class="muted" hidden=move || !without_consensus.get()>
-            {move || chart().lead.fill([live().raft])} {no_consensus}
-        </p>
-        <div class="charts">
-            {both}
-            {single(
-                2,
-                "chart-throughput",
-                || live().throughput,
-                || live().throughput_unit,
-                history_empty,
-            )}
-            {single(3, "chart-overhead", || live().overhead, || "%", history_empty)}
-            {single(
-                4,
-                "chart-compaction",
-                || live().compaction,
-                || live().entries,
-                || live().compaction_empty,
-            )}
+        <p class="muted">{|| live().research_intro}</p>
+        <div class="charts charts-3">
+            {single(0, "chart-throughput", || live().throughput, || live().throughput_unit, history_empty)}
+            {single(1, "chart-overhead", || live().overhead, || "%", history_empty)}
+            {single(2, "chart-compaction", || live().compaction, || live().entries, || live().compaction_empty)}
         </div>
     };
     data_section("measurements", move || live().measured.to_owned(), remote, content.into_any())
@@ -194,29 +174,43 @@ fn measurements(remote: Remote<Vec<Readings>>) -> impl IntoView {
 
 #[component]
 pub fn ResearchPage() -> impl IntoView {
-    provide_context(TimeRange::default());
-    let remote = use_series(&ALL);
     view! {
         <Page name="research" title=Signal::derive(move || live().research_title)>
-            <p class="muted">{move || live().research_intro}</p>
-            {section("targets", words(|| live().targets), targets(remote))}
-            {measurements(remote)}
-            {section("recovery", words(|| live().recovery), recovery_content())}
+            {targets()} {measurements()}
         </Page>
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::{Value, json};
+
+    use super::Verdict::{LoadTooLow, Met, Missed, NotMeasured};
     use super::*;
 
+    fn verdicts(raw: Value) -> [Verdict; 4] {
+        let results = TestResults::read(raw).ok();
+        OBJECTIVES.each_ref().map(|objective| objective.judged(results.as_ref()).1)
+    }
+
     #[test]
-    fn an_objective_is_met_beyond_its_target_and_undecided_while_nothing_is_measured() {
-        let met = [Target::RATIO.is_met(Some(0.3)), Target::RATIO.is_met(Some(0.5)), Target::RATIO.is_met(None)];
-        assert_eq!(met, [Some(true), Some(false), None]);
-        let met = [Target::EFFICIENCY.is_met(Some(0.9)), Target::EFFICIENCY.is_met(Some(0.85))];
-        assert_eq!(met, [Some(true), Some(false)]);
-        assert_eq!((Target::RECOVERY.is_met(Some(1.2)), Target::ACCESS.is_met(None)), (Some(false), None));
-        assert_eq!([34.0, 1_200.0].map(|rate| Target::ACCESS.is_met(Some(rate))), [None, Some(true)]);
+    fn a_backend_with_averages_alone_has_not_measured_an_interruption() {
+        let averages = json!({ "vcubeLatency": 1, "raftConsensusTime": 4, "hotProducerEfficiency": 85,
+                               "securityValidations": 600, "duration": 30 });
+        assert_eq!(verdicts(averages), [Met, NotMeasured, Missed, LoadTooLow]);
+    }
+
+    #[test]
+    fn an_interruption_is_a_pause_between_bookings_that_is_not_due_to_their_rate() {
+        let interruption = |seconds: f64, rate: f64, phase: &str| {
+            let bookings = json!({ "requested": 9, "booked": 9, "refused": 0, "failed": 0, "unknown": 0,
+                                   "longestPause": { "from": 10, "to": 10.0 + seconds } });
+            verdicts(json!({ "phase": phase, "configuration": { "reservationRate": rate }, "bookings": bookings }))[1]
+        };
+        assert_eq!([interruption(0.9, 20.0, "completed"), interruption(8.0, 20.0, "completed")], [Met, Missed]);
+        assert_eq!(
+            [interruption(2.0, 0.5, "completed"), interruption(0.1, 20.0, "aborted")],
+            [LoadTooLow, NotMeasured]
+        );
     }
 }

@@ -20,9 +20,9 @@ mod tests;
 pub mod verdict;
 pub mod words;
 
+use crate::api_service::failover::{ClusterMode, NodeState, Timestamp};
 #[doc(hidden)]
 pub use crate::compat::situation::*;
-use crate::api_service::failover::{ClusterMode, NodeState, Timestamp};
 use crate::store::cluster::standing::{self, Merged, majority, merged};
 use finding::{Finding, Party};
 use verdict::Verdict;

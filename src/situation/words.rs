@@ -16,8 +16,8 @@ use crate::situation::circumstances::Circumstances;
 use crate::situation::store::SituationStore;
 use crate::situation::{Kind, News, Situation};
 use crate::store::cluster::Overview;
-use crate::words::{count, node_label, node_name, whole_seconds};
 use crate::store::cluster::standing::majority;
+use crate::words::{count, node_label, node_name, whole_seconds};
 
 impl SituationStore {
     /// Returns what travellers experience and why, in one line.

@@ -53,9 +53,4 @@ impl ApiService {
     pub fn reservation_metrics(self) -> Call<ReservationMetrics> {
         load(self.client().get("/api/metrics/reservations/current").public().target(Target::Leader))
     }
-
-    /// Returns the metrics of the leader, like [`ApiService::reservation_metrics`].
-    pub fn dashboard_metrics(self) -> Call<DashboardMetrics> {
-        load(self.client().get("/api/metrics/dashboard").public().target(Target::Leader))
-    }
 }

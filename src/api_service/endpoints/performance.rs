@@ -1,6 +1,7 @@
 //! Performance tests: simulated providers, seats and users that create load within the cluster for a while, and the
 //! results.
 
+mod bookings;
 mod results;
 
 use failover_client::RequestBuilder;
@@ -9,6 +10,7 @@ use serde_json::Value;
 
 use super::super::calls::{Answer, as_json, submit};
 use super::super::{ApiError, ApiService, lenient};
+pub(crate) use bookings::{BookedSecond, Bookings, EarlyEnd, Period, Spread, TestEvent};
 pub use results::{GuessedUnits, Measure, Rate, TestResults};
 
 const ROOT: &str = "/api/performance-test/";
@@ -114,15 +116,13 @@ impl ApiService {
     /// # Errors
     /// Returns the errors of [`ApiService::run_test`].
     pub async fn quick_test(self, configuration: &TestConfiguration) -> Result<(), ApiError> {
-        submit(self.command(&preset("quick-test", configuration), None)).await
+        self.run_preset("quick-test", configuration).await
     }
 
-    /// Starts a stress test of the size given by `configuration`.
-    ///
-    /// # Errors
-    /// Returns the errors of [`ApiService::run_test`].
-    pub async fn stress_test(self, configuration: &TestConfiguration) -> Result<(), ApiError> {
-        submit(self.command(&preset("stress-test", configuration), None)).await
+    pub(crate) async fn run_preset(self, name: &str, configuration: &TestConfiguration) -> Result<(), ApiError> {
+        let [providers, seats, nodes, users, ..] = configuration.numbers.map(Option::unwrap_or_default);
+        let sized = format!("{name}?providers={providers}&seatsPerProvider={seats}&nodes={nodes}&users={users}");
+        submit(self.command(&sized, None)).await
     }
 
     pub async fn stop_test(self) -> Result<(), ApiError> {
@@ -131,6 +131,12 @@ impl ApiService {
 
     pub async fn test_status(self) -> Result<TestStatus, ApiError> {
         self.ask("status").await?.read()
+    }
+
+    /// Returns the status, and how many seconds ago the load of the test began if the backend says so.
+    pub(crate) async fn timed_test_status(self) -> Result<(TestStatus, Option<f64>), ApiError> {
+        let answer = self.ask("status").await?;
+        Ok((answer.read()?, answer.json()?["elapsed"].as_f64()))
     }
 
     /// Returns the results of the running or the last test; `None` when there was none.
@@ -173,11 +179,6 @@ impl ApiService {
             None => request,
         }
     }
-}
-
-fn preset(name: &str, configuration: &TestConfiguration) -> String {
-    let [providers, seats, nodes, users, ..] = configuration.numbers.map(Option::unwrap_or_default);
-    format!("{name}?providers={providers}&seatsPerProvider={seats}&nodes={nodes}&users={users}")
 }
 
 #[cfg(test)]

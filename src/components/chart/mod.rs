@@ -32,6 +32,13 @@ pub struct Line {
     pub steady: bool,
 }
 
+/// A period that is shaded on an axis of seconds, or a moment if it ends when it begins.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Mark {
+    pub from: f64,
+    pub to: f64,
+}
+
 /// The time that all charts of a page cover, so that what happened at one moment stands at the same place in each. A page
 /// provides it in context before it creates its charts.
 #[derive(Clone, Copy, Default)]
@@ -105,6 +112,16 @@ impl Chart {
 
     /// Renders the chart with `lines`, of which there may be at most four.
     pub fn view(self, lines: Vec<Line>) -> impl IntoView {
+        self.shown(lines, None).view()
+    }
+
+    /// Renders a chart of [`Axis::Sample`] whose positions are seconds since something began, each reading in the middle of its
+    /// second.
+    pub(crate) fn over_seconds(self, lines: Vec<Line>, marks: Signal<Vec<Mark>>) -> AnyView {
+        self.shown(lines, Some(marks)).view().into_any()
+    }
+
+    fn shown(self, lines: Vec<Line>, marks: Option<Signal<Vec<Mark>>>) -> Shown {
         let lines = StoredValue::new(lines);
         let shared = use_context::<TimeRange>().filter(|_| self.axis == Axis::Time);
         if let Some(shared) = shared {
@@ -124,26 +141,7 @@ impl Chart {
                 )
             })
         });
-        let shown = Shown { chart: self, lines, scale, selected: RwSignal::new(None), table: RwSignal::new(false) };
-        shown.view()
-    }
-
-    /// Returns the text for a position on the horizontal axis.
-    fn place(self, at: f64) -> String {
-        match self.axis {
-            Axis::Time => format::time_of_day(at),
-            Axis::Sample => chart().reading_number.fill([&format::integer(at as u64)]),
-            Axis::Category => self.labels.with(|labels| labels.get(at as usize).cloned().unwrap_or_default()),
-        }
-    }
-
-    /// Returns the short label of a position for the axis.
-    fn tick(self, at: f64, step: f64) -> String {
-        match self.axis {
-            Axis::Time => format::time_label(at, step),
-            Axis::Sample => format::compact(at),
-            Axis::Category => self.place(at),
-        }
+        Shown { chart: self, lines, marks, scale, selected: RwSignal::new(None), table: RwSignal::new(false) }
     }
 
     fn value(self, value: f64) -> String {
@@ -160,6 +158,8 @@ impl Chart {
 struct Shown {
     chart: Chart,
     lines: StoredValue<Vec<Line>>,
+    /// Only an axis of seconds has them.
+    marks: Option<Signal<Vec<Mark>>>,
     scale: Memo<Scale>,
     /// The selected position. It is stored as a position and not as an index, so that new data does not move it.
     selected: RwSignal<Option<f64>>,
@@ -167,6 +167,44 @@ struct Shown {
 }
 
 impl Shown {
+    /// Returns the text for a position on the horizontal axis.
+    fn place(self, at: f64) -> String {
+        match self.chart.axis {
+            Axis::Time => format::time_of_day(at),
+            Axis::Sample if self.marks.is_some() => {
+                format!("{}–{}\u{a0}s", format::integer(at as u64), format::integer(at as u64 + 1))
+            }
+            Axis::Sample => chart().reading_number.fill([&format::integer(at as u64)]),
+            Axis::Category => self.chart.labels.with(|labels| labels.get(at as usize).cloned().unwrap_or_default()),
+        }
+    }
+
+    /// Returns the short label of a position for the axis.
+    fn tick(self, at: f64, step: f64) -> String {
+        match self.chart.axis {
+            Axis::Time => format::time_label(at, step),
+            Axis::Sample if self.marks.is_some() => format!("{}\u{a0}s", format::integer(at as u64)),
+            Axis::Sample => format::compact(at),
+            Axis::Category => self.place(at),
+        }
+    }
+
+    /// Returns the line below the chart: the selected reading, or what the numbers of the axis are.
+    fn caption(self) -> Option<String> {
+        let is_numbered = self.chart.axis == Axis::Sample && self.marks.is_none();
+        self.selected.get().map(|at| self.reading(at)).or(is_numbered.then(|| chart().by_number.to_owned()))
+    }
+
+    fn shades(self) -> Option<AnyView> {
+        let (marks, scale) = (self.marks?, self.scale);
+        let shade = move |Mark { from, to }| {
+            let [left, right] = [from, to].map(|at| scale.with(|scale| scale.across(at)).clamp(0.0, 1.0));
+            let (width, left) = (percent(right - left), percent(left));
+            view! { <span class="chart-mark" class:chart-moment=from == to style:left=left style:width=width></span> }
+        };
+        Some((move || marks.get().into_iter().map(shade).collect_view()).into_any())
+    }
+
     fn view(self) -> impl IntoView {
         let Self { chart: spec, table, scale, .. } = self;
         let title_id = format!("{}-title", spec.id);
@@ -175,7 +213,7 @@ impl Shown {
             let (title, unit) = (spec.title.get(), spec.unit.get());
             if unit.is_empty() { title } else { format!("{title} ({unit})") }
         });
-        let rows = move || (table.get() && !empty.get()).then(|| table::view(spec, self.lines));
+        let rows = move || (table.get() && !empty.get()).then(|| table::view(self));
         view! {
             <figure class="chart" data-testid=spec.id data-empty=move || empty.get().to_string() aria-labelledby=title_id.clone()>
                 <div class="chart-head">
@@ -201,7 +239,7 @@ impl Shown {
                     {self.value_labels()} {self.plot()} {self.place_labels()}
                 </div>
                 <p class="chart-text" hidden=move || empty.get() || table.get()>
-                    {move || self.selected.get().map(|at| self.reading(at))}
+                    {move || self.caption()}
                 </p>
                 {rows}
             </figure>
@@ -248,13 +286,13 @@ impl Shown {
     }
 
     fn place_labels(self) -> impl IntoView {
-        let Self { chart: spec, scale, .. } = self;
+        let Self { scale, .. } = self;
         let labels = move || {
             scale.with(|scale| {
                 let step = scale.x_step;
                 let label = |tick: &f64| {
                     let left = percent(scale.across(*tick));
-                    view! { <span style:left=left>{spec.tick(*tick, step)}</span> }.into_any()
+                    view! { <span style:left=left>{self.tick(*tick, step)}</span> }.into_any()
                 };
                 scale.x_ticks.iter().map(label).collect_view().into_any()
             })
@@ -293,6 +331,7 @@ impl Shown {
                 on:pointerdown=on_point
                 on:pointerleave=move |_| selected.set(None)
             >
+                {self.shades()}
                 <svg viewBox=format!("0 0 {} {}", WIDTH, HEIGHT) preserveAspectRatio="none" aria-hidden="true" focusable="false">
                     <path class="chart-grid" d=move || scale.with(Scale::grid) />
                     {self.outlines()}
@@ -383,7 +422,7 @@ impl Shown {
             let value = line.points.with(|points| geometry::reading(points, at, tolerance));
             value.map_or_else(|| format::ABSENT.to_owned(), |value| self.chart.value(value))
         });
-        format!("{}{values}", chart().lead.fill([&self.chart.place(at)]))
+        format!("{}{values}", chart().lead.fill([&self.place(at)]))
     }
 
     fn summary(self) -> String {

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::geometry::{self, Axis};
-use super::{Chart, Line};
+use super::{Line, Shown};
 use crate::components::table::{Column, Table, plain_row};
 use crate::i18n::chart::chart;
 use crate::i18n::format;
@@ -34,11 +34,13 @@ fn rows_of(lines: &[Line], axis: Axis) -> (Vec<Row>, usize) {
     (positions.into_iter().map(row).collect(), count)
 }
 
-pub(super) fn view(spec: Chart, lines: StoredValue<Vec<Line>>) -> impl IntoView {
+pub(super) fn view(of: Shown) -> impl IntoView {
+    let Shown { chart: spec, lines, .. } = of;
     let first = move || {
         let text = chart();
         match spec.axis {
             Axis::Time => text.time,
+            Axis::Sample if of.marks.is_some() => text.second,
             Axis::Sample => text.reading,
             Axis::Category => text.bar,
         }
@@ -51,7 +53,7 @@ pub(super) fn view(spec: Chart, lines: StoredValue<Vec<Line>>) -> impl IntoView 
     let is_whole = move || shown.with(|(rows, count)| rows.len() == *count);
     let lines = lines.get_value();
     let single = lines.len() == 1;
-    let mut columns = vec![Column::name(first, move |row: &Row| spec.place(row.at))];
+    let mut columns = vec![Column::name(first, move |row: &Row| of.place(row.at))];
     columns.extend(lines.into_iter().enumerate().map(|(index, line)| {
         Column::number(if single { spec.title } else { line.name }, move |row: &Row| {
             let value = row.values.get(index).copied().flatten();

@@ -5,7 +5,7 @@ mod accounts;
 mod charts;
 mod figure_list;
 mod reservations;
-mod statistics;
+mod top_providers;
 
 use std::time::Duration;
 
@@ -25,7 +25,7 @@ use accounts::accounts;
 use charts::charts;
 use figure_list::{Figure, PAUSE, figure_list, whole};
 use reservations::reservations;
-use statistics::statistics;
+use top_providers::top_providers;
 
 #[component]
 pub fn BookingsPage() -> impl IntoView {
@@ -36,7 +36,7 @@ pub fn BookingsPage() -> impl IntoView {
             {figures()}
             {reservations()}
             {charts()}
-            {statistics()}
+            {top_providers()}
             {accounts()}
         </Page>
     }

@@ -9,12 +9,11 @@ use crate::api_service::endpoints::series::Series;
 use crate::api_service::sse::SseEvent;
 use crate::api_service::{decode, lenient};
 use crate::components::chart::geometry::Summary;
-use crate::components::chart::series::{Readings, by_number, part, use_series};
+use crate::components::chart::series::{by_number, part, use_series};
 use crate::components::chart::sliding_window::SlidingWindow;
 use crate::components::chart::{Axis, Chart, Line, Point, words};
-use crate::components::figures::known_figures;
+use crate::components::figures::counts;
 use crate::components::section::data_section;
-use crate::data::Remote;
 use crate::hooks::{StreamNotice, StreamState, use_polling, use_stream};
 use crate::i18n::format;
 use crate::i18n::live::live;
@@ -30,20 +29,18 @@ struct Deliveries {
     sliding_window: SlidingWindow,
     /// The number of messages per origin, sorted by name.
     origins: Vec<(String, u64)>,
-    last_ms: Option<f64>,
     changed: bool,
 }
 
 impl Deliveries {
     const fn new() -> Self {
-        Self { sliding_window: SlidingWindow::new(1_000.0), origins: Vec::new(), last_ms: None, changed: false }
+        Self { sliding_window: SlidingWindow::new(1_000.0), origins: Vec::new(), changed: false }
     }
 
     fn apply(&mut self, event: &SseEvent, now_ms: f64) {
         // Events that are not valid deliveries are ignored.
         let Some(Delivery { origin, latency_ms, timestamp }) = Delivery::read(&event.data) else { return };
         self.sliding_window.push(timestamp.map_or(now_ms, |at| at.0), latency_ms);
-        self.last_ms = Some(latency_ms);
         let origin: String = origin.chars().take(MAX_NAME_CHARS).collect();
         match self.origins.binary_search_by(|(name, _)| name.cmp(&origin)) {
             Ok(place) => self.origins[place].1 += 1,
@@ -78,7 +75,6 @@ impl Delivery {
 pub struct DeliverySignals {
     pub points: RwSignal<Vec<Point>>,
     pub origins: RwSignal<Vec<(String, u64)>>,
-    pub last_ms: RwSignal<Option<f64>>,
     pub state: Signal<StreamState>,
 }
 
@@ -97,14 +93,12 @@ fn deliveries() -> DeliverySignals {
     let shown = DeliverySignals {
         points: RwSignal::new(Vec::new()),
         origins: RwSignal::new(Vec::new()),
-        last_ms: RwSignal::new(None),
         state: use_stream(StreamKind::Vcube, Box::new(listener)),
     };
     use_polling(DRAW_MS, move || {
         known.try_update_value(|known| {
             if std::mem::take(&mut known.changed) {
                 shown.points.set(known.sliding_window.points().to_vec());
-                shown.last_ms.set(known.last_ms);
                 if shown.origins.with_untracked(|origins| *origins != known.origins) {
                     shown.origins.set(known.origins.clone());
                 }
@@ -122,7 +116,7 @@ fn milliseconds(value: Option<f64>) -> String {
 /// Renders the section, and returns the deliveries for use by other sections.
 pub fn latency() -> (impl IntoView, DeliverySignals) {
     let shown = deliveries();
-    let remote = use_series(&[Series::Latency, Series::RaftChart, Series::Throughput, Series::Overhead]);
+    let remote = use_series(&[Series::Latency, Series::RaftChart]);
     ask_without_stream(shown.state, move || remote.refresh());
     let (history, _) = part(remote, 0, || "");
     let (consensus, empty) = part(remote, 1, || live().latency_empty);
@@ -132,21 +126,7 @@ pub fn latency() -> (impl IntoView, DeliverySignals) {
             milliseconds(summary.map(|summary| summary.mean))
         })
     };
-    let last = Signal::derive(move || {
-        let from_history = || history.with(|points| points.iter().rev().find_map(|point| point.value));
-        milliseconds(shown.last_ms.get().or_else(from_history))
-    });
-    let (overhead, _) = part(remote, 3, || "");
-    let overhead = Signal::derive(move || {
-        let newest = overhead.with(|points| points.iter().rev().find_map(|point| point.value));
-        newest.map_or_else(|| format::ABSENT.to_owned(), |percent| format::percent(percent / 100.0))
-    });
-    let list = vec![
-        (words(|| live().latency_now), last),
-        (words(|| live().latency_mean), mean(history)),
-        (words(|| live().consensus_mean), mean(consensus)),
-        (words(|| live().overhead_now), overhead),
-    ];
+    let list = vec![(words(|| live().latency_mean), mean(history)), (words(|| live().consensus_mean), mean(consensus))];
     let lines = move |axis, causal, consensus, steady| {
         let title = match axis {
             Axis::Time => words(|| live().latency_chart),
@@ -169,18 +149,9 @@ pub fn latency() -> (impl IntoView, DeliverySignals) {
     let content = view! {
         <p class="muted">{move || live().latency_text}</p>
         {stream_badge(|text| text.stream_vcube, shown.state)}
-        <div class="stack">{known_figures(list)} <div class="charts">{chart} {throughput(remote)}</div></div>
+        <div class="stack">{counts(list)} {chart}</div>
     };
     (data_section("latency", move || live().latency.to_owned(), remote, content.into_any()), shown)
-}
-
-/// Renders the throughput of the cluster at these latencies.
-fn throughput(remote: Remote<Vec<Readings>>) -> impl IntoView {
-    let (points, empty) = part(remote, 2, || live().history_empty);
-    let name = words(|| live().throughput);
-    let unit = words(|| live().throughput_unit);
-    let line = Line { name, points: by_number(points), steady: false };
-    Chart::lines("chart-throughput", Axis::Sample, name, unit, empty).view(vec![line])
 }
 
 #[cfg(test)]

@@ -9,7 +9,9 @@ mod tolerance;
 
 use leptos::prelude::*;
 
-use crate::components::chart::TimeRange;
+use crate::components::chart::{TimeRange, words};
+use crate::components::recovery::recovery_content;
+use crate::components::section::section;
 use crate::i18n::live::live;
 use crate::shell::page::Page;
 use access::access;
@@ -27,6 +29,7 @@ pub fn LivePage() -> impl IntoView {
             <p class="muted">{move || live().intro}</p>
             {latency}
             {tolerance()}
+            {section("recovery", words(|| live().recovery), recovery_content())}
             {producers(deliveries)}
             {access()}
             {quick_test()}

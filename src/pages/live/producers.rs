@@ -8,31 +8,20 @@ use super::badge::{DRAW_MS, ask_without_stream, stream_badge};
 use super::latency::DeliverySignals;
 use crate::api_service::ApiService;
 use crate::api_service::browser::stream::StreamKind;
-use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::metrics::ReservationMetrics;
-use crate::api_service::endpoints::performance::Rate;
 use crate::api_service::endpoints::series::Series;
 use crate::components::chart::series::{Readings, part, use_series};
 use crate::components::chart::{Axis, Chart, Line, Point, words};
-use crate::components::figures::{figure_of, known_figures};
+use crate::components::figures::{counts, figure_of};
 use crate::components::section::{data_section, left_out};
 use crate::data::{Query, Remote};
 use crate::hooks::{StreamNotice, StreamState, use_polling, use_stream};
 use crate::i18n::format;
 use crate::i18n::live::live;
-use crate::session::Session;
 use crate::words::named_node;
 
-/// The polling interval, for backends without the stream and for the results of the last test.
+/// The polling interval, for backends without the stream.
 const PAUSE: Duration = Duration::from_secs(30);
-
-/// The data about reservations.
-#[derive(Clone, Debug, PartialEq)]
-struct Reservations {
-    metrics: ReservationMetrics,
-    /// The efficiency in the last performance test in percent, for the roles that may see it.
-    efficiency: Option<f64>,
-}
 
 fn percent(percent: Option<f64>) -> Option<String> {
     percent.map(|percent| format::percent(percent / 100.0))
@@ -49,15 +38,7 @@ fn success_rate(metrics: &ReservationMetrics) -> Option<f64> {
 
 /// Renders the section. `deliveries` come from the stream of the latency section.
 pub fn producers(deliveries: DeliverySignals) -> impl IntoView {
-    let session = expect_context::<Session>();
-    let sees_tests = matches!(session.role().get_untracked(), Some(UserRole::Admin | UserRole::Researcher));
-    let remote = Query::new(move |api| async move {
-        let metrics = api.reservation_metrics().await?;
-        // The figures are useful even without the test results.
-        let results = if sees_tests { api.test_results().await.ok().flatten() } else { None };
-        Ok(Reservations { metrics, efficiency: results.and_then(|results| results.rate(Rate::HotProducerEfficiency)) })
-    });
-    let remote = remote.every(PAUSE).start();
+    let remote = Query::new(|api| api.reservation_metrics()).every(PAUSE).start();
     // An event shows that something has changed. Its figures are those of the node that sends it, and not the leader's.
     let changed = StoredValue::new(false);
     let listener = move |notice: StreamNotice<'_>| {
@@ -71,27 +52,20 @@ pub fn producers(deliveries: DeliverySignals) -> impl IntoView {
     });
     let state = use_stream(StreamKind::Reservations, Box::new(listener));
     ask_without_stream(state, move || remote.refresh());
-    let mut list = vec![
-        figure_of(remote, || live().total, |all| Some(format::integer(all.metrics.total_reservations?))),
-        figure_of(remote, || live().success_rate, |all| percent(success_rate(&all.metrics))),
-        figure_of(remote, || live().failed, |all| Some(format::integer(all.metrics.failed_reservations?))),
-        figure_of(
-            remote,
-            || live().processing_time,
-            |all| Some(format::milliseconds(all.metrics.average_processing_time_ms?)),
-        ),
-        figure_of(remote, || live().redirected, |all| percent(all.metrics.redirection_rate)),
+    let list = vec![
+        figure_of(remote, || live().total, |all| Some(format::integer(all.total_reservations?))),
+        figure_of(remote, || live().success_rate, |all| percent(success_rate(all))),
+        figure_of(remote, || live().failed, |all| Some(format::integer(all.failed_reservations?))),
+        figure_of(remote, || live().processing_time, |all| Some(format::milliseconds(all.average_processing_time_ms?))),
     ];
-    if sees_tests {
-        list.push(figure_of(remote, || live().efficiency, |all| percent(all.efficiency)));
-    }
     let rate = use_series(&[Series::ReservationsChart]);
     let content = view! {
         <p class="muted">{move || live().producers_text}</p>
         {left_out(rate.request().unreadable())}
         {stream_badge(|text| text.stream_reservations, state)}
         <div class="stack">
-            {known_figures(list)} <div class="charts">{by_origin(deliveries)} {rate_chart(rate)}</div>
+            <div>{counts(list)} <p class="field-note">{|| live().counted_by_leader}</p></div>
+            <div class="charts">{by_origin(deliveries)} {rate_chart(rate)}</div>
         </div>
     };
     data_section("producers", move || live().producers.to_owned(), remote, content.into_any())

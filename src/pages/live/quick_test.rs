@@ -6,15 +6,13 @@ use leptos::prelude::*;
 use leptos_router::components::A;
 
 use crate::api_service::ApiService;
-use crate::api_service::endpoints::performance::{Measure, Rate, TestConfiguration, TestResults, TestStatus};
-use crate::components::chart::geometry::Summary;
-use crate::components::figures::{Figure, figure_of, known_figures};
+use crate::api_service::endpoints::performance::{TestConfiguration, TestResults, TestStatus};
 use crate::components::section::data_section;
 use crate::data::{Mutation, Query, Remote};
 use crate::i18n::format;
 use crate::i18n::live::live;
-use crate::i18n::performance::{PerformanceText, performance};
-use crate::pages::performance::{failure_text, remember_running};
+use crate::i18n::performance::performance;
+use crate::pages::performance::{failure_text, remember_running, sentence};
 use crate::routes::AppRoute;
 use crate::session::Session;
 use crate::store::cluster::ClusterStore;
@@ -33,19 +31,6 @@ struct Progress {
     status: TestStatus,
     /// The results of the running test or of the last one.
     results: Option<TestResults>,
-}
-
-fn figure(
-    progress: Remote<Progress>,
-    name: fn(&PerformanceText) -> &'static str,
-    read: fn(&TestResults) -> Option<String>,
-) -> Figure {
-    figure_of(progress, move || name(performance()), move |progress| read(progress.results.as_ref()?))
-}
-
-fn mean(results: &TestResults, measure: Measure, unit: &str) -> Option<String> {
-    let summary = Summary::of(results.reported(measure).iter().copied())?;
-    Some(format!("{}\u{a0}{unit}", format::measured(summary.mean)))
 }
 
 /// Renders the section; `None` for roles that the cluster would reject.
@@ -67,21 +52,13 @@ pub fn quick_test() -> Option<AnyView> {
             remember_running(status.get_untracked().and_then(|status| status.test_id).as_deref());
         }
     });
-    let list = vec![
-        figure(
-            progress,
-            |text| text.success_rate,
-            |results| results.rate(Rate::Success).map(|rate| format::percent(rate / 100.0)),
-        ),
-        figure(progress, |text| text.vcube_latency, |results| mean(results, Measure::VcubeLatency, "ms")),
-        figure(progress, |text| text.raft_time, |results| mean(results, Measure::RaftConsensus, "ms")),
-        figure(
-            progress,
-            |text| text.throughput,
-            |results| mean(results, Measure::Throughput, performance().throughput_unit),
-        ),
-    ];
-    let sentence = move || {
+    let said = move || {
+        let of = |known: &Progress| {
+            Some(sentence(known.results.as_ref().filter(|all| all.says_something())?, running.get(), &[]))
+        };
+        progress.value().with(|known| known.as_ref().and_then(of))
+    };
+    let state = move || {
         let text = performance();
         status.with(|status| match status {
             Some(TestStatus { running: Some(true), progress, .. }) => {
@@ -96,12 +73,11 @@ pub fn quick_test() -> Option<AnyView> {
         <p>
             {start_button(progress, running)} " "
             <span data-testid="live-test-status" data-running=move || running.get().to_string()>
-                {sentence}
+                {state}
             </span>
         </p>
-        <div class="stack">
-            {known_figures(list)} <A href=AppRoute::Performance.path()>{move || live().quick_test_more}</A>
-        </div>
+        <p data-testid="live-test-result">{said}</p>
+        <A href=AppRoute::Performance.path()>{move || live().quick_test_more}</A>
     };
     let title = move || live().quick_test.to_owned();
     Some(data_section("quick-test", title, progress, content.into_any()).into_any())

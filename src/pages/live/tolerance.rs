@@ -9,8 +9,7 @@ use crate::api_service::browser::stream::StreamKind;
 use crate::api_service::endpoints::metrics::RaftMetrics;
 use crate::api_service::{ApiService, decode};
 use crate::components::chart::words;
-use crate::components::figures::{addresses, figure_of, known_figures};
-use crate::components::recovery::{move_figures, move_list, use_recovery};
+use crate::components::figures::{addresses, counts, figure_of};
 use crate::components::section::data_section;
 use crate::data::Query;
 use crate::hooks::{StreamNotice, use_stream};
@@ -51,8 +50,6 @@ pub fn tolerance() -> impl IntoView {
         ),
         figure_of(raft, || live().leader, |raft| raft.current_leader.as_deref().map(named_node)),
         figure_of(raft, || live().term, |raft| Some(format::integer(raft.current_term?))),
-    ];
-    let mut list = vec![
         (
             words(|| live().healthy),
             Signal::derive(move || {
@@ -60,15 +57,21 @@ pub fn tolerance() -> impl IntoView {
                 format!("{healthy}/{total}")
             }),
         ),
+    ];
+    let list = vec![
         figure_of(raft, || live().elections, |raft| Some(format::integer(raft.leader_election_count?))),
         figure_of(raft, || live().votes, |raft| Some(format::integer(raft.vote_request_count?))),
         figure_of(raft, || live().replications, |raft| Some(format::integer(raft.append_entries_count?))),
     ];
-    list.extend(move_figures(use_recovery()));
     let content = view! {
         <p class="muted">{move || live().tolerance_text}</p>
         {stream_badge(|text| text.stream_raft, state)}
-        <div class="stack">{addresses(standing)} {known_figures(list)} {move_list(true)}</div>
+        <div class="stack">
+            {addresses(standing)}
+            <div data-testid="raft" data-state=move || raft.request().freshness().get().as_str()>
+                {counts(list)} <p class="field-note">{|| live().counted_by_node}</p>
+            </div>
+        </div>
     };
     data_section("tolerance", move || live().tolerance.to_owned(), raft, content.into_any())
 }

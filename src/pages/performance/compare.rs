@@ -1,134 +1,45 @@
-//! Compares two runs: every figure with its difference, and corresponding series in one chart.
+//! Compares two runs: what differs between them, then the figures that are not equal, then their charts.
 
 use leptos::prelude::*;
 
+use super::charts;
 use super::fields::{CHOICES, FIELDS};
-use super::history::{Run, difference, failure_rate, setting};
-use super::progress::{measured, seconds};
+use super::figures::{Figure, Unit, counts, pause, timed};
+use super::history::{Run, difference, setting};
 use super::runs::unsure_note;
-use super::state::{Performance, measure_unit, measure_words, rate_value, rate_words, summary};
-use crate::api_service::endpoints::performance::{Measure, NUMBERS, Rate, SWITCHES, TestResults};
-use crate::components::chart::geometry::{numbered, percentile};
-use crate::components::chart::{Axis, Chart, Line};
+use super::state::Performance;
+use crate::api_service::endpoints::performance::{NUMBERS, SWITCHES, TestResults};
 use crate::components::section::section;
 use crate::components::table::{Column, Table};
 use crate::i18n::format;
-use crate::i18n::performance::{PerformanceText, performance};
+use crate::i18n::performance::performance;
+use crate::i18n::results::result;
 
-/// What can be compared: figures and settings.
-#[derive(Clone, Copy, PartialEq)]
-enum Compared {
-    Duration,
-    Rate(Rate),
-    Failures,
-    Mean(Measure),
-    /// The value that a fraction of the readings does not exceed.
-    Percentile(Measure, f64),
-    /// The setting at this index of [`settings`].
-    Setting(usize),
+/// One thing in both runs.
+#[derive(Clone, Debug, PartialEq)]
+struct Row {
+    name: String,
+    values: [String; 2],
+    change: String,
+    is_unsure: bool,
 }
 
-/// Returns the settings of a test, with their labels.
-fn settings() -> impl Iterator<Item = (&'static str, fn(&PerformanceText) -> &'static str)> {
-    let numbers = NUMBERS.into_iter().zip(FIELDS.iter().map(|field| field.label));
-    numbers.chain(SWITCHES.into_iter().zip(CHOICES.iter().map(|(_, label)| *label)))
-}
-
-impl Compared {
-    fn figures() -> impl Iterator<Item = Self> {
-        let rates = Rate::ALL.into_iter().map(Self::Rate);
-        let measures = Measure::ALL.into_iter();
-        let measures = measures.flat_map(|of| [Self::Mean(of), Self::Percentile(of, 0.95), Self::Percentile(of, 0.99)]);
-        [Self::Duration, Self::Failures].into_iter().chain(rates).chain(measures)
+impl Row {
+    /// Returns `None` if both are the same.
+    fn of(name: &str, values: [String; 2]) -> Option<Self> {
+        (values[0] != values[1]).then(|| Self {
+            name: name.to_owned(),
+            values,
+            change: String::new(),
+            is_unsure: false,
+        })
     }
-
-    fn name(self, text: &PerformanceText) -> String {
-        match self {
-            Self::Duration => text.duration.to_owned(),
-            Self::Rate(rate) => rate_words(rate)(text).to_owned(),
-            Self::Failures => text.failure_rate.to_owned(),
-            Self::Mean(measure) => text.mean_of.fill([measure_words(measure)(text)]),
-            Self::Percentile(measure, share) => format!("{}, p{:.0}", measure_words(measure)(text), share * 100.0),
-            Self::Setting(index) => settings().nth(index).map_or_else(String::new, |(_, label)| label(text).to_owned()),
-        }
-    }
-
-    /// Returns the value of a figure.
-    fn read(self, results: &TestResults) -> Option<f64> {
-        match self {
-            Self::Duration => results.duration,
-            Self::Rate(rate) => results.rate(rate),
-            Self::Failures => failure_rate(results),
-            Self::Mean(measure) => summary(results, measure).map(|summary| summary.mean),
-            Self::Percentile(measure, share) => percentile(results.reported(measure), share),
-            Self::Setting(_) => None,
-        }
-    }
-
-    /// Returns the value of a setting; `None` for a figure.
-    fn setting(self, results: &TestResults) -> Option<String> {
-        let Self::Setting(index) = self else { return None };
-        setting(results, settings().nth(index)?.0)
-    }
-
-    /// Returns whether the unit of the figure is a guess.
-    const fn is_unsure(self, results: &TestResults) -> bool {
-        match self {
-            Self::Duration => results.unsure.duration,
-            Self::Rate(Rate::SecurityValidations) | Self::Mean(_) | Self::Percentile(..) | Self::Setting(_) => false,
-            Self::Rate(_) | Self::Failures => results.unsure.rates,
-        }
-    }
-
-    /// Returns whether the difference of two values is one of percentages, which is given in points.
-    const fn is_percentage(self) -> bool {
-        match self {
-            Self::Failures => true,
-            Self::Rate(rate) => rate.is_percentage(),
-            Self::Duration | Self::Mean(_) | Self::Percentile(..) | Self::Setting(_) => false,
-        }
-    }
-
-    fn written(self, results: Option<&TestResults>) -> String {
-        if let Self::Setting(_) = self {
-            return setting_words(results.and_then(|results| self.setting(results)).as_deref());
-        }
-        let Some(value) = results.and_then(|results| self.read(results)) else { return format::ABSENT.to_owned() };
-        match self {
-            Self::Duration => seconds(value),
-            Self::Rate(rate) => rate_value(rate, value),
-            Self::Failures => format::percent(value / 100.0),
-            Self::Mean(measure) | Self::Percentile(measure, _) => measured(measure, value),
-            Self::Setting(_) => String::new(),
-        }
-    }
-
-    /// Formats the difference of two figures.
-    fn change(self, a: Option<f64>, b: Option<f64>) -> String {
-        let signed = |change: f64, words: String| if change > 0.0 { format!("+{words}") } else { words };
-        match (difference(a, b), a.zip(b)) {
-            _ if matches!(self, Self::Setting(_)) => String::new(),
-            (_, Some((a, b))) if self.is_percentage() => {
-                signed(b - a, performance().points.fill([&format::decimal(b - a)]))
-            }
-            (Some(share), _) => signed(share, format::percent(share)),
-            _ => format::ABSENT.to_owned(),
-        }
-    }
-}
-
-/// Returns the run that was selected as A (0) or B (1).
-fn chosen(state: Performance, place: usize) -> Memo<Option<Run>> {
-    Memo::new(move |_| {
-        let name = state.chosen[place].get()?;
-        state.history.with(|history| history.runs().iter().find(|run| run.name() == name).cloned())
-    })
 }
 
 /// Formats a setting for users.
-fn setting_words(value: Option<&str>) -> String {
+fn setting_words(value: Option<String>) -> String {
     let text = performance();
-    match value {
+    match value.as_deref() {
         None => format::ABSENT.to_owned(),
         Some("true") => text.switched_on.to_owned(),
         Some("false") => text.switched_off.to_owned(),
@@ -136,92 +47,147 @@ fn setting_words(value: Option<&str>) -> String {
     }
 }
 
-/// Renders every figure of the two runs, and the settings in which they differ.
-fn table(state: Performance, runs: [Memo<Option<TestResults>>; 2]) -> impl IntoView {
-    let rows = Signal::derive(move || {
-        let differs = |compared: &Compared| {
-            let [a, b] = runs.map(|run| run.with(|results| compared.setting(results.as_ref()?)));
-            a != b
-        };
-        let settings = (0..settings().count()).map(Compared::Setting).filter(differs);
-        Compared::figures().chain(settings).collect::<Vec<_>>()
-    });
-    let name = move |compared: &Compared| {
-        let is_unsure = |results: &TestResults| compared.read(results).is_some() && compared.is_unsure(results);
-        let unsure = runs.iter().any(|run| run.with(|results| results.as_ref().is_some_and(is_unsure)));
-        view! { {compared.name(performance())} {unsure.then(|| unsure_note(state))} }
-    };
-    let value =
-        move |place: usize| move |compared: &Compared| runs[place].with(|results| compared.written(results.as_ref()));
-    let change = move |compared: &Compared| {
-        let [a, b] = runs.map(|run| run.with(|results| compared.read(results.as_ref()?)));
-        compared.change(a, b)
-    };
-    let columns = vec![
-        Column::name(|| performance().figure, name),
-        Column::number(|| performance().run_a, value(0)),
-        Column::number(|| performance().run_b, value(1)),
-        Column::number(|| performance().difference, change),
-    ];
-    let row = |compared: Signal<Compared>, cells| {
-        let is_setting = matches!(compared.get_untracked(), Compared::Setting(_));
-        view! { <tr data-testid=if is_setting { "compared-setting" } else { "compared" }>{cells}</tr> }.into_any()
-    };
-    view! {
-        <Table columns=columns rows=rows key=|compared| compared.name(performance()) row=row class="table-narrow" />
+fn settings(runs: [&TestResults; 2]) -> Vec<Row> {
+    let numbers = NUMBERS.into_iter().zip(FIELDS.iter().map(|field| field.label));
+    let all = numbers.chain(SWITCHES.into_iter().zip(CHOICES.iter().map(|choice| choice.label)));
+    all.filter_map(|(name, label)| Row::of(label(performance()), runs.map(|run| setting_words(setting(run, name)))))
+        .collect()
+}
+
+/// Formats how far `b` is from `a`: in points for percentages, and as a factor from twice as much.
+fn change(a: &Figure, b: &Figure) -> String {
+    let signed = |change: f64, words: String| if change > 0.0 { format!("+{words}") } else { words };
+    match (difference(a.value, b.value), a.value.zip(b.value)) {
+        (_, Some((one, other))) if a.unit == Unit::Percent => {
+            signed(other - one, performance().points.fill([&format::decimal(other - one)]))
+        }
+        (_, Some((one, other))) if a.unit == Unit::Count => signed(other - one, format::decimal(other - one)),
+        (Some(share), _) if share >= 1.0 => format!("×\u{a0}{}", format::decimal(share + 1.0)),
+        (Some(share), _) => signed(share, format::percent(share)),
+        _ => format::ABSENT.to_owned(),
     }
 }
 
-fn charts(state: Performance, runs: [Memo<Option<TestResults>>; 2]) -> impl IntoView {
-    let ids = ["compare-latency", "compare-consensus", "compare-throughput"];
-    let charts = Measure::ALL.into_iter().zip(ids).map(|(measure, id)| {
-        let line = |place: usize, name: fn(&PerformanceText) -> &'static str| {
-            let points = Signal::derive(move || {
-                runs[place].with(|results| {
-                    results.as_ref().map(|results| numbered(results.series(measure))).unwrap_or_default()
-                })
-            });
-            Line { name: state.words(name), points, steady: false }
-        };
-        let title = state.words(measure_words(measure));
-        let unit = state.words(measure_unit(measure));
-        Chart::lines(id, Axis::Sample, title, unit, state.words(|text| text.compare_empty))
-            .view(vec![line(0, |text| text.run_a), line(1, |text| text.run_b)])
+fn have_timelines(runs: [&TestResults; 2]) -> bool {
+    runs.iter().all(|run| run.bookings().is_some())
+}
+
+/// Returns the figures that are not equal. A run with a timeline has the readings of the others too.
+fn figures(runs: [&TestResults; 2]) -> Vec<Row> {
+    let [a, b] = runs.map(|run| {
+        let bookings = run.bookings().filter(|_| have_timelines(runs));
+        let [first, others @ ..] = timed(run, bookings).map(|timed| timed.figures);
+        let all = [pause(run)].into_iter().chain(first).chain(counts(run, bookings));
+        all.chain(others.into_iter().flatten()).collect::<Vec<_>>()
     });
-    view! { <div class="charts charts-3">{charts.collect_view()}</div> }
+    let row = |(a, b): (&Figure, &Figure)| {
+        let is_unsure = [a, b].iter().any(|figure| figure.is_unsure && figure.value.is_some());
+        Some(Row { change: change(a, b), is_unsure, ..Row::of(&a.name, [a.written(), b.written()])? })
+    };
+    a.iter().zip(&b).filter_map(row).collect()
+}
+
+fn value_columns(column: fn(usize) -> Column<Row>, first: fn() -> &'static str) -> Vec<Column<Row>> {
+    let name = |row: &Row| view! { {row.name.clone()} {row.is_unsure.then(unsure_note)} };
+    vec![Column::name(first, name), column(0), column(1)]
+}
+
+fn letter(place: usize) -> &'static str {
+    [performance().run_a, performance().run_b][place]
+}
+
+fn tables(state: Performance, chosen: [Memo<Option<Run>>; 2]) -> impl IntoView {
+    let rows = move |of: fn(Performance, [&Run; 2]) -> Vec<Row>| {
+        Signal::derive(move || {
+            chosen[0].get().zip(chosen[1].get()).map(|(a, b)| of(state, [&a, &b])).unwrap_or_default()
+        })
+    };
+    let differences = rows(|state, runs| {
+        let events = runs.map(|run| state.happened(run).unwrap_or_else(|| result().no_events.to_owned()));
+        Row::of(result().events, events).into_iter().chain(settings(runs.map(|run| &run.results))).collect()
+    });
+    let texts = value_columns(
+        |at| Column::text(move || letter(at), move |row: &Row| row.values[at].clone()),
+        || result().differs,
+    );
+    let mut numbers = value_columns(
+        |at| Column::number(move || letter(at), move |row: &Row| row.values[at].clone()),
+        || performance().figure,
+    );
+    numbers.push(Column::number(|| performance().difference, |row: &Row| row.change.clone()));
+    view! {
+        <Table
+            columns=texts
+            rows=differences
+            key=|row| row.name.clone()
+            row=|_, cells| view! { <tr data-testid="compared-setting">{cells}</tr> }.into_any()
+            class="table-narrow table-pair"
+        >
+            <p>{|| result().nothing_differs}</p>
+        </Table>
+        <Table
+            columns=numbers
+            rows=rows(|_, runs| figures(runs.map(|run| &run.results)))
+            key=|row| row.name.clone()
+            row=|_, cells| view! { <tr data-testid="compared">{cells}</tr> }.into_any()
+            class="table-narrow"
+        >
+            <p>{|| result().same_figures}</p>
+        </Table>
+    }
 }
 
 /// Renders the comparison of the two selected runs.
 pub fn compare(state: Performance) -> impl IntoView {
-    let chosen = [chosen(state, 0), chosen(state, 1)];
+    let chosen = state.chosen.map(|chosen| {
+        Memo::new(move |_| {
+            let key = chosen.get()?;
+            state.history.with(|history| history.runs().iter().find(|run| run.key() == key).cloned())
+        })
+    });
     let runs = chosen.map(|run| Memo::new(move |_| run.with(|run| Some(run.as_ref()?.results.clone()))));
-    let both = Memo::new(move |_| runs.iter().all(|run| run.with(Option::is_some)));
+    let timelines =
+        Memo::new(move |_| runs[0].with(|a| runs[1].with(|b| Some(have_timelines([a.as_ref()?, b.as_ref()?])))));
     let content = move || {
-        if !both.get() {
-            return view! { <p class="muted">{state.words(|text| text.compare_empty)}</p> }.into_any();
-        }
+        let Some(timelines) = timelines.get() else {
+            return view! { <p class="muted">{|| performance().compare_empty}</p> }.into_any();
+        };
         let named = [0, 1].map(|place| {
-            let letter = state.words(if place == 0 { |text| text.run_a } else { |text| text.run_b });
-            let time = move || chosen[place].with(|run| run.as_ref().map(|run| format::date_time(run.at)));
-            let size = move || chosen[place].with(|run| run.as_ref().map(Run::size));
-            view! {
-                <li data-testid="compared-run">
-                    <b>{letter}</b>
-                    " "
-                    {time}
-                    " · "
-                    <span class="muted">{size}</span>
-                </li>
-            }
+            let title = move || chosen[place].with(|run| run.as_ref().map(Run::title));
+            view! { <li data-testid="compared-run"><b>{move || letter(place)}</b> " " <bdi>{title}</bdi></li> }
         });
         view! {
             <div class="stack">
                 <ul class="compared-runs">{named.into_iter().collect_view()}</ul>
-                {table(state, runs)}
-                {charts(state, runs)}
+                {tables(state, chosen)}
+                {charts::compared(runs, timelines)}
             </div>
         }
         .into_any()
     };
     section("compare", state.words(|text| text.compare), content)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    #[test]
+    fn rows_that_are_equal_or_empty_are_left_out() {
+        let run = |nodes: u32, consensus: f64| {
+            let configuration = json!({ "numberOfNodes": nodes, "numberOfUsers": 10 });
+            let raw = json!({ "configuration": configuration, "raftConsensusTime": consensus, "successRate": 98 });
+            TestResults::read(raw).expect("results")
+        };
+        let (a, b) = (run(3, 4.0), run(1, 12.0));
+        let names = |rows: Vec<Row>| rows.into_iter().map(|row| row.name).collect::<Vec<_>>();
+        speaking(Lang::En, || {
+            assert_eq!(names(settings([&a, &b])), ["Entry nodes"]);
+            assert_eq!(names(figures([&a, &b])), ["Raft consensus, average of the readings"]);
+            assert_eq!(figures([&a, &b])[0].change, "×\u{a0}3");
+        });
+    }
 }

@@ -11,6 +11,8 @@ type Label = fn(&PerformanceText) -> &'static str;
 pub struct NumberField {
     pub id: &'static str,
     pub label: Label,
+    /// What the setting does.
+    pub hint: Label,
     pub least: f64,
     pub most: f64,
     pub whole: bool,
@@ -18,44 +20,93 @@ pub struct NumberField {
     pub optional: bool,
 }
 
-const fn count(id: &'static str, label: Label, least: f64, most: f64, optional: bool) -> NumberField {
-    NumberField { id, label, least, most, whole: true, optional }
+const fn count(id: &'static str, label: Label, hint: Label, least: f64, most: f64, optional: bool) -> NumberField {
+    NumberField { id, label, hint, least, most, whole: true, optional }
 }
 
-const fn measure(id: &'static str, label: Label, least: f64, most: f64) -> NumberField {
-    NumberField { id, label, least, most, whole: false, optional: true }
+const fn measure(id: &'static str, label: Label, hint: Label, least: f64, most: f64) -> NumberField {
+    NumberField { id, label, hint, least, most, whole: false, optional: true }
 }
 
-/// The number of fields that every test needs: sizes and duration. They come first.
-pub const MAIN: usize = 5;
+/// The number of fields that are always displayed. They come first.
+pub const MAIN: usize = 6;
+
+/// The order in which the fields are displayed: the rate and the duration lead.
+pub const DISPLAYED: [usize; NUMBERS.len()] = [5, 4, 2, 3, 0, 1, 6, 7, 8, 9];
 
 const NODES: usize = 2;
 const HOT: usize = 6;
 
 pub const FIELDS: [NumberField; NUMBERS.len()] = [
-    count("test-providers", |text| text.providers, 1.0, 50.0, false),
-    count("test-seats", |text| text.seats, 1.0, 200.0, false),
+    count("test-providers", |text| text.providers, |text| text.providers_hint, 1.0, 50.0, false),
+    count("test-seats", |text| text.seats, |text| text.seats_hint, 1.0, 200.0, false),
     // The size of the cluster is a lower limit.
-    count("test-nodes", |text| text.nodes, 1.0, 64.0, false),
-    count("test-users", |text| text.users, 1.0, 500.0, false),
-    NumberField { optional: false, ..measure("test-minutes", |text| text.minutes, 0.1, 30.0) },
-    measure("test-rate", |text| text.reservation_rate, 0.1, 200.0),
-    count("test-hot", |text| text.hot, 0.0, 50.0, true),
-    measure("test-subscriptions", |text| text.subscription_rate, 0.1, 100.0),
-    count("test-aggressive", |text| text.aggressive, 0.0, 20.0, true),
-    measure("test-conflicts", |text| text.conflict_intensity, 0.0, 1.0),
+    count("test-nodes", |text| text.nodes, |text| text.nodes_hint, 1.0, 64.0, false),
+    count("test-users", |text| text.users, |text| text.users_hint, 1.0, 500.0, false),
+    NumberField {
+        optional: false,
+        ..measure("test-minutes", |text| text.minutes, |text| text.minutes_hint, 0.1, 30.0)
+    },
+    measure("test-rate", |text| text.reservation_rate, |text| text.reservation_rate_hint, 0.1, 200.0),
+    count("test-hot", |text| text.hot, |text| text.hot_hint, 0.0, 50.0, true),
+    measure("test-subscriptions", |text| text.subscription_rate, |text| text.subscription_rate_hint, 0.1, 100.0),
+    count("test-aggressive", |text| text.aggressive, |text| text.aggressive_hint, 0.0, 20.0, true),
+    measure("test-conflicts", |text| text.conflict_intensity, |text| text.conflict_intensity_hint, 0.0, 1.0),
 ];
 
+/// An option of the form.
+pub struct Choice {
+    pub id: &'static str,
+    pub label: Label,
+    pub hint: Label,
+}
+
 /// The options of the form, in the order of the configuration.
-pub const CHOICES: [(&str, Label); SWITCHES.len()] = [
-    ("test-enable-stress", |text| text.stress),
-    ("test-enable-failures", |text| text.failures),
-    ("test-enable-subscriptions", |text| text.auto_subscription),
-    ("test-enable-conflicts", |text| text.conflicts),
+pub const CHOICES: [Choice; SWITCHES.len()] = [
+    Choice { id: "test-enable-stress", label: |text| text.stress, hint: |text| text.stress_hint },
+    Choice { id: "test-enable-failures", label: |text| text.failures, hint: |text| text.failures_hint },
+    Choice {
+        id: "test-enable-subscriptions",
+        label: |text| text.auto_subscription,
+        hint: |text| text.auto_subscription_hint,
+    },
+    Choice { id: "test-enable-conflicts", label: |text| text.conflicts, hint: |text| text.conflicts_hint },
 ];
 
 /// The initial values: small enough for a laptop, and done in a minute.
-pub const FIRST: [&str; NUMBERS.len()] = ["5", "20", "3", "50", "1", "", "", "", "", ""];
+pub const FIRST: [&str; NUMBERS.len()] = ["5", "20", "3", "50", "1", "20", "", "", "", ""];
+
+/// Values for the whole form. The number of entry nodes is that of the cluster.
+pub struct Preset {
+    pub id: &'static str,
+    pub label: Label,
+    numbers: [&'static str; NUMBERS.len()],
+    pub switches: [bool; SWITCHES.len()],
+}
+
+pub static PRESETS: [Preset; 2] = [
+    Preset {
+        id: "test-quick",
+        label: |text| text.quick,
+        numbers: ["3", "20", "", "10", "0.5", "20", "", "", "", ""],
+        switches: [false; 4],
+    },
+    Preset {
+        id: "test-stress",
+        label: |text| text.stress_test,
+        numbers: ["3", "20", "", "50", "1", "200", "1", "", "2", "0.3"],
+        switches: [true; 4],
+    },
+];
+
+impl Preset {
+    /// Returns the content of the fields for a cluster of `nodes`.
+    pub fn typed(&self, nodes: usize) -> [String; NUMBERS.len()] {
+        let mut typed = self.numbers.map(|number| number.parse().map(written).unwrap_or_default());
+        typed[NODES] = written((nodes as f64).clamp(FIELDS[NODES].least, FIELDS[NODES].most));
+        typed
+    }
+}
 
 impl NumberField {
     /// Parses the number, with a decimal point or comma.
@@ -132,8 +183,15 @@ mod tests {
         let sent = configuration.to_json().to_string();
         assert_eq!(
             sent,
-            r#"{"numberOfNodes":3,"numberOfProviders":5,"numberOfUsers":50,"seatsPerProvider":20,"testDurationMinutes":1}"#
+            r#"{"numberOfNodes":3,"numberOfProviders":5,"numberOfUsers":50,"reservationRate":20,"seatsPerProvider":20,"testDurationMinutes":1}"#
         );
+    }
+
+    #[test]
+    fn the_presets_are_accepted_with_any_cluster() {
+        for (preset, nodes) in PRESETS.iter().flat_map(|preset| [1, 3, 1_000].map(|nodes| (preset, nodes))) {
+            assert!(speaking(Lang::Fr, || configuration_of(&preset.typed(nodes), preset.switches, nodes)).is_ok());
+        }
     }
 
     #[test]
@@ -157,7 +215,7 @@ mod tests {
             speaking(Lang::Fr, || configuration_of(&typed, [false, true, false, false], 3)).expect("valid input");
         let sent = configuration.to_json();
         assert_eq!((&sent["conflictIntensity"], &sent["enableFailures"]), (&0.5.into(), &true.into()));
-        assert!(sent.get("reservationRate").is_none() && sent.get("enableStress").is_none());
+        assert!(sent.get("subscriptionRate").is_none() && sent.get("enableStress").is_none());
     }
 
     #[test]

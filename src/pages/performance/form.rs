@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 
-use super::fields::{CHOICES, FIELDS, FIRST, MAIN, configuration_of};
-use super::state::{Busy, Kind, Performance};
+use super::fields::{CHOICES, Choice, DISPLAYED, FIELDS, FIRST, MAIN, PRESETS, Preset, configuration_of};
+use super::state::{Busy, Performance};
 use crate::api_service::endpoints::performance::{NUMBERS, SWITCHES, TestConfiguration};
 use crate::browser::storage::keys;
 use crate::components::field::{Field, FieldKind};
@@ -61,7 +61,7 @@ impl Form {
 
     /// Announces the first problem and moves the focus to its field.
     fn point_out(self, problems: &[String]) {
-        let Some(first) = problems.iter().position(|problem| !problem.is_empty()) else { return };
+        let Some(first) = DISPLAYED.into_iter().find(|index| !problems[*index].is_empty()) else { return };
         self.state.notices.alert_only(problems[first].clone());
         if problems.iter().skip(MAIN).any(|problem| !problem.is_empty()) {
             self.options_open.set(true);
@@ -73,17 +73,25 @@ impl Form {
         }
     }
 
-    fn start(self, kind: Kind) {
+    fn start(self) {
         if let Some(configuration) = self.configuration() {
-            self.state.start(kind, configuration);
+            self.state.start(configuration);
         }
+    }
+
+    fn fill(self, preset: &Preset) {
+        let typed = preset.typed(self.state.api.client().snapshot().nodes.len());
+        self.typed.into_iter().zip(typed).for_each(|(field, text)| field.set(text));
+        self.switched.into_iter().zip(preset.switches).for_each(|(option, on)| option.set(on));
+        self.options_open.set(preset.switches.contains(&true));
+        self.state.notices.announce(performance().filled_in.to_owned());
     }
 }
 
 fn number(form: Form, index: usize) -> impl IntoView {
     let field = &FIELDS[index];
     let optional = field.optional;
-    let hint = Signal::derive(move || if optional { performance().optional } else { "" });
+    let hint = form.state.words(field.hint);
     let kind = FieldKind { required: !optional, ..if field.whole { FieldKind::WHOLE } else { FieldKind::DECIMAL } };
     let (label, value, problem) = (form.state.words(field.label), form.typed[index], form.problems[index]);
     // The message refers to the previous value and is in the previous language.
@@ -93,50 +101,45 @@ fn number(form: Form, index: usize) -> impl IntoView {
 
 fn switch(form: Form, index: usize) -> impl IntoView {
     let on = form.switched[index];
-    let (id, label) = CHOICES[index];
+    let Choice { id, label, hint } = CHOICES[index];
+    let note_id = format!("{id}-note");
     view! {
         <label class="switch-field">
             <input
                 type="checkbox"
                 role="switch"
                 data-testid=id
+                aria-describedby=note_id.clone()
                 prop:checked=on
                 on:change=move |event| on.set(event_target_checked(&event))
             />
             <span>{form.state.words(label)}</span>
         </label>
+        <p class="field-note" id=note_id>{form.state.words(hint)}</p>
     }
 }
 
-fn button(form: Form, kind: Kind) -> impl IntoView {
-    let busy = move || form.state.is_busy(Busy::Starting(kind));
-    let words = Signal::derive(move || {
-        let text = performance();
-        match (busy(), kind) {
-            (true, _) => text.starting,
-            (false, Kind::Configured) => text.start,
-            (false, Kind::Quick) => text.quick,
-            (false, Kind::Stress) => text.stress_test,
+fn presets(form: Form) -> impl IntoView {
+    let button = |preset: &'static Preset| {
+        view! {
+            <button type="button" class="btn btn-small" data-testid=preset.id on:click=move |_| form.fill(preset)>
+                {form.state.words(preset.label)}
+            </button>
         }
-    });
-    let (class, test_id, of_type) = match kind {
-        Kind::Configured => ("btn btn-primary", "test-start", "submit"),
-        Kind::Quick => ("btn", "test-quick", "button"),
-        Kind::Stress => ("btn", "test-stress", "button"),
     };
     view! {
-        <button
-            type=of_type
-            class=class
-            data-testid=test_id
-            aria-busy=move || busy().then_some("true")
-            on:click=move |_| {
-                if kind != Kind::Configured {
-                    form.start(kind);
-                }
-            }
-        >
-            {words}
+        <div class="test-buttons" role="group" aria-labelledby="test-presets">
+            <span class="muted" id="test-presets">{|| performance().presets}</span>
+            {PRESETS.iter().map(button).collect_view()}
+        </div>
+    }
+}
+
+fn start_button(form: Form) -> impl IntoView {
+    let busy = move || form.state.is_busy(Busy::Starting);
+    view! {
+        <button type="submit" class="btn btn-primary" data-testid="test-start" aria-busy=move || busy().then_some("true")>
+            {move || if busy() { performance().starting } else { performance().start }}
         </button>
     }
 }
@@ -179,25 +182,26 @@ fn subscriptions(form: Form) -> impl IntoView {
 
 pub fn form(state: Performance) -> impl IntoView {
     let form = Form::new(state);
-    let fields = |range: std::ops::Range<usize>| range.map(|index| number(form, index)).collect_view();
+    let fields =
+        |range: std::ops::Range<usize>| DISPLAYED[range].iter().map(|index| number(form, *index)).collect_view();
+    let is_subscribed = move || state.progress.value().with(|known| known.as_ref()?.subscriptions) == Some(true);
+    let subscribed = move || is_subscribed().then(|| format!(" · {}", performance().subscriptions_on));
     let switches = (0..CHOICES.len()).map(|index| switch(form, index)).collect_view();
     let content = view! {
-        <form class="card form" novalidate on:submit=submitting(move || form.start(Kind::Configured))>
+        <form class="card form" novalidate on:submit=submitting(move || form.start())>
+            {presets(form)}
             <div class="test-fields">{fields(0..MAIN)}</div>
             <details class="test-options" prop:open=Signal::derive(move || form.options_open.get())
                 on:toggle=move |event| {
                     form.options_open.set(event_target::<web_sys::Element>(&event).has_attribute("open"));
                 }
             >
-                <summary>{state.words(|text| text.more)}</summary>
+                <summary>{state.words(|text| text.more)} <span class="muted">{subscribed}</span></summary>
                 <div class="test-fields">{fields(MAIN..FIELDS.len())}</div>
                 <div class="test-switches">{switches}</div>
+                {subscriptions(form)}
             </details>
-            <div class="test-buttons">
-                {button(form, Kind::Configured)} {button(form, Kind::Quick)} {button(form, Kind::Stress)}
-            </div>
-            <p class="field-note">{move || performance().quick_hint}</p>
-            {subscriptions(form)}
+            {start_button(form)}
         </form>
     };
     section("test-form", state.words(|text| text.configure), content.into_any())

@@ -1,13 +1,15 @@
-//! Completed tests: stored in the browser, exported and compared. Pure.
+//! Completed tests: as they are stored in the browser. Pure.
 
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
-use super::progress::seconds;
-use crate::api_service::endpoints::performance::{Measure, NUMBERS, Rate, SWITCHES, TestResults};
+use super::events::Outage;
+use crate::api_service::decode;
+use crate::api_service::endpoints::performance::{Rate, TestResults};
 use crate::browser::storage::Format;
-use crate::components::chart::geometry::percentile;
-use crate::i18n::performance::performance;
-use crate::spreadsheet;
+use crate::i18n::format;
+
+/// Maximum length of a name in characters.
+pub const NAME_CHARS: usize = 60;
 
 /// Maximum number of stored runs.
 const KEPT: usize = 50;
@@ -21,19 +23,28 @@ pub struct Run {
     /// When this browser noticed the end of the test, in milliseconds since 1970.
     pub at: f64,
     pub results: TestResults,
-    /// Whether this browser saw a node fail during the test, so that its results cannot be compared with others.
+    /// Whether this browser saw a node fail during the test.
     pub disturbed: bool,
+    /// When, if the backend has said when the test began.
+    pub outages: Vec<Outage>,
+    /// Empty unless somebody has named it.
+    pub name: String,
 }
 
 impl Run {
+    pub fn new(at: f64, results: TestResults) -> Self {
+        Self { at, results, disturbed: false, outages: Vec::new(), name: String::new() }
+    }
+
     /// Returns the id of the run, or the time at which its end was noticed.
-    pub fn name(&self) -> String {
+    pub fn key(&self) -> String {
         self.results.test_id.clone().unwrap_or_else(|| format!("{:.0}", self.at))
     }
 
-    /// Returns the settings that define the size of the test, and its duration.
-    pub fn size(&self) -> String {
-        size(&self.results)
+    /// Returns what people call it.
+    pub fn title(&self) -> String {
+        let time = format::date_time(self.at);
+        if self.name.is_empty() { time } else { format!("{} · {time}", self.name) }
     }
 
     fn is_of(&self, results: &TestResults) -> bool {
@@ -56,7 +67,15 @@ impl Format for History {
         let run = |mut entry: Value| {
             let at = entry.get("at")?.as_f64()?;
             let disturbed = entry.get("disturbed").and_then(Value::as_bool).unwrap_or_default();
-            Some(Run { at, disturbed, results: TestResults::read(entry.get_mut("results")?.take()).ok()? })
+            let outages = decode::from_value(&entry["outages"]).unwrap_or_default();
+            let name = entry["name"].as_str().unwrap_or_default().to_owned();
+            Some(Run {
+                at,
+                disturbed,
+                outages,
+                name,
+                results: TestResults::read(entry.get_mut("results")?.take()).ok()?,
+            })
         };
         Some(Self(entries.into_iter().filter_map(run).collect()))
     }
@@ -66,7 +85,10 @@ impl Format for History {
         let mut length = 0;
         let mut entries = Vec::new();
         for run in &self.0 {
-            let entry = json!({ "at": run.at, "disturbed": run.disturbed, "results": run.results.raw() }).to_string();
+            let Run { at, results, disturbed, outages, name } = run;
+            let entry =
+                json!({ "at": at, "disturbed": disturbed, "outages": outages, "name": name, "results": results.raw() });
+            let entry = entry.to_string();
             length += entry.len();
             if length > LONGEST && !entries.is_empty() {
                 break;
@@ -82,104 +104,39 @@ impl History {
         &self.0
     }
 
-    /// Stores the results of a test that ended at `at`. Returns whether they are new. If additional results of a
-    /// known run arrive, it keeps its time.
-    pub fn record(&mut self, at: f64, results: &TestResults, disturbed: bool) -> bool {
-        match self.0.iter_mut().find(|run| run.is_of(results)) {
-            Some(run) if run.results == *results => return false,
+    pub fn contains(&self, results: &TestResults) -> bool {
+        self.0.iter().any(|run| run.is_of(results))
+    }
+
+    /// Stores a run, and returns whether anything about it is new. A known run keeps its time and its name.
+    pub fn record(&mut self, new: Run) -> bool {
+        match self.0.iter_mut().find(|run| run.is_of(&new.results)) {
             Some(run) => {
-                run.results = results.clone();
-                run.disturbed |= disturbed;
+                let outages = if new.outages.is_empty() { run.outages.clone() } else { new.outages };
+                let disturbed = run.disturbed || new.disturbed;
+                let new = Run { results: new.results, disturbed, outages, ..run.clone() };
+                return std::mem::replace(run, new) != *run;
             }
             None => {
-                self.0.insert(0, Run { at, results: results.clone(), disturbed });
+                self.0.insert(0, new);
                 self.0.truncate(KEPT);
             }
         }
         true
     }
 
-    /// Exports one line per run as CSV, with the names of the contract as headings. Scripts rely on them, so a new column
-    /// follows the others. `time` formats a time.
-    pub fn to_csv(&self, time: impl Fn(f64) -> String) -> String {
-        let mut names = ["testId", "seenAt", "completed", "duration"].map(str::to_owned).to_vec();
-        names.extend(settings().take(SIZES).map(str::to_owned));
-        names.extend(Rate::ALL.iter().map(|rate| rate.as_str().to_owned()));
-        let of_each = |parts: &[&str]| {
-            let named = |measure: Measure| parts.iter().map(move |part| format!("{}{part}", measure.as_str()));
-            Measure::ALL.into_iter().flat_map(named).collect::<Vec<_>>()
-        };
-        names.extend(of_each(&["Readings", "Mean", "Min", "Max"]));
-        names.extend(settings().skip(SIZES).map(str::to_owned));
-        names.extend(of_each(&["P95", "P99"]));
-        names.extend(["failureRate", "disturbed", "seenAtZone"].map(str::to_owned));
-        let records = self.0.iter().map(|run| {
-            let results = &run.results;
-            let number = |value| spreadsheet::number(value);
-            let completed = results.completed.map_or_else(String::new, |completed| completed.to_string());
-            let mut cells = vec![spreadsheet::text(&run.name()), time(run.at), completed, number(results.duration)];
-            let setting = |name: &str| {
-                let value = setting(results, name).unwrap_or_default();
-                value.parse().map_or_else(|_| spreadsheet::text(&value), |value| number(Some(value)))
-            };
-            cells.extend(settings().take(SIZES).map(setting));
-            cells.extend(Rate::ALL.iter().map(|rate| number(results.rate(*rate))));
-            for measure in Measure::ALL {
-                let summary = super::state::summary(results, measure);
-                cells.push(summary.map_or(0, |summary| summary.count).to_string());
-                cells.extend([
-                    number(summary.map(|summary| summary.mean)),
-                    number(summary.map(|summary| summary.lowest)),
-                    number(summary.map(|summary| summary.highest)),
-                ]);
-            }
-            cells.extend(settings().skip(SIZES).map(setting));
-            for measure in Measure::ALL {
-                cells.extend([0.95, 0.99].map(|share| number(percentile(results.reported(measure), share))));
-            }
-            cells.push(number(failure_rate(results)));
-            cells.push(run.disturbed.to_string());
-            cells.push(spreadsheet::zone(run.at));
-            cells
-        });
-        spreadsheet::csv(&names, records)
+    /// Gives the run with this key a name; an empty one removes it.
+    pub fn rename(&mut self, key: &str, name: &str) {
+        for run in self.0.iter_mut().filter(|run| run.key() == key) {
+            run.name = name.trim().chars().take(NAME_CHARS).collect();
+        }
     }
-
-    /// Exports everything known about every run as JSON. `time` formats a time.
-    pub fn to_json(&self, time: impl Fn(f64) -> String) -> String {
-        let run = |run: &Run| {
-            let mut entry = Map::new();
-            entry.insert("seenAt".to_owned(), Value::String(time(run.at)));
-            entry.insert("results".to_owned(), run.results.raw().clone());
-            Value::Object(entry)
-        };
-        // Serialisation cannot fail, because the data already consist of JSON values.
-        serde_json::to_string_pretty(&self.0.iter().map(run).collect::<Vec<_>>()).unwrap_or_default()
-    }
-}
-
-/// Returns the settings that define the size of a test, and its duration: "5 providers × 20 seats, 50 users · 60 s".
-pub fn size(results: &TestResults) -> String {
-    let sizes = ["numberOfProviders", "seatsPerProvider", "numberOfUsers"].map(|name| setting(results, name));
-    let size = match &sizes {
-        [Some(providers), Some(seats), Some(users)] => Some(performance().size.fill([providers, seats, users])),
-        _ => None,
-    };
-    size.into_iter().chain(results.duration.map(seconds)).collect::<Vec<_>>().join(" · ")
 }
 
 /// Returns the percentage of reservations that neither succeeded nor met a taken seat.
 pub fn failure_rate(results: &TestResults) -> Option<f64> {
     let conflicts = results.rate(Rate::Conflict).unwrap_or_default();
     results.rate(Rate::Success).map(|success| (100.0 - success - conflicts).max(0.0))
-}
-
-/// The number of settings that define the size of a test. They come first.
-const SIZES: usize = 5;
-
-/// Returns the names of all settings of a test in the contract.
-fn settings() -> impl Iterator<Item = &'static str> {
-    NUMBERS.into_iter().chain(SWITCHES)
 }
 
 /// Returns a setting with which the test was started, as text; `None` if it is unknown.
@@ -214,13 +171,27 @@ mod tests {
     #[test]
     fn a_run_is_kept_once_and_the_newest_stands_first() {
         let mut history = History::default();
-        assert!(history.record(1.0, &results("a", 3.0), false));
-        assert!(!history.record(2.0, &results("a", 3.0), false), "identical results change nothing");
-        assert!(history.record(3.0, &results("b", 5.0), false));
-        assert!(history.record(4.0, &results("a", 4.0), false), "newer results of a recorded run");
-        let names: Vec<_> = history.runs().iter().map(|run| (run.name(), run.at)).collect();
+        assert!(history.record(Run::new(1.0, results("a", 3.0))));
+        assert!(!history.record(Run::new(2.0, results("a", 3.0))), "identical results change nothing");
+        assert!(history.record(Run::new(3.0, results("b", 5.0))));
+        assert!(history.record(Run::new(4.0, results("a", 4.0))), "newer results of a recorded run");
+        let names: Vec<_> = history.runs().iter().map(|run| (run.key(), run.at)).collect();
         assert_eq!(names, [("b".to_owned(), 3.0), ("a".to_owned(), 1.0)]);
         assert_eq!(History::parse(&history.to_text()).unwrap_or_default(), history);
+    }
+
+    #[test]
+    fn a_name_and_the_outages_outlast_newer_results_and_the_seconds_are_exported() {
+        let raw = include_str!("../../../tests/fixtures/performance/current-results-bookings.json");
+        let run = Run::new(1.0, TestResults::read(serde_json::from_str(raw).expect("JSON")).expect("results"));
+        let mut history = History::default();
+        history.record(Run { outages: vec![Outage { node: 2, from: 1.0, to: 4.0 }], ..run.clone() });
+        history.rename("pt-18", " =leader killed ");
+        assert!(!history.record(run));
+        assert_eq!(History::parse(&history.to_text()).as_ref(), Some(&history));
+        let [seconds, runs] = speaking(Lang::En, || [history.seconds_to_csv(), history.to_csv(|_| String::new())]);
+        assert_eq!(seconds.replace('"', "").lines().nth(2), Some("pt-18,'=leader killed,1,0,,"));
+        assert!(runs.ends_with(",80,80,0,0,0,18.1,1020.5,1020.5,1.06\r\n"), "{runs}");
     }
 
     #[test]
@@ -233,7 +204,7 @@ mod tests {
     #[test]
     fn csv_names_every_figure_leaves_unknown_ones_empty_and_holds_no_formula() {
         let mut history = History::default();
-        history.record(0.0, &results("=1+1,\"x\"", 3.0), false);
+        history.record(Run::new(0.0, results("=1+1,\"x\"", 3.0)));
         crate::time::zone::set_site(Some("UTC".into()));
         let csv = speaking(Lang::En, || history.to_csv(|_| "then".to_owned()));
         assert!(csv.contains("\r\n\"'=1+1,\"\"x\"\"\",\"then\""), "{csv}");
@@ -244,7 +215,7 @@ mod tests {
         assert!(head.starts_with(&format!("{first_version},")), "{head}");
         let line = lines.next().unwrap_or_default();
         assert!(line.starts_with("'=1+1,x,then,true,60,3,,,20,,97.5,,,,2,4,3,5,0,,,,0,,,,"), "{line}");
-        assert!(line.ends_with(",2.5,false,UTC+00:00"), "{line}");
+        assert!(line.ends_with(",2.5,false,UTC+00:00,,,,,,,,,,"), "{line}");
         assert_eq!(history.to_json(|_| "then".to_owned()).matches("vcubeLatency").count(), 1);
     }
 
@@ -261,11 +232,11 @@ mod tests {
         for run in 0..60 {
             let many: Vec<f64> = (0..20_000).map(f64::from).collect();
             let raw = json!({ "testId": run, "throughput": many });
-            history.record(0.0, &TestResults::read(raw).expect("a list"), false);
+            history.record(Run::new(0.0, TestResults::read(raw).expect("a list")));
         }
         assert_eq!(history.runs().len(), KEPT);
         let stored = history.to_text();
         assert!(stored.len() < LONGEST + 1_000, "{}", stored.len());
-        assert_eq!(History::parse(&stored).unwrap_or_default().runs().first().map(Run::name).as_deref(), Some("59"));
+        assert_eq!(History::parse(&stored).unwrap_or_default().runs().first().map(Run::key).as_deref(), Some("59"));
     }
 }

@@ -1,11 +1,16 @@
 //! Performance tests: start, progress, history and comparison.
 
+mod charts;
 mod compare;
+mod events;
+mod export;
 mod fields;
+mod figures;
 mod form;
 pub(crate) mod history;
 mod progress;
 mod runs;
+mod sentence;
 mod state;
 
 use leptos::prelude::*;
@@ -17,6 +22,8 @@ use progress::progress;
 use runs::runs;
 use state::Performance;
 
+pub(crate) use figures::Unit;
+pub(crate) use sentence::{asked_rate, sentence};
 pub(crate) use state::failure_text;
 pub use state::remember_running;
 

@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 
-use super::history::Run;
-use super::state::{Performance, measure_words, rate_value, summary};
-use crate::api_service::endpoints::performance::{Measure, Rate};
-use crate::components::chart::geometry::percentile;
+use super::history::{History, NAME_CHARS, Run};
+use super::sentence::{label, sentence};
+use super::state::Performance;
+use crate::api_service::endpoints::performance::Rate;
 use crate::components::dialog::Dialog;
 use crate::components::download::{self, FileKind};
 use crate::components::section::section;
@@ -13,93 +13,114 @@ use crate::components::table::{Column, Table};
 use crate::i18n::common::common;
 use crate::i18n::format;
 use crate::i18n::performance::performance;
+use crate::i18n::results::result;
+use crate::i18n::template::capitalised;
 use crate::spreadsheet;
 
-use super::progress::measured;
-
 /// Renders the button that selects a run as A (0) or B (1) of the comparison.
-fn choice(state: Performance, run: &Run, place: usize) -> impl IntoView + use<> {
-    let (chosen, at) = (state.chosen[place], run.at);
+fn choice(state: Performance, run: Signal<Run>, place: usize) -> impl IntoView {
+    let (chosen, key) = (state.chosen[place], move || run.with_untracked(Run::key));
     let (letter, group) = if place == 0 { ("A", "compare-a") } else { ("B", "compare-b") };
-    let name = run.name();
-    let own = name.clone();
+    view! {
+        <label class="run-choice">
+            <input
+                type="radio"
+                name=group
+                data-testid=group
+                aria-label=move || performance().as_run.fill([&run.with(Run::title), letter])
+                prop:checked=Signal::derive(move || chosen.get() == Some(key()))
+                on:change=move |_| chosen.set(Some(key()))
+            />
+            <span aria-hidden="true">{letter}</span>
+        </label>
+    }
+}
+
+fn name(state: Performance, run: Signal<Run>) -> impl IntoView {
+    let name = Memo::new(move |_| run.with(|run| run.name.clone()));
     view! {
         <input
-            type="radio"
-            class="run-choice"
-            name=group
-            data-testid=group
-            aria-label=move || performance().as_run.fill([&format::date_time(at), letter])
-            prop:checked=Signal::derive(move || chosen.with(|chosen| chosen.as_ref() == Some(&own)))
-            on:change=move |_| chosen.set(Some(name.clone()))
+            class="input run-name"
+            data-testid="run-name"
+            maxlength=NAME_CHARS
+            autocomplete="off"
+            aria-label=move || result().name_of.fill([&format::date_time(run.with(|run| run.at))])
+            placeholder=|| result().name
+            prop:value=name
+            on:change=move |event| state.rename(&run.with_untracked(Run::key), &event_target_value(&event))
         />
     }
 }
 
-fn title(run: &Run) -> impl IntoView + use<> {
+fn outcome(state: Performance, run: &Run) -> impl IntoView + use<> {
+    let results = &run.results;
+    let unsure_rate = results.rate(Rate::Success).filter(|_| results.unsure.rates).map(|_| unsure_note());
+    let happened = state
+        .happened(run)
+        .map(|words| view! { <span class="row-note run-events" data-testid="disturbed">{capitalised(&words)}</span> });
     view! {
-        {format::date_time(run.at)} <span class="row-note">{run.size()}</span>
-        <span class="row-note">{run.results.test_id.clone()}</span>
-    }
-}
-
-fn badges(run: &Run) -> impl IntoView + use<> {
-    let text = performance();
-    let (class, words) = if run.results.completed == Some(false) {
-        ("badge badge-warn", text.partial)
-    } else {
-        ("badge badge-ok", text.complete)
-    };
-    let disturbed = run.disturbed.then(|| {
-        view! {
-            <span class="badge badge-warn" data-testid="disturbed">
-                {text.disturbed}
-            </span>
-        }
-    });
-    view! { <span class=class>{words}</span> {disturbed} }
-}
-
-fn success(state: Performance, run: &Run) -> impl IntoView + use<> {
-    let rate = run.results.rate(Rate::Success);
-    let unsure = rate.is_some() && run.results.unsure.rates;
-    let words = rate.map_or_else(|| format::ABSENT.to_owned(), |rate| rate_value(Rate::Success, rate));
-    view! { {words} {unsure.then(|| unsure_note(state))} }
-}
-
-fn mean_and_p95(run: &Run, measure: Measure) -> impl IntoView + use<> {
-    let mean = summary(&run.results, measure).map(|summary| summary.mean);
-    let p95 = percentile(run.results.reported(measure), 0.95);
-    let note = p95.map(|p95| format!("p95 {}", measured(measure, p95)));
-    view! {
-        {mean.map_or_else(|| format::ABSENT.to_owned(), |mean| measured(measure, mean))} <span class="row-note">{note}</span>
+        {sentence(results, false, &[])} {unsure_rate} {happened}
+        <span class="row-note">{format!("{} · {}", format::date_time(run.at), label(results)).trim_end_matches(" · ").to_owned()}</span>
     }
 }
 
 /// Renders the mark next to a figure whose unit is a guess.
-pub(super) fn unsure_note(state: Performance) -> impl IntoView {
+pub(super) fn unsure_note() -> impl IntoView {
     view! {
         <span class="row-note" data-testid="unsure-figure">
-            {state.words(|text| text.unsure)}
+            {|| performance().unsure}
         </span>
     }
 }
 
-fn export(state: Performance, kind: FileKind) -> impl IntoView {
-    let words = state.words(if kind == FileKind::Csv { |text| text.export_csv } else { |text| text.export_json });
+/// A file that the history can be saved as.
+struct Export {
+    test_id: &'static str,
+    words: fn() -> &'static str,
+    kind: FileKind,
+    file: &'static str,
+    content: fn(&History) -> String,
+    is_possible: fn(&Run) -> bool,
+}
+
+const RUNS: Export = Export {
+    test_id: "export-csv",
+    words: || performance().export_csv,
+    kind: FileKind::Csv,
+    file: "vcube-performance",
+    content: |history| history.to_csv(spreadsheet::time),
+    is_possible: |_| true,
+};
+
+const EXPORTS: [Export; 3] = [
+    RUNS,
+    Export {
+        test_id: "export-seconds",
+        words: || result().export_seconds,
+        file: "vcube-performance-seconds",
+        content: History::seconds_to_csv,
+        is_possible: |run| run.results.bookings().is_some(),
+        ..RUNS
+    },
+    Export {
+        test_id: "export-json",
+        words: || performance().export_json,
+        kind: FileKind::Json,
+        content: |history| history.to_json(format::iso),
+        ..RUNS
+    },
+];
+
+fn export(state: Performance, Export { test_id, words, kind, file, content, is_possible }: Export) -> impl IntoView {
     let save = move |_| {
-        let text = state.history.with_untracked(|history| match kind {
-            FileKind::Csv => history.to_csv(spreadsheet::time),
-            FileKind::Json => history.to_json(format::iso),
-        });
-        if download::save(&text, kind, "vcube-performance", js_sys::Date::now()).is_err() {
+        if download::save(&state.history.with_untracked(content), kind, file, js_sys::Date::now()).is_err() {
             state.notices.error(common().export_failed);
         }
     };
-    let test_id = if kind == FileKind::Csv { "export-csv" } else { "export-json" };
+    let is_hidden = move || !state.history.with(|history| history.runs().iter().any(is_possible));
     view! {
-        <button type="button" class="btn btn-small" data-testid=test_id on:click=save>
-            {words}
+        <button type="button" class="btn btn-small" data-testid=test_id hidden=is_hidden on:click=save>
+            {move || words()}
         </button>
     }
 }
@@ -127,29 +148,28 @@ fn clear_dialog(state: Performance, asked: RwSignal<bool>) -> impl IntoView {
 pub fn runs(state: Performance) -> impl IntoView {
     let asked = RwSignal::new(false);
     let empty = Memo::new(move |_| state.history.with(|history| history.runs().is_empty()));
-    let mut columns = vec![
-        Column::text(|| performance().compare_a, move |run: &Run| choice(state, run, 0)),
-        Column::text(|| performance().compare_b, move |run: &Run| choice(state, run, 1)),
-        Column::name(|| performance().run, title),
-        Column::text(|| performance().state, badges),
-        Column::number(|| performance().success_rate, move |run: &Run| success(state, run)),
+    let columns = vec![
+        Column::controls(|| performance().compare_a, move |run| choice(state, run, 0)),
+        Column::controls(|| performance().compare_b, move |run| choice(state, run, 1)),
+        Column::controls(|| result().name, move |run| name(state, run)),
+        Column::name(|| result().outcome, move |run: &Run| outcome(state, run)),
     ];
-    columns.extend(Measure::ALL.map(|measure| {
-        Column::number(state.words(measure_words(measure)), move |run: &Run| mean_and_p95(run, measure))
-    }));
+    let row = |run: Signal<Run>, cells| {
+        view! { <tr data-testid="run" data-test=run.with_untracked(Run::key)>{cells}</tr> }.into_any()
+    };
     let content = view! {
-        <p class="muted">{state.words(|text| text.history_text)}</p>
+        <p class="muted" hidden=empty>{state.words(|text| text.history_text)}</p>
         <Table
             columns=columns
             rows=Signal::derive(move || state.history.with(|history| history.runs().to_vec()))
-            key=Run::name
-            row=|_, cells| view! { <tr data-testid="run">{cells}</tr> }.into_any()
-            label=state.words(|text| text.history)
+            key=Run::key
+            row=row
+            class="table-cards table-runs"
         >
             <p>{|| performance().history_empty}</p>
         </Table>
         <div class="run-tools" hidden=move || empty.get()>
-            {export(state, FileKind::Csv)} {export(state, FileKind::Json)}
+            {EXPORTS.into_iter().map(|file| export(state, file)).collect_view()}
             <button type="button" class="btn btn-small" data-testid="clear-history" on:click=move |_| asked.set(true)>
                 {state.words(|text| text.clear)}
             </button>

@@ -8,20 +8,24 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use super::history::History;
+use super::events::{Event, Outage, events, outages};
+use super::history::{History, Run};
 use crate::api_service::endpoints::listed::Partial;
-use crate::api_service::endpoints::performance::{Measure, Rate, TestConfiguration, TestResults, TestStatus};
-use crate::api_service::failover::{Entry, JournalEvent, NodeState};
+use crate::api_service::endpoints::performance::{TestConfiguration, TestResults, TestStatus};
 use crate::api_service::{ApiError, ApiService};
 use crate::browser::storage::keys;
-use crate::components::chart::geometry::Summary;
 use crate::data::{Failure, Mutation, Query, Remote};
+use crate::hooks::use_polling;
 use crate::i18n::errors::error_text;
-use crate::i18n::format;
 use crate::i18n::performance::{PerformanceText, performance};
+use crate::incidents::store::IncidentStore;
 use crate::store::notice::NoticeStore;
 
+/// The pause between two requests, and that during a test with a timeline.
 const PAUSE: Duration = Duration::from_secs(3);
+const PAUSE_IN_TEST: Duration = Duration::from_secs(1);
+/// The pause between two rounds of health checks during a test, which place an outage on its time axis.
+const CHECK_EVERY_MS: u32 = 1_000;
 
 /// The state of performance tests in the cluster.
 #[derive(Clone, Debug, PartialEq)]
@@ -31,6 +35,8 @@ pub struct Progress {
     pub results: Option<TestResults>,
     /// Whether subscriptions are being created; `None` for a backend without this feature.
     pub subscriptions: Option<bool>,
+    /// When the load began by the clock of this browser, in milliseconds since 1970; `None` if the backend does not say.
+    began_ms: Option<f64>,
 }
 
 impl Progress {
@@ -67,6 +73,8 @@ impl Progress {
                 // Without an id it counts as the same test, unless another one may have started since.
                 _ => was_running || !is_running,
             };
+            // A response that was slow makes it seem later.
+            self.began_ms = self.began_ms.into_iter().chain(before.began_ms.filter(|_| same)).reduce(f64::min);
             self.results = Some(match before.results.filter(|_| same) {
                 Some(known) => results.after(known, is_running || was_running),
                 None => results,
@@ -105,31 +113,24 @@ impl SeenTest {
     }
 }
 
-/// The kind of test to start.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    Configured,
-    Quick,
-    Stress,
-}
-
 /// A handle to the state of the page. It is `Copy`.
 #[derive(Clone, Copy)]
 pub struct Performance {
     pub(super) api: ApiService,
     pub(super) notices: NoticeStore,
+    incidents: IncidentStore,
     pub progress: Remote<Progress>,
     pub history: RwSignal<History>,
     /// The action in progress: starting or stopping a test, or switching subscriptions on or off.
     writes: Mutation,
-    /// The names of the two runs to compare.
+    /// The keys of the two runs to compare.
     pub chosen: [RwSignal<Option<String>>; 2],
 }
 
 /// An action in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Busy {
-    Starting(Kind),
+    Starting,
     Stopping,
     Subscriptions,
 }
@@ -137,9 +138,7 @@ pub enum Busy {
 impl Busy {
     const fn id(self) -> &'static str {
         match self {
-            Self::Starting(Kind::Configured) => "configured",
-            Self::Starting(Kind::Quick) => "quick",
-            Self::Starting(Kind::Stress) => "stress",
+            Self::Starting => "start",
             Self::Stopping => "stop",
             Self::Subscriptions => "subscriptions",
         }
@@ -159,13 +158,14 @@ impl Performance {
     pub fn new() -> Self {
         let known = StoredValue::new_local(None::<Progress>);
         let progress = Query::of_lists(move |api| async move {
-            let status = api.test_status().await?;
+            let (status, elapsed) = api.timed_test_status().await?;
+            let began_ms = elapsed.map(|elapsed| api.wall_clock_ms(api.now()) - elapsed * 1_000.0);
             let before = known.try_get_value().flatten();
             let fresh = match before.clone().filter(|known| known.is_settled(&status)) {
                 Some(settled) => Progress { subscriptions: api.subscriptions_active().await, ..settled },
                 None => {
                     let results = api.test_results().await?;
-                    let fresh = Progress { status, results, subscriptions: api.subscriptions_active().await };
+                    let fresh = Progress { status, results, subscriptions: api.subscriptions_active().await, began_ms };
                     fresh.after(before)
                 }
             };
@@ -173,9 +173,19 @@ impl Performance {
             let unreadable = fresh.results.as_ref().map(|results| results.unreadable().to_vec()).unwrap_or_default();
             Ok(Partial { unreadable, ..Partial::whole(fresh) })
         });
-        let progress = progress.every(PAUSE).start();
+        let has_timeline = |known: &Progress| known.is_running() && known.began_ms.is_some();
+        let progress =
+            progress.paced(move |known| if known.is_some_and(has_timeline) { PAUSE_IN_TEST } else { PAUSE }).start();
+        let api = expect_context::<ApiService>();
+        let is_watched = Memo::new(move |_| progress.value().with(|known| known.as_ref().is_some_and(has_timeline)));
+        use_polling(Signal::derive(move || if is_watched.get() { CHECK_EVERY_MS } else { 0 }), move || async move {
+            if is_watched.get_untracked() {
+                api.client().perform_health_check().await;
+            }
+        });
         let state = Self {
-            api: expect_context(),
+            api,
+            incidents: expect_context(),
             notices: expect_context(),
             progress,
             history: RwSignal::new(keys::LOAD_TEST_HISTORY.read().unwrap_or_default()),
@@ -204,7 +214,10 @@ impl Performance {
         let mut seen = seen?;
         let results = progress.results.filter(|results| !results.is_empty() && seen.is_of(results));
         let Some(results) = results else { return Some(seen) };
-        self.keep(&results);
+        // A run that was removed from the history stays so.
+        if !seen.ended || self.history.with_untracked(|history| history.contains(&results)) {
+            self.keep(results.clone(), progress.began_ms);
+        }
         if !seen.ended && results.completed != Some(false) {
             self.notices.success(untrack(performance).finished);
         }
@@ -213,26 +226,59 @@ impl Performance {
         Some(seen)
     }
 
-    /// Adds a completed run to the history, unless it contains the run.
-    fn keep(self, results: &TestResults) {
+    /// Adds a completed run to the history, or what is new about it.
+    fn keep(self, results: TestResults, began_ms: Option<f64>) {
+        let now = js_sys::Date::now();
+        let guessed_ms = now - results.duration.unwrap_or_default() * 1_000.0;
+        let outages = self.outages_in(&results, began_ms.unwrap_or(guessed_ms));
+        let is_new = !self.history.with_untracked(|history| history.contains(&results));
+        // A guess holds only when the test has just ended.
+        let disturbed = !outages.is_empty() && (is_new || began_ms.is_some());
+        let outages = if began_ms.is_some() { outages } else { Vec::new() };
+        self.change_history(|history| history.record(Run { disturbed, outages, ..Run::new(now, results) }));
+    }
+
+    /// Stores the history if `change` returns `true`.
+    fn change_history(self, change: impl FnOnce(&mut History) -> bool) {
         // Another tab may have stored a run meanwhile.
         let mut history = keys::LOAD_TEST_HISTORY.read().unwrap_or_else(|| self.history.get_untracked());
-        let now = js_sys::Date::now();
-        if history.record(now, results, self.was_disturbed(results, now)) {
+        if change(&mut history) {
             keys::LOAD_TEST_HISTORY.write(&history);
+        }
+        if self.history.with_untracked(|shown| *shown != history) {
             self.history.set(history);
         }
     }
 
-    /// Returns whether a node was down during a test that has just ended.
-    fn was_disturbed(self, results: &TestResults, now_ms: f64) -> bool {
-        let began_ms = now_ms - results.duration.unwrap_or_default() * 1_000.0;
-        let is_failure = |entry: &Entry| {
-            matches!(entry.event, JournalEvent::NodeChanged { to: NodeState::Failed, .. })
-                && self.api.wall_clock_ms(entry.at) >= began_ms
-        };
-        self.api.client().snapshot().nodes.iter().any(|node| node.state == NodeState::Failed)
-            || self.api.client().journal_since(0).iter().any(is_failure)
+    pub(super) fn rename(self, key: &str, name: &str) {
+        self.change_history(|history| {
+            history.rename(key, name);
+            true
+        });
+    }
+
+    fn outages_in(self, results: &TestResults, began_ms: f64) -> Vec<Outage> {
+        let seconds = results.bookings().map_or(0.0, |bookings| bookings.seconds.len() as f64);
+        let lasted = results.duration.unwrap_or_default().max(seconds);
+        let position = |url: &str| self.api.client().find(url).map(|(index, ..)| index);
+        self.incidents.incidents().with(|incidents| outages(incidents, began_ms, lasted, &position))
+    }
+
+    /// Returns the outages during the running test or the last one.
+    pub(super) fn outages(self) -> Vec<Outage> {
+        let of = |known: &Progress| Some(self.outages_in(known.results.as_ref()?, known.began_ms?));
+        self.progress.value().with(|known| known.as_ref().and_then(of)).unwrap_or_default()
+    }
+
+    pub(super) fn events(self, results: &TestResults, outages: &[Outage]) -> Vec<Event> {
+        let position = |id: &str| self.api.position_of_id(id).parse().ok().or_else(|| id.parse().ok());
+        events(results, outages, &position)
+    }
+
+    /// Returns what happened to the cluster during a run, without the times; `None` if nothing did.
+    pub(super) fn happened(self, run: &Run) -> Option<String> {
+        let all: Vec<String> = self.events(&run.results, &run.outages).iter().map(|event| event.what.words()).collect();
+        if all.is_empty() { run.disturbed.then(|| performance().disturbed.to_owned()) } else { Some(all.join(", ")) }
     }
 
     /// Saves the results of the observed test if it has ended since the last request. The next test will replace them in
@@ -243,7 +289,7 @@ impl Performance {
         let same = before.test_id().zip(results.test_id.as_deref()).is_some_and(|(one, other)| one == other);
         // The page may have been closed meanwhile.
         if same && results.completed == Some(true) && !results.is_empty() && !self.history.is_disposed() {
-            self.keep(&results);
+            untrack(|| self.keep(results, before.began_ms));
         }
     }
 
@@ -256,7 +302,7 @@ impl Performance {
     ) {
         self.writes.run(busy.id(), action, move |result| match result {
             Ok(()) => self.notices.success(done(performance())),
-            Err(failure) => self.notices.error(failure_text(&failure, matches!(busy, Busy::Starting(_)))),
+            Err(failure) => self.notices.error(failure_text(&failure, busy == Busy::Starting)),
         });
     }
 
@@ -265,18 +311,14 @@ impl Performance {
         self.writes.is_pending(action.id())
     }
 
-    pub(super) fn start(self, kind: Kind, configuration: TestConfiguration) {
+    pub(super) fn start(self, configuration: TestConfiguration) {
         let api = self.api;
         let before = self.progress.value().get_untracked();
         let begun = async move {
             self.keep_last(before).await;
-            match kind {
-                Kind::Configured => api.run_test(&configuration).await,
-                Kind::Quick => api.quick_test(&configuration).await,
-                Kind::Stress => api.stress_test(&configuration).await,
-            }
+            api.run_test(&configuration).await
         };
-        self.act(Busy::Starting(kind), begun, |text| text.started);
+        self.act(Busy::Starting, begun, |text| text.started);
     }
 
     pub(super) fn stop(self) {
@@ -308,53 +350,17 @@ impl Performance {
     }
 }
 
-/// Returns summary statistics of a series.
-pub(super) fn summary(results: &TestResults, measure: Measure) -> Option<Summary> {
-    Summary::of(results.reported(measure).iter().copied())
-}
-
-pub(super) const fn measure_words(measure: Measure) -> fn(&PerformanceText) -> &'static str {
-    match measure {
-        Measure::VcubeLatency => |text| text.vcube_latency,
-        Measure::RaftConsensus => |text| text.raft_time,
-        Measure::Throughput => |text| text.throughput,
-    }
-}
-
-pub(super) const fn measure_unit(measure: Measure) -> fn(&PerformanceText) -> &'static str {
-    match measure {
-        Measure::VcubeLatency | Measure::RaftConsensus => |_| "ms",
-        Measure::Throughput => |text| text.throughput_unit,
-    }
-}
-
-pub(super) const fn rate_words(rate: Rate) -> fn(&PerformanceText) -> &'static str {
-    match rate {
-        Rate::Success => |text| text.success_rate,
-        Rate::Conflict => |text| text.conflict_rate,
-        Rate::HotProducerEfficiency => |text| text.hot_efficiency,
-        Rate::SecurityValidations => |text| text.validations,
-    }
-}
-
-/// Formats an individual figure of a test.
-pub(super) fn rate_value(rate: Rate, value: f64) -> String {
-    match rate {
-        Rate::SecurityValidations => format::integer(value.max(0.0) as u64),
-        _ => format::percent(value / 100.0),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api_service::endpoints::performance::Measure;
 
     fn status(running: Option<bool>) -> TestStatus {
         TestStatus { running, test_id: Some("a".into()), progress: None }
     }
 
     fn progress(status: TestStatus, results: serde_json::Value) -> Progress {
-        Progress { status, results: TestResults::read(results).ok(), subscriptions: None }
+        Progress { status, results: TestResults::read(results).ok(), subscriptions: None, began_ms: None }
     }
 
     #[test]

@@ -7,6 +7,7 @@ use serde_json::Value;
 use super::super::super::decode::{self, DecodeError};
 use super::super::super::lenient;
 use super::super::listed::{Listed, Unreadable};
+use super::bookings::{Bookings, EarlyEnd};
 
 /// A series that a test measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,6 +87,10 @@ pub struct TestResults {
     unreadable: Vec<Unreadable>,
     /// Percentages, except the last, which is a count.
     rates: [Option<f64>; 4],
+    bookings: Option<Bookings>,
+    early_end: Option<EarlyEnd>,
+    /// The id of the node that runs the test.
+    node: Option<String>,
     /// The answer as received, for storage, with the readings accumulated from single numbers under [`OBSERVED`].
     raw: Value,
 }
@@ -96,7 +101,8 @@ impl TestResults {
     /// # Errors
     /// Returns the name of the field that violates the contract.
     pub fn read(raw: Value) -> Result<Self, DecodeError> {
-        let Head { test_id, completed, duration, configuration, metrics } = decode::from_value(&raw)?;
+        let Head { test_id, completed, duration, configuration, metrics, phase, node, bookings } =
+            decode::from_value(&raw)?;
         let older: Measured = decode::from_value(&raw)?;
         let newer = metrics.unwrap_or_default();
         let one = |newer: Option<Numbers>, older: Option<Numbers>| newer.or(older).unwrap_or_default();
@@ -130,7 +136,50 @@ impl TestResults {
         let (duration, unsure_duration) = duration.map(|duration| in_seconds(duration, asked)).unzip();
         let unsure = GuessedUnits { rates: unsure_rates, duration: unsure_duration.unwrap_or_default() };
         let rates = [success, conflict, hot, checks];
-        Ok(Self { test_id, completed, duration, unsure, series, single, unreadable, rates, raw })
+        let early_end = phase.as_deref().and_then(EarlyEnd::of);
+        Ok(Self {
+            test_id,
+            completed,
+            duration,
+            unsure,
+            series,
+            single,
+            unreadable,
+            rates,
+            bookings,
+            early_end,
+            node,
+            raw,
+        })
+    }
+
+    /// Returns what the bookings experienced, if the backend measures that.
+    pub(crate) const fn bookings(&self) -> Option<&Bookings> {
+        self.bookings.as_ref()
+    }
+
+    /// Returns why the test has ended before its time, if the backend says so.
+    pub(crate) const fn early_end(&self) -> Option<EarlyEnd> {
+        self.early_end
+    }
+
+    pub(crate) fn node(&self) -> Option<&str> {
+        self.node.as_deref()
+    }
+
+    /// Returns `false` for a test that has missed the failure which ended it. Its rates would be too good.
+    pub(crate) const fn saw_it_all(&self) -> bool {
+        !matches!(self.early_end, Some(EarlyEnd::CutShort | EarlyEnd::CouldNotRun))
+    }
+
+    /// Returns the longest pause between two bookings in seconds, if that was measured.
+    pub(crate) fn interruption(&self) -> Option<f64> {
+        Some(self.bookings()?.longest_pause.filter(|_| self.saw_it_all())?.seconds())
+    }
+
+    /// Returns whether there is a measurement, or a reason why there is none.
+    pub(crate) fn says_something(&self) -> bool {
+        !self.is_empty() || !self.saw_it_all()
     }
 
     /// Combines these results with `before`, the previous results of the same test: single numbers are appended to
@@ -172,12 +221,16 @@ impl TestResults {
         if self.single[measure as usize] { &series[series.len().saturating_sub(1)..] } else { series }
     }
 
+    /// A test that was cut short has no percentages.
     pub fn rate(&self, rate: Rate) -> Option<f64> {
-        self.rates[rate as usize]
+        self.rates[rate as usize].filter(|_| self.saw_it_all() || !rate.is_percentage())
     }
 
     /// Returns whether nothing was measured. A node that has never run a test may still report zeros.
     pub fn is_empty(&self) -> bool {
+        if self.bookings.as_ref().is_some_and(|bookings| bookings.requested > 0) {
+            return false;
+        }
         let has_run = self.duration.is_some_and(|duration| duration > 0.0);
         let is_nothing = |value: &f64| *value == 0.0 && !has_run;
         self.series.iter().flatten().all(is_nothing) && self.rate(Rate::Success).iter().all(is_nothing)
@@ -215,6 +268,12 @@ struct Head {
     #[serde(deserialize_with = "lenient::or_none")]
     configuration: Option<Asked>,
     metrics: Option<Measured>,
+    #[serde(deserialize_with = "lenient::or_none")]
+    phase: Option<String>,
+    #[serde(deserialize_with = "lenient::or_none")]
+    node: Option<String>,
+    #[serde(deserialize_with = "lenient::or_none")]
+    bookings: Option<Bookings>,
 }
 
 /// The configuration that the test was started with.

@@ -77,7 +77,7 @@ async fn the_administration_counts_for_itself_and_goes_on() {
 
 #[tokio::test]
 async fn the_bookings_are_counted_without_statistics_too() {
-    let work = Work::begin_in(older().await, "admin", "/bookings", &["stats", "raft", "top-providers"]).await;
+    let work = Work::begin_in(older().await, "admin", "/bookings", &["stats", "top-providers"]).await;
     work.world.browser.wait_for_text("[data-testid=stats]", "d’après les listes").await;
     work.kill_node_in_use().await;
     work.wait_until_asked("/api/admin/users").await;
@@ -110,9 +110,9 @@ async fn a_performance_test_is_begun_followed_and_stopped() {
 
 #[tokio::test]
 async fn the_research_page_keeps_updating_when_its_node_is_killed() {
-    let work = Work::begin_in(older().await, "researcher", "/research", &["measurements", "recovery"]).await;
+    let work = Work::begin_in(older().await, "researcher", "/research", &["targets", "measurements"]).await;
     work.kill_node_in_use().await;
-    work.wait_until_asked("/api/metrics/latency/history").await;
+    work.wait_until_asked("/api/metrics/throughput/history").await;
     work.end().await;
 }
 

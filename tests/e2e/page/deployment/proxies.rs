@@ -154,7 +154,7 @@ async fn survives_behind(kind: Kind) {
     server.restart().await;
     browser.wait_for("the banner is gone", "return !document.querySelector('[data-testid=connection-lost]')").await;
     browser.click("header a[href='/bookings']").await;
-    for section in ["stats", "raft", "top-providers"] {
+    for section in ["stats", "top-providers"] {
         browser.wait_for_element(&format!("[data-testid={section}][data-state=ready]")).await;
     }
     browser.click("header a[href='/live']").await;

@@ -15,10 +15,9 @@ async fn the_administration_keeps_updating_when_its_node_is_killed() {
 
 #[tokio::test]
 async fn the_bookings_keep_updating_when_their_node_is_killed() {
-    let work = Work::begin("admin", "/bookings", &["stats", "charts", "raft", "top-providers"]).await;
+    let work = Work::begin("admin", "/bookings", &["stats", "charts", "top-providers"]).await;
     work.kill_node_in_use().await;
     work.wait_until_asked("/api/admin/stats").await;
-    work.wait_until_asked("/api/metrics/dashboard").await;
     work.end().await;
 }
 
@@ -43,10 +42,6 @@ async fn the_live_demonstration_goes_on() {
 async fn a_performance_test_goes_on_and_ends_on_the_page() {
     let work = Work::begin("researcher", "/performance", &["test-form", "test", "runs", "compare"]).await;
     let world = &work.world;
-    // The leader runs the test, so the node in use has to be a follower.
-    let leader = world.cluster.leader().await.expect("a leader");
-    let follower = (leader + 1) % world.cluster.len();
-    world.browser.run_async(&format!("return await window.apiService.switchToNode({follower})")).await;
     let test = json!({ "numberOfProviders": 3, "seatsPerProvider": 20, "numberOfNodes": 3, "numberOfUsers": 6,
                        "testDurationMinutes": 0.2, "reservationRate": 20 });
     let begun = format!(
@@ -56,21 +51,27 @@ async fn a_performance_test_goes_on_and_ends_on_the_page() {
     let id = begun["body"]["testId"].as_str().unwrap_or_else(|| panic!("no test: {begun}")).to_owned();
     let progress = "parseFloat(document.querySelector('[data-testid=test-progress]').textContent.replace(',', '.'))";
     world.browser.wait_for("progress", &format!("return {progress} > 0")).await;
-    assert_eq!(work.kill_node_in_use().await, follower);
+    let leader = world.cluster.leader().await.expect("a leader");
+    world.browser.run_async(&format!("return await window.apiService.switchToNode({leader})")).await;
+    assert_eq!(work.kill_node_in_use().await, leader);
     let before = world.browser.run(&format!("return {progress}")).await;
     let further = format!("return {progress} > {before} && {progress}");
     let after = world.browser.wait_for("more progress", &further).await;
     println!("progress {before} % when the node was killed, then {after} %");
     world.browser.wait_for_element("[data-testid=test-status][data-running=false]").await;
-    world.browser.wait_for_text("[data-testid=runs]", &id).await;
+    world.browser.type_into(&format!("[data-test={id}] [data-testid=run-name]"), "Leader killed\u{e007}").await;
+    world
+        .browser
+        .wait_for("the name is stored", "return localStorage['vcube.performance.history'].includes('Leader killed')")
+        .await;
     work.end().await;
 }
 
 #[tokio::test]
 async fn the_research_page_keeps_updating_when_its_node_is_killed() {
-    let work = Work::begin("researcher", "/research", &["measurements", "recovery"]).await;
+    let work = Work::begin("researcher", "/research", &["targets", "measurements"]).await;
     work.kill_node_in_use().await;
-    work.wait_until_asked("/api/metrics/latency/history").await;
+    work.wait_until_asked("/api/metrics/throughput/history").await;
     work.end().await;
 }
 

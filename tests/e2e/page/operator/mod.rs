@@ -237,7 +237,7 @@ async fn one_button_refreshes_a_whole_page_and_says_when() {
     world.browser.wait_for_element("main[data-page=bookings] [data-testid=charts][data-state=ready]").await;
     world.browser.run("asked.length = 0").await;
     world.browser.click("[data-testid=page-refresh]").await;
-    let all = "return ['/api/admin/stats', '/api/metrics/dashboard', '/api/admin/charts/top-providers', \
+    let all = "return ['/api/admin/stats', '/api/admin/charts/top-providers', \
                '/api/admin/charts/processing-time'].every(path => asked.includes(path))";
     world.browser.wait_for("every section is requested again", all).await;
     world.browser.wait_for_text("[data-testid=page-refreshed]", "à jour à").await;

@@ -2,4 +2,5 @@
 
 pub mod lab;
 pub mod live;
+pub mod observer;
 pub mod single_numbers;

@@ -93,15 +93,18 @@ async fn a_phone_displays_results_without_empty_tiles_and_a_comparison_without_s
     answer_with(browser, SINGLE_NUMBERS).await;
     browser.resize(360, 740).await;
     world.log_in("researcher").await;
-    turn(browser, r#"{"isRunning":true}"#).await;
     world.open("/performance").await;
-    browser.wait_for_element("[data-testid=test-status][data-running=true]").await;
-    turn(browser, r#"{"isRunning":false}"#).await;
-    browser.wait_for_element("[data-testid=run]").await;
-    browser.run("document.querySelectorAll('[data-testid=run] input').forEach(choice => choice.click())").await;
-    browser.wait_for_element("[data-testid=compared]").await;
+    for runs in 1..=2 {
+        turn(browser, r#"{"isRunning":true}"#).await;
+        browser.wait_for_element("[data-testid=test-status][data-running=true]").await;
+        turn(browser, r#"{"isRunning":false}"#).await;
+        browser.wait_for_element(&format!("[data-testid=run]:nth-child({runs})")).await;
+    }
+    browser.click("[data-testid=run]:first-child [data-testid=compare-a]").await;
+    browser.click("[data-testid=run]:last-child [data-testid=compare-b]").await;
+    browser.wait_for_text("[data-testid=compared]", "des relevés").await;
     let seen = "const empty = [...document.querySelectorAll('.figure dd')].filter(value => value.textContent === '–');
-                const row = document.querySelector('[data-testid=compared]').getBoundingClientRect();
-                return {hidden: empty.length > 0 && !empty.some(value => value.checkVisibility()), fits: row.right <= 360}";
+                const fits = frame => frame.scrollWidth <= frame.clientWidth;
+                return {hidden: empty.length === 0, fits: [...document.querySelectorAll('html, .table-frame')].every(fits)}";
     assert_eq!(browser.run(seen).await, json!({ "hidden": true, "fits": true }));
 }

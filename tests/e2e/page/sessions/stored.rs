@@ -48,7 +48,7 @@ async fn what_an_earlier_version_stored_in_this_browser_is_used() {
     let notes = "const kept = await apiService.incidents(); return kept[0]?.note === 'Redémarrage prévu'";
     world.browser.wait_for("the incident with its note", notes).await;
     world.open("/performance").await;
-    world.browser.wait_for_text("[data-testid=run]", "test-1").await;
+    world.browser.wait_for_element("[data-testid=run][data-test=test-1]").await;
     world.open("/nodes/1").await;
     world.browser.wait_for_element("[data-testid=drill-report]").await;
 }

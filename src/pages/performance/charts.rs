@@ -1,0 +1,101 @@
+//! The charts of one result, or of two.
+
+use leptos::prelude::*;
+
+use super::events::Event;
+use super::figures::measure_name;
+use crate::api_service::endpoints::performance::{BookedSecond, Measure, TestResults};
+use crate::components::chart::geometry::numbered;
+use crate::components::chart::{Axis, Chart, Line, Mark, Point, words};
+use crate::i18n::performance::performance;
+use crate::i18n::results::result;
+
+/// The results of a test, if there are any.
+pub type Results = Memo<Option<TestResults>>;
+
+/// Returns a value of each second, in the middle of that second. Two gaps make the axis begin and end with the test.
+fn by_second(name: Signal<String>, results: Results, value: fn(&BookedSecond) -> Option<f64>) -> Line {
+    let points = move |results: &Option<TestResults>| {
+        let seconds = &results.as_ref()?.bookings()?.seconds;
+        let point = |(index, second): (usize, &BookedSecond)| Point { at: index as f64 + 0.5, value: value(second) };
+        let [first, last] = [0, seconds.len()].map(|at| Point { at: at as f64, value: None });
+        Some([first].into_iter().chain(seconds.iter().enumerate().map(point)).chain([last]).collect())
+    };
+    Line { name, points: Signal::derive(move || results.with(points).unwrap_or_default()), steady: false }
+}
+
+fn readings(name: Signal<String>, results: Results, measure: Measure) -> Line {
+    let points = move || results.with(|results| Some(numbered(results.as_ref()?.series(measure)))).unwrap_or_default();
+    Line { name, points: Signal::derive(points), steady: false }
+}
+
+fn chart(id: &'static str, title: Signal<String>, unit: &'static str) -> Chart {
+    Chart::lines(id, Axis::Sample, title, Signal::stored(unit.to_owned()), words(|| performance().no_readings))
+}
+
+fn name_of(measure: Measure) -> Signal<String> {
+    Signal::derive(move || measure_name(measure).to_owned())
+}
+
+fn booked(second: &BookedSecond) -> Option<f64> {
+    Some(second.booked as f64)
+}
+
+/// Renders the bookings of each second and how long they took, on one time axis with the events on it.
+pub fn timeline(results: Results, events: Memo<Vec<Event>>) -> AnyView {
+    let mark = |event: &Event| Mark { from: event.from, to: event.to };
+    let marks = Signal::derive(move || events.with(|events| events.iter().map(mark).collect()));
+    let per_second = words(|| result().per_second);
+    let times = vec![
+        by_second(words(|| result().median), results, |second| second.p50_ms),
+        by_second(words(|| result().slowest), results, |second| second.max_ms),
+    ];
+    view! {
+        <div class="timeline-charts">
+            {chart("chart-test-throughput", per_second, "").over_seconds(vec![by_second(per_second, results, booked)], marks)}
+            {chart("chart-test-latency", words(|| result().booking_time), "ms").over_seconds(times, marks)}
+        </div>
+    }
+    .into_any()
+}
+
+/// Renders the readings of a backend that has no timeline.
+pub fn of_readings(results: Results) -> AnyView {
+    let line = |measure| readings(name_of(measure), results, measure);
+    let times = vec![line(Measure::VcubeLatency), line(Measure::RaftConsensus)];
+    view! {
+        <div class="charts">
+            {chart("chart-test-latency", words(|| performance().times), "ms").view(times)}
+            {chart("chart-test-throughput", name_of(Measure::Throughput), "").view(vec![line(Measure::Throughput)])}
+        </div>
+    }
+    .into_any()
+}
+
+/// Renders two runs in the same charts: by the second if both have a timeline.
+pub fn compared(runs: [Results; 2], have_timelines: bool) -> AnyView {
+    let names = [words(|| performance().run_a), words(|| performance().run_b)];
+    if have_timelines {
+        let view = |chart: Chart, value| {
+            let lines = [0, 1].map(|run| by_second(names[run], runs[run], value));
+            chart.over_seconds(lines.into(), Signal::default())
+        };
+        let slowest = Signal::derive(|| format!("{}, {}", result().booking_time, result().slowest));
+        return view! {
+            <div class="charts">
+                {view(chart("compare-throughput", words(|| result().per_second), ""), booked)}
+                {view(chart("compare-latency", slowest, "ms"), |second| second.max_ms)}
+            </div>
+        }
+        .into_any();
+    }
+    let view = |(measure, (id, unit))| {
+        chart(id, name_of(measure), unit).view([0, 1].map(|run| readings(names[run], runs[run], measure)).into())
+    };
+    let charts = Measure::ALL.into_iter().zip([
+        ("compare-latency", "ms"),
+        ("compare-consensus", "ms"),
+        ("compare-throughput", ""),
+    ]);
+    view! { <div class="charts charts-3">{charts.map(view).collect_view()}</div> }.into_any()
+}

@@ -1,0 +1,142 @@
+//! What happened to the cluster during a test: what its node reports, and the outages that this browser has recorded. Pure.
+//! Times are in seconds since the load began.
+
+use serde::{Deserialize, Serialize};
+
+use crate::api_service::endpoints::performance::{Period, TestEvent, TestResults};
+use crate::i18n::results::result;
+use crate::incidents::log::{AffectedPeriod, Incident, IncidentKind};
+use crate::situation::words::with_article;
+
+/// A leader that is noticed this long after the end of a pause has still ended it.
+const LEADER_NOTICED_WITHIN: f64 = 0.5;
+
+/// A node was down, as this browser saw it.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+pub struct Outage {
+    /// Its position in the list.
+    pub node: usize,
+    pub from: f64,
+    pub to: f64,
+}
+
+/// Returns the outages within the `lasted` seconds from `began_ms`. `position` finds a node by its URL.
+pub fn outages(
+    incidents: &[Incident],
+    began_ms: f64,
+    lasted: f64,
+    position: &dyn Fn(&str) -> Option<usize>,
+) -> Vec<Outage> {
+    let second = |ms: u64| (((ms as f64 - began_ms) / 100.0).round() / 10.0).clamp(0.0, lasted.max(0.0));
+    let outage = |period: &AffectedPeriod| {
+        let (from, to) = (second(period.from_ms), second(period.to_ms.unwrap_or(u64::MAX)));
+        (from < to).then_some(Outage { node: position(&period.node)?, from, to })
+    };
+    let failures = incidents.iter().filter(|one| matches!(one.kind, IncidentKind::NodeFailed | IncidentKind::Outage));
+    failures.flat_map(|one| &one.periods).filter_map(outage).collect()
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum What {
+    Leader {
+        node: usize,
+        previous: usize,
+    },
+    Down(usize),
+    /// The node that ran the test.
+    Stall(usize),
+}
+
+/// A moment is an event that ends when it begins.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Event {
+    pub what: What,
+    pub from: f64,
+    pub to: f64,
+}
+
+impl What {
+    pub fn words(self) -> String {
+        let (text, name) = (result(), |node| with_article(&[node]));
+        match self {
+            Self::Leader { node, previous } => text.took_lead.fill([&name(node), &name(previous)]),
+            Self::Down(node) => text.down.of(1).fill([&name(node)]),
+            Self::Stall(node) => text.stood_still.fill([&name(node)]),
+        }
+    }
+}
+
+/// Returns all events, the earliest first. `position` finds a node by its id.
+pub fn events(results: &TestResults, outages: &[Outage], position: &dyn Fn(&str) -> Option<usize>) -> Vec<Event> {
+    let reported = |event: &TestEvent| {
+        let node = position(event.node.as_deref()?)?;
+        let what = match event.kind.as_str() {
+            "leader" => What::Leader { node, previous: position(event.previous.as_deref()?)? },
+            "stall" => What::Stall(node),
+            _ => return None,
+        };
+        Some(Event { what, from: event.at, to: event.until.unwrap_or(event.at) })
+    };
+    let mut all: Vec<Event> = results.bookings().iter().flat_map(|all| &all.events).filter_map(reported).collect();
+    all.extend(outages.iter().map(|&Outage { node, from, to }| Event { what: What::Down(node), from, to }));
+    crate::sorted::by(&mut all, |a, b| a.from.total_cmp(&b.from));
+    all
+}
+
+/// Returns what was the matter during `pause`, for use within a sentence.
+pub fn during(pause: Period, events: &[Event]) -> Option<String> {
+    let (mut down, mut stall, mut lost_lead) = (Vec::new(), None, None);
+    for event in events.iter().filter(|event| event.to >= pause.from) {
+        match event.what {
+            What::Leader { previous, .. } if event.from <= pause.to + LEADER_NOTICED_WITHIN => {
+                lost_lead = lost_lead.or(Some(previous));
+            }
+            What::Down(node) | What::Stall(node) if event.from <= pause.to => {
+                down.push(node);
+                stall = stall.or(Some(event.what).filter(|what| *what == What::Stall(node)));
+            }
+            _ => {}
+        }
+    }
+    crate::sorted::by(&mut down, Ord::cmp);
+    down.dedup();
+    let text = result();
+    let were_down = (!down.is_empty()).then(|| text.down.of(down.len()).fill([&with_article(&down)]));
+    if down.len() > 1 {
+        // An election is the least of it.
+        return were_down;
+    }
+    stall.map(What::words).or(lost_lead.map(|node| text.lost_lead.fill([&with_article(&[node])]))).or(were_down)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    #[test]
+    fn an_outage_is_cut_to_the_time_of_the_test() {
+        let period = |node: &str, from_ms, to_ms| AffectedPeriod { node: node.to_owned(), from_ms, to_ms };
+        let periods = vec![period("0", 0, Some(9_000)), period("1", 0, Some(12_000)), period("2", 25_500, None)];
+        let incident = |kind| Incident { periods: periods.clone(), ..Incident::new(kind, 0) };
+        let incidents = [incident(IncidentKind::NodeFailed), incident(IncidentKind::Slow)];
+        let found = outages(&incidents, 10_000.0, 30.0, &|url| url.parse().ok());
+        assert_eq!(found, [Outage { node: 1, from: 0.0, to: 2.0 }, Outage { node: 2, from: 15.5, to: 30.0 }]);
+    }
+
+    #[test]
+    fn a_pause_is_named_after_the_gravest_event_within_it() {
+        let event = |what, from, to| Event { what, from, to };
+        let said = |events: &[Event]| {
+            speaking(Lang::En, || during(Period { from: 10.0, to: 11.0 }, events))
+                .map(|words| words.replace('\u{a0}', " "))
+        };
+        let (election, down) =
+            (event(What::Leader { node: 0, previous: 2 }, 11.1, 11.1), event(What::Down(2), 10.2, 30.0));
+        let stall = event(What::Stall(1), 10.0, 11.0);
+        assert_eq!(said(&[down, election]).as_deref(), Some("node 2 lost the lead"));
+        assert_eq!(said(&[stall, down, election]).as_deref(), Some("nodes 1 and 2 were down"));
+        assert_eq!(said(&[stall, election]).as_deref(), Some("node 1, which ran the test, stood still"));
+        assert_eq!(said(&[event(What::Down(2), 2.0, 9.0), Event { from: 20.0, to: 20.0, ..election }]), None);
+    }
+}

@@ -1,0 +1,112 @@
+//! The history as files. Pure.
+
+use serde_json::{Map, Value, json};
+
+use super::figures::summary;
+use super::history::{History, Run, failure_rate, setting};
+use crate::api_service::endpoints::performance::{Bookings, Measure, NUMBERS, Rate, SWITCHES};
+use crate::components::chart::geometry::percentile;
+use crate::spreadsheet;
+
+/// The number of settings that define the size of a test. They come first.
+const SIZES: usize = 5;
+
+/// Returns the names of all settings of a test in the contract.
+fn settings() -> impl Iterator<Item = &'static str> {
+    NUMBERS.into_iter().chain(SWITCHES)
+}
+
+type Column = (&'static str, fn(&Bookings) -> Option<f64>);
+
+const OF_BOOKINGS: [Column; 8] = [
+    ("requested", |all| Some(all.requested as f64)),
+    ("booked", |all| Some(all.booked as f64)),
+    ("refused", |all| Some(all.refused as f64)),
+    ("failed", |all| Some(all.failed as f64)),
+    ("unknown", |all| Some(all.unknown as f64)),
+    ("bookingP50Ms", |all| Some(all.time_ms?.p50)),
+    ("bookingP99Ms", |all| Some(all.time_ms?.p99)),
+    ("bookingMaxMs", |all| Some(all.time_ms?.max)),
+];
+
+impl History {
+    /// Exports one line per run as CSV, with the names of the contract as headings. Scripts rely on them, so a new column
+    /// follows the others. `time` formats a time.
+    pub fn to_csv(&self, time: impl Fn(f64) -> String) -> String {
+        let mut names = ["testId", "seenAt", "completed", "duration"].map(str::to_owned).to_vec();
+        names.extend(settings().take(SIZES).map(str::to_owned));
+        names.extend(Rate::ALL.iter().map(|rate| rate.as_str().to_owned()));
+        let of_each = |parts: &[&str]| {
+            let named = |measure: Measure| parts.iter().map(move |part| format!("{}{part}", measure.as_str()));
+            Measure::ALL.into_iter().flat_map(named).collect::<Vec<_>>()
+        };
+        names.extend(of_each(&["Readings", "Mean", "Min", "Max"]));
+        names.extend(settings().skip(SIZES).map(str::to_owned));
+        names.extend(of_each(&["P95", "P99"]));
+        names.extend(["failureRate", "disturbed", "seenAtZone", "name"].map(str::to_owned));
+        names.extend(OF_BOOKINGS.map(|(name, _)| name.to_owned()));
+        names.push("longestPause".to_owned());
+        let records = self.runs().iter().map(|run| {
+            let results = &run.results;
+            let number = |value| spreadsheet::number(value);
+            let completed = results.completed.map_or_else(String::new, |completed| completed.to_string());
+            let mut cells = vec![spreadsheet::text(&run.key()), time(run.at), completed, number(results.duration)];
+            let setting = |name: &str| {
+                let value = setting(results, name).unwrap_or_default();
+                value.parse().map_or_else(|_| spreadsheet::text(&value), |value| number(Some(value)))
+            };
+            cells.extend(settings().take(SIZES).map(setting));
+            cells.extend(Rate::ALL.iter().map(|rate| number(results.rate(*rate))));
+            for measure in Measure::ALL {
+                let summary = summary(results, measure);
+                cells.push(summary.map_or(0, |summary| summary.count).to_string());
+                cells.extend([
+                    number(summary.map(|summary| summary.mean)),
+                    number(summary.map(|summary| summary.lowest)),
+                    number(summary.map(|summary| summary.highest)),
+                ]);
+            }
+            cells.extend(settings().skip(SIZES).map(setting));
+            for measure in Measure::ALL {
+                cells.extend([0.95, 0.99].map(|share| number(percentile(results.reported(measure), share))));
+            }
+            cells.push(number(failure_rate(results)));
+            cells.push(run.disturbed.to_string());
+            cells.push(spreadsheet::zone(run.at));
+            cells.push(spreadsheet::text(&run.name));
+            cells.extend(OF_BOOKINGS.map(|(_, read)| number(results.bookings().and_then(read))));
+            cells.push(number(results.interruption().map(|seconds| (seconds * 1_000.0).round() / 1_000.0)));
+            cells
+        });
+        spreadsheet::csv(&names, records)
+    }
+
+    /// Exports one line for each second of each run that has a timeline. The first second is 0.
+    pub fn seconds_to_csv(&self) -> String {
+        let records = self.runs().iter().flat_map(|run| {
+            let seconds = run.results.bookings().into_iter().flat_map(|bookings| &bookings.seconds);
+            seconds.enumerate().map(|(index, second)| {
+                let numbers = [Some(index as f64), Some(second.booked as f64), second.p50_ms, second.max_ms];
+                [run.key(), run.name.clone()]
+                    .map(|text| spreadsheet::text(&text))
+                    .into_iter()
+                    .chain(numbers.map(spreadsheet::number))
+            })
+        });
+        spreadsheet::csv(&["testId", "name", "second", "booked", "p50Ms", "maxMs"], records)
+    }
+
+    /// Exports everything known about every run as JSON. `time` formats a time.
+    pub fn to_json(&self, time: impl Fn(f64) -> String) -> String {
+        let run = |run: &Run| {
+            let mut entry = Map::new();
+            entry.insert("seenAt".to_owned(), Value::String(time(run.at)));
+            entry.insert("name".to_owned(), json!(run.name));
+            entry.insert("outages".to_owned(), json!(run.outages));
+            entry.insert("results".to_owned(), run.results.raw().clone());
+            Value::Object(entry)
+        };
+        // Serialisation cannot fail, because the data already consist of JSON values.
+        serde_json::to_string_pretty(&self.runs().iter().map(run).collect::<Vec<_>>()).unwrap_or_default()
+    }
+}

@@ -1,0 +1,148 @@
+//! The figures of a result, each with a name that says what it is taken over. Pure.
+
+use super::history::failure_rate;
+use crate::api_service::endpoints::performance::{Bookings, Measure, Rate, Spread, TestResults};
+use crate::api_service::failover::Duration;
+use crate::components::chart::geometry::{Summary, percentile};
+use crate::i18n::format;
+use crate::i18n::performance::performance;
+use crate::i18n::results::result;
+use crate::words::duration;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Unit {
+    Count,
+    Percent,
+    Seconds,
+    Milliseconds,
+    /// The name of the figure says what is counted.
+    PerSecond,
+}
+
+impl Unit {
+    pub fn written(self, value: f64) -> String {
+        match self {
+            Self::Count => format::integer(value.max(0.0) as u64),
+            Self::Percent => format::percent(value / 100.0),
+            Self::Seconds => format!("{}\u{a0}s", format::decimal(value)),
+            Self::Milliseconds => {
+                Duration::try_from_secs_f64(value / 1_000.0).map_or_else(|_| format::ABSENT.to_owned(), duration)
+            }
+            Self::PerSecond => format::measured(value),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Figure {
+    pub name: String,
+    /// `None` if it was not measured.
+    pub value: Option<f64>,
+    pub unit: Unit,
+    /// Whether the unit is a guess.
+    pub is_unsure: bool,
+}
+
+impl Figure {
+    fn new(name: impl Into<String>, value: Option<f64>, unit: Unit) -> Self {
+        Self { name: name.into(), value, unit, is_unsure: false }
+    }
+
+    pub fn written(&self) -> String {
+        self.value.map_or_else(|| format::ABSENT.to_owned(), |value| self.unit.written(value))
+    }
+}
+
+/// One thing that was timed, with three figures about it.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Timed {
+    pub name: &'static str,
+    pub figures: [Figure; 3],
+}
+
+pub fn measure_name(measure: Measure) -> &'static str {
+    let text = performance();
+    match measure {
+        Measure::VcubeLatency => text.vcube_latency,
+        Measure::RaftConsensus => text.raft_time,
+        Measure::Throughput => text.throughput,
+    }
+}
+
+/// Returns summary statistics of the readings of a series.
+pub fn summary(results: &TestResults, measure: Measure) -> Option<Summary> {
+    Summary::of(results.reported(measure).iter().copied())
+}
+
+/// Returns the counts: those of `bookings`, or else the percentages that every backend has. The list depends only on whether
+/// there are `bookings`, here and in [`timed`].
+pub fn counts(results: &TestResults, bookings: Option<&Bookings>) -> Vec<Figure> {
+    let (text, older) = (result(), performance());
+    let percent = |name, value| Figure { is_unsure: results.unsure.rates, ..Figure::new(name, value, Unit::Percent) };
+    let hot = percent(older.hot_efficiency, results.rate(Rate::HotProducerEfficiency));
+    let Some(all) = bookings else {
+        return vec![
+            Figure {
+                is_unsure: results.unsure.duration,
+                ..Figure::new(older.duration, results.duration, Unit::Seconds)
+            },
+            percent(older.success_rate, results.rate(Rate::Success)),
+            percent(older.conflict_rate, results.rate(Rate::Conflict)),
+            percent(older.failure_rate, failure_rate(results)),
+            hot,
+            Figure::new(older.validations, results.rate(Rate::SecurityValidations), Unit::Count),
+        ];
+    };
+    let count = |name, count: u64| Figure::new(name, Some(count as f64), Unit::Count);
+    // The last bookings may have been made after the end of the load.
+    let seconds = results.duration.map(|duration| duration.max(all.seconds.len() as f64));
+    let rate =
+        seconds.filter(|seconds| *seconds > 0.0 && results.saw_it_all()).map(|seconds| all.booked as f64 / seconds);
+    vec![
+        count(text.requested, all.requested),
+        count(text.booked, all.booked),
+        count(text.refused, all.refused),
+        count(text.failed, all.failed),
+        count(text.unknown, all.unknown),
+        Figure::new(text.pending, (all.pending > 0).then_some(all.pending as f64), Unit::Count),
+        Figure::new(text.per_second, rate, Unit::PerSecond),
+        hot,
+    ]
+}
+
+/// Returns the longest pause between two bookings, which is what an interruption means.
+pub fn pause(results: &TestResults) -> Figure {
+    Figure::new(result().longest_pause, results.interruption().map(|seconds| seconds * 1_000.0), Unit::Milliseconds)
+}
+
+/// Returns the headings of the figures of [`timed`].
+pub fn statistics(has_bookings: bool) -> [&'static str; 3] {
+    let text = result();
+    if has_bookings { [text.median, text.p99, text.slowest] } else { [performance().mean, "p95", "p99"] }
+}
+
+/// Returns how long things took: over every one of them with `bookings`, and otherwise over the backend's readings.
+pub fn timed(results: &TestResults, bookings: Option<&Bookings>) -> [Timed; 3] {
+    let headings = statistics(bookings.is_some());
+    let Some(all) = bookings else {
+        return Measure::ALL.map(|measure| {
+            let (name, readings) = (measure_name(measure), results.reported(measure));
+            let unit = if measure == Measure::Throughput { Unit::PerSecond } else { Unit::Milliseconds };
+            // A single number has no percentiles.
+            let of = |share| percentile(readings, share).filter(|_| readings.len() > 1);
+            let values = [summary(results, measure).map(|summary| summary.mean), of(0.95), of(0.99)];
+            let figure = |at: usize| Figure::new(result().of_readings.fill([name, headings[at]]), values[at], unit);
+            Timed { name, figures: [0, 1, 2].map(figure) }
+        });
+    };
+    let of = |name: &'static str, spread: Option<Spread>| {
+        let value = |at: usize| spread.map(|spread| [spread.p50, spread.p99, spread.max][at]);
+        let figure = |at: usize| Figure::new(format!("{name}, {}", headings[at]), value(at), Unit::Milliseconds);
+        Timed { name, figures: [0, 1, 2].map(figure) }
+    };
+    [
+        of(result().booking_time, all.time_ms),
+        of(measure_name(Measure::RaftConsensus), all.consensus_ms),
+        of(measure_name(Measure::VcubeLatency), all.causal_ms),
+    ]
+}
