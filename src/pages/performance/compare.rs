@@ -167,27 +167,3 @@ pub fn compare(state: Performance) -> impl IntoView {
     };
     section("compare", state.words(|text| text.compare), content)
 }
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-    use crate::i18n::{Lang, speaking};
-
-    #[test]
-    fn rows_that_are_equal_or_empty_are_left_out() {
-        let run = |nodes: u32, consensus: f64| {
-            let configuration = json!({ "numberOfNodes": nodes, "numberOfUsers": 10 });
-            let raw = json!({ "configuration": configuration, "raftConsensusTime": consensus, "successRate": 98 });
-            TestResults::read(raw).expect("results")
-        };
-        let (a, b) = (run(3, 4.0), run(1, 12.0));
-        let names = |rows: Vec<Row>| rows.into_iter().map(|row| row.name).collect::<Vec<_>>();
-        speaking(Lang::En, || {
-            assert_eq!(names(settings([&a, &b])), ["Entry nodes"]);
-            assert_eq!(names(figures([&a, &b])), ["Raft consensus, average of the readings"]);
-            assert_eq!(figures([&a, &b])[0].change, "×\u{a0}3");
-        });
-    }
-}

@@ -66,13 +66,14 @@ fn a_body_that_breaks_off_is_a_failure_of_its_node() {
 #[test]
 fn one_short_response_that_breaks_off_is_asked_for_again_unless_it_answers_a_write() {
     let mut stage = Stage::new(2);
-    let is_cut = Cell::new(false);
-    let every_other: Script = Rc::new(move |_| match is_cut.replace(!is_cut.get()) {
-        false => Reaction::Fail { after_ms: 5, error: TransportError::Truncated },
-        true => json(200, HEALTH),
-    });
-    stage.script(0, Rc::clone(&every_other));
-    stage.script(1, every_other);
+    for node in 0..2 {
+        let was_cut = Cell::new(false);
+        let every_other = move |_: &_| match was_cut.replace(!was_cut.get()) {
+            false => Reaction::Fail { after_ms: 5, error: TransportError::Truncated },
+            true => json(200, HEALTH),
+        };
+        stage.script(node, Rc::new(every_other));
+    }
     let api = stage.api;
     stage.run(async move { api.perform_health_check().await });
     assert_eq!(api.snapshot().healthy(), 2);

@@ -3,4 +3,5 @@
 pub mod lab;
 pub mod live;
 pub mod observer;
+pub mod results;
 pub mod single_numbers;
