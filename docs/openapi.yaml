@@ -138,6 +138,37 @@ paths:
           $ref: "#/components/responses/Error"
           description: With the code `wrong_password`, the current password is wrong.
         default: { $ref: "#/components/responses/Error" }
+  /api/auth/temporary-password:
+    post:
+      operationId: replaceTemporaryPassword
+      tags: [accounts]
+      summary: Replace a temporary password
+      description: >-
+        A login with a temporary password is refused with 403 and the code `temporary_password`. This call replaces it, and a login
+        with the new one follows.
+      x-optional: true
+      security: []
+      parameters:
+        - $ref: "#/components/parameters/IdempotencyKey"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [email, temporaryPassword, newPassword]
+              properties:
+                email: { type: string }
+                temporaryPassword: { type: string }
+                newPassword: { type: string, minLength: 4, maxLength: 200 }
+      responses:
+        "200":
+          description: The password was replaced
+          content: { application/json: { schema: { type: object } } }
+        "401":
+          $ref: "#/components/responses/Error"
+          description: The account has no such temporary password, or no longer.
+        default: { $ref: "#/components/responses/Error" }
   /api/health:
     get:
       operationId: getHealth
@@ -732,6 +763,32 @@ paths:
           content: { application/json: { schema: { type: array, items: { $ref: "#/components/schemas/Account" } } } }
         "304": { $ref: "#/components/responses/NotModified" }
         default: { $ref: "#/components/responses/Error" }
+  /api/admin/users/{id}/temporary-password:
+    put:
+      operationId: giveTemporaryPassword
+      tags: [administration]
+      summary: Give another account a temporary password
+      description: >-
+        For administrators. It replaces the account's password and ends its tokens. The page offers this for accounts that are
+        listed with `hasTemporaryPassword`.
+      x-optional: true
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string, minLength: 1 } }
+        - $ref: "#/components/parameters/IdempotencyKey"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [temporaryPassword]
+              properties:
+                temporaryPassword: { type: string, minLength: 4, maxLength: 200 }
+      responses:
+        "200":
+          description: The password was replaced
+          content: { application/json: { schema: { type: object } } }
+        default: { $ref: "#/components/responses/Error" }
   /api/admin/charts/reservations-per-second:
     get:
       operationId: getReservationsPerSecond
@@ -1149,6 +1206,7 @@ components:
         name: { type: string }
         phone: { $ref: "#/components/schemas/Text" }
         role: { $ref: "#/components/schemas/Role" }
+        hasTemporaryPassword: { type: boolean, description: In the list of a backend that has temporary passwords. }
       examples:
         - { id: u-9, email: ana@example.org, name: Ana Roy, phone: "+1 418 555 0101", role: USER }
     AccountChange:

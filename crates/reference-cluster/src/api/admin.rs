@@ -6,12 +6,15 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::State;
 use axum::routing::get;
+use serde::Serialize;
 use tokio::task::JoinSet;
 
 use super::extract::Admin;
 use super::{App, Node, Routes};
 use crate::clock;
 use crate::meters::{Timings, mean_points};
+use crate::store::entry::Account;
+use crate::store::temporary::Password;
 use crate::wire::{AdminStats, Point, Role, TopProvider, UserRow};
 
 /// A node that does not answer within this time is left out.
@@ -64,13 +67,21 @@ async fn stats(State(app): State<App>, _: Admin) -> Json<AdminStats> {
     }))
 }
 
-async fn users(State(app): State<App>, _: Admin) -> Json<Vec<UserRow>> {
+/// An account in the list. The field that it adds tells a page that this backend has temporary passwords.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Holder {
+    #[serde(flatten)]
+    user: UserRow,
+    has_temporary_password: bool,
+}
+
+async fn users(State(app): State<App>, _: Admin) -> Json<Vec<Holder>> {
     Json(app.state.read(|state| {
-        let row = |account: &crate::store::entry::Account| UserRow {
-            id: account.id.clone(),
-            email: account.email.clone(),
-            name: account.name.clone(),
-            role: account.role,
+        let row = |account: &Account| {
+            let Account { id, email, name, role, .. } = account.clone();
+            let has_temporary_password = state.password_of(&id, clock::now_ms()) != Password::Own;
+            Holder { user: UserRow { id, email, name, role }, has_temporary_password }
         };
         state.accounts.values().map(row).collect()
     }))

@@ -1,19 +1,22 @@
 //! Login, registration and the caller's own account.
 
 use axum::Json;
-use axum::extract::State;
+use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{get, post};
+use axum::routing::{get, post, put};
+use serde::Deserialize;
 use serde_json::json;
 
 use super::error::ApiError;
-use super::extract::{Body, LoggedIn};
+use super::extract::{Admin, Body, LoggedIn};
 use super::write::Write;
 use super::{App, Node, Routes};
 use crate::auth::{self, AuthError};
+use crate::clock;
 use crate::store::checks;
-use crate::store::entry::{Account, Action, Caller};
+use crate::store::entry::{Account, Action, Caller, Rider};
+use crate::store::temporary::{Password, Replacement};
 use crate::wire::{
     AccountChange, Credentials, LoginAnswer, OwnAccount, PasswordChange, PasswordChanged, ProviderRegistration, Role,
     UserRegistration,
@@ -31,23 +34,45 @@ pub fn routes() -> Routes {
         ("/api/auth/register/provider", post(register_provider)),
         ("/api/auth/account", get(account).put(update_account)),
         ("/api/auth/password", post(change_password)),
+        ("/api/auth/temporary-password", post(replace_temporary_password)),
+        ("/api/admin/users/{id}/temporary-password", put(give_temporary_password)),
     ]
 }
 
-async fn login(State(app): State<App>, Body(credentials): Body<Credentials>) -> Result<Response, ApiError> {
-    let (identity, account) =
-        app.state.read(|state| (state.identity.clone(), state.account_by_email(&credentials.email).cloned()));
-    let identity = identity.ok_or(ApiError::Starting)?;
+/// Returns the account with these credentials, and whether its password is a temporary one; `None` if they are wrong.
+async fn verified(app: &Node, credentials: Credentials) -> Result<Option<(Account, bool)>, ApiError> {
+    let (account, password) = app.state.read(|state| {
+        let account = state.account_by_email(&credentials.email).cloned();
+        let password = account.as_ref().map(|account| state.password_of(&account.id, clock::now_ms()));
+        (account, password)
+    });
     // A password longer than any valid one is wrong, so it need not be hashed.
     let possible = credentials.password.len() <= *PASSWORD_CHARS.end() * MAX_CHAR_BYTES;
     let right = possible
         && checks::email(&credentials.email).is_ok()
         && app.passwords.check(&credentials.email, account.as_ref(), credentials.password).await?;
-    let Some(account) = account.filter(|_| right) else {
-        let message = "The e-mail address or the password is wrong.";
-        let body = json!({ "success": false, "error": "unauthorized", "message": message });
-        return Ok((StatusCode::UNAUTHORIZED, Json(body)).into_response());
-    };
+    let account = account.filter(|_| right && password != Some(Password::Expired));
+    Ok(account.map(|account| (account, password == Some(Password::Temporary))))
+}
+
+fn refused_login(status: StatusCode, error: &str, message: &str) -> Response {
+    (status, Json(json!({ "success": false, "error": error, "message": message }))).into_response()
+}
+
+fn wrong_credentials() -> Response {
+    refused_login(StatusCode::UNAUTHORIZED, "unauthorized", "The e-mail address or the password is wrong.")
+}
+
+async fn login(State(app): State<App>, Body(credentials): Body<Credentials>) -> Result<Response, ApiError> {
+    let identity = app.state.read(|state| state.identity.clone()).ok_or(ApiError::Starting)?;
+    let Some((account, is_temporary)) = verified(&app, credentials).await? else { return Ok(wrong_credentials()) };
+    if is_temporary {
+        return Ok(refused_login(
+            StatusCode::FORBIDDEN,
+            "temporary_password",
+            "Replace this temporary password first.",
+        ));
+    }
     let token = Some(auth::issue_token(&identity, &account.token_holder(), app.token_ttl_secs)?);
     let answer = LoginAnswer { success: true, role: account.role, user_id: account.id, user_name: account.name, token };
     Ok(Json(answer).into_response())
@@ -158,4 +183,48 @@ async fn change_password(
     let changed = stored_account(&app, &holder.caller)?;
     let token = auth::issue_token(&identity, &changed.token_holder(), app.token_ttl_secs)?;
     Ok(Json(PasswordChanged { success: true, token }).into_response())
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Temporary {
+    temporary_password: String,
+}
+
+async fn give_temporary_password(
+    State(app): State<App>,
+    write: Write,
+    _: Admin,
+    LoggedIn(caller): LoggedIn,
+    Path(account): Path<String>,
+    Body(Temporary { temporary_password }): Body<Temporary>,
+) -> Result<Response, ApiError> {
+    permitted(&temporary_password)?;
+    let action = Action::SetPassword { password_hash: app.passwords.hash(temporary_password).await? };
+    app.propose_with(write, Some(caller), action, Some(Rider::Password(Replacement::Temporary { account }))).await
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct OwnPassword {
+    email: String,
+    temporary_password: String,
+    new_password: String,
+}
+
+/// A repetition finds the temporary password gone, and is refused. The login with the new one shows what has happened.
+async fn replace_temporary_password(
+    State(app): State<App>,
+    write: Write,
+    Body(wanted): Body<OwnPassword>,
+) -> Result<Response, ApiError> {
+    permitted(&wanted.new_password)?;
+    if wanted.new_password == wanted.temporary_password {
+        return Err(ApiError::Invalid("The new password must differ from the temporary one.".to_owned()));
+    }
+    let credentials = Credentials { email: wanted.email, password: wanted.temporary_password };
+    let Some((account, true)) = verified(&app, credentials).await? else { return Ok(wrong_credentials()) };
+    let action = Action::SetPassword { password_hash: app.passwords.hash(wanted.new_password).await? };
+    let rider = Rider::Password(Replacement::OfTemporary { generation: account.token_generation });
+    app.propose_with(write, Some(account.token_holder().caller), action, Some(rider)).await
 }

@@ -9,6 +9,7 @@ pub const ROUTES: &[(&str, &str)] = &[
     ("GET", "/api/auth/account"),
     ("PUT", "/api/auth/account"),
     ("POST", "/api/auth/password"),
+    ("POST", "/api/auth/temporary-password"),
     ("GET", "/api/health"),
     ("GET", "/api/raft/status"),
     ("GET", "/api/cluster/view"),
@@ -60,6 +61,7 @@ pub const ROUTES: &[(&str, &str)] = &[
     ("GET", "/api/admin/charts/reservations-by-hour"),
     ("GET", "/api/admin/charts/top-providers"),
     ("GET", "/api/admin/users"),
+    ("PUT", "/api/admin/users/{id}/temporary-password"),
 ];
 
 #[cfg(test)]

@@ -53,6 +53,7 @@ fn successful(call: &Call, status: StatusCode, json: Value, bookings: &AtomicU64
         ("POST", "/api/auth/register/user" | "/api/auth/register/provider") => {
             return (StatusCode::OK, Some(json!({ "success": true, "message": json["message"] })));
         }
+        ("GET", "/api/admin/users") => each(json, |user| drop(user.remove("hasTemporaryPassword"))),
         ("GET", "/api/raft/status") => without(json, &["peers"]),
         ("GET", "/api/integrated/vehicles/{id}/seats") => each(json, seat),
         (_, route) if route.starts_with("/api/integrated/") && route.contains("vehicles") => each(json, vehicle),

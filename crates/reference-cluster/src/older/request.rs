@@ -25,9 +25,11 @@ const OPEN: [(&str, &str); 4] = [
 ];
 
 /// The routes that the older backend does not have.
-const MISSING: [&str; 9] = [
+const MISSING: [&str; 11] = [
     "/api/auth/account",
     "/api/auth/password",
+    "/api/auth/temporary-password",
+    "/api/admin/users/{id}/temporary-password",
     "/api/cluster/view",
     "/api/cluster/view/stream",
     "/api/cluster/elect",

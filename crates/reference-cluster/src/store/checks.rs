@@ -9,6 +9,7 @@ use argon2::PasswordHash;
 
 use super::bookings::EVENTS_KEPT;
 use super::entry::{Account, Action, Command, Proposal, Rider};
+use super::temporary::Replacement;
 use super::trial::{SECONDS_KEPT, TrialAction};
 use crate::wire::{Role, VehicleDraft};
 
@@ -45,7 +46,8 @@ pub(crate) fn proposal(proposal: &Proposal) -> Result<(), InvalidEntry> {
         {
             Err(InvalidEntry(format!("A report has at most {SECONDS_KEPT} seconds and {EVENTS_KEPT} events.")))
         }
-        Some(Rider::Bookings(..)) | None => Ok(()),
+        Some(Rider::Password(Replacement::Temporary { account })) => id("account", account),
+        Some(Rider::Bookings(..) | Rider::Password(_)) | None => Ok(()),
     }
 }
 

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::bookings::Bookings;
 use super::maintenance::Change;
+use super::temporary::Replacement;
 use super::trial::TrialAction;
 use crate::performance::config::SubscriptionConfig;
 use crate::wire::{self, Role, VehicleDraft};
@@ -32,6 +33,8 @@ pub(crate) enum Rider {
     CallOff(wire::CallOff),
     /// With a [`TrialAction::Report`]: what the bookings experienced, and when the load began in milliseconds since 1970.
     Bookings(Box<Bookings>, u64),
+    /// With [`Action::SetPassword`].
+    Password(Replacement),
 }
 
 /// What somebody wants.

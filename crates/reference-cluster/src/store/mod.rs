@@ -12,6 +12,7 @@ mod machine;
 pub(crate) mod maintenance;
 pub mod recent;
 pub mod state;
+pub(crate) mod temporary;
 mod tickets;
 pub mod trial;
 

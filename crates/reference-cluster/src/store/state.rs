@@ -79,7 +79,7 @@ pub struct Reply {
 }
 
 impl Reply {
-    fn done(status: u16, body: impl Serialize, effect: Effect) -> Self {
+    pub(super) fn done(status: u16, body: impl Serialize, effect: Effect) -> Self {
         match serde_json::to_value(body) {
             Ok(body) => Self { status, body, effect },
             Err(error) => {
@@ -133,6 +133,9 @@ pub struct State {
     pub(crate) called_off: BTreeMap<String, wire::CallOff>,
     #[serde(default)]
     pub(crate) roster: Roster,
+    /// When an account was given its temporary password, in epoch milliseconds.
+    #[serde(default)]
+    pub(super) temporary_since_ms: BTreeMap<String, u64>,
 }
 
 impl State {
@@ -259,10 +262,8 @@ impl State {
                 Ok(Reply::done(200, account.own_view(), Effect::Other))
             }
             Action::SetPassword { password_hash } => {
-                let account = self.own_account(by)?;
-                account.password_hash = password_hash;
-                account.token_generation += 1;
-                Ok(Reply::done(200, json!({ "success": true }), Effect::Other))
+                let replacement = if let Some(Rider::Password(replacement)) = rider { Some(replacement) } else { None };
+                self.set_password(at_ms, by, password_hash, replacement)
             }
             // These are handled in `apply`, because they have separate idempotency keys.
             Action::InTrial { .. } => Err((400, "invalid", "A performance test cannot hold another one.")),

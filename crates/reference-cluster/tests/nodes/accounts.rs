@@ -84,3 +84,34 @@ async fn the_name_and_phone_number_of_passengers_are_for_their_provider_and_admi
         assert_eq!(stranger.get(path).await.unwrap().status, 403);
     }
 }
+
+#[tokio::test]
+async fn a_temporary_password_comes_from_an_administrator_ends_the_sessions_and_only_buys_a_new_one() {
+    let cluster = steady_cluster(1).await;
+    let (user, admin, nobody) =
+        (login(&cluster, 0, "user").await, login(&cluster, 0, "admin").await, cluster.client(0).unwrap());
+    let give = async |by: &Client, to: &str| {
+        let body = json!({ "temporaryPassword": "k7qf-2m9x" });
+        by.put(&format!("/api/admin/users/{to}/temporary-password"), &body).await.unwrap().status
+    };
+    for other in ["user", "user2", "provider", "researcher"] {
+        assert_eq!(give(&login(&cluster, 0, other).await, "user").await, 403, "{other}");
+    }
+    assert_eq!([give(&nobody, "user").await, give(&admin, "admin").await, give(&admin, "none").await], [401, 403, 404]);
+    assert_eq!([status(&user, "/api/auth/account").await, give(&admin, "user").await], [200, 200]);
+    assert_eq!(status(&user, "/api/auth/account").await, 401);
+
+    let email = reference_cluster::demo_account("user").unwrap().email;
+    let sign_in = async |password: &str| {
+        let answer = nobody.post("/api/auth/login", &json!({ "email": email, "password": password })).await.unwrap();
+        (answer.status, answer.value()["token"].is_string())
+    };
+    let replace = async |temporary: &str, new: &str| {
+        let body = json!({ "email": email, "temporaryPassword": temporary, "newPassword": new });
+        nobody.post("/api/auth/temporary-password", &body).await.unwrap().status
+    };
+    assert_eq!([sign_in("user-demo").await, sign_in("k7qf-2m9x").await], [(401, false), (403, false)]);
+    assert_eq!([replace("guess", "my own").await, replace("k7qf-2m9x", "k7qf-2m9x").await], [401, 400]);
+    assert_eq!([replace("k7qf-2m9x", "my own").await, replace("my own", "not temporary").await], [200, 401]);
+    assert_eq!([sign_in("k7qf-2m9x").await, sign_in("my own").await], [(401, false), (200, true)]);
+}
