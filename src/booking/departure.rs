@@ -2,6 +2,7 @@
 
 use super::seats::vehicle_name;
 use crate::api_service::endpoints::fleet::Vehicle;
+use crate::i18n::template::isolated;
 use crate::i18n::{format, times};
 use crate::time::Moment;
 
@@ -27,6 +28,28 @@ pub fn route_and_day(vehicle: &Vehicle) -> String {
         Some(time) => format!("{route} · {}", times::written(time)),
         None => route,
     }
+}
+
+/// Returns what messages call a departure: "Lyon → Paris, lun. 4 mai, 10:20 (Express)". The name tells two buses apart.
+pub fn called(vehicle: &Vehicle) -> String {
+    let when = vehicle.leaves_at().map(|at| format!("{}, {}", times::short_day(at.day()), times::time(at)));
+    let when =
+        when.or_else(|| vehicle.departure_time.as_ref().map(ToString::to_string)).map(|when| format!(", {when}"));
+    let name = own_name(vehicle).map(|name| format!(" ({})", isolated(name)));
+    [Some(route(vehicle)), when, name].into_iter().flatten().collect()
+}
+
+/// Returns the name that is stored for a departure which its provider has not named.
+pub fn default_name(from: &str, to: &str) -> String {
+    format!("{from} → {to}")
+}
+
+/// Returns the provider's name for a departure, if it says more than [`route`].
+pub fn own_name(vehicle: &Vehicle) -> Option<&str> {
+    let (from, to) = (vehicle.departure.as_deref(), vehicle.destination.as_deref());
+    from.or(to)?;
+    let is_default = from.zip(to).is_some_and(|(from, to)| vehicle.name.trim() == default_name(from, to));
+    Some(vehicle.name.trim()).filter(|name| !name.is_empty() && !is_default)
 }
 
 /// Returns whether travellers know where the bus goes, when it leaves and what a seat costs, and can still catch it.

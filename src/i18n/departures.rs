@@ -9,15 +9,15 @@ texts! {
         departure = "Départ", "Departure";
         /// Stands for the name of a departure that is unknown.
         nameless = "ce départ", "this departure";
-        search = "Rechercher un départ", "Search departures";
-        search_example = "Rechercher\u{a0}: ville, nom, plaque", "Search by town, name or plate";
+        search = "Rechercher un départ ou un passager", "Search departures and passengers";
+        search_example = "Ville, plaque, passager, référence, téléphone", "Town, plate, passenger, reference, phone";
         day = "Jour du départ", "Day of departure";
         all = "Tous", "All";
         past = "Passés", "Past";
         found: Counted<1> =
             Counted { one: t("{0} départ trouvé"), many: t("{0} départs trouvés") },
             Counted { one: t("{0} departure found"), many: t("{0} departures found") };
-        no_match = "Aucun départ ne correspond.", "No departure matches.";
+        no_match = "Aucun départ ni passager ne correspond.", "No departure or passenger matches.";
         show_all = "Voir tous les départs", "Show all departures";
         today = "Aujourd’hui", "Today";
         tomorrow = "Demain", "Tomorrow";
@@ -51,10 +51,6 @@ texts! {
         call_off_only_sale =
             "La vente s’arrête, mais ce serveur laisse les places réservées. Prévenez les passagers.",
             "The sale ends, but this server leaves the seats booked. Tell the passengers.";
-        again_title: Template<1> = t("Remettre {0} en vente\u{a0}?"), t("Put {0} on sale again?");
-        again_effect =
-            "Ce départ a été annulé. Ses anciens passagers ne retrouvent pas leur place, et leur billet reste annulé.",
-            "This departure was called off. Its former passengers do not get their seats back, and their tickets stay cancelled.";
         reason = "Motif", "Reason";
         reason_hint =
             "Les passagers le lisent sur leur billet. Ils ne reçoivent pas de message.",
@@ -123,5 +119,47 @@ texts! {
         existing_days: Counted<1> =
             Counted { one: t("Existe déjà, donc ignoré\u{a0}: {0}."), many: t("Existent déjà, donc ignorés\u{a0}: {0}.") },
             Counted { one: t("Skipped, because it exists already: {0}."), many: t("Skipped, because they exist already: {0}.") };
+        more_actions = "Autres actions", "More actions";
+        passengers = "Passagers trouvés", "Passengers found";
+        reservation_cancelled = "réservation annulée", "reservation cancelled";
+        deleted = "départ supprimé", "deleted departure";
+        more_passengers: Template<1> =
+            t("Et {0} de plus. Précisez la recherche."),
+            t("And {0} more. Type more to narrow it down.");
+        latest_searched: Template<1> =
+            t("Les passagers sont cherchés dans les {0} dernières réservations."),
+            t("Passengers are searched in the latest {0} reservations.");
+        /// Value: the reason.
+        not_searched: Template<1> =
+            t("Seuls les passagers affichés ont pu être cherchés. {0}"),
+            t("Only the passengers on this page could be searched. {0}");
+        drafts_ready: Template<1> =
+            t("{0} brouillons sont prêts à être publiés."),
+            t("{0} drafts are ready to be published.");
+        publish_together = "Les publier ensemble…", "Publish them together…";
+        publish_which = "Quels départs mettre en vente\u{a0}?", "Which departures go on sale?";
+        changing: Template<2> = t("En cours\u{a0}: {0} départs sur {1}…"), t("Under way: {0} of {1} departures…");
+        all_published: Counted<1> =
+            Counted { one: t("{0} départ est publié."), many: t("{0} départs sont publiés.") },
+            Counted { one: t("{0} departure is published."), many: t("{0} departures are published.") };
+        all_unpublished: Counted<1> =
+            Counted { one: t("{0} départ n’est plus publié."), many: t("{0} départs ne sont plus publiés.") },
+            Counted { one: t("{0} departure is no longer published."), many: t("{0} departures are no longer published.") };
+        /// Values: how many of how many, and the reason.
+        changed_in_part: Template<3> =
+            t("{0} départs sur {1} ont été modifiés. {2} La liste montre ceux qui restent."),
+            t("{0} of {1} departures were changed. {2} The list shows which are left.");
+        repeats_draft =
+            "Ce départ n’est pas en vente\u{a0}: ses répétitions seront des brouillons, que vous pourrez publier ensemble.",
+            "This departure is not on sale: its repetitions will be drafts, which you can publish together.";
+        are_drafts = "Ils ne sont pas encore en vente.", "They are not on sale yet.";
+        name_hint = "Facultatif quand le trajet est indiqué.", "Optional when the route is given.";
+        lasts: Template<1> =
+            t("Durée\u{a0}: {0}. L’arrivée suit le départ."),
+            t("The trip takes {0}. The arrival follows the departure.");
+        on_board: Counted<1> =
+            Counted { one: t("{0} passager"), many: t("{0} passagers") },
+            Counted { one: t("{0} passenger"), many: t("{0} passengers") };
+        printed: Template<1> = t("Imprimé le {0}"), t("Printed on {0}");
     }
 }

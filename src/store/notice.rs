@@ -145,6 +145,11 @@ impl NoticeStore {
         self.add(NoticeKind::Success, text.into(), Some(NoticeAction::new(None, undo)));
     }
 
+    /// Reports a completed action, and offers `act` as the next step.
+    pub(crate) fn success_with_action(self, text: String, label: &str, act: impl Fn() + Send + Sync + 'static) {
+        self.add(NoticeKind::Success, text, Some(NoticeAction::new(Some(label.to_owned()), act)));
+    }
+
     /// Reports a change of `subject` that `undo` reverses. Only the last change of a subject can be undone.
     pub(crate) fn with_undo_of(self, subject: Subject, text: String, undo: impl Fn() + Send + Sync + 'static) {
         let action = NoticeAction { subject: Some(subject), ..NoticeAction::new(None, undo) };

@@ -7,7 +7,7 @@ use super::fleet::Fleet;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::removal::Removal;
-use crate::booking::departure::{is_ready, title};
+use crate::booking::departure::{called, is_ready};
 use crate::data::Failure;
 use crate::i18n::booking::booking;
 use crate::i18n::errors::error_text;
@@ -17,7 +17,7 @@ impl Fleet {
     /// Publishes the departure, or opens the form if a traveller could not book it.
     pub fn publish(self, vehicle: &Vehicle) {
         if is_ready(vehicle, self.now.get_untracked()) || !untrack(|| self.keeps_offers()) {
-            return self.set_published(vehicle.id.clone(), title(vehicle), true);
+            return self.set_published(vehicle.id.clone(), called(vehicle), true);
         }
         self.to_publish.set(Some(vehicle.id.clone()));
         self.go(|here| here.editing(&vehicle.id));

@@ -7,7 +7,7 @@ use super::fleet::{Fleet, find};
 use super::row::opener_id;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::call_off::CalledOff;
-use crate::booking::departure::{route_and_day, title};
+use crate::booking::departure::called;
 use crate::browser::storage::keys;
 use crate::components::form::focus;
 use crate::components::section::continue_at;
@@ -15,7 +15,6 @@ use crate::data::Failure;
 use crate::i18n::booking::booking;
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
-use crate::i18n::fleet::fleet;
 
 /// A call-off that was begun.
 #[derive(Clone, Deserialize, PartialEq, Serialize)]
@@ -174,14 +173,14 @@ fn line(state: Fleet, id: StoredValue<String>) -> impl IntoView {
     Effect::new(move |_| {
         if !busy.get() && cleared.get() == Some(true) {
             if let Some(vehicle) = untrack(|| state.vehicle(&id.read_value())) {
-                state.notices.success(departures().called_off_empty.fill([&title(&vehicle)]));
+                state.notices.success(departures().called_off_empty.fill([&called(&vehicle)]));
             }
             state.call_offs.forget(&id.get_value());
         }
     });
     let words = move || {
         let (begun, vehicle) = (state.call_offs.of(&id.read_value())?, state.vehicle(&id.read_value())?);
-        let (text, name) = (departures(), fleet().about.fill([&title(&vehicle), &route_and_day(&vehicle)]));
+        let (text, name) = (departures(), called(&vehicle));
         Some(match (busy.get(), begun.progress) {
             (true, Some((done, total))) => text.progress.fill([&name, &done.to_string(), &total.to_string()]),
             (true, None) => text.calling_off.fill([&name]),

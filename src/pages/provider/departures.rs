@@ -4,8 +4,9 @@ use leptos::prelude::*;
 
 use super::address::Filter;
 use super::fleet::Fleet;
+use super::found_passengers::FoundPassengers;
 use super::row::row;
-use super::{call_off, toolbar};
+use super::{call_off, drafts, toolbar};
 use crate::components::section::{continue_at, data_section};
 use crate::hooks::{keep_focus, use_batches};
 use crate::i18n::booking::booking;
@@ -24,6 +25,7 @@ pub fn departures(state: Fleet) -> impl IntoView {
     let found =
         move || is_filtered().then(|| text().found.of(total.get()).fill([&format::integer(total.get() as u64)]));
     let entries = move || state.listing.with(|listing| listing.entries.clone());
+    let passengers = FoundPassengers::new(state);
     let content = view! {
         {call_off::elsewhere(state)}
         {move || is_gone().then(|| view! { <p class="section-note">{move || fleet().gone}</p> })}
@@ -31,9 +33,9 @@ pub fn departures(state: Fleet) -> impl IntoView {
             {move || fleet().no_vehicles}
         </p>
         <div hidden=has_none>
-            {toolbar::search(state)} <p class="visually-hidden" role="status">
+            {toolbar::search(state)} {passengers.view(state)} {drafts::offer(state)} <p class="visually-hidden" role="status">
                 {found}
-            </p> <p class="fleet-empty" data-testid="no-match" hidden=move || total.get() != 0>
+            </p> <p class="fleet-empty" data-testid="no-match" hidden=move || total.get() != 0 || passengers.has_some()>
                 {move || text().no_match}
                 " "
                 <a

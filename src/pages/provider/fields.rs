@@ -5,11 +5,12 @@ use serde::{Deserialize, Serialize};
 use super::price;
 use crate::api_service::endpoints::fleet::{Vehicle, VehicleFields};
 use crate::api_service::endpoints::wire::WireTime;
+use crate::booking::departure::{default_name, own_name};
 use crate::components::form::Refusals;
 use crate::components::time_field::EditedTime;
 use crate::i18n::fleet::fleet;
 use crate::i18n::form::FieldProblem;
-use crate::time::Moment;
+use crate::time::{LocalTime, Moment, Occurs};
 
 /// The number of seats that the contract allows.
 pub const CAPACITY_LEAST: u32 = 1;
@@ -57,6 +58,8 @@ pub struct EditedTimes {
     pub arrives: EditedTime,
     /// Whether the vehicle had a place where passengers get on, which may have been deleted.
     pub had_boarding: bool,
+    /// How long its trip, or that of the vehicle that it copies, has taken in milliseconds.
+    pub length_ms: Option<f64>,
 }
 
 /// Parses the form for an unpublished vehicle of this provider. `like` is any time that the node wrote, whose form a new
@@ -80,12 +83,15 @@ pub fn read(
         }
         typed.trim().to_owned()
     };
-    let name = text(NAME, &typed.name, true);
+    let has_route = [&typed.departure, &typed.destination].iter().all(|end| !end.trim().is_empty());
+    let name = text(NAME, &typed.name, !has_route);
     let departure = text(DEPARTURE, &typed.departure, for_sale);
     let destination = text(DESTINATION, &typed.destination, for_sale);
+    let name = if name.is_empty() { default_name(&departure, &destination) } else { name };
     let [make, model, license_plate] = [&typed.make, &typed.model, &typed.plate].map(|text| text.trim().to_owned());
     let departure_time = refused(&mut refusals, TIME, read_departure(&typed.time, &times.leaves, like, for_sale_at));
-    let arrival_time = refused(&mut refusals, ARRIVAL, times.arrives.read(&typed.arrival, like));
+    let arrival_time =
+        refused(&mut refusals, ARRIVAL, read_arrival(&typed.arrival, times, departure_time.as_ref(), like));
     let moment = |time: &Option<WireTime>| time.as_ref().and_then(WireTime::moment);
     if let (Some(leaves), Some(arrives)) = (moment(&departure_time), moment(&arrival_time))
         && arrives <= leaves
@@ -143,6 +149,43 @@ fn read_departure(
     }
 }
 
+/// Reads the arrival. In the hour that the clocks repeat, it is the second one if that keeps the length of the trip, or if the
+/// first is not after the departure.
+fn read_arrival(
+    typed: &str,
+    times: &EditedTimes,
+    leaves: Option<&WireTime>,
+    like: Option<&WireTime>,
+) -> Result<Option<WireTime>, FieldProblem> {
+    let arrives = times.arrives.read(typed, like)?;
+    match (LocalTime::parse(typed).map(LocalTime::occurs), leaves.and_then(WireTime::moment)) {
+        (Some(Occurs::Twice { first, second }), Some(leaves))
+            if first <= leaves || times.length_ms == Some(second.0 - leaves.0) =>
+        {
+            Ok(arrives.map(|time| if time.moment() == Some(second) { time } else { time.with(second) }))
+        }
+        _ => Ok(arrives),
+    }
+}
+
+/// Returns how long the trip of a vehicle takes in milliseconds.
+pub fn length_ms(vehicle: &Vehicle) -> Option<f64> {
+    Some(vehicle.arrives_at()?.0 - vehicle.leaves_at()?.0).filter(|length| *length > 0.0)
+}
+
+/// Returns how long the trip in the form takes in milliseconds.
+pub fn typed_length_ms(typed: &FormInput, times: &EditedTimes) -> Option<f64> {
+    let leaves = times.leaves.read(&typed.time, None).ok()??;
+    let arrives = read_arrival(&typed.arrival, times, Some(&leaves), None).ok()??;
+    Some(arrives.moment()?.0 - leaves.moment()?.0).filter(|length| *length > 0.0)
+}
+
+/// Returns the content of the arrival for a trip of this length; `None` while the departure is no time.
+pub fn arrival_after(typed: &FormInput, times: &EditedTimes, length_ms: f64) -> Option<String> {
+    let leaves = times.leaves.read(&typed.time, None).ok()??.moment()?;
+    Some(Moment(leaves.0 + length_ms).local().to_string())
+}
+
 fn read_capacity(text: &str) -> Result<u32, FieldProblem> {
     let text = text.trim();
     if text.is_empty() {
@@ -161,7 +204,11 @@ pub fn filled_in(vehicle: &Vehicle) -> (FormInput, EditedTimes) {
     let text = |value: &Option<String>| value.clone().unwrap_or_default();
     let [leaves, arrives] = [&vehicle.departure_time, &vehicle.arrival_time].map(|time| EditedTime::of(time.clone()));
     let typed = FormInput {
-        name: vehicle.name.clone(),
+        name: match (&vehicle.departure, &vehicle.destination) {
+            // A name that was made of the route follows it.
+            (Some(_), Some(_)) => own_name(vehicle).unwrap_or_default().to_owned(),
+            _ => vehicle.name.clone(),
+        },
         make: text(&vehicle.make),
         model: text(&vehicle.model),
         plate: text(&vehicle.license_plate),
@@ -173,7 +220,10 @@ pub fn filled_in(vehicle: &Vehicle) -> (FormInput, EditedTimes) {
         boarding: text(&vehicle.boarding_point),
         price: vehicle.price.map(price::written).unwrap_or_default(),
     };
-    (typed, EditedTimes { leaves, arrives, had_boarding: vehicle.boarding_point.is_some() })
+    (
+        typed,
+        EditedTimes { leaves, arrives, had_boarding: vehicle.boarding_point.is_some(), length_ms: length_ms(vehicle) },
+    )
 }
 
 /// Returns whether `vehicle` has the values in `fields`.
@@ -391,5 +441,31 @@ mod tests {
         assert!(is_written(&vehicle(None), &fields));
         assert!(!is_written(&Vehicle { capacity: 55, ..vehicle(None) }, &fields));
         assert!(!is_written(&Vehicle { destination: Some("Québec".into()), ..vehicle(None) }, &fields));
+    }
+
+    #[test]
+    fn a_trip_that_is_moved_keeps_its_length_across_midnight_and_a_change_of_the_clocks() {
+        crate::time::zone::set_site(Some("Europe/Paris".into()));
+        let vehicle = serde_json::json!({ "id": "v", "providerId": "p", "capacity": 4, "departure": "Lyon", "destination": "Nice",
+            "departureTime": "2026-05-04T06:30:00Z", "arrivalTime": "2026-05-04T09:00:00Z" });
+        let (typed, times) = filled_in(&serde_json::from_value(vehicle).unwrap());
+        let length = typed_length_ms(&typed, &times).unwrap();
+        for (leaves, arrives) in [
+            ("2026-05-04T10:45", "2026-05-04T13:15"),
+            ("2026-05-08T23:00", "2026-05-09T01:30"),
+            ("2026-03-29T01:00", "2026-03-29T04:30"),
+            ("2026-10-25T00:00", "2026-10-25T02:30"),
+            ("2026-10-25T01:00", "2026-10-25T02:30"),
+        ] {
+            let moved = FormInput { time: leaves.to_owned(), ..typed.clone() };
+            let moved = FormInput { arrival: arrival_after(&moved, &times, length).unwrap(), ..moved };
+            let sent = read(&moved, "p", &times, None, None).unwrap();
+            let [from, to] =
+                [sent.departure_time, sent.arrival_time.flatten()].map(|time| time.unwrap().moment().unwrap());
+            assert_eq!(
+                (moved.arrival.as_str(), to.0 - from.0, sent.name.as_str()),
+                (arrives, 9_000_000.0, "Lyon → Nice")
+            );
+        }
     }
 }

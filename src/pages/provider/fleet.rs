@@ -9,13 +9,14 @@ use leptos_router::hooks::{use_navigate, use_url};
 use super::address::Address;
 use super::bookings::Bookings;
 use super::call_off::CallOffs;
+use super::drafts::Drafts;
 use super::listing::Listing;
 use super::questions::Question;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::offers::Offer;
-use crate::booking::departure::title;
+use crate::booking::departure::called;
 use crate::booking::older_backend::{keeps_terms, list_pause};
 use crate::components::unique::unique_by;
 use crate::data::{Mutation, Query, Remote};
@@ -45,6 +46,7 @@ pub struct Fleet {
     pub edited: Memo<Option<String>>,
     pub bookings: Bookings,
     pub call_offs: CallOffs,
+    pub drafts: Drafts,
     /// What the provider is asked to confirm.
     pub question: RwSignal<Option<Question>>,
     /// The departure that was to be published, but lacks what a traveller has to know. The form asks for it.
@@ -100,6 +102,7 @@ impl Fleet {
             edited: Memo::new(move |_| address.with(|address| address.edit.clone())),
             bookings,
             call_offs: CallOffs::new(&session.user_id().unwrap_or_default()),
+            drafts: Drafts::new(),
             question: RwSignal::new(None),
             to_publish: RwSignal::new(None),
             loses_offers: RwSignal::new(false),
@@ -121,9 +124,9 @@ impl Fleet {
         self.with_offers(|all| Some(find(all, id)?.vehicle.clone()))
     }
 
-    /// Returns the name of the departure with this id.
+    /// Returns what messages call the departure with this id.
     pub fn name_of(self, id: &str) -> String {
-        self.vehicle(id).as_ref().map_or_else(|| departures().nameless.to_owned(), title)
+        self.vehicle(id).as_ref().map_or_else(|| departures().nameless.to_owned(), called)
     }
 
     /// Returns the number of booked seats of the departure with this id; `None` while it is unknown.

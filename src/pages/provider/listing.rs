@@ -3,6 +3,7 @@
 use super::address::Address;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::offers::Offer;
+use crate::booking::departure::is_ready;
 use crate::components::plain::plain;
 use crate::time::{Day, Moment};
 
@@ -36,6 +37,8 @@ pub struct Listing {
     pub page: usize,
     /// The number of departures on all pages.
     pub total: usize,
+    /// The ids of those on all pages that only have to be published, the next one first.
+    pub drafts: Vec<String>,
 }
 
 impl Listing {
@@ -67,7 +70,10 @@ impl Listing {
             Entry { offer: (*offer).clone(), group, is_first: above.replace(group) != Some(group) }
         };
         let entries = listed.iter().skip(page * PAGE_SIZE).take(PAGE_SIZE).map(entry).collect();
-        Self { entries, page, total: listed.len() }
+        let is_draft =
+            |offer: &&Offer| !offer.vehicle.published && !offer.is_called_off() && is_ready(&offer.vehicle, now);
+        let drafts = listed.iter().map(|(_, offer)| *offer).filter(is_draft).map(|offer| offer.vehicle.id.clone());
+        Self { entries, page, total: listed.len(), drafts: drafts.collect() }
     }
 
     pub const fn has_next(&self) -> bool {
@@ -113,7 +119,7 @@ impl Words {
 }
 
 /// Returns whether each of the `words` begins a word of the `texts`.
-fn begin_words<'a>(words: &str, texts: impl Iterator<Item = &'a String>) -> bool {
+pub fn begin_words<'a>(words: &str, texts: impl Iterator<Item = &'a String>) -> bool {
     let text = texts.map(|text| plain(text)).collect::<Vec<_>>().join(" ");
     words.split_whitespace().all(|word| text.split_whitespace().any(|known| known.starts_with(word)))
 }

@@ -25,9 +25,13 @@ pub fn on_board(state: Fleet, name: Signal<String>, subject: Signal<String>) -> 
         let is_own = |booked: &&SeatBooking| opened.as_ref() == Some(&booked.reservation.vehicle_id);
         shown.value().with(|all| all.iter().flatten().filter(is_own).cloned().collect::<Vec<_>>())
     });
+    let count = move || {
+        let count = entries.with(|all| all.iter().filter(|booked| booked.reservation.holds()).count());
+        departures().on_board.of(count).number(count as u64)
+    };
     let content = view! {
         <p class="passengers-tools">
-            <span class="passengers-subject">{subject}</span>
+            <span class="passengers-subject">{subject} " · " <span data-testid="passenger-count">{count}</span></span>
             <button
                 type="button"
                 class="btn btn-small"
@@ -39,6 +43,7 @@ pub fn on_board(state: Fleet, name: Signal<String>, subject: Signal<String>) -> 
             </button>
         </p>
         {table(state, entries, None)}
+        <p class="printed-at" data-testid="printed-at">{move || departures().printed.fill([&times::short(state.now.get())])}</p>
     };
     data_section("reservations", move || fleet().passengers_of.fill([&name.get()]), shown, content)
 }
@@ -144,7 +149,7 @@ fn departure(state: Fleet, booked: &SeatBooking) -> impl IntoView + use<> {
 fn seat(booked: &SeatBooking) -> impl IntoView + use<> {
     let status = &booked.reservation.status;
     let badge = (!status.is_confirmed()).then(|| status_badge(status));
-    view! { <span class="passenger-seat">{booked.seat.clone()} " " {badge}</span> }
+    view! { <span class="passenger-seat" class:to-tick=booked.reservation.holds()>{booked.seat.clone()} " " {badge}</span> }
 }
 
 fn phone(booked: &SeatBooking) -> impl IntoView + use<> {

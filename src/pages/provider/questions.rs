@@ -1,4 +1,4 @@
-//! The confirmations before a departure is deleted, called off or put on sale after that, and before a reservation is cancelled.
+//! The confirmations before a departure is deleted or called off, and before a reservation is cancelled.
 
 use leptos::prelude::*;
 
@@ -6,7 +6,6 @@ use super::bookings::SeatBooking;
 use super::fleet::Fleet;
 use super::row::opener_id;
 use crate::api_service::endpoints::call_off::MAX_REASON_CHARS;
-use crate::booking::departure::route_and_day;
 use crate::components::dialog::Dialog;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField, focus, submitting};
@@ -26,15 +25,13 @@ pub enum Question {
         vehicle: String,
         instead: bool,
     },
-    /// The departure was called off.
-    Publish(String),
     Cancel(Box<SeatBooking>),
 }
 
 impl Question {
     fn vehicle(&self) -> &str {
         match self {
-            Self::Delete(vehicle) | Self::Publish(vehicle) | Self::CallOff { vehicle, .. } => vehicle,
+            Self::Delete(vehicle) | Self::CallOff { vehicle, .. } => vehicle,
             Self::Cancel(booked) => &booked.reservation.vehicle_id,
         }
     }
@@ -46,7 +43,6 @@ impl Question {
             Self::CallOff { .. } => {
                 (departures().call_off_title.fill([name]), fleet().delete_no, departures().call_off)
             }
-            Self::Publish(_) => (departures().again_title.fill([name]), departures().leave, fleet().publish),
             Self::Cancel(booked) => {
                 (booking().cancel_title.of(1).fill([&booked.seat, name]), booking().cancel_no, booking().cancel_yes)
             }
@@ -72,12 +68,10 @@ pub fn dialog(state: Fleet) -> impl IntoView {
             .with(|asked| asked.as_ref().map(|asked| asked.words(&state.name_of(asked.vehicle()))))
             .unwrap_or_default()
     });
-    let subject = move || question.with(|asked| state.vehicle(asked.as_ref()?.vehicle())).as_ref().map(route_and_day);
     let details = move || {
         question.get().map(|asked| match asked {
             Question::Delete(_) => view! { <p>{move || fleet().delete_effect}</p> }.into_any(),
             Question::CallOff { vehicle, instead } => asking.call_off_form(vehicle, instead).into_any(),
-            Question::Publish(_) => view! { <p>{move || departures().again_effect}</p> }.into_any(),
             Question::Cancel(booked) => view! {
                 <p>
                     <bdi>{booked.reservation.passenger().to_owned()}</bdi>
@@ -97,7 +91,6 @@ pub fn dialog(state: Fleet) -> impl IntoView {
             yes=Signal::derive(move || words.get().2.to_owned())
             dangerous=true
         >
-            <p class="dialog-subject">{subject}</p>
             {details}
         </Dialog>
     }
@@ -131,7 +124,6 @@ impl Asking {
                 request_animation_frame(move || focus(&opener));
                 state.call_off(vehicle, reason);
             }
-            Some(Question::Publish(id)) => untrack(|| state.vehicle(&id)).iter().for_each(|bus| state.publish(bus)),
             Some(Question::Cancel(booked)) => state.cancel(*booked),
             None => {}
         }

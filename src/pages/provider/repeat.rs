@@ -1,5 +1,6 @@
 //! Repeats a departure on other days, at the same time on the clocks of the site. Pure.
 
+use super::fields::length_ms;
 use crate::api_service::endpoints::fleet::{Vehicle, VehicleFields};
 use crate::api_service::endpoints::offers::Offer;
 use crate::api_service::endpoints::wire::WireTime;
@@ -38,7 +39,7 @@ impl Plan {
         let Some(leaves) = vehicle.leaves_at().map(Moment::local).filter(|_| weekdays.contains(&true)) else {
             return plan;
         };
-        let arrives = vehicle.arrives_at().map(Moment::local);
+        let length_ms = length_ms(vehicle);
         let alike = all.iter().map(|offer| &offer.vehicle).filter(|other| is_alike(vehicle, other));
         // Compared on the clocks and to the minute, as travellers read them.
         let times = alike.filter_map(Vehicle::leaves_at).map(Moment::local);
@@ -46,7 +47,7 @@ impl Plan {
         let first = leaves.day().max(now.day().plus(-1));
         let days = (1..=last.since(first)).map(|days| first.plus(days));
         for day in days.filter(|day| weekdays[weekday(*day)]) {
-            match on_day(leaves, arrives, day) {
+            match on_day(leaves, length_ms, day) {
                 Some(times) if times.leaves <= now => {}
                 Some(_) if taken.contains(&day) => plan.existing.push(day),
                 Some(times) => plan.new.push(times),
@@ -67,7 +68,7 @@ pub fn next_free(vehicle: &Vehicle, all: &[Offer], now: Moment) -> Option<Repeat
 }
 
 /// Returns whether two departures at the same time would be the same one twice. A second bus on the route is not.
-fn is_alike(one: &Vehicle, other: &Vehicle) -> bool {
+pub fn is_alike(one: &Vehicle, other: &Vehicle) -> bool {
     let letters = |text: Option<&str>| plain(text.unwrap_or_default()).replace(' ', "");
     let route = |vehicle: &Vehicle| match [&vehicle.departure, &vehicle.destination].map(|end| letters(end.as_deref()))
     {
@@ -85,15 +86,14 @@ pub struct Repeated {
     pub arrives: Option<Moment>,
 }
 
-/// Returns the times of a departure on `day`; `None` if the clocks skip its time of day then.
-fn on_day(leaves: LocalTime, arrives: Option<LocalTime>, day: Day) -> Option<Repeated> {
-    let days = day.since(leaves.day());
+/// Returns the times of a departure on `day`; `None` if the clocks skip its time of day then. The trip keeps its length, also
+/// when the clocks change during it.
+fn on_day(leaves: LocalTime, length_ms: Option<f64>, day: Day) -> Option<Repeated> {
     let at = match leaves.on(day).occurs() {
         Occurs::Once(at) | Occurs::Twice { first: at, .. } => at,
         Occurs::Never { .. } => return None,
     };
-    let arrives = arrives.map(|time| time.on(time.day().plus(days)).occurs().moment());
-    Some(Repeated { leaves: at, arrives })
+    Some(Repeated { leaves: at, arrives: length_ms.map(|length| Moment(at.0 + length)) })
 }
 
 /// Returns the fields of a new vehicle like `vehicle`, which leaves at another time. It is published if the other one is.
@@ -203,7 +203,7 @@ mod tests {
         zone::set_site(Some("Europe/Paris".into()));
         let at = |time: &str, on: &str| {
             let time = LocalTime::parse(time).unwrap();
-            on_day(time, Some(time), day(on)).map(|times| times.leaves.to_iso())
+            on_day(time, None, day(on)).map(|times| times.leaves.to_iso())
         };
         assert_eq!(at("2026-03-27T10:20", "2026-03-28").as_deref(), Some("2026-03-28T09:20:00.000Z"));
         assert_eq!(at("2026-03-27T10:20", "2026-03-29").as_deref(), Some("2026-03-29T08:20:00.000Z"));
@@ -215,7 +215,11 @@ mod tests {
     fn a_bus_that_arrives_on_the_next_day_does_so_every_time() {
         zone::set_site(Some("Europe/Paris".into()));
         let time = |text: &str| LocalTime::parse(text).unwrap();
-        let repeated = on_day(time("2026-05-04T22:00"), Some(time("2026-05-05T06:00")), day("2026-05-11")).unwrap();
-        assert_eq!(repeated.arrives.map(|at| at.local().to_string()).as_deref(), Some("2026-05-12T06:00"));
+        let arrives = |on: &str| {
+            let repeated = on_day(time("2026-03-04T22:00"), Some(8.0 * 3_600_000.0), day(on)).unwrap();
+            repeated.arrives.unwrap().local().to_string()
+        };
+        let expected = ["2026-05-12T06:00", "2026-03-29T07:00", "2026-10-25T05:00"];
+        assert_eq!(["2026-05-11", "2026-03-28", "2026-10-24"].map(arrives), expected, "after eight hours");
     }
 }

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::drafts::Asked;
 use super::fleet::Fleet;
 use super::repeat::{self, MOST, Plan, Weekdays};
-use super::row::opener_id;
-use super::row_actions::repeat_id;
+use super::row_actions::menu_id;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
-use crate::booking::departure::{route_and_day, title};
+use crate::booking::departure::{route, route_and_day, title};
 use crate::components::form::{focus, submitting};
 use crate::components::section::section;
 use crate::data::{Failure, Mutation};
@@ -88,10 +88,20 @@ impl RepeatForm {
             };
             match result {
                 Ok(Plan { new, existing, .. }) => {
-                    let made = fleet().repeated.of(new.len()).fill([&new.len().to_string(), &title(&vehicle)]);
-                    state
-                        .notices
-                        .success([made].into_iter().chain(existing_days(&existing)).collect::<Vec<_>>().join(" "));
+                    let made = fleet().repeated.of(new.len()).fill([&new.len().to_string(), &route(&vehicle)]);
+                    let drafts = (!vehicle.published).then(|| departures().are_drafts.to_owned());
+                    let words = [Some(made), drafts, existing_days(&existing)]
+                        .into_iter()
+                        .flatten()
+                        .collect::<Vec<_>>()
+                        .join(" ");
+                    if vehicle.published || vehicle.price.is_none() {
+                        state.notices.success(words);
+                    } else {
+                        let ask =
+                            move || drop(state.drafts.asked.try_set(Some(Asked::Like(Box::new(vehicle.clone())))));
+                        state.notices.success_with_action(words, departures().publish_together, ask);
+                    }
                     self.close();
                 }
                 Err(Some(words)) if self.problem.is_disposed() => state.notices.error(words),
@@ -127,8 +137,7 @@ impl RepeatForm {
     fn close(self) {
         let Some(id) = self.vehicle.try_with_value(|vehicle| vehicle.id.clone()) else { return };
         self.state.go(|here| here.without_form(Some(&id)));
-        // On a phone, a closed row has no buttons.
-        request_animation_frame(move || [opener_id(&id), repeat_id(&id)].iter().for_each(|id| focus(id)));
+        request_animation_frame(move || focus(&menu_id(&id)));
     }
 
     fn view(self) -> impl IntoView {
@@ -167,6 +176,9 @@ impl RepeatForm {
         let content = view! {
             <p class="muted form-subject">{subject}</p>
             <form class="card form" data-testid="repeat-form" on:submit=submitting(move || self.submit())>
+                <p class="field-note" data-testid="repeats-draft" hidden=self.vehicle.with_value(|vehicle| vehicle.published)>
+                    {|| departures().repeats_draft}
+                </p>
                 <fieldset class="choices">
                     <legend class="field-label">{move || fleet().repeat_on}</legend>
                     {(0..7).map(weekday).collect_view()}

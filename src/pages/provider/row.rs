@@ -11,7 +11,7 @@ use super::row_actions::actions;
 use super::seat_list::seat_list;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::offers::Offer;
-use crate::booking::departure::{route, route_and_day, title};
+use crate::booking::departure::{own_name, route, route_and_day, title};
 use crate::booking::seats::description;
 use crate::components::form::focus;
 use crate::components::icon::Icon;
@@ -119,7 +119,7 @@ fn opener(state: Fleet, offer: Memo<Offer>, is_open: Memo<bool>) -> impl IntoVie
 /// Returns what the route does not say: a time in free text, the name and the bus.
 fn bus(vehicle: &Vehicle) -> String {
     let free_text = vehicle.departure_time.as_ref().filter(|time| time.moment().is_none()).map(ToString::to_string);
-    let name = Some(title(vehicle)).filter(|name| *name != route(vehicle));
+    let name = own_name(vehicle).map(str::to_owned);
     let parts = free_text.into_iter().chain(name).map(|part| isolated(&part).into_owned());
     parts.chain([description(vehicle)]).filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" · ")
 }
@@ -147,7 +147,7 @@ fn occupancy(state: Fleet, offer: Memo<Offer>) -> impl IntoView {
         format!("M0 0H{}V8H0Z", percent.min(100))
     };
     view! {
-        <span class="occupancy" data-testid="occupancy">
+        <span class="occupancy" class:is-void=move || offer.with(Offer::is_called_off) && seats.get().0 == Some(0) data-testid="occupancy">
             {words}
             <svg class="share-bar" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true" focusable="false">
                 <path d=bar />

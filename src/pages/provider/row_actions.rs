@@ -1,4 +1,4 @@
-//! What a provider can do with a departure. A closed row has icons, an open one has their names too.
+//! What a provider can do with a departure: the likely action in the row, and the others in its menu.
 
 use leptos::ev::MouseEvent;
 use leptos::prelude::*;
@@ -6,134 +6,213 @@ use leptos::prelude::*;
 use super::address::Address;
 use super::fleet::Fleet;
 use super::questions::Question;
+use super::row::opener_id;
 use crate::api_service::endpoints::offers::Offer;
-use crate::booking::departure::{route_and_day, title};
+use crate::booking::departure::called;
+use crate::components::disclosure::Disclosure;
+use crate::components::form::focus;
 use crate::components::icon::Icon;
 use crate::hooks::is_repeated_click;
 use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
 
-const PENCIL: &str = "M2.5 13.5l.7-3.2 7.6-7.6a1.2 1.2 0 0 1 1.7 0l.8.8a1.2 1.2 0 0 1 0 1.7l-7.6 7.6z";
-const SHEETS: &str = "M6 6h7.5v7.5H6zM10 3.5v-1H2.5V10h1";
-const LOOP: &str = "M2.5 7.5v-1a2 2 0 0 1 2-2H13M11 2.5l2 2-2 2M13.5 8.5v1a2 2 0 0 1-2 2H3M5 13.5l-2-2 2-2";
-const PLAY: &str = "M5 3v10l8-5z";
-const PAUSE: &str = "M5.5 3.5v9M10.5 3.5v9";
-const BARRED: &str = "M8 2a6 6 0 1 0 0 12A6 6 0 0 0 8 2M3.8 3.8l8.4 8.4";
-const BIN: &str = "M2.5 4.5h11M6 4.5v-2h4v2M4 4.5l.6 9h6.8l.6-9";
+const DOTS: &str = "M3 8h.01M8 8h.01M13 8h.01";
 
 /// Returns the id of the link that opens the departure in the form.
 pub fn edit_id(vehicle_id: &str) -> String {
     format!("edit-{vehicle_id}")
 }
 
-/// Returns the id of the link that opens the form that repeats the departure.
-pub fn repeat_id(vehicle_id: &str) -> String {
-    format!("repeat-of-{vehicle_id}")
+/// Returns the id of the button that opens the menu of a departure.
+pub fn menu_id(vehicle_id: &str) -> String {
+    format!("menu-{vehicle_id}")
 }
 
-/// The test hook, the icon and the name of an action.
-#[derive(Clone, Copy, PartialEq)]
-struct Action(&'static str, &'static str, &'static str);
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Action {
+    Edit,
+    Copy,
+    Repeat,
+    Publish,
+    Unpublish,
+    CallOff,
+    Delete,
+}
+
+impl Action {
+    /// Returns the test hook and the name.
+    fn words(self) -> (&'static str, &'static str) {
+        let text = fleet();
+        match self {
+            Self::Edit => ("edit", text.edit),
+            Self::Copy => ("copy", text.copy),
+            Self::Repeat => ("repeat", text.repeat),
+            Self::Publish => ("publish", text.publish),
+            Self::Unpublish => ("unpublish", text.unpublish),
+            Self::CallOff => ("call-off", departures().call_off),
+            Self::Delete => ("delete", text.delete),
+        }
+    }
+}
+
+/// Returns what can be done with a departure, the likely action first. `has_seats_to_free` says whether calling it off would
+/// cancel any.
+fn possible(offer: &Offer, has_left: bool, has_seats_to_free: bool) -> Vec<Action> {
+    let (is_published, is_off) = (offer.vehicle.published, offer.is_called_off());
+    let likely = match is_published {
+        _ if is_off || has_left => Action::Copy,
+        true => Action::Edit,
+        false => Action::Publish,
+    };
+    let all = [
+        (Action::Edit, !is_off),
+        (Action::Copy, true),
+        (Action::Repeat, offer.vehicle.leaves_at().is_some()),
+        (Action::Publish, !is_published && !is_off),
+        (Action::Unpublish, is_published),
+        (Action::CallOff, has_seats_to_free || (is_published && !has_left)),
+        (Action::Delete, true),
+    ];
+    let others = all.into_iter().filter(|(action, is_possible)| *is_possible && *action != likely);
+    [likely].into_iter().chain(others.map(|(action, _)| action)).collect()
+}
 
 #[derive(Clone, Copy)]
 struct Actions {
     state: Fleet,
+    offer: Memo<Offer>,
     id: StoredValue<String>,
     /// Tells the departure from the others for screen readers.
     name: Memo<String>,
     busy: Memo<bool>,
+    menu: Disclosure,
 }
 
 pub fn actions(state: Fleet, offer: Memo<Offer>, has_left: Memo<bool>) -> impl IntoView {
     let id = StoredValue::new(offer.with_untracked(|offer| offer.vehicle.id.clone()));
-    let name = Memo::new(move |_| {
-        offer.with(|Offer { vehicle, .. }| format!("{}, {}", title(vehicle), route_and_day(vehicle)))
+    let name = Memo::new(move |_| offer.with(|offer| called(&offer.vehicle)));
+    let (busy, menu) = (Memo::new(move |_| state.removing.is_pending(&id.read_value())), Disclosure::new());
+    let row = Actions { state, offer, id, name, busy, menu };
+    let all = Memo::new(move |_| {
+        offer.with(|offer| {
+            possible(
+                offer,
+                has_left.get(),
+                state.bookings.taken(offer) != Some(0) && !state.call_offs.leave_seats_booked(),
+            )
+        })
     });
-    let row = Actions { state, id, name, busy: Memo::new(move |_| state.removing.is_pending(&id.read_value())) };
-    let is_published = move || offer.with(|offer| offer.vehicle.published);
-    let has_time = move || offer.with(|offer| offer.vehicle.leaves_at().is_some());
-    let is_booked = move || offer.with(|offer| state.bookings.taken(offer)) != Some(0);
-    let can_be_called_off =
-        move || (is_booked() && !state.call_offs.leave_seats_booked()) || (is_published() && !has_left.get());
-    let sale = move || match is_published() {
-        true => Action("unpublish", PAUSE, fleet().unpublish),
-        false => Action("publish", PLAY, fleet().publish),
-    };
-    let toggle = move || {
-        let vehicle = offer.get_untracked().vehicle;
-        if vehicle.published {
-            state.set_published(id.get_value(), title(&vehicle), false)
-        } else if offer.with_untracked(Offer::is_called_off) {
-            state.question.set(Some(Question::Publish(vehicle.id)))
-        } else {
-            state.publish(&vehicle)
-        }
-    };
-    let ask = move |question: Question| {
-        // The dialog says how many seats are booked.
-        state.refresh();
-        state.question.set(Some(question));
-    };
-    let call_off = move || ask(Question::CallOff { vehicle: id.get_value(), instead: false });
-    let delete = move || ask(Question::Delete(id.get_value()));
+    let likely = Memo::new(move |_| all.with(|all| all.first().copied()));
     view! {
         <div class="fleet-actions">
-            {row.link(|| Action("edit", PENCIL, fleet().edit), Address::editing).attr("id", edit_id(&id.read_value()))}
-            {row.link(|| Action("copy", SHEETS, fleet().copy), Address::copying)}
-            {row
-                .link(|| Action("repeat", LOOP, fleet().repeat), Address::repeating)
-                .attr("id", repeat_id(&id.read_value()))
-                .attr("hidden", move || !has_time())}
-            {row.button(Signal::derive(sale), Callback::new(move |()| toggle()))}
-            {row
-                .button(Signal::derive(|| Action("call-off", BARRED, departures().call_off)), Callback::new(move |()| call_off()))
-                .attr("hidden", move || !can_be_called_off())}
-            {row.button(Signal::derive(|| Action("delete", BIN, fleet().delete)), Callback::new(move |()| delete()))}
+            {move || likely.get().map(|action| row.control(action, "btn btn-small"))}
+            <div class="menu" node_ref=menu.frame on:keydown=menu.on_key() on:focusout=menu.on_leave()>
+                <button
+                    type="button"
+                    class="btn btn-small btn-quiet menu-opener"
+                    id=menu_id(&id.read_value())
+                    node_ref=menu.button
+                    data-testid="vehicle-menu"
+                    aria-expanded=move || menu.open.get().to_string()
+                    aria-label=move || row.label(departures().more_actions)
+                    title=|| departures().more_actions
+                    on:click=move |_| menu.toggle()
+                >
+                    <Icon lines=DOTS />
+                </button>
+                // Receives the focus after a click beside the actions, which would otherwise close the menu.
+                <div class="menu-panel" tabindex="-1" hidden=move || !menu.open.get()>
+                    <For each=move || all.get().into_iter().skip(1) key=|action| *action let:action>
+                        {row.control(action, "fleet-action")}
+                    </For>
+                </div>
+            </div>
         </div>
     }
 }
 
 impl Actions {
-    fn label(self, Action(_, _, words): Action) -> String {
+    fn label(self, words: &str) -> String {
         fleet().about.fill([words, &self.name.read()])
     }
 
-    fn link(self, action: fn() -> Action, to: fn(Address, &str) -> Address) -> AnyView {
-        let Action(hook, icon, _) = untrack(action);
+    fn control(self, action: Action, class: &'static str) -> AnyView {
+        let (hook, words) = (untrack(|| action.words().0), move || action.words().1);
+        let label = move || self.label(words());
+        let to: fn(Address, &str) -> Address = match action {
+            Action::Edit => Address::editing,
+            Action::Copy => Address::copying,
+            Action::Repeat => Address::repeating,
+            _ => {
+                let press = move |event: MouseEvent| {
+                    if !is_repeated_click(&event) && !self.busy.get_untracked() {
+                        self.act(action);
+                    }
+                };
+                let busy = move || self.busy.get().then_some("true");
+                return view! {
+                    <button type="button" class=class data-testid=hook aria-label=label aria-busy=busy on:click=press>
+                        {words}
+                    </button>
+                }
+                .into_any();
+            }
+        };
         view! {
             <a
                 href=move || to(self.state.here(), &self.id.read_value()).link()
                 data-noscroll
-                class="fleet-action"
+                class=class
+                id=(action == Action::Edit).then(|| edit_id(&self.id.read_value()))
                 data-testid=hook
-                aria-label=move || self.label(action())
+                aria-label=label
+                on:click=move |_| self.menu.open.set(false)
             >
-                <Icon lines=icon />
-                <span>{move || action().2}</span>
+                {words}
             </a>
         }
         .into_any()
     }
 
-    fn button(self, action: Signal<Action>, act: Callback<()>) -> AnyView {
-        let icon = Memo::new(move |_| action.get().1);
-        view! {
-            <button
-                type="button"
-                class="fleet-action"
-                data-testid=move || action.get().0
-                aria-label=move || self.label(action.get())
-                aria-busy=move || self.busy.get().then_some("true")
-                on:click=move |event: MouseEvent| {
-                    if !is_repeated_click(&event) && !self.busy.get_untracked() {
-                        act.run(());
-                    }
-                }
-            >
-                {move || view! { <Icon lines=icon.get() /> }}
-                <span>{move || action.get().2}</span>
-            </button>
+    fn act(self, action: Action) {
+        let (state, id) = (self.state, self.id.get_value());
+        // The control that was pressed disappears.
+        if self.menu.open.get_untracked() {
+            self.menu.close()
+        } else {
+            focus(&opener_id(&id))
         }
-        .into_any()
+        let question = match action {
+            Action::Publish => return state.publish(&self.offer.get_untracked().vehicle),
+            Action::Unpublish => return state.set_published(id, self.name.get_untracked(), false),
+            Action::CallOff => Question::CallOff { vehicle: id, instead: false },
+            Action::Delete => Question::Delete(id),
+            Action::Edit | Action::Copy | Action::Repeat => return,
+        };
+        // The dialog says how many seats are booked.
+        state.refresh();
+        state.question.set(Some(question));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::Action::{CallOff, Copy, Delete, Edit, Publish, Repeat, Unpublish};
+    use super::*;
+    use crate::api_service::endpoints::fleet::Vehicle;
+
+    #[test]
+    fn a_draft_is_likely_to_be_published_and_a_departure_that_was_called_off_never_is() {
+        let of = |published: bool, called_off: serde_json::Value, has_left| {
+            let vehicle = json!({ "id": "v", "providerId": "p", "departureTime": "2030-05-04T10:20:00Z", "published": published });
+            let offer = Offer::from(serde_json::from_value::<Vehicle>(vehicle).unwrap());
+            possible(&Offer { called_off: serde_json::from_value(called_off).unwrap(), ..offer }, has_left, false)
+        };
+        assert_eq!(of(false, json!(null), false), [Publish, Edit, Copy, Repeat, Delete]);
+        assert_eq!(of(true, json!(null), false), [Edit, Copy, Repeat, Unpublish, CallOff, Delete]);
+        assert_eq!(of(true, json!(null), true), [Copy, Edit, Repeat, Unpublish, Delete]);
+        assert_eq!(of(false, json!({ "reason": "Snow" }), false), [Copy, Repeat, Delete]);
     }
 }

@@ -16,8 +16,9 @@ pub fn summary(state: Fleet) -> impl IntoView {
             state.offers.value().read().as_ref()?.iter().map(term).sum::<Option<u64>>()
         })
     };
-    let seats = sum(|_, offer| Some(offer.vehicle.capacity));
-    let taken = sum(|state, offer| state.bookings.taken(offer));
+    // A departure that was called off has no seats to sell.
+    let seats = sum(|_, offer| Some(if offer.is_called_off() { 0 } else { offer.vehicle.capacity }));
+    let taken = sum(|state, offer| if offer.is_called_off() { Some(0) } else { state.bookings.taken(offer) });
     let figure = |name: fn() -> &'static str, value: Memo<Option<u64>>| {
         let value = move || value.get().map_or_else(|| format::ABSENT.to_owned(), format::integer);
         (Signal::derive(move || name().to_owned()), Signal::derive(value))

@@ -6,15 +6,15 @@ use leptos::prelude::*;
 use super::address::NEW;
 use super::draft::Draft;
 use super::fields::{self, EditedTimes, FIELDS, FormInput};
-use super::fleet::Fleet;
-use super::row::opener_id;
-use super::row_actions::edit_id;
+use super::fleet::{Fleet, find};
+use super::row_actions::{edit_id, menu_id};
 use super::saving::{Problem, Sent};
 use super::toolbar::NEW_VEHICLE;
 use super::warning::{Warning, warning_dialog};
 use super::{price, repeat};
 use crate::api_service::ActionKey;
-use crate::booking::departure::route_and_day;
+use crate::api_service::failover::Duration;
+use crate::booking::departure::{route_and_day, title};
 use crate::browser::storage::keys;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField, focus, form_problem, submitting};
@@ -24,6 +24,7 @@ use crate::i18n::departures::departures;
 use crate::i18n::fleet::fleet;
 use crate::i18n::format::Currency;
 use crate::time::Moment;
+use crate::words::duration;
 
 pub(super) const CHECK: &str = "check";
 
@@ -42,6 +43,8 @@ pub(super) struct VehicleForm {
     pub initial: StoredValue<FormInput>,
     /// The vehicle for which the fields were filled in.
     pub filled_for: RwSignal<Option<String>>,
+    /// The length of the trip in milliseconds, which it keeps when its departure is moved.
+    length_ms: RwSignal<Option<f64>>,
     restored: RwSignal<bool>,
     pub problem: RwSignal<Option<Problem>>,
     /// What the passengers would see, while the provider is asked to confirm it.
@@ -66,7 +69,7 @@ impl VehicleForm {
         let text = FieldKind::TEXT;
         let field = |id, kind, label| FormField::new(id, kind, label);
         let fields = [
-            field(fields::NAME, text, || fleet().name),
+            field(fields::NAME, text.optional(), || fleet().name),
             field(fields::DEPARTURE, text.optional(), || fleet().departure),
             field(fields::DESTINATION, text.optional(), || fleet().destination),
             field(fields::TIME, FieldKind::LOCAL_TIME, || fleet().time),
@@ -87,6 +90,7 @@ impl VehicleForm {
             times: RwSignal::new(EditedTimes::default()),
             initial: StoredValue::new(FormInput::default()),
             filled_for: RwSignal::new(None),
+            length_ms: RwSignal::new(None),
             restored: RwSignal::new(false),
             problem: RwSignal::new(None),
             warning: RwSignal::new(None),
@@ -104,6 +108,24 @@ impl VehicleForm {
         for (field, text) in self.fields.get_value().into_iter().zip(typed.texts()) {
             field.value.set(text);
         }
+        self.note_length();
+    }
+
+    fn note_length(self) {
+        self.length_ms.set(untrack(|| fields::typed_length_ms(&self.typed(), &self.times.get())));
+    }
+
+    /// Lets the arrival follow the departure, unless it is the arrival that the provider edits in the field `id`.
+    fn keep_length(self, id: &str) {
+        match (id, self.length_ms.get_untracked()) {
+            (fields::ARRIVAL, _) => self.note_length(),
+            (fields::TIME, Some(length)) => {
+                let arrival = untrack(|| fields::arrival_after(&self.typed(), &self.times.get(), length));
+                let field = self.fields.get_value().into_iter().find(|field| field.id == fields::ARRIVAL);
+                field.zip(arrival).into_iter().for_each(|(field, arrival)| field.value.set(arrival));
+            }
+            _ => {}
+        }
     }
 
     /// Returns the initial content for a vehicle; `None` until the vehicle is known.
@@ -120,7 +142,10 @@ impl VehicleForm {
         let text = |at: Option<Moment>| at.map(|at| at.local().to_string()).unwrap_or_default();
         let time = text(times.map(|times| times.leaves));
         let arrival = text(times.and_then(|times| times.arrives));
-        Some((FormInput { time, arrival, ..typed }, EditedTimes::default()))
+        Some((
+            FormInput { time, arrival, ..typed },
+            EditedTimes { length_ms: fields::length_ms(&vehicle), ..EditedTimes::default() },
+        ))
     }
 
     /// Fills in the fields once for each vehicle that is edited, with the stored draft or with the data of the
@@ -186,8 +211,8 @@ impl VehicleForm {
         self.state.go(|here| here.without_form(edited.as_deref().or(created)));
         // The form is removed from the page after the router has navigated.
         request_animation_frame(move || match edited {
-            // On a phone, a closed row has no buttons.
-            Some(id) => [opener_id(&id), edit_id(&id)].iter().for_each(|id| focus(id)),
+            // The link may be in the menu.
+            Some(id) => [menu_id(&id), edit_id(&id)].iter().for_each(|id| focus(id)),
             None => focus(NEW_VEHICLE),
         });
     }
@@ -199,7 +224,11 @@ impl VehicleForm {
     fn title(self) -> String {
         let text = fleet();
         match self.state.edited.get() {
-            Some(id) if id != NEW => text.edit_title.fill([&self.state.name_of(&id)]),
+            Some(id) if id != NEW => text.edit_title.fill([&self
+                .state
+                .vehicle(&id)
+                .as_ref()
+                .map_or_else(|| departures().nameless.to_owned(), title)]),
             _ => text.create_title.to_owned(),
         }
     }
@@ -214,6 +243,11 @@ impl VehicleForm {
     /// Returns the hint of a field: limits, the time zone, or how a price is understood.
     fn hint(self, field: FormField) -> String {
         match field.id {
+            fields::NAME => departures().name_hint.to_owned(),
+            fields::ARRIVAL => {
+                let lasts = |ms: f64| departures().lasts.fill([&duration(Duration::from_millis(ms as u64))]);
+                self.length_ms.get().map(lasts).unwrap_or_default()
+            }
             fields::CAPACITY => {
                 let [least, most] = [fields::CAPACITY_LEAST, fields::CAPACITY_MOST].map(|seats| seats.to_string());
                 fleet().capacity_hint.fill([&least, &most])
@@ -254,6 +288,13 @@ impl VehicleForm {
                     hidden=move || !gone.get() && self.filled_for.get() != self.state.edited.get()
                     data-testid="vehicle-form"
                     on:submit=submitting(move || self.submit(false))
+                    on:input=move |event| self.keep_length(&event_target::<web_sys::Element>(&event).id())
+                    // The departure may have been typed after the arrival.
+                    on:focusout=move |_| {
+                        if self.length_ms.try_get_untracked() == Some(None) {
+                            self.note_length();
+                        }
+                    }
                     on:beforeinput=move |event| {
                         // A new vehicle has no form any more once it is saved, so what is typed until then would be lost.
                         if untrack(|| self.saving.is_pending(Mutation::FORM)) && self.is_for_new() {
@@ -273,12 +314,13 @@ impl VehicleForm {
         }
     }
 
-    /// Renders the choice to publish a vehicle that is not published yet.
+    /// Renders the choice to publish a vehicle that is not published yet, and was not called off.
     fn publish_choice(self) -> impl IntoView {
         let Self { publish, state, .. } = self;
         let is_published = move || {
             let id = state.edited.get().unwrap_or_default();
-            state.vehicle(&id).is_some_and(|vehicle| vehicle.published)
+            state
+                .with_offers(|all| find(all, &id).is_some_and(|offer| offer.vehicle.published || offer.is_called_off()))
         };
         view! {
             <label class="check" hidden=is_published>

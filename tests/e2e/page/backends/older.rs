@@ -46,7 +46,7 @@ async fn a_provider_edits_a_vehicle_that_stays_on_offer_and_publishes_another() 
     let row = "[data-testid=vehicle][data-published=true]";
     let id = browser.attribute(row, "data-vehicle-id").await.expect("an id");
     let row = format!("[data-testid=vehicle][data-vehicle-id='{id}']");
-    browser.click(&format!("{row} [data-testid=edit]")).await;
+    browser.choose(&format!("{row} [data-testid=edit]")).await;
     browser.wait_for_element("#vehicle-name").await;
     browser.run("document.getElementById('vehicle-name').value = ''").await;
     browser.type_into("#vehicle-name", "Express de nuit").await;
@@ -57,9 +57,9 @@ async fn a_provider_edits_a_vehicle_that_stays_on_offer_and_publishes_another() 
     browser.click("[data-testid=vehicle-save]").await;
     browser.wait_for_text(&row, "Express de nuit").await;
     browser.wait_for_element(&format!("{row}[data-published=true]")).await;
-    browser.click(&format!("{row} [data-testid=unpublish]")).await;
+    browser.choose(&format!("{row} [data-testid=unpublish]")).await;
     browser.wait_for_element(&format!("{row}[data-published=false]")).await;
-    browser.click(&format!("{row} [data-testid=publish]")).await;
+    browser.choose(&format!("{row} [data-testid=publish]")).await;
     browser.wait_for_element(&format!("{row}[data-published=true]")).await;
     work.end().await;
 }

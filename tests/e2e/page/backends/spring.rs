@@ -152,7 +152,7 @@ async fn a_provider_edits(times: &'static [&'static str]) {
     scene.browser.click("[data-testid=vehicle-save]").await;
     scene.browser.wait_for_text("[data-testid=vehicles]", "Nuit 7").await;
     let made = "[data-testid=vehicle][data-published=false]";
-    scene.browser.click(&format!("{made} [data-testid=publish]")).await;
+    scene.browser.choose(&format!("{made} [data-testid=publish]")).await;
     scene.browser.wait_for("the vehicle is on offer", &format!("return !document.querySelector('{made}')")).await;
 }
 

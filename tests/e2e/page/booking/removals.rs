@@ -83,7 +83,7 @@ async fn a_vehicle_is_called_deleted_only_when_it_is() {
         [("no-route", "ne permet pas de supprimer"), ("claims", "toujours dans la liste"), ("hides", "déjà plus")]
     {
         turn(browser, answers).await;
-        browser.click(&format!("{row} [data-testid=delete]")).await;
+        browser.choose(&format!("{row} [data-testid=delete]")).await;
         browser.click("dialog[open] [data-testid=confirm-accept]").await;
         is_told(&world, words).await;
         let there = if answers == "hides" { "!" } else { "!!" };

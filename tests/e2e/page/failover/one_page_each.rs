@@ -83,7 +83,7 @@ async fn a_provider_can_unpublish_a_vehicle_after_its_node_was_killed() {
     let id = browser.attribute(row, "data-vehicle-id").await.expect("an id");
     work.kill_node_in_use().await;
     let row = format!("[data-testid=vehicle][data-vehicle-id='{id}']");
-    browser.click(&format!("{row} [data-testid=unpublish]")).await;
+    browser.choose(&format!("{row} [data-testid=unpublish]")).await;
     browser.wait_for_element(&format!("{row}[data-published=false]")).await;
     work.wait_until_asked("/api/integrated/providers/provider/vehicles").await;
     work.end().await;

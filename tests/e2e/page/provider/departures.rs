@@ -10,21 +10,21 @@ use crate::support::answers::{answer_with, turn};
 use crate::support::browser::{Look, js};
 use crate::support::world::World;
 
-const VEHICLES: &str = "/api/integrated/vehicles";
-const ROW: &str = "[data-testid=vehicle][data-vehicle-id=v-mtl-qc]";
-const ACCEPT: &str = "dialog[open] [data-testid=confirm-accept]";
+pub(super) const VEHICLES: &str = "/api/integrated/vehicles";
+pub(super) const ROW: &str = "[data-testid=vehicle][data-vehicle-id=v-mtl-qc]";
+pub(super) const ACCEPT: &str = "dialog[open] [data-testid=confirm-accept]";
 const ENTER: &str = "\u{e007}";
 
-async fn one_node(older: bool) -> World {
+pub(super) async fn one_node(older: bool) -> World {
     World::with(ClusterOptions { nodes: 1, older, ..ClusterOptions::default() }, Look::default()).await
 }
 
-async fn client(world: &World, account: &str) -> Client {
+pub(super) async fn client(world: &World, account: &str) -> Client {
     world.cluster.client(0).unwrap().login_demo(account).await.unwrap()
 }
 
 /// Books seats of the departure in [`ROW`].
-async fn book(user: &Client, labels: &[&str]) {
+pub(super) async fn book(user: &Client, labels: &[&str]) {
     for label in labels {
         let seat = json!({
             "userId": "user", "providerId": "provider", "vehicleId": "v-mtl-qc", "seatId": format!("v-mtl-qc-{label}")
@@ -42,11 +42,11 @@ async fn create(provider: &Client, to: &str, leaves: &str) -> String {
     made["id"].as_str().unwrap().to_owned()
 }
 
-async fn list(client: &Client, path: &str) -> Vec<Value> {
+pub(super) async fn list(client: &Client, path: &str) -> Vec<Value> {
     client.get(path).await.unwrap().success().unwrap().json().unwrap()
 }
 
-async fn set(world: &World, id: &str, value: &str) {
+pub(super) async fn set(world: &World, id: &str, value: &str) {
     let set = format!(
         "const field = document.getElementById('{id}'); field.value = {}; \
          field.dispatchEvent(new Event('input', {{bubbles: true}}))",
@@ -55,7 +55,7 @@ async fn set(world: &World, id: &str, value: &str) {
     world.browser.run(&set).await;
 }
 
-async fn wait_for_count(world: &World, css: &str, count: usize) {
+pub(super) async fn wait_for_count(world: &World, css: &str, count: usize) {
     let script = format!("return document.querySelectorAll({}).length === {count}", js(css));
     world.browser.wait_for(&format!("{count} of {css}"), &script).await;
 }
@@ -113,22 +113,20 @@ async fn a_departure_with_passengers_is_called_off_in_place_of_being_deleted_alt
     wait_for_count(&world, &format!("{ROW} tbody tr"), 2).await;
     browser.wait_for_element("[data-seat-id=v-mtl-qc-2B][data-available=false]").await;
 
-    browser.click(&format!("{ROW} [data-testid=delete]")).await;
+    browser.choose(&format!("{ROW} [data-testid=delete]")).await;
     browser.wait_for_text(ACCEPT, "Annuler le départ").await;
     browser.wait_for_text("dialog[open]", "2 passagers").await;
     browser.click(ACCEPT).await;
     browser.wait_for_element("#call-off-reason[aria-invalid=true]:focus").await;
     check(browser, &axe(), "passengers, and the question before a departure is called off").await;
     browser.type_into("#call-off-reason", &format!("Tempête de neige{ENTER}")).await;
-    browser.wait_for_text("[data-testid=notice][class*=ok]", "Express 20 est annulé").await;
+    browser.wait_for_text("[data-testid=notice][class*=ok]", "(Express 20) est annulé").await;
     wait_for_count(&world, &format!("{ROW}[data-called-off=true] [data-status=CANCELLED]"), 2).await;
     let tickets = list(&user, "/reservations/byUser/user").await;
     let reasons: Vec<&Value> = tickets.iter().map(|ticket| &ticket["calledOff"]["reason"]).collect();
     assert_eq!(reasons, ["Tempête de neige"; 2]);
-    browser.click(&format!("{ROW} [data-testid=publish]")).await;
-    browser.wait_for_text("dialog[open]", "ne retrouvent pas leur place").await;
-    browser.click("dialog[open] [data-testid=confirm-cancel]").await;
-    browser.click(&format!("{ROW} [data-testid=delete]")).await;
+    assert_eq!(browser.count(&format!("{ROW} [data-testid=publish]")).await, 0, "it cannot be undone");
+    browser.choose(&format!("{ROW} [data-testid=delete]")).await;
     browser.wait_for_text(ACCEPT, "Supprimer le départ").await;
 }
 
@@ -138,7 +136,7 @@ async fn a_departure_is_called_off_although_the_leader_is_killed_under_it() {
     book(&client(&world, "user").await, &["1A", "1B"]).await;
     world.log_in("provider").await;
     world.wait_until_all_healthy().await;
-    world.browser.click(&format!("{ROW} [data-testid=call-off]")).await;
+    world.browser.choose(&format!("{ROW} [data-testid=call-off]")).await;
     world.browser.wait_for_element("#call-off-reason:focus").await;
     world.browser.type_into("#call-off-reason", "Panne").await;
     let leader = world.cluster.leader().await.expect("a leader");
@@ -166,7 +164,7 @@ async fn a_backend_that_only_ends_the_sale_has_its_seats_cancelled_one_by_one_al
     book(&user, &["1A", "1B", "1C"]).await;
     world.log_in("provider").await;
     turn(browser, "stalls").await;
-    browser.click(&format!("{ROW} [data-testid=call-off]")).await;
+    browser.choose(&format!("{ROW} [data-testid=call-off]")).await;
     browser.wait_for_element("#call-off-reason:focus").await;
     browser.type_into("#call-off-reason", &format!("Panne{ENTER}")).await;
     browser.wait_for_text(&format!("{ROW} [data-testid=call-off-note]"), "1 sur 3").await;
@@ -189,13 +187,13 @@ async fn without_counts_a_new_passenger_appears_at_the_open_row_and_no_reason_is
     book(&user, &["2B"]).await;
     browser.wait_for_text(&format!("{ROW} tbody tr"), "2B").await;
     browser.wait_for_text(&format!("{ROW} [data-testid=occupancy]"), "1 prise").await;
-    browser.click(&format!("{ROW} [data-testid=call-off]")).await;
+    browser.choose(&format!("{ROW} [data-testid=call-off]")).await;
     browser.wait_for_text("dialog[open]", "Prévenez-les vous-même").await;
     browser.type_into("#call-off-reason", &format!("Panne{ENTER}")).await;
     let note = format!("{ROW} [data-testid=call-off-note][data-running=false]");
     browser.wait_for_text(&note, "1 place est encore réservée").await;
     browser.wait_for_element(&format!("{note} [data-testid=call-off-finish][hidden]")).await;
-    browser.wait_for_element(&format!("{ROW}[data-published=false] [data-testid=call-off][hidden]")).await;
+    browser.wait_for_element(&format!("{ROW}[data-published=false]:not(:has([data-testid=call-off]))")).await;
 }
 
 #[tokio::test]
@@ -204,7 +202,7 @@ async fn a_change_says_whom_it_concerns_before_it_is_saved_and_a_booked_seat_is_
     let (browser, user) = (&world.browser, client(&world, "user").await);
     book(&user, &["1A"]).await;
     world.log_in("provider").await;
-    browser.click(&format!("{ROW} [data-testid=edit]")).await;
+    browser.choose(&format!("{ROW} [data-testid=edit]")).await;
     browser.wait_for_text("[data-testid=vehicle-passengers]", "1 passager").await;
     book(&user, &["3C"]).await;
     set(&world, "vehicle-destination", "Lévis").await;

@@ -1,6 +1,7 @@
 //! A provider registers and manages a vehicle while nodes fail. Afterwards, everything exists exactly once according
 //! to another node. Also tests the settings that determine where requests are sent.
 
+pub mod day;
 pub mod departures;
 
 use reference_cluster::wire::Vehicle;
@@ -80,7 +81,7 @@ async fn a_vehicle_is_made_once_when_the_leader_is_killed_under_it_and_then_publ
     let made = vehicles_at(&world, other, "provider").await;
     assert_eq!(made.iter().filter(|vehicle| vehicle.name == "Nuit 7").count(), 1);
 
-    world.browser.click(&format!("{row} [data-testid=publish]")).await;
+    world.browser.choose(&format!("{row} [data-testid=publish]")).await;
     world.browser.wait_for_element(&format!("{row}[data-published=true]")).await;
     world.browser.click("[data-testid=undo]").await;
     world.browser.wait_for_element(&format!("{row}[data-published=false]")).await;
@@ -90,7 +91,7 @@ async fn a_vehicle_is_made_once_when_the_leader_is_killed_under_it_and_then_publ
         .browser
         .wait_for("all of its seats", "return document.querySelectorAll('[data-testid=seat]').length === 12")
         .await;
-    world.browser.click(&format!("{row} [data-testid=delete]")).await;
+    world.browser.choose(&format!("{row} [data-testid=delete]")).await;
     world.browser.wait_for_text("dialog[open] h2", "Nuit 7").await;
     world.browser.click("dialog[open] [data-testid=confirm-accept]").await;
     world.browser.wait_for("the row is gone", &format!("return !document.querySelector({})", js(&row))).await;
@@ -280,7 +281,7 @@ async fn what_cannot_be_sold_cannot_be_published_and_the_form_asks_for_the_rest(
     fill_in(&world, &[("vehicle-name", "Navette 3"), ("vehicle-capacity", "1")]).await;
     world.browser.click("[data-testid=vehicle-save]").await;
     let row = row_of(&world, "Navette 3").await;
-    world.browser.click(&format!("{row} [data-testid=publish]")).await;
+    world.browser.choose(&format!("{row} [data-testid=publish]")).await;
     for field in ["departure", "destination", "time", "price"] {
         world.browser.wait_for_element(&format!("#vehicle-{field}[aria-invalid=true]")).await;
     }

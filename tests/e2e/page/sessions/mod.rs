@@ -223,7 +223,7 @@ async fn a_session_may_end_while_any_menu_or_dialog_has_the_focus() {
 async fn what_can_be_undone_ends_with_the_session() {
     let world = World::start().await;
     world.log_in("provider").await;
-    world.browser.click("[data-testid=unpublish]").await;
+    world.browser.choose("[data-testid=unpublish]").await;
     world.browser.wait_for_element("[data-testid=notice] [data-testid=undo]").await;
     world.browser.click("[data-testid=logout]").await;
     world.browser.wait_for_element("main[data-page=login]").await;

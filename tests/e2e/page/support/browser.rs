@@ -163,6 +163,14 @@ impl Browser {
         }
     }
 
+    /// Presses an action of a row, which may be in its closed menu.
+    pub async fn choose(&self, css: &str) {
+        self.wait_for_element(css).await;
+        let open = "closest('.menu-panel[hidden]')?.parentElement.querySelector('.menu-opener').click()";
+        self.run(&format!("document.querySelector({})?.{open}", js(css))).await;
+        self.click(css).await;
+    }
+
     /// Follows a link of the header, which may be in a closed menu.
     pub async fn follow_menu(&self, path: &str) {
         let link = format!("header a[href='{path}']");

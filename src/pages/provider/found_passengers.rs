@@ -1,0 +1,133 @@
+//! The passengers whom the search finds. Their reservations are requested once when a search begins, and not otherwise.
+
+use leptos::prelude::*;
+
+use super::fleet::Fleet;
+use super::listing::begin_words;
+use crate::api_service::endpoints::listed::Partial;
+use crate::api_service::endpoints::reservations::Reservation;
+use crate::booking::departure::called;
+use crate::booking::trips::trip::reference;
+use crate::components::plain::plain;
+use crate::components::unique::unique_by;
+use crate::data::{Query, Remote};
+use crate::i18n::departures::departures;
+use crate::i18n::errors::error_text;
+
+/// Fewer characters would find nearly everybody.
+const LEAST_CHARS: usize = 2;
+/// Fewer digits are rather a part of a plate or of a reference.
+const LEAST_DIGITS: usize = 4;
+/// The number of latest reservations that are searched.
+const SEARCHED: usize = 5_000;
+const DISPLAYED: usize = 10;
+
+/// Returns whether `typed` is the beginning of the passenger's names or reference, or a part of the phone number.
+fn describes(typed: &str, reservation: &Reservation) -> bool {
+    let digits = |text: &str| text.chars().filter(char::is_ascii_digit).collect::<String>();
+    // A number is dialled with a 0 where it may be stored with the code of its country.
+    let number = digits(typed).trim_start_matches('0').to_owned();
+    let is_number = number.len() >= LEAST_DIGITS && !typed.contains(char::is_alphabetic);
+    let has_it = || reservation.passenger_phone.as_deref().is_some_and(|phone| digits(phone).contains(&number));
+    let texts = [reservation.passenger().to_owned(), reference(reservation)];
+    (is_number && has_it()) || begin_words(&plain(typed), texts.iter())
+}
+
+/// A handle to what was found. It is `Copy`.
+#[derive(Clone, Copy)]
+pub struct FoundPassengers {
+    all: Remote<Vec<Reservation>>,
+    /// One reservation for each passenger and departure, the latest first.
+    found: Memo<Vec<Reservation>>,
+}
+
+impl FoundPassengers {
+    pub fn new(state: Fleet) -> Self {
+        let typed = Memo::new(move |_| {
+            let typed = state.address.with(|address| address.filter.words.clone());
+            (plain(&typed).trim().chars().count() >= LEAST_CHARS && !typed.contains(['→', '>'])).then_some(typed)
+        });
+        let all = Query::keyed(Memo::new(move |_| typed.with(Option::is_some)), |api, is_searched| async move {
+            match (is_searched, api.has_seat_counts()) {
+                (false, _) => Ok(Partial::whole(Vec::new())),
+                (true, false) => Ok(api.reservations().await?.map(|all| all)),
+                (true, true) => {
+                    let tickets = api.latest_reservations(SEARCHED).await?;
+                    Ok(tickets.map(|all| all.into_iter().map(|ticket| ticket.reservation).collect()))
+                }
+            }
+        });
+        let all = all.start();
+        let found = Memo::new(move |_| {
+            let Some(typed) = typed.get() else { return Vec::new() };
+            // Those that the page displays are newer than the search.
+            let (shown, all) = (state.bookings.shown.value().read(), all.value().read());
+            let known = shown.iter().flatten().map(|booked| &booked.reservation).chain(all.iter().flatten());
+            let mut found: Vec<Reservation> = known.filter(|one| describes(&typed, one)).cloned().collect();
+            crate::sorted::by(&mut found, |a, b| b.holds().cmp(&a.holds()).then_with(|| a.newer_first(b)));
+            unique_by(found, reference)
+        });
+        Self { all, found }
+    }
+
+    /// Returns whether somebody was found, or may yet be.
+    pub fn has_some(self) -> bool {
+        self.found.with(|found| !found.is_empty()) || self.all.request().running().get()
+    }
+
+    pub fn view(self, state: Fleet) -> impl IntoView {
+        let line = move |reservation: Reservation| {
+            let (id, known) = (reservation.vehicle_id.clone(), reservation.vehicle_id.clone());
+            let cancelled = (!reservation.holds()).then(|| departures().reservation_cancelled.to_owned());
+            let details = [Some(reference(&reservation)), reservation.passenger_phone.clone(), cancelled];
+            view! {
+                <li>
+                    <a href=move || state.here().opening(Some(&id)).link() data-noscroll data-testid="found-passenger">
+                        <strong><bdi>{reservation.passenger().to_owned()}</bdi></strong>
+                        " · "
+                        {move || state.vehicle(&known).as_ref().map_or_else(|| departures().deleted.to_owned(), called)}
+                    </a>
+                    " "
+                    <span class="muted">{details.into_iter().flatten().collect::<Vec<_>>().join(" · ")}</span>
+                </li>
+            }
+        };
+        let note = move || {
+            let text = departures();
+            let failed =
+                self.all.request().error().with(|error| Some(text.not_searched.fill([&error_text(error.as_ref()?)])));
+            let is_cut = self.all.value().with(|all| all.as_ref().is_some_and(|all| all.len() == SEARCHED));
+            let more = self.found.with(Vec::len).checked_sub(DISPLAYED).filter(|more| *more > 0);
+            failed
+                .or_else(|| Some(text.more_passengers.number(more? as u64)))
+                .or_else(|| is_cut.then(|| text.latest_searched.number(SEARCHED as u64)))
+        };
+        let first = move || self.found.with(|found| found.iter().take(DISPLAYED).cloned().collect::<Vec<_>>());
+        view! {
+            <ul class="found-passengers" aria-label=|| departures().passengers hidden=move || self.found.with(Vec::is_empty)>
+                <For each=first key=|one| (one.id.clone(), one.holds()) let:reservation>
+                    {line(reservation)}
+                </For>
+            </ul>
+            <p class="field-note found-note">{note}</p>
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_passenger_is_found_by_name_reference_or_phone_as_people_type_them() {
+        let booked = serde_json::json!({ "id": "r", "userId": "u", "providerId": "p", "vehicleId": "v", "seatId": "s",
+            "status": "COMMITTED", "passengerName": "Éloïse Saint-Pierre", "passengerPhone": "+33 6 12 34 56 78" });
+        let booked: Reservation = serde_json::from_value(booked).unwrap();
+        for typed in ["eloise", "pierre él", "SAINT-P", &reference(&booked).to_lowercase(), "06 12 34 56 78", "5678"] {
+            assert!(describes(typed, &booked), "{typed}");
+        }
+        for typed in ["loise", "eloise martin", "78", "06 12 34 56 79"] {
+            assert!(!describes(typed, &booked), "{typed}");
+        }
+    }
+}
