@@ -28,6 +28,8 @@ pub enum AppRoute {
     Guide,
     /// The lab: the failover core in a simulated cluster, in which any visitor can cause faults.
     Lab,
+    /// The search of [`AppRoute::User`], for those who have no account.
+    Departures,
     /// Every shared component in all its states, for developers.
     #[cfg(feature = "gallery")]
     Gallery,
@@ -91,6 +93,7 @@ pub const ROUTES: &[RouteDef] = &[
     page(AppRoute::Settings, "/settings", EVERY_ROLE, |text| text.nav_settings),
     page(AppRoute::Guide, "/guide", &[], |text| text.nav_guide).in_menu(Menu::None),
     page(AppRoute::Lab, "/lab", &[], |text| text.nav_lab).in_menu(Menu::None),
+    page(AppRoute::Departures, "/departures", &[], |text| text.nav_user).in_menu(Menu::None),
     #[cfg(feature = "gallery")]
     page(AppRoute::Gallery, "/gallery", &[], |_| "Gallery").in_menu(Menu::None),
 ];

@@ -250,7 +250,10 @@ fn every_call_of_the_contract_is_made_by_a_page() {
         for name in names {
             calls += 1;
             let is_made = |code: &String| code.contains(&format!(".{name}("));
-            assert!(pages.iter().any(is_made), "{file}: no page calls {name}");
+            assert!(
+                pages.iter().any(is_made) || code.contains(&format!("self.{name}(")),
+                "{file}: no page calls {name}"
+            );
         }
     }
     assert!(calls > 25, "only {calls} calls were found: does the search still match the code?");

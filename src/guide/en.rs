@@ -21,7 +21,7 @@ const START: &[Topic] = &[
         title: "Sign in or create an account",
         blocks: &[
             Block::Text(
-                "The sign-in page has three tabs: sign in, register as a user, and register as a provider. After signing in, you land on the page of your role.",
+                "The sign-in page has three tabs: sign in, register as a user, and register as a provider. After signing in, you land on the page of your role. If you have forgotten your password, ask whom the page names: an administrator can give you a temporary one, which you replace when you sign in.",
             ),
             Block::Text(
                 "When your session expires, sign in again to return to the page where you were. Links opened in a new tab are signed in too, as long as one of your tabs is open; signing out applies to all of them.",
@@ -65,9 +65,9 @@ const BOOK: &[Topic] = &[
         title: "Book a seat",
         blocks: &[
             Block::Steps(&[
-                "Choose a departure from the list.",
+                "Choose a departure from the list. You need an account only to book, and keep your seats while you sign in or register.",
                 "Choose a free seat on the plan. Taken seats and your own are marked.",
-                "Select “Book”, and then “See my ticket”. Under “My trips” you can add it to your calendar or print it.",
+                "Select “Book”, and then “See my ticket”. Under “My trips” you can add it to your calendar or print it. “Book the way back” shows the departures in the other direction.",
             ]),
             Block::Text("You are never booked twice, even if you click twice or a node fails."),
             Block::Text("If the price, the time or a place has changed since you chose, the page asks you again."),
@@ -79,7 +79,7 @@ const BOOK: &[Topic] = &[
         blocks: &[Block::List(&[
             "It keeps the price at which you booked. “At the present fare” means that this price is not known here.",
             "If the company changes the departure, the ticket shows the new value and strikes the old one through. Add it to your calendar again to replace the entry.",
-            "A departure that was withdrawn or called off stands first, with the reason and how to reach the company.",
+            "A departure that was withdrawn or called off stands first, with the reason and how to reach the company. Any such news is at the top of the search until you select “Got it”.",
             "It stays until the arrival, and for at least six hours after the departure. Without a network it shows when it was last updated.",
         ])],
     },
@@ -112,10 +112,10 @@ const PROVIDE: &[Topic] = &[
             Block::Steps(&[
                 "Select “New departure” and enter the route, the day and time, the price and the number of seats (1 to 80).",
                 "Save it. The seats are created with it.",
-                "Select “Publish” to open the seats for booking.",
+                "Select “Publish” to open the seats for booking. Above the list, “Publish them together” does that for several drafts.",
             ]),
             Block::Text(
-                "“Duplicate” and “Repeat” create the same departure again, for example every Friday. “Repeat” skips the days that have it already, and names them. If the page is reloaded before you save, your input is restored.",
+                "“Duplicate” and “Repeat”, in the menu of a row, create the same departure again, for example every Friday. “Repeat” skips the days that have it already, and names them. If the page is reloaded before you save, your input is restored.",
             ),
         ],
     },
@@ -124,10 +124,10 @@ const PROVIDE: &[Topic] = &[
         title: "Find a departure and see who travels",
         blocks: &[
             Block::Text(
-                "The next departures come first, twenty on a page, and past ones last. Search by town, name or plate, choose a day, or select “Past”.",
+                "The next departures come first, twenty on a page, and past ones last. Search by town, name or plate, choose a day, or select “Past”. The search also finds a passenger by name, reference or phone.",
             ),
             Block::Text(
-                "Select a departure to open its passengers by seat, with name and phone number. You can print the list and cancel a reservation. The traveller sees it under “My trips”, but receives no message.",
+                "Select a departure to open its passengers by seat, with name and phone number. You can print the list, with boxes to tick at the door, and cancel a reservation. The traveller sees it under “My trips”, but receives no message.",
             ),
         ],
     },
@@ -135,7 +135,7 @@ const PROVIDE: &[Topic] = &[
         id: "provide-change",
         title: "Edit, unpublish, call off or delete a departure",
         blocks: &[Block::List(&[
-            "Before a new place or time is saved, the page says how many passengers it concerns. A new price applies only to later reservations. You cannot reduce the number of seats if that would remove a booked seat.",
+            "When you move a departure, its arrival follows. Before a new place or time is saved, the page says how many passengers it concerns. A new price applies only to later reservations. You cannot reduce the number of seats if that would remove a booked seat.",
             "When you unpublish a departure, its existing reservations remain valid.",
             "“Call off” ends the sale and cancels every seat. Passengers read your reason on their tickets, unless the page says that the server does not pass it on. If it is interrupted, select “Finish calling off” above the list, or call the departure off again.",
             "A departure with booked seats cannot be deleted. Call it off first.",

@@ -21,7 +21,7 @@ const START: &[Topic] = &[
         title: "Se connecter ou créer un compte",
         blocks: &[
             Block::Text(
-                "La page de connexion a trois onglets\u{a0}: connexion, inscription comme utilisateur et inscription comme prestataire. Après la connexion, vous arrivez sur la page de votre rôle.",
+                "La page de connexion a trois onglets\u{a0}: connexion, inscription comme utilisateur et inscription comme prestataire. Après la connexion, vous arrivez sur la page de votre rôle. Si vous avez oublié votre mot de passe, adressez-vous à la personne indiquée\u{a0}: un administrateur peut vous en donner un temporaire, que vous remplacez en vous connectant.",
             ),
             Block::Text(
                 "Quand votre session expire, reconnectez-vous pour revenir à la page où vous étiez. Un lien ouvert dans un nouvel onglet conserve votre connexion, tant qu’un de vos onglets est ouvert\u{a0}; la déconnexion vaut pour tous.",
@@ -68,9 +68,9 @@ const BOOK: &[Topic] = &[
         title: "Réserver une place",
         blocks: &[
             Block::Steps(&[
-                "Choisissez un départ dans la liste.",
+                "Choisissez un départ dans la liste. Un compte n’est nécessaire que pour réserver, et votre choix est conservé pendant la connexion ou l’inscription.",
                 "Choisissez une place libre sur le plan. Les places prises et les vôtres sont signalées.",
-                "Sélectionnez «\u{a0}Réserver\u{a0}», puis «\u{a0}Voir mon billet\u{a0}». Dans «\u{a0}Mes voyages\u{a0}», vous pouvez l’ajouter à votre calendrier ou l’imprimer.",
+                "Sélectionnez «\u{a0}Réserver\u{a0}», puis «\u{a0}Voir mon billet\u{a0}». Dans «\u{a0}Mes voyages\u{a0}», vous pouvez l’ajouter à votre calendrier ou l’imprimer. «\u{a0}Réserver le retour\u{a0}» affiche les départs dans l’autre sens.",
             ]),
             Block::Text("Vous ne réservez jamais deux fois, même après un double clic ou la panne d’un nœud."),
             Block::Text(
@@ -84,7 +84,7 @@ const BOOK: &[Topic] = &[
         blocks: &[Block::List(&[
             "Il garde le prix de votre réservation. «\u{a0}Au tarif actuel\u{a0}» signifie que ce prix n’est pas connu ici.",
             "Si la compagnie modifie le départ, le billet affiche la nouvelle valeur et barre l’ancienne. Ajoutez-le de nouveau à votre calendrier pour remplacer l’entrée.",
-            "Un départ retiré ou annulé figure en premier, avec le motif et le moyen de joindre la compagnie.",
+            "Un départ retiré ou annulé figure en premier, avec le motif et le moyen de joindre la compagnie. Toute nouvelle de ce genre reste en haut de la recherche jusqu’à «\u{a0}J’ai vu\u{a0}».",
             "Il reste affiché jusqu’à l’arrivée, et au moins six heures après le départ. Sans réseau, il indique sa dernière mise à jour.",
         ])],
     },
@@ -117,10 +117,10 @@ const PROVIDE: &[Topic] = &[
             Block::Steps(&[
                 "Sélectionnez «\u{a0}Nouveau départ\u{a0}», puis saisissez le trajet, le jour et l’heure, le prix et le nombre de places (1 à 80).",
                 "Enregistrez-le. Les places sont créées avec lui.",
-                "Sélectionnez «\u{a0}Publier\u{a0}» pour ouvrir les places à la réservation.",
+                "Sélectionnez «\u{a0}Publier\u{a0}» pour ouvrir les places à la réservation. Au-dessus de la liste, «\u{a0}Les publier ensemble\u{a0}» le fait pour plusieurs brouillons.",
             ]),
             Block::Text(
-                "«\u{a0}Dupliquer\u{a0}» et «\u{a0}Répéter\u{a0}» créent à nouveau le même départ, par exemple chaque vendredi. «\u{a0}Répéter\u{a0}» ignore les jours où il existe déjà, et les nomme. Si la page est rechargée avant l’enregistrement, votre saisie est restaurée.",
+                "«\u{a0}Dupliquer\u{a0}» et «\u{a0}Répéter\u{a0}», dans le menu d’une ligne, créent à nouveau le même départ, par exemple chaque vendredi. «\u{a0}Répéter\u{a0}» ignore les jours où il existe déjà, et les nomme. Si la page est rechargée avant l’enregistrement, votre saisie est restaurée.",
             ),
         ],
     },
@@ -129,10 +129,10 @@ const PROVIDE: &[Topic] = &[
         title: "Trouver un départ et voir qui voyage",
         blocks: &[
             Block::Text(
-                "Les prochains départs viennent en premier, vingt par page, et les départs passés en dernier. Cherchez par ville, nom ou plaque, choisissez un jour, ou sélectionnez «\u{a0}Passés\u{a0}».",
+                "Les prochains départs viennent en premier, vingt par page, et les départs passés en dernier. Cherchez par ville, nom ou plaque, choisissez un jour, ou sélectionnez «\u{a0}Passés\u{a0}». La recherche trouve aussi un passager par nom, référence ou téléphone.",
             ),
             Block::Text(
-                "Sélectionnez un départ pour afficher ses passagers par place, avec nom et téléphone. Vous pouvez imprimer la liste et annuler une réservation. Le voyageur le voit dans «\u{a0}Mes voyages\u{a0}», mais ne reçoit pas de message.",
+                "Sélectionnez un départ pour afficher ses passagers par place, avec nom et téléphone. Vous pouvez imprimer la liste, avec des cases à cocher à la porte, et annuler une réservation. Le voyageur le voit dans «\u{a0}Mes voyages\u{a0}», mais ne reçoit pas de message.",
             ),
         ],
     },
@@ -140,7 +140,7 @@ const PROVIDE: &[Topic] = &[
         id: "provide-change",
         title: "Modifier, ne plus publier, annuler ou supprimer un départ",
         blocks: &[Block::List(&[
-            "Avant d’enregistrer un autre lieu ou une autre heure, la page indique combien de passagers sont concernés. Un nouveau prix ne vaut que pour les prochaines réservations. Vous ne pouvez pas réduire le nombre de places si cela supprime une place réservée.",
+            "Quand vous déplacez un départ, son arrivée suit. Avant d’enregistrer un autre lieu ou une autre heure, la page indique combien de passagers sont concernés. Un nouveau prix ne vaut que pour les prochaines réservations. Vous ne pouvez pas réduire le nombre de places si cela supprime une place réservée.",
             "Quand vous cessez de publier un départ, ses réservations existantes restent valables.",
             "«\u{a0}Annuler le départ\u{a0}» arrête la vente et annule toutes les places. Les passagers lisent votre motif sur leur billet, sauf si la page indique que le serveur ne le transmet pas. Après une interruption, sélectionnez «\u{a0}Terminer l’annulation\u{a0}» au-dessus de la liste, ou annulez de nouveau le départ.",
             "Un départ dont des places sont réservées ne peut pas être supprimé. Annulez-le d’abord.",

@@ -29,3 +29,26 @@ texts! {
             "No clear response: at your next login, try the old password first and then the new one.";
     }
 }
+
+texts! {
+    /// The administrator's texts about a temporary password. Values: the address of the account.
+    pub(crate) fn temporary() -> TemporaryText {
+        column = "Mot de passe", "Password";
+        give = "Donner un mot de passe temporaire…", "Give a temporary password…";
+        not_replaced = "Mot de passe temporaire pas encore remplacé", "Temporary password not yet replaced";
+        question: Template<1> = t("Donner un mot de passe temporaire à {0}\u{a0}?"), t("Give {0} a temporary password?");
+        effect =
+            "Son mot de passe actuel ne fonctionnera plus, et ses sessions prendront fin. Vérifiez d’abord que la demande vient bien de cette personne.",
+            "Their present password stops working, and their sessions end. First make sure that it is this person who asks.";
+        accept = "Remplacer le mot de passe", "Replace the password";
+        cancel = "Annuler", "Cancel";
+        title: Template<1> = t("Mot de passe temporaire de {0}"), t("Temporary password of {0}");
+        hand_over =
+            "Il n’est affiché qu’une fois. Transmettez-le à cette personne\u{a0}: elle choisira le sien en se connectant.",
+            "It is shown only once. Pass it on to this person, who chooses their own when they sign in.";
+        close = "Fermer", "Close";
+        unknown: Template<1> =
+            t("Le mot de passe de {0} a peut-être été remplacé. Donnez-lui un autre mot de passe temporaire."),
+            t("The password of {0} may have been replaced. Give them another temporary password.");
+    }
+}

@@ -44,6 +44,20 @@ texts! {
             "The server accepted the sign-in but rejected the next request. It may require the X-User-Id and X-User-Role headers: enable legacyIdentityHeaders in the configuration.";
         email_missing = "Saisissez votre adresse e-mail.", "Enter your email address.";
         password_missing = "Saisissez votre mot de passe.", "Enter your password.";
+        ask_administrator =
+            "Demandez-en un nouveau à l’administrateur du site.",
+            "Ask the site’s administrator for a new one.";
+        new_password = "Nouveau mot de passe", "New password";
+        temporary =
+            "Votre mot de passe est temporaire. Choisissez le vôtre.",
+            "Your password is a temporary one. Choose your own.";
+        new_password_rule: Template<1> =
+            t("Choisissez un autre mot de passe, d’au moins {0} caractères."),
+            t("Choose another password, of at least {0} characters.");
+        departures = "Voir les départs et les prix sans compte", "See departures and prices without an account";
+        to_book =
+            "Connectez-vous ou inscrivez-vous pour continuer. Votre choix est conservé.",
+            "Sign in or register to continue. Your choice is kept.";
     }
 }
 

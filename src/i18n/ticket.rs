@@ -105,9 +105,6 @@ texts! {
         the_route = "le trajet", "the route";
         the_boarding_point = "le lieu de départ", "the boarding point";
         the_arrival = "l’arrivée", "the arrival";
-        other_changes =
-            "La compagnie a modifié le trajet, le lieu de départ ou l’arrivée.",
-            "The company has changed the route, the boarding point or the arrival.";
         called_off = "Départ annulé par la compagnie.", "Departure called off by the company.";
         cancelled_by_company = "Réservation annulée par la compagnie.", "Reservation cancelled by the company.";
         cancelled_by_site = "Réservation annulée par le service de réservation.", "Reservation cancelled by the booking service.";
@@ -124,5 +121,13 @@ texts! {
         other_direction = "Dans l’autre sens", "In the other direction";
         /// Follows a time of arrival. Value: the number of days after the departure.
         days_later: Template<1> = t("+{0}\u{a0}j"), t("+{0}\u{a0}d");
+        travellers_only =
+            "Seul un compte de voyageur peut réserver. Déconnectez-vous, puis connectez-vous avec un tel compte.",
+            "Only a traveller’s account can book. Sign out, and sign in with one.";
+        swap = "Inverser départ et arrivée", "Swap from and to";
+        book_return = "Réserver le retour", "Book the way back";
+        as_booked_again =
+            "Le départ est de nouveau tel que vous l’avez réservé.",
+            "The departure is again as you booked it.";
     }
 }

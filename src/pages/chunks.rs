@@ -142,6 +142,7 @@ macro_rules! chunks {
 chunks! {
     Travel, travel, create_travel, fetch_travel: {
         Lazy::Page(AppRoute::User) => super::user::UserPage,
+        Lazy::Page(AppRoute::Departures) => super::user::departures_page,
         Lazy::Page(AppRoute::Trips) => super::trips::TripsPage,
     }
     Provide, provide, create_provide, fetch_provide: {

@@ -39,6 +39,8 @@ async fn call_accounts(api: ApiService, key: &Arc<str>) {
     let _ = api.own_account().await;
     let _ = api.change_account(&AccountChange { name: "Ana".into(), phone: None }).await;
     let _ = api.change_password("secret", "another").await;
+    let _ = api.give_temporary_password("u", "k7qf-2m9x-wd4c").await;
+    let _ = api.replace_temporary_password("ana@example.org", "k7qf-2m9x-wd4c", "another").await;
 }
 
 async fn call_vehicles_and_reservations(api: ApiService, key: &Arc<str>) {

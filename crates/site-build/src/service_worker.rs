@@ -45,6 +45,7 @@ pub const PAGES: &[&str] = &[
     "/settings",
     "/guide",
     "/lab",
+    "/departures",
 ];
 
 /// Writes the script that removes the service worker of an earlier build. `root` is the repository.

@@ -1,10 +1,13 @@
-//! The caller's own account. Optional: a node lists the feature `account`.
+//! The caller's own account, which is optional: a node lists the feature `account`. And temporary passwords, which are optional too.
 
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::super::calls::{Answer, as_json, load};
-use super::super::{ApiError, ApiService, Call};
+use super::super::calls::{Answer, as_json, load, submit};
+use super::super::{ApiError, ApiService, Call, email, lenient};
+use super::admin::User;
+use super::listed::Listed;
+use super::wire::path_part;
 
 /// The account of the signed-in user.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
@@ -19,6 +22,39 @@ pub struct OwnAccount {
 pub struct AccountChange {
     pub name: String,
     pub phone: Option<String>,
+}
+
+/// An account in the administrator's list.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Holder {
+    pub user: User,
+    /// `None` if the backend has no temporary passwords.
+    pub has_temporary_password: Option<bool>,
+}
+
+impl<'de> Deserialize<'de> for Holder {
+    /// Flattening would lose the tolerance of the decoder.
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        #[serde(rename_all = "camelCase")]
+        struct Fields {
+            id: Option<String>,
+            email: Option<String>,
+            name: Option<String>,
+            role: Option<String>,
+            #[serde(default, deserialize_with = "lenient::or_none")]
+            has_temporary_password: Option<bool>,
+        }
+        let Fields { id, email, name, role, has_temporary_password } = Fields::deserialize(deserializer)?;
+        Ok(Self { user: User { id, email, name, role }, has_temporary_password })
+    }
+}
+
+impl Holder {
+    /// Returns what the owner signs in with.
+    pub fn address(&self) -> String {
+        self.user.email.clone().or_else(|| self.user.id.clone()).unwrap_or_default()
+    }
 }
 
 /// A node's answer to a new password.
@@ -55,5 +91,23 @@ impl ApiService {
             self.token_issued_by(issuer);
         }
         Ok(token)
+    }
+
+    pub(crate) fn holders(self) -> Call<Listed<Holder>> {
+        self.load_list(self.client().get(super::admin::USERS))
+    }
+
+    /// Gives another account a password that its owner has to replace, and ends its sessions. For administrators.
+    pub async fn give_temporary_password(self, account: &str, password: &str) -> Result<(), ApiError> {
+        let path = format!("{}/{}/temporary-password", super::admin::USERS, path_part(account));
+        submit(self.client().put(&path).json(&json!({ "temporaryPassword": password })).idempotent()).await
+    }
+
+    /// # Errors
+    /// Returns [`ApiError::Unauthorized`] if the account has no such temporary password, or no longer.
+    pub async fn replace_temporary_password(self, address: &str, temporary: &str, new: &str) -> Result<(), ApiError> {
+        let body = json!({ "email": email::for_node(address), "temporaryPassword": temporary, "newPassword": new });
+        submit(self.client().post("/api/auth/temporary-password").json(&body).public().idempotent().rate_limited())
+            .await
     }
 }

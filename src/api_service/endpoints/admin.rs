@@ -72,12 +72,14 @@ pub struct User {
     pub role: Option<String>,
 }
 
+pub(super) const USERS: &str = "/api/admin/users";
+
 /// Maximum number of providers whose vehicles are requested merely to count the seats.
 const MAX_PROVIDERS_ASKED: usize = 50;
 
 impl ApiService {
     pub fn users(self) -> Call<Listed<User>> {
-        self.load_list(self.client().get("/api/admin/users"))
+        self.load_list(self.client().get(USERS))
     }
 
     /// Returns the server's statistics or, if it provides none, those derived from its lists.

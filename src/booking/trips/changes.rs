@@ -2,9 +2,10 @@
 
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::booking::seats::vehicle_name;
-use crate::i18n::format::Currency;
+use crate::i18n::format::{self, Currency};
 use crate::i18n::ticket::ticket;
 use crate::i18n::times;
+use crate::i18n::trips::trips;
 use crate::time::{Day, Moment};
 
 /// Words one value of a departure; `None` if it has none.
@@ -43,14 +44,44 @@ pub fn boarding_point(vehicle: &Vehicle) -> Option<String> {
     vehicle.boarding_point.clone().filter(|point| !point.trim().is_empty())
 }
 
-/// Returns the sentence that says which of route, boarding point and arrival are not as `booked`; `None` if all are.
-pub fn since_booking(booked: &Vehicle, now: &Vehicle) -> Option<String> {
-    let text = ticket();
-    let values: [(Value, &str); 3] =
-        [(route, text.the_route), (boarding_point, text.the_boarding_point), (arrival, text.the_arrival)];
-    let changed = values.into_iter().filter(|(value, _)| value(booked) != value(now));
-    let names: Vec<&str> = changed.map(|(_, name)| name).collect();
-    (!names.is_empty()).then(|| text.changed_since_booking.fill([&names.join(", ")]))
+/// What a ticket says about its departure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Term {
+    Time,
+    Route,
+    BoardingPoint,
+    Arrival,
+}
+
+/// Returns the terms that are not as `booked`. They depend on nothing that a device has seen.
+pub fn since_booking(booked: &Vehicle, now: &Vehicle) -> Vec<Term> {
+    let free_text = |vehicle: &Vehicle| {
+        vehicle.departure_time.as_ref().filter(|time| time.moment().is_none()).map(ToString::to_string)
+    };
+    let terms = [
+        (Term::Time, booked.leaves_at() != now.leaves_at() || free_text(booked) != free_text(now)),
+        (Term::Route, route(booked) != route(now)),
+        (Term::BoardingPoint, boarding_point(booked) != boarding_point(now)),
+        (Term::Arrival, booked.arrives_at() != now.arrives_at()),
+    ];
+    terms.into_iter().filter(|(_, differs)| *differs).map(|(term, _)| term).collect()
+}
+
+/// Returns the sentences that name what is not as `booked`, or say that a change was taken back.
+pub fn in_words(booked: &Vehicle, now: &Vehicle) -> String {
+    let (text, mut sentences, mut names) = (ticket(), Vec::new(), Vec::new());
+    let when =
+        |vehicle: &Vehicle| vehicle.departure_time.as_ref().map_or_else(|| format::ABSENT.to_owned(), times::written);
+    for term in since_booking(booked, now) {
+        match term {
+            Term::Time => sentences.push(trips().new_time.fill([&when(now), &when(booked)])),
+            Term::Route => names.push(text.the_route),
+            Term::BoardingPoint => names.push(text.the_boarding_point),
+            Term::Arrival => names.push(text.the_arrival),
+        }
+    }
+    sentences.extend((!names.is_empty()).then(|| text.changed_since_booking.fill([&names.join(", ")])));
+    if sentences.is_empty() { text.as_booked_again.to_owned() } else { sentences.join(" ") }
 }
 
 /// Returns the sentence that offers the terms of `now` to a traveller who chose those of `seen`; `None` if they read the same.

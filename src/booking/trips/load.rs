@@ -11,6 +11,7 @@ use super::record::{Record, Records};
 use super::seen::SeenTrips;
 use super::stored::StoredTickets;
 use super::trip::{Trip, divided, grouped};
+use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::fleet::{Provider, Vehicle};
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::reservations::Reservation;
@@ -55,8 +56,11 @@ impl Loader {
 
     /// Returns the trips and sets their records. `offers` are the vehicles on offer if the page has loaded them.
     pub async fn load(self, offers: impl Fn() -> Option<Vec<Vehicle>>) -> Result<Partial<Vec<Trip>>, ApiError> {
-        let Some(user) = self.session.user_id() else { return Ok(Partial::whole(Vec::new())) };
         let wants_providers = self.wants_providers.try_get_value() == Some(true);
+        let Some(user) = self.session.user_id().filter(|_| self.session.has_role(UserRole::User)) else {
+            self.load_providers(wants_providers).await;
+            return Ok(Partial::whole(Vec::new()));
+        };
         let (tickets, ()) = join(self.api.tickets_of(&user), self.load_providers(wants_providers)).await;
         let (tickets, index) = tickets?;
         let (tickets, list) = tickets.split();

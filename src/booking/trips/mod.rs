@@ -8,7 +8,7 @@ pub mod cancel;
 pub mod card;
 pub(crate) mod changes;
 mod load;
-mod news;
+pub(crate) mod news;
 mod record;
 pub(crate) mod seen;
 pub(crate) mod stored;

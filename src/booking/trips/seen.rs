@@ -31,6 +31,9 @@ pub struct Seen {
     seats: Vec<String>,
     /// A fingerprint of the route, the boarding point and the duration.
     details: Option<u32>,
+    /// Whether the traveller has seen that others have cancelled all its seats.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    knows_its_end: bool,
     /// The departure as it was booked or first seen, if the backend does not record it.
     #[serde(skip_serializing_if = "Option::is_none")]
     booked: Option<Vehicle>,
@@ -42,10 +45,8 @@ pub struct Seen {
 /// What has changed since a trip was last seen.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Change {
-    /// The vehicle leaves at another time. Contains the time before.
-    Time(Moment),
-    /// The route, the boarding point or the arrival is another.
-    Details,
+    /// The time, the route, the boarding point or the arrival is another.
+    Terms,
     /// The provider has withdrawn the departure.
     Withdrawn,
     /// These seats are no longer booked.
@@ -53,7 +54,7 @@ pub enum Change {
 }
 
 fn details(vehicle: &Vehicle) -> u32 {
-    // An arrival that moves with the departure is no news of its own.
+    // Together with the time of departure, which is stored beside it, the duration stands for the arrival.
     let times = vehicle.leaves_at().zip(vehicle.arrives_at());
     let duration = times.map(|(leaves, arrives)| ((arrives.0 - leaves.0) as i64).to_string());
     let text = [Some(vehicle_name(vehicle)), vehicle.boarding_point.clone(), duration].map(Option::unwrap_or_default);
@@ -71,9 +72,11 @@ impl Seen {
     fn changes(&self, trip: &Trip, record: &Record) -> Vec<Change> {
         // The vehicle may not have been loaded yet.
         let Some(vehicle) = &trip.vehicle else { return Vec::new() };
-        let time = self.leaves_at.filter(|before| trip.leaves_at().is_some_and(|now| now.0 != *before));
-        let time = time.map(|before| Change::Time(Moment(before)));
-        let others = self.details.filter(|before| *before != details(vehicle)).map(|_| Change::Details);
+        // The first version remembered only the time.
+        let is_known = self.details.is_some() || (self.leaves_at.is_some() && trip.leaves_at().is_some());
+        let has_moved = is_known && self.leaves_at != trip.leaves_at().map(|at| at.0);
+        let terms =
+            (has_moved || self.details.is_some_and(|before| before != details(vehicle))).then_some(Change::Terms);
         let withdrawn = (self.on_sale && !vehicle.published).then_some(Change::Withdrawn);
         let is_explained = |label: &String| {
             trip.seats.iter().any(|seat| {
@@ -86,7 +89,7 @@ impl Seen {
             self.seats.iter().filter(|label| trip.has_labels && !is_explained(label)).cloned().collect();
         let gone = (!gone.is_empty()).then_some(Change::SeatsGone(gone));
         let travels = trip.held().next().is_some();
-        [time, others, withdrawn].into_iter().flatten().filter(|_| travels).chain(gone).collect()
+        [terms, withdrawn].into_iter().flatten().filter(|_| travels).chain(gone).collect()
     }
 }
 
@@ -138,8 +141,11 @@ impl SeenTrips {
         let Some(vehicle) = &trip.vehicle else { return };
         let seen = self.entry(&trip.reference(), record.booked.as_ref().unwrap_or(vehicle));
         seen.on_sale |= vehicle.published;
-        seen.leaves_at = seen.leaves_at.or(trip.leaves_at().map(|at| at.0));
-        seen.details = seen.details.or(Some(details(vehicle)));
+        seen.knows_its_end &= trip.held().next().is_none();
+        if seen.details.is_none() {
+            seen.leaves_at = seen.leaves_at.or(trip.leaves_at().map(|at| at.0));
+            seen.details = Some(details(vehicle));
+        }
         let new = held_labels(trip).filter(|label| !seen.seats.contains(label)).collect::<Vec<_>>();
         seen.seats.extend(new);
         if record.booked.is_none() && seen.booked.is_none() {
@@ -155,7 +161,13 @@ impl SeenTrips {
         let Some(vehicle) = &trip.vehicle else { return };
         let seen = self.entry(&trip.reference(), vehicle);
         let Seen { reference, booked, prices, .. } = std::mem::take(seen);
-        *seen = Seen { seats: held_labels(trip).collect(), booked, prices, ..Seen::at_booking(reference, vehicle) };
+        let (seats, knows_its_end) = (held_labels(trip).collect(), trip.held().next().is_none());
+        *seen = Seen { seats, knows_its_end, booked, prices, ..Seen::at_booking(reference, vehicle) };
+    }
+
+    /// Returns whether the traveller has confirmed that the trip does not take place.
+    pub fn knows_the_end_of(&self, trip: &Trip) -> bool {
+        self.find(trip).is_some_and(|seen| seen.knows_its_end)
     }
 
     fn book(&mut self, reference: &str, seats: &[BookedSeat], vehicle: &Vehicle, may_forget: bool) {
@@ -202,6 +214,10 @@ fn held_labels(trip: &Trip) -> impl Iterator<Item = String> {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    use super::super::changes::{Term, since_booking};
     use super::super::record::Fare;
     use super::super::trip::grouped;
     use super::*;
@@ -235,8 +251,7 @@ mod tests {
         assert!(seen.changes(&booked, &Record::default()).is_empty());
         seen.note(&booked, &Record::default());
         let changed = trip("2026-12-24T20:00:00Z", false, &["2B"]);
-        let before = Moment::parse(AT).unwrap();
-        let changes = [Change::Time(before), Change::Withdrawn, Change::SeatsGone(vec!["2A".to_owned()])];
+        let changes = [Change::Terms, Change::Withdrawn, Change::SeatsGone(vec!["2A".to_owned()])];
         assert_eq!(seen.changes(&changed, &Record::default()), changes);
         seen.note(&changed, &Record::default());
         assert_eq!(seen.changes(&changed, &Record::default()), changes, "displaying a change is not yet confirming it");
@@ -277,9 +292,9 @@ mod tests {
         let mut moved = trip(AT, true, &["2A"]);
         moved.vehicle.as_mut().unwrap().boarding_point = Some("Quai 9".into());
         let mut seen = SeenTrips::default();
-        assert_eq!(seen.changes(&moved, &record), [Change::Details]);
+        assert_eq!(seen.changes(&moved, &record), [Change::Terms]);
         seen.note(&moved, &record);
-        assert_eq!(seen.changes(&moved, &record), [Change::Details]);
+        assert_eq!(seen.changes(&moved, &record), [Change::Terms]);
         assert_eq!(seen.0[0].booked, None, "what the backend records is not stored");
     }
 
@@ -309,8 +324,57 @@ mod tests {
         let (mut seen, mut record) = (serde_json::from_str::<SeenTrips>(&stored).unwrap(), Record::default());
         seen.note(&now, &record);
         seen.complete(&now, &mut record);
-        assert_eq!(seen.changes(&now, &record), [Change::Time(Moment::parse(AT).unwrap())]);
+        assert_eq!(seen.changes(&now, &record), [Change::Terms]);
         assert_eq!(record.booked.unwrap().leaves_at(), Moment::parse(AT));
+    }
+
+    /// Applies an edit: the departure or the arrival is moved, both are, or a place is replaced. There are three values of each.
+    fn edited(vehicle: &Vehicle, kind: u8, value: u8) -> Vehicle {
+        let at = |hours: u8| Some(WireTime::of(Moment(1.8e12 + f64::from(hours) * 3_600_000.0)));
+        let mut edited = vehicle.clone();
+        match kind {
+            0 => edited.departure_time = at(value),
+            1 => edited.arrival_time = at(5 + value).filter(|_| value < 2),
+            2 => (edited.departure_time, edited.arrival_time) = (at(value), at(5 + value)),
+            3 => edited.destination = Some(format!("Town {value}")),
+            _ => edited.boarding_point = Some(format!("Gate {value}")).filter(|_| value > 0),
+        }
+        edited
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+        /// After each edit, a device does nothing, displays the trip, or displays and confirms it.
+        #[test]
+        fn every_device_that_has_news_names_exactly_what_is_not_as_booked(
+            edits in prop::collection::vec((0..5_u8, 0..3_u8, [0..3_u8, 0..3_u8]), 1..12),
+        ) {
+            let mut trip = trip(AT, true, &["2A"]);
+            let first = Vehicle { departure: Some("Alma".to_owned()), ..trip.vehicle.clone().unwrap() };
+            let booked = edited(&edited(&first, 2, 0), 3, 0);
+            let record = Record { booked: Some(booked.clone()), ..Record::default() };
+            let (mut now, mut devices) = (booked.clone(), [(); 2].map(|()| (SeenTrips::default(), booked.clone())));
+            let fields = |one: &Vehicle| {
+                let [leaves, arrives] = [one.leaves_at(), one.arrives_at()].map(|at| at.map(|at| at.0.to_string()));
+                [leaves, one.destination.clone(), one.boarding_point.clone(), arrives]
+            };
+            for (kind, value, looks) in edits {
+                now = edited(&now, kind, value);
+                trip.vehicle = Some(now.clone());
+                let terms = [Term::Time, Term::Route, Term::BoardingPoint, Term::Arrival].into_iter().enumerate();
+                let differing = terms.filter(|(at, _)| fields(&booked)[*at] != fields(&now)[*at]).map(|(_, term)| term);
+                prop_assert_eq!(since_booking(&booked, &now), differing.collect::<Vec<_>>());
+                for ((seen, confirmed), look) in devices.iter_mut().zip(looks).filter(|(_, look)| *look > 0) {
+                    seen.note(&trip, &record);
+                    prop_assert_eq!(seen.changes(&trip, &record) == [Change::Terms], fields(confirmed) != fields(&now));
+                    if look == 2 {
+                        seen.confirm(&trip);
+                        confirmed.clone_from(&now);
+                    }
+                }
+            }
+        }
     }
 
     #[test]

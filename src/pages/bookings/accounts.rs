@@ -4,14 +4,16 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use crate::api_service::endpoints::admin::User;
+use super::temporary_password::TemporaryPassword;
+use crate::api_service::endpoints::accounts::Holder;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::components::disclosure::toggling;
 use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
 use crate::components::table::{Column, Table};
 use crate::components::unique::unique_by;
-use crate::data::Query;
+use crate::data::{Mutation, Query};
+use crate::i18n::account::temporary;
 use crate::i18n::admin::admin;
 use crate::i18n::common::common;
 use crate::i18n::format;
@@ -33,25 +35,30 @@ pub fn accounts() -> impl IntoView {
 }
 
 fn section() -> impl IntoView {
-    let remote = Query::of_lists(|api| async move { Ok(api.users().await?.map(each_once)) }).every(PAUSE).start();
+    let remote = Query::of_lists(|api| async move { Ok(api.holders().await?.map(each_once)) }).every(PAUSE).start();
+    let password = TemporaryPassword::new(Mutation::new().refreshes(move || remote.refresh()));
     let excerpt = Excerpt::new(ROWS);
     let rows = move || remote.value().with(|users| excerpt.of(users.as_deref().unwrap_or_default()));
     let shown = |value: &Option<String>| value.clone().unwrap_or_else(|| format::ABSENT.to_owned());
     let columns = vec![
-        Column::name(move || admin().account_name, move |user: &User| shown(&user.name)),
-        Column::text(move || admin().account_email, move |user: &User| shown(&user.email)),
+        Column::name(move || admin().account_name, move |Holder { user, .. }: &Holder| shown(&user.name)),
+        Column::text(move || admin().account_email, move |Holder { user, .. }: &Holder| shown(&user.email)),
         Column::text(
             move || admin().account_role,
-            move |user: &User| {
+            move |Holder { user, .. }: &Holder| {
                 let role = user.role.as_deref().and_then(UserRole::parse);
                 role.map_or_else(|| shown(&user.role), |role| (common().role)(role).to_owned())
             },
         ),
+        Column::controls(view! { <span class="visually-hidden">{|| temporary().column}</span> }, move |holder| {
+            password.button(holder)
+        }),
     ];
-    let row = |_: Signal<User>, cells: AnyView| view! { <tr data-testid="account">{cells}</tr> }.into_any();
+    let row = |_: Signal<Holder>, cells: AnyView| view! { <tr data-testid="account">{cells}</tr> }.into_any();
     let content = view! {
         <Table columns=columns rows=Signal::derive(rows) key=identity row=row class="table-cards" />
         {excerpt.button("accounts-more", move || remote.value().with(|users| users.as_ref().map_or(0, Vec::len)))}
+        {password.dialogs()}
     };
     data_section("accounts", move || admin().accounts.to_owned(), remote, content)
 }
@@ -59,28 +66,28 @@ fn section() -> impl IntoView {
 type Identity = Result<String, [Option<String>; 3]>;
 
 /// Returns what identifies an account. One without an id is identified by all other fields.
-fn identity(user: &User) -> Identity {
+fn identity(Holder { user, .. }: &Holder) -> Identity {
     user.id.clone().ok_or_else(|| [user.email.clone(), user.name.clone(), user.role.clone()])
 }
 
 /// Removes duplicate accounts, which a node may send.
-fn each_once(users: Vec<User>) -> Vec<User> {
+fn each_once(users: Vec<Holder>) -> Vec<Holder> {
     unique_by(users, identity)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api_service::endpoints::admin::User;
 
     #[test]
     fn an_account_that_a_node_sends_twice_is_one_row() {
-        let user = |id: Option<&str>, name: &str| User {
-            id: id.map(str::to_owned),
-            name: Some(name.to_owned()),
-            ..User::default()
+        let user = |id: Option<&str>, name: &str| Holder {
+            has_temporary_password: None,
+            user: User { id: id.map(str::to_owned), name: Some(name.to_owned()), ..User::default() },
         };
         let sent = vec![user(Some("1"), "a"), user(None, "b"), user(Some("1"), "c"), user(None, "d"), user(None, "b")];
-        let names: Vec<Option<String>> = each_once(sent).into_iter().map(|user| user.name).collect();
+        let names: Vec<Option<String>> = each_once(sent).into_iter().map(|one| one.user.name).collect();
         assert_eq!(names, ["a", "b", "d"].map(|name| Some(name.to_owned())));
     }
 }

@@ -1,6 +1,7 @@
 //! Login and registration in three tabs. The user's input is kept until it is accepted, whichever tab is displayed.
 
 mod registration;
+mod temporary;
 
 use leptos::html;
 use leptos::prelude::*;
@@ -11,7 +12,7 @@ use leptos_router::hooks::use_navigate;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::{ApiError, ApiService};
 use crate::browser::first_frame::{EMAIL, EarlyInput, KEEP, PASSWORD};
-use crate::components::field::{Field, FieldKind};
+use crate::components::field::{Field, FieldKind, MIN_PASSWORD_CHARS};
 use crate::components::form::{focus, form_problem, read_from_page, submitting};
 use crate::components::tabs::{Tab, Tabs};
 use crate::config::{DemoAccount, DemoAccounts, SiteTexts};
@@ -38,6 +39,8 @@ use registration::{Applicant, Registration, registration_form};
 enum Problem {
     EmailMissing,
     PasswordMissing,
+    /// It is too short, or the temporary one.
+    NewPassword,
     Answer(ApiError),
 }
 
@@ -46,6 +49,7 @@ impl Problem {
         match self {
             Self::EmailMissing => login().email_missing.to_owned(),
             Self::PasswordMissing => login().password_missing.to_owned(),
+            Self::NewPassword => login().new_password_rule.number(MIN_PASSWORD_CHARS as u64),
             // Whatever the node's message, the text does not reveal whether the address or the password is wrong.
             Self::Answer(ApiError::Unauthorized { .. }) => login().wrong.to_owned(),
             Self::Answer(ApiError::Withheld) => login().probably_wrong.to_owned(),
@@ -58,14 +62,15 @@ impl Problem {
 pub fn LoginPage() -> impl IntoView {
     let session = expect_context::<Session>();
     let next = use_query_value("next");
+    let is_visitor = Memo::new(move |_| next.get().as_deref().and_then(route_at) == Some(AppRoute::Departures));
     let navigate = use_navigate();
     let form = LoginForm::new();
     form.take_over_first_frame();
     // This also applies to users who open this page while they are signed in.
     Effect::new(move |_| {
         if let Some(role) = session.role().get() {
-            // The address contains what the previous user searched for and selected.
-            let next = next.get_untracked().filter(|_| !session.is_of_another_user());
+            // The address contains what the previous user searched for and selected, unless it is a visitor's.
+            let next = next.get_untracked().filter(|_| is_visitor.get_untracked() || !session.is_of_another_user());
             let options = NavigateOptions { replace: true, ..NavigateOptions::default() };
             navigate(&after_login(next.as_deref(), role), options);
         }
@@ -126,7 +131,7 @@ pub fn LoginPage() -> impl IntoView {
                 {ended}
             </p>
             {own_nodes()}
-            <p class="muted login-about">{move || login().about}</p>
+            <p class="muted login-about">{move || if is_visitor.get() { login().to_book } else { login().about }}</p>
             <Tabs
                 id="login-tab"
                 label=Signal::derive(move || login().tabs.to_owned())
@@ -137,6 +142,9 @@ pub fn LoginPage() -> impl IntoView {
             >
                 {panel}
             </Tabs>
+            <p class="login-departures" hidden=is_visitor>
+                <a href=AppRoute::Departures.path() data-testid="see-departures">{move || login().departures}</a>
+            </p>
             {demo_accounts(form)}
             <p class="login-lab">
                 <a href=AppRoute::Lab.path()>{move || login().lab}</a>
@@ -156,6 +164,9 @@ struct LoginForm {
     notices: NoticeStore,
     email: RwSignal<String>,
     password: RwSignal<String>,
+    /// The address and the password that have turned out to be temporary, and what is typed to replace it.
+    temporary: RwSignal<Option<(String, String)>>,
+    new_password: RwSignal<String>,
     /// Whether the session is to be kept on this device.
     keeps: RwSignal<bool>,
     problem: RwSignal<Option<Problem>>,
@@ -171,6 +182,8 @@ impl LoginForm {
             notices: expect_context(),
             email: RwSignal::new(String::new()),
             password: RwSignal::new(String::new()),
+            temporary: RwSignal::new(None),
+            new_password: RwSignal::new(String::new()),
             keeps: RwSignal::new(false),
             problem: RwSignal::new(None),
             signing_in: Mutation::new(),
@@ -247,28 +260,32 @@ impl LoginForm {
         if password.is_empty() {
             return self.refuse(Problem::PasswordMissing);
         }
-        self.send(email, password);
+        if untrack(|| self.is_replacing()) {
+            self.replace_password(email, password)
+        } else {
+            self.send(email, password)
+        }
     }
 
     fn send(self, email: String, password: String) {
         self.problem.set(None);
-        let keeps = self.keeps.get_untracked();
-        self.signing_in.track(Mutation::FORM, async move {
-            let answer = self.api.login(&email, &password).await;
-            // The page may have been closed meanwhile, in which case the login is no longer wanted.
-            if self.problem.is_disposed() {
-                return;
-            }
-            match answer {
-                Ok(login) => {
-                    self.session.begin(login.into());
-                    if keeps {
-                        self.session.keep_on_device();
-                    }
+        self.signing_in.track(Mutation::FORM, self.sign_in(email, password));
+    }
+
+    async fn sign_in(self, email: String, password: String) {
+        let answer = self.api.login(&email, &password).await;
+        // The page may have been closed meanwhile, in which case the login is no longer wanted.
+        let Some(keeps) = self.keeps.try_get_untracked() else { return };
+        match answer {
+            Ok(login) => {
+                self.session.begin(login.into());
+                if keeps {
+                    self.session.keep_on_device();
                 }
-                Err(error) => self.refuse(Problem::Answer(error)),
             }
-        });
+            Err(error) if temporary::is_temporary(&error) => self.ask_for_new_password(email, password),
+            Err(error) => self.refuse(Problem::Answer(error)),
+        }
     }
 
     fn refuse(self, problem: Problem) {
@@ -335,24 +352,21 @@ fn demo_accounts(form: LoginForm) -> impl IntoView {
     })
 }
 
-/// Tells those who forgot their password whom to ask, where the site says so.
+/// Tells those who forgot their password whom to ask.
 fn contact() -> impl IntoView {
     let site = use_context::<SiteTexts>().unwrap_or_default();
-    site.contact.is_some().then(|| {
-        let who = move || {
-            let who = site_text(site.contact.as_ref()).unwrap_or_default();
-            let is_address = who.contains('@') && !who.contains(char::is_whitespace);
-            let link = format!("mailto:{who}");
-            if is_address { view! { <a href=link>{who}</a> }.into_any() } else { who.into_any() }
-        };
-        view! {
-            <p class="field-note" data-testid="contact">
-                {move || login().forgotten}
-                " "
-                {who}
-            </p>
-        }
-    })
+    let hook = site.contact.is_some().then_some("contact");
+    let who = move || {
+        let who = site_text(site.contact.as_ref()).unwrap_or_else(|| login().ask_administrator.to_owned());
+        let is_address = who.contains('@') && !who.contains(char::is_whitespace);
+        let link = format!("mailto:{who}");
+        if is_address { view! { <a href=link>{who}</a> }.into_any() } else { who.into_any() }
+    };
+    view! {
+        <p class="field-note" data-testid="forgot-password">
+            <span data-testid=hook>{move || login().forgotten} " " {who}</span>
+        </p>
+    }
 }
 
 fn form_view(form: LoginForm) -> impl IntoView {
@@ -377,6 +391,7 @@ fn form_view(form: LoginForm) -> impl IntoView {
                 label=label(|| login().password)
                 value=password
             />
+            {form.new_password_field()}
             <label class="login-keep">
                 <input
                     id=KEEP

@@ -23,6 +23,8 @@ use crate::booking::trips::{MyTrips, Trip};
 use crate::components::unique::unique_by;
 use crate::data::{Query, Remote};
 use crate::hooks::{use_clock, use_query_value, use_query_values};
+use crate::i18n::ticket::ticket;
+use crate::routes::AppRoute;
 use crate::session::Session;
 use crate::store::notice::NoticeStore;
 use crate::time::{Day, Moment};
@@ -59,6 +61,8 @@ async fn is_withdrawn(api: ApiService, vehicle_id: &str) -> bool {
 /// A handle to the state of the page. It is `Copy`.
 #[derive(Clone, Copy)]
 pub struct Booking {
+    /// The page: that of a traveller, or that of a visitor.
+    pub route: AppRoute,
     session: Session,
     notices: NoticeStore,
     pub vehicles: Remote<Vec<OnSale>>,
@@ -80,7 +84,7 @@ pub struct Booking {
 }
 
 impl Booking {
-    pub fn new() -> Self {
+    pub fn new(route: AppRoute) -> Self {
         let vehicle_id = use_query_value("vehicle");
         let navigate = use_navigate();
         let vehicles = use_vehicles(vehicle_id);
@@ -110,6 +114,7 @@ impl Booking {
             })
         });
         let state = Self {
+            route,
             session: expect_context(),
             notices: expect_context(),
             vehicles,
@@ -128,7 +133,28 @@ impl Booking {
         Effect::watch(move || vehicle_id.get(), move |_, _, _| state.orders.dismiss_problem(), false);
         Effect::new(move |_| state.deselect_taken());
         Effect::watch(move || state.orders.settled(), move |_, _, _| state.refresh(), false);
+        Effect::new(move |_| state.sign_in_if_refused());
         state
+    }
+
+    /// A backend may show its departures only to those who are signed in.
+    fn sign_in_if_refused(self) {
+        let is_refused = |error: &Option<ApiError>| {
+            matches!(error, Some(ApiError::Unauthorized { .. } | ApiError::Refused { status: 401 | 403, .. }))
+        };
+        if self.vehicles.request().error().with(is_refused)
+            && self.route == AppRoute::Departures
+            && self.session.user_id().is_none()
+        {
+            self.sign_in(true);
+        }
+    }
+
+    /// Opens the login, which leads back to the search and the selection.
+    fn sign_in(self, replace: bool) {
+        let Some(here) = self.here() else { return };
+        let login = format!("{}?next={}", AppRoute::Login.path(), encoded(&here));
+        self.navigate.try_run((login, NavigateOptions { replace, ..NavigateOptions::default() }));
     }
 
     /// Deselects the seats that were taken meanwhile. Otherwise they would be selected again, unnoticed, if they became
@@ -173,20 +199,40 @@ impl Booking {
     /// Returns the link to a vehicle, or back to the list without one. It preserves the search criteria.
     pub fn link(self, vehicle_id: Option<&str>) -> String {
         let vehicle = vehicle_id.map(|id| format!("&vehicle={}", encoded(id))).unwrap_or_default();
-        address(&[vehicle, self.search.with(in_query)].concat())
+        self.address(&[vehicle, self.search.with(in_query)].concat())
+    }
+
+    /// Returns the link to the departures that go back, from the day on which the selected vehicle arrives.
+    pub fn way_back(self) -> Option<String> {
+        let vehicle = self.chosen_vehicle()?;
+        let day = vehicle.arrives_at().or(vehicle.leaves_at()).map(|at| at.day().to_string()).unwrap_or_default();
+        Some(self.address(&in_query(&Search {
+            from: vehicle.destination?,
+            to: vehicle.departure?,
+            day,
+            sort: Sort::Time,
+        })))
+    }
+
+    /// Returns the URL of the page with a query whose values each follow an `&`.
+    fn address(self, query: &str) -> String {
+        let path = self.route.path();
+        query.strip_prefix('&').map_or_else(|| path.to_owned(), |query| format!("{path}?{query}"))
     }
 
     /// Stores the search criteria and the selection in the URL without adding an entry to the browser's history.
     pub fn note_in_url(self) {
-        let (vehicle, seats) = (self.vehicle_id.try_get_untracked(), self.seat_ids.try_get_untracked());
-        // The page may have been closed.
-        let (Some(vehicle), Some(seats)) = (vehicle, seats) else { return };
+        let options = NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() };
+        self.here().and_then(|here| self.navigate.try_run((here, options)));
+    }
+
+    /// Returns the URL of the present search and selection; `None` if the page has been closed.
+    fn here(self) -> Option<String> {
+        let (vehicle, seats) = (self.vehicle_id.try_get_untracked()?, self.seat_ids.try_get_untracked()?);
         let vehicle = vehicle.map(|id| ("vehicle", id));
         let chosen = vehicle.into_iter().chain(seats.into_iter().map(|id| ("seat", id)));
         let chosen = chosen.map(|(name, id)| format!("&{name}={}", encoded(&id)));
-        let query = chosen.chain([self.search.with_untracked(in_query)]).collect::<String>();
-        let options = NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() };
-        self.navigate.try_run((address(&query), options));
+        Some(self.address(&chosen.chain([self.search.with_untracked(in_query)]).collect::<String>()))
     }
 
     /// Returns the departures that match the search on any day in this direction, in the requested order.
@@ -226,10 +272,13 @@ impl Booking {
     /// Books the selected seats.
     pub fn reserve(self) {
         let (vehicle, seats, has_left) = untrack(|| (self.chosen_vehicle(), self.chosen_seats(), self.has_left()));
-        let (Some(vehicle), Some(user_id), false) = (vehicle, self.session.user_id(), seats.is_empty() || has_left)
-        else {
+        let Some(vehicle) = vehicle.filter(|_| !seats.is_empty() && !has_left) else {
             return self.notices.announce(crate::i18n::booking::booking().choose_seat_first);
         };
+        let Some(user_id) = self.session.user_id() else { return self.sign_in(false) };
+        if self.route != AppRoute::User {
+            return self.notices.error(ticket().travellers_only);
+        }
         let wanted = |seat: Seat| {
             let reservation = NewReservation {
                 user_id: user_id.clone(),
@@ -303,11 +352,6 @@ fn in_query(search: &Search) -> String {
     let criteria = [("from", from), ("to", to), ("day", search.day.as_str()), ("sort", search.sort.as_str())];
     let given = criteria.into_iter().filter(|(_, value)| !value.is_empty());
     given.map(|(name, value)| format!("&{name}={}", encoded(value))).collect()
-}
-
-/// Returns the URL of the page with a query whose values each follow an `&`.
-fn address(query: &str) -> String {
-    query.strip_prefix('&').map_or_else(|| "/user".to_owned(), |query| format!("/user?{query}"))
 }
 
 fn encoded(text: &str) -> String {

@@ -8,6 +8,7 @@ use crate::api_service::endpoints::reservations::ReservationStatus;
 use crate::booking::orders::problem::{Confirmation, order_notes};
 use crate::booking::trips::cancel::labels;
 use crate::booking::trips::trip::reference;
+use crate::components::section::continue_at;
 use crate::config::SiteTexts;
 use crate::hooks::{focus_in_place, focused};
 use crate::i18n::booking::booking;
@@ -56,7 +57,7 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
     view! {
         <div class="reserve-dock">
             {order_notes(orders, Memo::new(move |_| state.displays_seats()))}
-            {move || confirmation.get().map(confirmation_bar)}
+            {move || confirmation.get().map(|last| confirmation_bar(state, last))}
             <div class="reserve-bar" hidden=move || !has_seats.get() || state.has_left() || confirmation.with(Option::is_some)>
                 <p class="reserve-about">
                     <span class="muted">{when}</span>
@@ -86,13 +87,14 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
     }
 }
 
-fn confirmation_bar(Confirmation { seats, price }: Confirmation) -> impl IntoView {
+fn confirmation_bar(state: Booking, Confirmation { seats, price }: Confirmation) -> impl IntoView {
     let is_pending = seats.iter().any(|seat| seat.reservation.status == ReservationStatus::Pending);
     let (count, labels) = (seats.len(), labels(&seats));
     let words =
         move || if is_pending { ticket().to_be_confirmed } else { ticket().confirmed }.of(count).fill([&labels]);
     let currency = use_context::<Currency>().unwrap_or_default();
     let total = move || price.map(|price| format!("{} · ", currency.price(price * count as f64)));
+    let way_back = Memo::new(move |_| state.way_back());
     let link = NodeRef::<leptos::html::A>::new();
     // The link takes the place of the button, which had the focus.
     link.on_load(|link| {
@@ -113,6 +115,9 @@ fn confirmation_bar(Confirmation { seats, price }: Confirmation) -> impl IntoVie
             </p>
             <a class="btn btn-primary" href=AppRoute::Trips.path() data-testid="to-trips" node_ref=link>
                 {move || ticket().see_ticket}
+            </a>
+            <a class="btn" href=way_back hidden=move || way_back.get().is_none() data-testid="book-return" on:click=|_| continue_at("vehicles-title")>
+                {move || ticket().book_return}
             </a>
         </div>
     }

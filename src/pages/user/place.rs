@@ -9,7 +9,6 @@ use super::booking::Booking;
 use super::search::Search;
 use crate::components::show_more::Excerpt;
 use crate::hooks::{focus_in_place, focused};
-use crate::routes::AppRoute;
 use crate::session::Session;
 
 /// How far somebody had come in the results of a search.
@@ -61,7 +60,7 @@ impl PlaceInList {
         });
         let _until_the_owner_ends = use_event_listener(window(), leptos::ev::scroll, move |_| {
             // The router scrolls to the top while this page still waits for the next one.
-            let is_here = location().pathname().is_ok_and(|path| path == AppRoute::User.path());
+            let is_here = location().pathname().is_ok_and(|path| path == state.route.path());
             if is_here && is_displayed.get_untracked() && is_restored.get_value() {
                 place.note();
             }

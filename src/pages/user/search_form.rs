@@ -4,8 +4,12 @@ use leptos::prelude::*;
 
 use super::booking::Booking;
 use super::search::{Offer, Search, Sort, places};
+use crate::components::icon::Icon;
 use crate::components::section::lead_to_on_phone;
 use crate::i18n::booking::{BookingText, booking};
+use crate::i18n::ticket::ticket;
+
+const SWAP: &str = "M2.5 5.5h11M11 3l2.5 2.5L11 8M13.5 10.5h-11M5 8l-2.5 2.5L5 13";
 
 const fn words(text: &BookingText, sort: Sort) -> &'static str {
     match sort {
@@ -82,6 +86,19 @@ pub fn search_form(state: Booking) -> impl IntoView {
                 |search, typed| search.from = typed,
                 |offer| &offer.from,
             )}
+            <button
+                type="button"
+                class="btn btn-quiet search-swap"
+                data-testid="search-swap"
+                aria-label=|| ticket().swap
+                title=|| ticket().swap
+                on:click=move |_| {
+                    search.update(|search| std::mem::swap(&mut search.from, &mut search.to));
+                    state.note_in_url();
+                }
+            >
+                <Icon lines=SWAP />
+            </button>
             {place_field(
                 state,
                 ("search-to", |text| text.search_to),

@@ -6,6 +6,7 @@ pub mod removals;
 pub mod several_seats;
 pub mod tickets;
 pub mod trips;
+pub mod visitors;
 
 use reference_cluster::api::Writes;
 use reference_cluster::harness::client::Client;

@@ -119,7 +119,7 @@ async fn the_providers_page_and_the_settings_have_no_violation() {
     world.browser.click("[data-testid=vehicle-save]").await;
     world.browser.wait_for_element("[aria-invalid=true]").await;
     check_in_both_languages(&world.browser, &axe, "vehicles, seats and a form with errors").await;
-    world.browser.click("[data-testid=delete]").await;
+    world.browser.choose("[data-testid=delete]").await;
     world.browser.wait_for_element("dialog[open]").await;
     check(&world.browser, &axe, "the question before a vehicle is deleted").await;
     world.browser.click("dialog[open] [data-testid=confirm-cancel]").await;
@@ -231,6 +231,7 @@ async fn no_page_runs_off_a_screen_of_320_px() {
                 "/settings",
                 "/guide",
                 "/lab",
+                "/departures",
             ][..],
         ),
         (

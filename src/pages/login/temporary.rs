@@ -1,0 +1,57 @@
+//! Replaces a temporary password, with which nobody is signed in.
+
+use leptos::prelude::*;
+
+use super::{LoginForm, Problem};
+use crate::api_service::ApiError;
+use crate::components::field::{Field, FieldKind, MIN_PASSWORD_CHARS};
+use crate::components::form::{focus, read_from_page};
+use crate::data::{Mutation, may_have_applied};
+use crate::i18n::login::login;
+
+const NEW_PASSWORD: &str = "login-new-password";
+
+/// Returns whether a login was refused because its password has to be replaced.
+pub(super) fn is_temporary(error: &ApiError) -> bool {
+    matches!(error, ApiError::Refused { code: Some(code), .. } if code == "temporary_password")
+}
+
+impl LoginForm {
+    pub(super) fn ask_for_new_password(self, email: String, password: String) {
+        self.temporary.set(Some((email, password)));
+        request_animation_frame(|| focus(NEW_PASSWORD));
+    }
+
+    /// Returns whether the form holds the address and the password that turned out to be temporary, and tracks that.
+    pub(super) fn is_replacing(self) -> bool {
+        self.temporary.get() == Some((self.email.get().trim().to_owned(), self.password.get()))
+    }
+
+    pub(super) fn replace_password(self, email: String, temporary: String) {
+        read_from_page(NEW_PASSWORD, self.new_password);
+        let new = self.new_password.get_untracked();
+        if new.chars().count() < MIN_PASSWORD_CHARS || new == temporary {
+            return self.refuse(Problem::NewPassword);
+        }
+        self.problem.set(None);
+        self.signing_in.track(Mutation::FORM, async move {
+            match self.api.replace_temporary_password(&email, &temporary, &new).await {
+                // The first attempt may have replaced it, which the login shows.
+                Err(error) if !may_have_applied(&error) && !matches!(error, ApiError::Unauthorized { .. }) => {
+                    self.refuse(Problem::Answer(error));
+                }
+                _ => self.sign_in(email, new).await,
+            }
+        });
+    }
+
+    pub(super) fn new_password_field(self) -> impl IntoView {
+        let is_replacing = Memo::new(move |_| self.is_replacing());
+        let (label, hint) =
+            (Signal::derive(|| login().new_password.to_owned()), Signal::derive(|| login().temporary.to_owned()));
+        move || {
+            let field = || view! { <Field id=NEW_PASSWORD kind=FieldKind::NEW_PASSWORD label=label hint=hint value=self.new_password /> };
+            is_replacing.get().then(field)
+        }
+    }
+}
