@@ -1773,7 +1773,7 @@ components:
               kind:
                 description: >-
                   `leader`: `node` has taken the lead from `previous`. `stall`: `node`, which runs the test, has stood still
-                  `until`. Other kinds are ignored.
+                  `until`. `down`: `node` has not answered it `until`. Other kinds are ignored.
                 type: string
               at: { type: number }
               until: { type: number }

@@ -54,6 +54,9 @@ texts! {
         account_name = "Nom", "Name";
         account_email = "E-mail", "Email";
         account_role = "Rôle", "Role";
+        with_cancelled =
+            "Les réservations annulées sont comptées tant que le serveur les conserve.",
+            "Cancelled reservations count for as long as the server keeps them.";
 
         // No page has these any more. Programs may still name them.
         #[doc(hidden)]

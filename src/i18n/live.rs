@@ -68,7 +68,7 @@ texts! {
         producers_text =
             "Les nœuds qui diffusent le plus, et le résultat des réservations pendant ce temps.",
             "The nodes that broadcast the most, and how reservations fare in the meantime.";
-        total = "Réservations demandées", "Reservations requested";
+        total = "Demandes de réservation, répétitions comprises", "Booking requests, repeats included";
         success_rate = "Réussies", "Successful";
         failed = "Échouées", "Failed";
         processing_time = "Traitement moyen", "Average processing time";
@@ -140,8 +140,8 @@ texts! {
         compaction = "Compaction du journal", "Log compaction";
         entries = "entrées", "entries";
         history_empty =
-            "Aucune mesure pour l’instant. Lancez un test de performance pour en produire.",
-            "No measurements yet. Run a performance test to produce some.";
+            "Ce nœud n’a rien mesuré depuis son démarrage. Lancez un test de performance.",
+            "This node has measured nothing since it started. Run a performance test.";
         compaction_empty =
             "Le journal n’a pas encore été compacté. Il le sera quand il deviendra long.",
             "The log has not been compacted yet. This happens once it grows long.";

@@ -14,7 +14,7 @@ texts! {
         nodes = "Nœuds d’entrée", "Entry nodes";
         users = "Utilisateurs", "Users";
         minutes = "Durée (minutes)", "Duration (minutes)";
-        reservation_rate = "Réservations par seconde", "Reservations per second";
+        reservation_rate = "Réservations par seconde", "Bookings per second";
         subscription_rate = "Abonnements par seconde", "Subscriptions per second";
         conflict_intensity = "Intensité des conflits (0 à 1)", "Conflict intensity (0 to 1)";
         aggressive = "Abonnés agressifs", "Aggressive subscribers";
@@ -29,7 +29,9 @@ texts! {
         nodes_hint = "Reçoivent les réservations.", "They receive the bookings.";
         users_hint = "Réservent à tour de rôle.", "They book in turn.";
         minutes_hint = "De 0,1 à 30.", "From 0.1 to 30.";
-        reservation_rate_hint = "Quoi que fasse le cluster.", "Whatever the cluster does.";
+        reservation_rate_hint =
+            "Maintenu même en cas de panne. Vide\u{a0}: au choix du serveur.",
+            "Kept up through a failure. Empty: the server chooses.";
         subscription_rate_hint = "Rythme des abonnements automatiques.", "The pace of automatic subscriptions.";
         conflict_intensity_hint =
             "Part des réservations qui se disputent une place.",

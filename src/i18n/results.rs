@@ -62,8 +62,8 @@ texts! {
         p99 = "99\u{a0}%", "99%";
         slowest = "la plus lente", "slowest";
         over_bookings =
-            "Sur chaque réservation aboutie, comptée depuis l’instant où elle était prévue\u{a0}; sur chaque écriture\u{a0}; sur chaque livraison.",
-            "Over every booking that was made, timed from when it was due; over every write; over every delivery.";
+            "Une réservation est comptée depuis l’instant où elle était prévue. Le consensus porte sur chaque écriture, la latence sur chaque livraison.",
+            "A booking is timed from when it was due. Consensus is over every write, and latency over every delivery.";
         over_readings =
             "Sur les relevés du serveur, et non sur les réservations\u{a0}: une pause n’y apparaît pas.",
             "Over the server’s readings, not over bookings: a pause does not show in them.";
@@ -71,7 +71,9 @@ texts! {
         of_readings: Template<2> = t("{0}, {1} des relevés"), t("{0}, {1} of the readings");
 
         /// The parts of the label of a run.
-        at_rate: Template<1> = t("{0} réservations par seconde"), t("{0} bookings per second");
+        at_rate: Counted<1> =
+            Counted { one: t("{0} réservation par seconde"), many: t("{0} réservations par seconde") },
+            Counted { one: t("{0} booking per second"), many: t("{0} bookings per second") };
         at_most_rate = "charge maximale", "maximum load";
         through: Counted<1> =
             Counted { one: t("par {0} nœud d’entrée"), many: t("par {0} nœuds d’entrée") },
@@ -85,5 +87,23 @@ texts! {
         differs = "Ce qui diffère", "What differs";
         nothing_differs = "Mêmes réglages, mêmes événements.", "The same settings, and the same events.";
         same_figures = "Tous les chiffres sont égaux.", "All figures are equal.";
+        /// Value: the node, with the article that French requires.
+        leads: Template<1> = t("{0} est leader."), t("{0} is the leader.");
+        /// Value: a duration.
+        silent: Template<1> =
+            t("Aucune nouvelle du test depuis {0}\u{a0}: les réservations attendent peut-être. Les chiffres ci-dessous datent d’avant."),
+            t("No news of the test for {0}: bookings may be waiting. The figures below are from before.");
+        /// Value: the duration of the load and of the wait for its backlog.
+        ended_after: Template<1> = t("La dernière s’est terminée après {0}."), t("The last one ended after {0}.");
+        undisturbed = "Aucun nœud n’est tombé en panne pendant ce test.", "No node failed during this test.";
+        end = "Fin", "End";
+        end_completed = "mené à terme", "completed";
+        end_early = "avant terme", "early";
+        end_unseen =
+            "coupé\u{a0}: ses chiffres ne disent rien de la panne",
+            "cut short: its figures say nothing of the failure";
+        same_settings =
+            "Mêmes réglages. Ce serveur ne dit pas ce qui arrive pendant un test.",
+            "The same settings. This server does not say what happens during a test.";
     }
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 use leptos_router::components::A;
 
+use crate::api_service::ApiService;
 use crate::api_service::endpoints::performance::{Measure, Rate, TestResults};
 use crate::api_service::endpoints::series::Series;
 use crate::components::chart::geometry::Summary;
@@ -15,7 +16,8 @@ use crate::components::table::{Column, Table};
 use crate::data::Query;
 use crate::i18n::format;
 use crate::i18n::live::{LiveText, live};
-use crate::pages::performance::{Unit, asked_rate, sentence};
+use crate::i18n::results::result;
+use crate::pages::performance::{Unit, asked_rate, events_at, sentence};
 use crate::routes::AppRoute;
 use crate::shell::page::Page;
 
@@ -115,9 +117,14 @@ fn targets() -> impl IntoView {
     let judged = move |row: usize| {
         last.value().with(|last| OBJECTIVES[row].judged(last.as_ref().and_then(|last| last.0.as_ref())))
     };
+    let api = expect_context::<ApiService>();
     let said = move || {
         let of = |(results, is_running): &(Option<TestResults>, bool)| {
-            Some(sentence(results.as_ref().filter(|all| all.says_something())?, *is_running, &[]))
+            let results = results.as_ref().filter(|all| all.says_something())?;
+            let events = events_at(api, results, &[]);
+            let is_calm = results.interruption().is_some() && events.is_empty() && !is_running;
+            let calm = if is_calm { result().undisturbed } else { "" };
+            Some(format!("{} {calm}", sentence(results, *is_running, &events)))
         };
         last.value().with(|last| last.as_ref().and_then(of))
     };

@@ -85,8 +85,8 @@ fn figures() -> impl IntoView {
     let counted = move || stats.value().with(|stats| stats.as_ref().is_some_and(|stats| stats.counted));
     let content = view! {
         {figure_list(stats, "figures", list)}
-        <p class="muted" hidden=move || !counted()>
-            {move || admin().counted_from_lists}
+        <p class="field-note">
+            {|| admin().with_cancelled} " " <span hidden=move || !counted()>{|| admin().counted_from_lists}</span>
         </p>
     };
     figures_section("stats", move || admin().figures.to_owned(), stats, content)

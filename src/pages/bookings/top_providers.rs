@@ -78,7 +78,7 @@ pub fn top_providers() -> impl IntoView {
     let row = |_: Signal<Ranked>, cells: AnyView| view! { <tr data-testid="top-provider">{cells}</tr> }.into_any();
     let label = Signal::derive(|| admin().top_providers.to_owned());
     let content = view! {
-        <Table columns=columns rows=rows key=|row| row.id.clone() row=row label=label>
+        <Table columns=columns rows=rows key=|row| row.id.clone() row=row label=label class="table-wraps">
             <p>{move || admin().no_reservations}</p>
         </Table>
     };

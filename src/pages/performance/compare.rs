@@ -68,6 +68,14 @@ fn change(a: &Figure, b: &Figure) -> String {
     }
 }
 
+fn end(run: &TestResults) -> &'static str {
+    match (run.saw_it_all(), run.early_end().is_some() || run.completed == Some(false)) {
+        (false, _) => result().end_unseen,
+        (true, true) => result().end_early,
+        (true, false) => result().end_completed,
+    }
+}
+
 fn have_timelines(runs: [&TestResults; 2]) -> bool {
     runs.iter().all(|run| run.bookings().is_some())
 }
@@ -96,7 +104,7 @@ fn letter(place: usize) -> &'static str {
     [performance().run_a, performance().run_b][place]
 }
 
-fn tables(state: Performance, chosen: [Memo<Option<Run>>; 2]) -> impl IntoView {
+fn tables(state: Performance, chosen: [Memo<Option<Run>>; 2], have_timelines: bool) -> impl IntoView {
     let rows = move |of: fn(Performance, [&Run; 2]) -> Vec<Row>| {
         Signal::derive(move || {
             chosen[0].get().zip(chosen[1].get()).map(|(a, b)| of(state, [&a, &b])).unwrap_or_default()
@@ -104,7 +112,8 @@ fn tables(state: Performance, chosen: [Memo<Option<Run>>; 2]) -> impl IntoView {
     };
     let differences = rows(|state, runs| {
         let events = runs.map(|run| state.happened(run).unwrap_or_else(|| result().no_events.to_owned()));
-        Row::of(result().events, events).into_iter().chain(settings(runs.map(|run| &run.results))).collect()
+        let ends = Row::of(result().end, runs.map(|run| end(&run.results).to_owned()));
+        ends.into_iter().chain(Row::of(result().events, events)).chain(settings(runs.map(|run| &run.results))).collect()
     });
     let texts = value_columns(
         |at| Column::text(move || letter(at), move |row: &Row| row.values[at].clone()),
@@ -123,7 +132,7 @@ fn tables(state: Performance, chosen: [Memo<Option<Run>>; 2]) -> impl IntoView {
             row=|_, cells| view! { <tr data-testid="compared-setting">{cells}</tr> }.into_any()
             class="table-narrow table-pair"
         >
-            <p>{|| result().nothing_differs}</p>
+            <p>{move || if have_timelines { result().nothing_differs } else { result().same_settings }}</p>
         </Table>
         <Table
             columns=numbers
@@ -159,7 +168,7 @@ pub fn compare(state: Performance) -> impl IntoView {
         view! {
             <div class="stack">
                 <ul class="compared-runs">{named.into_iter().collect_view()}</ul>
-                {tables(state, chosen)}
+                {tables(state, chosen, timelines)}
                 {charts::compared(runs, timelines)}
             </div>
         }

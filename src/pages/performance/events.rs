@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::api_service::ApiService;
 use crate::api_service::endpoints::performance::{Period, TestEvent, TestResults};
 use crate::i18n::results::result;
 use crate::incidents::log::{AffectedPeriod, Incident, IncidentKind};
@@ -53,6 +54,8 @@ pub struct Event {
     pub what: What,
     pub from: f64,
     pub to: f64,
+    /// Only this browser has noticed it.
+    pub is_seen_here: bool,
 }
 
 impl What {
@@ -66,19 +69,32 @@ impl What {
     }
 }
 
-/// Returns all events, the earliest first. `position` finds a node by its id.
-pub fn events(results: &TestResults, outages: &[Outage], position: &dyn Fn(&str) -> Option<usize>) -> Vec<Event> {
+/// Returns all events, the earliest first, with the nodes by their position in the list of `api`.
+pub(crate) fn events_at(api: ApiService, results: &TestResults, outages: &[Outage]) -> Vec<Event> {
+    events(results, outages, &|id| api.position_of_id(id).parse().ok().or_else(|| id.parse().ok()))
+}
+
+/// `position` finds a node by its id. An outage that the cluster has reported too is left out.
+fn events(results: &TestResults, outages: &[Outage], position: &dyn Fn(&str) -> Option<usize>) -> Vec<Event> {
     let reported = |event: &TestEvent| {
         let node = position(event.node.as_deref()?)?;
         let what = match event.kind.as_str() {
             "leader" => What::Leader { node, previous: position(event.previous.as_deref()?)? },
             "stall" => What::Stall(node),
+            "down" => What::Down(node),
             _ => return None,
         };
-        Some(Event { what, from: event.at, to: event.until.unwrap_or(event.at) })
+        Some(Event { what, from: event.at, to: event.until.unwrap_or(event.at), is_seen_here: false })
     };
     let mut all: Vec<Event> = results.bookings().iter().flat_map(|all| &all.events).filter_map(reported).collect();
-    all.extend(outages.iter().map(|&Outage { node, from, to }| Event { what: What::Down(node), from, to }));
+    for &Outage { node, from, to } in outages {
+        let is_it = |event: &Event| {
+            [What::Down(node), What::Stall(node)].contains(&event.what) && event.from <= to && from <= event.to
+        };
+        if !all.iter().any(is_it) {
+            all.push(Event { what: What::Down(node), from, to, is_seen_here: true });
+        }
+    }
     crate::sorted::by(&mut all, |a, b| a.from.total_cmp(&b.from));
     all
 }
@@ -91,7 +107,10 @@ pub fn during(pause: Period, events: &[Event]) -> Option<String> {
             What::Leader { previous, .. } if event.from <= pause.to + LEADER_NOTICED_WITHIN => {
                 lost_lead = lost_lead.or(Some(previous));
             }
-            What::Down(node) | What::Stall(node) if event.from <= pause.to => {
+            // A short absence does not explain a long pause.
+            What::Down(node) | What::Stall(node)
+                if event.to.min(pause.to) - event.from.max(pause.from) >= pause.seconds() / 2.0 =>
+            {
                 down.push(node);
                 stall = stall.or(Some(event.what).filter(|what| *what == What::Stall(node)));
             }
@@ -125,8 +144,19 @@ mod tests {
     }
 
     #[test]
+    fn an_outage_that_both_the_cluster_and_this_browser_have_seen_is_one_event() {
+        let bookings = serde_json::json!({ "requested": 0, "booked": 0, "refused": 0, "failed": 0, "unknown": 0,
+                                           "events": [{ "kind": "down", "node": "2", "at": 3, "until": 9 }] });
+        let results = TestResults::read(serde_json::json!({ "bookings": bookings })).unwrap();
+        let outages = [1, 2].map(|node| Outage { node, from: 4.0, to: 10.0 });
+        let found = events(&results, &outages, &|id| id.parse().ok());
+        let found: Vec<_> = found.iter().map(|event| (event.what, event.is_seen_here)).collect();
+        assert_eq!(found, [(What::Down(2), false), (What::Down(1), true)]);
+    }
+
+    #[test]
     fn a_pause_is_named_after_the_gravest_event_within_it() {
-        let event = |what, from, to| Event { what, from, to };
+        let event = |what, from, to| Event { what, from, to, is_seen_here: false };
         let said = |events: &[Event]| {
             speaking(Lang::En, || during(Period { from: 10.0, to: 11.0 }, events))
                 .map(|words| words.replace('\u{a0}', " "))
@@ -137,6 +167,7 @@ mod tests {
         assert_eq!(said(&[down, election]).as_deref(), Some("node 2 lost the lead"));
         assert_eq!(said(&[stall, down, election]).as_deref(), Some("nodes 1 and 2 were down"));
         assert_eq!(said(&[stall, election]).as_deref(), Some("node 1, which ran the test, stood still"));
+        assert_eq!(said(&[Event { to: 10.2, ..stall }, down, election]).as_deref(), Some("node 2 lost the lead"));
         assert_eq!(said(&[event(What::Down(2), 2.0, 9.0), Event { from: 20.0, to: 20.0, ..election }]), None);
     }
 }

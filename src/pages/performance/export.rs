@@ -2,9 +2,9 @@
 
 use serde_json::{Map, Value, json};
 
-use super::figures::summary;
+use super::figures::{booked_per_second, summary};
 use super::history::{History, Run, failure_rate, setting};
-use crate::api_service::endpoints::performance::{Bookings, Measure, NUMBERS, Rate, SWITCHES};
+use crate::api_service::endpoints::performance::{Bookings, Measure, NUMBERS, Rate, SWITCHES, TestEvent};
 use crate::components::chart::geometry::percentile;
 use crate::spreadsheet;
 
@@ -29,6 +29,12 @@ const OF_BOOKINGS: [Column; 8] = [
     ("bookingMaxMs", |all| Some(all.time_ms?.max)),
 ];
 
+/// Returns "down 2 at 3.1 until 9".
+fn event(TestEvent { kind, at, until, node, .. }: &TestEvent) -> String {
+    let until = until.map(|until| format!(" until {until}")).unwrap_or_default();
+    format!("{kind} {} at {at}{until}", node.as_deref().unwrap_or_default())
+}
+
 impl History {
     /// Exports one line per run as CSV, with the names of the contract as headings. Scripts rely on them, so a new column
     /// follows the others. `time` formats a time.
@@ -45,7 +51,7 @@ impl History {
         names.extend(of_each(&["P95", "P99"]));
         names.extend(["failureRate", "disturbed", "seenAtZone", "name"].map(str::to_owned));
         names.extend(OF_BOOKINGS.map(|(name, _)| name.to_owned()));
-        names.push("longestPause".to_owned());
+        names.extend(["longestPauseMs", "bookedPerSecond", "events"].map(str::to_owned));
         let records = self.runs().iter().map(|run| {
             let results = &run.results;
             let number = |value| spreadsheet::number(value);
@@ -71,11 +77,14 @@ impl History {
                 cells.extend([0.95, 0.99].map(|share| number(percentile(results.reported(measure), share))));
             }
             cells.push(number(failure_rate(results)));
-            cells.push(run.disturbed.to_string());
+            let events = results.bookings().map_or(&[][..], |all| &all.events);
+            cells.push((run.disturbed || !events.is_empty() || !results.saw_it_all()).to_string());
             cells.push(spreadsheet::zone(run.at));
             cells.push(spreadsheet::text(&run.name));
             cells.extend(OF_BOOKINGS.map(|(_, read)| number(results.bookings().and_then(read))));
-            cells.push(number(results.interruption().map(|seconds| (seconds * 1_000.0).round() / 1_000.0)));
+            cells.push(number(results.interruption().map(|seconds| (seconds * 1_000.0).round())));
+            cells.push(number(booked_per_second(results).map(|rate| (rate * 100.0).round() / 100.0)));
+            cells.push(spreadsheet::text(&events.iter().map(event).collect::<Vec<_>>().join(" | ")));
             cells
         });
         spreadsheet::csv(&names, records)

@@ -94,10 +94,6 @@ pub fn counts(results: &TestResults, bookings: Option<&Bookings>) -> Vec<Figure>
         ];
     };
     let count = |name, count: u64| Figure::new(name, Some(count as f64), Unit::Count);
-    // The last bookings may have been made after the end of the load.
-    let seconds = results.duration.map(|duration| duration.max(all.seconds.len() as f64));
-    let rate =
-        seconds.filter(|seconds| *seconds > 0.0 && results.saw_it_all()).map(|seconds| all.booked as f64 / seconds);
     vec![
         count(text.requested, all.requested),
         count(text.booked, all.booked),
@@ -105,9 +101,19 @@ pub fn counts(results: &TestResults, bookings: Option<&Bookings>) -> Vec<Figure>
         count(text.failed, all.failed),
         count(text.unknown, all.unknown),
         Figure::new(text.pending, (all.pending > 0).then_some(all.pending as f64), Unit::Count),
-        Figure::new(text.per_second, rate, Unit::PerSecond),
+        Figure::new(text.per_second, booked_per_second(results), Unit::PerSecond),
         hot,
     ]
+}
+
+/// Returns the seconds until the last booking had ended, if that was well after the end of the load.
+pub fn overran(results: &TestResults) -> Option<f64> {
+    Some(results.bookings()?.seconds.len() as f64).filter(|all| results.duration.is_some_and(|load| *all >= load + 2.0))
+}
+
+pub fn booked_per_second(results: &TestResults) -> Option<f64> {
+    let seconds = overran(results).or(results.duration).filter(|seconds| *seconds > 0.0 && results.saw_it_all())?;
+    Some(results.bookings()?.booked as f64 / seconds)
 }
 
 /// Returns the longest pause between two bookings, which is what an interruption means.

@@ -22,6 +22,7 @@ use progress::progress;
 use runs::runs;
 use state::Performance;
 
+pub(crate) use events::events_at;
 pub(crate) use figures::Unit;
 pub(crate) use sentence::{asked_rate, sentence};
 pub(crate) use state::failure_text;

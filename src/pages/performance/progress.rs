@@ -3,25 +3,28 @@
 use leptos::prelude::*;
 
 use super::charts::{self, Results};
-use super::events::{Event, What};
+use super::events::{Event, events_at};
 use super::figures::{Figure, Timed, Unit, counts, statistics, timed};
 use super::sentence::{label, sentence};
 use super::state::{Busy, Performance, Progress};
 use crate::api_service::endpoints::performance::{GuessedUnits, TestResults};
 use crate::components::section::data_section;
 use crate::components::table::{Column, Table, plain_row};
+use crate::hooks::use_now;
 use crate::i18n::chart::chart;
 use crate::i18n::format;
 use crate::i18n::performance::performance;
 use crate::i18n::results::result;
-use crate::words::named_node;
+use crate::situation::store::SituationStore;
+use crate::situation::words::with_article;
+use crate::words::{named_node, whole_seconds};
 
 /// Renders what the marks on the time axis are.
 fn event_list(events: Memo<Vec<Event>>) -> impl IntoView {
     let line = |event: &Event| {
         let [from, to] = [event.from, event.to].map(|at| Unit::Seconds.written(at));
         let when = if event.to > event.from { result().from_to.fill([&from, &to]) } else { from };
-        let seen = matches!(event.what, What::Down(_)).then(|| format!(" ({})", result().seen_here));
+        let seen = event.is_seen_here.then(|| format!(" ({})", result().seen_here));
         view! {
             <li data-testid="test-event">
                 <span class="chart-mark" class:chart-moment=event.to == event.from aria-hidden="true"></span>
@@ -95,11 +98,13 @@ fn status(state: Performance, running: Memo<bool>) -> impl IntoView {
             |node| format!("{} {}", text.running, result().runs_on.fill([&node])),
         )
     };
+    let leader = expect_context::<SituationStore>().part(|now| now.leader.filter(|leader| leader.leads));
+    let leads = move || leader.get().map(|leader| result().leads.sentence([&with_article(&[leader.node])]));
     let share = move || percent.get().map(|part| format::percent(part / 100.0));
     let stopping = move || state.is_busy(Busy::Stopping);
     view! {
         <div class="test-status" data-testid="test-status" data-running=move || running.get().to_string()>
-            <p>{words}</p>
+            <p>{words} " " <span class="muted">{leads}</span></p>
             <progress
                 max="100"
                 aria-label=move || performance().progress
@@ -123,6 +128,17 @@ fn status(state: Performance, running: Memo<bool>) -> impl IntoView {
     }
 }
 
+/// Renders a warning while the figures of the running test are old. They reach the page through the cluster that is tested.
+fn silence(state: Performance) -> AnyView {
+    let now = use_now(1_000);
+    let silent = Memo::new(move |_| {
+        state.progress.value().with(|known| known.as_ref()?.silent_for(state.api.wall_clock_ms(now.get())))
+    });
+    let words = move || silent.get().map(|seconds| result().silent.fill([&whole_seconds(seconds)]));
+    view! { <p class="test-silent" data-testid="test-silent" hidden=move || silent.get().is_none()>{words}</p> }
+        .into_any()
+}
+
 /// Renders the progress and the results of the test.
 pub fn progress(state: Performance) -> impl IntoView {
     let running =
@@ -131,11 +147,11 @@ pub fn progress(state: Performance) -> impl IntoView {
     let has_results = Memo::new(move |_| results.with(Option::is_some));
     let has_bookings = Memo::new(move |_| results.with(|all| all.as_ref().and_then(TestResults::bookings).is_some()));
     let events = Memo::new(move |_| {
-        results.with(|all| all.as_ref().map(|all| state.events(all, &state.outages()))).unwrap_or_default()
+        results.with(|all| all.as_ref().map(|all| events_at(state.api, all, &state.outages()))).unwrap_or_default()
     });
     let said = move || results.with(|all| Some(sentence(all.as_ref()?, running.get(), &events.get())));
     let content = view! {
-        {status(state, running)}
+        {status(state, running)} {move || running.get().then(|| silence(state))}
         <p class="muted" hidden=move || has_results.get() || running.get()>
             {move || performance().no_results}
         </p>

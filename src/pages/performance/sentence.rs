@@ -1,7 +1,7 @@
 //! The sentence with which a result begins, and the label of a run. Pure.
 
 use super::events::{Event, during};
-use super::figures::Unit;
+use super::figures::{Unit, overran};
 use super::history::setting;
 use crate::api_service::endpoints::performance::{Bookings, EarlyEnd, Rate, TestResults};
 use crate::i18n::format;
@@ -21,7 +21,10 @@ pub(crate) fn sentence(results: &TestResults, is_running: bool, events: &[Event]
         None => {}
     }
     match results.bookings() {
-        Some(bookings) => sentences.extend(about(bookings, is_running, events)),
+        Some(bookings) => {
+            let overran = overran(results).filter(|_| !is_running);
+            sentences.extend(about(bookings, is_running, overran, events));
+        }
         None => {
             let rate = results.rate(Rate::Success).filter(|_| !results.unsure.rates);
             sentences.extend(rate.map(|rate| text.successful.fill([&Unit::Percent.written(rate)])));
@@ -31,7 +34,12 @@ pub(crate) fn sentence(results: &TestResults, is_running: bool, events: &[Event]
     sentences.join(" ")
 }
 
-fn about(bookings: &Bookings, is_running: bool, events: &[Event]) -> impl Iterator<Item = String> {
+fn about(
+    bookings: &Bookings,
+    is_running: bool,
+    overran: Option<f64>,
+    events: &[Event],
+) -> impl Iterator<Item = String> {
     let (text, ms) = (result(), |ms| Unit::Milliseconds.written(ms));
     let made = if is_running { text.made_so_far } else { text.made };
     let ended = bookings.requested.saturating_sub(bookings.pending);
@@ -41,7 +49,9 @@ fn about(bookings: &Bookings, is_running: bool, events: &[Event]) -> impl Iterat
         during(pause, events)
             .map_or_else(|| text.pause.fill([&length]), |event| text.pause_when.fill([&length, &event]))
     });
-    [Some(made.fill([&format::integer(bookings.booked), &format::integer(ended)])), took, pause].into_iter().flatten()
+    let made = made.fill([&format::integer(bookings.booked), &format::integer(ended)]);
+    let last = overran.map(|seconds| text.ended_after.fill([&Unit::Seconds.written(seconds)]));
+    [Some(made), last, took, pause].into_iter().flatten()
 }
 
 /// Returns the bookings per second at which a test was set to run; `None` at the maximum load, and if the backend does not say.
@@ -56,7 +66,8 @@ fn is_stress(results: &TestResults) -> bool {
 /// Returns the main settings: "20 bookings per second · 30 s · through 3 entry nodes · 5 providers × 20 seats, 50 users".
 pub fn label(results: &TestResults) -> String {
     let text = result();
-    let rate = asked_rate(results).map(|rate| text.at_rate.fill([&format::measured(rate)]));
+    let rate = asked_rate(results)
+        .map(|rate| text.at_rate.of(if rate == 1.0 { 1 } else { 2 }).fill([&format::measured(rate)]));
     let nodes = setting(results, "numberOfNodes").and_then(|nodes| nodes.parse::<f64>().ok());
     let size = match ["numberOfProviders", "seatsPerProvider", "numberOfUsers"].map(|name| setting(results, name)) {
         [Some(providers), Some(seats), Some(users)] => Some(performance().size.fill([&providers, &seats, &users])),

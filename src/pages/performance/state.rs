@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use super::events::{Event, Outage, events, outages};
+use super::events::{Outage, events_at, outages};
 use super::history::{History, Run};
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::performance::{TestConfiguration, TestResults, TestStatus};
@@ -24,8 +24,10 @@ use crate::store::notice::NoticeStore;
 /// The pause between two requests, and that during a test with a timeline.
 const PAUSE: Duration = Duration::from_secs(3);
 const PAUSE_IN_TEST: Duration = Duration::from_secs(1);
-/// The pause between two rounds of health checks during a test, which place an outage on its time axis.
+/// The pause between two rounds of health checks during a test, by which this browser notices an outage in it.
 const CHECK_EVERY_MS: u32 = 1_000;
+/// A second is reported when it is over, and requested within another one.
+const SILENT_AFTER_SECS: f64 = 3.0;
 
 /// The state of performance tests in the cluster.
 #[derive(Clone, Debug, PartialEq)]
@@ -46,6 +48,13 @@ impl Progress {
         let completed = || self.results.as_ref().filter(|results| !results.is_empty())?.completed;
         let in_progress = || self.status.progress.is_some_and(|percent| percent > 0.0 && percent < 100.0);
         self.status.running.unwrap_or_else(|| completed().map_or_else(in_progress, |completed| !completed))
+    }
+
+    /// Returns for how many seconds the running test has reported nothing, if that is unusually long.
+    pub(super) fn silent_for(&self, now_ms: f64) -> Option<u64> {
+        let reported = self.results.as_ref()?.bookings()?.seconds.len() as f64;
+        let silent = (now_ms - self.began_ms?) / 1_000.0 - reported - 1.0;
+        (self.is_running() && silent >= SILENT_AFTER_SECS).then_some(silent as u64)
     }
 
     fn test_id(&self) -> Option<&str> {
@@ -177,7 +186,8 @@ impl Performance {
         let progress =
             progress.paced(move |known| if known.is_some_and(has_timeline) { PAUSE_IN_TEST } else { PAUSE }).start();
         let api = expect_context::<ApiService>();
-        let is_watched = Memo::new(move |_| progress.value().with(|known| known.as_ref().is_some_and(has_timeline)));
+        let is_watched =
+            Memo::new(move |_| progress.value().with(|known| known.as_ref().is_some_and(Progress::is_running)));
         use_polling(Signal::derive(move || if is_watched.get() { CHECK_EVERY_MS } else { 0 }), move || async move {
             if is_watched.get_untracked() {
                 api.client().perform_health_check().await;
@@ -270,15 +280,11 @@ impl Performance {
         self.progress.value().with(|known| known.as_ref().and_then(of)).unwrap_or_default()
     }
 
-    pub(super) fn events(self, results: &TestResults, outages: &[Outage]) -> Vec<Event> {
-        let position = |id: &str| self.api.position_of_id(id).parse().ok().or_else(|| id.parse().ok());
-        events(results, outages, &position)
-    }
-
     /// Returns what happened to the cluster during a run, without the times; `None` if nothing did.
     pub(super) fn happened(self, run: &Run) -> Option<String> {
-        let all: Vec<String> = self.events(&run.results, &run.outages).iter().map(|event| event.what.words()).collect();
-        if all.is_empty() { run.disturbed.then(|| performance().disturbed.to_owned()) } else { Some(all.join(", ")) }
+        let all: Vec<String> =
+            events_at(self.api, &run.results, &run.outages).iter().map(|event| event.what.words()).collect();
+        if all.is_empty() { run.disturbed.then(|| performance().disturbed.to_owned()) } else { Some(all.join(" · ")) }
     }
 
     /// Saves the results of the observed test if it has ended since the last request. The next test will replace them in

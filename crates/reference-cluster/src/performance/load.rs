@@ -13,11 +13,10 @@ use tokio::time::{Instant, interval, sleep, sleep_until, timeout, timeout_at};
 use super::config::{MAX_RATE, TestConfig};
 use super::entry::{ActionResult, NO_ANSWER, NOT_APPLIED, UserAction};
 use super::stalls::{Held, Stalls, provider_id, vehicle_id};
-use super::tally::{Outcome, Tally, seconds};
+use super::tally::{Outcome, Tally};
 use crate::api::App;
 use crate::auth;
 use crate::store::NodeId;
-use crate::store::bookings::Event;
 use crate::store::entry::Action;
 use crate::vcube::{Content, Delivered};
 use crate::wire::NewReservation;
@@ -34,9 +33,6 @@ const ENTRY_LIMIT: Duration = Duration::from_secs(1);
 const REPEAT_AFTER: Duration = Duration::from_millis(20);
 /// When failures are enabled, one reservation in this many loses its answer.
 const ANSWERS_LOST: usize = 10;
-/// The interval at which the leader is looked at. A look that is late by [`STALL`] shows that this node has stood still.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
-const STALL: Duration = Duration::from_millis(500);
 
 /// A simulated user.
 pub struct Person {
@@ -262,24 +258,6 @@ impl Load {
                 }
                 Ok(_) | Err(broadcast::error::RecvError::Lagged(_)) => {}
                 Err(broadcast::error::RecvError::Closed) => return,
-            }
-        }
-    }
-
-    /// Records the changes of the leader, and when this node stands still, until it is dropped.
-    pub async fn watch(self: Arc<Self>) {
-        let (mut leader, mut looked) = (self.app.leader(), self.began.elapsed());
-        loop {
-            sleep(LOOK_EVERY).await;
-            let now = self.began.elapsed();
-            if now - looked > STALL {
-                self.tally.happened(Event::Stall { at: seconds(looked), until: seconds(now), node: self.app.id });
-            }
-            looked = now;
-            if let Some(node) = self.app.leader()
-                && let Some(previous) = leader.replace(node).filter(|previous| *previous != node)
-            {
-                self.tally.happened(Event::Leader { at: seconds(now), node, previous });
             }
         }
     }

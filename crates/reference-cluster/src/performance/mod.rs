@@ -25,3 +25,4 @@ pub(crate) mod runner;
 mod stalls;
 pub mod subscribers;
 mod tally;
+mod witness;

@@ -11,6 +11,7 @@ use super::config::TestConfig;
 use super::load::{Load, Person};
 use super::runner::Absence;
 use super::stalls::{provider_id, vehicle_id};
+use super::witness;
 use crate::anywhere::WriteFailure;
 use crate::api::{App, Node};
 use crate::auth::{self, AuthError};
@@ -129,7 +130,7 @@ async fn conduct(app: &App, id: &str, config: &TestConfig) -> Result<Phase, RunE
     let (orders, placed) = mpsc::unbounded_channel();
     let mut beside = JoinSet::new();
     beside.spawn(load.clone().listen());
-    beside.spawn(load.clone().watch());
+    beside.spawn(witness::watch(app.clone(), load.clone()));
     beside.spawn(load.clone().subscribe(orders.downgrade()));
     let ordering = async {
         tokio::select! {

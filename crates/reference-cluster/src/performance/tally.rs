@@ -149,9 +149,14 @@ impl Tally {
         inner.second(at).causal.push(latency_ms);
     }
 
+    /// Records an event, or that a node is still down.
     pub fn happened(&self, event: Event) {
         let events = &mut self.inner().events;
-        if events.len() < EVENTS_KEPT {
+        let outage = |event: Event| if let Event::Down { at, node, .. } = event { Some((at, node)) } else { None };
+        if let Some(known) = events.iter_mut().find(|known| outage(event).is_some() && outage(**known) == outage(event))
+        {
+            *known = event;
+        } else if events.len() < EVENTS_KEPT {
             events.push(event);
         }
     }

@@ -62,6 +62,8 @@ pub(crate) enum Event {
     Leader { at: f64, node: NodeId, previous: NodeId },
     /// The node that runs the test has stood still.
     Stall { at: f64, until: f64, node: NodeId },
+    /// Another node has not answered the one that runs the test.
+    Down { at: f64, until: f64, node: NodeId },
 }
 
 /// Maximum number of events of a test.

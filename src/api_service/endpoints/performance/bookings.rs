@@ -60,7 +60,7 @@ pub(crate) struct BookedSecond {
     pub max_ms: Option<f64>,
 }
 
-/// What the node that runs a test has noticed. The kinds are `leader` and `stall`; others are ignored.
+/// What the node that runs a test has noticed. The kinds are `leader`, `stall` and `down`; others are ignored.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 pub(crate) struct TestEvent {
     pub kind: String,

@@ -94,7 +94,7 @@ async fn cause(world: &World, fault: Fault) {
         Fault::LeaderKilled => world.cluster.kill(leader).unwrap(),
         Fault::MajorityFrozen => {
             followers.iter().for_each(|node| world.cluster.pause(*node).unwrap());
-            sleep(FROZEN_FOR).await;
+            tokio::join!(sleep(FROZEN_FOR), world.browser.wait_for_text("[data-testid=test-silent]", "No news"));
             followers.iter().for_each(|node| world.cluster.resume(*node).unwrap());
         }
     }
@@ -189,7 +189,10 @@ async fn observed(fault: Fault, seconds: u32) -> String {
     if fault == Fault::None {
         // An observer who repeats a booking is counted again, and another leader has counted other requests.
         let at_the_leader = figures(browser, "[data-testid=producers]").await;
-        assert_eq!(["Reservations requested", "Failed"].map(|name| count(&at_the_leader[name])), [seen.booked, 0]);
+        assert_eq!(
+            ["Booking requests, repeats included", "Failed"].map(|name| count(&at_the_leader[name])),
+            [seen.booked, 0]
+        );
     }
 
     browser.follow_menu("/bookings").await;

@@ -67,6 +67,16 @@ async fn a_test_that_was_cut_short_claims_no_rate_whatever_its_backend_says() {
 }
 
 #[tokio::test]
+async fn a_comparison_says_first_that_one_of_the_runs_was_cut_short() {
+    let (whole, mut cut) = (leader_killed(), leader_killed());
+    (cut["testId"], cut["phase"], cut["completed"]) = (json!("cut"), json!("aborted"), json!(false));
+    let world = page_with(&whole, &[whole.clone(), cut]).await;
+    world.browser.click("[data-testid=run]:first-child [data-testid=compare-a]").await;
+    world.browser.click("[data-testid=run]:last-child [data-testid=compare-b]").await;
+    world.browser.wait_for_text("[data-testid=compared-setting]:first-child", "cut short").await;
+}
+
+#[tokio::test]
 async fn a_backend_with_averages_alone_is_not_said_to_have_had_no_pause() {
     let world =
         page_with(&json!({ "completed": true, "duration": 12, "successRate": 97.5, "throughput": 8 }), &[]).await;
