@@ -157,7 +157,7 @@ impl Incident {
 
     /// Returns whether this looks like a page that was busy while it opened: nodes seemed to time out, for a moment.
     fn is_slow_start(&self, opened_ms: u64, now_ms: u64) -> bool {
-        let late = ["timed-out", "silent", "slow", SUSPECTED].map(Some).contains(&self.cause.as_deref());
+        let late = ["timed-out", "silent", SLOW, SUSPECTED].map(Some).contains(&self.cause.as_deref());
         late && self.began_ms < opened_ms.saturating_add(millis(OPENING)) && self.duration(now_ms) < OPENING
     }
 }
@@ -168,6 +168,7 @@ pub const OPENING: Duration = Duration::from_secs(10);
 
 /// The placeholder for the cause while a node is only suspected.
 const SUSPECTED: &str = "suspected";
+const SLOW: &str = "slow";
 
 /// An open incident is not reported before this age, at which the other nodes have said whether the absence is planned.
 pub(crate) const SETTLES_WITHIN: Duration = Duration::from_secs(1);
@@ -225,6 +226,7 @@ impl IncidentLog {
     /// Returns the incidents that may have changed since the last call and should be reported. This copies them, so it
     /// is not called for every entry: when many nodes fail at once, there are hundreds of entries a second.
     pub fn take_changed(&mut self, now_ms: u64) -> Vec<Incident> {
+        self.resume_slowness();
         let opened_ms = self.opened_ms;
         let is_slow_start = |one: &Incident| opened_ms.is_some_and(|opened| one.is_slow_start(opened, now_ms));
         let mut changed = std::mem::take(&mut self.finished);
@@ -263,6 +265,9 @@ impl IncidentLog {
                 // This page has seen the node fail, and therefore sees it recover.
                 self.resumed &= to.usable();
                 self.reset &= *to != NodeState::Failed;
+                if *to == NodeState::Failed {
+                    self.separate_from_slowness();
+                }
                 if *to == NodeState::Failed
                     && let Some(incident) = self.open()
                 {
@@ -274,7 +279,9 @@ impl IncidentLog {
             }
             JournalEvent::FoundSlow { node, .. } if !self.slow.contains(node) => {
                 self.slow.insert(Arc::clone(node));
-                self.period_began(node, IncidentKind::Slow, "slow".to_owned(), at_ms);
+                if self.open().is_none_or(|incident| incident.kind == IncidentKind::Slow) {
+                    self.period_began(node, IncidentKind::Slow, SLOW.to_owned(), at_ms);
+                }
             }
             JournalEvent::NoLongerSlow { node, .. } => {
                 self.slow.remove(node);
@@ -383,6 +390,46 @@ impl IncidentLog {
         }
     }
 
+    /// Ends an incident of slowness where the present failures began, and gives them their own: a slow node was not down.
+    fn separate_from_slowness(&mut self) {
+        let Some(slow) = self.last.as_mut().filter(|last| last.is_open() && last.kind == IncidentKind::Slow) else {
+            return;
+        };
+        let last_of = |node: &Arc<str>| slow.periods.iter().rfind(|period| period.node == **node).cloned();
+        let mut failures: Vec<AffectedPeriod> = self.failing.iter().filter_map(last_of).collect();
+        crate::sorted::by(&mut failures, |a, b| a.from_ms.cmp(&b.from_ms));
+        // The beginning identifies an incident.
+        let Some(at_ms) = failures.first().map(|first| first.from_ms).filter(|at_ms| *at_ms > slow.began_ms) else {
+            return;
+        };
+        slow.periods.retain(|period| period.from_ms < at_ms);
+        slow.periods.iter_mut().for_each(|period| period.to_ms = Some(period.to_ms.map_or(at_ms, |to| to.min(at_ms))));
+        slow.nodes.retain(|node| slow.periods.iter().any(|period| period.node == *node));
+        slow.ended_ms = Some(at_ms);
+        let nodes = failures.iter().map(|period| period.node.clone()).collect();
+        let (moved, failed) = (std::mem::take(&mut slow.moved), std::mem::take(&mut slow.failed));
+        let (longest_ms, cause) = (slow.longest_ms.take(), Some(SUSPECTED.to_owned()));
+        let new = Incident::new(IncidentKind::NodeFailed, at_ms);
+        let new = Incident { nodes, cause, moved, failed, longest_ms, periods: failures, ..new };
+        self.finished.extend(self.last.replace(new));
+    }
+
+    /// Begins an incident for the nodes that are slow after a failure has ended.
+    fn resume_slowness(&mut self) {
+        let Some(ended_ms) = self.last.as_ref().and_then(|last| Some(last.ended_ms?.max(last.began_ms + 1))) else {
+            return;
+        };
+        for node in self.slow.clone() {
+            self.period_began(&node, IncidentKind::Slow, SLOW.to_owned(), ended_ms);
+            self.changed = true;
+        }
+    }
+
+    /// Returns whether slow nodes keep the open incident from ending.
+    fn is_about_slowness(&self) -> bool {
+        self.last.as_ref().is_some_and(|last| last.kind == IncidentKind::Slow)
+    }
+
     fn open(&mut self) -> Option<&mut Incident> {
         self.last.as_mut().filter(|last| last.is_open())
     }
@@ -415,7 +462,7 @@ impl IncidentLog {
     }
 
     fn period_ended(&mut self, node: &Arc<str>, at_ms: u64) {
-        if self.failing.contains(node) || self.slow.contains(node) {
+        if self.failing.contains(node) || self.slow.contains(node) && self.is_about_slowness() {
             return;
         }
         self.close_period(node, at_ms);
@@ -436,11 +483,12 @@ impl IncidentLog {
     }
 
     fn end_if_over(&mut self, end: Option<IncidentEnd>, at_ms: u64) {
-        if !self.failing.is_empty() || !self.slow.is_empty() || self.local_fault {
+        if !self.failing.is_empty() || !self.slow.is_empty() && self.is_about_slowness() || self.local_fault {
             return;
         }
         if let Some(incident) = self.open() {
             (incident.ended_ms, incident.end) = (Some(at_ms), end);
+            incident.periods.iter_mut().for_each(|period| period.to_ms = period.to_ms.or(Some(at_ms)));
         }
     }
 }

@@ -222,13 +222,18 @@ fn a_slow_node_is_an_incident_until_it_keeps_pace_again() {
 }
 
 #[test]
-fn an_incident_of_a_slow_node_becomes_one_of_a_failed_node_when_a_node_fails() {
+fn a_node_that_is_slow_while_another_one_fails_was_not_down() {
     let mut recording = Recording::default();
     let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
     recording.event(1_000, JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false });
     recording.node(2_000, B, NodeState::Failed);
-    assert_eq!(recording.only().kind, IncidentKind::NodeFailed);
-    assert_eq!(recording.only().cause.as_deref(), Some("slow"), "what it began with");
+    recording.node(5_000, B, NodeState::Healthy);
+    recording.event(9_000, JournalEvent::NoLongerSlow { node: A.into(), than: None });
+    let found: Vec<_> =
+        recording.incidents.iter().map(|one| (one.kind, one.nodes.concat(), one.began_ms, one.ended_ms)).collect();
+    let (slow, failed) = (IncidentKind::Slow, IncidentKind::NodeFailed);
+    let expected = [(slow, A, 1_000, 2_000), (failed, B, 2_000, 5_000), (slow, A, 5_000, 9_000)];
+    assert_eq!(found, expected.map(|(kind, node, from, to)| (kind, node.to_owned(), from, Some(to))));
 }
 
 #[test]
