@@ -161,8 +161,8 @@ texts! {
 
         leadership = "Changer de leader", "Transfer leadership";
         levers_hint =
-            "Confie le rôle de leader à un autre nœud. Avant d’arrêter un nœud, vérifiez sa ligne\u{a0}: elle indique si le quorum est conservé.",
-            "Hands the leader role to another node. Before you stop a node, check its line: it shows whether the cluster keeps its quorum.";
+            "Confie le rôle de leader à un autre nœud. Pour arrêter un nœud, choisissez plutôt «\u{a0}Mettre hors service\u{a0}» dans la vue d’ensemble.",
+            "Hands the leader role to another node. To stop a node, select “Take out of service” in the overview instead.";
         lead_of: Template<1> = t("Nommer le {0} leader"), t("Make {0} leader");
         relieve = "Remplacer le leader", "Replace the leader";
         /// Value: the current leader.

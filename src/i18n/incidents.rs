@@ -74,5 +74,6 @@ texts! {
         zoom_in = "Zoom avant", "Zoom in";
         zoom_out = "Zoom arrière", "Zoom out";
         timeline_hint = "Zoomez avec + et − ou la molette.", "Zoom with + and − or the mouse wheel.";
+        lasts: Template<1> = t("{0} jusqu’ici"), t("{0} so far");
     }
 }

@@ -24,7 +24,7 @@ texts! {
         give_back = "Remettre en service", "Return to service";
 
         leaving = "en cours de retrait", "leaving";
-        ready = "hors service\u{a0}: peut être arrêté", "out of service: safe to stop";
+        ready = "hors service\u{a0}: arrêt sans risque", "out of service: safe to stop";
         stopped = "hors service\u{a0}: arrêté", "out of service: stopped";
         needed = "hors service\u{a0}: ne pas l’arrêter", "out of service: do not stop";
         returning = "de retour", "returning";
@@ -57,8 +57,8 @@ texts! {
 
         refused_title: Template<1> = t("Le cluster a besoin du {0}"), t("The cluster needs {0}");
         refused: Template<1> =
-            t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité, et les réservations s’interrompraient. Rétablissez d’abord les autres."),
-            t("Without {0}, the nodes that are in service, in contact and up to date are no majority, and bookings would stop. Bring the others back first.");
+            t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité. Rétablissez d’abord les autres, ou remettez-les en service."),
+            t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First bring the others back, or return them to service.");
         unknown_id: Template<1> =
             t("Le {0} n’a pas répondu depuis l’ouverture de cette page, qui ignore donc son identifiant. Les pages l’évitent déjà."),
             t("This page does not know the id of {0}, which has not responded since it was opened. Pages avoid the node already.");
@@ -78,6 +78,15 @@ texts! {
         unknown: Template<1> =
             t("Le cluster n’a pas confirmé le changement. La ligne du {0} indique ce qu’il en est."),
             t("The cluster has not confirmed the change. The row of {0} shows how it stands.");
+        not_running =
+            "Il ne répond pas encore, et compte donc comme en panne.",
+            "It does not answer yet, so it counts as down.";
+        used_last =
+            "Tant qu’il est hors service, il reste utilisé en dernier.",
+            "While it is out of service, it is still used last.";
+        planned_absence =
+            "Ce nœud est hors service\u{a0}: son absence est prévue et ne déclenche aucune alerte. Sa ligne, dans la vue d’ensemble, indique s’il peut être arrêté, et le remet en service.",
+            "This node is out of service: its absence is planned, and raises no alert. Its row in the overview says whether it is safe to stop, and returns it to service.";
 
         watch_ended =
             "Les alertes sont interrompues, car la session est terminée. Reconnectez-vous pour les reprendre.",

@@ -9,6 +9,7 @@ use leptos::task::spawn_local;
 use crate::api_service::ApiService;
 use crate::api_service::failover::{Check, ClusterSnapshot, FailureReason, NodeState, TooSoon};
 use crate::i18n::connection::connection;
+use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::{NoticeStore, Subject};
@@ -32,6 +33,7 @@ pub struct Evidence {
 #[derive(Clone, Copy)]
 pub struct NodeControls {
     api: ApiService,
+    cluster: ClusterStore,
     notices: NoticeStore,
     asked: RwSignal<Option<Evidence>>,
     /// A node that reports another cluster, and that cluster.
@@ -44,11 +46,12 @@ impl NodeControls {
     /// Panics if there is no [`ClusterStore`] in context.
     pub fn new(api: ApiService, notices: NoticeStore) -> Self {
         let (asked, asked_to_follow) = (RwSignal::new(None), RwSignal::new(None));
-        expect_context::<ClusterStore>().on_list_change(move || {
+        let cluster = expect_context::<ClusterStore>();
+        cluster.on_list_change(move || {
             asked.set(None);
             asked_to_follow.set(None);
         });
-        Self { api, notices, asked, asked_to_follow, busy: RwSignal::new(None) }
+        Self { api, cluster, notices, asked, asked_to_follow, busy: RwSignal::new(None) }
     }
 
     /// Returns the node that is being checked at the operator's request.
@@ -118,7 +121,10 @@ impl NodeControls {
         let previous = preferred_url(&self.api.client().snapshot());
         match self.api.switch_to_node(index) {
             Ok(()) => {
-                let words = monitor().switched.sentence([&node_name(index)]);
+                let mut words = monitor().switched.sentence([&node_name(index)]);
+                if untrack(|| self.cluster.is_out_of_service(index)) {
+                    words = format!("{words} {}", maintenance().used_last);
+                }
                 self.notices.with_undo_of(Subject::PreferredNode, words, move || self.restore(previous.as_deref()));
             }
             Err(_) => self.notices.error(monitor().no_such_node),

@@ -108,6 +108,7 @@ pub fn NodeRow(
     view! {
         <li
             class="node"
+            class:is-needed=move || service.get().is_some_and(|status| status.is_needed)
             aria-setsize=move || total.get().to_string()
             aria-posinset=move || position.run(Arc::clone(&place)).to_string()
             data-testid="node"

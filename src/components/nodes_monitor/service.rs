@@ -43,13 +43,16 @@ pub(super) struct Status {
     pub progress: Progress,
     pub words: &'static str,
     pub why: &'static str,
+    /// Without it, the others are no majority.
+    pub is_needed: bool,
 }
 
 impl Evidence {
     /// Returns `None` for a node that is in service. "Safe to stop" needs the word of both the cluster and this browser.
     pub fn status(self) -> Option<Status> {
         let text = maintenance();
-        let status = |progress, words, why| Some(Status { progress, words, why });
+        let is_needed = self.own == Some(Maintenance::OutOfService) && !self.can_be_spared;
+        let status = |progress, words, why| Some(Status { progress, words, why, is_needed });
         if self.own != Some(Maintenance::OutOfService) {
             let is_returning = self.own.is_some() || self.said == Some(Progress::Returning) && self.answers;
             return status(Progress::Returning, text.returning, text.why_returning).filter(|_| is_returning);

@@ -18,7 +18,7 @@ use crate::i18n::maintenance::maintenance;
 use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::episodes::Subject;
 use crate::incidents::maintenance::MaintenanceStore;
-use crate::store::cluster::ClusterStore;
+use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::configured_maintenance::{READ_EVERY, read_again};
 use crate::store::notice::NoticeStore;
 use crate::words::node_name;
@@ -110,7 +110,12 @@ impl ServiceControls {
             Ok(absences) => {
                 self.store.take(absences);
                 let words = if takes_out { text.taken_out.fill([&name]) } else { text.given_back.sentence([&name]) };
-                self.notices.announce(words);
+                let is_down = |node: NodeHandle| node.with_untracked(|node| node.state.is_down());
+                if !takes_out && untrack(|| self.cluster.node(index)).is_some_and(is_down) {
+                    self.notices.info(format!("{words} {}", text.not_running));
+                } else {
+                    self.notices.announce(words);
+                }
             }
             Err(Failure::Rejected(ApiError::Refused { status: 409, .. })) => {
                 self.notices.error(text.refused.fill([&name]))
@@ -178,8 +183,11 @@ impl ServiceControls {
         }
     }
 
-    /// Reads the file often while its line is displayed, and closes the dialog when the line has been written.
-    fn wait_for_file(self, is_open: Signal<bool>) {
+    /// Reads the file often while its line is displayed or it names a node, and closes the dialog when the line has been written.
+    fn wait_for_file(self, is_shown: Signal<bool>) {
+        let names_a_node =
+            move || !self.cluster.out_of_service().is_empty() && !topology::in_maintenance(self.api).is_empty();
+        let is_open = Memo::new(move |_| is_shown.get() || names_a_node());
         let pause = Signal::derive(move || if is_open.get() { READ_WHILE_WAITING_MS } else { 0 });
         let was_open = StoredValue::new(false);
         use_polling(pause, move || async move {

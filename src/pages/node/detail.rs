@@ -16,8 +16,10 @@ use crate::components::section::section;
 use crate::components::table::{Column, Table, plain_row};
 use crate::hooks::{use_now, use_polling};
 use crate::i18n::format;
+use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::{MonitorText, monitor};
 use crate::i18n::node::{NodeText, node};
+use crate::incidents::store::IncidentStore;
 use crate::situation::store::SituationStore;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
@@ -79,10 +81,14 @@ pub fn node_detail(handle: NodeHandle, refresh_ms: u32) -> impl IntoView {
         // An error means that the list was edited and the node no longer exists.
         let _ = api.client().probe_node(index.get_untracked()).await;
     });
+    let is_out = Memo::new(move |_| store.is_out_of_service(index.get()));
     view! {
         {head(subject, controls)}
-        {super::cause::cause(subject)}
-        {super::diagnosis::diagnosis(subject)}
+        {move || if is_out.get() {
+            view! { <p class="opinions-note" data-testid="node-out-of-service">{|| maintenance().planned_absence}</p> }.into_any()
+        } else {
+            view! { {super::cause::cause(subject)} {super::diagnosis::diagnosis(subject)} }.into_any()
+        }}
         {super::opinions::opinions(subject)}
         {figures_and_checks(subject)}
         {super::own_report::own_report(subject)}
@@ -117,10 +123,12 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
         }
         .into_any()
     };
+    let incidents = expect_context::<IncidentStore>();
     let since_words = Signal::derive(move || {
-        let at = since.get();
-        let passed = age(subject.now.get().since(at));
-        node().since.fill([&subject.time(at), &passed])
+        let recorded = state.get().is_down().then(|| incidents.down_since_ms(&subject.url())).flatten();
+        let since_ms = recorded.map_or_else(|| subject.api.wall_clock_ms(since.get()), |ms| ms as f64);
+        let passed = Duration::from_millis((subject.api.wall_clock_ms(subject.now.get()) - since_ms) as u64);
+        node().since.fill([&format::time_of_day(since_ms), &age(passed)])
     });
     let why = subject.displayed(|node| node.reason.map_or_else(String::new, reason));
     view! {

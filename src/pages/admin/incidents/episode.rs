@@ -39,13 +39,9 @@ pub(in crate::pages::admin) fn entry(began_ms: u64, subject: Subject, is_line: b
     let more = move || this.get().map(|this| words(&this, index()).1);
     let when = move || {
         let at = |ms: u64| if is_line { format::time_of_day(ms as f64) } else { format::date_time(ms as f64) };
-        match ended_ms() {
-            None => incidents().since.fill([&at(began_ms)]),
-            Some(ended) if is_line => {
-                format!("{} · {}", at(began_ms), whole_seconds((ended.saturating_sub(began_ms) / 1_000).max(1)))
-            }
-            Some(ended) => incidents().from_to.fill([&at(began_ms), &at(ended)]),
-        }
+        let Some(ended) = ended_ms() else { return incidents().since.fill([&at(began_ms)]) };
+        let when = if is_line { at(began_ms) } else { incidents().from_to.fill([&at(began_ms), &at(ended)]) };
+        format!("{when} · {}", whole_seconds((ended.saturating_sub(began_ms) / 1_000).max(1)))
     };
     let dot = view! { <span class="dot" aria-hidden="true"></span> };
     let content = if is_line {

@@ -194,7 +194,7 @@ fn lasts(this: Signal<Option<Incident>>) -> impl IntoView {
     let open = Memo::new(move |_| this.with(|one| one.as_ref().is_some_and(Incident::is_open)));
     let written = move |now_ms: u64| {
         let lasted = this.with(|one| one.as_ref().map(|one| one.duration(now_ms))).unwrap_or_default();
-        incidents().lasted.fill([&duration(lasted)])
+        (if open.get() { incidents().lasts } else { incidents().lasted }).fill([&duration(lasted)])
     };
     // The content is updated every second, so it exists only while it is needed.
     move || {
