@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use super::bookings::SeatBooking;
 use super::fleet::Fleet;
 use super::questions::Question;
-use crate::booking::departure::title;
+use crate::booking::departure::route;
 use crate::booking::reservations::status_badge;
 use crate::booking::trips::trip::reference;
 use crate::components::print::print_around;
@@ -129,7 +129,7 @@ fn departure(state: Fleet, booked: &SeatBooking) -> impl IntoView + use<> {
     let id = booked.reservation.vehicle_id.clone();
     let known = id.clone();
     // The link keeps the focus when other departures change.
-    let words = Memo::new(move |_| state.vehicle(&known).map(|bus| (title(&bus), bus.leaves_at().map(times::short))));
+    let words = Memo::new(move |_| state.vehicle(&known).map(|bus| (route(&bus), bus.leaves_at().map(times::short))));
     move || {
         let id = id.clone();
         match words.get() {
