@@ -191,7 +191,7 @@ mod tests {
         assert_eq!(History::parse(&history.to_text()).as_ref(), Some(&history));
         let [seconds, runs] = speaking(Lang::En, || [history.seconds_to_csv(), history.to_csv(|_| String::new())]);
         assert_eq!(seconds.replace('"', "").lines().nth(2), Some("pt-18,'=leader killed,1,0,,"));
-        assert!(runs.ends_with(",80,80,0,0,0,18.1,1020.5,1020.5,1.06\r\n"), "{runs}");
+        assert!(runs.ends_with(",80,80,0,0,0,18.1,1020.5,1020.5,1060,20,\"leader 1 at 2.01\"\r\n"), "{runs}");
     }
 
     #[test]
@@ -215,7 +215,7 @@ mod tests {
         assert!(head.starts_with(&format!("{first_version},")), "{head}");
         let line = lines.next().unwrap_or_default();
         assert!(line.starts_with("'=1+1,x,then,true,60,3,,,20,,97.5,,,,2,4,3,5,0,,,,0,,,,"), "{line}");
-        assert!(line.ends_with(",2.5,false,UTC+00:00,,,,,,,,,,"), "{line}");
+        assert!(line.ends_with(",2.5,false,UTC+00:00,,,,,,,,,,,,"), "{line}");
         assert_eq!(history.to_json(|_| "then".to_owned()).matches("vcubeLatency").count(), 1);
     }
 

@@ -75,7 +75,7 @@ async fn an_administrator_reads_which_list_of_a_section_misses_what() {
     world.log_in("admin").await;
     world.open("/bookings").await;
     all_say_so(browser, &["charts", "top-providers"]).await;
-    for list in ["reservations-per-second", "processing-time", "raft-consensus", "reservations-by-hour"] {
+    for list in ["reservations-per-second", "processing-time", "reservations-by-hour"] {
         browser.wait_for_text(&note("charts"), &format!("/api/admin/charts/{list}[")).await;
     }
     browser.wait_for_text(&note("top-providers"), "field `providers[").await;

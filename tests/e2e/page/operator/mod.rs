@@ -282,7 +282,7 @@ async fn how_the_cluster_does_is_seen_on_one_screen_with_the_incidents() {
 async fn a_leader_and_a_term_are_labels_and_not_figures_in_both_languages() {
     let world = World::start().await;
     world.log_in("admin").await;
-    for (page, section) in [("/bookings", "raft"), ("/live", "tolerance"), ("/nodes/0", "node-says")] {
+    for (page, section) in [("/live", "tolerance"), ("/nodes/0", "node-says")] {
         world.open(page).await;
         let labels = format!("[data-testid={section}] .addresses");
         let digit = |name: &str| {

@@ -79,7 +79,8 @@ async fn a_passenger_is_found(older: bool) {
     let world = one_node(older).await;
     let browser = &world.browser;
     answer_with(browser, COUNTS_LISTS).await;
-    let user = client(&world, "user").await.identified("user", reference_cluster::wire::Role::User);
+    let user = client(&world, "user").await;
+    let user = if older { user.identified("user", reference_cluster::wire::Role::User) } else { user };
     book(&user, &["1A", "1B"]).await;
     world.log_in("provider").await;
     let reference =

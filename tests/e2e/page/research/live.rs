@@ -33,7 +33,7 @@ async fn without_streams_the_live_page_shows_the_history_and_goes_on_showing_wha
     let total = |count: usize| {
         format!(
             "const of = [...document.querySelectorAll('[data-testid=producers] .figure')]; \
-             return of.some(one => one.querySelector('dt').textContent.includes('demandées') \
+             return of.some(one => one.querySelector('dt').textContent.includes('Demandes') \
                && one.querySelector('dd').textContent.trim() === '{count}')"
         )
     };
