@@ -146,7 +146,8 @@ async fn observed(fault: Fault, seconds: u32) -> String {
     browser.wait_for_element("main[data-page=bookings] [data-testid=stats][data-state=ready]").await;
     let before = figures(browser, "[data-testid=stats]").await;
 
-    browser.follow_menu("/performance").await;
+    browser.follow_menu("/live").await;
+    browser.click("nav a[href='/performance']").await;
     browser.wait_for_element("#test-minutes").await;
     browser.run("document.getElementById('test-minutes').value = ''").await;
     browser.type_into("#test-minutes", &(f64::from(seconds) / 60.0).to_string()).await;
@@ -168,7 +169,7 @@ async fn observed(fault: Fault, seconds: u32) -> String {
     let empty = timeline.iter().filter(|booked| **booked == 0.0).count() as f64;
     assert!(empty > seen.longest_pause - 2.5 && empty < seen.longest_pause + 1.0, "{timeline:?}");
 
-    browser.follow_menu("/research").await;
+    browser.click("nav a[href='/research']").await;
     let interruption = "[data-testid=targets][data-state=ready] [data-testid=objective]:nth-child(2)";
     browser.wait_for_element(&format!("{interruption}[data-met]")).await;
     let shown = seconds_after(&format!(">{}", text_of(browser, &format!("{interruption} .number")).await), ">");
