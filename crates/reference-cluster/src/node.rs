@@ -237,6 +237,7 @@ fn background(app: &App, members: BTreeMap<NodeId, BasicNode>, first: First, dis
     tasks.spawn(maintenance::yield_elections(app.clone()));
     tasks.spawn(maintenance::shed_leadership(app.clone()));
     tasks.spawn(maintenance::welcome_back(app.clone()));
+    tasks.spawn(performance::pulse::beat_forever());
     tasks.spawn(performance::run::look_after(app.clone()));
     tasks.spawn(performance::subscribers::look_after(app.clone()));
     for peer in app.peers.others() {

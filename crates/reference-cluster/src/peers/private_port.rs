@@ -57,6 +57,7 @@ pub fn private_routes(app: &App, secret: Secret) -> Router {
         .merge(fitness::routes())
         .merge(performance::entry::routes())
         .merge(performance::runner::routes())
+        .merge(performance::pulse::routes())
         .merge(performance::subscribers::routes())
         .with_state(app.clone())
         .merge(raft_net::routes(app.raft.clone(), app.meters.clone()))

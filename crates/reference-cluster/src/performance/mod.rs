@@ -20,6 +20,7 @@
 pub mod config;
 pub mod entry;
 mod load;
+pub(crate) mod pulse;
 pub mod run;
 pub(crate) mod runner;
 mod stalls;

@@ -149,14 +149,21 @@ impl Tally {
         inner.second(at).causal.push(latency_ms);
     }
 
-    /// Records an event, or that a node is still down.
+    /// Records an event. An outage that overlaps a known one of the same node is the same.
     pub fn happened(&self, event: Event) {
         let events = &mut self.inner().events;
-        let outage = |event: Event| if let Event::Down { at, node, .. } = event { Some((at, node)) } else { None };
-        if let Some(known) = events.iter_mut().find(|known| outage(event).is_some() && outage(**known) == outage(event))
-        {
-            *known = event;
-        } else if events.len() < EVENTS_KEPT {
+        let prolongs = |known: &mut Event| match (known, event) {
+            (Event::Down { at, until, node }, Event::Down { at: from, until: to, node: other }) => {
+                let is_same = *node == other && *at <= to && from <= *until;
+                if is_same {
+                    *until = until.max(to);
+                }
+                is_same
+            }
+            _ => false,
+        };
+        let is_known = events.iter_mut().any(prolongs);
+        if !is_known && events.len() < EVENTS_KEPT {
             events.push(event);
         }
     }
@@ -241,6 +248,15 @@ mod tests {
         for (found, expected) in [(time.p50, 10.0), (time.p99, 7_700.0), (time.max, 8_000.0)] {
             assert!((found / expected - 1.0).abs() < 0.002, "{time:?}");
         }
+    }
+
+    #[test]
+    fn an_outage_that_is_noticed_several_times_is_one_event() {
+        let (tally, down) = (Tally::default(), |node, at, until| Event::Down { at, until, node });
+        for event in [down(1, 3.0, 4.0), down(2, 3.0, 4.0), down(1, 3.0, 9.0), down(1, 2.9, 8.9), down(1, 12.0, 14.0)] {
+            tally.happened(event);
+        }
+        assert_eq!(tally.figures(ms(15_000)).1.events, [down(1, 3.0, 9.0), down(2, 3.0, 4.0), down(1, 12.0, 14.0)]);
     }
 
     #[test]

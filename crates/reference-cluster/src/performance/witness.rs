@@ -7,11 +7,11 @@ use futures_util::future::join_all;
 use tokio::time::sleep;
 
 use super::load::Load;
+use super::pulse::{self, Standstill};
 use super::tally::seconds;
 use crate::api::{App, Node};
 use crate::store::NodeId;
 use crate::store::bookings::Event;
-use crate::store::trial::Runner;
 
 /// The interval at which the leader is looked at. A look that is late by [`STALL`] shows that this node has stood still.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
@@ -49,12 +49,20 @@ async fn watch_peer(app: &Node, load: &Load, node: NodeId) {
         if misses == 0 {
             at = seconds(load.began.elapsed());
         }
-        let answers = app.peers.get::<Runner>(node, "/raft/runner", ASK_LIMIT).await.is_ok();
-        misses += u32::from(!answers);
+        let answer = app.peers.get::<Option<Standstill>>(node, pulse::PATH, ASK_LIMIT).await;
+        let now = load.began.elapsed();
+        misses += u32::from(answer.is_err());
         if misses > 1 {
-            load.tally.happened(Event::Down { at, until: seconds(load.began.elapsed()), node });
+            load.tally.happened(Event::Down { at, until: seconds(now), node });
         }
-        if answers {
+        // A response that has waited for this node says nothing exact about the time.
+        let is_prompt = seconds(now) - at < ASK_EVERY.as_secs_f64();
+        if let Ok(standstill) = answer {
+            let before = |ago| seconds(now.saturating_sub(Duration::try_from_secs_f64(ago).unwrap_or_default()));
+            let period = standstill.map(|one| (before(one.began_ago), before(one.ended_ago)));
+            if let Some((at, until)) = period.filter(|(at, until)| is_prompt && at < until) {
+                load.tally.happened(Event::Down { at, until, node });
+            }
             misses = 0;
         }
         sleep(ASK_EVERY).await;

@@ -162,10 +162,14 @@ async fn observed(fault: Fault, seconds: u32) -> String {
     agrees(seconds_after(&said, "pause was "), seen.longest_pause);
     agrees(seconds_after(&said, "99% less than "), seen.p99);
     let counts = figures(browser, "[data-testid=test-counts]").await;
-    let names = ["Requested", "Made", "Refused (seat taken)", "Failed", "Outcome unknown", "Bookings made per second"];
-    assert_eq!(names.map(|name| count(&counts[name])), [seen.booked, seen.booked, 0, 0, 0, RATE as usize]);
+    let names = ["Requested", "Made", "Refused (seat taken)", "Failed", "Outcome unknown"];
+    assert_eq!(names.map(|name| count(&counts[name])), [seen.booked, seen.booked, 0, 0, 0]);
     let timeline = chart_adds_up(browser, "chart-test-throughput", seen.booked).await;
-    assert_eq!(timeline.len(), seconds as usize);
+    assert!(timeline.len() >= seconds as usize, "{timeline:?}");
+    let rate: f64 = counts["Bookings made per second"].as_str().and_then(|rate| rate.parse().ok()).unwrap();
+    // The backlog of a freeze may outlast the load.
+    let lasted = if said.contains("The last one ended") { timeline.len() as f64 } else { f64::from(seconds) };
+    agrees(seen.booked as f64 / rate, lasted);
     let empty = timeline.iter().filter(|booked| **booked == 0.0).count() as f64;
     assert!(empty > seen.longest_pause - 2.5 && empty < seen.longest_pause + 1.0, "{timeline:?}");
 
