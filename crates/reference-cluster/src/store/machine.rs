@@ -21,9 +21,6 @@ use crate::meters::Meters;
 
 const SNAPSHOT: &str = "snapshot";
 
-/// Entries that were proposed longer ago do not count towards the throughput.
-const FRESH_MS: u64 = 5_000;
-
 type Membership = StoredMembership<NodeId, openraft::BasicNode>;
 
 /// A snapshot as stored on disk and sent over the network.
@@ -124,6 +121,7 @@ pub struct Machine {
     /// The log index of the snapshot on disk. Accessed only by the thread of the disk.
     stored_index: Arc<Mutex<u64>>,
     meters: Arc<Meters>,
+    started_ms: u64,
 }
 
 impl Machine {
@@ -135,7 +133,7 @@ impl Machine {
         let image = disk.meta::<Image>(SNAPSHOT).await?.unwrap_or_default().restored();
         let index = image.index();
         let shared = SharedState { image: Arc::new(RwLock::new(image)), applied: Arc::new(watch::Sender::new(index)) };
-        Ok(Self { disk, shared, stored_index: Arc::new(Mutex::new(index)), meters })
+        Ok(Self { disk, shared, stored_index: Arc::new(Mutex::new(index)), meters, started_ms: clock::now_ms() })
     }
 
     pub fn shared(&self) -> SharedState {
@@ -204,9 +202,9 @@ impl RaftStateMachine<TypeConfig> for Machine {
                     EntryPayload::Normal(proposal) => {
                         let proposed_ms = proposal.command.at_ms;
                         let reply = image.apply(entry.log_id.index, proposal);
-                        // A node that catches up applies entries that were committed long ago, which are not part of
-                        // the present throughput.
-                        if clock::now_ms().saturating_sub(proposed_ms) < FRESH_MS {
+                        // What a node catches up on after its start is not part of the present throughput. A write that
+                        // has waited for a majority is.
+                        if proposed_ms >= self.started_ms {
                             self.meters.applied(reply.effect);
                         }
                         reply
