@@ -17,6 +17,9 @@ texts! {
         found: Counted<1> =
             Counted { one: t("{0} départ trouvé"), many: t("{0} départs trouvés") },
             Counted { one: t("{0} departure found"), many: t("{0} departures found") };
+        found_passengers: Counted<1> =
+            Counted { one: t("{0} passager trouvé"), many: t("{0} passagers trouvés") },
+            Counted { one: t("{0} passenger found"), many: t("{0} passengers found") };
         no_match = "Aucun départ ni passager ne correspond.", "No departure or passenger matches.";
         show_all = "Voir tous les départs", "Show all departures";
         today = "Aujourd’hui", "Today";

@@ -55,6 +55,9 @@ texts! {
             t("Choisissez un autre mot de passe, d’au moins {0} caractères."),
             t("Choose another password, of at least {0} characters.");
         departures = "Voir les départs et les prix sans compte", "See departures and prices without an account";
+        to_see =
+            "Connectez-vous ou inscrivez-vous pour voir les départs de ce site.",
+            "Sign in or register to see the departures of this site.";
         to_book =
             "Connectez-vous ou inscrivez-vous pour continuer. Votre choix est conservé.",
             "Sign in or register to continue. Your choice is kept.";

@@ -80,6 +80,12 @@ pub fn LoginPage() -> impl IntoView {
         Ending::Expired => Some(common().session_over),
         Ending::NeverKnown => Some(login().never_known),
     };
+    // A visitor who has chosen no departure is here because the backend shows none without a session.
+    let about = move || match (is_visitor.get(), next.get().is_some_and(|next| next.contains("vehicle="))) {
+        (true, true) => login().to_book,
+        (true, false) => login().to_see,
+        (false, _) => login().about,
+    };
     let tab = use_query_value("tab");
     let is_named = move |one: &&str| tab.with(|tab| tab.as_deref() == Some(one));
     let chosen = Memo::new(move |_| [AS_USER, AS_PROVIDER].into_iter().find(is_named).unwrap_or(SIGN_IN));
@@ -131,7 +137,7 @@ pub fn LoginPage() -> impl IntoView {
                 {ended}
             </p>
             {own_nodes()}
-            <p class="muted login-about">{move || if is_visitor.get() { login().to_book } else { login().about }}</p>
+            <p class="muted login-about">{about}</p>
             <Tabs
                 id="login-tab"
                 label=Signal::derive(move || login().tabs.to_owned())

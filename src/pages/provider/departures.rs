@@ -34,7 +34,7 @@ pub fn departures(state: Fleet) -> impl IntoView {
         </p>
         <div hidden=has_none>
             {toolbar::search(state)} {passengers.view(state)} {drafts::offer(state)} <p class="visually-hidden" role="status">
-                {found}
+                {found} {move || passengers.in_words().map(|words| format!(", {words}"))}
             </p> <p class="fleet-empty" data-testid="no-match" hidden=move || total.get() != 0 || passengers.has_some()>
                 {move || text().no_match}
                 " "

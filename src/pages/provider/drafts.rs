@@ -7,6 +7,7 @@ use super::repeat::is_alike;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::booking::departure::called;
 use crate::components::dialog::Dialog;
+use crate::components::section::continue_at;
 use crate::data::Failure;
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
@@ -121,6 +122,8 @@ fn dialog(state: Fleet) -> impl IntoView {
         let ids = untrack(chosen);
         close(());
         if !ids.is_empty() {
+            // The button that has opened the dialog is about to disappear.
+            continue_at("vehicles-title");
             state.set_all_published(ids, true);
         }
     };

@@ -18,17 +18,21 @@ use crate::i18n::errors::error_text;
 const LEAST_CHARS: usize = 2;
 /// Fewer digits are rather a part of a plate or of a reference.
 const LEAST_DIGITS: usize = 4;
+/// The digits of the shortest phone numbers, without any prefix.
+const WHOLE_NUMBER: usize = 7;
 /// The number of latest reservations that are searched.
 const SEARCHED: usize = 5_000;
 const DISPLAYED: usize = 10;
 
 /// Returns whether `typed` is the beginning of the passenger's names or reference, or a part of the phone number.
 fn describes(typed: &str, reservation: &Reservation) -> bool {
-    let digits = |text: &str| text.chars().filter(char::is_ascii_digit).collect::<String>();
-    // A number is dialled with a 0 where it may be stored with the code of its country.
-    let number = digits(typed).trim_start_matches('0').to_owned();
+    // A number is dialled with a 0 or with the code of its country, and may be stored in the other way.
+    let digits =
+        |text: &str| text.matches(|one: char| one.is_ascii_digit()).skip_while(|one| *one == "0").collect::<String>();
+    let number = digits(typed);
     let is_number = number.len() >= LEAST_DIGITS && !typed.contains(char::is_alphabetic);
-    let has_it = || reservation.passenger_phone.as_deref().is_some_and(|phone| digits(phone).contains(&number));
+    let is_it = |stored: String| stored.contains(&number) || stored.len() >= WHOLE_NUMBER && number.ends_with(&stored);
+    let has_it = || reservation.passenger_phone.as_deref().map(digits).is_some_and(is_it);
     let texts = [reservation.passenger().to_owned(), reference(reservation)];
     (is_number && has_it()) || begin_words(&plain(typed), texts.iter())
 }
@@ -73,6 +77,12 @@ impl FoundPassengers {
     /// Returns whether somebody was found, or may yet be.
     pub fn has_some(self) -> bool {
         self.found.with(|found| !found.is_empty()) || self.all.request().running().get()
+    }
+
+    /// Returns how many passengers were found, in words; `None` if nobody was.
+    pub fn in_words(self) -> Option<String> {
+        let count = self.found.with(Vec::len);
+        (count > 0).then(|| departures().found_passengers.of(count).number(count as u64))
     }
 
     pub fn view(self, state: Fleet) -> impl IntoView {
@@ -128,6 +138,10 @@ mod tests {
         }
         for typed in ["loise", "eloise martin", "78", "06 12 34 56 79"] {
             assert!(!describes(typed, &booked), "{typed}");
+        }
+        for (stored, typed) in [("(514) 555-0142", "+1 514 555 0142"), ("06 12 34 56 78", "0033 6 12 34 56 78")] {
+            let booked = Reservation { passenger_phone: Some(stored.to_owned()), ..booked.clone() };
+            assert!(describes(typed, &booked), "{typed}");
         }
     }
 }

@@ -74,6 +74,7 @@ async fn before_a_backend_that_refuses_visitors_the_search_continues_after_the_l
     let world = one_node(true).await;
     world.open("/departures?from=Alma").await;
     world.browser.wait_for_element("main[data-page=login] [data-testid=forgot-password]").await;
+    world.browser.wait_for_text(".login-about", "pour voir les départs").await;
     world.fill_in_login("user").await;
     world.browser.click("[data-testid=login-submit]").await;
     world.browser.wait_for("the search", "return location.pathname + location.search === '/user?from=Alma'").await;
