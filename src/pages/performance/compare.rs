@@ -125,7 +125,7 @@ fn tables(state: Performance, chosen: [Memo<Option<Run>>; 2], have_timelines: bo
     );
     numbers.push(Column::number(|| performance().difference, |row: &Row| row.change.clone()));
     view! {
-        <Table
+        <div><Table
             columns=texts
             rows=differences
             key=|row| row.name.clone()
@@ -133,8 +133,8 @@ fn tables(state: Performance, chosen: [Memo<Option<Run>>; 2], have_timelines: bo
             class="table-narrow table-pair"
         >
             <p>{move || if have_timelines { result().nothing_differs } else { result().same_settings }}</p>
-        </Table>
-        <Table
+        </Table></div>
+        <div><Table
             columns=numbers
             rows=rows(|_, runs| figures(runs.map(|run| &run.results)))
             key=|row| row.name.clone()
@@ -142,7 +142,7 @@ fn tables(state: Performance, chosen: [Memo<Option<Run>>; 2], have_timelines: bo
             class="table-narrow"
         >
             <p>{|| result().same_figures}</p>
-        </Table>
+        </Table></div>
     }
 }
 
@@ -166,7 +166,7 @@ pub fn compare(state: Performance) -> impl IntoView {
             view! { <li data-testid="compared-run"><b>{move || letter(place)}</b> " " <bdi>{title}</bdi></li> }
         });
         view! {
-            <div class="stack">
+            <div class="stack comparison">
                 <ul class="compared-runs">{named.into_iter().collect_view()}</ul>
                 {tables(state, chosen, timelines)}
                 {charts::compared(runs, timelines)}
