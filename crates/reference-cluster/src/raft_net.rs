@@ -6,7 +6,9 @@ use std::time::Duration;
 use axum::extract::State;
 use axum::routing::{get, post};
 use axum::{Json, Router};
-use openraft::error::{InstallSnapshotError, NetworkError, RPCError, RaftError, RemoteError, Unreachable};
+use openraft::error::{
+    InstallSnapshotError, NetworkError, PayloadTooLarge, RPCError, RaftError, RemoteError, Unreachable,
+};
 use openraft::network::{Backoff, RPCOption, RaftNetwork, RaftNetworkFactory};
 use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse, VoteRequest,
@@ -37,7 +39,13 @@ impl RaftNetworkFactory<TypeConfig> for Network {
     type Network = PeerLink;
 
     async fn new_client(&mut self, target: NodeId, _: &BasicNode) -> PeerLink {
-        PeerLink { peers: self.peers.clone(), meters: self.meters.clone(), target, failing: false }
+        PeerLink {
+            peers: self.peers.clone(),
+            meters: self.meters.clone(),
+            target,
+            failing: false,
+            unanswered_entries: 0,
+        }
     }
 }
 
@@ -48,6 +56,8 @@ pub struct PeerLink {
     target: NodeId,
     /// Whether the last request got no answer.
     failing: bool,
+    /// The number of entries in the last request to append, unless it was answered.
+    unanswered_entries: usize,
 }
 
 impl PeerLink {
@@ -75,8 +85,17 @@ impl RaftNetwork<TypeConfig> for PeerLink {
         rpc: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
     ) -> Answer<AppendEntriesResponse<NodeId>, openraft::error::Infallible> {
+        // openraft allows a request the time between two heartbeats, and repeats it unchanged. On a slow machine or line,
+        // a node that is far behind would never catch up.
+        let half = self.unanswered_entries / 2;
+        if half > 0 && rpc.entries.len() > half {
+            return Err(RPCError::PayloadTooLarge(PayloadTooLarge::new_entries_hint(half as u64)));
+        }
         self.meters.append_request();
-        self.send("/raft/append", &rpc, &option).await
+        self.unanswered_entries = rpc.entries.len();
+        let answer = self.send("/raft/append", &rpc, &option).await?;
+        self.unanswered_entries = 0;
+        Ok(answer)
     }
 
     async fn install_snapshot(

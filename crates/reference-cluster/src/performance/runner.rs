@@ -10,6 +10,7 @@ use crate::api::{App, Node};
 use crate::fitness::fit_nodes;
 use crate::store::trial::Runner;
 
+const PATH: &str = "/raft/runner";
 /// A node that does not answer within this time is not chosen.
 const ASK_LIMIT: Duration = Duration::from_millis(600);
 /// How long a leader with a majority has to find the node of a test faulty. Nodes that were frozen together are back by then.
@@ -17,7 +18,7 @@ const GONE_AFTER: Duration = Duration::from_secs(3);
 
 /// The routes called by other nodes.
 pub(crate) fn routes() -> Router<App> {
-    Router::new().route("/raft/runner", get(|State(app): State<App>| async move { Json(app.as_runner()) }))
+    Router::new().route(PATH, get(|State(app): State<App>| async move { Json(app.as_runner()) }))
 }
 
 /// Chooses the node for a test at the leader: a follower if there is one, so that the test outlives the leader.
@@ -25,7 +26,7 @@ pub(crate) async fn choose(app: &Node) -> Runner {
     for node in fit_nodes(app, app.id).await {
         if node != app.id
             && !app.in_maintenance(node)
-            && let Ok(runner) = app.peers.get(node, "/raft/runner", ASK_LIMIT).await
+            && let Ok(runner) = app.peers.get(node, PATH, ASK_LIMIT).await
         {
             return runner;
         }
