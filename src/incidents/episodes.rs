@@ -99,6 +99,17 @@ impl Episodes {
         serde_json::to_string_pretty(&self.among(incidents)).unwrap_or_default()
     }
 
+    /// Returns the periods in which the node at `url` was out of service, newest first. The present one has no end.
+    pub fn maintenances_of<'a>(&'a self, url: &'a str) -> impl Iterator<Item = (u64, Option<u64>)> + 'a {
+        let is_it = move |one: &&Episode| matches!(&one.subject, Subject::Maintenance(node) if node == url);
+        self.0.iter().filter(is_it).map(|one| (one.began_ms, one.ended_ms))
+    }
+
+    /// Returns whether the node at `url` was out of service at `at_ms`.
+    pub fn was_out_of_service(&self, url: &str, at_ms: u64) -> bool {
+        self.maintenances_of(url).any(|(began, ended)| began <= at_ms && ended.is_none_or(|ended| at_ms < ended))
+    }
+
     /// Returns the episode of `subject` that has not ended.
     pub fn open(&self, subject: &Subject) -> Option<&Episode> {
         self.0.iter().find(|episode| episode.subject == *subject && episode.ended_ms.is_none())
@@ -153,6 +164,8 @@ mod tests {
         [70, 80].into_iter().for_each(|now| episodes.see(&a, false, now));
         episodes.complete(&a, 10, None);
         assert_eq!(times(&episodes), [(10, Some(70), Some("Ana"))]);
+        assert_eq!([9, 10, 69, 70].map(|at| episodes.was_out_of_service("a", at)), [false, true, true, false]);
+        assert!(!episodes.was_out_of_service("b", 20));
     }
 
     #[test]

@@ -267,14 +267,10 @@ impl IncidentLog {
                 self.reset &= *to != NodeState::Failed;
                 if *to == NodeState::Failed {
                     self.separate_from_slowness();
-                }
-                if *to == NodeState::Failed
-                    && let Some(incident) = self.open()
-                {
-                    if !incident.failed_once() {
+                    if let Some(incident) = self.open().filter(|incident| !incident.failed_once()) {
                         incident.cause = reason.map(reason_word);
                     }
-                    incident.kind = incident.kind.max(IncidentKind::NodeFailed);
+                    self.becomes(IncidentKind::NodeFailed);
                 }
             }
             JournalEvent::FoundSlow { node, .. } if !self.slow.contains(node) => {

@@ -202,9 +202,9 @@ fn margin(text: &SituationText, situation: &Situation, known: &Circumstances) ->
     let is_planned = situation.kind() == Kind::Ok && !known.planned.is_empty();
     match (if is_planned { Kind::Degraded } else { situation.kind() }, spare) {
         (_, 0) if is_planned && situation.healthy == situation.total => Some(planned().next_stops.to_owned()),
-        (Kind::Ok, 0) => Some(text.none_may_fail.to_owned()),
-        (Kind::Ok, 1) => Some(text.one_may_fail.to_owned()),
-        (Kind::Ok, _) => Some(text.may_fail.of(spare).fill([&number(spare)])),
+        (Kind::Ok | Kind::Recovering, 0) => Some(text.none_may_fail.to_owned()),
+        (Kind::Ok | Kind::Recovering, 1) => Some(text.one_may_fail.to_owned()),
+        (Kind::Ok | Kind::Recovering, _) => Some(text.may_fail.of(spare).fill([&number(spare)])),
         (Kind::Degraded | Kind::Cut, 0) => Some(text.next_stops.to_owned()),
         (Kind::Degraded | Kind::Cut, _) => Some(text.more_may_fail.of(spare).fill([&number(spare)])),
         _ => None,
@@ -464,7 +464,8 @@ mod tests {
         let known = Circumstances { resumed: true, watched_until: Some(Timestamp::ZERO), ..Circumstances::default() };
         assert_eq!(
             told(Lang::En, &situation, &known),
-            "Nodes 0 and 2 are coming back. Bookings have resumed. | Under observation until about 09:34. | Recovering · 3/3"
+            "Nodes 0 and 2 are coming back. Bookings have resumed. | Under observation until about 09:34. \
+             One may fail without any interruption. | Recovering · 3/3"
         );
         assert!(told(Lang::Fr, &situation, &known).contains("ont repris. | En observation jusque vers 09:34."));
         let without_a_stop = told(Lang::En, &with(News::Back(vec![1])), &Circumstances::default());

@@ -4,7 +4,7 @@ use futures_util::future::{join4, try_join_all};
 use serde::Deserialize;
 
 use super::super::calls::load;
-use super::super::{ApiError, ApiService, Call};
+use super::super::{ApiError, ApiService, Call, lenient};
 use super::auth::UserRole;
 use super::fleet::{Provider, Vehicle};
 use super::listed::Listed;
@@ -17,6 +17,8 @@ pub struct AdminStats {
     pub total_providers: Option<u64>,
     pub total_reservations: Option<u64>,
     pub total_seats: Option<u64>,
+    /// `None` also for a backend whose subtraction has arrived below zero.
+    #[serde(default, deserialize_with = "lenient::or_none")]
     pub available_seats: Option<u64>,
     /// In milliseconds.
     pub average_processing_time: Option<f64>,
@@ -127,6 +129,12 @@ mod tests {
     use super::*;
 
     /// Regression test: a server without `/api/admin/stats` caused an error.
+    #[test]
+    fn fewer_than_no_free_seats_are_unknown_and_do_not_hide_the_other_figures() {
+        let stats: AdminStats = serde_json::from_str(r#"{"totalSeats": 40, "availableSeats": -12}"#).unwrap();
+        assert_eq!((stats.total_seats, stats.available_seats), (Some(40), None));
+    }
+
     #[test]
     fn figures_that_a_server_does_not_have_are_counted_from_the_lists_that_it_has() {
         let users: Vec<User> =

@@ -18,6 +18,7 @@ use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
+use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::store::IncidentStore;
 use crate::situation::store::SituationStore;
 use crate::situation::{Kind, Situation};
@@ -223,9 +224,7 @@ fn condition(
             return status.words.to_owned();
         }
         node.with(|node| {
-            // The record of the outage may be older than this page.
-            let recorded = node.state.is_down().then(|| incidents.down_since_ms(&node.url)).flatten();
-            let since_ms = recorded.map_or_else(|| api.wall_clock_ms(node.since), |ms| ms as f64);
+            let since_ms = incidents.state_since_ms(api, node);
             state_words(
                 node,
                 is_alone.get(),
@@ -233,7 +232,15 @@ fn condition(
             )
         })
     };
-    let has_failed = cells.is(|node| node.state.is_in_trouble() || node.slower.is_some());
+    let (is_troubled, url) =
+        (cells.is(|node| node.state.is_in_trouble() || node.slower.is_some()), cells.node.url.clone());
+    let episodes = expect_context::<EpisodeStore>();
+    // A node that comes back from a planned absence has not failed.
+    let is_back_as_planned = move || {
+        let maintenance_ms = episodes.with(|all| all.maintenances_of(&url).next().map(|(began_ms, _)| began_ms));
+        maintenance_ms > incidents.last_trouble_ms(&url)
+    };
+    let has_failed = move || is_troubled.get() && !(state.get() == NodeState::Recovering && is_back_as_planned());
     view! {
         <div class="node-condition">
             <span class="node-state">
@@ -244,7 +251,7 @@ fn condition(
             <button
                 type="button"
                 class="btn btn-quiet node-reset"
-                class:is-needless=move || !has_failed.get() || service.get().is_some()
+                class:is-needless=move || !has_failed() || service.get().is_some()
                 data-testid="node-reset"
                 aria-label=move || maintenance().reset_here.fill([&node_name(index.get())])
                 on:click=move |_| on_reset.run(index.get_untracked())
@@ -287,7 +294,8 @@ fn ages(cells: &Cells) -> impl IntoView + use<> {
     let now = cells.row.now;
     let of = |read: fn(&NodeSnapshot) -> Option<Timestamp>| {
         let node = cells.node.clone();
-        Memo::new(move |_| node.with(read).map_or_else(|| monitor().never.to_owned(), |at| age(now.get().since(at))))
+        // This page knows nothing about the time before it was opened.
+        Memo::new(move |_| node.with(read).map_or_else(|| format::ABSENT.to_owned(), |at| age(now.get().since(at))))
     };
     let (seen, checked) = (of(|node| node.last_seen), of(|node| node.last_checked));
     view! {

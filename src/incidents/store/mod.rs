@@ -93,10 +93,24 @@ impl IncidentStore {
     }
 
     /// Returns when the present outage of the node at `url` began, which may be before this page was opened.
-    pub(crate) fn down_since_ms(self, url: &str) -> Option<u64> {
+    fn down_since_ms(self, url: &str) -> Option<u64> {
         self.incidents.with(|all| {
             let periods = all.iter().filter(|one| one.is_open()).flat_map(|one| &one.periods);
             periods.filter(|period| period.node == url && period.to_ms.is_none()).map(|period| period.from_ms).max()
+        })
+    }
+
+    /// Returns since when `node` has been in its state: by the record of its outage, if it is down and there is one.
+    pub(crate) fn state_since_ms(self, api: ApiService, node: &NodeSnapshot) -> f64 {
+        let recorded = node.state.is_down().then(|| self.down_since_ms(&node.url)).flatten();
+        recorded.map_or_else(|| api.wall_clock_ms(node.since), |ms| ms as f64)
+    }
+
+    /// Returns when the last trouble of the node at `url` began.
+    pub(crate) fn last_trouble_ms(self, url: &str) -> Option<u64> {
+        self.incidents.with(|all| {
+            let periods = all.iter().flat_map(|one| &one.periods);
+            periods.filter(|period| period.node == url).map(|period| period.from_ms).max()
         })
     }
 

@@ -114,7 +114,6 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
     let leads = move |leads: bool| {
         Memo::new(move |_| leader.get().is_some_and(|leader| leader.node == index.get() && leader.leads == leads))
     };
-    let since = subject.part(|node| node.since);
     let tag = move |shown: Memo<bool>, words: fn(&MonitorText) -> &'static str| {
         view! {
             <span class="tag" hidden=move || !shown.get()>
@@ -123,10 +122,11 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
         }
         .into_any()
     };
-    let incidents = expect_context::<IncidentStore>();
+    let (api, incidents) = (subject.api, expect_context::<IncidentStore>());
+    let since_ms =
+        Memo::new(move |_| subject.handle.with_value(|handle| handle.with(|node| incidents.state_since_ms(api, node))));
     let since_words = Signal::derive(move || {
-        let recorded = state.get().is_down().then(|| incidents.down_since_ms(&subject.url())).flatten();
-        let since_ms = recorded.map_or_else(|| subject.api.wall_clock_ms(since.get()), |ms| ms as f64);
+        let since_ms = since_ms.get();
         let passed = Duration::from_millis((subject.api.wall_clock_ms(subject.now.get()) - since_ms) as u64);
         node().since.fill([&format::time_of_day(since_ms), &age(passed)])
     });

@@ -1,4 +1,4 @@
-//! A timeline with one lane per node and one bar per period of trouble. It can be zoomed by keyboard, wheel or
+//! A timeline with one lane per node and one bar per period of trouble or maintenance. It can be zoomed by keyboard, wheel or
 //! buttons.
 
 use std::collections::BTreeSet;
@@ -10,6 +10,8 @@ use crate::api_service::ApiService;
 use crate::hooks::{focused, is_shortcut, scoped, use_now};
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
+use crate::incidents::episode_store::EpisodeStore;
+use crate::incidents::episodes::Episodes;
 use crate::incidents::log::{Incident, IncidentKind};
 use crate::store::cluster::ClusterStore;
 use crate::words::node_name_of;
@@ -31,38 +33,32 @@ const LEAST: f64 = 4.0;
 struct Bar {
     x: f64,
     width: f64,
-    kind: IncidentKind,
-    open: bool,
+    class: &'static str,
 }
 
+const PLANNED: &str = "timeline-bar timeline-planned";
 const FAILED: &str = "timeline-bar";
 const SLOW: &str = "timeline-bar timeline-slow";
 const OPEN: &str = "timeline-bar timeline-open";
 
-impl Bar {
-    fn class(&self) -> &'static str {
-        match (self.kind, self.open) {
-            (IncidentKind::Slow, _) => SLOW,
-            (_, true) => OPEN,
-            (_, false) => FAILED,
-        }
-    }
-}
-
 /// Returns the bars of the node at `url` between `from_ms` and `to_ms`.
-fn bars(all: &[Incident], url: &str, from_ms: u64, to_ms: u64) -> Vec<Bar> {
+fn bars(all: &[Incident], episodes: &Episodes, url: &str, from_ms: u64, to_ms: u64) -> Vec<Bar> {
     let span = to_ms.saturating_sub(from_ms).max(1) as f64;
     let place = |ms: u64| ms.saturating_sub(from_ms) as f64 / span * WIDTH;
-    let mut bars = Vec::new();
+    let bar = |began: u64, ended: Option<u64>, class| {
+        let end = ended.unwrap_or(to_ms).min(to_ms);
+        let width = (place(end) - place(began)).max(LEAST);
+        (end >= from_ms && began <= to_ms).then(|| Bar { x: place(began).min(WIDTH - width), width, class })
+    };
+    let mut bars: Vec<Bar> = episodes.maintenances_of(url).filter_map(|(from, to)| bar(from, to, PLANNED)).collect();
     for incident in all {
         for trouble in incident.periods.iter().filter(|trouble| trouble.node == url) {
-            let end = trouble.to_ms.unwrap_or(to_ms).min(to_ms);
-            if end < from_ms || trouble.from_ms > to_ms {
-                continue;
-            }
-            let width = (place(end) - place(trouble.from_ms)).max(LEAST);
-            let x = place(trouble.from_ms).min(WIDTH - width);
-            bars.push(Bar { x, width, kind: incident.kind, open: trouble.to_ms.is_none() });
+            let class = match (incident.kind, trouble.to_ms) {
+                (IncidentKind::Slow, _) => SLOW,
+                (_, None) => OPEN,
+                (_, Some(_)) => FAILED,
+            };
+            bars.extend(bar(trouble.from_ms, trouble.to_ms, class));
         }
     }
     bars
@@ -91,11 +87,15 @@ const MAX_LANES: usize = 16;
 pub(super) fn timeline(all: Signal<Vec<Incident>>) -> impl IntoView {
     let api = expect_context::<ApiService>();
     let store = expect_context::<ClusterStore>();
+    let episodes = expect_context::<EpisodeStore>();
     let zoom = RwSignal::new(FIRST);
     // In ten seconds, a bar grows by less than one unit.
     let tick = use_now(10_000);
     let window = Memo::new(move |_| {
         tick.track();
+        // What has just begun lies within the window.
+        all.track();
+        episodes.with(|_| ());
         let now = api.wall_clock_ms(api.now()) as u64;
         (now.saturating_sub(SPANS[zoom.get()]), now)
     });
@@ -104,7 +104,7 @@ pub(super) fn timeline(all: Signal<Vec<Incident>>) -> impl IntoView {
         let listed = store.urls().iter().map(ToString::to_string).collect();
         all.with(|all| {
             let row = |url: String| {
-                let bars = bars(all, &url, from, to);
+                let bars = episodes.with(|episodes| bars(all, episodes, &url, from, to));
                 (url, bars)
             };
             lanes(listed, all, from, to).into_iter().map(row).collect::<Vec<_>>()
@@ -207,7 +207,7 @@ fn lane(rows: Memo<Vec<(String, Vec<Bar>)>>, url: String) -> impl IntoView {
             <bdi class="timeline-name">{name}</bdi>
             <svg viewBox="0 0 1000 20" preserveAspectRatio="none" aria-hidden="true" focusable="false">
                 <path class="timeline-axis" d="M0 10H1000" />
-                {[FAILED, SLOW, OPEN].map(path).into_iter().collect_view()}
+                {[PLANNED, FAILED, SLOW, OPEN].map(path).into_iter().collect_view()}
             </svg>
         </div>
     }
@@ -216,13 +216,14 @@ fn lane(rows: Memo<Vec<(String, Vec<Bar>)>>, url: String) -> impl IntoView {
 /// Returns the outlines of the bars that are displayed with this class; `None` if there are none.
 fn outline_of(bars: &[Bar], class: &str) -> Option<String> {
     let outline = |bar: &Bar| format!("M{:.1} 3h{:.1}v14h-{1:.1}z", bar.x, bar.width);
-    let outlines: String = bars.iter().filter(|bar| bar.class() == class).map(outline).collect();
+    let outlines: String = bars.iter().filter(|bar| bar.class == class).map(outline).collect();
     (!outlines.is_empty()).then_some(outlines)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::incidents::episodes::Subject;
     use crate::incidents::log::AffectedPeriod;
 
     fn incident(periods: &[(&str, u64, Option<u64>)]) -> Incident {
@@ -248,19 +249,29 @@ mod tests {
     #[test]
     fn a_bar_is_as_long_as_the_trouble_and_never_too_narrow_to_be_seen() {
         let all = [incident(&[("a", 100, Some(200)), ("b", 150, Some(151)), ("a", 900, None)])];
-        let of_a = bars(&all, "a", 0, 1_000);
-        assert_eq!((of_a[0].x, of_a[0].width, of_a[0].open), (100.0, 100.0, false));
-        assert_eq!((of_a[1].x, of_a[1].width, of_a[1].open), (900.0, 100.0, true));
-        assert_eq!(bars(&all, "b", 0, 1_000)[0].width, LEAST);
-        assert_eq!(bars(&all, "a", 300, 800), []);
-        let cut = &bars(&all, "a", 150, 1_150)[0];
+        let of_a = bars(&all, &Episodes::default(), "a", 0, 1_000);
+        assert_eq!((of_a[0].x, of_a[0].width, of_a[0].class), (100.0, 100.0, FAILED));
+        assert_eq!((of_a[1].x, of_a[1].width, of_a[1].class), (900.0, 100.0, OPEN));
+        assert_eq!(bars(&all, &Episodes::default(), "b", 0, 1_000)[0].width, LEAST);
+        assert_eq!(bars(&all, &Episodes::default(), "a", 300, 800), []);
+        let cut = &bars(&all, &Episodes::default(), "a", 150, 1_150)[0];
         assert_eq!((cut.x, cut.width), (0.0, 50.0));
+    }
+
+    #[test]
+    fn a_maintenance_has_a_bar_of_its_own_kind_in_the_lane_of_its_node() {
+        let mut episodes = Episodes::default();
+        for (is_out, at_ms) in [(true, 100), (false, 300)] {
+            episodes.see(&Subject::Maintenance("a".into()), is_out, at_ms);
+        }
+        assert_eq!(bars(&[], &episodes, "a", 0, 1_000), [Bar { x: 100.0, width: 200.0, class: PLANNED }]);
+        assert_eq!(bars(&[], &episodes, "b", 0, 1_000), []);
     }
 
     #[test]
     fn the_bars_of_one_kind_are_one_outline() {
         let all = [incident(&[("a", 100, Some(200)), ("a", 300, Some(350)), ("a", 900, None)])];
-        let of_a = bars(&all, "a", 0, 1_000);
+        let of_a = bars(&all, &Episodes::default(), "a", 0, 1_000);
         assert_eq!(outline_of(&of_a, FAILED).as_deref(), Some("M100.0 3h100.0v14h-100.0zM300.0 3h50.0v14h-50.0z"));
         assert_eq!(outline_of(&of_a, OPEN).as_deref(), Some("M900.0 3h100.0v14h-100.0z"));
         assert_eq!(outline_of(&of_a, SLOW), None);

@@ -57,8 +57,14 @@ async fn the_leader_is_restarted_without_an_alert_and_with_one_entry_that_says_w
     browser.wait_for_text(&calm, "is out of service. Bookings continue.").await;
     browser.wait_for_text(&calm, "If another one fails, bookings stop.").await;
     browser.wait_for_element(&row(leader, "[data-node-state=failed][data-maintenance=ready]")).await;
+    browser.click(&row(leader, " [data-testid=node-link]")).await;
+    browser.wait_for_text("[data-testid=node-out-of-service]:not([hidden])", "its absence is planned").await;
+    browser.back().await;
     world.cluster.restart(leader).await.unwrap();
     give_back(browser, leader).await;
+    let reset = format!("document.querySelector(\"{}\")", row(leader, " [data-testid=node-reset]"));
+    assert_eq!(browser.evaluate(&format!("{reset}.checkVisibility()")).await, false, "nothing has failed");
+    browser.wait_for_text(SITUATION, "One may fail without any interruption.").await;
     browser.wait_for_text(&format!("{INCIDENT}[data-kind=maintenance][data-open=false]"), "maintenance, by ").await;
     assert_eq!((kinds(browser).await, browser.evaluate("told").await), (json!(["maintenance"]), json!([])));
 }
@@ -68,12 +74,14 @@ async fn a_node_that_the_majority_needs_is_refused_and_is_no_longer_safe_to_stop
     let world = operator_of(ClusterOptions::default()).await;
     let browser = &world.browser;
     take_out(browser, 1).await;
+    browser.click(&row(1, " [data-testid=node-switch]")).await;
+    browser.wait_for_text("[data-testid=notice]", "it is still used last").await;
     browser.click(&row(2, " [data-testid=node-maintenance]")).await;
     browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "no majority").await;
     assert_eq!(browser.count("dialog[open] [data-testid=confirm-accept]").await, 0);
     browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     world.cluster.kill(2).unwrap();
-    browser.wait_for_text(&row(1, "[data-maintenance=leaving]"), "do not stop").await;
+    browser.wait_for_text(&row(1, ".is-needed[data-maintenance=leaving]"), "do not stop").await;
     browser.wait_for_text(&format!("{SITUATION}[data-kind=degraded]"), "Node\u{a0}1 is out of service.").await;
     browser.wait_for("an alert", "return told.length === 1").await;
 }
@@ -86,7 +94,8 @@ async fn a_script_that_stops_the_node_at_once_causes_no_incident_and_a_node_that
     world.cluster.terminate(2).await.unwrap();
     browser.wait_for_element(&row(2, "[data-node-state=failed][data-maintenance=ready]")).await;
     assert_eq!((kinds(browser).await, browser.evaluate("told").await), (json!(["maintenance"]), json!([])));
-    world.cluster.end_maintenance(2).await.unwrap();
+    browser.click(&row(2, " [data-testid=node-maintenance-end]")).await;
+    browser.wait_for_text("[data-testid=notice]", "so it counts as down").await;
     browser.wait_for_element(&format!("{INCIDENT}[data-kind=node-failed][data-nodes='2'][data-open=true]")).await;
     browser.wait_for_text(&row(2, ":not([data-maintenance])"), "down for").await;
 }
