@@ -31,7 +31,9 @@ texts! {
         /// Value: the percentage.
         successful: Template<1> =
             t("D’après le serveur, {0} des réservations ont abouti."), t("By the server’s count, {0} of the bookings were made.");
-        no_pauses = "Ce serveur ne mesure pas les pauses.", "This server does not measure pauses.";
+        no_pauses =
+            "Ce serveur ne mesure ni les pauses ni l’attente de chaque réservation\u{a0}: une panne peut manquer dans ses chiffres.",
+            "This server measures neither pauses nor the wait of each booking, so an outage may be missing from its figures.";
         /// Value: the node.
         runs_on: Template<1> =
             t("Il s’exécute sur le {0}\u{a0}: tout autre nœud peut être arrêté."), t("It runs on {0}: any other node may be stopped.");

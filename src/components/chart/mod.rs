@@ -275,7 +275,9 @@ impl Shown {
         // Highest first, in visual order.
         let labels = move || {
             let ticks = scale.with(|scale| scale.y_ticks.clone());
-            let label = |tick| view! { <span>{format::compact(tick)}</span> }.into_any();
+            // "10k" is no time that anybody reads.
+            let written = if self.chart.unit.with(|unit| unit == "ms") { format::measured } else { format::compact };
+            let label = |tick| view! { <span>{written(tick)}</span> }.into_any();
             ticks.into_iter().rev().map(label).collect_view().into_any()
         };
         view! {

@@ -12,7 +12,7 @@ use crate::data::{Mutation, Query, Remote};
 use crate::i18n::format;
 use crate::i18n::live::live;
 use crate::i18n::performance::performance;
-use crate::pages::performance::{failure_text, remember_running, sentence};
+use crate::pages::performance::{events_at, failure_text, remember_running, sentence};
 use crate::routes::AppRoute;
 use crate::session::Session;
 use crate::store::cluster::ClusterStore;
@@ -52,9 +52,11 @@ pub fn quick_test() -> Option<AnyView> {
             remember_running(status.get_untracked().and_then(|status| status.test_id).as_deref());
         }
     });
+    let api = expect_context::<ApiService>();
     let said = move || {
         let of = |known: &Progress| {
-            Some(sentence(known.results.as_ref().filter(|all| all.says_something())?, running.get(), &[]))
+            let results = known.results.as_ref().filter(|all| all.says_something())?;
+            Some(sentence(results, running.get(), &events_at(api, results, &[])))
         };
         progress.value().with(|known| known.as_ref().and_then(of))
     };

@@ -41,10 +41,14 @@ fn booked(second: &BookedSecond) -> Option<f64> {
     Some(second.booked as f64)
 }
 
+fn marks(events: Memo<Vec<Event>>) -> Signal<Vec<Mark>> {
+    let mark = |event: &Event| Mark { from: event.from, to: event.to };
+    Signal::derive(move || events.with(|events| events.iter().map(mark).collect()))
+}
+
 /// Renders the bookings of each second and how long they took, on one time axis with the events on it.
 pub fn timeline(results: Results, events: Memo<Vec<Event>>) -> AnyView {
-    let mark = |event: &Event| Mark { from: event.from, to: event.to };
-    let marks = Signal::derive(move || events.with(|events| events.iter().map(mark).collect()));
+    let marks = marks(events);
     let per_second = words(|| result().per_second);
     let times = vec![
         by_second(words(|| result().median), results, |second| second.p50_ms),
@@ -72,13 +76,13 @@ pub fn of_readings(results: Results) -> AnyView {
     .into_any()
 }
 
-/// Renders two runs in the same charts: by the second if both have a timeline.
-pub fn compared(runs: [Results; 2], have_timelines: bool) -> AnyView {
+/// Renders two runs in the same charts: by the second if both have a timeline, with the `events` of both.
+pub fn compared(runs: [Results; 2], events: Memo<Vec<Event>>, have_timelines: bool) -> AnyView {
     let names = [words(|| performance().run_a), words(|| performance().run_b)];
     if have_timelines {
         let view = |chart: Chart, value| {
             let lines = [0, 1].map(|run| by_second(names[run], runs[run], value));
-            chart.over_seconds(lines.into(), Signal::default())
+            chart.over_seconds(lines.into(), marks(events))
         };
         let slowest = Signal::derive(|| format!("{}, {}", result().booking_time, result().slowest));
         return view! {

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use super::charts;
+use super::events::events_at;
 use super::fields::{CHOICES, FIELDS};
 use super::figures::{Figure, Unit, counts, pause, timed};
 use super::history::{Run, difference, setting};
@@ -155,6 +156,10 @@ pub fn compare(state: Performance) -> impl IntoView {
         })
     });
     let runs = chosen.map(|run| Memo::new(move |_| run.with(|run| Some(run.as_ref()?.results.clone()))));
+    let events = Memo::new(move |_| {
+        let of = |run: Run| events_at(state.api, &run.results, &run.outages);
+        chosen.iter().filter_map(Memo::get).flat_map(of).collect()
+    });
     let timelines =
         Memo::new(move |_| runs[0].with(|a| runs[1].with(|b| Some(have_timelines([a.as_ref()?, b.as_ref()?])))));
     let content = move || {
@@ -169,7 +174,7 @@ pub fn compare(state: Performance) -> impl IntoView {
             <div class="stack comparison">
                 <ul class="compared-runs">{named.into_iter().collect_view()}</ul>
                 {tables(state, chosen, timelines)}
-                {charts::compared(runs, timelines)}
+                {charts::compared(runs, events, timelines)}
             </div>
         }
         .into_any()

@@ -12,6 +12,9 @@ use crate::situation::words::with_article;
 /// A leader that is noticed this long after the end of a pause has still ended it.
 const LEADER_NOTICED_WITHIN: f64 = 0.5;
 
+/// An absence of this many seconds is a cause of a pause, however long the cluster then takes to recover.
+const ALWAYS_A_CAUSE: f64 = 2.0;
+
 /// A node was down, as this browser saw it.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
 pub struct Outage {
@@ -109,7 +112,7 @@ pub fn during(pause: Period, events: &[Event]) -> Option<String> {
             }
             // A short absence does not explain a long pause.
             What::Down(node) | What::Stall(node)
-                if event.to.min(pause.to) - event.from.max(pause.from) >= pause.seconds() / 2.0 =>
+                if event.to.min(pause.to) - event.from.max(pause.from) >= ALWAYS_A_CAUSE.min(pause.seconds() / 2.0) =>
             {
                 down.push(node);
                 stall = stall.or(Some(event.what).filter(|what| *what == What::Stall(node)));
@@ -152,6 +155,14 @@ mod tests {
         let found = events(&results, &outages, &|id| id.parse().ok());
         let found: Vec<_> = found.iter().map(|event| (event.what, event.is_seen_here)).collect();
         assert_eq!(found, [(What::Down(2), false), (What::Down(1), true)]);
+    }
+
+    /// Regression test: a majority that was frozen for 8 s of a pause of 18 s was not named.
+    #[test]
+    fn an_outage_is_named_however_long_the_recovery_from_it_has_taken() {
+        let down = [1, 2].map(|node| Event { what: What::Down(node), from: 3.0, to: 11.0, is_seen_here: false });
+        let said = speaking(Lang::En, || during(Period { from: 3.0, to: 21.0 }, &down));
+        assert_eq!(said.map(|words| words.replace('\u{a0}', " ")).as_deref(), Some("nodes 1 and 2 were down"));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! The running test or the last one: a sentence, the time axis, the counts, and how long things took.
 
+use leptos::html::Button;
 use leptos::prelude::*;
 
 use super::charts::{self, Results};
@@ -8,9 +9,9 @@ use super::figures::{Figure, Timed, Unit, counts, statistics, timed};
 use super::sentence::{label, sentence};
 use super::state::{Busy, Performance, Progress};
 use crate::api_service::endpoints::performance::{GuessedUnits, TestResults};
-use crate::components::section::data_section;
+use crate::components::section::{continue_at, data_section};
 use crate::components::table::{Column, Table, plain_row};
-use crate::hooks::use_now;
+use crate::hooks::{focused, use_now};
 use crate::i18n::chart::chart;
 use crate::i18n::format;
 use crate::i18n::performance::performance;
@@ -101,6 +102,15 @@ fn status(state: Performance, running: Memo<bool>) -> impl IntoView {
     let leader = expect_context::<SituationStore>().part(|now| now.leader.filter(|leader| leader.leads));
     let leads = move || leader.get().map(|leader| result().leads.sentence([&with_article(&[leader.node])]));
     let share = move || percent.get().map(|part| format::percent(part / 100.0));
+    let stop = NodeRef::<Button>::new();
+    // The button disappears with the test.
+    let keep_focus = move |running: &bool, was_running: Option<&bool>, _| {
+        let is_lost = focused().is_none_or(|focused| stop.get_untracked().is_some_and(|stop| *stop == focused));
+        if !running && was_running == Some(&true) && is_lost {
+            continue_at("test-title");
+        }
+    };
+    Effect::watch(move || running.get(), keep_focus, false);
     let stopping = move || state.is_busy(Busy::Stopping);
     view! {
         <div class="test-status" data-testid="test-status" data-running=move || running.get().to_string()>
@@ -117,6 +127,7 @@ fn status(state: Performance, running: Memo<bool>) -> impl IntoView {
             <button
                 type="button"
                 class="btn"
+                node_ref=stop
                 data-testid="test-stop"
                 hidden=move || !running.get()
                 aria-busy=move || stopping().then_some("true")

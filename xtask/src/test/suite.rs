@@ -52,7 +52,8 @@ pub const OF_SERVERS: [(&str, Suite); 2] =
     [("backends::spring::", Suite::Spring), ("deployment::proxies::", Suite::Proxies)];
 /// The page tests that run alone, by the beginnings of their names: those with a thousand nodes or with constant load,
 /// and those in which a busy machine would hide which node is slow.
-pub const ALONE: [&str; 5] = [
+pub const ALONE: [&str; 6] = [
+    "research::observer::when_the_majority",
     "failover::scale::",
     "failover::endurance::",
     "operator::incidents::a_node_that_hangs",

@@ -105,6 +105,7 @@ async fn a_performance_test_is_begun_followed_and_stopped() {
     world.browser.wait_for_element("[data-testid=test-status][data-running=true]").await;
     world.browser.click("[data-testid=test-stop]").await;
     world.browser.wait_for_element("[data-testid=test-status][data-running=false]").await;
+    world.browser.wait_for_element("#test-title:focus").await;
     work.end().await;
 }
 
