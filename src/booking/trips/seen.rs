@@ -34,6 +34,9 @@ pub struct Seen {
     /// Whether the traveller has seen that others have cancelled all its seats.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     knows_its_end: bool,
+    /// Whether other terms were displayed since. They may have changed again, back to these.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    has_unread_terms: bool,
     /// The departure as it was booked or first seen, if the backend does not record it.
     #[serde(skip_serializing_if = "Option::is_none")]
     booked: Option<Vehicle>,
@@ -68,15 +71,18 @@ impl Seen {
         Self { reference, leaves_at, on_sale: vehicle.published, details, ..Self::default() }
     }
 
+    fn has_other_terms(&self, vehicle: &Vehicle) -> bool {
+        let leaves_at = vehicle.leaves_at().map(|at| at.0);
+        // The first version remembered only the time.
+        let is_known = self.details.is_some() || (self.leaves_at.is_some() && leaves_at.is_some());
+        (is_known && self.leaves_at != leaves_at) || self.details.is_some_and(|before| before != details(vehicle))
+    }
+
     /// Returns what has changed since.
     fn changes(&self, trip: &Trip, record: &Record) -> Vec<Change> {
         // The vehicle may not have been loaded yet.
         let Some(vehicle) = &trip.vehicle else { return Vec::new() };
-        // The first version remembered only the time.
-        let is_known = self.details.is_some() || (self.leaves_at.is_some() && trip.leaves_at().is_some());
-        let has_moved = is_known && self.leaves_at != trip.leaves_at().map(|at| at.0);
-        let terms =
-            (has_moved || self.details.is_some_and(|before| before != details(vehicle))).then_some(Change::Terms);
+        let terms = (self.has_unread_terms || self.has_other_terms(vehicle)).then_some(Change::Terms);
         let withdrawn = (self.on_sale && !vehicle.published).then_some(Change::Withdrawn);
         let is_explained = |label: &String| {
             trip.seats.iter().any(|seat| {
@@ -146,6 +152,7 @@ impl SeenTrips {
             seen.leaves_at = seen.leaves_at.or(trip.leaves_at().map(|at| at.0));
             seen.details = Some(details(vehicle));
         }
+        seen.has_unread_terms |= seen.has_other_terms(vehicle);
         let new = held_labels(trip).filter(|label| !seen.seats.contains(label)).collect::<Vec<_>>();
         seen.seats.extend(new);
         if record.booked.is_none() && seen.booked.is_none() {
@@ -354,7 +361,7 @@ mod tests {
             let first = Vehicle { departure: Some("Alma".to_owned()), ..trip.vehicle.clone().unwrap() };
             let booked = edited(&edited(&first, 2, 0), 3, 0);
             let record = Record { booked: Some(booked.clone()), ..Record::default() };
-            let (mut now, mut devices) = (booked.clone(), [(); 2].map(|()| (SeenTrips::default(), booked.clone())));
+            let (mut now, mut devices) = (booked.clone(), [(); 2].map(|()| (SeenTrips::default(), Some(booked.clone()))));
             let fields = |one: &Vehicle| {
                 let [leaves, arrives] = [one.leaves_at(), one.arrives_at()].map(|at| at.map(|at| at.0.to_string()));
                 [leaves, one.destination.clone(), one.boarding_point.clone(), arrives]
@@ -367,10 +374,12 @@ mod tests {
                 prop_assert_eq!(since_booking(&booked, &now), differing.collect::<Vec<_>>());
                 for ((seen, confirmed), look) in devices.iter_mut().zip(looks).filter(|(_, look)| *look > 0) {
                     seen.note(&trip, &record);
-                    prop_assert_eq!(seen.changes(&trip, &record) == [Change::Terms], fields(confirmed) != fields(&now));
+                    // Once the device has displayed other terms, it does not know which the traveller has in mind.
+                    confirmed.take_if(|confirmed| fields(confirmed) != fields(&now));
+                    prop_assert_eq!(seen.changes(&trip, &record) == [Change::Terms], confirmed.is_none());
                     if look == 2 {
                         seen.confirm(&trip);
-                        confirmed.clone_from(&now);
+                        *confirmed = Some(now.clone());
                     }
                 }
             }
