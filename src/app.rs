@@ -33,7 +33,7 @@ use crate::pages::forbidden::ForbiddenPage;
 use crate::pages::login::LoginPage;
 use crate::pages::not_found::NotFoundPage;
 use crate::pages::refusal::{RefusalPage, UnavailablePage};
-use crate::routes::{AppRoute, ROUTES, TO_HOME, home_of};
+use crate::routes::{AppRoute, ROUTES, TO_HOME, home_of, login_from};
 use crate::session::handover::share_with_other_tabs;
 use crate::session::{Account, Ending, Session};
 use crate::shell::connection_banner::ConnectionBanner;
@@ -212,13 +212,12 @@ fn Guarded(
 #[component]
 fn ToLogin() -> impl IntoView {
     let here = use_location();
-    let login = AppRoute::Login.path();
     let target = match expect_context::<Session>().ending().get_untracked() {
-        Ending::LoggedOut => login.to_owned(),
+        Ending::LoggedOut => AppRoute::Login.path().to_owned(),
         Ending::None | Ending::Expired | Ending::NeverKnown => {
             let (path, query) = (here.pathname.get_untracked(), here.search.get_untracked());
             let mark = if query.is_empty() { "" } else { "?" };
-            format!("{login}?next={}", js_sys::encode_uri_component(&format!("{path}{mark}{query}")))
+            login_from(&format!("{path}{mark}{query}"))
         }
     };
     redirect(target)

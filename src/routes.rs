@@ -172,6 +172,11 @@ pub fn route_at(address: &str) -> Option<AppRoute> {
     ROUTES.iter().find(is_at).map(|def| def.route)
 }
 
+/// Returns the address of the login that leads back to `here` afterwards.
+pub(crate) fn login_from(here: &str) -> String {
+    format!("{}?next={}", AppRoute::Login.path(), js_sys::encode_uri_component(here))
+}
+
 /// Returns the start page of a role, or the login page without a role.
 pub fn home_of(role: Option<UserRole>) -> AppRoute {
     let home = ROUTES.iter().find(|def| role.is_some() && def.home_of == role);

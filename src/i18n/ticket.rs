@@ -104,7 +104,7 @@ texts! {
             t("Modifié depuis votre réservation\u{a0}: {0}."), t("Changed since you booked: {0}.");
         the_route = "le trajet", "the route";
         the_boarding_point = "le lieu de départ", "the boarding point";
-        the_arrival = "l’arrivée", "the arrival";
+        new_arrival: Template<2> = t("Arrivée\u{a0}: {0} au lieu de {1}."), t("Arrival: {0} instead of {1}.");
         called_off = "Départ annulé par la compagnie.", "Departure called off by the company.";
         cancelled_by_company = "Réservation annulée par la compagnie.", "Reservation cancelled by the company.";
         cancelled_by_site = "Réservation annulée par le service de réservation.", "Reservation cancelled by the booking service.";

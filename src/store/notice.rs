@@ -183,7 +183,7 @@ impl NoticeStore {
     pub fn end_session(self) {
         self.shown.set(Vec::new());
         self.status.set(String::new());
-        self.alert.set(String::new());
+        self.withdraw_alert();
         self.background.update_value(|background| background.waiting = None);
     }
 
@@ -221,6 +221,11 @@ impl NoticeStore {
     /// Announces `text` as an alert without displaying it, for an error that is displayed where it occurred.
     pub fn alert_only(self, text: impl Into<String>) {
         speak(self.alert, text.into());
+    }
+
+    /// Empties the `role=alert` region when its error no longer holds. Otherwise a screen reader would still find it.
+    pub(crate) fn withdraw_alert(self) {
+        self.alert.set(String::new());
     }
 
     /// Announces a background event without displaying it. Of several sentences within five seconds only the last is

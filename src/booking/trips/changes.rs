@@ -77,7 +77,11 @@ pub fn in_words(booked: &Vehicle, now: &Vehicle) -> String {
             Term::Time => sentences.push(trips().new_time.fill([&when(now), &when(booked)])),
             Term::Route => names.push(text.the_route),
             Term::BoardingPoint => names.push(text.the_boarding_point),
-            Term::Arrival => names.push(text.the_arrival),
+            Term::Arrival => {
+                let [now, booked] = [now, booked].map(|one| arrival(one).unwrap_or_else(|| text.not_stated.to_owned()));
+                // A trip that has moved to another day as a whole arrives at the same time of day.
+                sentences.extend((now != booked).then(|| text.new_arrival.fill([&now, &booked])));
+            }
         }
     }
     sentences.extend((!names.is_empty()).then(|| text.changed_since_booking.fill([&names.join(", ")])));

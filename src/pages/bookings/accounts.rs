@@ -40,23 +40,28 @@ fn section() -> impl IntoView {
     let excerpt = Excerpt::new(ROWS);
     let rows = move || remote.value().with(|users| excerpt.of(users.as_deref().unwrap_or_default()));
     let shown = |value: &Option<String>| value.clone().unwrap_or_else(|| format::ABSENT.to_owned());
-    let columns = vec![
-        Column::name(move || admin().account_name, move |Holder { user, .. }: &Holder| shown(&user.name)),
-        Column::text(move || admin().account_email, move |Holder { user, .. }: &Holder| shown(&user.email)),
-        Column::text(
-            move || admin().account_role,
-            move |Holder { user, .. }: &Holder| {
-                let role = user.role.as_deref().and_then(UserRole::parse);
-                role.map_or_else(|| shown(&user.role), |role| (common().role)(role).to_owned())
-            },
-        ),
-        Column::controls(view! { <span class="visually-hidden">{|| temporary().column}</span> }, move |holder| {
-            password.button(holder)
-        }),
-    ];
+    let has_passwords = Memo::new(move |_| {
+        remote.value().with(|all| all.iter().flatten().any(|holder| holder.has_temporary_password.is_some()))
+    });
+    let columns = move || {
+        let mut columns = vec![
+            Column::name(move || admin().account_name, move |Holder { user, .. }: &Holder| shown(&user.name)),
+            Column::text(move || admin().account_email, move |Holder { user, .. }: &Holder| shown(&user.email)),
+            Column::text(
+                move || admin().account_role,
+                move |Holder { user, .. }: &Holder| {
+                    let role = user.role.as_deref().and_then(UserRole::parse);
+                    role.map_or_else(|| shown(&user.role), |role| (common().role)(role).to_owned())
+                },
+            ),
+        ];
+        let title = view! { <span class="visually-hidden">{|| temporary().column}</span> };
+        columns.extend(has_passwords.get().then(|| Column::controls(title, move |holder| password.button(holder))));
+        columns
+    };
     let row = |_: Signal<Holder>, cells: AnyView| view! { <tr data-testid="account">{cells}</tr> }.into_any();
     let content = view! {
-        <Table columns=columns rows=Signal::derive(rows) key=identity row=row class="table-cards" />
+        {move || view! { <Table columns=columns() rows=Signal::derive(rows) key=identity row=row class="table-cards" /> }}
         {excerpt.button("accounts-more", move || remote.value().with(|users| users.as_ref().map_or(0, Vec::len)))}
         {password.dialogs()}
     };

@@ -17,7 +17,7 @@ use crate::components::form::{focus, form_problem, read_from_page, submitting};
 use crate::components::tabs::{Tab, Tabs};
 use crate::config::{DemoAccount, DemoAccounts, SiteTexts};
 use crate::data::Mutation;
-use crate::hooks::{use_query_value, use_set_query_value, use_until};
+use crate::hooks::{use_query_value, use_set_query_value, use_until, value_in};
 use crate::i18n::common::common;
 use crate::i18n::config::site_text;
 use crate::i18n::errors::error_text;
@@ -81,7 +81,8 @@ pub fn LoginPage() -> impl IntoView {
         Ending::NeverKnown => Some(login().never_known),
     };
     // A visitor who has chosen no departure is here because the backend shows none without a session.
-    let about = move || match (is_visitor.get(), next.get().is_some_and(|next| next.contains("vehicle="))) {
+    let vehicle = move || value_in(next.get()?.split_once('?')?.1, "vehicle");
+    let about = move || match (is_visitor.get(), vehicle().is_some()) {
         (true, true) => login().to_book,
         (true, false) => login().to_see,
         (false, _) => login().about,
@@ -274,7 +275,7 @@ impl LoginForm {
     }
 
     fn send(self, email: String, password: String) {
-        self.problem.set(None);
+        self.forget_problem();
         self.signing_in.track(Mutation::FORM, self.sign_in(email, password));
     }
 
@@ -292,6 +293,11 @@ impl LoginForm {
             Err(error) if temporary::is_temporary(&error) => self.ask_for_new_password(email, password),
             Err(error) => self.refuse(Problem::Answer(error)),
         }
+    }
+
+    fn forget_problem(self) {
+        self.notices.withdraw_alert();
+        self.problem.set(None);
     }
 
     fn refuse(self, problem: Problem) {

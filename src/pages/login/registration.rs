@@ -133,6 +133,7 @@ impl Registration {
         });
         let Some(key) = key else { return };
         self.problem.set(None);
+        self.notices.withdraw_alert();
         self.requests.track(Mutation::FORM, async move {
             let result = match who {
                 Applicant::User => self.api.register_user(user, &key).await,

@@ -33,7 +33,7 @@ impl LoginForm {
         if new.chars().count() < MIN_PASSWORD_CHARS || new == temporary {
             return self.refuse(Problem::NewPassword);
         }
-        self.problem.set(None);
+        self.forget_problem();
         self.signing_in.track(Mutation::FORM, async move {
             match self.api.replace_temporary_password(&email, &temporary, &new).await {
                 // The first attempt may have replaced it, which the login shows.

@@ -177,7 +177,7 @@ async fn labelled(
 }
 
 /// Sorts the reservations of a departure by seat. Those that hold no seat come last.
-fn by_seat(mut bookings: Vec<SeatBooking>) -> Vec<SeatBooking> {
+pub fn by_seat(mut bookings: Vec<SeatBooking>) -> Vec<SeatBooking> {
     crate::sorted::by_key(&mut bookings, |booked| {
         (!booked.reservation.holds(), label_order(&booked.seat), booked.reservation.id.clone())
     });

@@ -2,6 +2,7 @@
 
 use leptos::prelude::*;
 
+use super::bookings::{SeatBooking, by_seat};
 use super::fleet::Fleet;
 use super::listing::begin_words;
 use crate::api_service::endpoints::listed::Partial;
@@ -40,9 +41,9 @@ fn describes(typed: &str, reservation: &Reservation) -> bool {
 /// A handle to what was found. It is `Copy`.
 #[derive(Clone, Copy)]
 pub struct FoundPassengers {
-    all: Remote<Vec<Reservation>>,
-    /// One reservation for each passenger and departure, the latest first.
-    found: Memo<Vec<Reservation>>,
+    all: Remote<Vec<SeatBooking>>,
+    /// One entry for each passenger and departure, the latest first.
+    found: Memo<Vec<SeatBooking>>,
 }
 
 impl FoundPassengers {
@@ -52,12 +53,16 @@ impl FoundPassengers {
             (plain(&typed).trim().chars().count() >= LEAST_CHARS && !typed.contains(['→', '>'])).then_some(typed)
         });
         let all = Query::keyed(Memo::new(move |_| typed.with(Option::is_some)), |api, is_searched| async move {
+            let booked =
+                |reservation, seat: Option<String>| SeatBooking { reservation, seat: seat.unwrap_or_default() };
             match (is_searched, api.has_seat_counts()) {
                 (false, _) => Ok(Partial::whole(Vec::new())),
-                (true, false) => Ok(api.reservations().await?.map(|all| all)),
+                (true, false) => {
+                    Ok(api.reservations().await?.map(|all| all.into_iter().map(|one| booked(one, None)).collect()))
+                }
                 (true, true) => {
                     let tickets = api.latest_reservations(SEARCHED).await?;
-                    Ok(tickets.map(|all| all.into_iter().map(|ticket| ticket.reservation).collect()))
+                    Ok(tickets.map(|all| all.into_iter().map(|one| booked(one.reservation, one.seat_label)).collect()))
                 }
             }
         });
@@ -66,10 +71,13 @@ impl FoundPassengers {
             let Some(typed) = typed.get() else { return Vec::new() };
             // Those that the page displays are newer than the search.
             let (shown, all) = (state.bookings.shown.value().read(), all.value().read());
-            let known = shown.iter().flatten().map(|booked| &booked.reservation).chain(all.iter().flatten());
-            let mut found: Vec<Reservation> = known.filter(|one| describes(&typed, one)).cloned().collect();
-            crate::sorted::by(&mut found, |a, b| b.holds().cmp(&a.holds()).then_with(|| a.newer_first(b)));
-            unique_by(found, reference)
+            let known = shown.iter().chain(all.iter()).flatten();
+            let mut found: Vec<SeatBooking> =
+                known.filter(|one| describes(&typed, &one.reservation)).cloned().collect();
+            crate::sorted::by(&mut found, |SeatBooking { reservation: a, .. }, SeatBooking { reservation: b, .. }| {
+                b.holds().cmp(&a.holds()).then_with(|| a.newer_first(b))
+            });
+            unique_by(found, |one| reference(&one.reservation))
         });
         Self { all, found }
     }
@@ -85,11 +93,29 @@ impl FoundPassengers {
         (count > 0).then(|| departures().found_passengers.of(count).number(count as u64))
     }
 
+    /// Returns the seats that the passenger holds on the departure, if the backend has sent their labels.
+    fn seats_of(self, passenger: &Reservation) -> String {
+        let is_held = |SeatBooking { reservation: one, seat }: &&SeatBooking| {
+            one.user_id == passenger.user_id
+                && one.vehicle_id == passenger.vehicle_id
+                && one.holds()
+                && !seat.is_empty()
+        };
+        let all = self.all.value().read();
+        let held = by_seat(all.iter().flatten().filter(is_held).cloned().collect());
+        held.into_iter().map(|one| one.seat).collect::<Vec<_>>().join(", ")
+    }
+
     pub fn view(self, state: Fleet) -> impl IntoView {
-        let line = move |reservation: Reservation| {
+        let line = move |SeatBooking { reservation, seat }| {
             let (id, known) = (reservation.vehicle_id.clone(), reservation.vehicle_id.clone());
             let cancelled = (!reservation.holds()).then(|| departures().reservation_cancelled.to_owned());
-            let details = [Some(reference(&reservation)), reservation.passenger_phone.clone(), cancelled];
+            let details = [
+                Some(reference(&reservation)),
+                (!seat.is_empty()).then_some(seat),
+                reservation.passenger_phone.clone(),
+                cancelled,
+            ];
             view! {
                 <li>
                     <a href=move || state.here().opening(Some(&id)).link() data-noscroll data-testid="found-passenger">
@@ -112,11 +138,12 @@ impl FoundPassengers {
                 .or_else(|| Some(text.more_passengers.number(more? as u64)))
                 .or_else(|| is_cut.then(|| text.latest_searched.number(SEARCHED as u64)))
         };
-        let first = move || self.found.with(|found| found.iter().take(DISPLAYED).cloned().collect::<Vec<_>>());
+        let with_seats = move |one: &SeatBooking| SeatBooking { seat: self.seats_of(&one.reservation), ..one.clone() };
+        let first = move || self.found.with(|found| found.iter().take(DISPLAYED).map(with_seats).collect::<Vec<_>>());
         view! {
             <ul class="found-passengers" aria-label=|| departures().passengers hidden=move || self.found.with(Vec::is_empty)>
-                <For each=first key=|one| (one.id.clone(), one.holds()) let:reservation>
-                    {line(reservation)}
+                <For each=first key=|one| (format!("{} {}", one.reservation.id, one.seat), one.reservation.holds()) let:found>
+                    {line(found)}
                 </For>
             </ul>
             <p class="field-note found-note">{note}</p>

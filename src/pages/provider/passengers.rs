@@ -18,7 +18,7 @@ use crate::i18n::trips::trips;
 use crate::i18n::{format, times};
 
 /// Renders the whole list of the open departure, because the driver takes it along. `subject` is its route and day.
-pub fn on_board(state: Fleet, name: Signal<String>, subject: Signal<String>) -> impl IntoView {
+pub fn on_board(state: Fleet, name: Signal<String>) -> impl IntoView {
     let shown = state.bookings.shown;
     let entries = Memo::new(move |_| {
         let opened = state.opened.get();
@@ -31,7 +31,7 @@ pub fn on_board(state: Fleet, name: Signal<String>, subject: Signal<String>) -> 
     };
     let content = view! {
         <p class="passengers-tools">
-            <span class="passengers-subject">{subject} " · " <span data-testid="passenger-count">{count}</span></span>
+            <span class="passengers-count" data-testid="passenger-count">{count}</span>
             <button
                 type="button"
                 class="btn btn-small"

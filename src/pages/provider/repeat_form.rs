@@ -10,7 +10,7 @@ use super::repeat::{self, MOST, Plan, Weekdays};
 use super::row_actions::menu_id;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::Vehicle;
-use crate::booking::departure::{route, route_and_day, title};
+use crate::booking::departure::{called, route};
 use crate::components::form::{focus, submitting};
 use crate::components::section::section;
 use crate::data::{Failure, Mutation};
@@ -141,7 +141,6 @@ impl RepeatForm {
     }
 
     fn view(self) -> impl IntoView {
-        let name = self.vehicle.with_value(title);
         let weekday = move |index: usize| {
             // 5 January 1970 was a Monday.
             let name = move || Day::new(1970, 1, 5).map(|monday| times::weekday(monday.plus(index as i64)));
@@ -172,9 +171,7 @@ impl RepeatForm {
             (false, count) => fleet().repeat_times.of(count).fill([&count.to_string()]),
         };
         let cannot = move || !(1..=MOST).contains(&count());
-        let subject = move || self.vehicle.with_value(route_and_day);
         let content = view! {
-            <p class="muted form-subject">{subject}</p>
             <form class="card form" data-testid="repeat-form" on:submit=submitting(move || self.submit())>
                 <p class="field-note" data-testid="repeats-draft" hidden=self.vehicle.with_value(|vehicle| vehicle.published)>
                     {|| departures().repeats_draft}
@@ -216,7 +213,8 @@ impl RepeatForm {
                 </div>
             </form>
         };
-        section("repeat", Signal::derive(move || fleet().repeat_title.fill([&name])), content.into_any())
+        let title = Signal::derive(move || fleet().repeat_title.fill([&self.vehicle.with_value(called)]));
+        section("repeat", title, content.into_any())
     }
 }
 

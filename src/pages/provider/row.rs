@@ -11,7 +11,7 @@ use super::row_actions::actions;
 use super::seat_list::seat_list;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::offers::Offer;
-use crate::booking::departure::{own_name, route, route_and_day, title};
+use crate::booking::departure::{called, own_name, route};
 use crate::booking::seats::description;
 use crate::components::form::focus;
 use crate::components::icon::Icon;
@@ -161,12 +161,11 @@ fn panel(state: Fleet, offer: Memo<Offer>) -> impl IntoView {
         let reason = offer.with(|offer| offer.called_off.as_ref().filter(|_| offer.is_called_off())?.reason.clone())?;
         Some(view! { <p class="fleet-reason">{fleet().about.fill([departures().reason, &reason])}</p> })
     };
-    let name = Signal::derive(move || offer.with(|offer| title(&offer.vehicle)));
-    let subject = Signal::derive(move || offer.with(|offer| route_and_day(&offer.vehicle)));
+    let name = Signal::derive(move || offer.with(|offer| called(&offer.vehicle)));
     let opener = offer.with_untracked(|offer| opener_id(&offer.vehicle.id));
     view! {
         <div class="on-board">
-            {reason} {on_board(state, name, subject)} {seat_list(state, name)}
+            {reason} {on_board(state, name)} {seat_list(state, name)}
             <a
                 href=move || state.here().opening(None).link()
                 data-noscroll

@@ -14,7 +14,7 @@ use super::warning::{Warning, warning_dialog};
 use super::{price, repeat};
 use crate::api_service::ActionKey;
 use crate::api_service::failover::Duration;
-use crate::booking::departure::{route_and_day, title};
+use crate::booking::departure::called;
 use crate::browser::storage::keys;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField, focus, form_problem, submitting};
@@ -228,7 +228,7 @@ impl VehicleForm {
                 .state
                 .vehicle(&id)
                 .as_ref()
-                .map_or_else(|| departures().nameless.to_owned(), title)]),
+                .map_or_else(|| departures().nameless.to_owned(), called)]),
             _ => text.create_title.to_owned(),
         }
     }
@@ -269,7 +269,6 @@ impl VehicleForm {
 
     fn view(self) -> impl IntoView {
         let gone = Memo::new(move |_| self.is_gone());
-        let subject = move || self.state.vehicle(&self.state.edited.get()?).as_ref().map(route_and_day);
         let fields = self
             .fields
             .get_value()
@@ -277,7 +276,6 @@ impl VehicleForm {
         view! {
             <section class="section" data-testid="vehicle-section" aria-labelledby="vehicle-form-title">
                 <h2 id="vehicle-form-title">{move || self.title()}</h2>
-                <p class="muted form-subject">{subject}</p>
                 <p class="section-note" hidden=move || !gone.get()>
                     {move || fleet().gone}
                 </p>

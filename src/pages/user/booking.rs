@@ -24,7 +24,7 @@ use crate::components::unique::unique_by;
 use crate::data::{Query, Remote};
 use crate::hooks::{use_clock, use_query_value, use_query_values};
 use crate::i18n::ticket::ticket;
-use crate::routes::AppRoute;
+use crate::routes::{AppRoute, login_from};
 use crate::session::Session;
 use crate::store::notice::NoticeStore;
 use crate::time::{Day, Moment};
@@ -153,8 +153,7 @@ impl Booking {
     /// Opens the login, which leads back to the search and the selection.
     fn sign_in(self, replace: bool) {
         let Some(here) = self.here() else { return };
-        let login = format!("{}?next={}", AppRoute::Login.path(), encoded(&here));
-        self.navigate.try_run((login, NavigateOptions { replace, ..NavigateOptions::default() }));
+        self.navigate.try_run((login_from(&here), NavigateOptions { replace, ..NavigateOptions::default() }));
     }
 
     /// Deselects the seats that were taken meanwhile. Otherwise they would be selected again, unnoticed, if they became

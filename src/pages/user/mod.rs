@@ -34,7 +34,7 @@ pub fn UserPage() -> impl IntoView {
     search_page(Booking::new(AppRoute::User), "user")
 }
 
-/// The same page for a visitor. A traveller who is signed in, or has just done so, continues at their own with what they chose.
+/// Renders the search for a visitor without an account. A traveller who is signed in is led to `/user`, with what they chose.
 pub(crate) fn departures_page() -> impl IntoView {
     let (role, here) = (expect_context::<Session>().role(), use_location());
     let is_traveller = Memo::new(move |_| role.get() == Some(UserRole::User));

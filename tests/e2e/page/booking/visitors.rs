@@ -3,6 +3,7 @@
 use reference_cluster::harness::cluster::ClusterOptions;
 use serde_json::json;
 
+use crate::provider::departures::{VEHICLES, client, list};
 use crate::support::browser::{Browser, Look, js};
 use crate::support::world::{World, log_in};
 
@@ -37,6 +38,19 @@ async fn a_visitor_chooses_seats_registers_books_them_and_is_offered_the_way_bac
     }
     browser.click("[data-testid=register-submit]").await;
     browser.wait_for_text("main[data-page=user] [data-testid=reserve]", "2A, 2B").await;
+    book_and_go_back(browser).await;
+}
+
+#[tokio::test]
+async fn the_way_back_is_offered_before_an_older_backend_too() {
+    let world = one_node(true).await;
+    world.log_in("user").await;
+    world.browser.click("[data-testid=vehicle][data-vehicle-id=v-mtl-qc]").await;
+    world.browser.click(SEATS[0]).await;
+    book_and_go_back(&world.browser).await;
+}
+
+async fn book_and_go_back(browser: &Browser) {
     browser.click("[data-testid=reserve]").await;
     browser.click("[data-testid=booking-confirmation] [data-testid=book-return]").await;
     let places = |from: &str, to: &str| {
@@ -118,6 +132,23 @@ async fn a_trip_that_was_moved_or_called_off_is_the_first_thing_until_it_has_bee
 }
 
 #[tokio::test]
+async fn before_an_older_backend_the_browser_of_the_booking_names_what_has_changed() {
+    let world = one_node(true).await;
+    let browser = &world.browser;
+    world.log_in("user").await;
+    browser.click("[data-testid=vehicle][data-vehicle-id=v-mtl-qc]").await;
+    browser.click(SEATS[0]).await;
+    browser.click("[data-testid=reserve]").await;
+    browser.wait_for_element("[data-testid=booking-confirmation]").await;
+    let provider = client(&world, "provider").await.identified("provider", reference_cluster::wire::Role::Provider);
+    let mut bus = list(&provider, VEHICLES).await.into_iter().find(|one| one["id"] == "v-mtl-qc").unwrap();
+    bus["destination"] = json!("Amos");
+    provider.put("/api/integrated/vehicles/v-mtl-qc", &bus).await.unwrap().success().unwrap();
+    world.open("/user").await;
+    browser.wait_for_text("[data-testid=trip-alert]", "le trajet.").await;
+}
+
+#[tokio::test]
 async fn a_temporary_password_is_shown_once_kept_nowhere_and_has_to_be_replaced() {
     let (world, admin) = tokio::join!(one_node(false), Browser::start(Look::default()));
     let (browser, email) = (&world.browser, reference_cluster::demo_account("user").unwrap().email);
@@ -144,6 +175,7 @@ async fn a_temporary_password_is_shown_once_kept_nowhere_and_has_to_be_replaced(
     browser.wait_for_text("[data-testid=login-error]", "6 caractères").await;
     browser.type_into("#login-new-password", " own\u{e007}").await;
     browser.wait_for_element("main[data-page=user]").await;
+    assert_eq!(browser.evaluate("document.body.textContent.includes('6 caractères')").await, false, "nor is it spoken");
     world.cluster.client(0).unwrap().login(email, "my own").await.unwrap();
 }
 
@@ -155,4 +187,5 @@ async fn an_older_backend_offers_no_temporary_password() {
     world.browser.click("[data-testid=accounts-toggle] summary").await;
     world.browser.wait_for_element("[data-testid=accounts][data-state=ready] tbody tr").await;
     assert_eq!(world.browser.count("[data-testid=temporary-password]").await, 0);
+    assert_eq!(world.browser.count("[data-testid=accounts] thead th").await, 3, "nor a column for it");
 }

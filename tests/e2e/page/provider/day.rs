@@ -28,7 +28,16 @@ async fn with_a_draft(world: &World) -> String {
 
 #[tokio::test]
 async fn a_departure_needs_no_name_and_its_trip_keeps_its_length_when_it_is_moved_or_copied() {
-    let world = one_node(false).await;
+    a_trip_keeps_its_length(false).await;
+}
+
+#[tokio::test]
+async fn a_trip_keeps_its_length_before_an_older_backend_too() {
+    a_trip_keeps_its_length(true).await;
+}
+
+async fn a_trip_keeps_its_length(older: bool) {
+    let world = one_node(older).await;
     let (browser, row) = (&world.browser, with_a_draft(&world).await);
     let arrives = |at: &str| format!("return document.getElementById('vehicle-arrival')?.value === '{at}'");
     browser.choose(&format!("{row} [data-testid=copy]")).await;
@@ -39,6 +48,7 @@ async fn a_departure_needs_no_name_and_its_trip_keeps_its_length_when_it_is_move
 
     browser.choose(&format!("{row} [data-testid=edit]")).await;
     browser.wait_for("the form", &arrives("2090-05-01T11:00")).await;
+    browser.wait_for_text("#vehicle-form-title", "Alma → Amos, lun. 1 mai, 08:30").await;
     set(&world, "vehicle-time", "2090-05-01T10:45").await;
     browser.wait_for("the same length", &arrives("2090-05-01T13:15")).await;
     set(&world, "vehicle-arrival", "2090-05-01T12:45").await;
@@ -52,7 +62,16 @@ async fn a_departure_needs_no_name_and_its_trip_keeps_its_length_when_it_is_move
 
 #[tokio::test]
 async fn the_repetitions_of_a_draft_are_said_to_be_drafts_and_are_published_together() {
-    let world = one_node(false).await;
+    a_week_is_published(false).await;
+}
+
+#[tokio::test]
+async fn a_week_is_published_together_before_an_older_backend_too() {
+    a_week_is_published(true).await;
+}
+
+async fn a_week_is_published(older: bool) {
+    let world = one_node(older).await;
     let (browser, row) = (&world.browser, with_a_draft(&world).await);
     browser.choose(&format!("{row} [data-testid=repeat]")).await;
     browser.wait_for_text("[data-testid=repeats-draft]:not([hidden])", "brouillons").await;
@@ -66,6 +85,7 @@ async fn the_repetitions_of_a_draft_are_said_to_be_drafts_and_are_published_toge
     browser.click("dialog[open] label:last-child [data-testid=draft]").await;
     browser.click(ACCEPT).await;
     browser.wait_for_text("[data-testid=notice]", "6 départs sont publiés").await;
+    browser.wait_for("the focus", "return document.activeElement !== document.body").await;
     let provider = client(&world, "provider").await;
     let to_amos = async || list(&provider, VEHICLES).await.iter().filter(|one| one["destination"] == "Amos").count();
     assert_eq!(to_amos().await, 6);
@@ -89,6 +109,13 @@ async fn a_passenger_is_found(older: bool) {
     let before = browser.evaluate("lists").await.as_u64().unwrap();
     browser.type_into("[data-testid=departure-search]", &reference.as_str().unwrap().to_lowercase()).await;
     wait_for_count(&world, "[data-testid=found-passenger]", 1).await;
+    browser.wait_for_text(".found-passengers", if older { "" } else { "1A, 1B" }).await;
+    browser
+        .wait_for(
+            "the spoken count",
+            "return [...document.querySelectorAll('[role=status]')].some(one => /1.passager/.test(one.textContent))",
+        )
+        .await;
     assert!(browser.evaluate("lists").await.as_u64() <= Some(before + 1), "one request serves every key");
     browser.click("[data-testid=found-passenger]").await;
     browser.wait_for_text(&format!("{ROW}[data-chosen=true] [data-testid=passenger-count]"), "2 passagers").await;

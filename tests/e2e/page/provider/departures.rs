@@ -10,7 +10,7 @@ use crate::support::answers::{answer_with, turn};
 use crate::support::browser::{Look, js};
 use crate::support::world::World;
 
-pub(super) const VEHICLES: &str = "/api/integrated/vehicles";
+pub const VEHICLES: &str = "/api/integrated/vehicles";
 pub(super) const ROW: &str = "[data-testid=vehicle][data-vehicle-id=v-mtl-qc]";
 pub(super) const ACCEPT: &str = "dialog[open] [data-testid=confirm-accept]";
 const ENTER: &str = "\u{e007}";
@@ -19,7 +19,7 @@ pub(super) async fn one_node(older: bool) -> World {
     World::with(ClusterOptions { nodes: 1, older, ..ClusterOptions::default() }, Look::default()).await
 }
 
-pub(super) async fn client(world: &World, account: &str) -> Client {
+pub async fn client(world: &World, account: &str) -> Client {
     world.cluster.client(0).unwrap().login_demo(account).await.unwrap()
 }
 
@@ -42,7 +42,7 @@ async fn create(provider: &Client, to: &str, leaves: &str) -> String {
     made["id"].as_str().unwrap().to_owned()
 }
 
-pub(super) async fn list(client: &Client, path: &str) -> Vec<Value> {
+pub async fn list(client: &Client, path: &str) -> Vec<Value> {
     client.get(path).await.unwrap().success().unwrap().json().unwrap()
 }
 
