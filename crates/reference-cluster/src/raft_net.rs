@@ -166,3 +166,32 @@ async fn vote(State(receiver): State<Receiver>, Json(rpc): Json<VoteRequest<Node
 async fn timings(State(receiver): State<Receiver>) -> Json<Timings> {
     Json(receiver.meters.timings())
 }
+
+#[cfg(test)]
+mod tests {
+    use openraft::{Entry, Vote};
+
+    use super::*;
+    use crate::peers::Addresses;
+    use crate::peers::secret::Secret;
+
+    /// Regression test: 300 entries were sent again and again to a node that took longer than a heartbeat for them.
+    #[tokio::test]
+    async fn after_a_batch_that_was_not_answered_in_time_the_next_has_half_its_entries() {
+        let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let urls = || [(1, format!("http://{}", silent.local_addr().unwrap()))].into();
+        let peers = Peers::new(0, Addresses { public: urls(), private: urls() }, Secret::new(&"s".repeat(64)).unwrap());
+        let mut network = Network { peers: Arc::new(peers.unwrap()), meters: Arc::default() };
+        let mut link = network.new_client(1, &BasicNode::default()).await;
+        let mut hints = Vec::new();
+        for entries in [4, 4, 2, 2, 1, 1] {
+            let (vote, entries) = (Vote::new(1, 0), (0..entries).map(|_| Entry::default()).collect());
+            let request = AppendEntriesRequest { vote, prev_log_id: None, entries, leader_commit: None };
+            hints.push(match link.append_entries(request, RPCOption::new(Duration::from_millis(1))).await {
+                Err(RPCError::PayloadTooLarge(refusal)) => Some(refusal.entries_hint()),
+                _ => None,
+            });
+        }
+        assert_eq!(hints, [None, Some(2), None, Some(1), None, None]);
+    }
+}

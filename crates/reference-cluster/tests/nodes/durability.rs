@@ -59,21 +59,6 @@ async fn a_killed_leader_loses_no_acknowledged_booking_and_a_new_leader_serves()
     assert_ne!(cluster.wait_for_leader().await.unwrap(), leader);
 }
 
-/// Regression test: 300 entries were sent again and again. Frequent heartbeats stand for a slow machine.
-#[tokio::test]
-async fn a_node_catches_up_on_more_than_it_can_take_between_two_heartbeats() {
-    let cluster = cluster_with(ClusterOptions { election_ms: Some((45, 1_500)), ..ClusterOptions::default() }).await;
-    let leader = cluster.wait_for_leader().await.unwrap();
-    let (away, provider) = ((leader + 1) % 3, login(&cluster, leader, "provider").await);
-    cluster.kill(away).unwrap();
-    let bus = serde_json::json!({ "name": "Bus", "capacity": 1, "departure": "Alma", "destination": "Amos" });
-    for _ in 0..300 {
-        provider.post("/api/integrated/vehicles", &bus).await.unwrap().success().unwrap();
-    }
-    cluster.restart(away).await.unwrap();
-    cluster.wait_applied(away, 300).await.unwrap();
-}
-
 #[tokio::test]
 async fn a_restarted_node_catches_up_from_its_disk_and_its_peers() {
     let cluster = cluster().await;

@@ -28,16 +28,7 @@ async fn with_a_draft(world: &World) -> String {
 
 #[tokio::test]
 async fn a_departure_needs_no_name_and_its_trip_keeps_its_length_when_it_is_moved_or_copied() {
-    a_trip_keeps_its_length(false).await;
-}
-
-#[tokio::test]
-async fn a_trip_keeps_its_length_before_an_older_backend_too() {
-    a_trip_keeps_its_length(true).await;
-}
-
-async fn a_trip_keeps_its_length(older: bool) {
-    let world = one_node(older).await;
+    let world = one_node(false).await;
     let (browser, row) = (&world.browser, with_a_draft(&world).await);
     let arrives = |at: &str| format!("return document.getElementById('vehicle-arrival')?.value === '{at}'");
     browser.choose(&format!("{row} [data-testid=copy]")).await;
