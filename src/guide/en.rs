@@ -249,7 +249,7 @@ const OPERATE: &[Topic] = &[
             "Open “Cluster” and go through the checklist. It shows what was measured and, for each check that does not pass, what to do. You can print it on one page.",
             "In the list of nodes, select “Take out of service…” in the row of the node, and confirm. With a backend that lacks this feature, write the line that the dialog shows into config.json.",
             "Wait until the row says “safe to stop”.",
-            "Stop the node, do your maintenance, and start it again.",
+            "Stop the node, do your maintenance, start it again, and wait until the row says “safe to stop” again.",
             "Select “Return to service”, and wait until the row no longer says “returning” before you continue with the next node.",
         ])],
     },

@@ -260,7 +260,7 @@ const OPERATE: &[Topic] = &[
             "Ouvrez «\u{a0}Cluster\u{a0}» et parcourez la liste de vérification. Elle indique ce qui a été mesuré et, pour chaque vérification qui échoue, que faire. Vous pouvez l’imprimer sur une page.",
             "Dans la liste des nœuds, sélectionnez «\u{a0}Mettre hors service…\u{a0}» sur la ligne du nœud, puis confirmez. Si le serveur n’a pas cette fonction, écrivez dans config.json la ligne que la boîte de dialogue affiche.",
             "Attendez que la ligne indique «\u{a0}arrêt sans risque\u{a0}».",
-            "Arrêtez le nœud, faites votre intervention, puis redémarrez-le.",
+            "Arrêtez le nœud, faites votre intervention, redémarrez-le, et attendez que la ligne indique de nouveau «\u{a0}arrêt sans risque\u{a0}».",
             "Sélectionnez «\u{a0}Remettre en service\u{a0}», et attendez que la ligne n’indique plus «\u{a0}de retour\u{a0}» avant de passer au nœud suivant.",
         ])],
     },

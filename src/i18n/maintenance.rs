@@ -84,6 +84,9 @@ texts! {
         used_last =
             "Tant qu’il est hors service, il reste utilisé en dernier.",
             "While it is out of service, it is still used last.";
+        cannot_lead =
+            "Leader inchangé\u{a0}: ce nœud est hors service. Remettez-le d’abord en service.",
+            "Leader unchanged: this node is out of service. Return it to service first.";
         planned_absence =
             "Ce nœud est hors service\u{a0}: son absence est prévue et ne déclenche aucune alerte. Sa ligne, dans la vue d’ensemble, indique s’il peut être arrêté, et le remet en service.",
             "This node is out of service: its absence is planned, and raises no alert. Its row in the overview says whether it is safe to stop, and returns it to service.";
@@ -112,6 +115,8 @@ texts! {
 
         /// Value: the node with the article that French requires.
         was_out: Template<1> = t("{0} était hors service"), t("{0} was out of service");
+        /// Value: a duration.
+        at_most: Template<1> = t("au plus {0}"), t("at most {0}");
         is_planned = "maintenance", "maintenance";
         /// Value: the administrator.
         planned_by: Template<1> = t("maintenance, par {0}"), t("maintenance, by {0}");

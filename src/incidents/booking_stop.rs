@@ -24,6 +24,11 @@ impl BookingStop {
         (self.last, self.resumed, self.noticed) = (Some(incident), left, true);
     }
 
+    /// Returns whether an earlier page has left a stop open, which this one has not seen yet.
+    pub(crate) fn is_resumed(&self) -> bool {
+        self.resumed && self.last.as_ref().is_some_and(Incident::is_open)
+    }
+
     /// Records that bookings have been impossible since `since_ms` because these nodes are down.
     pub fn stopped(&mut self, nodes: Vec<String>, since_ms: u64) {
         self.resumed = false;

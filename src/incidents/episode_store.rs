@@ -21,7 +21,16 @@ impl EpisodeStore {
             let (seen, now_ms) = (observe(), api.wall_clock_ms(api.now()) as u64);
             // A tab that has yet to learn of a change must not undo what another has recorded.
             let news = seen.iter().filter(|one| !before.as_ref().is_some_and(|before| before.contains(one)));
-            self.change(&|episodes| news.clone().for_each(|(subject, holds)| episodes.see(subject, *holds, now_ms)));
+            let was_watched = |subject: &Subject| before.iter().flatten().any(|(known, _)| known == subject);
+            self.change(&|episodes| {
+                for (subject, holds) in news.clone() {
+                    if *holds || was_watched(subject) {
+                        episodes.see(subject, *holds, now_ms);
+                    } else {
+                        episodes.find_ended(subject, now_ms);
+                    }
+                }
+            });
             seen
         });
     }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::json;
 
-use super::log::Incident;
+use super::log::{Incident, IncidentEnd};
 
 /// Maximum number of episodes, the newest ones.
 const KEPT: usize = 200;
@@ -39,6 +39,9 @@ pub(crate) struct Episode {
     pub subject: Subject,
     pub began_ms: u64,
     pub ended_ms: Option<u64>,
+    /// It has ended at some time before `ended_ms`, while no page was open.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_found_ended: bool,
     /// The administrator, if the cluster names one.
     pub by: Option<String>,
     /// When the cluster says that it began, by its own clock. This tells one maintenance of a node from the next.
@@ -68,9 +71,10 @@ impl Serialize for Listed<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
             Self::Incident(incident) => incident.serialize(serializer),
-            Self::Episode(Episode { subject, began_ms, ended_ms, by, said_ms: _ }) => {
+            Self::Episode(Episode { subject, began_ms, ended_ms, is_found_ended, by, said_ms: _ }) => {
                 let (kind, nodes) = (subject.kind(), [subject.address()]);
-                json!({ "began_ms": began_ms, "ended_ms": ended_ms, "kind": kind, "nodes": nodes, "by": by })
+                let end = is_found_ended.then_some(IncidentEnd::FoundWell);
+                json!({ "began_ms": began_ms, "ended_ms": ended_ms, "kind": kind, "nodes": nodes, "by": by, "end": end })
                     .serialize(serializer)
             }
         }
@@ -125,19 +129,38 @@ impl Episodes {
             (Some(open), false) => open.ended_ms = Some(now_ms.max(open.began_ms)),
             (None, true) => {
                 let subject = subject.clone();
-                self.0.insert(0, Episode { subject, began_ms: now_ms, ended_ms: None, by: None, said_ms: None });
+                self.0.insert(
+                    0,
+                    Episode {
+                        subject,
+                        began_ms: now_ms,
+                        ended_ms: None,
+                        is_found_ended: false,
+                        by: None,
+                        said_ms: None,
+                    },
+                );
                 self.0.truncate(KEPT);
             }
             _ => {}
         }
     }
 
+    /// Records that `subject` has ceased to hold before `now_ms`, while no page was open.
+    pub fn find_ended(&mut self, subject: &Subject, now_ms: u64) {
+        self.open_mut(subject).into_iter().for_each(|open| open.is_found_ended = true);
+        self.see(subject, false, now_ms);
+    }
+
     /// Adds to the open episode of `subject` when the cluster says that it began, and who began it.
     pub fn complete(&mut self, subject: &Subject, said_ms: u64, by: Option<&str>) {
         if self.open(subject).and_then(|open| open.said_ms).is_some_and(|known| known != said_ms) {
-            // The one before has ended while no page was open.
-            self.see(subject, false, said_ms);
+            self.find_ended(subject, said_ms);
             self.see(subject, true, said_ms);
+        }
+        if self.open(subject).is_some() {
+            // A page that was behind may have taken this very one for ended.
+            self.0.retain(|one| one.subject != *subject || one.ended_ms.is_none() || one.said_ms != Some(said_ms));
         }
         if let Some(open) = self.open_mut(subject) {
             (open.began_ms, open.said_ms, open.by) = (open.began_ms.min(said_ms), Some(said_ms), by.map(str::to_owned));
@@ -175,5 +198,16 @@ mod tests {
         episodes.complete(&a, 10, Some("Ana"));
         episodes.complete(&a, 500, Some("Bob"));
         assert_eq!(times(&episodes), [(500, None, Some("Bob")), (10, Some(500), Some("Ana"))]);
+        assert!(episodes.all()[1].is_found_ended);
+    }
+
+    #[test]
+    fn one_that_was_taken_for_ended_and_goes_on_is_listed_once() {
+        let (mut episodes, a) = (Episodes::default(), Subject::Maintenance("a".into()));
+        for (is_out, now) in [(true, 10), (false, 20), (true, 30)] {
+            episodes.see(&a, is_out, now);
+            episodes.complete(&a, 10, None);
+        }
+        assert_eq!(times(&episodes), [(10, None, None)]);
     }
 }

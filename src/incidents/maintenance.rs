@@ -79,8 +79,14 @@ impl MaintenanceStore {
             // Before every node has been checked, a maintenance may not be known yet.
             let is_checked = cluster.states().with(|states| !states.contains(&NodeState::Unknown));
             let is_known = is_checked && cluster.overview().with_untracked(|overview| overview.usable > 0);
-            let all = subjects().map(|(index, subject)| (subject, cluster.is_out_of_service(index)));
-            all.filter(|(_, is_out)| *is_out || is_known).collect()
+            // The cluster lists ids. Of several nodes that have never told theirs, it is unknown which one is meant.
+            let is_nameless = |index: &usize| api.offers_maintenance() && self.reported_id(*index).is_none();
+            let are_confusable = (0..cluster.urls().len()).filter(is_nameless).count() > 1;
+            let seen = |(index, subject)| {
+                let is_out = cluster.is_out_of_service(index);
+                (is_out || is_known && !(are_confusable && is_nameless(&index))).then_some((subject, is_out))
+            };
+            subjects().filter_map(seen).collect()
         };
         episodes.follow(api, Box::new(observe));
         Effect::new(move |_| {

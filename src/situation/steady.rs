@@ -48,6 +48,13 @@ impl Steady {
         shown
     }
 
+    /// Forgets the trouble of these nodes. One that is taken out of service while it is down is not back.
+    pub(crate) fn excuse(&mut self, planned: &[usize]) {
+        let Some(nodes) = self.trouble.as_mut().filter(|nodes| !nodes.is_empty()) else { return };
+        nodes.retain(|node| !planned.contains(node));
+        self.trouble.take_if(|nodes| nodes.is_empty());
+    }
+
     /// Returns whether the nodes that are coming back have ended a stop of bookings.
     pub(crate) const fn has_resumed(&self) -> bool {
         self.follows_a_stop && self.stop_began.is_none()
@@ -141,6 +148,14 @@ mod tests {
     fn shown(steps: &[(u64, News)]) -> Vec<News> {
         let mut steady = Steady::default();
         steps.iter().map(|(ms, news)| steady.see(of(news.clone()), Timestamp::from_millis(*ms)).news).collect()
+    }
+
+    #[test]
+    fn a_dead_node_that_is_taken_out_of_service_is_not_back() {
+        let mut steady = Steady::default();
+        steady.see(of(News::Down(vec![0])), Timestamp::ZERO);
+        steady.excuse(&[0]);
+        assert_eq!(steady.see(of(News::Well), Timestamp::ZERO).news, News::Well);
     }
 
     #[test]

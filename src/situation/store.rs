@@ -67,7 +67,11 @@ impl SituationStore {
         let shown = Memo::new(move |_| {
             again.track();
             let found = found.get();
-            steady.try_update_value(|steady| steady.see(found, api.now())).unwrap_or_else(Situation::unknown)
+            let see = |steady: &mut Steady| {
+                steady.excuse(&cluster.out_of_service());
+                steady.see(found, api.now())
+            };
+            steady.try_update_value(see).unwrap_or_else(Situation::unknown)
         });
         // No signal of the cluster changes when the browser goes offline during a local fault.
         let changed = Trigger::new();

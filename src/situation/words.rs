@@ -199,9 +199,11 @@ pub(crate) fn details_in(
 fn margin(text: &SituationText, situation: &Situation, known: &Circumstances) -> Option<String> {
     let spare = situation.may_fail?;
     let number = |count: usize| count.to_string();
-    let is_planned = situation.kind() == Kind::Ok && !known.planned.is_empty();
+    let is_planned = matches!(situation.kind(), Kind::Ok | Kind::Recovering) && !known.planned.is_empty();
     match (if is_planned { Kind::Degraded } else { situation.kind() }, spare) {
-        (_, 0) if is_planned && situation.healthy == situation.total => Some(planned().next_stops.to_owned()),
+        (_, 0) if is_planned && situation.healthy + situation.returning.len() == situation.total => {
+            Some(planned().next_stops.to_owned())
+        }
         (Kind::Ok | Kind::Recovering, 0) => Some(text.none_may_fail.to_owned()),
         (Kind::Ok | Kind::Recovering, 1) => Some(text.one_may_fail.to_owned()),
         (Kind::Ok | Kind::Recovering, _) => Some(text.may_fail.of(spare).fill([&number(spare)])),

@@ -36,6 +36,11 @@ pub(crate) fn routes() -> Router<App> {
 
 /// Returns the nodes that are fit, which may include this one. None is fit unless `leader` confirms that it leads.
 pub(crate) async fn fit_nodes(app: &Node, leader: NodeId) -> BTreeSet<NodeId> {
+    fit_among(app, leader, app.peers.ids().collect()).await
+}
+
+/// Like [`fit_nodes`], but waits only for these `nodes`.
+pub(crate) async fn fit_among(app: &Node, leader: NodeId, nodes: Vec<NodeId>) -> BTreeSet<NodeId> {
     let goal = match leader == app.id {
         true => own_goal(app),
         false => app.peers.get(leader, "/raft/goal", ASK_LIMIT).await.ok().flatten(),
@@ -48,7 +53,7 @@ pub(crate) async fn fit_nodes(app: &Node, leader: NodeId) -> BTreeSet<NodeId> {
         };
         fit.then_some(node)
     };
-    join_all(app.peers.ids().map(ask)).await.into_iter().flatten().collect()
+    join_all(nodes.into_iter().map(ask)).await.into_iter().flatten().collect()
 }
 
 /// Returns the end of this node's log, if it leads.

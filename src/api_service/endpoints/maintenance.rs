@@ -59,7 +59,8 @@ pub struct Absences {
 
 impl ApiService {
     pub fn absences(self) -> Call<Absences> {
-        load(self.client().get(MAINTENANCE))
+        // The node waits for the others, so its response time says nothing about it.
+        load(self.client().get(MAINTENANCE).background())
     }
 
     /// Takes the node with this id out of service. The cluster refuses with 409 if that would cost the majority.

@@ -34,6 +34,10 @@ pub(super) struct Evidence {
     /// The maintenance has lasted for [`FORGOTTEN_AFTER`].
     pub may_be_forgotten: bool,
     pub can_be_spared: bool,
+    /// It could be spared, if the others had not reported at their last check that they are out of contact.
+    pub others_answer: bool,
+    /// The lead may still be changing hands, during which they report that.
+    pub has_just_begun: bool,
     pub answers: bool,
 }
 
@@ -51,14 +55,19 @@ impl Evidence {
     /// Returns `None` for a node that is in service. "Safe to stop" needs the word of both the cluster and this browser.
     pub fn status(self) -> Option<Status> {
         let text = maintenance();
-        let is_needed = self.own == Some(Maintenance::OutOfService) && !self.can_be_spared;
-        let status = |progress, words, why| Some(Status { progress, words, why, is_needed });
-        if self.own != Some(Maintenance::OutOfService) {
+        // The cluster has asked the others later than this browser.
+        let is_outdated =
+            self.others_answer && (self.has_just_begun && !self.is_by_file || self.said == Some(Progress::Ready));
+        let can_be_spared = self.can_be_spared || is_outdated;
+        // A node that is cut off does not know of its return.
+        let is_out = self.own == Some(Maintenance::OutOfService) && self.said != Some(Progress::Returning);
+        let status = |progress, words, why| Some(Status { progress, words, why, is_needed: is_out && !can_be_spared });
+        if !is_out {
             let is_returning = self.own.is_some() || self.said == Some(Progress::Returning) && self.answers;
             return status(Progress::Returning, text.returning, text.why_returning).filter(|_| is_returning);
         }
         let has_left = if self.is_by_file { self.is_known_to_all } else { self.said == Some(Progress::Ready) };
-        match (self.can_be_spared, has_left, self.answers) {
+        match (can_be_spared, has_left, self.answers) {
             (false, _, true) => status(Progress::Leaving, text.needed, text.why_needed),
             (false, _, false) => status(Progress::Leaving, text.stopped, text.why_needed),
             (true, true, answers) if self.may_be_forgotten => {
@@ -125,5 +134,19 @@ mod tests {
         assert_eq!([ready, Evidence { may_be_forgotten: true, ..ready }].map(why), [Some(true), Some(false)]);
         let dead = Evidence { own: None, said: Some(Progress::Returning), answers: false, ..ready };
         assert_eq!(progress(dead), None, "a node that was not restarted is down");
+    }
+
+    #[test]
+    fn the_election_that_a_maintenance_causes_is_no_loss_of_the_majority() {
+        let (own, said) = (Some(Maintenance::OutOfService), Some(Progress::Leaving));
+        let out_of_contact = Evidence { own, said, others_answer: true, answers: true, ..Evidence::default() };
+        let all = [
+            Evidence { has_just_begun: true, ..out_of_contact },
+            Evidence { said: Some(Progress::Ready), ..out_of_contact },
+            Evidence { said: Some(Progress::Returning), ..out_of_contact },
+            out_of_contact,
+        ];
+        let seen = all.map(|evidence| evidence.status().map(|status| (status.progress.as_str(), status.is_needed)));
+        assert_eq!(seen, [("leaving", false), ("ready", false), ("returning", false), ("leaving", true)].map(Some));
     }
 }

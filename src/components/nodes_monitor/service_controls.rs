@@ -18,6 +18,7 @@ use crate::i18n::maintenance::maintenance;
 use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::episodes::Subject;
 use crate::incidents::maintenance::MaintenanceStore;
+use crate::situation::steady::HOLD;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::configured_maintenance::{READ_EVERY, read_again};
 use crate::store::notice::NoticeStore;
@@ -71,6 +72,8 @@ impl ServiceControls {
             is_known_to_all: self.api.client().announces_maintenance(index) || lasted >= READ_EVERY,
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
+            others_answer: self.others_answer(index),
+            has_just_begun: lasted < HOLD,
             answers: state.usable(),
         };
         evidence.status()
@@ -84,6 +87,12 @@ impl ServiceControls {
         self.cluster.standings().with(|nodes| spare_without(index, nodes, &self.cluster.out_of_service()))
     }
 
+    fn others_answer(self, index: usize) -> bool {
+        let mut nodes = self.cluster.standings().get();
+        nodes.iter_mut().for_each(|node| node.quorum = None);
+        spare_without(index, &nodes, &self.cluster.out_of_service()).is_some()
+    }
+
     pub fn is_pending(self, index: usize) -> bool {
         self.writes.is_pending(&index.to_string())
     }
@@ -92,7 +101,9 @@ impl ServiceControls {
     pub fn press(self, index: usize, takes_out: bool) {
         let Some(node) = self.cluster.node(index) else { return };
         let asked = Asked { index, takes_out, is_by_file: self.is_by_file(&node.url) };
-        if takes_out || asked.is_by_file { self.asked.set(Some(asked)) } else { self.send(asked) }
+        // Without its id, there is nothing to confirm.
+        let is_named = untrack(|| self.store.id_of(index)).is_some();
+        if takes_out && is_named || asked.is_by_file { self.asked.set(Some(asked)) } else { self.send(asked) }
     }
 
     fn send(self, Asked { index, takes_out, .. }: Asked) {

@@ -452,6 +452,11 @@ fn observe_bookings(api: ApiService, situation: SituationStore, recorder: &mut R
         recorder.stop_began.get_or_insert(since);
         recorder.stop.stopped(nodes, since_ms + u64::from(recorder.log.began_ms() == Some(since_ms)));
     } else if now.kind() > Kind::Stopped && now.kind() != Kind::Checking {
+        // A page that has just been opened may know of one failure, and not yet of the other.
+        let is_undecided = |node: &NodeSnapshot| node.last_seen.is_none() && !node.state.is_down();
+        if recorder.stop.is_resumed() && api.client().snapshot().nodes.iter().any(is_undecided) {
+            return;
+        }
         recorder.stop_began = None;
         recorder.stop.possible(api.wall_clock_ms(situation.stop_ended().unwrap_or_else(|| api.now())) as u64);
     }

@@ -59,7 +59,8 @@ fn line(all: Signal<Vec<Incident>>, began_ms: u64) -> impl IntoView {
             if this.is_open() {
                 tick.track();
             }
-            let lasted = whole_seconds(this.duration(api.wall_clock_ms(api.now()) as u64).as_secs().max(1));
+            let lasted =
+                whole_seconds((this.duration(api.wall_clock_ms(api.now()) as u64).as_secs_f64().round() as u64).max(1));
             let start = if this.is_open() { incidents().open.to_owned() } else { format::time_of_day(began_ms as f64) };
             Some(format!("{start} · {lasted}"))
         });

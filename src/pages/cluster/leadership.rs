@@ -15,6 +15,7 @@ use crate::data::Mutation;
 use crate::hooks::scoped;
 use crate::i18n::cluster::{ClusterText, cluster};
 use crate::i18n::errors::error_text;
+use crate::i18n::maintenance::maintenance;
 use crate::session::Session;
 use crate::situation::opinion::OpinionMatrix;
 use crate::situation::verdict::Verdict;
@@ -50,6 +51,7 @@ impl Outcome {
                 match code.as_str() {
                     "already_leader" => text.why_already,
                     "no_majority" => text.why_no_majority,
+                    "in_maintenance" => maintenance().cannot_lead,
                     "behind" => text.why_behind,
                     _ => text.why_busy,
                 }

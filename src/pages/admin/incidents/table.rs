@@ -28,11 +28,17 @@ pub fn csv(incidents: &[Listed<'_>], time: impl Fn(u64) -> String) -> String {
         let (kind, incident) = match listed {
             Listed::Incident(incident) => (incident.kind.as_str(), (*incident).clone()),
             // It has the columns of an incident that cost nothing, with the administrator in that of the note.
-            Listed::Episode(Episode { subject, began_ms, ended_ms, by, .. }) => {
+            Listed::Episode(Episode { subject, began_ms, ended_ms, is_found_ended, by, .. }) => {
                 let (nodes, note) = (vec![subject.address().to_owned()], by.clone().unwrap_or_default());
                 (
                     subject.kind(),
-                    Incident { ended_ms: *ended_ms, nodes, note, ..Incident::new(IncidentKind::Slow, *began_ms) },
+                    Incident {
+                        ended_ms: *ended_ms,
+                        end: is_found_ended.then_some(IncidentEnd::FoundWell),
+                        nodes,
+                        note,
+                        ..Incident::new(IncidentKind::Slow, *began_ms)
+                    },
                 )
             }
         };

@@ -100,6 +100,23 @@ async fn a_script_that_stops_the_node_at_once_causes_no_incident_and_a_node_that
     browser.wait_for_text(&row(2, ":not([data-maintenance])"), "down for").await;
 }
 
+/// Regression test: the reload ended both entries, and the maintenance was then listed twice.
+#[tokio::test]
+async fn a_reload_without_a_majority_ends_neither_the_maintenance_nor_the_stop_of_bookings() {
+    let world = operator_of(ClusterOptions::default()).await;
+    let browser = &world.browser;
+    take_out(browser, 1).await;
+    [1, 2].into_iter().for_each(|node| world.cluster.kill(node).unwrap());
+    let stored = "return (await apiService.incidents()).some(one => one.kind === 'stopped')";
+    browser.wait_for("a stop of bookings", stored).await;
+    browser.reload().await;
+    world.wait_for_state(1, "failed").await;
+    world.wait_for_state(2, "failed").await;
+    browser.wait_for_element(&format!("{SITUATION}[data-kind=stopped]")).await;
+    let open = "return (await apiService.incidents()).filter(one => one.kind !== 'node-failed').map(one => [one.kind, one.ended_ms])";
+    assert_eq!(browser.run_async(open).await, json!([["stopped", null], ["maintenance", null]]));
+}
+
 #[tokio::test]
 async fn before_an_older_backend_the_page_shows_the_line_for_the_file_and_follows_it() {
     let World { browser, cluster, .. } = World::with(
