@@ -70,7 +70,8 @@ texts! {
             "The nodes that broadcast the most, and how reservations fare in the meantime.";
         total = "Demandes de réservation, répétitions comprises", "Booking requests, repeats included";
         success_rate = "Réussies", "Successful";
-        failed = "Échouées", "Failed";
+        failed = "Refusées ou échouées", "Refused or failed";
+        redirected = "Transmises à un leader précédent", "Passed on to an earlier leader";
         processing_time = "Traitement moyen", "Average processing time";
         efficiency = "Efficacité des producteurs très actifs", "Hot producer efficiency";
         by_origin =
@@ -168,7 +169,6 @@ texts! {
         #[doc(hidden)]
         overhead_now = "Surcoût causal (part des octets envoyés)", "Causal overhead (share of the bytes sent)";
         #[doc(hidden)]
-        redirected = "Redirigées vers le leader", "Redirected to the leader";
         #[doc(hidden)]
         recovery_chart =
             "Attente de la première requête à chaque bascule",

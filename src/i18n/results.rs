@@ -13,6 +13,11 @@ texts! {
         /// Values: the median and the 99th percentile.
         took: Template<2> =
             t("La moitié a pris moins de {0}, 99\u{a0}% moins de {1}."), t("Half took less than {0}, 99% less than {1}.");
+        took_if_made: Template<2> =
+            t("La moitié de celles-ci a pris moins de {0}, 99\u{a0}% moins de {1}."), t("Half of those took less than {0}, 99% less than {1}.");
+        waiting: Counted<1> =
+            Counted { one: t("{0} est en cours."), many: t("{0} sont en cours.") },
+            Counted { one: t("{0} is under way."), many: t("{0} are under way.") };
         pause: Template<1> = t("La plus longue pause a duré {0}."), t("The longest pause was {0}.");
         /// Values: its length, and an event.
         pause_when: Template<2> =
@@ -37,6 +42,7 @@ texts! {
         /// Value: the node.
         runs_on: Template<1> =
             t("Il s’exécute sur le {0}\u{a0}: tout autre nœud peut être arrêté."), t("It runs on {0}: any other node may be stopped.");
+        runs_on_needed: Template<1> = t("Il s’exécute sur le {0}."), t("It runs on {0}.");
 
         /// Events, within a sentence. Values: nodes, with the article that French requires.
         lost_lead: Template<1> = t("{0} a cessé d’être leader"), t("{0} lost the lead");
@@ -50,6 +56,9 @@ texts! {
         events = "Ce qui s’est passé", "What happened";
         /// Values: two times.
         from_to: Template<2> = t("de {0} à {1}"), t("{0} to {1}");
+        to_the_end: Template<1> = t("de {0} à la fin"), t("{0} to the end");
+        /// Value: "A", "B" or "A, B".
+        marks_of: Template<1> = t("Les repères sont les événements de {0}."), t("The marks are the events of {0}.");
 
         requested = "Demandées", "Requested";
         booked = "Abouties", "Made";
@@ -64,11 +73,15 @@ texts! {
         p99 = "99\u{a0}%", "99%";
         slowest = "la plus lente", "slowest";
         over_bookings =
-            "Une réservation est comptée depuis l’instant où elle était prévue. Le consensus porte sur chaque écriture, la latence sur chaque livraison.",
-            "A booking is timed from when it was due. Consensus is over every write, and latency over every delivery.";
+            "Sur les réservations abouties, chacune depuis l’instant où elle était prévue. Le consensus porte sur chaque écriture, la latence sur chaque livraison.",
+            "Over the bookings that were made, each from when it was due. Consensus is over every write, and latency over every delivery.";
         over_readings =
             "Sur les relevés du serveur, et non sur les réservations\u{a0}: une pause n’y apparaît pas.",
             "Over the server’s readings, not over bookings: a pause does not show in them.";
+        last_reading = "dernier", "last";
+        over_last_reading =
+            "Le serveur donne un seul nombre, sans dire sur quoi il porte\u{a0}: voici le dernier. Les graphiques montrent ceux que cette page a lus.",
+            "The server gives a single number, and does not say what it is taken over: this is the last. The charts show those that this page has read.";
         /// Values: a measure, and a percentile.
         of_readings: Template<2> = t("{0}, {1} des relevés"), t("{0}, {1} of the readings");
 
@@ -80,6 +93,8 @@ texts! {
         through: Counted<1> =
             Counted { one: t("par {0} nœud d’entrée"), many: t("par {0} nœuds d’entrée") },
             Counted { one: t("through {0} entry node"), many: t("through {0} entry nodes") };
+        /// Value: the options.
+        with_options: Template<1> = t("options\u{a0}: {0}"), t("options: {0}");
         name = "Nom", "Name";
         /// Value: the time of the run.
         name_of: Template<1> = t("Nom du test du {0}"), t("Name of the test of {0}");

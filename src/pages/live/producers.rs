@@ -20,8 +20,8 @@ use crate::i18n::format;
 use crate::i18n::live::live;
 use crate::words::named_node;
 
-/// The polling interval, for backends without the stream.
-const PAUSE: Duration = Duration::from_secs(30);
+/// The polling interval. No event reveals a booking that was refused.
+const PAUSE: Duration = Duration::from_secs(5);
 
 fn percent(percent: Option<f64>) -> Option<String> {
     percent.map(|percent| format::percent(percent / 100.0))
@@ -56,6 +56,7 @@ pub fn producers(deliveries: DeliverySignals) -> impl IntoView {
         figure_of(remote, || live().total, |all| Some(format::integer(all.total_reservations?))),
         figure_of(remote, || live().success_rate, |all| percent(success_rate(all))),
         figure_of(remote, || live().failed, |all| Some(format::integer(all.failed_reservations?))),
+        figure_of(remote, || live().redirected, |all| Some(format::integer(all.redirected_reservations?))),
         figure_of(remote, || live().processing_time, |all| Some(format::milliseconds(all.average_processing_time_ms?))),
     ];
     let rate = use_series(&[Series::ReservationsChart]);

@@ -55,8 +55,9 @@ pub fn quick_test() -> Option<AnyView> {
     let api = expect_context::<ApiService>();
     let said = move || {
         let of = |known: &Progress| {
-            let results = known.results.as_ref().filter(|all| all.says_something())?;
-            Some(sentence(results, running.get(), &events_at(api, results, &[])))
+            // The figures of a running test may be old. Its own page says so.
+            let results = known.results.as_ref().filter(|all| all.says_something() && !running.get())?;
+            Some(sentence(results, false, &events_at(api, results, &[])))
         };
         progress.value().with(|known| known.as_ref().and_then(of))
     };

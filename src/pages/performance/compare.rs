@@ -91,7 +91,10 @@ fn figures(runs: [&TestResults; 2]) -> Vec<Row> {
     });
     let row = |(a, b): (&Figure, &Figure)| {
         let is_unsure = [a, b].iter().any(|figure| figure.is_unsure && figure.value.is_some());
-        Some(Row { change: change(a, b), is_unsure, ..Row::of(&a.name, [a.written(), b.written()])? })
+        // The figures of a run that was cut short are too good, and a last reading is no mean.
+        let is_comparable = runs.iter().all(|run| run.saw_it_all()) && a.name == b.name;
+        let change = if is_comparable { change(a, b) } else { format::ABSENT.to_owned() };
+        Some(Row { change, is_unsure, ..Row::of(&a.name, [a.written(), b.written()])? })
     };
     a.iter().zip(&b).filter_map(row).collect()
 }
@@ -160,6 +163,13 @@ pub fn compare(state: Performance) -> impl IntoView {
         let of = |run: Run| events_at(state.api, &run.results, &run.outages);
         chosen.iter().filter_map(Memo::get).flat_map(of).collect()
     });
+    let marks_of = move || {
+        let has_events = |place: &usize| {
+            chosen[*place].get().is_some_and(|run| !events_at(state.api, &run.results, &run.outages).is_empty())
+        };
+        let letters: Vec<&str> = (0..2).filter(has_events).map(letter).collect();
+        (!letters.is_empty()).then(|| result().marks_of.fill([&letters.join(", ")]))
+    };
     let timelines =
         Memo::new(move |_| runs[0].with(|a| runs[1].with(|b| Some(have_timelines([a.as_ref()?, b.as_ref()?])))));
     let content = move || {
@@ -174,7 +184,7 @@ pub fn compare(state: Performance) -> impl IntoView {
             <div class="stack comparison">
                 <ul class="compared-runs">{named.into_iter().collect_view()}</ul>
                 {tables(state, chosen, timelines)}
-                {charts::compared(runs, events, timelines)}
+                <div>{charts::compared(runs, events, timelines)} <p class="field-note" hidden=!timelines>{marks_of}</p></div>
             </div>
         }
         .into_any()

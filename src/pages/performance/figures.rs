@@ -122,14 +122,15 @@ pub fn pause(results: &TestResults) -> Figure {
 }
 
 /// Returns the headings of the figures of [`timed`].
-pub fn statistics(has_bookings: bool) -> [&'static str; 3] {
+pub fn statistics(results: &TestResults, has_bookings: bool) -> [&'static str; 3] {
     let text = result();
-    if has_bookings { [text.median, text.p99, text.slowest] } else { [performance().mean, "p95", "p99"] }
+    let first = if results.has_single_numbers() { text.last_reading } else { performance().mean };
+    if has_bookings { [text.median, text.p99, text.slowest] } else { [first, "p95", "p99"] }
 }
 
 /// Returns how long things took: over every one of them with `bookings`, and otherwise over the backend's readings.
 pub fn timed(results: &TestResults, bookings: Option<&Bookings>) -> [Timed; 3] {
-    let headings = statistics(bookings.is_some());
+    let headings = statistics(results, bookings.is_some());
     let Some(all) = bookings else {
         return Measure::ALL.map(|measure| {
             let (name, readings) = (measure_name(measure), results.reported(measure));

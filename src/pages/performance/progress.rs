@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use super::charts::{self, Results};
 use super::events::{Event, events_at};
 use super::figures::{Figure, Timed, Unit, counts, statistics, timed};
-use super::sentence::{label, sentence};
+use super::sentence::{claims_rates, label, sentence};
 use super::state::{Busy, Performance, Progress};
 use crate::api_service::endpoints::performance::{GuessedUnits, TestResults};
 use crate::components::section::{continue_at, data_section};
@@ -21,10 +21,17 @@ use crate::situation::words::with_article;
 use crate::words::{named_node, whole_seconds};
 
 /// Renders what the marks on the time axis are.
-fn event_list(events: Memo<Vec<Event>>) -> impl IntoView {
-    let line = |event: &Event| {
+fn event_list(results: Results, events: Memo<Vec<Event>>) -> impl IntoView {
+    let line = move |event: &Event| {
         let [from, to] = [event.from, event.to].map(|at| Unit::Seconds.written(at));
-        let when = if event.to > event.from { result().from_to.fill([&from, &to]) } else { from };
+        // Nodes are asked only a few times a second.
+        let is_to_the_end =
+            results.with(|all| all.as_ref()?.duration).is_some_and(|lasted| (event.to - lasted).abs() < 0.5);
+        let when = match event.to > event.from {
+            true if is_to_the_end => result().to_the_end.fill([&from]),
+            true => result().from_to.fill([&from, &to]),
+            false => from,
+        };
         let seen = event.is_seen_here.then(|| format!(" ({})", result().seen_here));
         view! {
             <li data-testid="test-event">
@@ -40,13 +47,15 @@ fn event_list(events: Memo<Vec<Event>>) -> impl IntoView {
     }
 }
 
-fn count_list(results: Results) -> impl IntoView {
+fn count_list(results: Results, running: Memo<bool>) -> impl IntoView {
     let item = |figure: Figure| {
         view! { <div class="figure"><dt>{figure.name.clone()}</dt> <dd>{figure.written()}</dd></div> }
     };
     let list = move || {
         let all = results.with(|results| results.as_ref().map(|results| counts(results, results.bookings())));
-        all.into_iter().flatten().filter(|figure| figure.value.is_some()).map(item).collect_view()
+        let has_rates = results.with(|all| all.as_ref().is_some_and(|all| claims_rates(all, running.get())));
+        let is_shown = |figure: &Figure| figure.value.is_some() && (has_rates || figure.unit != Unit::Percent);
+        all.into_iter().flatten().filter(is_shown).map(item).collect_view()
     };
     view! { <dl class="counts" data-testid="test-counts">{list}</dl> }
 }
@@ -58,12 +67,18 @@ fn times(results: Results, has_bookings: Memo<bool>) -> impl IntoView {
     });
     let mut columns = vec![Column::name(|| performance().figure, |row: &Timed| row.name)];
     columns.extend([0, 1, 2].map(|at| {
-        Column::number(move || statistics(has_bookings.get())[at], move |row: &Timed| row.figures[at].written())
+        let heading = move || results.with(|all| Some(statistics(all.as_ref()?, has_bookings.get())[at]));
+        Column::number(heading, move |row: &Timed| row.figures[at].written())
     }));
+    let note = move || match results.with(|all| all.as_ref().is_some_and(TestResults::has_single_numbers)) {
+        _ if has_bookings.get() => result().over_bookings,
+        true => result().over_last_reading,
+        false => result().over_readings,
+    };
     view! {
         <div>
             <Table columns=columns rows=rows key=|row| row.name row=plain_row class="table-narrow" name="test-measures" />
-            <p class="field-note">{move || if has_bookings.get() { result().over_bookings } else { result().over_readings }}</p>
+            <p class="field-note">{note}</p>
         </div>
     }
 }
@@ -88,16 +103,15 @@ fn status(state: Performance, running: Memo<bool>) -> impl IntoView {
     let percent = Memo::new(move |_| {
         state.progress.value().with(|known| known.as_ref()?.status.progress).map(|part| part.clamp(0.0, 100.0))
     });
+    let can_spare = expect_context::<SituationStore>().part(|now| now.may_fail != Some(0));
     let words = move || {
         let text = performance();
         if !running.get() {
             return text.idle.to_owned();
         }
         let node = state.with_results(|results| Some(named_node(&state.api.position_of_id(results.node()?))));
-        node.map_or_else(
-            || text.running.to_owned(),
-            |node| format!("{} {}", text.running, result().runs_on.fill([&node])),
-        )
+        let runs_on = if can_spare.get() { result().runs_on } else { result().runs_on_needed };
+        node.map_or_else(|| text.running.to_owned(), |node| format!("{} {}", text.running, runs_on.fill([&node])))
     };
     let leader = expect_context::<SituationStore>().part(|now| now.leader.filter(|leader| leader.leads));
     let leads = move || leader.get().map(|leader| result().leads.sentence([&with_article(&[leader.node])]));
@@ -172,7 +186,7 @@ pub fn progress(state: Performance) -> impl IntoView {
                 <p class="field-note">{move || results.with(|all| all.as_ref().map(label))}</p>
             </div>
             {move || if has_bookings.get() { charts::timeline(results, events) } else { charts::of_readings(results) }}
-            {event_list(events)} {count_list(results)} {guessed_units(results)} {times(results, has_bookings)}
+            {event_list(results, events)} {count_list(results, running)} {guessed_units(results)} {times(results, has_bookings)}
         </div>
     };
     data_section("test", || performance().current.to_owned(), state.progress, content.into_any())

@@ -26,12 +26,18 @@ pub(crate) fn sentence(results: &TestResults, is_running: bool, events: &[Event]
             sentences.extend(about(bookings, is_running, overran, events));
         }
         None => {
-            let rate = results.rate(Rate::Success).filter(|_| !results.unsure.rates);
+            let rate =
+                results.rate(Rate::Success).filter(|_| !results.unsure.rates && claims_rates(results, is_running));
             sentences.extend(rate.map(|rate| text.successful.fill([&Unit::Percent.written(rate)])));
             sentences.push(text.no_pauses.to_owned());
         }
     }
     sentences.join(" ")
+}
+
+/// Returns `false` for a test that has ended early at a backend which does not say why. It may have missed a failure.
+pub fn claims_rates(results: &TestResults, is_running: bool) -> bool {
+    is_running || results.completed != Some(false) || results.early_end().is_some()
 }
 
 fn about(
@@ -42,16 +48,17 @@ fn about(
 ) -> impl Iterator<Item = String> {
     let (text, ms) = (result(), |ms| Unit::Milliseconds.written(ms));
     let made = if is_running { text.made_so_far } else { text.made };
-    let ended = bookings.requested.saturating_sub(bookings.pending);
-    let took = bookings.time_ms.map(|time| text.took.fill([&ms(time.p50), &ms(time.p99)]));
+    let waiting = (bookings.pending > 0).then(|| text.waiting.of(bookings.pending as usize).number(bookings.pending));
+    let took = if bookings.booked < bookings.requested { text.took_if_made } else { text.took };
+    let took = bookings.time_ms.map(|time| took.fill([&ms(time.p50), &ms(time.p99)]));
     let pause = bookings.longest_pause.map(|pause| {
         let length = ms(pause.seconds() * 1_000.0);
         during(pause, events)
             .map_or_else(|| text.pause.fill([&length]), |event| text.pause_when.fill([&length, &event]))
     });
-    let made = made.fill([&format::integer(bookings.booked), &format::integer(ended)]);
+    let made = made.fill([&format::integer(bookings.booked), &format::integer(bookings.requested)]);
     let last = overran.map(|seconds| text.ended_after.fill([&Unit::Seconds.written(seconds)]));
-    [Some(made), last, took, pause].into_iter().flatten()
+    [Some(made), took, waiting, last, pause].into_iter().flatten()
 }
 
 /// Returns the bookings per second at which a test was set to run; `None` at the maximum load, and if the backend does not say.
@@ -61,6 +68,23 @@ pub(crate) fn asked_rate(results: &TestResults) -> Option<f64> {
 
 fn is_stress(results: &TestResults) -> bool {
     setting(results, "enableStress").as_deref() == Some("true")
+}
+
+/// Returns the options that add to the load or disturb it.
+fn options(results: &TestResults) -> Option<String> {
+    let text = performance();
+    let all = [
+        ("aggressiveSubscriberCount", text.aggressive),
+        ("enableFailures", text.failures),
+        ("enableAutoSubscription", text.auto_subscription),
+        ("enableConflictSimulation", text.conflicts),
+    ];
+    let is_set = |name| {
+        setting(results, name).is_some_and(|value| value == "true" || value.parse().is_ok_and(|count: f64| count > 0.0))
+    };
+    let set: Vec<String> =
+        all.into_iter().filter(|(name, _)| is_set(*name)).map(|(_, label)| label.to_lowercase()).collect();
+    (!set.is_empty()).then(|| result().with_options.fill([&set.join(", ")]))
 }
 
 /// Returns the main settings: "20 bookings per second · 30 s · through 3 entry nodes · 5 providers × 20 seats, 50 users".
@@ -78,6 +102,25 @@ pub fn label(results: &TestResults) -> String {
         results.duration.map(|duration| Unit::Seconds.written(duration)),
         nodes.map(|nodes| text.through.of(nodes as usize).number(nodes as u64)),
         size,
+        options(results),
     ];
     parts.into_iter().flatten().collect::<Vec<_>>().join(" · ")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    #[test]
+    fn an_option_that_adds_bookings_is_named() {
+        let of = |configuration| {
+            let results = TestResults::read(json!({ "configuration": configuration })).unwrap();
+            speaking(Lang::En, || options(&results))
+        };
+        assert_eq!(of(json!({ "aggressiveSubscriberCount": 0, "enableFailures": false })), None);
+        assert_eq!(of(json!({ "aggressiveSubscriberCount": 1 })).as_deref(), Some("options: aggressive subscribers"));
+    }
 }

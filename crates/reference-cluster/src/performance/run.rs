@@ -187,7 +187,8 @@ impl Reporter<'_> {
     /// Writes the final results of a load that has `lasted`, however long that takes.
     async fn report_the_end(&mut self, lasted: Duration) {
         let now = self.load.began.elapsed();
-        let end = now.as_secs().max(lasted.as_secs_f64().round() as u64);
+        // More than a moment is a second of its own. In the one before, it would look like a burst.
+        let end = (now + Duration::from_millis(750)).as_secs().max(lasted.as_secs_f64().round() as u64);
         self.unwritten.extend(self.load.tally.take_last_seconds(end));
         while !self.say(lasted, now).await {
             sleep(LOOK_AGAIN).await;

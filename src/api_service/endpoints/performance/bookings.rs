@@ -31,6 +31,16 @@ pub(crate) struct Bookings {
     pub events: Vec<TestEvent>,
 }
 
+impl Bookings {
+    /// Returns whether only the node that ran the test stood still in `pause`, so that others may have booked meanwhile.
+    pub(super) fn has_paused_alone(&self, pause: Period) -> bool {
+        let overlap = |event: &TestEvent| event.until.unwrap_or(event.at).min(pause.to) - event.at.max(pause.from);
+        let mut within = self.events.iter().filter(|event| overlap(event) >= 0.0);
+        let is_cause = |event: &TestEvent| overlap(event) >= pause.seconds() / 2.0;
+        within.clone().any(is_cause) && within.all(|event| event.kind == "stall")
+    }
+}
+
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq)]
 pub(crate) struct Spread {
     pub mean: f64,
@@ -87,5 +97,27 @@ impl EarlyEnd {
             "failed" => Some(Self::CouldNotRun),
             _ => None,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pause_of_the_node_that_runs_the_test_is_no_interruption_unless_another_was_down_too() {
+        let is_alone = |events: &[(&str, f64)]| {
+            let event = |&(kind, until): &(&str, f64)| TestEvent {
+                kind: kind.into(),
+                at: 3.0,
+                until: Some(until),
+                node: None,
+                previous: None,
+            };
+            let bookings = Bookings { events: events.iter().map(event).collect(), ..Bookings::default() };
+            bookings.has_paused_alone(Period { from: 2.9, to: 6.0 })
+        };
+        assert!(is_alone(&[("stall", 5.5)]));
+        assert!(!is_alone(&[("stall", 5.5), ("down", 5.5)]) && !is_alone(&[("stall", 3.5)]) && !is_alone(&[]));
     }
 }

@@ -174,7 +174,8 @@ impl TestResults {
 
     /// Returns the longest pause between two bookings in seconds, if that was measured.
     pub(crate) fn interruption(&self) -> Option<f64> {
-        Some(self.bookings()?.longest_pause.filter(|_| self.saw_it_all())?.seconds())
+        let bookings = self.bookings().filter(|_| self.saw_it_all())?;
+        Some(bookings.longest_pause.filter(|pause| !bookings.has_paused_alone(*pause))?.seconds())
     }
 
     /// Returns whether there is a measurement, or a reason why there is none.
@@ -219,6 +220,11 @@ impl TestResults {
     pub fn reported(&self, measure: Measure) -> &[f64] {
         let series = self.series(measure);
         if self.single[measure as usize] { &series[series.len().saturating_sub(1)..] } else { series }
+    }
+
+    /// Returns whether the server reports single numbers instead of series.
+    pub(crate) fn has_single_numbers(&self) -> bool {
+        self.single.contains(&true)
     }
 
     /// A test that was cut short has no percentages.

@@ -38,7 +38,7 @@ async fn without_streams_the_live_page_shows_the_history_and_goes_on_showing_wha
         )
     };
     world.browser.wait_for("three reservations", &total(3)).await;
-    world.browser.wait_for_text("[data-testid=producers] .counts", "Échouées").await;
+    world.browser.wait_for_text("[data-testid=producers] .counts", "Refusées ou échouées").await;
     client.book_any("v-mtl-qc").await.unwrap();
     world.browser.wait_for("four reservations, without a reload", &total(4)).await;
     assert_eq!(world.browser.count("[data-testid=live-quick-test]").await, 0, "only administrators see the quick test");

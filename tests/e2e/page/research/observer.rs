@@ -195,7 +195,7 @@ async fn observed(fault: Fault, seconds: u32) -> String {
         // An observer who repeats a booking is counted again, and another leader has counted other requests.
         let at_the_leader = figures(browser, "[data-testid=producers]").await;
         assert_eq!(
-            ["Booking requests, repeats included", "Failed"].map(|name| count(&at_the_leader[name])),
+            ["Booking requests, repeats included", "Refused or failed"].map(|name| count(&at_the_leader[name])),
             [seen.booked, 0]
         );
     }
