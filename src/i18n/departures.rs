@@ -10,7 +10,9 @@ texts! {
         /// Stands for the name of a departure that is unknown.
         nameless = "ce départ", "this departure";
         search = "Rechercher un départ ou un passager", "Search departures and passengers";
-        search_example = "Ville, plaque, passager, référence, téléphone", "Town, plate, passenger, reference, phone";
+        search_example = "Ville, plaque, nom, référence, tél.", "Town, plate, name, reference, phone";
+        /// For a backend that does not say who the passengers are.
+        search_example_unnamed = "Ville, plaque, référence", "Town, plate, reference";
         day = "Jour du départ", "Day of departure";
         all = "Tous", "All";
         past = "Passés", "Past";
@@ -18,8 +20,8 @@ texts! {
             Counted { one: t("{0} départ trouvé"), many: t("{0} départs trouvés") },
             Counted { one: t("{0} departure found"), many: t("{0} departures found") };
         found_passengers: Counted<1> =
-            Counted { one: t("{0} passager trouvé"), many: t("{0} passagers trouvés") },
-            Counted { one: t("{0} passenger found"), many: t("{0} passengers found") };
+            Counted { one: t("{0} billet trouvé"), many: t("{0} billets trouvés") },
+            Counted { one: t("{0} ticket found"), many: t("{0} tickets found") };
         no_match = "Aucun départ ni passager ne correspond.", "No departure or passenger matches.";
         show_all = "Voir tous les départs", "Show all departures";
         today = "Aujourd’hui", "Today";
@@ -152,6 +154,7 @@ texts! {
         changed_in_part: Template<3> =
             t("{0} départs sur {1} ont été modifiés. {2} La liste montre ceux qui restent."),
             t("{0} of {1} departures were changed. {2} The list shows which are left.");
+        no_days = "Choisissez des jours, et une date après ce départ.", "Choose days, and a date after this departure.";
         repeats_draft =
             "Ce départ n’est pas en vente\u{a0}: ses répétitions seront des brouillons, que vous pourrez publier ensemble.",
             "This departure is not on sale: its repetitions will be drafts, which you can publish together.";

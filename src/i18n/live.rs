@@ -55,7 +55,7 @@ texts! {
         replications = "Réplications (AppendEntries)", "Replications (AppendEntries)";
         votes = "Demandes de vote", "Vote requests";
         moves = "Bascules", "Failovers";
-        longest_wait = "Attente maximale à une bascule", "Longest wait at a failover";
+        longest_wait = "Attente maximale d’une requête déplacée", "Longest wait of a moved request";
         calls_failed = "Requêtes sans réponse", "Unanswered requests";
         no_moves = "Aucune bascule depuis l’ouverture de la page.", "No failovers since the page was opened.";
         move_time = "Heure", "Time";

@@ -59,6 +59,8 @@ pub struct Orders {
     settled: RwSignal<u32>,
     /// The seats that are taken by the traveller or by others, as reported here. They may still be selected.
     reported: StoredValue<Vec<String>>,
+    /// The departure that a visitor wanted to book, as it was before the login.
+    before_login: StoredValue<Option<Vehicle>>,
 }
 
 impl Orders {
@@ -71,6 +73,7 @@ impl Orders {
             is_online: cluster.part(|overview| overview.usable > 0 && overview.local_fault.is_none()),
             ledger: RwSignal::default(),
             driver: StoredValue::new(Driver::new(Owner::current().unwrap_or_default())),
+            before_login: StoredValue::new(None),
             problem: RwSignal::new(None),
             confirmation: RwSignal::new(None),
             viewers: StoredValue::new(0),

@@ -129,6 +129,21 @@ impl Orders {
         });
     }
 
+    pub(crate) fn keep_through_login(self, wanted: Vehicle) {
+        self.before_login.set_value(Some(wanted));
+    }
+
+    /// Says once how the departure that a visitor wanted to book has changed during the login.
+    pub(crate) fn tell_changes_since_login(self, now: &Vehicle) {
+        let before = self.session.user_id().and_then(|_| self.before_login.try_update_value(Option::take).flatten());
+        let currency = use_context::<Currency>().unwrap_or_default();
+        if let Some(changes) =
+            before.filter(|one| one.id == now.id).and_then(|one| changes::new_terms(&one, now, &currency))
+        {
+            self.notices.error(changes);
+        }
+    }
+
     async fn changes_since(self, seen: &Vehicle) -> Option<String> {
         let now = self.on_offer(&seen.id).await.ok()??;
         let currency = self.driver.with_value(|driver| driver.context::<Currency>()).unwrap_or_default();

@@ -78,7 +78,7 @@ pub fn in_words(booked: &Vehicle, now: &Vehicle) -> String {
             Term::Route => names.push(text.the_route),
             Term::BoardingPoint => names.push(text.the_boarding_point),
             Term::Arrival => {
-                let [now, booked] = [now, booked].map(|one| arrival(one).unwrap_or_else(|| text.not_stated.to_owned()));
+                let [now, booked] = [now, booked].map(|one| arrival(one).unwrap_or_else(|| format::ABSENT.to_owned()));
                 // A trip that has moved to another day as a whole arrives at the same time of day.
                 sentences.extend((now != booked).then(|| text.new_arrival.fill([&now, &booked])));
             }

@@ -225,7 +225,9 @@ impl Registration {
         let login = self.api.login(&email, &password).await?;
         let account = crate::session::Account::from(login);
         self.session.begin(account.clone());
-        self.notices.success(registration().created.fill([account.display_name()]));
+        // A backend may not say the name, and an id is none.
+        let name = if account.name.is_some() { account.display_name() } else { &email };
+        self.notices.success(registration().created.fill([name]));
         Ok(())
     }
 

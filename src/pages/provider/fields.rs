@@ -174,10 +174,16 @@ pub fn length_ms(vehicle: &Vehicle) -> Option<f64> {
 }
 
 /// Returns how long the trip in the form takes in milliseconds.
-pub fn typed_length_ms(typed: &FormInput, times: &EditedTimes) -> Option<f64> {
+fn typed_length_ms(typed: &FormInput, times: &EditedTimes) -> Option<f64> {
     let leaves = times.leaves.read(&typed.time, None).ok()??;
     let arrives = read_arrival(&typed.arrival, times, Some(&leaves), None).ok()??;
     Some(arrives.moment()?.0 - leaves.moment()?.0).filter(|length| *length > 0.0)
+}
+
+/// Returns the length that the trip keeps when its departure is moved. While that is no time, it is the one it had.
+pub fn length_to_keep(typed: &FormInput, times: &EditedTimes) -> Option<f64> {
+    let has_departure = times.leaves.read(&typed.time, None).is_ok_and(|time| time.is_some());
+    if has_departure || typed.arrival.is_empty() { typed_length_ms(typed, times) } else { times.length_ms }
 }
 
 /// Returns the content of the arrival for a trip of this length; `None` while the departure is no time.
@@ -306,6 +312,17 @@ mod tests {
             price: "1 234,50".into(),
             ..FormInput::default()
         }
+    }
+
+    /// Regression test: a form that was restored with half a departure published a trip of fifteen minutes.
+    #[test]
+    fn a_trip_keeps_its_length_while_its_departure_is_no_time() {
+        let times = EditedTimes { length_ms: Some(9e6), ..EditedTimes::default() };
+        let kept = |time: &str, arrival: &str| {
+            length_to_keep(&FormInput { time: time.into(), arrival: arrival.into(), ..FormInput::default() }, &times)
+        };
+        assert_eq!([kept("", "2090-05-01T11:00"), kept("", "")], [Some(9e6), None]);
+        assert_eq!(kept("2090-05-01T10:00", "2090-05-01T11:00"), Some(3.6e6));
     }
 
     #[test]

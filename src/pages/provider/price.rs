@@ -114,8 +114,10 @@ fn number(text: &str) -> Result<f64, FieldProblem> {
     if groups.len() == 1 && decimals.len() == 3 && whole.len() <= 3 && !whole.trim_start_matches('0').is_empty() {
         return Err(FieldProblem::Ambiguous);
     }
-    let price = format!("{}.{decimals}0", groups.concat()).parse::<f64>();
-    price.ok().filter(|price| price.is_finite()).ok_or(FieldProblem::NotANumber)
+    // It is read like the prices that the nodes send. `f64::from_str` would add 12 KB of tables to the download.
+    let whole = groups.concat();
+    let price = format!("{:0>1}.{decimals}0", whole.trim_start_matches('0')).parse::<serde_json::Number>();
+    price.ok().and_then(|price| price.as_f64()).ok_or(FieldProblem::NotANumber)
 }
 
 /// Formats a price so that [`parse`] accepts it: with three decimals, it could be a number of thousands.

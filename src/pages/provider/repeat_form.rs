@@ -162,7 +162,8 @@ impl RepeatForm {
             plan.with(|Plan { new, existing, skipped }| {
                 let skipped = (!skipped.is_empty()).then(|| fleet().skipped_days.fill([&listed(skipped)]));
                 let too_many = (new.len() > MOST).then(|| fleet().too_many.fill([&MOST.to_string()]));
-                [existing_days(existing), skipped, too_many].into_iter().flatten().collect::<Vec<_>>().join(" ")
+                let none = (new.is_empty() && existing.is_empty()).then(|| departures().no_days.to_owned());
+                [none, existing_days(existing), skipped, too_many].into_iter().flatten().collect::<Vec<_>>().join(" ")
             })
         };
         let words = move || match (self.creating.is_busy(), count()) {

@@ -13,6 +13,7 @@ use crate::api_service::endpoints::fleet::{Seat, Vehicle, VehicleFields};
 use crate::api_service::endpoints::offers::Offer;
 use crate::api_service::endpoints::wire::WireTime;
 use crate::api_service::{ActionKey, ApiError, ApiService};
+use crate::booking::departure::called;
 use crate::booking::seats::SeatPlan;
 use crate::browser::storage::keys;
 use crate::components::form::{Refusals, focus};
@@ -89,6 +90,12 @@ impl VehicleForm {
         let incomplete = [fields::TIME, fields::ARRIVAL].into_iter().filter(|id| time_field::is_incomplete(id));
         let mut refusals: Refusals = incomplete.map(|id| (id, FieldProblem::NotATime)).collect();
         let wanted = read.map_err(|invalid| refusals.extend(invalid)).ok();
+        // With a wrong year, the passengers would find their ticket among the trips of the past.
+        let has_left = |time: &Option<WireTime>| Some(time.as_ref()?.moment()? < Moment::now());
+        let leaves = wanted.as_ref().and_then(|wanted| has_left(&wanted.departure_time));
+        if (has_left(&times.leaves.original), leaves) == (Some(false), Some(true)) {
+            refusals.push((fields::TIME, FieldProblem::Past));
+        }
         let accepted = self.form.accepts(&self.fields.get_value(), refusals);
         let wanted = wanted.filter(|_| accepted)?;
         if let Some(code) = self.currency.get_value().0.filter(|code| !price::is_in(&typed.price, code)) {
@@ -240,7 +247,7 @@ impl VehicleForm {
 
     /// Reports that the vehicle was saved, as `stored` if it was found, and closes the form.
     fn succeeded(self, sent: &Sent, stored: Option<&Vehicle>) {
-        let (text, name) = (fleet(), &sent.fields.name);
+        let (text, name) = (fleet(), &stored.map_or_else(|| sent.fields.name.clone(), called));
         let words = match (sent.vehicle == NEW, sent.fields.published) {
             (true, true) => text.created_published,
             (true, _) => text.created,

@@ -112,7 +112,7 @@ impl VehicleForm {
     }
 
     fn note_length(self) {
-        self.length_ms.set(untrack(|| fields::typed_length_ms(&self.typed(), &self.times.get())));
+        self.length_ms.set(untrack(|| fields::length_to_keep(&self.typed(), &self.times.get())));
     }
 
     /// Lets the arrival follow the departure, unless it is the arrival that the provider edits in the field `id`.

@@ -134,6 +134,7 @@ impl Booking {
         Effect::new(move |_| state.deselect_taken());
         Effect::watch(move || state.orders.settled(), move |_, _, _| state.refresh(), false);
         Effect::new(move |_| state.sign_in_if_refused());
+        Effect::new(move |_| state.chosen_vehicle().iter().for_each(|now| state.orders.tell_changes_since_login(now)));
         state
     }
 
@@ -210,6 +211,7 @@ impl Booking {
             to: vehicle.departure?,
             day,
             sort: Sort::Time,
+            back_from: vehicle.id,
         })))
     }
 
@@ -239,6 +241,9 @@ impl Booking {
         let search = self.search.get();
         let mut found: Vec<(Offer, Vehicle)> =
             self.offers.with(|offers| search.on_any_day(offers, direction).into_iter().cloned().collect());
+        if let Some(arrives) = self.vehicles.value().with(|all| arrival_before(&search, all.as_deref()?)) {
+            found.retain(|(offer, _)| offer.at.is_none_or(|at| at >= arrives.0));
+        }
         if search.sort == Sort::FreeSeats {
             found.iter_mut().for_each(|(offer, vehicle)| offer.free = self.free.of(&vehicle.id));
         }
@@ -274,7 +279,10 @@ impl Booking {
         let Some(vehicle) = vehicle.filter(|_| !seats.is_empty() && !has_left) else {
             return self.notices.announce(crate::i18n::booking::booking().choose_seat_first);
         };
-        let Some(user_id) = self.session.user_id() else { return self.sign_in(false) };
+        let Some(user_id) = self.session.user_id() else {
+            self.orders.keep_through_login(vehicle);
+            return self.sign_in(false);
+        };
         if self.route != AppRoute::User {
             return self.notices.error(ticket().travellers_only);
         }
@@ -305,6 +313,13 @@ impl Booking {
     }
 }
 
+/// Returns when the traveller arrives, as long as `search` is for the way back. No earlier departure is one.
+fn arrival_before(search: &Search, all: &[OnSale]) -> Option<Moment> {
+    let there = &all.iter().find(|one| one.vehicle.id == search.back_from)?.vehicle;
+    let is_back = there.destination.as_ref() == Some(&search.from) && there.departure.as_ref() == Some(&search.to);
+    there.arrives_at().or(there.leaves_at()).filter(|_| is_back)
+}
+
 fn offer(vehicle: &Vehicle, trips: MyTrips) -> Offer {
     let at = vehicle.leaves_at();
     let text = |text: &Option<String>| text.clone().unwrap_or_default();
@@ -323,13 +338,14 @@ fn offer(vehicle: &Vehicle, trips: MyTrips) -> Offer {
 fn searched() -> RwSignal<Search> {
     // Links of earlier versions have one field for every place.
     let (from, place, to) = (use_query_value("from"), use_query_value("place"), use_query_value("to"));
-    let (day, sort) = (use_query_value("day"), use_query_value("sort"));
+    let (day, sort, back) = (use_query_value("day"), use_query_value("sort"), use_query_value("back"));
     let in_url = Memo::new(move |_| Search {
         from: from.get().or_else(|| place.get()).unwrap_or_default(),
         to: to.get().unwrap_or_default(),
         // A date field would display anything else as empty.
         day: day.get().and_then(|day| Day::parse(&day)).map(|day| day.to_string()).unwrap_or_default(),
         sort: Sort::parse(&sort.get().unwrap_or_default()),
+        back_from: back.get().unwrap_or_default(),
     });
     let search = RwSignal::new(in_url.get_untracked());
     Effect::watch(move || in_url.get(), move |in_url, _, _| search.set(in_url.clone()), false);
@@ -348,7 +364,13 @@ fn chosen_seats() -> RwSignal<Vec<String>> {
 /// Formats the search criteria as the end of a query. Empty criteria are omitted.
 fn in_query(search: &Search) -> String {
     let (from, to) = (search.from.trim(), search.to.trim());
-    let criteria = [("from", from), ("to", to), ("day", search.day.as_str()), ("sort", search.sort.as_str())];
+    let criteria = [
+        ("from", from),
+        ("to", to),
+        ("day", search.day.as_str()),
+        ("sort", search.sort.as_str()),
+        ("back", search.back_from.as_str()),
+    ];
     let given = criteria.into_iter().filter(|(_, value)| !value.is_empty());
     given.map(|(name, value)| format!("&{name}={}", encoded(value))).collect()
 }
@@ -360,6 +382,16 @@ fn encoded(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_way_back_begins_after_the_arrival_and_any_other_search_at_any_time() {
+        let there = serde_json::json!({ "id": "v", "providerId": "p", "departure": "Lyon", "destination": "Genève",
+                                        "departureTime": "2090-05-01T21:00:00Z", "arrivalTime": "2090-05-01T23:15:00Z" });
+        let all = [OnSale::from(serde_json::from_value::<Vehicle>(there).unwrap())];
+        let back = Search { from: "Genève".into(), to: "Lyon".into(), back_from: "v".into(), ..Search::default() };
+        assert_eq!(arrival_before(&back, &all), Moment::parse("2090-05-01T23:15:00Z"));
+        assert_eq!(arrival_before(&Search { to: "Berne".into(), ..back }, &all), None);
+    }
 
     #[test]
     fn a_vehicle_that_a_node_sends_twice_is_one_departure_and_a_hidden_one_is_none() {

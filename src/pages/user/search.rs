@@ -42,6 +42,8 @@ pub struct Search {
     /// A date such as `2026-05-04` in the zone of the site. Empty matches any.
     pub day: String,
     pub sort: Sort,
+    /// The id of the vehicle from which the traveller looks for the way back, or nothing.
+    pub back_from: String,
 }
 
 /// The properties by which a departure is found and sorted.

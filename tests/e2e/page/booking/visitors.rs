@@ -63,7 +63,7 @@ async fn book_and_go_back(browser: &Browser) {
 }
 
 #[tokio::test]
-async fn a_visitor_keeps_the_seats_after_another_has_signed_out_and_sees_no_passenger() {
+async fn a_visitor_keeps_the_seats_after_another_has_signed_out_sees_no_passenger_and_is_told_of_a_new_price() {
     let world = one_node(false).await;
     let browser = &world.browser;
     let other = world.cluster.client(0).unwrap().login_demo("user2").await.unwrap();
@@ -78,9 +78,14 @@ async fn a_visitor_keeps_the_seats_after_another_has_signed_out_and_sees_no_pass
     let name = reference_cluster::demo_account("user2").unwrap().name;
     assert_eq!(browser.evaluate(&format!("document.body.innerHTML.includes({})", js(name))).await, false);
     browser.forward().await;
+    let provider = client(&world, "provider").await;
+    let mut bus = list(&provider, VEHICLES).await.into_iter().find(|one| one["id"] == "v-mtl-qc").unwrap();
+    bus["price"] = json!(99);
+    provider.put("/api/integrated/vehicles/v-mtl-qc", &bus).await.unwrap().success().unwrap();
     world.fill_in_login("user").await;
     browser.click("[data-testid=login-submit]").await;
     browser.wait_for_text("main[data-page=user] [data-testid=reserve]", "2A, 2B").await;
+    browser.wait_for_text("[data-testid=notice]", "99,00").await;
 }
 
 #[tokio::test]

@@ -40,6 +40,9 @@ async fn a_departure_needs_no_name_and_its_trip_keeps_its_length_when_it_is_move
     browser.choose(&format!("{row} [data-testid=edit]")).await;
     browser.wait_for("the form", &arrives("2090-05-01T11:00")).await;
     browser.wait_for_text("#vehicle-form-title", "Alma → Amos, lun. 1 mai, 08:30").await;
+    set(&world, "vehicle-time", "2020-05-01T10:45").await;
+    browser.click("[data-testid=vehicle-save]").await;
+    browser.wait_for_text("[data-testid=vehicle-form]", "Cette heure est passée").await;
     set(&world, "vehicle-time", "2090-05-01T10:45").await;
     browser.wait_for("the same length", &arrives("2090-05-01T13:15")).await;
     set(&world, "vehicle-arrival", "2090-05-01T12:45").await;
@@ -104,7 +107,7 @@ async fn a_passenger_is_found(older: bool) {
     browser
         .wait_for(
             "the spoken count",
-            "return [...document.querySelectorAll('[role=status]')].some(one => /1.passager/.test(one.textContent))",
+            "return [...document.querySelectorAll('[role=status]')].some(one => /1.billet/.test(one.textContent))",
         )
         .await;
     assert!(browser.evaluate("lists").await.as_u64() <= Some(before + 1), "one request serves every key");
