@@ -38,6 +38,10 @@ async fn picture() {
     world.browser.wait_for_element("[data-testid=incident][data-open=true]").await;
     // The charts need some measurements.
     tokio::time::sleep(std::time::Duration::from_secs(15)).await;
+    // The response times may still be those of the first checks, which have waited for the page to be drawn.
+    activate(&world.browser, "nodes-refresh").await;
+    world.browser.wait_for_element("[data-testid=nodes-refresh]:not([aria-busy=true])").await;
+    tokio::time::sleep(std::time::Duration::from_secs(1)).await;
     fs::write(destination(), world.browser.picture().await).expect("the picture is written");
     travellers.abort();
 }
