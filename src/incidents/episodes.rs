@@ -202,6 +202,13 @@ mod tests {
     }
 
     #[test]
+    fn what_an_earlier_build_has_stored_opens_and_is_written_back_unchanged() {
+        let stored = r#"[{"subject":{"maintenance":"http://127.0.0.1:15103"},"began_ms":1798331325884,"ended_ms":1798331326369,"by":"Alice Tremblay","said_ms":1798331325884}]"#;
+        let episodes: Episodes = serde_json::from_str(stored).unwrap();
+        assert_eq!(serde_json::to_string(&episodes).unwrap(), stored);
+    }
+
+    #[test]
     fn one_that_was_taken_for_ended_and_goes_on_is_listed_once() {
         let (mut episodes, a) = (Episodes::default(), Subject::Maintenance("a".into()));
         for (is_out, now) in [(true, 10), (false, 20), (true, 30)] {
