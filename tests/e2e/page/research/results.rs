@@ -81,5 +81,5 @@ async fn a_backend_with_averages_alone_is_not_said_to_have_had_no_pause() {
     let world =
         page_with(&json!({ "completed": true, "duration": 12, "successRate": 97.5, "throughput": 8 }), &[]).await;
     world.browser.wait_for_text("[data-testid=test-sentence]", "This server measures neither pauses").await;
-    world.browser.wait_for_text("[data-testid=test]", "not over bookings").await;
+    world.browser.wait_for_text("[data-testid=test]", "does not say what it is taken over").await;
 }
