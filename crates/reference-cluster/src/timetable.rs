@@ -5,8 +5,8 @@ use serde_json::json;
 
 use crate::clock;
 use crate::harness::client::{Client, ClientError};
-use crate::traffic::{PASSENGERS, sign_in};
-use crate::wire::{NewReservation, Vehicle};
+use crate::traffic::{Departure, PASSENGERS, seats_of, sign_in};
+use crate::wire::NewReservation;
 
 /// The number of days with departures, from tomorrow.
 const DAYS: u64 = 5;
@@ -85,7 +85,7 @@ pub async fn publish(node: &str) -> Result<(), ClientError> {
         for day in 0..DAYS {
             let vehicle = create(&provider, line, today + (day + 1) * DAY_MS).await?;
             let free = line.free.0 + line.free.1 * day as usize;
-            let seats = provider.seats(&vehicle.id).await?;
+            let seats = seats_of(&provider, &vehicle).await?;
             for (passenger, seat) in passengers.iter().zip(seats.iter().skip(free)) {
                 let wanted = NewReservation {
                     user_id: passenger.user_id.clone(),
@@ -102,7 +102,7 @@ pub async fn publish(node: &str) -> Result<(), ClientError> {
 }
 
 /// Creates the departure of a line on the day that begins at `midnight_ms`.
-async fn create(provider: &Client, line: &Line, midnight_ms: u64) -> Result<Vehicle, ClientError> {
+async fn create(provider: &Client, line: &Line, midnight_ms: u64) -> Result<Departure, ClientError> {
     let leaves_ms = midnight_ms + line.leaves_at * MINUTE_MS;
     let draft = json!({
         "name": line.name,

@@ -98,16 +98,16 @@ pub async fn sign_in(base: &str, (name, phone): &(&str, &str)) -> Result<Client,
 /// The required fields of a departure, from this backend or an older one.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Departure {
-    id: String,
-    provider_id: String,
+pub(crate) struct Departure {
+    pub id: String,
+    pub provider_id: String,
 }
 
 /// The required fields of a seat. This backend reports whether it is available, an older one whether it is reserved.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct SeatInSight {
-    id: String,
+pub(crate) struct SeatInSight {
+    pub id: String,
     available: Option<bool>,
     is_reserved: Option<bool>,
 }
@@ -137,7 +137,7 @@ async fn act_once(person: &Client, chance: &mut StdRng) -> Result<(), ClientErro
     }
     let departures: Vec<Departure> = read(person, "/api/integrated/vehicles").await?;
     let Some(departure) = departures.choose(chance) else { return Ok(()) };
-    let seats: Vec<SeatInSight> = read(person, &format!("/api/integrated/vehicles/{}/seats", departure.id)).await?;
+    let seats = seats_of(person, departure).await?;
     let free: Vec<&SeatInSight> = seats.iter().filter(|seat| seat.free()).collect();
     let Some(seat) = free.choose(chance) else { return Ok(()) };
     let wanted = NewReservation {
@@ -151,6 +151,10 @@ async fn act_once(person: &Client, chance: &mut StdRng) -> Result<(), ClientErro
     // A rejection is normal, because another user may have been faster. After a server error, the traveller switches
     // to another node.
     if answer.status >= 500 { answer.success().map(drop) } else { Ok(()) }
+}
+
+pub(crate) async fn seats_of(person: &Client, departure: &Departure) -> Result<Vec<SeatInSight>, ClientError> {
+    read(person, &format!("/api/integrated/vehicles/{}/seats", departure.id)).await
 }
 
 async fn read<T: DeserializeOwned>(person: &Client, path: &str) -> Result<T, ClientError> {

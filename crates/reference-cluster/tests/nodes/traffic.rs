@@ -51,3 +51,11 @@ async fn a_demonstration_has_departures_on_five_days_of_which_some_are_nearly_fu
     let reservations: Vec<Reservation> = provider.get("/reservations/").await.unwrap().json().unwrap();
     assert!(reservations.iter().all(|one| one.passenger_name.is_some() && one.passenger_phone.is_some()));
 }
+
+#[tokio::test]
+async fn a_demonstration_with_older_nodes_has_its_departures_too() {
+    let cluster = cluster_with(ClusterOptions { nodes: 1, older: true, ..ClusterOptions::default() }).await;
+    timetable::publish(&cluster.url(0)).await.unwrap();
+    let listed = login(&cluster, 0, "provider").await.get("/api/integrated/vehicles").await.unwrap().value();
+    assert!(listed.as_array().is_some_and(|all| all.len() > 15), "{listed}");
+}
