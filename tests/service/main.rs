@@ -290,3 +290,16 @@ fn a_401_of_the_issuer_ends_the_session_at_once() {
     assert!(matches!(result, Err(ApiError::Unauthorized { .. })));
     assert_eq!(stage.requests().len(), 2, "the login and a single request");
 }
+
+/// Regression test: behind Spring Security, the page of a node signed the administrator out.
+#[test]
+fn a_node_that_refuses_its_status_is_asked_with_the_token_and_ends_no_session() {
+    let mut stage = Stage::new(2);
+    let api = stage.api;
+    api.identify(Some(Identity { user_id: "u".into(), role: "ADMIN".into(), token: Some("secret".into()) }));
+    let is_signed = |headers: &[(Rc<str>, Rc<str>)]| headers.iter().any(|(name, _)| &**name == "Authorization");
+    stage.script(0, Rc::new(move |request| json(if is_signed(&request.headers) { 200 } else { 401 }, "{}")));
+    stage.script(1, Rc::new(|_| json(401, "{}")));
+    let answers = stage.run(async move { (api.raft_status(0).await, api.raft_status(1).await) });
+    assert!(matches!(answers, (Ok(NodeAnswer::Yes(_)), Err(ApiError::Refused { status: 401, .. }))), "{answers:?}");
+}

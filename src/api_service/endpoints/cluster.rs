@@ -239,8 +239,16 @@ async fn response_of(api: ApiService, index: usize, request: RequestBuilder) -> 
 }
 
 async fn ask_node<T: DeserializeOwned>(api: ApiService, index: usize, path: &str) -> Result<NodeAnswer<T>, ApiError> {
-    let response = response_of(api, index, api.client().get(path).public()).await?;
-    read(response.filter(|response| !vcube::stands_in_for_node(response)), path)
+    let mut response = response_of(api, index, api.client().get(path).public()).await?;
+    // Many frameworks require credentials for everything.
+    if response.as_ref().is_some_and(|response| matches!(response.status(), 401 | 403)) {
+        response = response_of(api, index, api.client().get(path)).await?.or(response);
+    }
+    read(response.filter(|response| !vcube::stands_in_for_node(response)), path).map_err(|error| match error {
+        // The word of one node, which may be behind or of another cluster, does not end the session.
+        ApiError::Unauthorized { message } => ApiError::Refused { status: 401, code: None, message },
+        error => error,
+    })
 }
 
 /// Parses a node's answer from `path`; a `response` of `None` means that there was no answer.

@@ -179,6 +179,8 @@ async fn streams_that_begin_with_their_first_event_open_and_no_node_is_blamed_me
     let journal = scene.browser.run_async("return await window.apiService.journal()").await;
     let blamed = journal.as_array().expect("a list").iter().find(|event| event["to"] == "suspect");
     assert_eq!(blamed, None);
+    scene.open("/nodes/0").await;
+    scene.browser.wait_for_element("[data-testid=node-says][data-state=ready]").await;
     scene.open("/admin").await;
     scene.wait_for_healthy(3).await;
     scene.backend.kill(1);
