@@ -28,6 +28,7 @@ pub(super) enum Kind {
     Day,
     TimeOfDay,
     DateAndTime,
+    DateAndSecond,
     /// With the day of the week, for travellers.
     Departure,
     LongDay,
@@ -48,6 +49,7 @@ impl Kind {
             Self::Day => r#"{"day":"numeric","month":"short"}"#,
             Self::TimeOfDay => r#"{"timeStyle":"medium"}"#,
             Self::DateAndTime => r#"{"dateStyle":"medium","timeStyle":"short"}"#,
+            Self::DateAndSecond => r#"{"dateStyle":"medium","timeStyle":"medium"}"#,
             Self::Departure => {
                 r#"{"weekday":"long","day":"numeric","month":"long","year":"numeric","hour":"2-digit","minute":"2-digit"}"#
             }
@@ -225,6 +227,11 @@ pub fn time_of_day(at: f64) -> String {
 /// Formats date and time at the site to the minute. `at` is in milliseconds since 1970.
 pub fn date_time(at: f64) -> String {
     with_zone(date(Kind::DateAndTime, at), at)
+}
+
+/// Formats date and time like [`date_time`], to the second.
+pub(crate) fn date_and_second(at: f64) -> String {
+    with_zone(date(Kind::DateAndSecond, at), at)
 }
 
 /// Appends the zone where the clock of this device shows another time: `14:02:07 UTC+2`.

@@ -13,6 +13,7 @@ texts! {
         next_stops =
             "Si un autre nœud tombe en panne pendant cet arrêt, les réservations s’arrêtent.",
             "If another node fails while it is stopped, bookings stop.";
+        too_many = "S’ils sont tous arrêtés, les réservations s’arrêtent.", "If all of them are stopped, bookings stop.";
         short: Template<1> = t("{0} hors service"), t("{0} out of service");
     }
 }
@@ -30,7 +31,9 @@ texts! {
         returning = "de retour", "returning";
         why_needed = "les autres nœuds ne forment pas une majorité", "the other nodes are no majority";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
-        why_election = "s’il est leader, l’arrêter coûte une élection", "if it leads, stopping it costs an election";
+        why_election =
+            "si chaque machine a la ligne\u{a0}; s’il est leader, l’arrêter coûte une élection",
+            "once every machine has the line; if it leads, stopping it costs an election";
         why_forgotten = "depuis plus de 4\u{a0}heures\u{a0}: un oubli\u{a0}?", "for more than 4\u{a0}hours: forgotten?";
         why_returning = "rattrape les autres nœuds", "catching up with the others";
 
@@ -69,8 +72,8 @@ texts! {
             "Écrivez cette ligne dans config.json, sur chaque machine qui sert le site, puis rechargez vcube-web (SIGHUP). Sans passerelle, les pages la lisent sous une minute.",
             "Write this line into config.json on every machine that serves the site, then reload vcube-web (SIGHUP). Without a gateway, pages read it within a minute.";
         file_limit =
-            "Ce serveur ne peut pas changer de leader à la demande\u{a0}: arrêter le leader coûte une élection, pendant laquelle les réservations attendent.",
-            "This backend cannot hand over its leadership: stopping the leader costs an election, during which bookings wait.";
+            "Ce serveur ne peut pas changer de leader à la demande\u{a0}: arrêter le leader coûte une élection, pendant laquelle les réservations attendent. Une réservation en cours peut être à refaire.",
+            "This backend cannot hand over its leadership: stopping the leader costs an election, during which bookings wait. One that is under way may have to be made again.";
 
         taken_out: Template<1> = t("Les pages de tous les utilisateurs quittent le {0}."), t("Everybody’s pages are leaving {0}.");
         /// Begins a sentence.
@@ -78,6 +81,9 @@ texts! {
         unknown: Template<1> =
             t("Le cluster n’a pas confirmé le changement. La ligne du {0} indique ce qu’il en est."),
             t("The cluster has not confirmed the change. The row of {0} shows how it stands.");
+        needs_majority =
+            "Ce changement attend une majorité. Démarrez d’abord les nœuds arrêtés\u{a0}: même hors service, ils comptent.",
+            "This change waits for a majority. First start the nodes that are stopped: they count even when out of service.";
         not_running =
             "Il ne répond pas encore, et compte donc comme en panne.",
             "It does not answer yet, so it counts as down.";
@@ -110,6 +116,9 @@ texts! {
         same_nodes_advice =
             "Cette page peut prendre un nœud pour un autre. Donnez les mêmes options --node, dans le même ordre, à toutes les passerelles.",
             "This page may take one node for another. Give all gateways the same --node options, in the same order.";
+        no_node_advice =
+            "Vérifiez ses options --node, et le réseau entre elle et les nœuds.",
+            "Check its --node options, and the network between it and the nodes.";
         gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is down");
         gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was down");
 

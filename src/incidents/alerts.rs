@@ -17,7 +17,7 @@ use crate::i18n::maintenance::maintenance;
 use crate::incidents::alert_rules::AlertRules;
 use crate::incidents::log::SETTLES_WITHIN;
 use crate::situation::store::SituationStore;
-use crate::situation::{Kind, Situation};
+use crate::situation::{Kind, News, Situation};
 use crate::store::site_copy;
 
 const ON: &str = "on";
@@ -42,18 +42,18 @@ pub enum NoAlerts {
 /// A change that justifies a notification.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Alert {
-    /// More nodes have failed than before.
+    /// A further node has failed.
     NodeFailed,
     /// No node answers, or those that do have no quorum.
     NoQuorum,
-    /// Every node is healthy again.
+    /// Bookings are possible again, or every failure is over.
     Back,
 }
 
 /// The state of the cluster as far as it is relevant to alerts.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Condition {
-    failed: usize,
+    failed: Vec<usize>,
     /// Whether the cluster cannot serve requests.
     lost: bool,
 }
@@ -62,8 +62,21 @@ impl Condition {
     /// Returns `None` while the nodes are being checked, and while this device is offline, which says nothing about them.
     fn of(situation: &Situation) -> Option<Self> {
         let is_known = !matches!(situation.kind(), Kind::Checking | Kind::Offline);
-        is_known.then(|| Self { failed: situation.down.len(), lost: situation.kind().stops_bookings() })
+        is_known.then(|| Self {
+            failed: [&situation.down, situation.apart()].concat(),
+            lost: situation.kind().stops_bookings(),
+        })
     }
+}
+
+/// Returns whether every failure is over. A slow node, a cut or a mistake in the list may last for days, and must not keep the
+/// next failure from being reported.
+fn has_no_failure(situation: &Situation) -> bool {
+    let is_settled = matches!(situation.kind(), Kind::Ok | Kind::Cut | Kind::Misconfigured);
+    (is_settled || matches!(situation.news, News::Slow(_)))
+        && situation.down.is_empty()
+        && situation.apart().is_empty()
+        && situation.returning.is_empty()
 }
 
 /// Decides which alerts are sent and when. A problem is reported once it has lasted for the delay, outside of quiet
@@ -81,28 +94,34 @@ impl AlertSchedule {
     pub fn look(&mut self, situation: &Situation, now: Timestamp, grace: Duration, quiet: bool) -> Option<Alert> {
         let condition = Condition::of(situation)?;
         // Problems that existed before the first evaluation are not reported.
-        let reported = self.reported.get_or_insert(condition);
-        let worse = !reported.lost && (condition.lost || condition.failed > reported.failed);
+        let reported = self.reported.get_or_insert_with(|| condition.clone());
+        let new: Vec<usize> = condition.failed.iter().copied().filter(|node| !reported.failed.contains(node)).collect();
+        let worse = !reported.lost && (condition.lost || !new.is_empty());
         if worse {
             let since = *self.worse_since.get_or_insert(now);
             if quiet || now.since(since) < grace {
                 return None;
             }
             self.worse_since = None;
-            *reported = condition;
+            reported.failed.extend(new);
+            reported.lost = condition.lost;
             return Some(if condition.lost { Alert::NoQuorum } else { Alert::NodeFailed });
         }
         self.worse_since = None;
-        if situation.kind() == Kind::Ok {
+        if has_no_failure(situation) {
             let back = std::mem::take(reported) != condition;
             return (back && !quiet).then_some(Alert::Back);
         }
-        // After some of several failed nodes have recovered, another failure is reported again. The last failed node
-        // counts as recovered only when all nodes are healthy.
-        if !condition.lost && condition.failed > 0 {
-            *reported = Condition { failed: condition.failed.min(reported.failed), lost: false };
+        // A node is reported again only after it has been healthy, so that one which keeps crashing causes one alert. One that
+        // was just reset is in none of the three groups.
+        let unwell = [&condition.failed[..], &situation.returning].concat();
+        let has_resumed = reported.lost && !condition.lost;
+        if has_resumed {
+            *reported = Condition { failed: unwell, lost: false };
+        } else if !unwell.is_empty() && situation.healthy + unwell.len() >= situation.total {
+            reported.failed.retain(|node| unwell.contains(node));
         }
-        None
+        (has_resumed && !quiet).then_some(Alert::Back)
     }
 
     /// Returns when to evaluate the state again even if it does not change; `None` while no alert is pending.
@@ -211,7 +230,7 @@ impl Alerts {
     /// Marks the tab's icon while a node is failed. Of several tabs, one sends the notifications. Ends with the current
     /// owner, and says so.
     pub fn watch(self, api: ApiService, situation: SituationStore, sentence: impl Fn(&Situation) -> String + 'static) {
-        let situation = situation.now();
+        let (store, situation) = (situation, situation.now());
         let watches = self.watch_while_hidden(api);
         let schedule = StoredValue::new(AlertSchedule::default());
         let (again, waits) = (RwSignal::new(()), StoredValue::new(false));
@@ -225,7 +244,11 @@ impl Alerts {
             // A failure that a drill simulates is no reason for an alert. A real one is reported afterwards.
             let quiet = rules.is_quiet(minute_of_day()) || api.has_effects_of_drills();
             let due = situation.with(|situation| {
-                let due = schedule.try_update_value(|schedule| schedule.look(situation, now, grace, quiet));
+                // A device that has a network and reaches nothing watches nothing, and the site may be down for everybody.
+                let is_blind = situation.kind() == Kind::Offline && !store.circumstances().offline;
+                let news = if is_blind { News::Unreachable } else { situation.news.clone() };
+                let judged = Situation { news, ..situation.clone() };
+                let due = schedule.try_update_value(|schedule| schedule.look(&judged, now, grace, quiet));
                 due.flatten().map(|_| sentence(situation))
             });
             if let Some(text) = due.filter(|_| watches.get_untracked()) {
@@ -303,7 +326,6 @@ const MARKED_ICON: &str = "data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/20
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::situation::News;
 
     /// Returns the situation of three nodes of which the others are being checked or are coming back.
     fn nodes(healthy: usize, failed: usize) -> Situation {
@@ -372,5 +394,39 @@ mod tests {
         schedule.look(&nodes(2, 1), at(10), grace, false);
         assert_eq!(schedule.next_look(at(12), grace), Some(Duration::from_secs(28)));
         assert_eq!(schedule.next_look(at(90), grace), Some(QUIET_LOOK), "quiet hours delay the alert");
+    }
+
+    #[test]
+    fn a_second_failure_is_told_although_something_else_has_been_amiss_since_the_first() {
+        for news in [News::Slow(vec![1]), News::Cut(1, 2), News::Duplicate(1, 2)] {
+            let amiss = Situation { news, ..nodes(3, 0) };
+            let steps = [(0, amiss.clone()), (1, nodes(1, 2)), (2, amiss), (3, nodes(2, 1))];
+            assert_eq!(
+                reported(&steps, OFF, |_| false),
+                [(1, Alert::NoQuorum), (2, Alert::Back), (3, Alert::NodeFailed)]
+            );
+        }
+    }
+
+    #[test]
+    fn a_node_that_fails_while_another_is_coming_back_is_told_and_a_relapse_is_not() {
+        let with =
+            |down: usize, returning: usize| Situation { down: vec![down], returning: vec![returning], ..nodes(1, 1) };
+        let steps =
+            [(0, nodes(3, 0)), (1, nodes(2, 1)), (2, with(1, 0)), (3, with(0, 1)), (4, nodes(2, 1)), (5, with(1, 0))];
+        assert_eq!(reported(&steps, OFF, |_| false), [1, 2, 5].map(|at| (at, Alert::NodeFailed)));
+    }
+
+    #[test]
+    fn that_bookings_have_resumed_is_told_although_a_node_stays_down() {
+        let steps = [(0, nodes(3, 0)), (1, nodes(1, 2)), (2, nodes(2, 1)), (3, nodes(2, 1)), (4, nodes(1, 2))];
+        assert_eq!(reported(&steps, OFF, |_| false), [(1, Alert::NoQuorum), (2, Alert::Back), (4, Alert::NoQuorum)]);
+    }
+
+    #[test]
+    fn a_node_that_is_cut_off_from_the_others_is_told_like_one_that_is_down() {
+        let apart = Situation { news: News::Apart(vec![2]), ..nodes(3, 0) };
+        let steps = [(0, nodes(3, 0)), (1, apart.clone()), (2, apart), (3, nodes(3, 0))];
+        assert_eq!(reported(&steps, OFF, |_| false), [(1, Alert::NodeFailed), (3, Alert::Back)]);
     }
 }

@@ -152,6 +152,13 @@ impl Episodes {
         self.see(subject, false, now_ms);
     }
 
+    /// Removes the losses of gateways that began at `since_ms` or later, and are open.
+    pub fn retract_gateways(&mut self, since_ms: u64) {
+        self.0.retain(|one| {
+            !matches!(one.subject, Subject::Gateway(_)) || one.ended_ms.is_some() || one.began_ms < since_ms
+        });
+    }
+
     /// Adds to the open episode of `subject` when the cluster says that it began, and who began it.
     pub fn complete(&mut self, subject: &Subject, said_ms: u64, by: Option<&str>) {
         if self.open(subject).and_then(|open| open.said_ms).is_some_and(|known| known != said_ms) {
@@ -216,5 +223,15 @@ mod tests {
             episodes.complete(&a, 10, None);
         }
         assert_eq!(times(&episodes), [(10, None, None)]);
+    }
+
+    #[test]
+    fn only_a_gateway_that_was_lost_together_with_the_network_is_taken_back() {
+        let mut episodes = Episodes::default();
+        let (early, late) = (Subject::Gateway("a".to_owned()), Subject::Gateway("b".to_owned()));
+        let all = [(early, 1_000), (late, 9_000), (Subject::Maintenance("c".to_owned()), 9_000)];
+        all.iter().for_each(|(subject, at_ms)| episodes.see(subject, true, *at_ms));
+        episodes.retract_gateways(5_000);
+        assert_eq!(all.map(|(subject, _)| episodes.open(&subject).is_some()), [true, false, true]);
     }
 }

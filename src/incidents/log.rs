@@ -2,6 +2,7 @@
 //! affected node has recovered. This module is pure: it turns journal entries into incidents.
 
 mod tests;
+mod track;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -9,13 +10,14 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::api_service::export::reason_word;
-use crate::api_service::failover::{Duration, Entry, JournalEvent, NodeState};
+use crate::api_service::failover::{Duration, Entry, FailureReason, JournalEvent, NodeState};
+use track::Track;
 
 /// The kind of an incident at its worst.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum IncidentKind {
-    /// A node works, but is much slower than the others.
+    /// A node works, but is much slower than the others. Such an incident stands beside those of failures.
     Slow,
     /// A node failed.
     NodeFailed,
@@ -151,6 +153,10 @@ impl Incident {
         self.kind != IncidentKind::NodeFailed || self.moved > 0 || self.failed > 0 || self.failed_once()
     }
 
+    fn names(&self, node: &str) -> bool {
+        self.nodes.iter().any(|known| known == node)
+    }
+
     fn failed_once(&self) -> bool {
         self.cause.as_deref() != Some(SUSPECTED)
     }
@@ -173,18 +179,14 @@ const SLOW: &str = "slow";
 /// An open incident is not reported before this age, at which the other nodes have said whether the absence is planned.
 pub(crate) const SETTLES_WITHIN: Duration = Duration::from_secs(1);
 
-/// Maximum number of periods that are stored for one incident. Nodes that keep failing would otherwise fill the
-/// storage.
-const MAX_PERIODS: usize = 500;
-
 /// Groups the entries of one journal into incidents.
 #[derive(Debug, Default)]
 pub struct IncidentLog {
-    last: Option<Incident>,
-    /// The nodes that are not usable at present, followed by those that are slow.
-    failing: BTreeSet<Arc<str>>,
+    failures: Track,
+    /// A slow node is not down, and has an incident of its own.
+    slowness: Track,
+    /// The nodes that the core regards as slow, also while they are down.
     slow: BTreeSet<Arc<str>>,
-    local_fault: bool,
     /// The nodes whose failure the core has taken back, by making them unknown.
     cleared: BTreeSet<Arc<str>>,
     /// The nodes in maintenance.
@@ -193,12 +195,6 @@ pub struct IncidentLog {
     reset: bool,
     /// When the page was opened; `None` if it does not matter.
     opened_ms: Option<u64>,
-    /// The incident was already open when an earlier page was closed, and nothing is known about the time since.
-    resumed: bool,
-    /// Whether `last` may have changed since [`IncidentLog::take_changed`].
-    changed: bool,
-    /// Earlier incidents that have changed since then.
-    finished: Vec<Incident>,
 }
 
 impl IncidentLog {
@@ -209,35 +205,19 @@ impl IncidentLog {
 
     /// Continues an open incident. `left` means that no page has observed the nodes since an earlier one was closed.
     pub fn resume(&mut self, incident: Incident, left: bool) {
-        let open = |trouble: &&AffectedPeriod| trouble.to_ms.is_none();
-        self.failing =
-            crate::sorted::inserted(incident.periods.iter().filter(open).map(|trouble| Arc::from(&*trouble.node)));
-        self.resumed = left;
-        self.last = Some(incident);
+        self.track(incident.kind).resume(incident, left);
     }
 
-    /// Records that an affected node of a continued incident is not failed, but slow.
+    /// Records that a node is slow, although this log has not seen it become so.
     pub fn is_still_slow(&mut self, node: &Arc<str>) {
-        if self.failing.remove(node) {
-            self.slow.insert(Arc::clone(node));
-        }
+        self.slow.insert(Arc::clone(node));
     }
 
     /// Returns the incidents that may have changed since the last call and should be reported. This copies them, so it
     /// is not called for every entry: when many nodes fail at once, there are hundreds of entries a second.
     pub fn take_changed(&mut self, now_ms: u64) -> Vec<Incident> {
-        self.resume_slowness();
-        let opened_ms = self.opened_ms;
-        let is_slow_start = |one: &Incident| opened_ms.is_some_and(|opened| one.is_slow_start(opened, now_ms));
-        let mut changed = std::mem::take(&mut self.finished);
-        changed.retain(|finished| !is_slow_start(finished));
-        let Some(last) = self.last.as_ref().filter(|_| self.changed) else { return changed };
-        // If it lasts, it is reported later.
-        let is_early = is_slow_start(last) || last.is_open() && last.duration(now_ms) < SETTLES_WITHIN;
-        self.changed = last.is_open() && is_early;
-        if last.is_reportable() && !is_early {
-            changed.push(last.clone());
-        }
+        let mut changed = self.slowness.take_changed(self.opened_ms, now_ms);
+        changed.append(&mut self.failures.take_changed(self.opened_ms, now_ms));
         changed
     }
 
@@ -245,131 +225,127 @@ impl IncidentLog {
     pub fn observe(&mut self, entry: &Entry, at_ms: u64) {
         match &entry.event {
             JournalEvent::NodeChanged { node, .. } | JournalEvent::FoundSlow { node, .. }
-                if self.planned.contains(node) =>
-            {
-                return;
-            }
-            JournalEvent::NodeChanged { node, to, reason, .. } => {
-                if *to == NodeState::Unknown {
-                    self.cleared.insert(Arc::clone(node));
-                } else {
-                    self.cleared.remove(node);
-                }
-                if to.usable() {
-                    self.failing.remove(node);
-                    self.period_ended(node, at_ms);
-                } else if *to != NodeState::Probing && self.failing.insert(Arc::clone(node)) {
-                    // A recheck begins no period: the node failed before, in a drill.
-                    self.period_began(node, IncidentKind::NodeFailed, SUSPECTED.to_owned(), at_ms);
-                }
-                // This page has seen the node fail, and therefore sees it recover.
-                self.resumed &= to.usable();
-                self.reset &= *to != NodeState::Failed;
-                if *to == NodeState::Failed {
-                    self.separate_from_slowness();
-                    if let Some(incident) = self.open().filter(|incident| !incident.failed_once()) {
-                        incident.cause = reason.map(reason_word);
-                    }
-                    self.becomes(IncidentKind::NodeFailed);
-                }
-            }
-            JournalEvent::FoundSlow { node, .. } if !self.slow.contains(node) => {
+                if self.planned.contains(node) => {}
+            JournalEvent::NodeChanged { node, to, reason, .. } => self.node_changed(node, *to, *reason, at_ms),
+            JournalEvent::FoundSlow { node, .. } => {
                 self.slow.insert(Arc::clone(node));
-                if self.open().is_none_or(|incident| incident.kind == IncidentKind::Slow) {
-                    self.period_began(node, IncidentKind::Slow, SLOW.to_owned(), at_ms);
-                }
+                self.review_speed(node, at_ms);
             }
             JournalEvent::NoLongerSlow { node, .. } => {
                 self.slow.remove(node);
-                self.period_ended(node, at_ms);
+                self.review_speed(node, at_ms);
             }
             JournalEvent::RequestMoved { from, waited, .. } => {
-                if let Some(incident) =
-                    self.open().filter(|incident| incident.nodes.iter().any(|node| **node == **from))
-                {
+                if let Some(incident) = self.open().find(|incident| incident.names(from)) {
                     incident.moved += 1;
                     incident.longest_ms = incident.longest_ms.max(Some(millis(*waited)));
                 }
             }
             JournalEvent::CallFailed { waited, .. } => {
-                if let Some(incident) = self.open() {
+                if let Some(incident) = self.open().next() {
                     incident.failed += 1;
                     incident.longest_ms = incident.longest_ms.max(Some(millis(*waited)));
                 }
             }
             JournalEvent::OutageBegan => {
                 self.becomes(IncidentKind::Outage);
-                self.open().into_iter().for_each(|incident| incident.is_outage = true);
+                self.failures.open_mut().into_iter().for_each(|incident| incident.is_outage = true);
             }
             JournalEvent::OutageEnded { lasted } => {
-                if let Some(incident) = self.last.as_mut().filter(|last| last.is_outage) {
+                if let Some(incident) = self.failures.last_mut().filter(|last| last.is_outage) {
                     incident.is_outage = false;
                     incident.outage_ms = Some(incident.outage_ms.unwrap_or_default() + millis(*lasted));
                 }
             }
             JournalEvent::LocalFaultBegan => {
                 // The nodes have just been reset to unknown, because they are not to blame.
-                self.local_fault = true;
                 self.retract_failures(at_ms);
-                if self.open().is_none() {
-                    self.begin(IncidentKind::Network, "network".to_owned(), at_ms);
-                }
+                self.begin(IncidentKind::Network, "network", at_ms).hold_open(true);
                 self.becomes(IncidentKind::Network);
             }
             JournalEvent::LocalFaultEnded { .. } => {
-                self.local_fault = false;
-                self.end_if_over(Some(IncidentEnd::Recovered), at_ms);
+                self.failures.hold_open(false);
+                self.failures.end_if_over(Some(IncidentEnd::Recovered), at_ms);
             }
-            JournalEvent::FailuresReset { .. } => self.reset |= self.open().is_some(),
-            _ => return,
+            JournalEvent::FailuresReset { node } => {
+                self.reset = true;
+                self.forget_speed(&|one| node.as_deref().is_none_or(|node| node == one), IncidentEnd::Reset, at_ms);
+            }
+            JournalEvent::PreferenceChanged { node: Some(node) } => {
+                self.forget_speed(&|one| one == &**node, IncidentEnd::Reset, at_ms);
+            }
+            _ => {}
         }
-        self.changed = true;
+    }
+
+    fn node_changed(&mut self, node: &Arc<str>, to: NodeState, reason: Option<FailureReason>, at_ms: u64) {
+        if to == NodeState::Unknown {
+            self.cleared.insert(Arc::clone(node));
+        } else {
+            self.cleared.remove(node);
+        }
+        if to.usable() {
+            self.failures.recover(node, if self.reset { IncidentEnd::Reset } else { IncidentEnd::Recovered }, at_ms);
+            return self.review_speed(node, at_ms);
+        }
+        self.reset &= self.failures.is_open() && to != NodeState::Failed;
+        self.failures.witness();
+        // A recheck begins no period: the node failed before, in a drill.
+        if to != NodeState::Probing {
+            self.begin(IncidentKind::NodeFailed, SUSPECTED, at_ms).affect(node, at_ms);
+        }
+        if to == NodeState::Failed {
+            self.slowness.release(node, None, at_ms);
+            if let Some(incident) = self.failures.open_mut().filter(|incident| !incident.failed_once()) {
+                incident.cause = reason.map(reason_word);
+            }
+        }
+    }
+
+    /// Begins or ends the period in which a usable node is slow.
+    fn review_speed(&mut self, node: &Arc<str>, at_ms: u64) {
+        if self.slow.contains(node) {
+            self.begin(IncidentKind::Slow, SLOW, at_ms).affect(node, at_ms);
+        } else {
+            self.slowness.recover(node, IncidentEnd::Recovered, at_ms);
+        }
+    }
+
+    /// The core forgets the speed of a node that is reset, chosen or removed, and will never say that it keeps pace again.
+    fn forget_speed(&mut self, is_meant: &dyn Fn(&str) -> bool, end: IncidentEnd, at_ms: u64) {
+        self.slow = crate::sorted::inserted(self.slow.iter().filter(|node| !is_meant(node)).cloned());
+        self.slowness.release_all(is_meant, end, at_ms);
     }
 
     /// Sets the nodes in maintenance, whose absence is no incident from now on. Returns those that no longer are.
     pub(crate) fn set_planned(&mut self, planned: Vec<Arc<str>>, at_ms: u64) -> Vec<Arc<str>> {
         for node in &planned {
-            if !(self.failing.remove(node) | self.slow.remove(node)) {
-                continue;
-            }
-            self.changed = true;
-            self.close_period(node, at_ms);
-            let is_all = |last: &mut Incident| last.nodes.len() == 1 && last.duration(at_ms) < SETTLES_WITHIN;
-            if self.last.take_if(is_all).is_none() {
-                // The node has not recovered.
-                self.end_if_over(None, at_ms);
-            }
+            self.slow.remove(node);
+            self.failures.excuse(node, at_ms);
+            self.slowness.excuse(node, at_ms);
         }
         let before = std::mem::replace(&mut self.planned, planned);
         before.into_iter().filter(|node| !self.planned.contains(node)).collect()
     }
 
-    /// Returns when the last incident began.
-    pub(crate) fn began_ms(&self) -> Option<u64> {
-        self.last.as_ref().map(|last| last.began_ms)
+    /// Returns the first time from `at_ms` on at which no incident of this log began, because the beginning identifies one.
+    pub(crate) fn free_from(&self, at_ms: u64) -> u64 {
+        let taken = [self.failures.began_ms(), self.slowness.began_ms()];
+        (at_ms..u64::MAX).find(|ms| !taken.contains(&Some(*ms))).unwrap_or(at_ms)
     }
 
     /// Handles an edit of the list of nodes: a removed node no longer belongs to the open incident.
     pub fn retain_listed(&mut self, is_listed: impl Fn(&str) -> bool, at_ms: u64) {
-        let troubled = self.failing.iter().chain(&self.slow);
-        let gone: Vec<Arc<str>> = troubled.filter(|node| !is_listed(node)).cloned().collect();
-        if gone.is_empty() {
-            return;
-        }
-        for node in gone {
-            self.failing.remove(&node);
-            self.slow.remove(&node);
-            self.close_period(&node, at_ms);
-        }
-        self.end_if_over(Some(IncidentEnd::Removed), at_ms);
-        self.changed = true;
+        self.failures.release_all(&|node| !is_listed(node), IncidentEnd::Removed, at_ms);
+        self.forget_speed(&|node| !is_listed(node), IncidentEnd::Removed, at_ms);
     }
 
     /// Removes the failures that the core took back at `at_ms`. An incident that consisted of them becomes one of the
     /// network, and one that they had prolonged ends with its other nodes.
     fn retract_failures(&mut self, at_ms: u64) {
         let cleared = std::mem::take(&mut self.cleared);
-        let Some(incident) = self.last.as_mut().filter(|last| last.ended_ms.is_none_or(|ended| ended == at_ms)) else {
+        let Some(incident) = self.failures.last_mut().filter(|last| last.ended_ms.is_none_or(|ended| ended == at_ms))
+        else {
             return;
         };
         incident.periods.retain(|period| period.to_ms != Some(at_ms) || !cleared.contains(&*period.node));
@@ -382,110 +358,30 @@ impl IncidentLog {
             *incident = Incident { cause, failed, longest_ms, ..Incident::new(IncidentKind::Network, began_ms) };
         } else if !incident.is_open() {
             incident.ended_ms = periods.iter().filter_map(|period| period.to_ms).max();
-            self.changed = true;
         }
     }
 
-    /// Ends an incident of slowness where the present failures began, and gives them their own: a slow node was not down.
-    fn separate_from_slowness(&mut self) {
-        let Some(slow) = self.last.as_mut().filter(|last| last.is_open() && last.kind == IncidentKind::Slow) else {
-            return;
-        };
-        let last_of = |node: &Arc<str>| slow.periods.iter().rfind(|period| period.node == **node).cloned();
-        let mut failures: Vec<AffectedPeriod> = self.failing.iter().filter_map(last_of).collect();
-        crate::sorted::by(&mut failures, |a, b| a.from_ms.cmp(&b.from_ms));
-        // The beginning identifies an incident.
-        let Some(at_ms) = failures.first().map(|first| first.from_ms).filter(|at_ms| *at_ms > slow.began_ms) else {
-            return;
-        };
-        slow.periods.retain(|period| period.from_ms < at_ms);
-        slow.periods.iter_mut().for_each(|period| period.to_ms = Some(period.to_ms.map_or(at_ms, |to| to.min(at_ms))));
-        slow.nodes.retain(|node| slow.periods.iter().any(|period| period.node == *node));
-        slow.ended_ms = Some(at_ms);
-        let nodes = failures.iter().map(|period| period.node.clone()).collect();
-        let (moved, failed) = (std::mem::take(&mut slow.moved), std::mem::take(&mut slow.failed));
-        let (longest_ms, cause) = (slow.longest_ms.take(), Some(SUSPECTED.to_owned()));
-        let new = Incident::new(IncidentKind::NodeFailed, at_ms);
-        let new = Incident { nodes, cause, moved, failed, longest_ms, periods: failures, ..new };
-        self.finished.extend(self.last.replace(new));
-    }
-
-    /// Begins an incident for the nodes that are slow after a failure has ended.
-    fn resume_slowness(&mut self) {
-        let Some(ended_ms) = self.last.as_ref().and_then(|last| Some(last.ended_ms?.max(last.began_ms + 1))) else {
-            return;
-        };
-        for node in self.slow.clone() {
-            self.period_began(&node, IncidentKind::Slow, SLOW.to_owned(), ended_ms);
-            self.changed = true;
-        }
-    }
-
-    /// Returns whether slow nodes keep the open incident from ending.
-    fn is_about_slowness(&self) -> bool {
-        self.last.as_ref().is_some_and(|last| last.kind == IncidentKind::Slow)
-    }
-
-    fn open(&mut self) -> Option<&mut Incident> {
-        self.last.as_mut().filter(|last| last.is_open())
+    /// Returns the open incidents, the graver one first.
+    fn open(&mut self) -> impl Iterator<Item = &mut Incident> {
+        [&mut self.failures, &mut self.slowness].into_iter().filter_map(Track::open_mut)
     }
 
     fn becomes(&mut self, kind: IncidentKind) {
-        if let Some(incident) = self.open() {
+        if let Some(incident) = self.failures.open_mut() {
             incident.kind = incident.kind.max(kind);
         }
     }
 
-    fn begin(&mut self, kind: IncidentKind, cause: String, at_ms: u64) {
-        (self.reset, self.resumed) = (false, false);
-        let finished = self.last.take().filter(|last| self.changed && last.is_reportable());
-        self.finished.extend(finished);
-        self.last = Some(Incident { cause: Some(cause), ..Incident::new(kind, at_ms) });
+    fn track(&mut self, kind: IncidentKind) -> &mut Track {
+        if kind == IncidentKind::Slow { &mut self.slowness } else { &mut self.failures }
     }
 
-    fn period_began(&mut self, node: &Arc<str>, kind: IncidentKind, cause: String, at_ms: u64) {
-        if self.open().is_none() {
-            self.begin(kind, cause, at_ms);
-        }
-        if let Some(incident) = self.open() {
-            if !incident.nodes.iter().any(|known| **known == **node) {
-                incident.nodes.push(node.to_string());
-            }
-            if incident.periods.len() < MAX_PERIODS {
-                incident.periods.push(AffectedPeriod { node: node.to_string(), from_ms: at_ms, to_ms: None });
-            }
-        }
-    }
-
-    fn period_ended(&mut self, node: &Arc<str>, at_ms: u64) {
-        if self.failing.contains(node) || self.slow.contains(node) && self.is_about_slowness() {
-            return;
-        }
-        self.close_period(node, at_ms);
-        let end = match (self.resumed, self.reset) {
-            (true, _) => IncidentEnd::FoundWell,
-            (false, true) => IncidentEnd::Reset,
-            (false, false) => IncidentEnd::Recovered,
-        };
-        self.end_if_over(Some(end), at_ms);
-    }
-
-    fn close_period(&mut self, node: &str, at_ms: u64) {
-        for trouble in self.last.iter_mut().flat_map(|last| &mut last.periods) {
-            if trouble.node == node {
-                trouble.to_ms.get_or_insert(at_ms);
-            }
-        }
-    }
-
-    fn end_if_over(&mut self, end: Option<IncidentEnd>, at_ms: u64) {
-        if !self.failing.is_empty() || !self.slow.is_empty() && self.is_about_slowness() || self.local_fault {
-            return;
-        }
-        if let Some(incident) = self.open() {
-            (incident.ended_ms, incident.end) = (Some(at_ms), end);
-            incident.periods.iter_mut().for_each(|period| period.to_ms = period.to_ms.or(Some(at_ms)));
-        }
+    /// Begins an incident unless one of its track is open, and returns the track.
+    fn begin(&mut self, kind: IncidentKind, cause: &str, at_ms: u64) -> &mut Track {
+        let incident = Incident { cause: Some(cause.to_owned()), ..Incident::new(kind, self.free_from(at_ms)) };
+        let track = self.track(kind);
+        track.begin(incident);
+        track
     }
 }
 

@@ -12,4 +12,4 @@ pub mod log;
 pub(crate) mod maintenance;
 mod properties;
 pub mod store;
-mod words;
+pub(crate) mod words;

@@ -14,3 +14,8 @@ impl IncidentText {
         }
     }
 }
+
+/// Formats for how long something has lasted. While it goes on, it counts whole seconds like the row of a node.
+pub(crate) fn lasted(ms: u64, is_open: bool) -> String {
+    crate::words::whole_seconds((if is_open { ms } else { ms.saturating_add(500) } / 1_000).max(1))
+}

@@ -223,6 +223,11 @@ impl Situation {
         self.news.kind()
     }
 
+    /// Returns the nodes that answer this browser, but are cut off from the majority.
+    pub(crate) fn apart(&self) -> &[usize] {
+        if let News::Apart(nodes) = &self.news { nodes } else { &[] }
+    }
+
     /// Returns whether the reports of the nodes explain this situation. For a moment, they may be ahead of it or behind.
     pub fn is_explained_by(&self, reports: &Verdict) -> bool {
         match self.kind() {

@@ -202,7 +202,9 @@ fn margin(text: &SituationText, situation: &Situation, known: &Circumstances) ->
     let is_planned = matches!(situation.kind(), Kind::Ok | Kind::Recovering) && !known.planned.is_empty();
     match (if is_planned { Kind::Degraded } else { situation.kind() }, spare) {
         (_, 0) if is_planned && situation.healthy + situation.returning.len() == situation.total => {
-            Some(planned().next_stops.to_owned())
+            let are_needed =
+                known.planned.len() > 1 && known.planned.len() + majority(situation.total) > situation.total;
+            Some((if are_needed { planned().too_many } else { planned().next_stops }).to_owned())
         }
         (Kind::Ok | Kind::Recovering, 0) => Some(text.none_may_fail.to_owned()),
         (Kind::Ok | Kind::Recovering, 1) => Some(text.one_may_fail.to_owned()),

@@ -189,6 +189,12 @@ impl Health {
         NextProbe::Unchanged
     }
 
+    /// Ends the observation that has just begun, because the absence was planned. It is no relapse, nor the cause of one.
+    pub fn excuse(&mut self) {
+        (self.tries, self.relapses, self.recovered_at, self.reason) = (0, 0, None, None);
+        self.enter(Phase::Healthy, self.since);
+    }
+
     /// Returns when the observation of a recovering node ends.
     pub fn stable_at(&self) -> Option<Timestamp> {
         match self.phase {

@@ -1,7 +1,8 @@
 //! Planned absence. A node in maintenance still serves, and asks to be left.
 //!
 //! It is used when no better node is left, and for writes as long as it leads, so maintenance never causes an outage. Whether a
-//! node answers is judged as ever; maintenance only says that its absence is expected.
+//! node answers is judged as ever; maintenance only says that its absence is expected, so that it is healthy as soon as it
+//! is usable again, without a period of observation.
 //!
 //! Three sources can name a node, and any one is enough: its own responses or those of its gateway, the list of ids in the health
 //! report of any node, and the configuration of the client.
@@ -43,7 +44,7 @@ impl Requests {
         self.returning_since.take_if(|since| check_began.is_none_or(|began| began >= *since));
     }
 
-    fn state(&self) -> Option<Maintenance> {
+    pub fn state(&self) -> Option<Maintenance> {
         let returning = self.returning_since.map(|_| Maintenance::Returning);
         if self.is_out_of_service() { Some(Maintenance::OutOfService) } else { returning }
     }

@@ -554,8 +554,12 @@ impl Node {
     /// Changes the node's health and updates what depends on it: the next check and, in a new epoch, the attempts
     /// that wait.
     fn transition(&mut self, change: impl FnOnce(&mut Health) -> NextProbe) {
-        let epoch = self.health.epoch;
+        let (epoch, was_down) = (self.health.epoch, self.state().is_down());
         let next = change(&mut self.health);
+        if was_down && self.state() == NodeState::Recovering && self.maintenance.state().is_some() {
+            self.health.excuse();
+            self.flapping.forget();
+        }
         if self.health.epoch != epoch {
             self.traffic.stop_waiting();
             self.tally.forget_window();

@@ -83,7 +83,15 @@ impl LostGateways {
                 .map(|origin| (Subject::Gateway(origin.clone()), is_out(origin)))
                 .collect()
         };
-        expect_context::<EpisodeStore>().follow(api, Box::new(observe));
+        let episodes = expect_context::<EpisodeStore>();
+        episodes.follow(api, Box::new(observe));
+        // Gateways that were lost a moment before everything else belong to that incident.
+        Effect::new(move |_| {
+            if self.nodes.get() == Kind::Offline {
+                let since_ms = (api.wall_clock_ms(api.now()) - ANSWER_WITHIN.as_millis() as f64) as u64;
+                episodes.change(&|all| all.retract_gateways(since_ms));
+            }
+        });
     }
 
     /// Returns the sentences that name them. There are none while nothing can be reached, because the cause may be this
@@ -94,7 +102,13 @@ impl LostGateways {
 
     /// Returns what to do about them.
     pub fn advice(self) -> &'static str {
-        if self.disagree() { maintenance().same_nodes_advice } else { texts().gateway_advice }
+        if self.disagree() {
+            maintenance().same_nodes_advice
+        } else if self.lost.read().is_empty() {
+            maintenance().no_node_advice
+        } else {
+            texts().gateway_advice
+        }
     }
 
     fn disagree(self) -> bool {

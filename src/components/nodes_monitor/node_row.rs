@@ -18,7 +18,6 @@ use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
-use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::store::IncidentStore;
 use crate::situation::store::SituationStore;
 use crate::situation::{Kind, Situation};
@@ -167,7 +166,7 @@ fn identity(
     }
 }
 
-/// Returns the state of a node in plain words. `is_alone` means that it answers, but there is no majority.
+/// Returns the state of a node in plain words. `is_alone` means that it answers, but reaches no majority.
 fn state_words(node: &NodeSnapshot, is_alone: bool, down_for: Duration) -> String {
     let text = monitor();
     match node.state {
@@ -214,7 +213,8 @@ fn condition(
             None => slower_than(node).unwrap_or_default(),
         })
     };
-    let is_alone = situation.part(|now: &Situation| now.kind() == Kind::Stopped);
+    let is_alone =
+        situation.part(move |now: &Situation| now.kind() == Kind::Stopped || now.apart().contains(&index.get()));
     // Only the words of a node that is down count up.
     let shown_at = Memo::new(move |_| if state.get().is_down() { now.get() } else { Timestamp::ZERO });
     let node = cells.node.clone();
@@ -232,15 +232,7 @@ fn condition(
             )
         })
     };
-    let (is_troubled, url) =
-        (cells.is(|node| node.state.is_in_trouble() || node.slower.is_some()), cells.node.url.clone());
-    let episodes = expect_context::<EpisodeStore>();
-    // A node that comes back from a planned absence has not failed.
-    let is_back_as_planned = move || {
-        let maintenance_ms = episodes.with(|all| all.maintenances_of(&url).next().map(|(began_ms, _)| began_ms));
-        maintenance_ms > incidents.last_trouble_ms(&url)
-    };
-    let has_failed = move || is_troubled.get() && !(state.get() == NodeState::Recovering && is_back_as_planned());
+    let has_failed = cells.is(|node| node.state.is_in_trouble() || node.slower.is_some());
     view! {
         <div class="node-condition">
             <span class="node-state">
@@ -251,7 +243,7 @@ fn condition(
             <button
                 type="button"
                 class="btn btn-quiet node-reset"
-                class:is-needless=move || !has_failed() || service.get().is_some()
+                class:is-needless=move || !has_failed.get() || service.get().is_some()
                 data-testid="node-reset"
                 aria-label=move || maintenance().reset_here.fill([&node_name(index.get())])
                 on:click=move |_| on_reset.run(index.get_untracked())

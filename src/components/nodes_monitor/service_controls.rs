@@ -19,6 +19,7 @@ use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::episodes::Subject;
 use crate::incidents::maintenance::MaintenanceStore;
 use crate::situation::steady::HOLD;
+use crate::situation::store::SituationStore;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::configured_maintenance::{READ_EVERY, read_again};
 use crate::store::notice::NoticeStore;
@@ -40,6 +41,7 @@ struct Asked {
 pub(super) struct ServiceControls {
     api: ApiService,
     cluster: ClusterStore,
+    situation: SituationStore,
     store: MaintenanceStore,
     episodes: EpisodeStore,
     notices: NoticeStore,
@@ -52,7 +54,16 @@ impl ServiceControls {
         let (cluster, asked) = (expect_context::<ClusterStore>(), RwSignal::new(None));
         cluster.on_list_change(move || asked.set(None));
         let (api, store, notices) = (expect_context(), expect_context(), expect_context());
-        Self { api, cluster, store, episodes: expect_context(), notices, writes: Mutation::new(), asked }
+        Self {
+            api,
+            cluster,
+            situation: expect_context(),
+            store,
+            episodes: expect_context(),
+            notices,
+            writes: Mutation::new(),
+            asked,
+        }
     }
 
     /// Returns what the row of a node says about its maintenance, and tracks that. Only a node in maintenance tracks `now`.
@@ -111,6 +122,9 @@ impl ServiceControls {
         let Some(id) = untrack(|| self.store.id_of(index)) else {
             return self.notices.error(text.unknown_id.fill([&name]));
         };
+        if self.situation.now().with_untracked(|now| now.kind().stops_bookings()) {
+            self.notices.info(text.needs_majority);
+        }
         let call = async move {
             let result = if takes_out { api.begin_maintenance(&id) } else { api.end_maintenance(&id) }.await;
             // The client learns of it as that of every other page does.

@@ -37,6 +37,11 @@ impl Recording {
         self.event(ms, JournalEvent::RequestMoved { call, from: from.into(), to, reason, waited });
     }
 
+    fn slow(&mut self, ms: u64, node: &str) {
+        let (latency, other, than) = (Duration::from_millis(300), Duration::from_millis(5), "http://z".into());
+        self.event(ms, JournalEvent::FoundSlow { node: node.into(), latency, than, other, kept: false });
+    }
+
     fn only(&self) -> &Incident {
         assert_eq!(self.incidents.len(), 1, "{:?}", self.incidents);
         &self.incidents[0]
@@ -176,8 +181,7 @@ fn what_was_open_when_the_page_was_left_ends_when_its_nodes_are_found_well() {
 #[test]
 fn a_continued_incident_of_a_slow_node_ends_when_it_keeps_pace_again() {
     let mut recording = Recording::default();
-    let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
-    recording.event(1_000, JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false });
+    recording.slow(1_000, A);
     let mut again = Recording::default();
     again.log.resume(recording.only().clone(), false);
     again.log.is_still_slow(&A.into());
@@ -213,9 +217,7 @@ fn incidents_that_end_and_begin_between_two_looks_are_all_reported() {
 #[test]
 fn a_slow_node_is_an_incident_until_it_keeps_pace_again() {
     let mut recording = Recording::default();
-    let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
-    let found = JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false };
-    recording.event(1_000, found);
+    recording.slow(1_000, A);
     assert_eq!((recording.only().kind, recording.only().is_open()), (IncidentKind::Slow, true));
     recording.event(9_000, JournalEvent::NoLongerSlow { node: A.into(), than: None });
     assert_eq!(recording.only().ended_ms, Some(9_000));
@@ -224,15 +226,14 @@ fn a_slow_node_is_an_incident_until_it_keeps_pace_again() {
 #[test]
 fn a_node_that_is_slow_while_another_one_fails_was_not_down() {
     let mut recording = Recording::default();
-    let (latency, other) = (Duration::from_millis(300), Duration::from_millis(5));
-    recording.event(1_000, JournalEvent::FoundSlow { node: A.into(), latency, than: B.into(), other, kept: false });
+    recording.slow(1_000, A);
     recording.node(2_000, B, NodeState::Failed);
     recording.node(5_000, B, NodeState::Healthy);
     recording.event(9_000, JournalEvent::NoLongerSlow { node: A.into(), than: None });
     let found: Vec<_> =
         recording.incidents.iter().map(|one| (one.kind, one.nodes.concat(), one.began_ms, one.ended_ms)).collect();
     let (slow, failed) = (IncidentKind::Slow, IncidentKind::NodeFailed);
-    let expected = [(slow, A, 1_000, 2_000), (failed, B, 2_000, 5_000), (slow, A, 5_000, 9_000)];
+    let expected = [(slow, A, 1_000, 9_000), (failed, B, 2_000, 5_000)];
     assert_eq!(found, expected.map(|(kind, node, from, to)| (kind, node.to_owned(), from, Some(to))));
 }
 
@@ -266,4 +267,36 @@ fn a_local_fault_neither_prolongs_nor_clears_an_earlier_failure() {
     recording.node(20_100, B, NodeState::Unknown);
     recording.event(20_100, JournalEvent::LocalFaultBegan);
     assert_eq!(recording.only().nodes, [A]);
+}
+
+/// Regression test: the incident stayed open for good, beside a row that called the node healthy.
+#[test]
+fn the_incident_of_a_slow_node_ends_when_an_operator_resets_or_chooses_that_node() {
+    let ended_by = |event| {
+        let mut recording = Recording::default();
+        recording.slow(1_000, A);
+        recording.event(4_000, event);
+        recording.only().ended_ms
+    };
+    let reset = |node: Option<&str>| ended_by(JournalEvent::FailuresReset { node: node.map(Arc::from) });
+    assert_eq!([Some(A), None, Some(B)].map(reset), [Some(4_000), Some(4_000), None]);
+    let choose = |node: &str| ended_by(JournalEvent::PreferenceChanged { node: Some(node.into()) });
+    assert_eq!([A, B].map(choose), [Some(4_000), None]);
+}
+
+#[test]
+fn a_slow_node_that_fails_is_down_and_no_longer_slow() {
+    let mut recording = Recording::default();
+    recording.slow(1_000, A);
+    recording.node(3_000, A, NodeState::Failed);
+    let found: Vec<_> = recording.incidents.iter().map(|one| (one.kind, one.began_ms, one.ended_ms)).collect();
+    assert_eq!(found, [(IncidentKind::Slow, 1_000, Some(3_000)), (IncidentKind::NodeFailed, 3_000, None)]);
+}
+
+#[test]
+fn slowness_and_a_failure_that_begin_together_are_two_incidents() {
+    let mut recording = Recording::default();
+    recording.slow(1_000, A);
+    recording.node(1_000, B, NodeState::Failed);
+    assert_eq!(recording.incidents.iter().map(|one| one.nodes.concat()).collect::<Vec<_>>(), [A, B]);
 }

@@ -106,14 +106,6 @@ impl IncidentStore {
         recorded.map_or_else(|| api.wall_clock_ms(node.since), |ms| ms as f64)
     }
 
-    /// Returns when the last trouble of the node at `url` began.
-    pub(crate) fn last_trouble_ms(self, url: &str) -> Option<u64> {
-        self.incidents.with(|all| {
-            let periods = all.iter().flat_map(|one| &one.periods);
-            periods.filter(|period| period.node == url).map(|period| period.from_ms).max()
-        })
-    }
-
     /// Returns when what the situation is about began, if there is a record of it.
     fn began_ms(self, api: ApiService, now: &Situation) -> Option<u64> {
         if now.kind().stops_bookings() {
@@ -242,14 +234,13 @@ impl IncidentStore {
         let Some(api) = self.update(|following| following.wanted.then_some(following.api)).flatten() else { return };
         let mut log = IncidentLog::since(api.wall_clock_ms(api.now()) as u64);
         let mut stop = BookingStop::default();
-        let open = |stops: bool| {
-            let last = move |incidents: &Vec<Incident>| {
-                incidents.iter().find(|one| (one.kind == IncidentKind::Stopped) == stops).cloned()
-            };
-            self.incidents.try_with_untracked(last).flatten().filter(Incident::is_open)
+        let last = |belongs: fn(IncidentKind) -> bool| {
+            let last = |incidents: &Vec<Incident>| incidents.iter().find(|one| belongs(one.kind)).cloned();
+            self.incidents.try_with_untracked(last).flatten().filter(Incident::is_open).into_iter()
         };
-        open(false).into_iter().for_each(|incident| log.resume(incident, fresh));
-        open(true).into_iter().for_each(|incident| stop.resume(incident, fresh));
+        let failure = last(|kind| !matches!(kind, IncidentKind::Slow | IncidentKind::Stopped));
+        failure.chain(last(|kind| kind == IncidentKind::Slow)).for_each(|incident| log.resume(incident, fresh));
+        last(|kind| kind == IncidentKind::Stopped).for_each(|incident| stop.resume(incident, fresh));
         if !fresh {
             self.next.try_set_value(api.client().recorded());
         }
@@ -285,7 +276,6 @@ impl IncidentStore {
                 }
                 if node.slower.is_some() {
                     recorder.log.is_still_slow(&node.url);
-                    continue;
                 }
                 let (from, to) = (node.state, node.state);
                 let event = JournalEvent::NodeChanged { node: node.url, from, to, reason: node.reason };
@@ -361,7 +351,7 @@ impl IncidentStore {
                 let note = std::mem::take(&mut known.note);
                 *known = Incident { note, ..incident };
             }
-            None => incidents.insert(0, incident),
+            None => incidents.insert(incidents.partition_point(|known| known.began_ms > key), incident),
         });
         self.save(key, Part::Events);
     }
@@ -447,10 +437,8 @@ fn observe_bookings(api: ApiService, situation: SituationStore, recorder: &mut R
         }
         let since = now.since.unwrap_or_else(|| api.now());
         let nodes = down.into_iter().map(|node| node.url.to_string()).collect();
-        // The beginning identifies an incident, and that of the nodes may have the same.
-        let since_ms = api.wall_clock_ms(since) as u64;
         recorder.stop_began.get_or_insert(since);
-        recorder.stop.stopped(nodes, since_ms + u64::from(recorder.log.began_ms() == Some(since_ms)));
+        recorder.stop.stopped(nodes, recorder.log.free_from(api.wall_clock_ms(since) as u64));
     } else if now.kind() > Kind::Stopped && now.kind() != Kind::Checking {
         // A page that has just been opened may know of one failure, and not yet of the other.
         let is_undecided = |node: &NodeSnapshot| node.last_seen.is_none() && !node.state.is_down();

@@ -10,9 +10,9 @@ use crate::i18n::incidents::incidents;
 use crate::incidents::episodes::Key;
 use crate::incidents::log::{Incident, IncidentEnd};
 use crate::incidents::store::IncidentStore;
+use crate::incidents::words::lasted;
 use crate::routes::AppRoute;
 use crate::store::cluster::ClusterStore;
-use crate::words::whole_seconds;
 
 /// The number of incidents displayed.
 const SHOWN: usize = 4;
@@ -59,8 +59,8 @@ fn line(all: Signal<Vec<Incident>>, began_ms: u64) -> impl IntoView {
             if this.is_open() {
                 tick.track();
             }
-            let lasted =
-                whole_seconds((this.duration(api.wall_clock_ms(api.now()) as u64).as_secs_f64().round() as u64).max(1));
+            let ms = this.duration(api.wall_clock_ms(api.now()) as u64).as_millis() as u64;
+            let lasted = lasted(ms, this.is_open());
             let start = if this.is_open() { incidents().open.to_owned() } else { format::time_of_day(began_ms as f64) };
             Some(format!("{start} · {lasted}"))
         });

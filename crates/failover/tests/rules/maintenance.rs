@@ -119,3 +119,22 @@ fn a_stopped_node_is_returning_until_it_is_usable_or_fails_a_new_check() {
         assert_eq!((all(&world)[1], world.state(1).usable()), (None, was_restarted));
     }
 }
+
+/// Regression test: a faultless upgrade ended with "0 of 3 nodes are healthy", and each restart doubled the observation.
+#[test]
+fn a_node_is_healthy_at_once_after_a_planned_stop_and_is_observed_after_any_other() {
+    let mut world = cluster();
+    let mut restart = |before: &[&str], after: &[&str]| {
+        list(&mut world, 0, before, 5);
+        world.kill(1);
+        world.round();
+        world.advance(2_000);
+        assert!(world.state(1).is_down());
+        world.revive(1);
+        list(&mut world, 0, after, 5);
+        world.advance(8_000);
+        world.state(1)
+    };
+    let states = [restart(&["1"], &["1"]), restart(&["1"], &[]), restart(&[], &[])];
+    assert_eq!(states, [NodeState::Healthy, NodeState::Healthy, NodeState::Recovering]);
+}

@@ -7,9 +7,9 @@ use crate::i18n::incidents::incidents;
 use crate::i18n::maintenance::{maintenance, planned};
 use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::episodes::{Episode, Subject};
+use crate::incidents::words::lasted;
 use crate::situation::words::{host, with_article};
 use crate::store::cluster::ClusterStore;
-use crate::words::whole_seconds;
 
 /// Returns what happened, and what there is to add. `index` is that of the node in the list.
 fn words(episode: &Episode, index: Option<usize>) -> (String, String) {
@@ -38,10 +38,10 @@ pub(in crate::pages::admin) fn entry(began_ms: u64, subject: Subject, is_line: b
     let what = move || this.get().map(|this| words(&this, index()).0);
     let more = move || this.get().map(|this| words(&this, index()).1);
     let when = move || {
-        let at = |ms: u64| if is_line { format::time_of_day(ms as f64) } else { format::date_time(ms as f64) };
+        let at = |ms: u64| if is_line { format::time_of_day(ms as f64) } else { format::date_and_second(ms as f64) };
         let Some(ended) = ended_ms() else { return incidents().since.fill([&at(began_ms)]) };
         let when = if is_line { at(began_ms) } else { incidents().from_to.fill([&at(began_ms), &at(ended)]) };
-        let lasted = whole_seconds((ended.saturating_sub(began_ms) / 1_000).max(1));
+        let lasted = lasted(ended.saturating_sub(began_ms), false);
         let is_found_ended = this.get().is_some_and(|this| this.is_found_ended);
         format!("{when} · {}", if is_found_ended { maintenance().at_most.fill([&lasted]) } else { lasted })
     };

@@ -158,7 +158,7 @@ fn incident_view(store: IncidentStore, began_ms: u64) -> impl IntoView {
     });
     let when = move || {
         let text = incidents();
-        let at = |ms: u64| format::date_time(ms as f64);
+        let at = |ms: u64| format::date_and_second(ms as f64);
         this.with(|one| match one.as_ref() {
             None => String::new(),
             Some(Incident { ended_ms: None, .. }) => text.since.fill([&at(began_ms)]),
@@ -194,7 +194,8 @@ fn lasts(this: Signal<Option<Incident>>) -> impl IntoView {
     let open = Memo::new(move |_| this.with(|one| one.as_ref().is_some_and(Incident::is_open)));
     let written = move |now_ms: u64| {
         let lasted = this.with(|one| one.as_ref().map(|one| one.duration(now_ms))).unwrap_or_default();
-        (if open.get() { incidents().lasts } else { incidents().lasted }).fill([&duration(lasted)])
+        let lasted = crate::incidents::words::lasted(lasted.as_millis() as u64, open.get());
+        (if open.get() { incidents().lasts } else { incidents().lasted }).fill([&lasted])
     };
     // The content is updated every second, so it exists only while it is needed.
     move || {

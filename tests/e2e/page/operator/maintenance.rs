@@ -62,6 +62,7 @@ async fn the_leader_is_restarted_without_an_alert_and_with_one_entry_that_says_w
     browser.back().await;
     world.cluster.restart(leader).await.unwrap();
     give_back(browser, leader).await;
+    browser.wait_for_element("[data-testid=cluster-status][data-healthy='3']").await;
     let reset = format!("document.querySelector(\"{}\")", row(leader, " [data-testid=node-reset]"));
     assert_eq!(browser.evaluate(&format!("{reset}.checkVisibility()")).await, false, "nothing has failed");
     browser.wait_for_text(SITUATION, "One may fail without any interruption.").await;
@@ -175,4 +176,13 @@ async fn a_row_keeps_its_place_and_the_beginning_of_its_outage() {
     browser.wait_for_element(&format!("{INCIDENT}[data-open=true]")).await;
     browser.wait_for_text(&row(2, ""), "down for").await;
     assert!(browser.evaluate(&seconds).await.as_u64() >= Some(6));
+}
+
+#[tokio::test]
+async fn an_alert_says_that_neither_the_site_nor_a_node_can_be_reached() {
+    let world = operator_of(ClusterOptions::default()).await;
+    world.browser.devtools("Network.enable", json!({})).await;
+    world.browser.devtools("Network.setBlockedURLs", json!({ "urls": ["*"] })).await;
+    world.browser.wait_for_element(&format!("{SITUATION}[data-kind=offline]")).await;
+    world.browser.wait_for("an alert", "return told.length === 1").await;
 }
