@@ -1747,7 +1747,7 @@ components:
         unknown: { type: integer, minimum: 0, description: Perhaps booked. }
         pending: { type: integer, minimum: 0, description: 0 once the test has ended. }
         timeMs: { $ref: "#/components/schemas/Spread", description: Over the bookings that were made. }
-        consensusMs: { $ref: "#/components/schemas/Spread", description: Over the writes of the test. }
+        consensusMs: { $ref: "#/components/schemas/Spread", description: Over the attempts to write that succeeded. }
         causalMs: { $ref: "#/components/schemas/Spread", description: Over the causal deliveries at the node of the test. }
         longestPause:
           description: The longest time in which no booking was made.

@@ -351,7 +351,7 @@ const RESEARCH: &[Topic] = &[
                 "Read the sentence. The longest pause is the time in which no booking was made; the charts show it beside the failures and the changes of leader. You can stop a test at any time.",
             ]),
             Block::Text(
-                "The history is saved in this browser. You can name tests, compare two, and export them as JSON or CSV, also second by second. “Research” judges its objectives by the last test. With a server that reports only averages, pauses are not measured.",
+                "The history is saved in this browser. You can name tests, compare two, and export them as JSON or CSV, also second by second. In the CSV, the figures of the page begin at the column “requested”; the times and the throughput before it are over one reading a second, and include cancellations. “Research” judges its objectives by the last test. With a server that reports only averages, pauses are not measured.",
             ),
         ],
     },

@@ -365,7 +365,7 @@ const RESEARCH: &[Topic] = &[
                 "Lisez la phrase. La plus longue pause est le temps pendant lequel aucune réservation n’a abouti\u{a0}; les graphiques la montrent à côté des pannes et des changements de leader. Vous pouvez arrêter un test à tout moment.",
             ]),
             Block::Text(
-                "L’historique est enregistré dans ce navigateur. Vous pouvez nommer les tests, en comparer deux, et les exporter en JSON ou en CSV, y compris seconde par seconde. «\u{a0}Recherche\u{a0}» juge ses objectifs d’après le dernier test. Avec un serveur qui ne donne que des moyennes, les pauses ne sont pas mesurées.",
+                "L’historique est enregistré dans ce navigateur. Vous pouvez nommer les tests, en comparer deux, et les exporter en JSON ou en CSV, y compris seconde par seconde. Dans le CSV, les chiffres de la page commencent à la colonne «\u{a0}requested\u{a0}»\u{a0}; les durées et le débit qui précèdent portent sur un relevé par seconde, annulations comprises. «\u{a0}Recherche\u{a0}» juge ses objectifs d’après le dernier test. Avec un serveur qui ne donne que des moyennes, les pauses ne sont pas mesurées.",
             ),
         ],
     },

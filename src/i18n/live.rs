@@ -54,7 +54,7 @@ texts! {
         elections = "Élections", "Elections";
         replications = "Réplications (AppendEntries)", "Replications (AppendEntries)";
         votes = "Demandes de vote", "Vote requests";
-        moves = "Bascules", "Failovers";
+        moves = "Changements de nœud", "Changes of node";
         longest_wait = "Attente maximale d’une requête déplacée", "Longest wait of a moved request";
         calls_failed = "Requêtes sans réponse", "Unanswered requests";
         no_moves = "Aucune bascule depuis l’ouverture de la page.", "No failovers since the page was opened.";

@@ -18,6 +18,8 @@ texts! {
         waiting: Counted<1> =
             Counted { one: t("{0} est en cours."), many: t("{0} sont en cours.") },
             Counted { one: t("{0} is under way."), many: t("{0} are under way.") };
+        given_up: Template<1> =
+            t("Le test en a abandonné {0}, faute de confirmation à temps."), t("The test gave up on {0}, for lack of a confirmation in time.");
         pause: Template<1> = t("La plus longue pause a duré {0}."), t("The longest pause was {0}.");
         /// Values: its length, and an event.
         pause_when: Template<2> =
@@ -57,8 +59,9 @@ texts! {
         /// Values: two times.
         from_to: Template<2> = t("de {0} à {1}"), t("{0} to {1}");
         to_the_end: Template<1> = t("de {0} à la fin"), t("{0} to the end");
-        /// Value: "A", "B" or "A, B".
-        marks_of: Template<1> = t("Les repères sont les événements de {0}."), t("The marks are the events of {0}.");
+        load_ended =
+            "fin de la charge\u{a0}; ensuite, seules les réservations en cours s’achèvent",
+            "the load ended; what follows are only the bookings that were under way";
 
         requested = "Demandées", "Requested";
         booked = "Abouties", "Made";
@@ -73,8 +76,8 @@ texts! {
         p99 = "99\u{a0}%", "99%";
         slowest = "la plus lente", "slowest";
         over_bookings =
-            "Sur les réservations abouties, chacune depuis l’instant où elle était prévue. Le consensus porte sur chaque écriture, la latence sur chaque livraison.",
-            "Over the bookings that were made, each from when it was due. Consensus is over every write, and latency over every delivery.";
+            "Sur les réservations abouties, chacune depuis l’instant où elle était prévue. La latence porte sur chaque livraison, le consensus sur les seules tentatives d’écriture réussies\u{a0}: l’attente d’un leader ou d’une majorité peut y manquer.",
+            "Over the bookings that were made, each from when it was due. Latency is over every delivery, and consensus only over the attempts to write that succeeded: it may lack the wait for a leader or a majority.";
         over_readings =
             "Sur les relevés du serveur, et non sur les réservations\u{a0}: une pause n’y apparaît pas.",
             "Over the server’s readings, not over bookings: a pause does not show in them.";
@@ -112,7 +115,10 @@ texts! {
             t("No news of the test for {0}: bookings may be waiting. The figures below are from before.");
         /// Value: the duration of the load and of the wait for its backlog.
         ended_after: Template<1> = t("La dernière s’est terminée après {0}."), t("The last one ended after {0}.");
-        undisturbed = "Aucun nœud n’est tombé en panne pendant ce test.", "No node failed during this test.";
+        met_undisturbed = "atteint, mais sans aucune panne", "met, but no node failed";
+        distorted = "faussé par une panne", "distorted by a failure";
+        /// Values: the healthy nodes as "1/3", and the number of those that are under observation.
+        coming_back: Template<2> = t("{0}, et {1} en reprise"), t("{0}, and {1} coming back");
         end = "Fin", "End";
         end_completed = "mené à terme", "completed";
         end_early = "avant terme", "early";

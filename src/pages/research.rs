@@ -29,10 +29,22 @@ const TOO_FEW_FOR_PAUSES: f64 = 2.0;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Verdict {
     Met,
+    /// The objective is about failures, and there was none.
+    MetUndisturbed,
     Missed,
     /// The figure would have been better with more load.
     LoadTooLow,
+    /// The objective is about a cluster that is whole.
+    Distorted,
     NotMeasured,
+}
+
+/// The kind of test by which an objective is judged.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Needs {
+    Calm,
+    Failure,
+    Any,
 }
 
 /// A research objective.
@@ -40,6 +52,7 @@ struct Objective {
     name: fn(&LiveText) -> &'static str,
     target: fn(&LiveText) -> &'static str,
     measure: fn(&TestResults) -> Option<f64>,
+    needs: Needs,
     is_met: fn(f64) -> bool,
     /// Returns whether the load of the test was high enough to call the target missed.
     can_miss: fn(&TestResults) -> bool,
@@ -51,6 +64,7 @@ static OBJECTIVES: [Objective; 4] = [
         name: |text| text.ratio,
         target: |text| text.ratio_target,
         measure: ratio,
+        needs: Needs::Calm,
         is_met: |ratio| ratio < 0.5,
         can_miss: |_| true,
         written: format::measured,
@@ -59,6 +73,7 @@ static OBJECTIVES: [Objective; 4] = [
         name: |text| text.longest_interruption,
         target: |text| text.recovery_target,
         measure: TestResults::interruption,
+        needs: Needs::Failure,
         is_met: |seconds| seconds < 1.0,
         can_miss: |results| asked_rate(results).is_none_or(|rate| rate > TOO_FEW_FOR_PAUSES),
         written: |seconds| Unit::Milliseconds.written(seconds * 1_000.0),
@@ -67,6 +82,7 @@ static OBJECTIVES: [Objective; 4] = [
         name: |text| text.efficiency,
         target: |text| text.efficiency_target,
         measure: |results| results.rate(Rate::HotProducerEfficiency),
+        needs: Needs::Any,
         is_met: |percent| percent > 85.0,
         can_miss: |_| true,
         written: |percent| Unit::Percent.written(percent),
@@ -77,6 +93,7 @@ static OBJECTIVES: [Objective; 4] = [
         measure: |results| {
             Some(results.rate(Rate::SecurityValidations)? / results.duration.filter(|time| *time > 0.0)?)
         },
+        needs: Needs::Any,
         is_met: |rate| rate > 1_000.0,
         can_miss: |_| false,
         written: format::measured,
@@ -97,8 +114,13 @@ impl Objective {
     /// Returns the measurement and what follows from it.
     fn judged(&self, results: Option<&TestResults>) -> (Option<f64>, Verdict) {
         let measured = results.filter(|results| results.saw_it_all() && !results.is_empty()).and_then(self.measure);
+        let was_disturbed = results.is_some_and(TestResults::was_disturbed);
         let verdict = match measured {
             None => Verdict::NotMeasured,
+            Some(_) if self.needs == Needs::Calm && was_disturbed => Verdict::Distorted,
+            Some(value) if (self.is_met)(value) && self.needs == Needs::Failure && !was_disturbed => {
+                Verdict::MetUndisturbed
+            }
             Some(value) if (self.is_met)(value) => Verdict::Met,
             Some(_) if results.is_some_and(self.can_miss) => Verdict::Missed,
             Some(_) => Verdict::LoadTooLow,
@@ -121,15 +143,14 @@ fn targets() -> impl IntoView {
     let said = move || {
         let of = |(results, is_running): &(Option<TestResults>, bool)| {
             let results = results.as_ref().filter(|all| all.says_something())?;
-            let events = events_at(api, results, &[]);
-            let is_calm = results.interruption().is_some() && events.is_empty() && !is_running;
-            let calm = if is_calm { result().undisturbed } else { "" };
-            Some(format!("{} {calm}", sentence(results, *is_running, &events)))
+            Some(sentence(results, *is_running, &events_at(api, results, &[])))
         };
         last.value().with(|last| last.as_ref().and_then(of))
     };
     let verdict = move |row: &usize| match judged(*row).1 {
         Verdict::Met => live().target_met,
+        Verdict::MetUndisturbed => result().met_undisturbed,
+        Verdict::Distorted => result().distorted,
         Verdict::Missed => live().target_missed,
         Verdict::LoadTooLow => live().load_too_low,
         Verdict::NotMeasured => live().not_measured,
@@ -144,9 +165,9 @@ fn targets() -> impl IntoView {
     ];
     let row = move |row: Signal<usize>, cells| {
         let met = move || match judged(row.get()).1 {
-            Verdict::Met => Some("true"),
+            Verdict::Met | Verdict::MetUndisturbed => Some("true"),
             Verdict::Missed => Some("false"),
-            Verdict::LoadTooLow | Verdict::NotMeasured => None,
+            Verdict::LoadTooLow | Verdict::Distorted | Verdict::NotMeasured => None,
         };
         view! { <tr data-testid="objective" data-met=met>{cells}</tr> }.into_any()
     };
@@ -192,7 +213,7 @@ pub fn ResearchPage() -> impl IntoView {
 mod tests {
     use serde_json::{Value, json};
 
-    use super::Verdict::{LoadTooLow, Met, Missed, NotMeasured};
+    use super::Verdict::{Distorted, LoadTooLow, Met, MetUndisturbed, Missed, NotMeasured};
     use super::*;
 
     fn verdicts(raw: Value) -> [Verdict; 4] {
@@ -214,10 +235,26 @@ mod tests {
                                    "longestPause": { "from": 10, "to": 10.0 + seconds } });
             verdicts(json!({ "phase": phase, "configuration": { "reservationRate": rate }, "bookings": bookings }))[1]
         };
-        assert_eq!([interruption(0.9, 20.0, "completed"), interruption(8.0, 20.0, "completed")], [Met, Missed]);
+        assert_eq!(
+            [interruption(0.9, 20.0, "completed"), interruption(8.0, 20.0, "completed")],
+            [MetUndisturbed, Missed]
+        );
         assert_eq!(
             [interruption(2.0, 0.5, "completed"), interruption(0.1, 20.0, "aborted")],
             [LoadTooLow, NotMeasured]
         );
+    }
+
+    #[test]
+    fn an_interruption_is_judged_by_a_failure_and_the_ratio_of_latencies_without_one() {
+        let spread = |mean: f64| json!({ "mean": mean, "p50": 1, "p99": 1, "max": 1 });
+        let with = |events: Value| {
+            verdicts(
+                json!({ "bookings": { "requested": 9, "booked": 9, "refused": 0, "failed": 0, "unknown": 0, "events": events,
+                "causalMs": spread(1.0), "consensusMs": spread(4.0), "longestPause": { "from": 1, "to": 1.5 } } }),
+            )
+        };
+        assert_eq!(with(json!([]))[..2], [Met, MetUndisturbed]);
+        assert_eq!(with(json!([{ "kind": "down", "node": "1", "at": 1, "until": 9 }]))[..2], [Distorted, Met]);
     }
 }

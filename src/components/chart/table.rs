@@ -1,4 +1,4 @@
-//! The readings of a chart as a table, newest first.
+//! The readings of a chart as a table, newest first. The seconds of a test are in their order.
 
 use leptos::prelude::*;
 
@@ -45,7 +45,13 @@ pub(super) fn view(of: Shown) -> impl IntoView {
             Axis::Category => text.bar,
         }
     };
-    let shown = Signal::derive(move || lines.with_value(|lines| rows_of(lines, spec.axis)));
+    let shown = Signal::derive(move || {
+        let (mut rows, count) = lines.with_value(|lines| rows_of(lines, spec.axis));
+        if of.marks.is_some() {
+            rows.reverse();
+        }
+        (rows, count)
+    });
     let note = move || {
         let number = |number: usize| format::integer(number as u64);
         shown.with(|(rows, count)| chart().newest_of.fill([&number(rows.len()), &number(*count)]))

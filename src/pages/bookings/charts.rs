@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use crate::api_service::endpoints::series::Series;
 use crate::components::chart::series::{part, use_series};
-use crate::components::chart::{Axis, Chart, Line, Point, words};
+use crate::components::chart::{Axis, Chart, Line, Point, TimeRange, words};
 use crate::components::section::data_section;
 use crate::i18n::admin::admin;
 use crate::spreadsheet;
@@ -12,6 +12,7 @@ use crate::time::{Moment, zone};
 
 /// Renders the section of charts.
 pub(super) fn charts() -> impl IntoView {
+    provide_context(TimeRange::default());
     let remote = use_series(&[Series::AdminReservations, Series::AdminProcessing, Series::AdminHours]);
     let lines = move |index: usize, id, title: fn() -> &'static str, unit: fn() -> &'static str| {
         let (points, empty) = part(remote, index, || admin().chart_empty);

@@ -23,17 +23,13 @@ use crate::words::named_node;
 /// The polling interval. No event reveals a booking that was refused.
 const PAUSE: Duration = Duration::from_secs(5);
 
-fn percent(percent: Option<f64>) -> Option<String> {
-    percent.map(|percent| format::percent(percent / 100.0))
-}
-
-/// Returns the percentage of successful reservations among those whose outcome is known. The rate that a node reports may
-/// include reservations that it only forwarded.
-fn success_rate(metrics: &ReservationMetrics) -> Option<f64> {
-    let counted = metrics.successful_reservations.zip(metrics.failed_reservations);
-    let Some((successful, failed)) = counted else { return metrics.success_rate };
-    let known = successful.saturating_add(failed);
-    (known > 0).then(|| successful as f64 * 100.0 / known as f64)
+/// Returns the number of successful reservations, or else the node's own percentage. One that this page worked out would say
+/// 100 % while requests get nowhere.
+fn successful(metrics: &ReservationMetrics) -> Option<String> {
+    metrics
+        .successful_reservations
+        .map(format::integer)
+        .or_else(|| Some(format::percent(metrics.success_rate? / 100.0)))
 }
 
 /// Renders the section. `deliveries` come from the stream of the latency section.
@@ -54,7 +50,7 @@ pub fn producers(deliveries: DeliverySignals) -> impl IntoView {
     ask_without_stream(state, move || remote.refresh());
     let list = vec![
         figure_of(remote, || live().total, |all| Some(format::integer(all.total_reservations?))),
-        figure_of(remote, || live().success_rate, |all| percent(success_rate(all))),
+        figure_of(remote, || live().success_rate, successful),
         figure_of(remote, || live().failed, |all| Some(format::integer(all.failed_reservations?))),
         figure_of(remote, || live().redirected, |all| Some(format::integer(all.redirected_reservations?))),
         figure_of(remote, || live().processing_time, |all| Some(format::milliseconds(all.average_processing_time_ms?))),

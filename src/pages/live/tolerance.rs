@@ -15,6 +15,8 @@ use crate::data::Query;
 use crate::hooks::{StreamNotice, use_stream};
 use crate::i18n::format;
 use crate::i18n::live::live;
+use crate::i18n::results::result;
+use crate::situation::store::SituationStore;
 use crate::store::cluster::ClusterStore;
 use crate::words::{named_node, node_name};
 
@@ -42,6 +44,7 @@ pub fn tolerance() -> impl IntoView {
     let state = use_stream(StreamKind::Raft, Box::new(listener));
     ask_without_stream(state, move || raft.refresh());
     let healthy = cluster.part(|overview| (overview.healthy, overview.total));
+    let returning = expect_context::<SituationStore>().part(|now| now.returning.len());
     let current = cluster.part(|overview| overview.current);
     let standing = vec![
         (
@@ -54,7 +57,11 @@ pub fn tolerance() -> impl IntoView {
             words(|| live().healthy),
             Signal::derive(move || {
                 let (healthy, total) = healthy.get();
-                format!("{healthy}/{total}")
+                let words = format!("{healthy}/{total}");
+                match returning.get().min(total - healthy) {
+                    0 => words,
+                    count => result().coming_back.fill([&words, &count.to_string()]),
+                }
             }),
         ),
     ];

@@ -3,10 +3,11 @@
 use leptos::prelude::*;
 
 use super::events::Event;
-use super::figures::measure_name;
+use super::figures::{Unit, measure_name};
 use crate::api_service::endpoints::performance::{BookedSecond, Measure, TestResults};
 use crate::components::chart::geometry::numbered;
 use crate::components::chart::{Axis, Chart, Line, Mark, Point, words};
+use crate::i18n::chart::chart as chart_words;
 use crate::i18n::performance::performance;
 use crate::i18n::results::result;
 
@@ -61,6 +62,46 @@ pub fn timeline(results: Results, events: Memo<Vec<Event>>) -> AnyView {
         </div>
     }
     .into_any()
+}
+
+/// Renders what the marks on the time axis are, and where the load ended if the axis goes beyond that. `lead` begins each
+/// line.
+pub fn event_list(results: Results, events: Memo<Vec<Event>>, lead: Signal<String>) -> impl IntoView {
+    let line = move |event: &Event| {
+        let [from, to] = [event.from, event.to].map(|at| Unit::Seconds.written(at));
+        // Nodes are asked only a few times a second.
+        let is_to_the_end =
+            results.with(|all| all.as_ref()?.duration).is_some_and(|lasted| (event.to - lasted).abs() < 0.5);
+        let when = match event.to > event.from {
+            true if is_to_the_end => result().to_the_end.fill([&from]),
+            true => result().from_to.fill([&from, &to]),
+            false => from,
+        };
+        let seen = event.is_seen_here.then(|| format!(" ({})", result().seen_here));
+        view! {
+            <li data-testid="test-event">
+                <span class="chart-mark" class:chart-moment=event.to == event.from aria-hidden="true"></span>
+                <b>{lead}</b> {format!("{}{}{}", chart_words().lead.fill([&when]), event.what.words(), seen.unwrap_or_default())}
+            </li>
+        }
+    };
+    let load_ended = Memo::new(move |_| results.with(|all| load_ended_before_the_last(all.as_ref()?)));
+    let end = move |at| {
+        let when = chart_words().lead.fill([&Unit::Seconds.written(at)]);
+        view! { <li class="muted" data-testid="load-ended"><b>{lead}</b> {when} {result().load_ended}</li> }
+    };
+    view! {
+        <ul class="test-events" aria-label=|| result().events hidden=move || events.with(Vec::is_empty) && load_ended.get().is_none()>
+            {move || events.with(|events| events.iter().map(line).collect_view())}
+            {move || load_ended.get().map(end)}
+        </ul>
+    }
+}
+
+/// Returns when the load ended, if bookings were made after that. Their second is no whole one, and would look like a dip.
+fn load_ended_before_the_last(results: &TestResults) -> Option<f64> {
+    let seconds = results.bookings()?.seconds.len() as f64;
+    results.duration.filter(|load| results.completed == Some(true) && seconds > *load)
 }
 
 /// Renders the readings of a backend that has no timeline.

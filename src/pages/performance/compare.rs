@@ -159,16 +159,16 @@ pub fn compare(state: Performance) -> impl IntoView {
         })
     });
     let runs = chosen.map(|run| Memo::new(move |_| run.with(|run| Some(run.as_ref()?.results.clone()))));
-    let events = Memo::new(move |_| {
-        let of = |run: Run| events_at(state.api, &run.results, &run.outages);
-        chosen.iter().filter_map(Memo::get).flat_map(of).collect()
+    let of_each = chosen.map(|run| {
+        Memo::new(move |_| {
+            run.with(|run| {
+                run.iter().flat_map(|run| events_at(state.api, &run.results, &run.outages)).collect::<Vec<_>>()
+            })
+        })
     });
-    let marks_of = move || {
-        let has_events = |place: &usize| {
-            chosen[*place].get().is_some_and(|run| !events_at(state.api, &run.results, &run.outages).is_empty())
-        };
-        let letters: Vec<&str> = (0..2).filter(has_events).map(letter).collect();
-        (!letters.is_empty()).then(|| result().marks_of.fill([&letters.join(", ")]))
+    let events = Memo::new(move |_| of_each.iter().flat_map(Memo::get).collect());
+    let key = move |place: usize| {
+        charts::event_list(runs[place], of_each[place], Signal::derive(move || format!("{} ", letter(place))))
     };
     let timelines =
         Memo::new(move |_| runs[0].with(|a| runs[1].with(|b| Some(have_timelines([a.as_ref()?, b.as_ref()?])))));
@@ -178,13 +178,20 @@ pub fn compare(state: Performance) -> impl IntoView {
         };
         let named = [0, 1].map(|place| {
             let title = move || chosen[place].with(|run| run.as_ref().map(Run::title));
-            view! { <li data-testid="compared-run"><b>{move || letter(place)}</b> " " <bdi>{title}</bdi></li> }
+            // That no booking was lost is half of the answer, and equal rows are left out.
+            let made = move || {
+                runs[place].with(|run| {
+                    let all = run.as_ref().filter(|run| run.saw_it_all())?.bookings()?;
+                    Some(format!(" · {}", result().made.fill([&format::integer(all.booked), &format::integer(all.requested)])))
+                })
+            };
+            view! { <li data-testid="compared-run"><b>{move || letter(place)}</b> " " <bdi>{title}</bdi> <span class="muted">{made}</span></li> }
         });
         view! {
             <div class="stack comparison">
                 <ul class="compared-runs">{named.into_iter().collect_view()}</ul>
                 {tables(state, chosen, timelines)}
-                <div>{charts::compared(runs, events, timelines)} <p class="field-note" hidden=!timelines>{marks_of}</p></div>
+                <div class="stack">{charts::compared(runs, events, timelines)} <div hidden=!timelines>{key(0)} {key(1)}</div></div>
             </div>
         }
         .into_any()

@@ -29,6 +29,16 @@ const OF_BOOKINGS: [Column; 8] = [
     ("bookingMaxMs", |all| Some(all.time_ms?.max)),
 ];
 
+/// The times as the page shows them. The older columns are over one reading a second.
+const OF_WRITES: [Column; 6] = [
+    ("consensusP50Ms", |all| Some(all.consensus_ms?.p50)),
+    ("consensusP99Ms", |all| Some(all.consensus_ms?.p99)),
+    ("consensusMaxMs", |all| Some(all.consensus_ms?.max)),
+    ("causalP50Ms", |all| Some(all.causal_ms?.p50)),
+    ("causalP99Ms", |all| Some(all.causal_ms?.p99)),
+    ("causalMaxMs", |all| Some(all.causal_ms?.max)),
+];
+
 /// Returns "down 2 at 3.1 until 9".
 fn event(TestEvent { kind, at, until, node, .. }: &TestEvent) -> String {
     let until = until.map(|until| format!(" until {until}")).unwrap_or_default();
@@ -52,6 +62,7 @@ impl History {
         names.extend(["failureRate", "disturbed", "seenAtZone", "name"].map(str::to_owned));
         names.extend(OF_BOOKINGS.map(|(name, _)| name.to_owned()));
         names.extend(["longestPauseMs", "bookedPerSecond", "events"].map(str::to_owned));
+        names.extend(OF_WRITES.map(|(name, _)| name.to_owned()));
         let records = self.runs().iter().map(|run| {
             let results = &run.results;
             let number = |value| spreadsheet::number(value);
@@ -78,13 +89,14 @@ impl History {
             }
             cells.push(number(failure_rate(results)));
             let events = results.bookings().map_or(&[][..], |all| &all.events);
-            cells.push((run.disturbed || !events.is_empty() || !results.saw_it_all()).to_string());
+            cells.push((run.disturbed || results.was_disturbed()).to_string());
             cells.push(spreadsheet::zone(run.at));
             cells.push(spreadsheet::text(&run.name));
             cells.extend(OF_BOOKINGS.map(|(_, read)| number(results.bookings().and_then(read))));
             cells.push(number(results.interruption().map(|seconds| (seconds * 1_000.0).round())));
             cells.push(number(booked_per_second(results).map(|rate| (rate * 100.0).round() / 100.0)));
             cells.push(spreadsheet::text(&events.iter().map(event).collect::<Vec<_>>().join(" | ")));
+            cells.extend(OF_WRITES.map(|(_, read)| number(results.bookings().and_then(read))));
             cells
         });
         spreadsheet::csv(&names, records)

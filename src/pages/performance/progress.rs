@@ -4,7 +4,7 @@ use leptos::html::Button;
 use leptos::prelude::*;
 
 use super::charts::{self, Results};
-use super::events::{Event, events_at};
+use super::events::events_at;
 use super::figures::{Figure, Timed, Unit, counts, statistics, timed};
 use super::sentence::{claims_rates, label, sentence};
 use super::state::{Busy, Performance, Progress};
@@ -12,40 +12,12 @@ use crate::api_service::endpoints::performance::{GuessedUnits, TestResults};
 use crate::components::section::{continue_at, data_section};
 use crate::components::table::{Column, Table, plain_row};
 use crate::hooks::{focused, use_now};
-use crate::i18n::chart::chart;
 use crate::i18n::format;
 use crate::i18n::performance::performance;
 use crate::i18n::results::result;
 use crate::situation::store::SituationStore;
 use crate::situation::words::with_article;
 use crate::words::{named_node, whole_seconds};
-
-/// Renders what the marks on the time axis are.
-fn event_list(results: Results, events: Memo<Vec<Event>>) -> impl IntoView {
-    let line = move |event: &Event| {
-        let [from, to] = [event.from, event.to].map(|at| Unit::Seconds.written(at));
-        // Nodes are asked only a few times a second.
-        let is_to_the_end =
-            results.with(|all| all.as_ref()?.duration).is_some_and(|lasted| (event.to - lasted).abs() < 0.5);
-        let when = match event.to > event.from {
-            true if is_to_the_end => result().to_the_end.fill([&from]),
-            true => result().from_to.fill([&from, &to]),
-            false => from,
-        };
-        let seen = event.is_seen_here.then(|| format!(" ({})", result().seen_here));
-        view! {
-            <li data-testid="test-event">
-                <span class="chart-mark" class:chart-moment=event.to == event.from aria-hidden="true"></span>
-                {format!("{}{}{}", chart().lead.fill([&when]), event.what.words(), seen.unwrap_or_default())}
-            </li>
-        }
-    };
-    view! {
-        <ul class="test-events" aria-label=|| result().events hidden=move || events.with(Vec::is_empty)>
-            {move || events.with(|events| events.iter().map(line).collect_view())}
-        </ul>
-    }
-}
 
 fn count_list(results: Results, running: Memo<bool>) -> impl IntoView {
     let item = |figure: Figure| {
@@ -186,7 +158,7 @@ pub fn progress(state: Performance) -> impl IntoView {
                 <p class="field-note">{move || results.with(|all| all.as_ref().map(label))}</p>
             </div>
             {move || if has_bookings.get() { charts::timeline(results, events) } else { charts::of_readings(results) }}
-            {event_list(results, events)} {count_list(results, running)} {guessed_units(results)} {times(results, has_bookings)}
+            {charts::event_list(results, events, Signal::default())} {count_list(results, running)} {guessed_units(results)} {times(results, has_bookings)}
         </div>
     };
     data_section("test", || performance().current.to_owned(), state.progress, content.into_any())

@@ -58,7 +58,9 @@ fn about(
     });
     let made = made.fill([&format::integer(bookings.booked), &format::integer(bookings.requested)]);
     let last = overran.map(|seconds| text.ended_after.fill([&Unit::Seconds.written(seconds)]));
-    [Some(made), took, waiting, last, pause].into_iter().flatten()
+    let lost = bookings.failed.saturating_add(bookings.unknown);
+    let given_up = (lost > 0).then(|| text.given_up.number(lost));
+    [Some(made), took, given_up, waiting, last, pause].into_iter().flatten()
 }
 
 /// Returns the bookings per second at which a test was set to run; `None` at the maximum load, and if the backend does not say.

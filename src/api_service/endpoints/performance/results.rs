@@ -172,6 +172,11 @@ impl TestResults {
         !matches!(self.early_end, Some(EarlyEnd::CutShort | EarlyEnd::CouldNotRun))
     }
 
+    /// Returns whether the cluster reports that a node failed or the leader changed during the test.
+    pub(crate) fn was_disturbed(&self) -> bool {
+        !self.saw_it_all() || self.bookings().is_some_and(|all| !all.events.is_empty())
+    }
+
     /// Returns the longest pause between two bookings in seconds, if that was measured.
     pub(crate) fn interruption(&self) -> Option<f64> {
         let bookings = self.bookings().filter(|_| self.saw_it_all())?;

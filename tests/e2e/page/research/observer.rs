@@ -123,12 +123,12 @@ async fn text_of(browser: &Browser, css: &str) -> String {
     text.as_str().unwrap_or_default().replace('\u{a0}', " ")
 }
 
-/// Waits until the table of a chart adds up to `sum`, and returns its values, oldest first.
+/// Waits until the table of a chart adds up to `sum`, and returns its values.
 async fn chart_adds_up(browser: &Browser, chart: &str, sum: usize) -> Vec<f64> {
     browser.click(&format!("[data-testid={chart}][data-empty=false] [data-testid=chart-table]")).await;
     let script = format!(
         "const all = [...document.querySelectorAll('[data-testid={chart}] tbody td')].map(cell => parseFloat(cell.textContent)); \
-         return all.reduce((sum, one) => sum + one, 0) === {sum} && all.reverse()"
+         return all.reduce((sum, one) => sum + one, 0) === {sum} && all"
     );
     serde_json::from_value(browser.wait_for(&format!("{sum} bookings in {chart}"), &script).await).expect("numbers")
 }
@@ -195,8 +195,9 @@ async fn observed(fault: Fault, seconds: u32) -> String {
         // An observer who repeats a booking is counted again, and another leader has counted other requests.
         let at_the_leader = figures(browser, "[data-testid=producers]").await;
         assert_eq!(
-            ["Booking requests, repeats included", "Refused or failed"].map(|name| count(&at_the_leader[name])),
-            [seen.booked, 0]
+            ["Booking requests, repeats included", "Successful", "Refused or failed"]
+                .map(|name| count(&at_the_leader[name])),
+            [seen.booked, seen.booked, 0]
         );
     }
 

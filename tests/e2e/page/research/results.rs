@@ -49,6 +49,9 @@ async fn a_result_begins_with_a_sentence_and_a_comparison_with_what_differs() {
     let differs =
         ["What happened nothing node 1 took the lead from node 2", "Entry nodes 1 3", "Longest pause 53 ms 1.1 s × 20"];
     assert_eq!(texts(&world, "[data-testid=compare] tbody tr").await, differs);
+    world.browser.wait_for_text("[data-testid=compared-run]", "80 of 80 bookings were made").await;
+    let key = texts(&world, "[data-testid=compare] [data-testid=test-event]").await.concat();
+    assert!(key.starts_with("B ") && key.ends_with("s: node 1 took the lead from node 2"), "{key}");
 }
 
 #[tokio::test]
@@ -82,4 +85,11 @@ async fn a_backend_with_averages_alone_is_not_said_to_have_had_no_pause() {
         page_with(&json!({ "completed": true, "duration": 12, "successRate": 97.5, "throughput": 8 }), &[]).await;
     world.browser.wait_for_text("[data-testid=test-sentence]", "This server measures neither pauses").await;
     world.browser.wait_for_text("[data-testid=test]", "does not say what it is taken over").await;
+}
+
+#[tokio::test]
+async fn the_second_after_the_end_of_the_load_is_explained() {
+    let mut results = leader_killed();
+    results["bookings"]["seconds"].as_array_mut().unwrap().push(json!({ "booked": 2 }));
+    page_with(&results, &[]).await.browser.wait_for_text("[data-testid=load-ended]", "the load ended").await;
 }
