@@ -33,6 +33,8 @@ texts! {
 texts! {
     /// The administrator's texts about a temporary password. Values: the address of the account.
     pub(crate) fn temporary() -> TemporaryText {
+        search = "Chercher un nom ou une adresse", "Search for a name or an address";
+        none_found = "Aucun compte trouvé.", "No account was found.";
         column = "Mot de passe", "Password";
         give = "Donner un mot de passe temporaire…", "Give a temporary password…";
         not_replaced = "Mot de passe temporaire pas encore remplacé", "Temporary password not yet replaced";

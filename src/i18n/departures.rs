@@ -22,6 +22,9 @@ texts! {
         found_passengers: Counted<1> =
             Counted { one: t("{0} billet trouvé"), many: t("{0} billets trouvés") },
             Counted { one: t("{0} ticket found"), many: t("{0} tickets found") };
+        references_only =
+            "Ce serveur ne donne pas le nom des passagers\u{a0}: cherchez leur référence.",
+            "This server does not give the names of passengers: search for their reference.";
         no_match = "Aucun départ ni passager ne correspond.", "No departure or passenger matches.";
         show_all = "Voir tous les départs", "Show all departures";
         today = "Aujourd’hui", "Today";
@@ -152,14 +155,18 @@ texts! {
             Counted { one: t("{0} departure is no longer published."), many: t("{0} departures are no longer published.") };
         /// Values: how many of how many, and the reason.
         changed_in_part: Template<3> =
-            t("{0} départs sur {1} ont été modifiés. {2} La liste montre ceux qui restent."),
+            t("Départs modifiés\u{a0}: {0} sur {1}. {2} La liste montre ceux qui restent."),
             t("{0} of {1} departures were changed. {2} The list shows which are left.");
+        next_unknown = "Le suivant n’a pas été confirmé.", "The next one was not confirmed.";
+        all_drafts = "Tous", "All";
         no_days = "Choisissez des jours, et une date après ce départ.", "Choose days, and a date after this departure.";
         repeats_draft =
             "Ce départ n’est pas en vente\u{a0}: ses répétitions seront des brouillons, que vous pourrez publier ensemble.",
             "This departure is not on sale: its repetitions will be drafts, which you can publish together.";
+        repeats_on_sale = "Ses répétitions seront aussitôt en vente.", "Its repetitions go on sale at once.";
         are_drafts = "Ils ne sont pas encore en vente.", "They are not on sale yet.";
         name_hint = "Facultatif quand le trajet est indiqué.", "Optional when the route is given.";
+        takes: Template<1> = t("Durée\u{a0}: {0}."), t("The trip takes {0}.");
         lasts: Template<1> =
             t("Durée\u{a0}: {0}. L’arrivée suit le départ."),
             t("The trip takes {0}. The arrival follows the departure.");

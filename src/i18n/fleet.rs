@@ -148,8 +148,8 @@ texts! {
             "No reservations yet. The list updates automatically.";
         client = "Passager", "Passenger";
         cancel_effect =
-            "La place redevient disponible pour tout le monde. L’application ne prévient pas le passager.",
-            "The seat becomes available to everyone. The application does not notify the passenger.";
+            "La place redevient disponible pour tout le monde. Aucun message n’est envoyé\u{a0}: prévenez le passager.",
+            "The seat becomes available to everyone. No message is sent: tell the passenger.";
 
         /// Value: the departure.
         repeat_title: Template<1> = t("Répéter\u{a0}: {0}"), t("Repeat: {0}");

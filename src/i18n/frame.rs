@@ -13,7 +13,7 @@ texts! {
         /// Before a notice that has waited behind a later one.
         earlier = "Plus tôt\u{a0}:", "Earlier:";
         /// Value: the number of notices behind the displayed one.
-        waiting: Template<1> = t("({0} en attente)"), t("({0} more waiting)");
+        waiting: Template<1> = t("(autres messages\u{a0}: {0})"), t("({0} more waiting)");
         offline = "Vous êtes hors ligne.", "You are offline.";
         /// Value: date and time.
         tickets_of: Template<1> = t("Dernière mise à jour\u{a0}: {0}."), t("Last updated: {0}.");

@@ -99,12 +99,14 @@ texts! {
         boarding = "Départ\u{a0}:", "Leaves from:";
         arrival = "arrivée", "arrives";
         unknown_departure = "Départ qui n’est plus proposé", "Departure that is no longer offered";
-        /// Value: a list of the next three.
-        changed_since_booking: Template<1> =
-            t("Modifié depuis votre réservation\u{a0}: {0}."), t("Changed since you booked: {0}.");
-        the_route = "le trajet", "the route";
-        the_boarding_point = "le lieu de départ", "the boarding point";
+        /// Values of the following: the present one, and that of the booking.
+        new_route: Template<2> = t("Trajet\u{a0}: {0} au lieu de {1}."), t("Route: {0} instead of {1}.");
+        new_boarding_point: Template<2> = t("Embarquement\u{a0}: {0} au lieu de {1}."), t("Boarding: {0} instead of {1}.");
         new_arrival: Template<2> = t("Arrivée\u{a0}: {0} au lieu de {1}."), t("Arrival: {0} instead of {1}.");
+        /// A value that is missing, among those.
+        no_value = "«\u{a0}non précisé\u{a0}»", "“not stated”";
+        no_way_back = "Aucun retour n’est proposé après votre arrivée.", "No return is on offer after your arrival.";
+        sign_in = "Se connecter ou créer un compte", "Sign in or register";
         called_off = "Départ annulé par la compagnie.", "Departure called off by the company.";
         cancelled_by_company = "Réservation annulée par la compagnie.", "Reservation cancelled by the company.";
         cancelled_by_site = "Réservation annulée par le service de réservation.", "Reservation cancelled by the booking service.";

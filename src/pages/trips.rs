@@ -8,6 +8,7 @@ use crate::booking::orders::problem::{order_problem, order_progress};
 use crate::booking::trips::card::{earlier_line, trip_cards};
 use crate::booking::trips::{MyTrips, Trip};
 use crate::components::section::data_section;
+use crate::hooks::use_query_value;
 use crate::i18n::trips::trips;
 use crate::routes::AppRoute;
 use crate::shell::connection_banner::connection_line;
@@ -22,7 +23,20 @@ pub fn TripsPage() -> impl IntoView {
     );
     Effect::watch(move || orders.settled(), move |_, _, _| state.all.refresh(), false);
     let count = Memo::new(move |_| state.with(|next, _| next.len()));
-    let shown = Memo::new(move |_| state.with(|next, _| state.excerpt.of(next.iter().copied())));
+    let asked = use_query_value("vehicle");
+    let is_asked = move |trip: &Trip| asked.with(|id| id.as_ref() == Some(&trip.vehicle_id));
+    Effect::new(move |_| {
+        let place = state.with(|next, _| next.iter().position(|trip| is_asked(trip)));
+        if let Some(place) = place.filter(|place| *place >= state.excerpt.limit_untracked()) {
+            state.excerpt.extend_to(place + 1);
+            state.all.refresh();
+        }
+    });
+    let shown = Memo::new(move |_| {
+        let mut shown = state.with(|next, _| state.excerpt.of(next.iter().copied()));
+        crate::sorted::by_key(&mut shown, |trip| !is_asked(trip));
+        shown
+    });
     let content = view! {
         <p hidden=move || count.get() != 0>
             {move || trips().none} " " <A href=AppRoute::User.path()>{move || trips().search}</A>

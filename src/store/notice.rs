@@ -18,10 +18,21 @@ pub enum NoticeKind {
 }
 
 /// Something that an undo restores as a whole, and with it every later change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Subject {
     Settings,
     PreferredNode,
+    /// Whether the departures with these ids are on sale.
+    Sale(Vec<String>),
+}
+
+impl Subject {
+    fn overlaps(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Sale(these), Self::Sale(those)) => these.iter().any(|id| those.contains(id)),
+            _ => std::mem::discriminant(self) == std::mem::discriminant(other),
+        }
+    }
 }
 
 /// An action offered by a notice.
@@ -65,8 +76,8 @@ impl Notice {
 
     /// Returns whether the notice is displayed again after `later`. One that only informs is not, nor one that is outdated.
     fn waits_behind(&self, later: &Self) -> bool {
-        let subject = |notice: &Self| notice.action.as_ref().and_then(|action| action.subject);
-        let is_outdated = self.text == later.text || subject(self).is_some() && subject(self) == subject(later);
+        let [own, other] = [self, later].map(|notice| notice.action.as_ref()?.subject.as_ref());
+        let is_outdated = self.text == later.text || own.zip(other).is_some_and(|(own, other)| own.overlaps(other));
         (self.stays() || self.action.is_some()) && !is_outdated
     }
 }
@@ -154,6 +165,12 @@ impl NoticeStore {
     pub(crate) fn with_undo_of(self, subject: Subject, text: String, undo: impl Fn() + Send + Sync + 'static) {
         let action = NoticeAction { subject: Some(subject), ..NoticeAction::new(None, undo) };
         self.add(NoticeKind::Success, text, Some(action));
+    }
+
+    /// Reports that a change of `subject` has failed, until a later one has been made, and offers `act` as a remedy.
+    pub(crate) fn error_of(self, subject: Subject, text: String, label: &str, act: impl Fn() + Send + Sync + 'static) {
+        let action = NoticeAction { subject: Some(subject), ..NoticeAction::new(Some(label.to_owned()), act) };
+        self.add(NoticeKind::Error, text, Some(action));
     }
 
     /// Reports a failure and offers `act` as a remedy.
@@ -440,5 +457,19 @@ mod tests {
         }
         assert!(heard.windows(2).all(|pair| pair[0] != pair[1]), "{heard:?}");
         assert!(heard.iter().all(|text| text.trim_end_matches('\u{a0}') == "booked"));
+    }
+
+    #[test]
+    fn what_was_said_about_the_sale_of_a_departure_goes_with_its_next_change() {
+        let owner = Owner::new();
+        owner.set();
+        let (store, sale) =
+            (NoticeStore::default(), |ids: &str| Subject::Sale(ids.chars().map(String::from).collect()));
+        store.with_undo_of(sale("a"), "a is withdrawn".to_owned(), || ());
+        store.with_undo_of(sale("z"), "z is withdrawn".to_owned(), || ());
+        store.error_of(sale("bc"), "none was published".to_owned(), "Retry", || ());
+        store.with_undo_of(sale("abc"), "all are published".to_owned(), || ());
+        let texts: Vec<String> = store.shown().get_untracked().into_iter().map(|notice| notice.text).collect();
+        assert_eq!(texts, ["z is withdrawn", "all are published"]);
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::booking::seats::vehicle_name;
-use crate::i18n::format::{self, Currency};
+use crate::i18n::format::Currency;
 use crate::i18n::ticket::ticket;
 use crate::i18n::times;
 use crate::i18n::trips::trips;
@@ -67,34 +67,34 @@ pub fn since_booking(booked: &Vehicle, now: &Vehicle) -> Vec<Term> {
     terms.into_iter().filter(|(_, differs)| *differs).map(|(term, _)| term).collect()
 }
 
+/// Returns how to word the departures of both: by the time of day where that tells them apart.
+fn when(one: &Vehicle, other: &Vehicle) -> Value {
+    let in_full: Value = |vehicle| vehicle.departure_time.as_ref().map(times::written);
+    if day(one) == day(other) && time(one) != time(other) { time } else { in_full }
+}
+
 /// Returns the sentences that name what is not as `booked`, or say that a change was taken back.
 pub fn in_words(booked: &Vehicle, now: &Vehicle) -> String {
-    let (text, mut sentences, mut names) = (ticket(), Vec::new(), Vec::new());
-    let when =
-        |vehicle: &Vehicle| vehicle.departure_time.as_ref().map_or_else(|| format::ABSENT.to_owned(), times::written);
-    for term in since_booking(booked, now) {
-        match term {
-            Term::Time => sentences.push(trips().new_time.fill([&when(now), &when(booked)])),
-            Term::Route => names.push(text.the_route),
-            Term::BoardingPoint => names.push(text.the_boarding_point),
-            Term::Arrival => {
-                let [now, booked] = [now, booked].map(|one| arrival(one).unwrap_or_else(|| format::ABSENT.to_owned()));
-                // A trip that has moved to another day as a whole arrives at the same time of day.
-                sentences.extend((now != booked).then(|| text.new_arrival.fill([&now, &booked])));
-            }
-        }
-    }
-    sentences.extend((!names.is_empty()).then(|| text.changed_since_booking.fill([&names.join(", ")])));
+    let text = ticket();
+    let sentence = |term| {
+        let (words, value): (_, Value) = match term {
+            Term::Time => (trips().new_time, when(booked, now)),
+            Term::Route => (text.new_route, route),
+            Term::BoardingPoint => (text.new_boarding_point, boarding_point),
+            Term::Arrival => (text.new_arrival, arrival),
+        };
+        let [now, booked] = [now, booked].map(|one| value(one).unwrap_or_else(|| text.no_value.to_owned()));
+        // A trip that has moved to another day as a whole arrives at the same time of day.
+        (term != Term::Arrival || now != booked).then(|| words.fill([&now, &booked]))
+    };
+    let sentences: Vec<String> = since_booking(booked, now).into_iter().filter_map(sentence).collect();
     if sentences.is_empty() { text.as_booked_again.to_owned() } else { sentences.join(" ") }
 }
 
 /// Returns the sentence that offers the terms of `now` to a traveller who chose those of `seen`; `None` if they read the same.
 pub fn new_terms(seen: &Vehicle, now: &Vehicle, currency: &Currency) -> Option<String> {
     let text = ticket();
-    let is_same_day = day(seen) == day(now);
-    let when = |vehicle: &Vehicle| {
-        if is_same_day { time(vehicle) } else { vehicle.departure_time.as_ref().map(times::written) }
-    };
+    let when = when(seen, now);
     let price = |vehicle: &Vehicle| vehicle.price.map(|price| currency.price(price));
     let values = |vehicle: &Vehicle| {
         [when(vehicle), price(vehicle), route(vehicle), boarding_point(vehicle)]

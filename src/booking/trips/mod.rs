@@ -30,6 +30,7 @@ use crate::config::SiteTexts;
 use crate::data::{Mutation, Query, Remote};
 use crate::hooks::{InProgress, use_clock};
 use crate::i18n::format::Currency;
+use crate::routes::AppRoute;
 use crate::session::Session;
 use crate::store::notice::NoticeStore;
 use crate::time::Moment;
@@ -66,6 +67,11 @@ pub struct MyTrips {
     site: StoredValue<(SiteTexts, Currency)>,
     /// Which of the trips to come, and of the earlier ones, a page displays.
     pub excerpt: Excerpt,
+}
+
+/// Returns the address at which the ticket for this vehicle stands first.
+pub(crate) fn ticket_link(vehicle_id: &str) -> String {
+    format!("{}?vehicle={}", AppRoute::Trips.path(), String::from(js_sys::encode_uri_component(vehicle_id)))
 }
 
 /// The number of trips that are displayed at first, and added by "show more".
@@ -115,7 +121,8 @@ impl MyTrips {
         self
     }
 
-    /// Reads the trips to come and the earlier ones, both in their order. Those that were withdrawn or called off stand first.
+    /// Reads the trips to come and the earlier ones, both in their order. Those that were withdrawn stand first, and so do those
+    /// that were called off until the traveller has seen that.
     pub fn with<T>(self, read: impl FnOnce(&[&Trip], &[&Trip]) -> T) -> T {
         let now = self.now.get();
         self.all.value().with(|all| {
@@ -123,6 +130,7 @@ impl MyTrips {
             self.loader.records.with(|records| {
                 crate::sorted::by_key(&mut next, |trip| {
                     records.get(&trip.vehicle_id).and_then(|record| record.disruption(trip, now)).is_none()
+                        || self.seen.with(|seen| seen.knows_the_end_of(trip))
                 });
             });
             read(&next, &earlier)

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use super::changes::since_booking;
 use super::trip::{BookedSeat, Trip};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::fleet::{Provider, Vehicle};
@@ -17,7 +18,8 @@ pub type Records = BTreeMap<String, Record>;
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
 #[serde(default)]
 pub struct Record {
-    /// The departure as it was when the first of the present seats was booked.
+    /// The departure as it was when the first of the present seats was booked, among those whose terms have changed if there
+    /// are any.
     pub booked: Option<Vehicle>,
     pub provider: Option<Provider>,
     /// The prices at which the seats were booked, by the id of the reservation. Zero stands for a departure without a price.
@@ -53,7 +55,15 @@ impl Record {
     pub fn of(mut tickets: Vec<&Ticket>) -> Self {
         let booked_at = |ticket: &Ticket| ticket.reservation.created_at.map_or(0.0, |at| at.0);
         crate::sorted::by(&mut tickets, |a, b| booked_at(a).total_cmp(&booked_at(b)));
-        let first_held = tickets.iter().find(|ticket| ticket.reservation.holds());
+        let held = || tickets.iter().filter(|ticket| ticket.reservation.holds());
+        let has_changed = |ticket: &&&Ticket| {
+            ticket
+                .booked
+                .as_ref()
+                .zip(ticket.vehicle.as_ref())
+                .is_some_and(|(booked, now)| !since_booking(booked, now).is_empty())
+        };
+        let first_held = held().find(has_changed).or_else(|| held().next());
         // A seat that the traveller gave up says nothing about why the others are gone.
         let last = tickets.iter().rfind(|ticket| ticket.cancelled_by != Some(UserRole::User));
         let last = last.filter(|last| {
@@ -175,5 +185,13 @@ pub(super) mod tests {
         assert_eq!(disruption(true, &[off, json!({})], 0.0), None, "it is on sale again, and was booked again");
         assert_eq!(disruption(false, &[json!({})], 0.0), Some(Disruption::Withdrawn));
         assert_eq!(disruption(false, &[json!({})], 2e12), None, "the sale has ended with the departure");
+    }
+
+    #[test]
+    fn a_departure_that_is_moved_back_has_changed_for_a_seat_that_was_booked_meanwhile() {
+        let (first, moved) = (vehicle(json!({})), vehicle(json!({ "departureTime": "2026-12-26T19:00:00Z" })));
+        let (_, record) =
+            trip(json!({}), &[&first, &moved].map(|booked| json!({ "booked": booked, "vehicle": first })));
+        assert_eq!(record.booked.unwrap().leaves_at(), Moment::parse("2026-12-26T19:00:00Z"));
     }
 }

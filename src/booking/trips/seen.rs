@@ -129,7 +129,11 @@ impl SeenTrips {
 
     /// Returns what has changed since the trip was last seen, or since it was booked on another device.
     pub fn changes(&self, trip: &Trip, record: &Record) -> Vec<Change> {
-        let at_booking = || Some(Seen::at_booking(String::new(), record.booked.as_ref()?).changes(trip, record));
+        let at_booking = || {
+            let seen =
+                Seen { seats: lost_labels(trip, record), ..Seen::at_booking(String::new(), record.booked.as_ref()?) };
+            Some(seen.changes(trip, record))
+        };
         self.find(trip).map(|seen| seen.changes(trip, record)).or_else(at_booking).unwrap_or_default()
     }
 
@@ -145,7 +149,9 @@ impl SeenTrips {
     /// Records the state of a trip that is displayed, as far as that hides no change that the traveller has yet to read.
     pub fn note(&mut self, trip: &Trip, record: &Record) {
         let Some(vehicle) = &trip.vehicle else { return };
+        let lost = if self.find(trip).is_none() { lost_labels(trip, record) } else { Vec::new() };
         let seen = self.entry(&trip.reference(), record.booked.as_ref().unwrap_or(vehicle));
+        seen.seats.extend(lost);
         seen.on_sale |= vehicle.published;
         seen.knows_its_end &= trip.held().next().is_none();
         if seen.details.is_none() {
@@ -215,6 +221,15 @@ impl SeenTrips {
     }
 }
 
+/// Returns the seats that others have cancelled of a trip that still takes place. They are news on a device that never saw them.
+fn lost_labels(trip: &Trip, record: &Record) -> Vec<String> {
+    let travels = held_labels(trip).next().is_some();
+    let is_lost = |seat: &&BookedSeat| travels && record.canceller(seat).is_some_and(|role| role != UserRole::User);
+    let mut labels: Vec<String> = trip.seats.iter().filter(is_lost).map(|seat| seat.label.clone()).collect();
+    labels.dedup();
+    labels
+}
+
 fn held_labels(trip: &Trip) -> impl Iterator<Item = String> {
     trip.held().filter(|_| trip.has_labels).map(|seat| seat.label.clone())
 }
@@ -228,6 +243,7 @@ mod tests {
     use super::super::record::Fare;
     use super::super::trip::grouped;
     use super::*;
+    use crate::api_service::endpoints::reservations::ReservationStatus;
 
     fn trip(leaves: &str, published: bool, seats: &[&str]) -> Trip {
         let mut trip = without_labels(leaves, published, seats);
@@ -392,5 +408,23 @@ mod tests {
             SeenTrips((0..KEPT).map(|number| Seen { reference: number.to_string(), ..Seen::default() }).collect());
         seen.note(&trip(AT, true, &["2A"]), &Record::default());
         assert_eq!((seen.0.len(), seen.0[0].reference.as_str()), (KEPT, "1"));
+    }
+
+    #[test]
+    fn a_seat_that_the_company_has_cancelled_is_news_on_a_device_that_never_saw_it_until_it_is_confirmed() {
+        let (mut trip, mut seen) = (trip(AT, true, &["2A", "2B"]), SeenTrips::default());
+        trip.seats[0].reservation.status = ReservationStatus::Cancelled;
+        let by = |role| Record {
+            booked: trip.vehicle.clone(),
+            cancelled_by: [("2A".to_owned(), role)].into(),
+            ..Record::default()
+        };
+        assert_eq!(seen.changes(&trip, &by(UserRole::User)), []);
+        let record = by(UserRole::Provider);
+        seen.note(&trip, &record);
+        assert_eq!(seen.changes(&trip, &record), [Change::SeatsGone(vec!["2A".to_owned()])]);
+        seen.confirm(&trip);
+        seen.note(&trip, &record);
+        assert_eq!(seen.changes(&trip, &record), []);
     }
 }

@@ -8,6 +8,7 @@ use super::temporary_password::TemporaryPassword;
 use crate::api_service::endpoints::accounts::Holder;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::components::disclosure::toggling;
+use crate::components::plain::plain;
 use crate::components::section::data_section;
 use crate::components::show_more::Excerpt;
 use crate::components::table::{Column, Table};
@@ -38,7 +39,10 @@ fn section() -> impl IntoView {
     let remote = Query::of_lists(|api| async move { Ok(api.holders().await?.map(each_once)) }).every(PAUSE).start();
     let password = TemporaryPassword::new(Mutation::new().refreshes(move || remote.refresh()));
     let excerpt = Excerpt::new(ROWS);
-    let rows = move || remote.value().with(|users| excerpt.of(users.as_deref().unwrap_or_default()));
+    let typed = RwSignal::new(String::new());
+    let found =
+        Memo::new(move |_| remote.value().with(|all| matching(all.as_deref().unwrap_or_default(), &typed.read())));
+    let rows = move || found.with(|found| excerpt.of(found));
     let shown = |value: &Option<String>| value.clone().unwrap_or_else(|| format::ABSENT.to_owned());
     let has_passwords = Memo::new(move |_| {
         remote.value().with(|all| all.iter().flatten().any(|holder| holder.has_temporary_password.is_some()))
@@ -61,11 +65,32 @@ fn section() -> impl IntoView {
     };
     let row = |_: Signal<Holder>, cells: AnyView| view! { <tr data-testid="account">{cells}</tr> }.into_any();
     let content = view! {
-        {move || view! { <Table columns=columns() rows=Signal::derive(rows) key=identity row=row class="table-cards" /> }}
-        {excerpt.button("accounts-more", move || remote.value().with(|users| users.as_ref().map_or(0, Vec::len)))}
+        <p>
+            <input
+                class="input"
+                type="search"
+                data-testid="account-search"
+                aria-label=|| temporary().search
+                placeholder=|| temporary().search
+                on:input=move |event| typed.set(event_target_value(&event))
+            />
+        </p>
+        {move || view! {
+            <Table columns=columns() rows=Signal::derive(rows) key=identity row=row class="table-cards">
+                <p role="status">{|| temporary().none_found}</p>
+            </Table>
+        }}
+        {excerpt.button("accounts-more", move || found.with(Vec::len))}
         {password.dialogs()}
     };
     data_section("accounts", move || admin().accounts.to_owned(), remote, content)
+}
+
+/// Returns the accounts whose name or address contains `typed`, whatever its case and accents.
+fn matching(all: &[Holder], typed: &str) -> Vec<Holder> {
+    let typed = plain(typed);
+    let has_it = |text: &Option<String>| plain(text.as_deref().unwrap_or_default()).contains(typed.trim());
+    all.iter().filter(|Holder { user, .. }| has_it(&user.name) || has_it(&user.email)).cloned().collect()
 }
 
 type Identity = Result<String, [Option<String>; 3]>;

@@ -12,6 +12,7 @@ use crate::data::Failure;
 use crate::i18n::booking::booking;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
+use crate::store::notice::Subject;
 
 impl Fleet {
     /// Publishes the departure, or opens the form if a traveller could not book it.
@@ -34,7 +35,9 @@ impl Fleet {
                 }
                 let words = if published { fleet().now_published } else { fleet().now_unpublished };
                 let message = words.fill([&name]);
-                self.notices.with_undo(message, move || self.set_published(id.clone(), name.clone(), !published));
+                self.notices.with_undo_of(Subject::Sale(vec![id.clone()]), message, move || {
+                    self.set_published(id.clone(), name.clone(), !published)
+                });
             }
             Err(failure) => self.failed(&failure, &name),
         });

@@ -9,9 +9,11 @@ use crate::booking::departure::called;
 use crate::components::dialog::Dialog;
 use crate::components::section::continue_at;
 use crate::data::Failure;
+use crate::i18n::common::common;
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
 use crate::i18n::fleet::fleet;
+use crate::store::notice::Subject;
 
 /// Maximum number of drafts to offer at once, the earliest ones. Each takes a request.
 const MOST: usize = 100;
@@ -54,16 +56,26 @@ impl Fleet {
                 done += 1;
             }
             self.drafts.progress.try_set(None);
-            let text = departures();
+            let (text, subject) = (departures(), Subject::Sale(ids.clone()));
             match failure {
                 None => {
                     let words =
                         if published { text.all_published } else { text.all_unpublished }.of(done).number(done as u64);
-                    self.notices.with_undo(words, move || self.set_all_published(ids.clone(), !published));
+                    self.notices.with_undo_of(subject, words, move || self.set_all_published(ids.clone(), !published));
                 }
                 Some(Some(failure)) => {
                     let [done, total] = [done, ids.len()].map(|count| count.to_string());
-                    self.notices.error(text.changed_in_part.fill([&done, &total, &error_text(failure.error())]));
+                    let why = match failure {
+                        Failure::Unknown(_) => text.next_unknown.to_owned(),
+                        failure => error_text(failure.error()),
+                    };
+                    let again = move || self.set_all_published(ids.clone(), published);
+                    self.notices.error_of(
+                        subject,
+                        text.changed_in_part.fill([&done, &total, &why]),
+                        common().retry,
+                        again,
+                    );
                 }
                 Some(None) => {}
             }
@@ -128,13 +140,19 @@ fn dialog(state: Fleet) -> impl IntoView {
         }
     };
     let choice = move |(id, name): (String, String)| {
+        let own = id.clone();
+        let is_chosen = move || left_out.with(|ids| !ids.contains(&own));
         let toggle = move |event| {
             left_out.update(|ids| {
                 ids.retain(|other| *other != id);
                 ids.extend((!event_target_checked(&event)).then(|| id.clone()));
             });
         };
-        view! { <label class="check"><input type="checkbox" checked data-testid="draft" on:change=toggle /> {name}</label> }
+        view! { <label class="check"><input type="checkbox" prop:checked=is_chosen data-testid="draft" on:change=toggle /> {name}</label> }
+    };
+    let toggle_all = move |event| {
+        let ids = offered.get_untracked().into_iter().map(|(id, _)| id);
+        left_out.set(if event_target_checked(&event) { Vec::new() } else { ids.collect() });
     };
     view! {
         <Dialog
@@ -146,6 +164,10 @@ fn dialog(state: Fleet) -> impl IntoView {
             yes=Signal::derive(move || format!("{} ({})", fleet().publish, chosen().len()))
         >
             <div class="draft-choices">
+                <label class="check">
+                    <input type="checkbox" prop:checked=move || left_out.with(Vec::is_empty) data-testid="all-drafts" on:change=toggle_all />
+                    <b>{|| departures().all_drafts}</b>
+                </label>
                 <For each=move || offered.get() key=Clone::clone let:draft>
                     {choice(draft)}
                 </For>

@@ -174,7 +174,7 @@ pub fn length_ms(vehicle: &Vehicle) -> Option<f64> {
 }
 
 /// Returns how long the trip in the form takes in milliseconds.
-fn typed_length_ms(typed: &FormInput, times: &EditedTimes) -> Option<f64> {
+pub fn typed_length_ms(typed: &FormInput, times: &EditedTimes) -> Option<f64> {
     let leaves = times.leaves.read(&typed.time, None).ok()??;
     let arrives = read_arrival(&typed.arrival, times, Some(&leaves), None).ok()??;
     Some(arrives.moment()?.0 - leaves.moment()?.0).filter(|length| *length > 0.0)
@@ -257,7 +257,8 @@ pub fn not_kept(vehicle: &Vehicle, fields: &VehicleFields) -> Vec<&'static str> 
         (text.boarding, fields.boarding_point.iter().flatten().count() > 0 && vehicle.boarding_point.is_none()),
         (text.price, fields.price.is_some() && vehicle.price.is_none()),
     ];
-    lost.into_iter().filter(|(_, is_lost)| *is_lost).map(|(name, _)| name).collect()
+    // A label may end with "(optional)".
+    lost.into_iter().filter(|(_, is_lost)| *is_lost).filter_map(|(label, _)| label.split(" (").next()).collect()
 }
 
 /// Compares two times regardless of their format. Free text is compared as it is.

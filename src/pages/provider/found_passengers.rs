@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::bookings::{SeatBooking, by_seat};
-use super::fleet::Fleet;
-use super::listing::begin_words;
+use super::fleet::{Fleet, find};
+use super::listing::{begin_words, rank};
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::reservations::Reservation;
 use crate::booking::departure::called;
@@ -14,6 +14,7 @@ use crate::components::unique::unique_by;
 use crate::data::{Query, Remote};
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
+use crate::time::Moment;
 
 /// Fewer characters would find nearly everybody.
 const LEAST_CHARS: usize = 2;
@@ -38,11 +39,17 @@ fn describes(typed: &str, reservation: &Reservation) -> bool {
     (is_number && has_it()) || begin_words(&plain(typed), texts.iter())
 }
 
+/// Returns the first version of each reservation.
+fn newest<'a>(versions: impl Iterator<Item = &'a SeatBooking>) -> Vec<SeatBooking> {
+    unique_by(versions.cloned().collect(), |one: &SeatBooking| one.reservation.id.clone())
+}
+
 /// A handle to what was found. It is `Copy`.
 #[derive(Clone, Copy)]
 pub struct FoundPassengers {
     all: Remote<Vec<SeatBooking>>,
-    /// One entry for each passenger and departure, the latest first.
+    known: Memo<Vec<SeatBooking>>,
+    /// One entry for each passenger and departure, in the order of the departures.
     found: Memo<Vec<SeatBooking>>,
 }
 
@@ -67,19 +74,33 @@ impl FoundPassengers {
             }
         });
         let all = all.start();
+        // What the page has displayed during a search is newer than the request with which that began.
+        let displayed = Memo::new(move |before: Option<&Vec<SeatBooking>>| {
+            if typed.read().is_none() {
+                return Vec::new();
+            }
+            newest(state.bookings.shown.value().read().iter().chain(before).flatten())
+        });
+        let known = Memo::new(move |_| newest(displayed.read().iter().chain(all.value().read().iter().flatten())));
         let found = Memo::new(move |_| {
             let Some(typed) = typed.get() else { return Vec::new() };
-            // Those that the page displays are newer than the search.
-            let (shown, all) = (state.bookings.shown.value().read(), all.value().read());
-            let known = shown.iter().chain(all.iter()).flatten();
             let mut found: Vec<SeatBooking> =
-                known.filter(|one| describes(&typed, &one.reservation)).cloned().collect();
+                known.read().iter().filter(|one| describes(&typed, &one.reservation)).cloned().collect();
             crate::sorted::by(&mut found, |SeatBooking { reservation: a, .. }, SeatBooking { reservation: b, .. }| {
                 b.holds().cmp(&a.holds()).then_with(|| a.newer_first(b))
             });
-            unique_by(found, |one| reference(&one.reservation))
+            let (day, now) = (state.address.with(|address| address.filter.day), state.now.get());
+            let dated = |one: SeatBooking| {
+                let leaves = state.with_offers(|all| find(all, &one.reservation.vehicle_id)?.vehicle.leaves_at());
+                let is_on_day = day.is_none() || leaves.map(Moment::day) == day;
+                is_on_day.then(|| ((!one.reservation.holds(), rank(leaves, now)), one))
+            };
+            let mut found: Vec<_> =
+                unique_by(found, |one| reference(&one.reservation)).into_iter().filter_map(dated).collect();
+            crate::sorted::by_key(&mut found, |(place, _)| *place);
+            found.into_iter().map(|(_, one)| one).collect()
         });
-        Self { all, found }
+        Self { all, known, found }
     }
 
     /// Returns whether somebody was found, or may yet be.
@@ -100,9 +121,9 @@ impl FoundPassengers {
                 && one.vehicle_id == passenger.vehicle_id
                 && one.holds()
                 && !seat.is_empty()
+                && *seat != one.seat_id
         };
-        let all = self.all.value().read();
-        let held = by_seat(all.iter().flatten().filter(is_held).cloned().collect());
+        let held = by_seat(self.known.read().iter().filter(is_held).cloned().collect());
         held.into_iter().map(|one| one.seat).collect::<Vec<_>>().join(", ")
     }
 
@@ -123,8 +144,7 @@ impl FoundPassengers {
                         " · "
                         {move || state.vehicle(&known).as_ref().map_or_else(|| departures().deleted.to_owned(), called)}
                     </a>
-                    " "
-                    <span class="muted">{details.into_iter().flatten().collect::<Vec<_>>().join(" · ")}</span>
+                    <div class="muted">{details.into_iter().flatten().collect::<Vec<_>>().join(" · ")}</div>
                 </li>
             }
         };
@@ -134,9 +154,13 @@ impl FoundPassengers {
                 self.all.request().error().with(|error| Some(text.not_searched.fill([&error_text(error.as_ref()?)])));
             let is_cut = self.all.value().with(|all| all.as_ref().is_some_and(|all| all.len() == SEARCHED));
             let more = self.found.with(Vec::len).checked_sub(DISPLAYED).filter(|more| *more > 0);
+            let has_no_names = self
+                .known
+                .with(|all| !all.is_empty() && all.iter().all(|one| one.reservation.passenger_name.is_none()));
             failed
                 .or_else(|| Some(text.more_passengers.number(more? as u64)))
                 .or_else(|| is_cut.then(|| text.latest_searched.number(SEARCHED as u64)))
+                .or_else(|| (has_no_names && !self.has_some()).then(|| text.references_only.to_owned()))
         };
         let with_seats = move |one: &SeatBooking| SeatBooking { seat: self.seats_of(&one.reservation), ..one.clone() };
         let first = move || self.found.with(|found| found.iter().take(DISPLAYED).map(with_seats).collect::<Vec<_>>());

@@ -81,7 +81,8 @@ impl Listing {
     }
 }
 
-fn rank(leaves: Option<Moment>, now: Moment) -> (u8, i64) {
+/// Returns the key by which departures are listed.
+pub fn rank(leaves: Option<Moment>, now: Moment) -> (u8, i64) {
     match leaves {
         Some(at) if at >= now => (0, at.0 as i64),
         None => (1, 0),

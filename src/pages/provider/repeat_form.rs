@@ -177,6 +177,7 @@ impl RepeatForm {
                 <p class="field-note" data-testid="repeats-draft" hidden=self.vehicle.with_value(|vehicle| vehicle.published)>
                     {|| departures().repeats_draft}
                 </p>
+                <p class="field-note" hidden=self.vehicle.with_value(|vehicle| !vehicle.published)>{|| departures().repeats_on_sale}</p>
                 <fieldset class="choices">
                     <legend class="field-label">{move || fleet().repeat_on}</legend>
                     {(0..7).map(weekday).collect_view()}

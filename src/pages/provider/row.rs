@@ -165,7 +165,7 @@ fn panel(state: Fleet, offer: Memo<Offer>) -> impl IntoView {
     let opener = offer.with_untracked(|offer| opener_id(&offer.vehicle.id));
     view! {
         <div class="on-board">
-            {reason} {on_board(state, name)} {seat_list(state, name)}
+            {reason} {on_board(state, name)} <div hidden=move || offer.with(Offer::is_called_off)>{seat_list(state, name)}</div>
             <a
                 href=move || state.here().opening(None).link()
                 data-noscroll

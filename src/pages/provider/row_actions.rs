@@ -56,11 +56,11 @@ impl Action {
 }
 
 /// Returns what can be done with a departure, the likely action first. `has_seats_to_free` says whether calling it off would
-/// cancel any.
-fn possible(offer: &Offer, has_left: bool, has_seats_to_free: bool) -> Vec<Action> {
+/// cancel any, and `is_over` that it has left or is being called off.
+fn possible(offer: &Offer, is_over: bool, has_seats_to_free: bool) -> Vec<Action> {
     let (is_published, is_off) = (offer.vehicle.published, offer.is_called_off());
     let likely = match is_published {
-        _ if is_off || has_left => Action::Copy,
+        _ if is_off || is_over => Action::Copy,
         true => Action::Edit,
         false => Action::Publish,
     };
@@ -70,7 +70,7 @@ fn possible(offer: &Offer, has_left: bool, has_seats_to_free: bool) -> Vec<Actio
         (Action::Repeat, offer.vehicle.leaves_at().is_some()),
         (Action::Publish, !is_published && !is_off),
         (Action::Unpublish, is_published),
-        (Action::CallOff, has_seats_to_free || (is_published && !has_left)),
+        (Action::CallOff, has_seats_to_free || (is_published && !is_over)),
         (Action::Delete, true),
     ];
     let others = all.into_iter().filter(|(action, is_possible)| *is_possible && *action != likely);
@@ -97,7 +97,7 @@ pub fn actions(state: Fleet, offer: Memo<Offer>, has_left: Memo<bool>) -> impl I
         offer.with(|offer| {
             possible(
                 offer,
-                has_left.get(),
+                has_left.get() || state.call_offs.reason(&offer.vehicle.id).is_some() && !offer.vehicle.published,
                 state.bookings.taken(offer) != Some(0) && !state.call_offs.leave_seats_booked(),
             )
         })

@@ -16,8 +16,11 @@ pub fn summary(state: Fleet) -> impl IntoView {
             state.offers.value().read().as_ref()?.iter().map(term).sum::<Option<u64>>()
         })
     };
-    // A departure that was called off has no seats to sell.
-    let seats = sum(|_, offer| Some(if offer.is_called_off() { 0 } else { offer.vehicle.capacity }));
+    // Neither a draft nor a departure that was called off has seats to sell.
+    let seats = sum(|state, offer| {
+        let is_draft = !offer.vehicle.published && state.bookings.taken(offer) == Some(0);
+        Some(if is_draft || offer.is_called_off() { 0 } else { offer.vehicle.capacity })
+    });
     let taken = sum(|state, offer| if offer.is_called_off() { Some(0) } else { state.bookings.taken(offer) });
     let figure = |name: fn() -> &'static str, value: Memo<Option<u64>>| {
         let value = move || value.get().map_or_else(|| format::ABSENT.to_owned(), format::integer);

@@ -28,6 +28,32 @@ use crate::words::duration;
 
 pub(super) const CHECK: &str = "check";
 
+/// In which order the provider has edited the times, from which follows whether the arrival moves with the departure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Edited {
+    Neither,
+    /// The arrival is meant for the departure that is yet to be typed, and stays.
+    ArrivalFirst,
+    /// That departure is being typed.
+    ArrivalThenDeparture,
+    Departure,
+}
+
+impl Edited {
+    const fn arrival_follows(self) -> bool {
+        matches!(self, Self::Neither | Self::Departure)
+    }
+
+    fn after_input(self, id: &str) -> Self {
+        match (self, id) {
+            (Self::Neither, fields::ARRIVAL) => Self::ArrivalFirst,
+            (Self::Neither, fields::TIME) => Self::Departure,
+            (Self::ArrivalFirst, fields::TIME) => Self::ArrivalThenDeparture,
+            _ => self,
+        }
+    }
+}
+
 /// A handle to the state of the form. It is `Copy`.
 #[derive(Clone, Copy)]
 pub(super) struct VehicleForm {
@@ -45,6 +71,7 @@ pub(super) struct VehicleForm {
     pub filled_for: RwSignal<Option<String>>,
     /// The length of the trip in milliseconds, which it keeps when its departure is moved.
     length_ms: RwSignal<Option<f64>>,
+    edited: RwSignal<Edited>,
     restored: RwSignal<bool>,
     pub problem: RwSignal<Option<Problem>>,
     /// What the passengers would see, while the provider is asked to confirm it.
@@ -91,6 +118,7 @@ impl VehicleForm {
             initial: StoredValue::new(FormInput::default()),
             filled_for: RwSignal::new(None),
             length_ms: RwSignal::new(None),
+            edited: RwSignal::new(Edited::Neither),
             restored: RwSignal::new(false),
             problem: RwSignal::new(None),
             warning: RwSignal::new(None),
@@ -108,6 +136,7 @@ impl VehicleForm {
         for (field, text) in self.fields.get_value().into_iter().zip(typed.texts()) {
             field.value.set(text);
         }
+        self.edited.set(Edited::Neither);
         self.note_length();
     }
 
@@ -117,14 +146,26 @@ impl VehicleForm {
 
     /// Lets the arrival follow the departure, unless it is the arrival that the provider edits in the field `id`.
     fn keep_length(self, id: &str) {
+        self.edited.update(|edited| *edited = edited.after_input(id));
         match (id, self.length_ms.get_untracked()) {
             (fields::ARRIVAL, _) => self.note_length(),
+            (fields::TIME, _) if !self.edited.get_untracked().arrival_follows() => self.note_length(),
             (fields::TIME, Some(length)) => {
                 let arrival = untrack(|| fields::arrival_after(&self.typed(), &self.times.get(), length));
                 let field = self.fields.get_value().into_iter().find(|field| field.id == fields::ARRIVAL);
                 field.zip(arrival).into_iter().for_each(|(field, arrival)| field.value.set(arrival));
             }
             _ => {}
+        }
+    }
+
+    /// Both times may be complete now, and belong together from here on.
+    fn leave_field(self) {
+        if self.edited.try_get_untracked() == Some(Edited::ArrivalThenDeparture) {
+            self.edited.set(Edited::Departure);
+        }
+        if self.length_ms.try_get_untracked() == Some(None) {
+            self.note_length();
         }
     }
 
@@ -245,8 +286,10 @@ impl VehicleForm {
         match field.id {
             fields::NAME => departures().name_hint.to_owned(),
             fields::ARRIVAL => {
-                let lasts = |ms: f64| departures().lasts.fill([&duration(Duration::from_millis(ms as u64))]);
-                self.length_ms.get().map(lasts).unwrap_or_default()
+                let words = if self.edited.get().arrival_follows() { departures().lasts } else { departures().takes };
+                let lasts = |ms: f64| words.fill([&duration(Duration::from_millis(ms as u64))]);
+                let is_whole = self.times.with(|times| fields::typed_length_ms(&self.typed(), times)).is_some();
+                self.length_ms.get().filter(|_| is_whole).map(lasts).unwrap_or_default()
             }
             fields::CAPACITY => {
                 let [least, most] = [fields::CAPACITY_LEAST, fields::CAPACITY_MOST].map(|seats| seats.to_string());
@@ -287,12 +330,7 @@ impl VehicleForm {
                     data-testid="vehicle-form"
                     on:submit=submitting(move || self.submit(false))
                     on:input=move |event| self.keep_length(&event_target::<web_sys::Element>(&event).id())
-                    // The departure may have been typed after the arrival.
-                    on:focusout=move |_| {
-                        if self.length_ms.try_get_untracked() == Some(None) {
-                            self.note_length();
-                        }
-                    }
+                    on:focusout=move |_| self.leave_field()
                     on:beforeinput=move |event| {
                         // A new vehicle has no form any more once it is saved, so what is typed until then would be lost.
                         if untrack(|| self.saving.is_pending(Mutation::FORM)) && self.is_for_new() {

@@ -2,15 +2,15 @@
 
 use leptos::prelude::*;
 
-use crate::booking::trips::MyTrips;
 use crate::booking::trips::news::Alert;
+use crate::booking::trips::{MyTrips, ticket_link};
 use crate::i18n::ticket::ticket;
 use crate::i18n::trips::trips;
-use crate::routes::AppRoute;
 
 pub fn alerts(state: MyTrips) -> impl IntoView {
     let all = Memo::new(move |_| state.alerts());
     let view = move |Alert { vehicle_id, about, words, is_off }| {
+        let link = ticket_link(&vehicle_id);
         let seen = move |_| {
             state.confirm(&vehicle_id);
             crate::components::form::focus("main");
@@ -19,7 +19,7 @@ pub fn alerts(state: MyTrips) -> impl IntoView {
             <div class="trip-news trip-alert" class:trip-off=is_off data-testid="trip-alert">
                 <p><strong>{about}</strong></p>
                 <p>{words}</p>
-                <a href=AppRoute::Trips.path()>{|| ticket().see_ticket}</a>
+                <a href=link>{|| ticket().see_ticket}</a>
                 <button type="button" class="btn btn-small" data-testid="trip-alert-seen" on:click=seen>
                     {|| trips().seen}
                 </button>

@@ -202,9 +202,10 @@ impl Booking {
         self.address(&[vehicle, self.search.with(in_query)].concat())
     }
 
-    /// Returns the link to the departures that go back, from the day on which the selected vehicle arrives.
+    /// Returns the link to the departures that go back, from the day on which the selected vehicle arrives, unless that is the way
+    /// back itself.
     pub fn way_back(self) -> Option<String> {
-        let vehicle = self.chosen_vehicle()?;
+        let vehicle = self.chosen_vehicle().filter(|_| self.back_after().is_none())?;
         let day = vehicle.arrives_at().or(vehicle.leaves_at()).map(|at| at.day().to_string()).unwrap_or_default();
         Some(self.address(&in_query(&Search {
             from: vehicle.destination?,
@@ -213,6 +214,11 @@ impl Booking {
             sort: Sort::Time,
             back_from: vehicle.id,
         })))
+    }
+
+    /// Returns when the traveller arrives, while the search is for the way back.
+    pub fn back_after(self) -> Option<Moment> {
+        self.vehicles.value().with(|all| arrival_before(&self.search.read(), all.as_deref()?))
     }
 
     /// Returns the URL of the page with a query whose values each follow an `&`.
@@ -241,7 +247,7 @@ impl Booking {
         let search = self.search.get();
         let mut found: Vec<(Offer, Vehicle)> =
             self.offers.with(|offers| search.on_any_day(offers, direction).into_iter().cloned().collect());
-        if let Some(arrives) = self.vehicles.value().with(|all| arrival_before(&search, all.as_deref()?)) {
+        if let Some(arrives) = self.back_after() {
             found.retain(|(offer, _)| offer.at.is_none_or(|at| at >= arrives.0));
         }
         if search.sort == Sort::FreeSeats {

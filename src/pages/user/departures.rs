@@ -78,7 +78,7 @@ pub fn departures(state: Booking) -> impl IntoView {
             {move || booking().times_in.fill([&times::zone_name()])}
         </p>
         <p data-testid="none-found" hidden=move || !none_found.get()>
-            {move || state.search.with(|search| none_found_words(search, on_any_day.with(Vec::is_empty)))}
+            {move || none_found_words(state, on_any_day.with(Vec::is_empty))}
         </p>
         <p class="muted" data-testid="partly-sorted" hidden=move || !is_partly_sorted()>
             {move || ticket().partly_sorted.number(SORTED_AT_MOST as u64)}
@@ -114,9 +114,10 @@ fn other_direction(state: Booking, on_any_day: Memo<Vec<(Offer, Vehicle)>>) -> i
     }
 }
 
-fn none_found_words(search: &Search, none_on_any_day: bool) -> String {
-    match Day::parse(&search.day).filter(|_| !none_on_any_day) {
+fn none_found_words(state: Booking, none_on_any_day: bool) -> String {
+    match state.search.with(|search| Day::parse(&search.day)).filter(|_| !none_on_any_day) {
         Some(day) => booking().none_on_day.fill([&times::day(day)]),
+        None if state.back_after().is_some() => ticket().no_way_back.to_owned(),
         None => booking().none_found.to_owned(),
     }
 }

@@ -7,6 +7,7 @@ use super::booking::Booking;
 use crate::api_service::endpoints::reservations::ReservationStatus;
 use crate::booking::orders::problem::{Confirmation, order_notes};
 use crate::booking::trips::cancel::labels;
+use crate::booking::trips::ticket_link;
 use crate::booking::trips::trip::reference;
 use crate::components::section::continue_at;
 use crate::config::SiteTexts;
@@ -17,7 +18,6 @@ use crate::i18n::format::Currency;
 use crate::i18n::ticket::ticket;
 use crate::i18n::times;
 use crate::i18n::trips::trips;
-use crate::routes::AppRoute;
 
 pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
     let orders = state.orders;
@@ -94,6 +94,7 @@ fn confirmation_bar(state: Booking, Confirmation { seats, price }: Confirmation)
         move || if is_pending { ticket().to_be_confirmed } else { ticket().confirmed }.of(count).fill([&labels]);
     let currency = use_context::<Currency>().unwrap_or_default();
     let total = move || price.map(|price| format!("{} · ", currency.price(price * count as f64)));
+    let to_ticket = seats.first().map(|seat| ticket_link(&seat.reservation.vehicle_id));
     let way_back = Memo::new(move |_| state.way_back());
     let link = NodeRef::<leptos::html::A>::new();
     // The link takes the place of the button, which had the focus.
@@ -113,7 +114,7 @@ fn confirmation_bar(state: Booking, Confirmation { seats, price }: Confirmation)
                     {total} {move || trips().reference_name} " " {seats.first().map(|seat| reference(&seat.reservation))}
                 </span>
             </p>
-            <a class="btn btn-primary" href=AppRoute::Trips.path() data-testid="to-trips" node_ref=link>
+            <a class="btn btn-primary" href=to_ticket data-testid="to-trips" node_ref=link>
                 {move || ticket().see_ticket}
             </a>
             <a class="btn" href=way_back hidden=move || way_back.get().is_none() data-testid="book-return" on:click=|_| continue_at("vehicles-title")>

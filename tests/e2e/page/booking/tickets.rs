@@ -145,7 +145,7 @@ async fn the_ticket_of_a_late_bus_names_its_change_warns_before_a_cancellation_a
     world.log_in("user").await;
     choose(&world, &["2B"]).await;
     browser.wait_for_text("[data-testid=seats-about]", "Quai 9").await;
-    browser.wait_for_text("[data-testid=trip-news]", "réservation\u{a0}: le lieu de départ.").await;
+    browser.wait_for_text("[data-testid=trip-news]", "Embarquement\u{a0}: Quai 9 au lieu de").await;
     change(&world, json!({ "departureTime": clock::iso(clock::now_ms() - 20 * 60_000) })).await;
     world.open("/trips").await;
     browser.click("[data-testid=cancel]").await;

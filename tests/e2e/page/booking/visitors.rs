@@ -28,7 +28,8 @@ async fn choose_two_seats(browser: &Browser) {
 async fn a_visitor_chooses_seats_registers_books_them_and_is_offered_the_way_back() {
     let world = one_node(false).await;
     let browser = &world.browser;
-    world.open("/login").await;
+    world.open("/departures").await;
+    browser.click("[data-testid=sign-in]").await;
     choose_two_seats(browser).await;
     browser.click("[role=tab]:nth-child(2)").await;
     for (field, text) in
@@ -117,7 +118,7 @@ async fn a_trip_that_was_moved_or_called_off_is_the_first_thing_until_it_has_bee
     world.log_in("user").await;
     browser.wait_for_text(ALERT, "Nouvel horaire").await;
     let seen = format!(
-        "const one = document.querySelector('{ALERT}'); return [one.getBoundingClientRect().top < 200, one.textContent.includes('Modifié')]"
+        "const one = document.querySelector('{ALERT}'); return [one.getBoundingClientRect().top < 200, /Trajet|Embarquement|Arrivée/.test(one.textContent)]"
     );
     assert_eq!(browser.run(&seen).await, json!([true, false]), "it names the time alone");
     browser.click("[data-testid=trip-alert-seen]").await;
@@ -130,10 +131,13 @@ async fn a_trip_that_was_moved_or_called_off_is_the_first_thing_until_it_has_bee
         .unwrap();
     browser.reload().await;
     browser.wait_for_text(ALERT, "Neige").await;
+    user.book_any("v-mtl-qc").await.unwrap();
     browser.click("[data-testid=trip-alert-seen]").await;
     browser.reload().await;
-    browser.wait_for_text("[data-testid=trip]", "Neige").await;
+    browser.wait_for_text("[data-testid=trip]:nth-child(2)", "Neige").await;
     assert_eq!(browser.count(ALERT).await, 0);
+    world.open(&format!("/trips?vehicle={}", made["id"].as_str().unwrap())).await;
+    browser.wait_for_text("[data-testid=trip]:first-child", "Neige").await;
 }
 
 #[tokio::test]
@@ -150,7 +154,7 @@ async fn before_an_older_backend_the_browser_of_the_booking_names_what_has_chang
     bus["destination"] = json!("Amos");
     provider.put("/api/integrated/vehicles/v-mtl-qc", &bus).await.unwrap().success().unwrap();
     world.open("/user").await;
-    browser.wait_for_text("[data-testid=trip-alert]", "le trajet.").await;
+    browser.wait_for_text("[data-testid=trip-alert]", "Amos au lieu de").await;
 }
 
 #[tokio::test]
@@ -160,6 +164,8 @@ async fn a_temporary_password_is_shown_once_kept_nowhere_and_has_to_be_replaced(
     log_in(&admin, &world.site.url(), "admin").await;
     admin.follow_menu("/bookings").await;
     admin.click("[data-testid=accounts-toggle] summary").await;
+    admin.type_into("[data-testid=accounts][data-state=ready] [data-testid=account-search]", email).await;
+    admin.wait_for_element("[data-testid=account]:only-child").await;
     admin.click(&format!("[data-testid=temporary-password][aria-label$=' {email}']")).await;
     admin.click("dialog[open] [data-testid=confirm-accept]").await;
     let password = admin

@@ -76,6 +76,10 @@ async fn a_week_is_published(older: bool) {
     browser.click("[data-testid=repeat-form] [type=submit]").await;
     browser.click("[data-testid=notice-action]").await;
     wait_for_count(&world, "dialog[open] [data-testid=draft]", 7).await;
+    for chosen in ["(0)", "(7)"] {
+        browser.click("dialog[open] [data-testid=all-drafts]").await;
+        browser.wait_for_text(ACCEPT, chosen).await;
+    }
     browser.click("dialog[open] label:last-child [data-testid=draft]").await;
     browser.click(ACCEPT).await;
     browser.wait_for_text("[data-testid=notice]", "6 départs sont publiés").await;
@@ -113,6 +117,11 @@ async fn a_passenger_is_found(older: bool) {
     assert!(browser.evaluate("lists").await.as_u64() <= Some(before + 1), "one request serves every key");
     browser.click("[data-testid=found-passenger]").await;
     browser.wait_for_text(&format!("{ROW}[data-chosen=true] [data-testid=passenger-count]"), "2 passagers").await;
+    if !older {
+        browser.click(".on-board [data-testid=cancel]").await;
+        browser.click(ACCEPT).await;
+        browser.wait_for_text(".found-passengers", "· 1B").await;
+    }
 
     let printed = "return [document.querySelector('[data-testid=printed-at]').checkVisibility(), \
                    getComputedStyle(document.querySelector('.on-board .passenger-seat'), '::before').borderTopWidth]";
@@ -129,4 +138,21 @@ async fn a_passenger_is_found_and_the_list_is_printed_with_boxes_to_tick() {
 #[tokio::test]
 async fn a_passenger_is_found_before_an_older_backend_too() {
     a_passenger_is_found(true).await;
+}
+
+/// Regression test: the arrival was moved along, to a trip of 61 hours.
+#[tokio::test]
+async fn an_arrival_that_is_typed_before_its_departure_stays() {
+    let world = one_node(false).await;
+    let (browser, row) = (&world.browser, with_a_draft(&world).await);
+    browser.choose(&format!("{row} [data-testid=edit]")).await;
+    browser.wait_for_element("#vehicle-name:focus").await;
+    set(&world, "vehicle-arrival", "2090-05-03T13:00").await;
+    set(&world, "vehicle-time", "2090-05-03T10:00").await;
+    browser.wait_for_text("[data-testid=vehicle-form]", "Durée\u{a0}: 3\u{a0}h.").await;
+    browser.click("#vehicle-price").await;
+    set(&world, "vehicle-time", "2090-05-03T12:45").await;
+    browser
+        .wait_for("the same length", "return document.getElementById('vehicle-arrival').value === '2090-05-03T15:45'")
+        .await;
 }
