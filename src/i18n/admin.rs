@@ -19,11 +19,11 @@ texts! {
         reservations = "Réservations", "Reservations";
         seats = "Places", "Seats";
         free_seats = "Places libres", "Free seats";
-        processing_time = "Traitement moyen, aux nœuds en marche", "Avg. processing, at the running nodes";
+        processing_time = "Traitement moyen, selon le serveur", "Avg. processing, by the server’s count";
 
         counted_from_lists =
-            "Calculé d’après les listes du serveur, qui ne fournit pas ces chiffres.",
-            "Calculated from the server’s lists, because it does not provide these figures.";
+            "Calculé d’après les listes du serveur, qui ne fournit pas ces chiffres. Le traitement est celui d’un seul nœud, renvois compris.",
+            "Calculated from the server’s lists, because it does not provide these figures. The processing time is that of one node, and includes redirects.";
 
         charts = "Activité", "Activity";
         chart_reservations = "Réservations", "Reservations";

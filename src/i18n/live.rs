@@ -71,7 +71,7 @@ texts! {
         total = "Demandes de réservation, répétitions comprises", "Booking requests, repeats included";
         success_rate = "Réussies", "Successful";
         failed = "Refusées ou échouées", "Refused or failed";
-        redirected = "Transmises à un leader précédent", "Passed on to an earlier leader";
+        redirected = "Renvoyées vers un autre nœud", "Passed on to another node";
         processing_time = "Traitement moyen", "Average processing time";
         efficiency = "Efficacité des producteurs très actifs", "Hot producer efficiency";
         by_origin =
@@ -155,8 +155,8 @@ texts! {
             "Compté par le nœud qui répond, depuis son démarrage.",
             "Counted by the node that responds, since it started.";
         counted_by_leader =
-            "Compté par le leader actuel depuis son démarrage, sans les réservations des tests. Un autre leader a d’autres chiffres.",
-            "Counted by the present leader since it started, without the bookings of tests. Another leader has other figures.";
+            "Compté par un seul nœud, le leader s’il est connu, depuis son démarrage et sans les réservations des tests. Un autre nœud a d’autres chiffres.",
+            "Counted by one node, the leader if that is known, since it started and without the bookings of tests. Another node has other figures.";
         targets_text =
             "Jugés d’après le dernier test de performance du cluster.",
             "Judged by the cluster’s last performance test.";

@@ -20,6 +20,10 @@ texts! {
             Counted { one: t("{0} is under way."), many: t("{0} are under way.") };
         given_up: Template<1> =
             t("Le test en a abandonné {0}, faute de confirmation à temps."), t("The test gave up on {0}, for lack of a confirmation in time.");
+        were_refused: Counted<1> =
+            Counted { one: t("{0} a été refusée, car la place était prise."), many: t("{0} ont été refusées, car la place était prise.") },
+            Counted { one: t("{0} was refused, because the seat was taken."), many: t("{0} were refused, because the seat was taken.") };
+        saw_an_outage = "Ce navigateur a vu un nœud en panne pendant ce test.", "This browser saw a node down during this test.";
         pause: Template<1> = t("La plus longue pause a duré {0}."), t("The longest pause was {0}.");
         /// Values: its length, and an event.
         pause_when: Template<2> =
@@ -119,6 +123,10 @@ texts! {
         distorted = "faussé par une panne", "distorted by a failure";
         /// Values: the healthy nodes as "1/3", and the number of those that are under observation.
         coming_back: Template<2> = t("{0}, et {1} en reprise"), t("{0}, and {1} coming back");
+        server_reports = "Ce que donne le serveur", "What the server reports";
+        every_booking = "chaque réservation", "every booking";
+        readings = "des relevés", "readings";
+        single_numbers = "un seul nombre par mesure", "one number for each measure";
         end = "Fin", "End";
         end_completed = "mené à terme", "completed";
         end_early = "avant terme", "early";

@@ -105,6 +105,8 @@ fn ratio(results: &TestResults) -> Option<f64> {
     let of_readings = |measure| Some(Summary::of(results.reported(measure).iter().copied())?.mean);
     let (causal, consensus) = match results.bookings() {
         Some(all) => (all.causal_ms?.mean, all.consensus_ms?.mean),
+        // A single number may be the last reading as well as a mean.
+        None if results.has_single_numbers() => return None,
         None => (of_readings(Measure::VcubeLatency)?, of_readings(Measure::RaftConsensus)?),
     };
     (consensus > 0.0).then(|| causal / consensus)
@@ -223,9 +225,10 @@ mod tests {
 
     #[test]
     fn a_backend_with_averages_alone_has_not_measured_an_interruption() {
-        let averages = json!({ "vcubeLatency": 1, "raftConsensusTime": 4, "hotProducerEfficiency": 85,
+        let averages = json!({ "vcubeLatency": [1, 1], "raftConsensusTime": [3, 5], "hotProducerEfficiency": 85,
                                "securityValidations": 600, "duration": 30 });
         assert_eq!(verdicts(averages), [Met, NotMeasured, Missed, LoadTooLow]);
+        assert_eq!(verdicts(json!({ "vcubeLatency": 1, "raftConsensusTime": 4, "duration": 30 }))[0], NotMeasured);
     }
 
     #[test]

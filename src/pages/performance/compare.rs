@@ -77,6 +77,14 @@ fn end(run: &TestResults) -> &'static str {
     }
 }
 
+fn reports(run: &TestResults) -> &'static str {
+    match run.bookings() {
+        Some(_) => result().every_booking,
+        None if run.has_single_numbers() => result().single_numbers,
+        None => result().readings,
+    }
+}
+
 fn have_timelines(runs: [&TestResults; 2]) -> bool {
     runs.iter().all(|run| run.bookings().is_some())
 }
@@ -91,12 +99,13 @@ fn figures(runs: [&TestResults; 2]) -> Vec<Row> {
     });
     let row = |(a, b): (&Figure, &Figure)| {
         let is_unsure = [a, b].iter().any(|figure| figure.is_unsure && figure.value.is_some());
-        // The figures of a run that was cut short are too good, and a last reading is no mean.
-        let is_comparable = runs.iter().all(|run| run.saw_it_all()) && a.name == b.name;
+        // The figures of a run that was cut short are too good.
+        let is_comparable = runs.iter().all(|run| run.saw_it_all());
         let change = if is_comparable { change(a, b) } else { format::ABSENT.to_owned() };
         Some(Row { change, is_unsure, ..Row::of(&a.name, [a.written(), b.written()])? })
     };
-    a.iter().zip(&b).filter_map(row).collect()
+    // A last reading is no mean.
+    a.iter().zip(&b).filter(|(a, b)| a.name == b.name).filter_map(row).collect()
 }
 
 fn value_columns(column: fn(usize) -> Column<Row>, first: fn() -> &'static str) -> Vec<Column<Row>> {
@@ -117,7 +126,12 @@ fn tables(state: Performance, chosen: [Memo<Option<Run>>; 2], have_timelines: bo
     let differences = rows(|state, runs| {
         let events = runs.map(|run| state.happened(run).unwrap_or_else(|| result().no_events.to_owned()));
         let ends = Row::of(result().end, runs.map(|run| end(&run.results).to_owned()));
-        ends.into_iter().chain(Row::of(result().events, events)).chain(settings(runs.map(|run| &run.results))).collect()
+        let servers = Row::of(result().server_reports, runs.map(|run| reports(&run.results).to_owned()));
+        ends.into_iter()
+            .chain(servers)
+            .chain(Row::of(result().events, events))
+            .chain(settings(runs.map(|run| &run.results)))
+            .collect()
     });
     let texts = value_columns(
         |at| Column::text(move || letter(at), move |row: &Row| row.values[at].clone()),

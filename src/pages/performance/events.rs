@@ -3,6 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::figures::Unit;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::performance::{Period, TestEvent, TestResults};
 use crate::i18n::results::result;
@@ -69,6 +70,14 @@ impl What {
             Self::Down(node) => text.down.of(1).fill([&name(node)]),
             Self::Stall(node) => text.stood_still.fill([&name(node)]),
         }
+    }
+}
+
+impl Event {
+    /// Returns "node 2 was down (7.9 s)".
+    pub fn with_length(&self) -> String {
+        let words = self.what.words();
+        if self.to > self.from { format!("{words} ({})", Unit::Seconds.written(self.to - self.from)) } else { words }
     }
 }
 

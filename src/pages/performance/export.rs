@@ -2,10 +2,9 @@
 
 use serde_json::{Map, Value, json};
 
-use super::figures::{booked_per_second, summary};
+use super::figures::{booked_per_second, percentile_of, summary};
 use super::history::{History, Run, failure_rate, setting};
 use crate::api_service::endpoints::performance::{Bookings, Measure, NUMBERS, Rate, SWITCHES, TestEvent};
-use crate::components::chart::geometry::percentile;
 use crate::spreadsheet;
 
 /// The number of settings that define the size of a test. They come first.
@@ -77,15 +76,17 @@ impl History {
             for measure in Measure::ALL {
                 let summary = summary(results, measure);
                 cells.push(summary.map_or(0, |summary| summary.count).to_string());
+                // One number has no range.
+                let spread = summary.filter(|summary| summary.count > 1);
                 cells.extend([
                     number(summary.map(|summary| summary.mean)),
-                    number(summary.map(|summary| summary.lowest)),
-                    number(summary.map(|summary| summary.highest)),
+                    number(spread.map(|summary| summary.lowest)),
+                    number(spread.map(|summary| summary.highest)),
                 ]);
             }
             cells.extend(settings().skip(SIZES).map(setting));
             for measure in Measure::ALL {
-                cells.extend([0.95, 0.99].map(|share| number(percentile(results.reported(measure), share))));
+                cells.extend([0.95, 0.99].map(|share| number(percentile_of(results, measure, share))));
             }
             cells.push(number(failure_rate(results)));
             let events = results.bookings().map_or(&[][..], |all| &all.events);

@@ -74,6 +74,12 @@ pub fn summary(results: &TestResults, measure: Measure) -> Option<Summary> {
     Summary::of(results.reported(measure).iter().copied())
 }
 
+/// Returns a percentile of the readings of a series. A single number has none.
+pub fn percentile_of(results: &TestResults, measure: Measure, share: f64) -> Option<f64> {
+    let readings = results.reported(measure);
+    percentile(readings, share).filter(|_| readings.len() > 1)
+}
+
 /// Returns the counts: those of `bookings`, or else the percentages that every backend has. The list depends only on whether
 /// there are `bookings`, here and in [`timed`].
 pub fn counts(results: &TestResults, bookings: Option<&Bookings>) -> Vec<Figure> {
@@ -133,10 +139,9 @@ pub fn timed(results: &TestResults, bookings: Option<&Bookings>) -> [Timed; 3] {
     let headings = statistics(results, bookings.is_some());
     let Some(all) = bookings else {
         return Measure::ALL.map(|measure| {
-            let (name, readings) = (measure_name(measure), results.reported(measure));
+            let name = measure_name(measure);
             let unit = if measure == Measure::Throughput { Unit::PerSecond } else { Unit::Milliseconds };
-            // A single number has no percentiles.
-            let of = |share| percentile(readings, share).filter(|_| readings.len() > 1);
+            let of = |share| percentile_of(results, measure, share);
             let values = [summary(results, measure).map(|summary| summary.mean), of(0.95), of(0.99)];
             let figure = |at: usize| Figure::new(result().of_readings.fill([name, headings[at]]), values[at], unit);
             Timed { name, figures: [0, 1, 2].map(figure) }

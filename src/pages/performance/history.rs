@@ -43,7 +43,7 @@ impl Run {
 
     /// Returns what people call it.
     pub fn title(&self) -> String {
-        let time = format::date_time(self.at);
+        let time = format::date_and_second(self.at);
         if self.name.is_empty() { time } else { format!("{} · {time}", self.name) }
     }
 
@@ -105,7 +105,11 @@ impl History {
     }
 
     pub fn contains(&self, results: &TestResults) -> bool {
-        self.0.iter().any(|run| run.is_of(results))
+        self.run_of(results).is_some()
+    }
+
+    pub fn run_of(&self, results: &TestResults) -> Option<&Run> {
+        self.0.iter().find(|run| run.is_of(results))
     }
 
     /// Stores a run, and returns whether anything about it is new. A known run keeps its time and its name.
@@ -191,7 +195,10 @@ mod tests {
         assert_eq!(History::parse(&history.to_text()).as_ref(), Some(&history));
         let [seconds, runs] = speaking(Lang::En, || [history.seconds_to_csv(), history.to_csv(|_| String::new())]);
         assert_eq!(seconds.replace('"', "").lines().nth(2), Some("pt-18,'=leader killed,1,0,,"));
-        assert!(runs.ends_with(",80,80,0,0,0,18.1,1020.5,1020.5,1060,20,\"leader 1 at 2.01\"\r\n"), "{runs}");
+        assert!(
+            runs.ends_with(",80,80,0,0,0,18.1,1020.5,1020.5,1060,20,\"leader 1 at 2.01\",6.4,16.9,17.3,,,\r\n"),
+            "{runs}"
+        );
     }
 
     #[test]
@@ -215,7 +222,7 @@ mod tests {
         assert!(head.starts_with(&format!("{first_version},")), "{head}");
         let line = lines.next().unwrap_or_default();
         assert!(line.starts_with("'=1+1,x,then,true,60,3,,,20,,97.5,,,,2,4,3,5,0,,,,0,,,,"), "{line}");
-        assert!(line.ends_with(",2.5,false,UTC+00:00,,,,,,,,,,,,"), "{line}");
+        assert!(line.ends_with(",2.5,false,UTC+00:00,,,,,,,,,,,,,,,,,,"), "{line}");
         assert_eq!(history.to_json(|_| "then".to_owned()).matches("vcubeLatency").count(), 1);
     }
 
@@ -238,5 +245,12 @@ mod tests {
         let stored = history.to_text();
         assert!(stored.len() < LONGEST + 1_000, "{}", stored.len());
         assert_eq!(History::parse(&stored).unwrap_or_default().runs().first().map(Run::key).as_deref(), Some("59"));
+    }
+
+    #[test]
+    fn a_single_number_is_exported_once_and_not_as_its_own_maximum() {
+        let mut history = History::default();
+        history.record(Run::new(0.0, TestResults::read(json!({ "vcubeLatency": 3.642 })).expect("results")));
+        assert_eq!(speaking(Lang::En, || history.to_csv(|_| String::new())).matches("3.642").count(), 1);
     }
 }

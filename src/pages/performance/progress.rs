@@ -146,6 +146,13 @@ pub fn progress(state: Performance) -> impl IntoView {
     let events = Memo::new(move |_| {
         results.with(|all| all.as_ref().map(|all| events_at(state.api, all, &state.outages()))).unwrap_or_default()
     });
+    let kept = Memo::new(move |_| {
+        results.with(|all| state.history.read().run_of(all.as_ref()?).cloned()).filter(|_| !running.get())
+    });
+    // Single numbers were collected into a series only by the page that watched the test.
+    let readings = Memo::new(move |_| kept.get().map(|run| run.results).or_else(|| results.get()));
+    let has_untimed_outage =
+        move || events.with(Vec::is_empty) && kept.with(|run| run.as_ref().is_some_and(|run| run.disturbed));
     let said = move || results.with(|all| Some(sentence(all.as_ref()?, running.get(), &events.get())));
     let content = view! {
         {status(state, running)} {move || running.get().then(|| silence(state))}
@@ -155,9 +162,10 @@ pub fn progress(state: Performance) -> impl IntoView {
         <div class="stack" hidden=move || !has_results.get()>
             <div>
                 <p class="test-sentence" data-testid="test-sentence">{said}</p>
+                <p class="test-silent" data-testid="test-disturbed" hidden=move || !has_untimed_outage()>{|| result().saw_an_outage}</p>
                 <p class="field-note">{move || results.with(|all| all.as_ref().map(label))}</p>
             </div>
-            {move || if has_bookings.get() { charts::timeline(results, events) } else { charts::of_readings(results) }}
+            {move || if has_bookings.get() { charts::timeline(results, events) } else { charts::of_readings(readings) }}
             {charts::event_list(results, events, Signal::default())} {count_list(results, running)} {guessed_units(results)} {times(results, has_bookings)}
         </div>
     };

@@ -60,7 +60,9 @@ fn about(
     let last = overran.map(|seconds| text.ended_after.fill([&Unit::Seconds.written(seconds)]));
     let lost = bookings.failed.saturating_add(bookings.unknown);
     let given_up = (lost > 0).then(|| text.given_up.number(lost));
-    [Some(made), took, given_up, waiting, last, pause].into_iter().flatten()
+    let refused =
+        (bookings.refused > 0).then(|| text.were_refused.of(bookings.refused as usize).number(bookings.refused));
+    [Some(made), took, refused, given_up, waiting, last, pause].into_iter().flatten()
 }
 
 /// Returns the bookings per second at which a test was set to run; `None` at the maximum load, and if the backend does not say.

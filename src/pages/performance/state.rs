@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 
-use super::events::{Outage, events_at, outages};
+use super::events::{Event, Outage, events_at, outages};
 use super::history::{History, Run};
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::performance::{TestConfiguration, TestResults, TestStatus};
@@ -280,10 +280,9 @@ impl Performance {
         self.progress.value().with(|known| known.as_ref().and_then(of)).unwrap_or_default()
     }
 
-    /// Returns what happened to the cluster during a run, without the times; `None` if nothing did.
+    /// Returns what happened to the cluster during a run, and for how long; `None` if nothing did.
     pub(super) fn happened(self, run: &Run) -> Option<String> {
-        let all: Vec<String> =
-            events_at(self.api, &run.results, &run.outages).iter().map(|event| event.what.words()).collect();
+        let all: Vec<String> = events_at(self.api, &run.results, &run.outages).iter().map(Event::with_length).collect();
         if all.is_empty() { run.disturbed.then(|| performance().disturbed.to_owned()) } else { Some(all.join(" · ")) }
     }
 
