@@ -149,9 +149,12 @@ impl SeenTrips {
     /// Records the state of a trip that is displayed, as far as that hides no change that the traveller has yet to read.
     pub fn note(&mut self, trip: &Trip, record: &Record) {
         let Some(vehicle) = &trip.vehicle else { return };
-        let lost = if self.find(trip).is_none() { lost_labels(trip, record) } else { Vec::new() };
+        let is_new = self.find(trip).is_none();
         let seen = self.entry(&trip.reference(), record.booked.as_ref().unwrap_or(vehicle));
-        seen.seats.extend(lost);
+        if is_new {
+            // It was on sale when it was booked.
+            (seen.on_sale, seen.seats) = (true, lost_labels(trip, record));
+        }
         seen.on_sale |= vehicle.published;
         seen.knows_its_end &= trip.held().next().is_none();
         if seen.details.is_none() {
@@ -426,5 +429,12 @@ mod tests {
         seen.confirm(&trip);
         seen.note(&trip, &record);
         assert_eq!(seen.changes(&trip, &record), []);
+    }
+
+    #[test]
+    fn a_withdrawn_departure_is_news_on_a_device_that_never_saw_it_whatever_the_backend_records() {
+        let (withdrawn, mut seen) = (trip(AT, false, &["2A"]), SeenTrips::default());
+        seen.note(&withdrawn, &Record::default());
+        assert_eq!(seen.changes(&withdrawn, &Record::default()), [Change::Withdrawn]);
     }
 }

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::fleet::Fleet;
 use super::repeat::is_alike;
 use crate::api_service::endpoints::fleet::Vehicle;
+use crate::api_service::endpoints::offers::Offer;
 use crate::booking::departure::called;
 use crate::components::dialog::Dialog;
 use crate::components::section::continue_at;
@@ -42,6 +43,15 @@ impl Drafts {
 }
 
 impl Fleet {
+    /// Returns the drafts in the list. A departure with passengers was withdrawn on purpose, or is being called off.
+    fn listed_drafts(self) -> Vec<String> {
+        let has_passengers = |offer: &&Offer| !offer.vehicle.published && self.bookings.taken(offer) > Some(0);
+        let withdrawn: Vec<String> =
+            self.with_offers(|all| all.iter().filter(has_passengers).map(|offer| offer.vehicle.id.clone()).collect());
+        let is_draft = |id: &&String| !withdrawn.contains(id) && self.call_offs.reason(id).is_none();
+        self.listing.with(|listing| listing.drafts.iter().filter(is_draft).cloned().collect())
+    }
+
     /// Publishes or unpublishes the departures one after the other, until one fails.
     fn set_all_published(self, ids: Vec<String>, published: bool) {
         let all = ids.clone();
@@ -87,7 +97,7 @@ impl Fleet {
 /// Renders the offer to publish the drafts in the list, while there are several, and its dialog.
 pub fn offer(state: Fleet) -> impl IntoView {
     let Drafts { asked, progress } = state.drafts;
-    let count = Memo::new(move |_| state.listing.with(|listing| listing.drafts.len()));
+    let count = Memo::new(move |_| state.listed_drafts().len());
     let is_needless = move || count.get() < 2 && progress.get().is_none();
     let words = move || match progress.get() {
         Some((done, total)) => departures().changing.fill([&done.to_string(), &total.to_string()]),
@@ -118,7 +128,7 @@ fn dialog(state: Fleet) -> impl IntoView {
             Asked::Listed => true,
             Asked::Like(original) => is_alike(original, vehicle),
         };
-        let drafts = state.listing.with(|listing| listing.drafts.clone());
+        let drafts = state.listed_drafts();
         let vehicles = drafts.iter().filter_map(|id| state.vehicle(id)).filter(is_meant).take(MOST);
         vehicles.map(|vehicle| (vehicle.id.clone(), called(&vehicle))).collect::<Vec<_>>()
     });
