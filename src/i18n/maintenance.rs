@@ -63,8 +63,8 @@ texts! {
             t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité. Rétablissez d’abord les autres, ou remettez-les en service."),
             t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First bring the others back, or return them to service.");
         unknown_id: Template<1> =
-            t("Le {0} n’a pas répondu depuis l’ouverture de cette page, qui ignore donc son identifiant. Les pages l’évitent déjà."),
-            t("This page does not know the id of {0}, which has not responded since it was opened. Pages avoid the node already.");
+            t("Le {0} n’a pas répondu depuis l’ouverture de cette page, qui ignore donc son identifiant. Les pages l’évitent déjà. Pour taire ses alertes\u{a0}: PUT /api/cluster/maintenance/ID."),
+            t("This page does not know the id of {0}, which has not responded since it was opened. Pages avoid the node already. To silence its alerts: PUT /api/cluster/maintenance/ID.");
 
         file_title: Template<1> = t("Mettre le {0} hors service"), t("Take {0} out of service");
         file_back_title: Template<1> = t("Remettre le {0} en service"), t("Return {0} to service");

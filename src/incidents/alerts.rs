@@ -94,7 +94,11 @@ impl AlertSchedule {
     pub fn look(&mut self, situation: &Situation, now: Timestamp, grace: Duration, quiet: bool) -> Option<Alert> {
         let condition = Condition::of(situation)?;
         // Problems that existed before the first evaluation are not reported.
-        let reported = self.reported.get_or_insert_with(|| condition.clone());
+        let reported = self.reported.get_or_insert_with(|| match &situation.news {
+            // A page that has just been opened suspects a dead node first.
+            News::Irregular(nodes) => Condition { failed: nodes.clone(), lost: false },
+            _ => condition.clone(),
+        });
         let new: Vec<usize> = condition.failed.iter().copied().filter(|node| !reported.failed.contains(node)).collect();
         let worse = !reported.lost && (condition.lost || !new.is_empty());
         if worse {

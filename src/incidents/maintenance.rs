@@ -11,6 +11,7 @@ use super::episodes::Subject;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::maintenance::{Absence, Absences, Progress};
 use crate::api_service::failover::NodeState;
+use crate::situation::store::SituationStore;
 use crate::store::cluster::ClusterStore;
 
 /// The interval at which the cluster is asked while a node leaves, is away or returns.
@@ -34,8 +35,25 @@ impl MaintenanceStore {
     }
 
     /// Returns the id by which the cluster knows the node at `index`.
-    pub fn id_of(self, index: usize) -> Option<String> {
-        self.reported_id(index).or_else(|| Some(self.absence_of(index)?.node_id))
+    pub fn id_of(self, index: usize, situation: SituationStore) -> Option<String> {
+        let by_its_peers = || {
+            let reports = situation.reports().read();
+            let peers = reports.values().filter_map(|report| report.view()).flat_map(|view| &view.peers);
+            let is_only_one = self.reported_ids().len() + 1 == self.cluster.urls().len();
+            self.left_over(peers.filter_map(|peer| peer.node_id.as_ref())).filter(|_| is_only_one).cloned()
+        };
+        self.reported_id(index).or_else(|| Some(self.absence_of(index)?.node_id)).or_else(by_its_peers)
+    }
+
+    fn reported_ids(self) -> Vec<String> {
+        (0..self.cluster.urls().len()).filter_map(|index| self.reported_id(index)).collect()
+    }
+
+    /// Returns the id that no node has reported as its own, if there is just one among `ids`.
+    fn left_over<'a>(self, ids: impl Iterator<Item = &'a String>) -> Option<&'a String> {
+        let known = self.reported_ids();
+        let mut others = ids.filter(|id| !known.contains(id));
+        others.next().filter(|first| others.all(|id| id == *first))
     }
 
     fn reported_id(self, index: usize) -> Option<String> {
@@ -50,10 +68,8 @@ impl MaintenanceStore {
                 return said.nodes.iter().find(|absence| absence.node_id == id).cloned();
             }
             self.cluster.maintenance_of(index)?;
-            let known: Vec<String> =
-                (0..self.cluster.urls().len()).filter_map(|other| self.reported_id(other)).collect();
-            let mut left_over = said.nodes.iter().filter(|absence| !known.contains(&absence.node_id));
-            left_over.next().filter(|_| left_over.next().is_none()).cloned()
+            let id = self.left_over(said.nodes.iter().map(|absence| &absence.node_id))?;
+            said.nodes.iter().find(|absence| absence.node_id == *id).cloned()
         })
     }
 

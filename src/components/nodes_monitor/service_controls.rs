@@ -113,13 +113,13 @@ impl ServiceControls {
         let Some(node) = self.cluster.node(index) else { return };
         let asked = Asked { index, takes_out, is_by_file: self.is_by_file(&node.url) };
         // Without its id, there is nothing to confirm.
-        let is_named = untrack(|| self.store.id_of(index)).is_some();
+        let is_named = untrack(|| self.store.id_of(index, self.situation)).is_some();
         if takes_out && is_named || asked.is_by_file { self.asked.set(Some(asked)) } else { self.send(asked) }
     }
 
     fn send(self, Asked { index, takes_out, .. }: Asked) {
         let (api, text, name) = (self.api, maintenance(), node_name(index));
-        let Some(id) = untrack(|| self.store.id_of(index)) else {
+        let Some(id) = untrack(|| self.store.id_of(index, self.situation)) else {
             return self.notices.error(text.unknown_id.fill([&name]));
         };
         if self.situation.now().with_untracked(|now| now.kind().stops_bookings()) {

@@ -41,9 +41,16 @@ pub(in crate::pages::admin) fn entry(began_ms: u64, subject: Subject, is_line: b
         let at = |ms: u64| if is_line { format::time_of_day(ms as f64) } else { format::date_and_second(ms as f64) };
         let Some(ended) = ended_ms() else { return incidents().since.fill([&at(began_ms)]) };
         let when = if is_line { at(began_ms) } else { incidents().from_to.fill([&at(began_ms), &at(ended)]) };
-        let lasted = lasted(ended.saturating_sub(began_ms), false);
+        let ms = ended.saturating_sub(began_ms);
         let is_found_ended = this.get().is_some_and(|this| this.is_found_ended);
-        format!("{when} · {}", if is_found_ended { maintenance().at_most.fill([&lasted]) } else { lasted })
+        format!(
+            "{when} · {}",
+            if is_found_ended {
+                maintenance().at_most.fill([&lasted(ms.next_multiple_of(1_000), false)])
+            } else {
+                lasted(ms, false)
+            }
+        )
     };
     let dot = view! { <span class="dot" aria-hidden="true"></span> };
     let content = if is_line {

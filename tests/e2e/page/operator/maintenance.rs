@@ -186,3 +186,15 @@ async fn an_alert_says_that_neither_the_site_nor_a_node_can_be_reached() {
     world.browser.wait_for_element(&format!("{SITUATION}[data-kind=offline]")).await;
     world.browser.wait_for("an alert", "return told.length === 1").await;
 }
+
+#[tokio::test]
+async fn a_node_that_was_dead_before_the_page_opened_can_be_taken_out_of_service() {
+    let world = operator_of(ClusterOptions::default()).await;
+    let follower = (world.cluster.wait_for_leader().await.unwrap() + 1) % 3;
+    world.cluster.kill(follower).unwrap();
+    world.browser.reload().await;
+    world.browser.wait_for_element(&format!("{INCIDENT}[data-kind=node-failed]")).await;
+    take_out(&world.browser, follower).await;
+    world.browser.click(&row(follower, " [data-testid=node-link]")).await;
+    world.browser.wait_for_text("[data-testid=node-detail]", "out of service: stopped").await;
+}
