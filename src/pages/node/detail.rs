@@ -131,7 +131,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
         node().since.fill([&format::time_of_day(since_ms), &age(passed)])
     });
     // No record says when a node in maintenance was stopped.
-    let is_stopped = Memo::new(move |_| state.get().is_down() && store.is_out_of_service(index.get()));
+    let is_stopped = move || state.get().is_down() && store.is_out_of_service(index.get());
     let why = subject.displayed(|node| node.reason.map_or_else(String::new, reason));
     view! {
         <section
@@ -148,7 +148,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
             <p class="node-head-line">
                 <span class="node-state">
                     <Glyph outline=Signal::derive(move || state.get().outline()) />
-                    {move || if is_stopped.get() { maintenance().stopped } else { state.get().word() }}
+                    {move || if is_stopped() { maintenance().stopped } else { state.get().word() }}
                 </span>
                 {tag(is_current, |text| text.in_use)} {tag(is_preferred, |text| text.preferred)}
                 {tag(leads(true), |text| text.leader)} {tag(leads(false), |text| text.last_leader)}

@@ -196,7 +196,9 @@ mod tests {
         let [seconds, runs] = speaking(Lang::En, || [history.seconds_to_csv(), history.to_csv(|_| String::new())]);
         assert_eq!(seconds.replace('"', "").lines().nth(2), Some("pt-18,'=leader killed,1,0,,"));
         assert!(
-            runs.ends_with(",80,80,0,0,0,18.1,1020.5,1020.5,1060,20,\"leader 1 at 2.01\",6.4,16.9,17.3,,,\r\n"),
+            runs.ends_with(
+                ",80,80,0,0,0,18.1,1020.5,1020.5,1060,20,\"leader 1 at 2.01\",6.4,16.9,17.3,\"\",\"\",\"\"\r\n"
+            ),
             "{runs}"
         );
     }

@@ -44,11 +44,25 @@ fn newest<'a>(versions: impl Iterator<Item = &'a SeatBooking>) -> Vec<SeatBookin
     unique_by(versions.cloned().collect(), |one: &SeatBooking| one.reservation.id.clone())
 }
 
+/// Returns the seats that the passenger holds on the departure, if the backend has sent their labels.
+fn seats_of(passenger: &Reservation, known: &[SeatBooking]) -> String {
+    let is_held = |SeatBooking { reservation: one, seat }: &&SeatBooking| {
+        one.user_id == passenger.user_id
+            && one.vehicle_id == passenger.vehicle_id
+            && one.holds()
+            && !seat.is_empty()
+            && *seat != one.seat_id
+    };
+    let held = by_seat(known.iter().filter(is_held).cloned().collect());
+    held.into_iter().map(|one| one.seat).collect::<Vec<_>>().join(", ")
+}
+
 /// A handle to what was found. It is `Copy`.
 #[derive(Clone, Copy)]
 pub struct FoundPassengers {
     all: Remote<Vec<SeatBooking>>,
-    known: Memo<Vec<SeatBooking>>,
+    /// The backend does not say what its passengers are called.
+    has_no_names: Memo<bool>,
     /// One entry for each passenger and departure, in the order of the departures.
     found: Memo<Vec<SeatBooking>>,
 }
@@ -98,9 +112,14 @@ impl FoundPassengers {
             let mut found: Vec<_> =
                 unique_by(found, |one| reference(&one.reservation)).into_iter().filter_map(dated).collect();
             crate::sorted::by_key(&mut found, |(place, _)| *place);
+            for (_, one) in found.iter_mut().take(DISPLAYED) {
+                one.seat = seats_of(&one.reservation, &known.read());
+            }
             found.into_iter().map(|(_, one)| one).collect()
         });
-        Self { all, known, found }
+        let is_nameless = |one: &SeatBooking| one.reservation.passenger_name.is_none();
+        let has_no_names = Memo::new(move |_| known.with(|all| !all.is_empty() && all.iter().all(is_nameless)));
+        Self { all, has_no_names, found }
     }
 
     /// Returns whether somebody was found, or may yet be.
@@ -112,19 +131,6 @@ impl FoundPassengers {
     pub fn in_words(self) -> Option<String> {
         let count = self.found.with(Vec::len);
         (count > 0).then(|| departures().found_passengers.of(count).number(count as u64))
-    }
-
-    /// Returns the seats that the passenger holds on the departure, if the backend has sent their labels.
-    fn seats_of(self, passenger: &Reservation) -> String {
-        let is_held = |SeatBooking { reservation: one, seat }: &&SeatBooking| {
-            one.user_id == passenger.user_id
-                && one.vehicle_id == passenger.vehicle_id
-                && one.holds()
-                && !seat.is_empty()
-                && *seat != one.seat_id
-        };
-        let held = by_seat(self.known.read().iter().filter(is_held).cloned().collect());
-        held.into_iter().map(|one| one.seat).collect::<Vec<_>>().join(", ")
     }
 
     pub fn view(self, state: Fleet) -> impl IntoView {
@@ -154,16 +160,12 @@ impl FoundPassengers {
                 self.all.request().error().with(|error| Some(text.not_searched.fill([&error_text(error.as_ref()?)])));
             let is_cut = self.all.value().with(|all| all.as_ref().is_some_and(|all| all.len() == SEARCHED));
             let more = self.found.with(Vec::len).checked_sub(DISPLAYED).filter(|more| *more > 0);
-            let has_no_names = self
-                .known
-                .with(|all| !all.is_empty() && all.iter().all(|one| one.reservation.passenger_name.is_none()));
             failed
                 .or_else(|| Some(text.more_passengers.number(more? as u64)))
                 .or_else(|| is_cut.then(|| text.latest_searched.number(SEARCHED as u64)))
-                .or_else(|| (has_no_names && !self.has_some()).then(|| text.references_only.to_owned()))
+                .or_else(|| (self.has_no_names.get() && !self.has_some()).then(|| text.references_only.to_owned()))
         };
-        let with_seats = move |one: &SeatBooking| SeatBooking { seat: self.seats_of(&one.reservation), ..one.clone() };
-        let first = move || self.found.with(|found| found.iter().take(DISPLAYED).map(with_seats).collect::<Vec<_>>());
+        let first = move || self.found.with(|found| found.iter().take(DISPLAYED).cloned().collect::<Vec<_>>());
         view! {
             <ul class="found-passengers" aria-label=|| departures().passengers hidden=move || self.found.with(Vec::is_empty)>
                 <For each=first key=|one| (format!("{} {}", one.reservation.id, one.seat), one.reservation.holds()) let:found>
