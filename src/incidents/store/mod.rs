@@ -92,6 +92,16 @@ impl IncidentStore {
         self.incidents.into()
     }
 
+    /// Returns the recorded incidents or, for a role that keeps no record, those in the journal of this page.
+    pub(crate) fn witnessed(self, api: ApiService) -> Vec<Incident> {
+        if self.following.with_value(Option::is_some) {
+            return self.incidents.get();
+        }
+        let mut log = IncidentLog::default();
+        api.client().journal_since(0).iter().for_each(|entry| log.observe(entry, api.wall_clock_ms(entry.at) as u64));
+        log.take_changed(api.wall_clock_ms(api.now()) as u64)
+    }
+
     /// Returns when the present outage of the node at `url` began, which may be before this page was opened.
     fn down_since_ms(self, url: &str) -> Option<u64> {
         self.incidents.with(|all| {

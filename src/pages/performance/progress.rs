@@ -37,11 +37,15 @@ fn times(results: Results, has_bookings: Memo<bool>) -> impl IntoView {
         let all = results.with(|results| results.as_ref().map(|results| timed(results, results.bookings())));
         all.into_iter().flatten().filter(|row| row.figures[0].value.is_some()).collect::<Vec<_>>()
     });
-    let mut columns = vec![Column::name(|| performance().figure, |row: &Timed| row.name)];
-    columns.extend([0, 1, 2].map(|at| {
-        let heading = move || results.with(|all| Some(statistics(all.as_ref()?, has_bookings.get())[at]));
-        Column::number(heading, move |row: &Timed| row.figures[at].written())
-    }));
+    let has_percentiles = Memo::new(move |_| rows.with(|rows| rows.iter().any(|row| row.figures[1].value.is_some())));
+    let columns = move || {
+        let mut columns = vec![Column::name(|| performance().figure, |row: &Timed| row.name)];
+        columns.extend((0..if has_percentiles.get() { 3 } else { 1 }).map(|at| {
+            let heading = move || results.with(|all| Some(statistics(all.as_ref()?, has_bookings.get())[at]));
+            Column::number(heading, move |row: &Timed| row.figures[at].written())
+        }));
+        columns
+    };
     let note = move || match results.with(|all| all.as_ref().is_some_and(TestResults::has_single_numbers)) {
         _ if has_bookings.get() => result().over_bookings,
         true => result().over_last_reading,
@@ -49,7 +53,7 @@ fn times(results: Results, has_bookings: Memo<bool>) -> impl IntoView {
     };
     view! {
         <div>
-            <Table columns=columns rows=rows key=|row| row.name row=plain_row class="table-narrow" name="test-measures" />
+            {move || view! { <Table columns=columns() rows=rows key=|row| row.name row=plain_row class="table-narrow" name="test-measures" /> }}
             <p class="field-note">{note}</p>
         </div>
     }

@@ -271,7 +271,7 @@ impl Performance {
         let seconds = results.bookings().map_or(0.0, |bookings| bookings.seconds.len() as f64);
         let lasted = results.duration.unwrap_or_default().max(seconds);
         let position = |url: &str| self.api.client().find(url).map(|(index, ..)| index);
-        self.incidents.incidents().with(|incidents| outages(incidents, began_ms, lasted, &position))
+        outages(&self.incidents.witnessed(self.api), began_ms, lasted, &position)
     }
 
     /// Returns the outages during the running test or the last one.

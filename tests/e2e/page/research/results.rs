@@ -93,3 +93,18 @@ async fn the_second_after_the_end_of_the_load_is_explained() {
     results["bookings"]["seconds"].as_array_mut().unwrap().push(json!({ "booked": 2 }));
     page_with(&results, &[]).await.browser.wait_for_text("[data-testid=load-ended]", "the load ended").await;
 }
+
+#[tokio::test]
+async fn a_researcher_is_told_of_an_outage_that_an_older_backend_does_not_report() {
+    let world = World::with(ClusterOptions { older: true, ..ClusterOptions::default() }, Look::default()).await;
+    let browser = &world.browser;
+    world.log_in("researcher").await;
+    world.open_and_settle("/performance").await;
+    browser.wait_for_element("#test-minutes").await;
+    browser.run("document.getElementById('test-minutes').value = ''").await;
+    browser.type_into("#test-minutes", "0.1").await;
+    browser.click("[data-testid=test-start]").await;
+    browser.wait_for_element("[data-testid=test-status][data-running=true]").await;
+    world.cluster.kill(world.cluster.wait_for_leader().await.unwrap()).unwrap();
+    browser.wait_for_element("[data-testid=test-disturbed]:not([hidden])").await;
+}
