@@ -98,7 +98,8 @@ fn other_direction(state: Booking, on_any_day: Memo<Vec<(Offer, Vehicle)>>) -> i
     /// The number of departures to offer.
     const OFFERED: usize = 5;
     let reverse = Memo::new(move |_| {
-        let found = if on_any_day.with(Vec::is_empty) { state.found(Direction::Reverse) } else { Vec::new() };
+        let is_wanted = state.back_after().is_none() && on_any_day.with(Vec::is_empty);
+        let found = if is_wanted { state.found(Direction::Reverse) } else { Vec::new() };
         let on_day = found.into_iter().filter(|(offer, _)| state.search.with(|search| search.is_on_day(offer)));
         on_day.map(|(_, vehicle)| vehicle).take(OFFERED).collect::<Vec<_>>()
     });
