@@ -13,6 +13,7 @@ use crate::api_service::ApiService;
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::browser::lock::Lock;
 use crate::browser::storage::keys;
+use crate::hooks::use_aftermath;
 use crate::i18n::maintenance::maintenance;
 use crate::incidents::alert_rules::AlertRules;
 use crate::incidents::log::SETTLES_WITHIN;
@@ -121,7 +122,7 @@ impl AlertSchedule {
         let unwell = [&condition.failed[..], &situation.returning].concat();
         let has_resumed = reported.lost && !condition.lost;
         if has_resumed {
-            *reported = Condition { failed: unwell, lost: false };
+            *reported = condition;
         } else if !unwell.is_empty() && situation.healthy + unwell.len() >= situation.total {
             reported.failed.retain(|node| unwell.contains(node));
         }
@@ -238,10 +239,20 @@ impl Alerts {
         let watches = self.watch_while_hidden(api);
         let schedule = StoredValue::new(AlertSchedule::default());
         let (again, waits) = (RwSignal::new(()), StoredValue::new(false));
+        // Connections return one by one, and each that is late would look like a failure.
+        let reconnecting = [
+            Signal::derive(move || store.circumstances().offline),
+            Signal::derive(move || situation.with(|now| now.kind() == Kind::Offline)),
+            Signal::derive(move || situation.with(|now| !now.apart().is_empty())),
+        ]
+        .map(use_aftermath);
         Effect::new(move |_| {
             again.track();
             if !self.on.get() {
                 return schedule.set_value(AlertSchedule::default());
+            }
+            if reconnecting.iter().any(Signal::get) {
+                return;
             }
             let (rules, now) = (self.rules.get(), api.now());
             let grace = rules.grace().max(SETTLES_WITHIN);

@@ -10,7 +10,7 @@ use web_sys::RequestCache;
 use crate::api_service::ApiService;
 use crate::api_service::browser::own_file;
 use crate::config::topology;
-use crate::hooks::use_polling;
+use crate::hooks::{use_aftermath, use_polling};
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::situation::situation as texts;
 use crate::i18n::template::Counted;
@@ -72,9 +72,12 @@ impl LostGateways {
             is_asked.set(true);
         });
         on_cleanup(move || drop(self.report.try_set(GatewayReport::default())));
+        let is_reconnecting = use_aftermath(Signal::derive(move || self.nodes.get() == Kind::Offline));
         let observe = move || {
             // While nothing can be reached, the gateways are not what has failed.
-            let is_known = is_asked.get() && !matches!(self.nodes.get(), Kind::Offline | Kind::Unreachable);
+            let is_known = is_asked.get()
+                && !matches!(self.nodes.get(), Kind::Offline | Kind::Unreachable)
+                && !is_reconnecting.get();
             let is_out =
                 |origin| self.lost.read().contains(origin) || self.report.read().without_nodes.contains(origin);
             origins

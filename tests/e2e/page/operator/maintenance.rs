@@ -185,6 +185,9 @@ async fn an_alert_says_that_neither_the_site_nor_a_node_can_be_reached() {
     world.browser.devtools("Network.setBlockedURLs", json!({ "urls": ["*"] })).await;
     world.browser.wait_for_element(&format!("{SITUATION}[data-kind=offline]")).await;
     world.browser.wait_for("an alert", "return told.length === 1").await;
+    world.browser.devtools("Network.setBlockedURLs", json!({ "urls": [] })).await;
+    let end = world.browser.wait_for("its end", "return JSON.stringify(told[1])").await.to_string();
+    assert!(!end.contains("down") && !end.contains("cannot"), "{end}");
 }
 
 #[tokio::test]
