@@ -19,9 +19,9 @@
 //! | [`console`] | mirrors the journal to the browser's console |
 //! | [`words`] | the wording for node states, events and durations; pure functions |
 //! | [`situation`] | what is the matter with the cluster: one value, computed from the failover core's state and the nodes' reports |
-//! | `incidents` | the record of what went wrong, and alerts |
 //! | [`routes`] | the route table: each path, its page, the roles that may open it, and each role's start page |
 //! | [`hooks`] | reusable reactive behaviour (polling, visibility, streams); each hook is cleaned up with its owner |
+//! | `incidents` | the record of what went wrong, and alerts |
 //! | `data` | how pages read and write: `Query`, `Mutation` and `Lookup` |
 //! | [`components`] | the kit (forms, tables, charts, dialogs), `nodes_monitor` and `cluster_view` |
 //! | `booking` | orders, trips and seats; `older_backend` has the ways around what a backend lacks |
