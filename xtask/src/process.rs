@@ -23,6 +23,8 @@ use crate::failure::Failure;
 const POLL: Duration = Duration::from_millis(50);
 /// The time that a program has to end its own child processes after it was asked to end.
 const GRACE: Duration = Duration::from_secs(3);
+/// How long to wait for killed processes to disappear. Where nothing collects orphans, they never do.
+const REMOVED_WITHIN: Duration = Duration::from_secs(1);
 
 static INTERRUPTED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
 
@@ -200,6 +202,11 @@ impl Running {
         {
             // This fails only if the process has just ended.
             let _ = kill_process(pid, Signal::KILL);
+        }
+        // A killed process keeps its ports until the system has removed it.
+        let until = Instant::now() + REMOVED_WITHIN;
+        while started.iter().any(family::Process::is_running) && Instant::now() < until {
+            thread::sleep(Duration::from_millis(10));
         }
     }
 }
