@@ -1,15 +1,17 @@
 //! The seconds after a condition has ended, in which what it has left behind is no news.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
 use leptos_use_timeout_fn::use_timeout_fn;
 
 /// Every node and gateway has been asked again within this time.
-const LASTS_MS: f64 = 5_000.0;
+pub(crate) const RECONNECTS_WITHIN: Duration = Duration::from_secs(5);
 
 /// Returns whether `holds` has ceased to be true within the last seconds.
 pub(crate) fn use_aftermath(holds: Signal<bool>) -> Signal<bool> {
     let has_held = RwSignal::new(false);
-    let timeout = use_timeout_fn(move |()| has_held.set(false), LASTS_MS);
+    let timeout = use_timeout_fn(move |()| has_held.set(false), RECONNECTS_WITHIN.as_millis() as f64);
     let (start, stop) = (timeout.start, timeout.stop);
     let follow = move |holds: &bool, held: Option<&bool>, _| match (holds, held) {
         (true, None | Some(false)) => {

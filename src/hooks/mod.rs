@@ -19,7 +19,7 @@ mod wake;
 
 #[doc(hidden)]
 pub use crate::compat::hooks::*;
-pub(crate) use aftermath::use_aftermath;
+pub(crate) use aftermath::{RECONNECTS_WITHIN, use_aftermath};
 pub use batches::use_batches;
 pub use focus::{focus_in_place, focused, keep_focus};
 pub use in_progress::InProgress;
