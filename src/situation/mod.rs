@@ -121,6 +121,10 @@ impl News {
         }
     }
 
+    fn apart(&self) -> &[usize] {
+        if let Self::Apart(nodes) = self { nodes } else { &[] }
+    }
+
     /// Returns the nodes that this is about.
     pub fn nodes(&self) -> Vec<usize> {
         match self {
@@ -198,8 +202,9 @@ impl Situation {
             Kind::Offline | Kind::Unreachable | Kind::Stopped => Some(0),
             Kind::Checking => None,
             kind => {
-                let spare =
-                    found.spare(&found.where_it_holds(|node| node.state.is_down() || planned.contains(&node.index)));
+                let spare = found.spare(&found.where_it_holds(|node| {
+                    node.state.is_down() || planned.contains(&node.index) || news.apart().contains(&node.index)
+                }));
                 // The reports also know of nodes that are cut off or not listed. One that is merely late is no news.
                 let reports = reports.filter(|reports| kind != Kind::Ok || !reports.is_unsettled());
                 reports.and_then(|reports| reports.may_fail).into_iter().chain([spare]).min()
@@ -225,7 +230,7 @@ impl Situation {
 
     /// Returns the nodes that answer this browser, but are cut off from the majority.
     pub(crate) fn apart(&self) -> &[usize] {
-        if let News::Apart(nodes) = &self.news { nodes } else { &[] }
+        self.news.apart()
     }
 
     /// Returns whether the reports of the nodes explain this situation. For a moment, they may be ahead of it or behind.
@@ -233,6 +238,7 @@ impl Situation {
         match self.kind() {
             Kind::Offline | Kind::Unreachable | Kind::Checking => false,
             Kind::Stopped => reports.is_quorum_lost(),
+            Kind::Cut if !reports.has_witnesses() => false,
             // A node that fails calls may fail the one for its report too.
             _ if matches!(self.news, News::Irregular(_)) && !reports.from_here.is_empty() => false,
             _ => reports.may_fail.is_none() || reports.may_fail == self.may_fail,
@@ -323,8 +329,8 @@ impl Evidence<'_> {
     fn has_no_majority(&self, down: &[usize]) -> bool {
         let (size, lost) = self.voters(down);
         let too_few = size.saturating_sub(lost.len()) < majority(size);
-        let reported = self.reports.map_or(self.overview.quorum == Some(false), Verdict::is_quorum_lost);
-        too_few || reported
+        let by_checks = self.overview.quorum == Some(false) && !self.reports.is_some_and(Verdict::has_witnesses);
+        too_few || by_checks || self.reports.is_some_and(Verdict::is_quorum_lost)
     }
 
     /// Returns when the node failed without which there was no majority any more.
@@ -352,6 +358,11 @@ impl Evidence<'_> {
     /// Returns what is cut between nodes that all answer this browser, or between it and nodes that all others reach.
     fn cut(&self) -> Option<News> {
         let reports = self.reports?;
+        if !reports.has_witnesses() {
+            let mut alone = self.in_state(|state| state == NodeState::Healthy);
+            alone.retain(|index| self.list.get(*index).is_some_and(|node| node.quorum == Some(false)));
+            return (!alone.is_empty()).then_some(News::Apart(alone));
+        }
         let usable = self.in_state(NodeState::usable);
         let answers = |index: usize| usable.contains(&index);
         let is_out_of_reach =

@@ -176,6 +176,11 @@ impl NodeReport {
         self.view.as_ref()
     }
 
+    /// Returns whether the node has recently reported its opinions.
+    pub(crate) fn is_recent(&self, now: Timestamp) -> bool {
+        self.status == ReportStatus::Received && self.is_alive(now)
+    }
+
     /// Returns whether the node has answered recently.
     fn is_alive(&self, now: Timestamp) -> bool {
         !matches!(self.status, ReportStatus::NotAsked | ReportStatus::Silent) && now.since(self.answered) <= REACHED_FOR

@@ -83,6 +83,11 @@ fn with_failing_calls(scene: &Scene, failing_calls: &[usize]) -> Situation {
 }
 
 fn with_exceptions(scene: &Scene, exceptions: Exceptions<'_>) -> Situation {
+    with_quorums(scene, exceptions, &[])
+}
+
+/// `quorums` is what each node has said at its last health check.
+fn with_quorums(scene: &Scene, exceptions: Exceptions<'_>, quorums: &[bool]) -> Situation {
     let urls: Vec<NodeUrl> =
         (0..scene.observed.len()).map(|node| NodeUrl::from_normalized(format!("http://node-{node}"))).collect();
     let mut snapshot = Failover::new(&urls, Policy::default(), 1, Timestamp::ZERO).snapshot(Timestamp::ZERO);
@@ -91,7 +96,9 @@ fn with_exceptions(scene: &Scene, exceptions: Exceptions<'_>) -> Situation {
         node.state = observed.state;
         overview.count(node);
     }
-    let nodes: Vec<Standing> = snapshot.nodes.iter().map(Standing::from).collect();
+    let mut nodes: Vec<Standing> = snapshot.nodes.iter().map(Standing::from).collect();
+    nodes.iter_mut().zip(quorums).for_each(|(node, quorum)| node.quorum = Some(*quorum));
+    overview.quorum = quorums.iter().copied().max();
     Situation::of_evidence(&overview, &nodes, Some(&scene.verdict()), exceptions)
 }
 
@@ -234,4 +241,17 @@ fn the_kinds_are_ordered_from_the_worst_and_only_the_best_is_green() {
     ];
     assert!(all.is_sorted());
     assert_eq!(all.iter().filter(|kind| kind.tone() == "ok").count(), 1);
+}
+
+#[test]
+fn without_recent_reports_the_health_checks_say_who_is_cut_off() {
+    let (mut hidden, mut mute) = (Scene::new(3), Scene::new(3));
+    hidden.later(60_000);
+    (0..3).for_each(|node| mute.does_not_tell(node));
+    for scene in [hidden, mute] {
+        let one = with_quorums(&scene, Exceptions::default(), &[true, true, false]);
+        assert_eq!((one.news, one.may_fail), (News::Apart(vec![2]), Some(0)));
+        assert_eq!(with_quorums(&scene, Exceptions::default(), &[false; 3]).news, News::Stopped);
+    }
+    assert_eq!(with_quorums(&Scene::new(3), Exceptions::default(), &[false; 3]).news, News::Well, "reports are newer");
 }

@@ -93,6 +93,12 @@ impl Verdict {
         self.findings.iter().any(|finding| matches!(finding, Finding::NoQuorum { .. }))
     }
 
+    /// Returns whether any node has reported lately. None has to a hidden page, and some backends never do. Only the health checks
+    /// then say who is in contact with a majority.
+    pub(crate) fn has_witnesses(&self) -> bool {
+        !self.main.is_empty()
+    }
+
     /// Returns whether reports are missing or differ.
     pub fn is_unsettled(&self) -> bool {
         matches!(self.findings.first(), Some(Finding::Waiting { .. }))

@@ -138,6 +138,8 @@ pub fn health(situation: &Situation) -> String {
     match situation.kind() {
         // The nodes may be healthy; this browser cannot know.
         Kind::Offline | Kind::Unreachable => texts().reached.fill(figures),
+        // A node that is cut off passes its checks, and is not healthy for that.
+        Kind::Cut if !situation.apart().is_empty() && situation.returning.is_empty() => texts().reached.fill(figures),
         Kind::Misconfigured | Kind::Cut | Kind::Degraded if !situation.returning.is_empty() => {
             let (healthy, returning) = (texts().healthy.of(healthy).fill(figures), situation.returning.len());
             format!("{healthy} {}", texts().also_returning.of(returning).fill([&count(returning)]))

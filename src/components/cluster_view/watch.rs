@@ -2,13 +2,16 @@
 
 use std::sync::Arc;
 
+use gloo_timers::future::sleep;
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 
 use crate::api_service::endpoints::cluster::{ClusterView, NodeAnswer};
 use crate::api_service::failover::{NodeState, Timestamp};
 use crate::api_service::{ApiError, ApiService};
 use crate::hooks::{use_now, use_polling};
 use crate::situation::opinion::{ASK_EVERY, CHECK_EVERY, NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
+use crate::situation::steady::HOLD;
 use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
 use crate::store::cluster::ClusterStore;
@@ -116,6 +119,33 @@ impl Watch {
         });
         // Tasks created in an effect end when it runs again, so the requests change with the list.
         Effect::new(move |_| urls.get().into_iter().for_each(|url| self.poll_node(url)));
+        self.confirm_quorums();
+    }
+
+    /// Without reports, the situation rests on health checks, which a hidden page makes up to a minute apart. When a node loses or
+    /// regains its majority, all are checked at once, and again before a split counts as proven.
+    fn confirm_quorums(self) {
+        let alone = Memo::new(move |_| {
+            let nodes = self.store.standings().read();
+            nodes.iter().filter(|node| node.state.usable() && node.quorum == Some(false)).count()
+        });
+        let is_checking = StoredValue::new(false);
+        let check = move |_: &usize, _: Option<&usize>, _| {
+            let has_reports =
+                self.situation.reports().with_untracked(|all| all.values().any(|one| one.is_recent(self.api.now())));
+            if has_reports || is_checking.get_value() {
+                return;
+            }
+            is_checking.set_value(true);
+            spawn_local(async move {
+                self.api.client().perform_health_check().await;
+                sleep(HOLD - ASK_EVERY).await;
+                self.api.client().perform_health_check().await;
+                // The page may have been closed meanwhile.
+                is_checking.try_set_value(false);
+            });
+        };
+        Effect::watch(move || alone.get(), check, false);
     }
 
     fn poll_node(self, url: Arc<str>) {
@@ -150,11 +180,17 @@ impl Watch {
         let Some((index, ..)) = self.api.client().find(url) else { return ReportStatus::NotAsked };
         let asked = self.api.now();
         let answer = self.api.cluster_view(index).await;
-        let report_status = self.situation.report(url, |report| record(report, answer, asked, self.api.now()));
+        let mut has_quorum_changed = false;
+        let report_status = self.situation.report(url, |report| {
+            let is_alone = |report: &NodeReport| report.view().is_some_and(|view| view.quorum == Some(false));
+            let was_alone = is_alone(report);
+            record(report, answer, asked, self.api.now());
+            has_quorum_changed = was_alone != is_alone(report);
+        });
         let is_silent = report_status == Some(ReportStatus::Silent);
         let is_down = self.api.client().find(url).is_some_and(|(_, state, _)| state.is_down());
         // The failover core has to know too, so that the page does not display two opinions of the node.
-        if is_silent != is_down && report_status.is_some() {
+        if (is_silent != is_down || has_quorum_changed) && report_status.is_some() {
             // An error only means that the list was edited meanwhile.
             let check = self.api.client().probe_node(index).await;
             if is_silent && matches!(check, Ok(Some(check)) if check.result.is_ok()) {
