@@ -29,6 +29,7 @@ texts! {
         stopped = "hors service\u{a0}: arrêté", "out of service: stopped";
         needed = "hors service\u{a0}: ne pas l’arrêter", "out of service: do not stop";
         returning = "de retour", "returning";
+        cut_off = "coupé des autres", "cut off from the others";
         why_needed = "les autres nœuds ne forment pas une majorité", "the other nodes are no majority";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election =
@@ -62,6 +63,10 @@ texts! {
         refused: Template<1> =
             t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité. Rétablissez d’abord les autres, ou remettez-les en service."),
             t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First bring the others back, or return them to service.");
+        /// Value: the nodes with the article that French requires.
+        missing: Counted<1> =
+            Counted { one: t("Il manque {0}."), many: t("Il manque {0}.") },
+            Counted { one: t("{0} is missing."), many: t("{0} are missing.") };
         unknown_id: Template<1> =
             t("Le {0} n’a pas répondu depuis l’ouverture de cette page, qui ignore donc son identifiant. Les pages l’évitent déjà. Pour taire ses alertes\u{a0}: PUT /api/cluster/maintenance/ID."),
             t("This page does not know the id of {0}, which has not responded since it was opened. Pages avoid the node already. To silence its alerts: PUT /api/cluster/maintenance/ID.");
@@ -122,8 +127,9 @@ texts! {
         gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is down");
         gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was down");
 
-        /// Value: the node with the article that French requires.
+        /// Value of these two: the node with the article that French requires.
         was_out: Template<1> = t("{0} était hors service"), t("{0} was out of service");
+        was_cut_off: Template<1> = t("{0} était coupé des autres"), t("{0} was cut off from the others");
         /// Value: a duration.
         at_most: Template<1> = t("au plus {0}"), t("at most {0}");
         is_planned = "maintenance", "maintenance";

@@ -5,6 +5,8 @@ use leptos::prelude::*;
 use super::episodes::{Episodes, Subject};
 use crate::api_service::ApiService;
 use crate::browser::storage::keys;
+use crate::config::topology;
+use crate::store::cluster::ClusterStore;
 
 /// A handle, which is `Copy` and available through `expect_context`.
 #[derive(Clone, Copy, Default)]
@@ -32,6 +34,15 @@ impl EpisodeStore {
                 }
             });
             seen
+        });
+    }
+
+    /// Ends the episodes of what is taken off the lists of nodes and gateways, until the current owner is cleaned up.
+    pub fn follow_lists(self, api: ApiService, cluster: ClusterStore) {
+        Effect::new(move |_| {
+            let listed: Vec<String> =
+                cluster.urls().iter().map(ToString::to_string).chain(topology::gateways()).collect();
+            self.change(&|episodes| episodes.end_unlisted(&listed, api.wall_clock_ms(api.now()) as u64));
         });
     }
 

@@ -1,4 +1,5 @@
-//! What is listed among the incidents without being one of the nodes: maintenance, and the loss of a gateway. This module is pure.
+//! What is listed among the incidents although the journal knows nothing of it: maintenance, a node that is cut off from the
+//! others, and the loss of a gateway. This module is pure.
 
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::json;
@@ -16,6 +17,8 @@ pub(crate) enum Subject {
     Maintenance(String),
     /// The gateway with this origin cannot be reached, or reaches no node.
     Gateway(String),
+    /// The node with this base URL answers, but is cut off from the majority.
+    CutOff(String),
 }
 
 impl Subject {
@@ -24,11 +27,12 @@ impl Subject {
         match self {
             Self::Maintenance(_) => "maintenance",
             Self::Gateway(_) => "gateway",
+            Self::CutOff(_) => "cut-off",
         }
     }
 
     pub fn address(&self) -> &str {
-        let (Self::Maintenance(address) | Self::Gateway(address)) = self;
+        let (Self::Maintenance(address) | Self::Gateway(address) | Self::CutOff(address)) = self;
         address
     }
 }
@@ -103,15 +107,15 @@ impl Episodes {
         serde_json::to_string_pretty(&self.among(incidents)).unwrap_or_default()
     }
 
-    /// Returns the periods in which the node at `url` was out of service, newest first. The present one has no end.
-    pub fn maintenances_of<'a>(&'a self, url: &'a str) -> impl Iterator<Item = (u64, Option<u64>)> + 'a {
-        let is_it = move |one: &&Episode| matches!(&one.subject, Subject::Maintenance(node) if node == url);
-        self.0.iter().filter(is_it).map(|one| (one.began_ms, one.ended_ms))
+    /// Returns the periods in which `subject` has held, newest first. The present one has no end.
+    pub fn periods_of(&self, subject: Subject) -> impl Iterator<Item = (u64, Option<u64>)> {
+        self.0.iter().filter(move |one| one.subject == subject).map(|one| (one.began_ms, one.ended_ms))
     }
 
     /// Returns whether the node at `url` was out of service at `at_ms`.
     pub fn was_out_of_service(&self, url: &str, at_ms: u64) -> bool {
-        self.maintenances_of(url).any(|(began, ended)| began <= at_ms && ended.is_none_or(|ended| at_ms < ended))
+        self.periods_of(Subject::Maintenance(url.to_owned()))
+            .any(|(began, ended)| began <= at_ms && ended.is_none_or(|ended| at_ms < ended))
     }
 
     /// Returns the episode of `subject` that has not ended.
@@ -150,6 +154,14 @@ impl Episodes {
     pub fn find_ended(&mut self, subject: &Subject, now_ms: u64) {
         self.open_mut(subject).into_iter().for_each(|open| open.is_found_ended = true);
         self.see(subject, false, now_ms);
+    }
+
+    /// Ends the episodes of nodes and gateways that are no longer `listed`, whose return nobody would see.
+    pub fn end_unlisted(&mut self, listed: &[String], now_ms: u64) {
+        let is_left_open =
+            |one: &&Episode| one.ended_ms.is_none() && !listed.iter().any(|known| known == one.subject.address());
+        let gone: Vec<Subject> = self.0.iter().filter(is_left_open).map(|one| one.subject.clone()).collect();
+        gone.iter().for_each(|subject| self.find_ended(subject, now_ms));
     }
 
     /// Removes the losses of gateways that began at `since_ms` or later, and are open.
@@ -233,5 +245,15 @@ mod tests {
         all.iter().for_each(|(subject, at_ms)| episodes.see(subject, true, *at_ms));
         episodes.retract_gateways(5_000);
         assert_eq!(all.map(|(subject, _)| episodes.open(&subject).is_some()), [true, false, true]);
+    }
+
+    #[test]
+    fn the_entry_of_a_machine_that_was_taken_off_the_list_ends() {
+        let mut episodes = Episodes::default();
+        for subject in [Subject::Gateway("a".into()), Subject::Maintenance("b".into()), Subject::CutOff("c".into())] {
+            episodes.see(&subject, true, 10);
+        }
+        [20, 30].into_iter().for_each(|now| episodes.end_unlisted(&["c".to_owned()], now));
+        assert_eq!(times(&episodes), [(10, None, None), (10, Some(20), None), (10, Some(20), None)]);
     }
 }

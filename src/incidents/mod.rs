@@ -1,11 +1,13 @@
 //! The record of what went wrong with the cluster, and the alerts about it.
 //!
 //! [`log`] and [`booking_stop`] turn the journal into incidents, and [`store`] keeps them in the browser. [`alerts`] tells an
-//! operator who is looking elsewhere. A node in [`maintenance`] causes none: it is among the [`episodes`], as a lost gateway is.
+//! operator who is looking elsewhere. A node in [`maintenance`] causes none: it is among the [`episodes`], as a lost gateway
+//! and a node that is [`cut_off`] are.
 
 pub mod alert_rules;
 pub mod alerts;
 pub mod booking_stop;
+pub(crate) mod cut_off;
 pub(crate) mod episode_store;
 pub(crate) mod episodes;
 pub mod log;

@@ -11,6 +11,8 @@ use crate::data::{Freshness, Query};
 use crate::hooks::use_now;
 use crate::i18n::config::{config_text, problem_text};
 use crate::incidents::alerts::Alerts;
+use crate::incidents::cut_off;
+use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::maintenance::{ASK_EVERY, MaintenanceStore};
 use crate::situation::store::{OperatorWords, SituationStore};
 use crate::situation::words::health;
@@ -39,7 +41,10 @@ pub fn report_to_operator() {
     Alerts::from_browser().watch(api, situation, words);
     tell_broken_configuration(notices);
     follow_maintenance(api);
-    let (current, tick) = (expect_context::<ClusterStore>().part(|overview| overview.current), use_now(1_000));
+    let (cluster, episodes) = (expect_context::<ClusterStore>(), expect_context::<EpisodeStore>());
+    episodes.follow_lists(api, cluster);
+    cut_off::record(api, cluster, situation, episodes);
+    let (current, tick) = (cluster.part(|overview| overview.current), use_now(1_000));
     Effect::new(move |_| {
         tick.track();
         let (summary, headline) = (situation.summary(current.get()), situation.headline(api.now()));

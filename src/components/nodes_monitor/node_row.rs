@@ -102,6 +102,7 @@ pub fn NodeRow(
     });
     let slow = node.part(|node| node.slower.is_some());
     let service = Memo::new(move |_| row.service.status(index.get(), row.now));
+    let is_cut_off = row.situation.part(move |now| now.apart().contains(&index.get()));
     let cells = Cells { row, node };
     let foreign = cells.is(|node| node.foreign);
     let same_as = cells.text(|node| node.same_as.map_or_else(String::new, |first| first.to_string()));
@@ -109,6 +110,7 @@ pub fn NodeRow(
         <li
             class="node"
             class:is-needed=move || service.get().is_some_and(|status| status.is_needed)
+            class:is-cut-off=is_cut_off
             aria-setsize=move || total.get().to_string()
             aria-posinset=move || position.run(Arc::clone(&place)).to_string()
             data-testid="node"
@@ -124,7 +126,7 @@ pub fn NodeRow(
             data-maintenance=move || service.get().map(|status| status.progress.as_str())
         >
             {identity(&cells, url_shown, index, is_current, is_preferred)}
-            {condition(&cells, index, state, stale, service)}
+            {condition(&cells, index, state, stale, service, is_cut_off)}
             {response(&cells)}
             {checks(&cells, index)}
             {ages(&cells)}
@@ -183,7 +185,8 @@ fn state_words(node: &NodeSnapshot, is_alone: bool, down_for: Duration) -> Strin
 /// Returns the reason in plain words. The technical one is on the node's page.
 fn reason_words(code: FailureReason) -> String {
     match code {
-        FailureReason::Network => monitor().unreachable.to_owned(),
+        // A gateway answers so in place of the node.
+        FailureReason::Network | FailureReason::Status(502 | 504) => monitor().unreachable.to_owned(),
         code => reason(code),
     }
 }
@@ -194,6 +197,7 @@ fn condition(
     state: Memo<NodeState>,
     stale: Memo<bool>,
     service: Memo<Option<Status>>,
+    is_cut_off: Memo<bool>,
 ) -> impl IntoView + use<> {
     let RowContext { api, incidents, now, situation, on_reset, .. } = cells.row;
     let node = cells.node.clone();
@@ -213,8 +217,7 @@ fn condition(
             None => slower_than(node).unwrap_or_default(),
         })
     };
-    let is_alone =
-        situation.part(move |now: &Situation| now.kind() == Kind::Stopped || now.apart().contains(&index.get()));
+    let is_alone = situation.part(|now: &Situation| now.kind() == Kind::Stopped);
     // Only the words of a node that is down count up.
     let shown_at = Memo::new(move |_| if state.get().is_down() { now.get() } else { Timestamp::ZERO });
     let node = cells.node.clone();
@@ -222,6 +225,9 @@ fn condition(
         index.track();
         if let Some(status) = service.get() {
             return status.words.to_owned();
+        }
+        if is_cut_off.get() {
+            return maintenance().cut_off.to_owned();
         }
         node.with(|node| {
             let since_ms = incidents.state_since_ms(api, node);

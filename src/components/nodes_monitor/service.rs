@@ -9,15 +9,21 @@ use crate::store::cluster::standing::{majority, merged};
 /// As in the sample rules for Prometheus.
 pub(super) const FORGOTTEN_AFTER: Duration = Duration::from_secs(4 * 3_600);
 
-/// Returns how many more nodes may fail while the one at `index` is stopped; `None` if the others are no majority. Those in `out`
-/// may be stopped at any time, and do not count.
+/// Returns how many more nodes may fail while the one at `index` is stopped; `None` if the others are no majority.
 pub(super) fn spare_without(index: usize, nodes: &[Standing], out: &[usize]) -> Option<usize> {
+    let size = merged(nodes).len();
+    (size - missing(nodes, &[out, &[index]].concat()).len()).checked_sub(majority(size))
+}
+
+/// Returns the nodes that a majority cannot count on. Those in `out` may be stopped at any time.
+pub(super) fn missing(nodes: &[Standing], out: &[usize]) -> Vec<usize> {
     let first = |index: usize| nodes.get(index).and_then(|node| node.same_as).unwrap_or(index);
-    let is_gone = |node: usize| node == first(index) || out.iter().any(|out| first(*out) == node);
+    let is_out = |node: usize| out.iter().any(|out| first(*out) == node);
     let is_in_contact = |node: usize| nodes.get(node).is_some_and(|node| node.quorum != Some(false));
-    let all = merged(nodes);
-    let left = all.iter().filter(|node| node.state.answers() && is_in_contact(node.index) && !is_gone(node.index));
-    left.count().checked_sub(majority(all.len()))
+    let all = merged(nodes).into_iter();
+    all.filter(|node| !node.state.answers() || !is_in_contact(node.index) || is_out(node.index))
+        .map(|node| node.index)
+        .collect()
 }
 
 /// What is known about a node that may be in maintenance.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
-use super::service::{Evidence, FORGOTTEN_AFTER, Status, spare_without};
+use super::service::{Evidence, FORGOTTEN_AFTER, Status, missing, spare_without};
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::api_service::{ApiError, ApiService};
 use crate::components::dialog::{Dialog, notice_dialog};
@@ -20,6 +20,7 @@ use crate::incidents::episodes::Subject;
 use crate::incidents::maintenance::MaintenanceStore;
 use crate::situation::steady::HOLD;
 use crate::situation::store::SituationStore;
+use crate::situation::words::with_article;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::configured_maintenance::{READ_EVERY, read_again};
 use crate::store::notice::NoticeStore;
@@ -98,6 +99,18 @@ impl ServiceControls {
         self.cluster.standings().with(|nodes| spare_without(index, nodes, &self.cluster.out_of_service()))
     }
 
+    /// Returns why the cluster needs the node at `index`, with the others that this browser knows to be missing.
+    fn refusal(self, index: usize) -> String {
+        let (text, mut others) =
+            (maintenance(), missing(&self.cluster.standings().read(), &self.cluster.out_of_service()));
+        others.retain(|other| *other != index);
+        let rule = text.refused.fill([&node_name(index)]);
+        match others.len() {
+            0 => rule,
+            count => format!("{} {rule}", text.missing.of(count).sentence([&with_article(&others)])),
+        }
+    }
+
     fn others_answer(self, index: usize) -> bool {
         let mut nodes = self.cluster.standings().get();
         nodes.iter_mut().for_each(|node| node.quorum = None);
@@ -143,7 +156,7 @@ impl ServiceControls {
                 }
             }
             Err(Failure::Rejected(ApiError::Refused { status: 409, .. })) => {
-                self.notices.error(text.refused.fill([&name]))
+                self.notices.error(untrack(|| self.refusal(index)))
             }
             Err(Failure::Unknown(_)) => self.notices.error(text.unknown.fill([&name])),
             Err(failure) => self.notices.error(error_text(failure.error())),
@@ -187,8 +200,7 @@ impl ServiceControls {
             <p><code class="line-to-copy" data-testid="maintenance-line">{move || asked.get().map(|asked| self.line(asked))}</code></p>
             <p hidden=move || !takes_out()>{move || format!("{} {}", risk(), maintenance().file_limit)}</p>
         };
-        let refusal =
-            view! { <p data-testid="maintenance-refused">{move || maintenance().refused.fill([&name()])}</p> };
+        let refusal = view! { <p data-testid="maintenance-refused">{move || asked.get().map(|asked| self.refusal(asked.index))}</p> };
         let refused_title = Signal::derive(move || maintenance().refused_title.fill([&name()]));
         let close_label = Signal::derive(move || maintenance().close.to_owned());
         view! {

@@ -1,10 +1,12 @@
-//! A maintenance, or the loss of a gateway, in the lists of incidents.
+//! A maintenance, a cut or the loss of a gateway, in the lists of incidents.
 
 use leptos::prelude::*;
 
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
 use crate::i18n::maintenance::{maintenance, planned};
+use crate::i18n::situation::situation;
+use crate::i18n::template::Template;
 use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::episodes::{Episode, Subject};
 use crate::incidents::words::lasted;
@@ -14,13 +16,18 @@ use crate::store::cluster::ClusterStore;
 /// Returns what happened, and what there is to add. `index` is that of the node in the list.
 fn words(episode: &Episode, index: Option<usize>) -> (String, String) {
     let (text, is_open) = (maintenance(), episode.ended_ms.is_none());
+    let of_node = |what: Template<1>, url: &str| {
+        index.map_or_else(|| what.fill([url]), |index| what.sentence([&with_article(&[index])]))
+    };
     match &episode.subject {
+        Subject::CutOff(url) => {
+            (of_node(if is_open { situation().apart.of(1) } else { text.was_cut_off }, url), String::new())
+        }
         Subject::Gateway(origin) => {
             ((if is_open { text.gateway_is_out } else { text.gateway_was_out }).fill([host(origin)]), String::new())
         }
         Subject::Maintenance(url) => {
-            let what = if is_open { planned().is_out.of(1) } else { text.was_out };
-            let what = index.map_or_else(|| what.fill([url]), |index| what.sentence([&with_article(&[index])]));
+            let what = of_node(if is_open { planned().is_out.of(1) } else { text.was_out }, url);
             (what, episode.by.as_ref().map_or_else(|| text.is_planned.to_owned(), |by| text.planned_by.fill([by])))
         }
     }

@@ -11,7 +11,7 @@ use crate::hooks::{focused, is_shortcut, scoped, use_now};
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
 use crate::incidents::episode_store::EpisodeStore;
-use crate::incidents::episodes::Episodes;
+use crate::incidents::episodes::{Episodes, Subject};
 use crate::incidents::log::{Incident, IncidentKind};
 use crate::store::cluster::ClusterStore;
 use crate::words::node_name_of;
@@ -50,7 +50,12 @@ fn bars(all: &[Incident], episodes: &Episodes, url: &str, from_ms: u64, to_ms: u
         let width = (place(end) - place(began)).max(LEAST);
         (end >= from_ms && began <= to_ms).then(|| Bar { x: place(began).min(WIDTH - width), width, class })
     };
-    let mut bars: Vec<Bar> = episodes.maintenances_of(url).filter_map(|(from, to)| bar(from, to, PLANNED)).collect();
+    let mut bars: Vec<Bar> = episodes
+        .periods_of(Subject::Maintenance(url.to_owned()))
+        .filter_map(|(from, to)| bar(from, to, PLANNED))
+        .collect();
+    let cuts = episodes.periods_of(Subject::CutOff(url.to_owned()));
+    bars.extend(cuts.filter_map(|(from, to)| bar(from, to, if to.is_some() { FAILED } else { OPEN })));
     for incident in all {
         for trouble in incident.periods.iter().filter(|trouble| trouble.node == url) {
             let class = match (incident.kind, trouble.to_ms) {
@@ -223,7 +228,6 @@ fn outline_of(bars: &[Bar], class: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::incidents::episodes::Subject;
     use crate::incidents::log::AffectedPeriod;
 
     fn incident(periods: &[(&str, u64, Option<u64>)]) -> Incident {

@@ -79,6 +79,7 @@ async fn a_node_that_the_majority_needs_is_refused_and_is_no_longer_safe_to_stop
     browser.wait_for_text("[data-testid=notice]", "it is still used last").await;
     browser.click(&row(2, " [data-testid=node-maintenance]")).await;
     browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "no majority").await;
+    browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "Node\u{a0}1 is missing.").await;
     assert_eq!(browser.count("dialog[open] [data-testid=confirm-accept]").await, 0);
     browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     world.cluster.kill(2).unwrap();
@@ -200,4 +201,38 @@ async fn a_node_that_was_dead_before_the_page_opened_can_be_taken_out_of_service
     take_out(&world.browser, follower).await;
     world.browser.click(&row(follower, " [data-testid=node-link]")).await;
     world.browser.wait_for_text("[data-testid=node-detail]", "out of service: stopped").await;
+}
+
+fn links_of(node: usize) -> impl Iterator<Item = (usize, usize)> {
+    (0..3).filter(move |other| *other != node).flat_map(move |other| [(node, other), (other, node)])
+}
+
+#[tokio::test]
+async fn a_node_that_is_cut_off_has_one_entry_and_one_alert_whether_or_not_the_page_is_reloaded() {
+    let world = operator_of(ClusterOptions { with_links: true, ..ClusterOptions::default() }).await;
+    let (browser, follower) = (&world.browser, (world.cluster.wait_for_leader().await.unwrap() + 1) % 3);
+    links_of(follower).for_each(|(from, to)| world.cluster.cut(from, to).unwrap());
+    browser.wait_for("an alert", "return told[0]?.includes('cut off')").await;
+    browser.reload().await;
+    browser.wait_for_text(&row(follower, ""), "cut off from the others").await;
+    browser.wait_for_element(&format!("{INCIDENT}[data-kind=cut-off][data-nodes='{follower}'][data-open=true]")).await;
+    links_of(follower).for_each(|(from, to)| world.cluster.heal(from, to).unwrap());
+    browser.wait_for("its end, and nothing before", "return told[0]?.includes('Everything is working')").await;
+    browser.wait_for_text(&format!("{INCIDENT}[data-open=false]"), "was cut off").await;
+    assert_eq!(kinds(browser).await, json!(["cut-off"]));
+}
+
+/// Regression test: a hidden page asks for no reports, and so took every node that answered for well.
+#[tokio::test]
+async fn a_hidden_page_alerts_of_a_cut_and_of_the_stop_that_a_second_one_causes() {
+    let world = operator_of(ClusterOptions { with_links: true, ..ClusterOptions::default() }).await;
+    let (browser, leader) = (&world.browser, world.cluster.wait_for_leader().await.unwrap());
+    browser.show(false).await;
+    browser.wait_for("the page is hidden", "return document.hidden").await;
+    for (node, words) in [((leader + 1) % 3, "cut off"), (leader, "stopped")] {
+        links_of(node).for_each(|(from, to)| world.cluster.cut(from, to).unwrap());
+        // In place of the checks that the page makes once a minute.
+        let told = format!("await apiService.performHealthCheck(); return told.at(-1)?.includes('{words}')");
+        browser.wait_for(words, &told).await;
+    }
 }
