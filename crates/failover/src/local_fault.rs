@@ -69,6 +69,11 @@ impl LocalFault {
         self.stage != Stage::Quiet
     }
 
+    /// Forgets that the network has just passed a test, so that the next failure tests it again.
+    pub fn distrust(&mut self) {
+        self.control_worked = None;
+    }
+
     /// Returns whether a local fault, which is over now, explains this outcome of something that was sent at `started`.
     pub fn explains(&self, outcome: &Outcome, started: Timestamp) -> bool {
         may_be_the_network(outcome) && self.ended.is_some_and(|ended| started < ended)

@@ -181,6 +181,9 @@ impl Failover {
             return;
         }
         self.revision.advance();
+        if !online {
+            self.local_fault.distrust();
+        }
         let suspected = self.local_fault.is_suspected();
         if online && suspected {
             self.start_control(now, now);
