@@ -31,7 +31,9 @@ struct Goal {
 pub(crate) fn routes() -> Router<App> {
     let goal = |State(app): State<App>| async move { Json(own_goal(&app)) };
     let fit = |State(app): State<App>, Json(goal): Json<Goal>| async move { Json(reaches(&app, goal).await) };
-    Router::new().route("/raft/goal", get(goal)).route("/raft/fit", post(fit))
+    let among =
+        |State(app): State<App>, Json((leader, nodes))| async move { Json(fit_among(&app, leader, nodes).await) };
+    Router::new().route("/raft/goal", get(goal)).route("/raft/fit", post(fit)).route("/raft/fit-among", post(among))
 }
 
 /// Returns the nodes that are fit, which may include this one. None is fit unless `leader` confirms that it leads.
@@ -54,6 +56,16 @@ pub(crate) async fn fit_among(app: &Node, leader: NodeId, nodes: Vec<NodeId>) ->
         fit.then_some(node)
     };
     join_all(nodes.into_iter().map(ask)).await.into_iter().flatten().collect()
+}
+
+/// Returns as many of the `fit` followers of this node as one of them reaches. They may be connected only through their leader.
+pub(crate) async fn fit_without_leader(app: &Node, mut fit: BTreeSet<NodeId>) -> BTreeSet<NodeId> {
+    fit.remove(&app.id);
+    let question = (app.id, &fit);
+    let answers =
+        join_all(fit.iter().map(|node| app.peers.post(*node, "/raft/fit-among", &question, 2 * ASK_LIMIT))).await;
+    // Earlier versions do not know the question, and have to be upgraded all the same.
+    answers.into_iter().flatten().max_by_key(BTreeSet::len).unwrap_or(fit)
 }
 
 /// Returns the end of this node's log, if it leads.

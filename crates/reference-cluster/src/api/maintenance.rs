@@ -12,7 +12,7 @@ use super::extract::{Admin, LoggedIn, Researcher};
 use super::write::Write;
 use super::{App, Node, Routes, answer};
 use crate::clock;
-use crate::fitness::fit_among;
+use crate::fitness::{fit_among, fit_without_leader};
 use crate::store::NodeId;
 use crate::store::entry::{Action, Caller};
 use crate::store::maintenance::{Absence, Change, Support};
@@ -45,7 +45,10 @@ async fn begin(
     Path(node): Path<String>,
 ) -> Result<Response, ApiError> {
     let node = member(&app, &node)?;
-    let support = support(&app, app.id).await;
+    let mut support = support(&app, app.id).await;
+    if node == app.id {
+        support.fit = fit_without_leader(&app, support.fit).await;
+    }
     // Nobody is fit for a leader that is being replaced. Its successor decides.
     app.handover.proposable().await;
     if app.leader() != Some(app.id) {

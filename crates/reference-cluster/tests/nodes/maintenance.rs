@@ -276,3 +276,15 @@ async fn the_console_drains_a_node_and_resumes_it_first_from_a_freeze_and_then_f
     drop(input);
     assert!(console.wait().await.unwrap().success());
 }
+
+#[tokio::test]
+async fn a_leader_that_is_all_that_connects_the_others_is_refused() {
+    let cluster = cluster_with(ClusterOptions { with_links: true, ..ClusterOptions::default() }).await;
+    let leader = cluster.wait_for_leader().await.unwrap();
+    let (one, other) = ((leader + 1) % 3, (leader + 2) % 3);
+    cluster.cut(one, other).unwrap();
+    cluster.cut(other, one).unwrap();
+    let admin = login(&cluster, leader, "admin").await;
+    assert_refused(&ask(&admin, Method::PUT, leader).await, "no_majority");
+    ask(&admin, Method::PUT, one).await.success().unwrap();
+}
