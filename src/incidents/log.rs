@@ -23,7 +23,8 @@ pub enum IncidentKind {
     NodeFailed,
     /// Every node failed.
     Outage,
-    /// Neither a node nor the page's own origin could be reached: the site's server or the user's network failed.
+    /// Neither a node nor the page's own origin could be reached: the site's server or the user's network failed. Such an
+    /// incident stands beside those of the nodes.
     Network,
     /// Nobody could book a seat. Such an incident stands beside those of the nodes.
     Stopped,
@@ -185,6 +186,7 @@ pub struct IncidentLog {
     failures: Track,
     /// A slow node is not down, and has an incident of its own.
     slowness: Track,
+    network: Track,
     /// The nodes that the core regards as slow, also while they are down.
     slow: BTreeSet<Arc<str>>,
     /// The nodes whose failure the core has taken back, by making them unknown.
@@ -218,6 +220,7 @@ impl IncidentLog {
     pub fn take_changed(&mut self, now_ms: u64) -> Vec<Incident> {
         let mut changed = self.slowness.take_changed(self.opened_ms, now_ms);
         changed.append(&mut self.failures.take_changed(self.opened_ms, now_ms));
+        changed.append(&mut self.network.take_changed(self.opened_ms, now_ms));
         changed
     }
 
@@ -248,8 +251,9 @@ impl IncidentLog {
                 }
             }
             JournalEvent::OutageBegan => {
-                self.becomes(IncidentKind::Outage);
-                self.failures.open_mut().into_iter().for_each(|incident| incident.is_outage = true);
+                if let Some(incident) = self.failures.open_mut() {
+                    (incident.kind, incident.is_outage) = (IncidentKind::Outage, true);
+                }
             }
             JournalEvent::OutageEnded { lasted } => {
                 if let Some(incident) = self.failures.last_mut().filter(|last| last.is_outage) {
@@ -261,11 +265,10 @@ impl IncidentLog {
                 // The nodes have just been reset to unknown, because they are not to blame.
                 self.retract_failures(at_ms);
                 self.begin(IncidentKind::Network, "network", at_ms).hold_open(true);
-                self.becomes(IncidentKind::Network);
             }
             JournalEvent::LocalFaultEnded { .. } => {
-                self.failures.hold_open(false);
-                self.failures.end_if_over(Some(IncidentEnd::Recovered), at_ms);
+                self.network.hold_open(false);
+                self.network.end_if_over(Some(IncidentEnd::Recovered), at_ms);
             }
             JournalEvent::FailuresReset { node } => {
                 self.reset = true;
@@ -283,6 +286,11 @@ impl IncidentLog {
             self.cleared.insert(Arc::clone(node));
         } else {
             self.cleared.remove(node);
+        }
+        if to.answers() {
+            // An earlier page may have left the incident open. Earlier versions listed nodes in it.
+            self.network.release_all(&|_| true, IncidentEnd::FoundWell, at_ms);
+            self.network.recover(node, IncidentEnd::Recovered, at_ms);
         }
         if to.usable() {
             self.failures.recover(node, if self.reset { IncidentEnd::Reset } else { IncidentEnd::Recovered }, at_ms);
@@ -330,7 +338,7 @@ impl IncidentLog {
 
     /// Returns the first time from `at_ms` on at which no incident of this log began, because the beginning identifies one.
     pub(crate) fn free_from(&self, at_ms: u64) -> u64 {
-        let taken = [self.failures.began_ms(), self.slowness.began_ms()];
+        let taken = [self.failures.began_ms(), self.slowness.began_ms(), self.network.began_ms()];
         (at_ms..u64::MAX).find(|ms| !taken.contains(&Some(*ms))).unwrap_or(at_ms)
     }
 
@@ -355,25 +363,38 @@ impl IncidentLog {
             let failed = incident.failed;
             let Incident { began_ms, longest_ms, .. } = *incident;
             let cause = Some("network".to_owned());
-            *incident = Incident { cause, failed, longest_ms, ..Incident::new(IncidentKind::Network, began_ms) };
-        } else if !incident.is_open() {
+            self.failures.discard_last();
+            // One that may have been stored has to be replaced, and cannot merge into one that an earlier page has left open.
+            if at_ms.saturating_sub(began_ms) >= millis(SETTLES_WITHIN) {
+                self.network.end_if_over(None, began_ms);
+            }
+            return self.network.begin(Incident {
+                cause,
+                failed,
+                longest_ms,
+                ..Incident::new(IncidentKind::Network, began_ms)
+            });
+        }
+        // The outage consisted of these failures.
+        if !cleared.is_empty() && std::mem::take(&mut incident.is_outage) && incident.outage_ms.is_none() {
+            incident.kind = IncidentKind::NodeFailed;
+        }
+        if !incident.is_open() {
             incident.ended_ms = periods.iter().filter_map(|period| period.to_ms).max();
         }
     }
 
     /// Returns the open incidents, the graver one first.
     fn open(&mut self) -> impl Iterator<Item = &mut Incident> {
-        [&mut self.failures, &mut self.slowness].into_iter().filter_map(Track::open_mut)
-    }
-
-    fn becomes(&mut self, kind: IncidentKind) {
-        if let Some(incident) = self.failures.open_mut() {
-            incident.kind = incident.kind.max(kind);
-        }
+        [&mut self.network, &mut self.failures, &mut self.slowness].into_iter().filter_map(Track::open_mut)
     }
 
     fn track(&mut self, kind: IncidentKind) -> &mut Track {
-        if kind == IncidentKind::Slow { &mut self.slowness } else { &mut self.failures }
+        match kind {
+            IncidentKind::Slow => &mut self.slowness,
+            IncidentKind::Network => &mut self.network,
+            _ => &mut self.failures,
+        }
     }
 
     /// Begins an incident unless one of its track is open, and returns the track.

@@ -9,7 +9,7 @@ use proptest::test_runner::RngSeed;
 use simulator::cluster::Fault;
 use simulator::{Setup, Sim, ms};
 
-use super::log::{Incident, IncidentEnd, IncidentLog};
+use super::log::{Incident, IncidentEnd, IncidentKind, IncidentLog};
 use crate::api_service::failover::{Event, Timestamp};
 
 /// The monitor checks every node every 10 s, and a check of a frozen one takes a second to fail.
@@ -45,12 +45,15 @@ fn outages(plan: &[(usize, u64, u64)]) -> Vec<Outage> {
 }
 
 /// Returns the incidents of a run, and checks after every step that the row agrees with them and that none has changed after its end.
-fn record(seed: u64, outages: &[Outage], acts: &BTreeMap<u64, Act>) -> Vec<Incident> {
+fn record(seed: u64, outages: &[Outage], acts: &BTreeMap<u64, Act>, offline: Option<(u64, u64)>) -> Vec<Incident> {
     let end_ms = outages.last().map_or(0, |last| last.to_ms) + BACK_WITHIN_MS;
     let mut setup = Setup { every: ms(2_000), duration: ms(end_ms), ..Setup::new(seed) };
     for Outage { node, from_ms, to_ms } in outages {
         let fault = if seed.is_multiple_of(2) { Fault::Kill(*node) } else { Fault::Hang(*node) };
         setup.faults.extend([(ms(*from_ms), fault), (ms(*to_ms), Fault::Repair(*node))]);
+    }
+    for (at_ms, offline) in offline.into_iter().flat_map(|(from_ms, to_ms)| [(from_ms, true), (to_ms, false)]) {
+        setup.faults.push((ms(at_ms), Fault::Offline { client: 0, offline }));
     }
     let (mut sim, mut log, mut next) = (Sim::new(setup), IncidentLog::default(), 0);
     let mut kept = BTreeMap::<u64, Incident>::new();
@@ -105,7 +108,7 @@ proptest! {
         acts in prop::collection::btree_map(0..800_u64, any_act(), 0..40),
     ) {
         let outages = outages(&plan);
-        let incidents = record(seed, &outages, &acts);
+        let incidents = record(seed, &outages, &acts, None);
         assert_eq!(incidents.len(), outages.len(), "{incidents:#?}");
         for (incident, Outage { node, from_ms, to_ms }) in incidents.iter().zip(outages) {
             assert_eq!(incident.nodes, [simulator::cluster::url(node)]);
@@ -114,5 +117,21 @@ proptest! {
             let was_reset_since = acts.range((to_ms - 1_500) / STEP_MS..).any(|(_, act)| matches!(act, Act::Reset(_) | Act::ResetAll));
             assert!(was_reset_since || incident.end == Some(IncidentEnd::Recovered), "{incident:?}");
         }
+    }
+
+    #[test]
+    fn a_loss_of_the_own_network_stands_beside_the_outage_of_a_node(
+        seed in 0..1_000_u64,
+        node in 0..3_usize,
+        from_ms in 20_000..40_000_u64,
+        lasts_ms in 12_000..20_000_u64,
+    ) {
+        let outage = Outage { node, from_ms: 5_000, to_ms: 80_000 };
+        let incidents = record(seed, &[outage], &BTreeMap::new(), Some((from_ms, from_ms + lasts_ms)));
+        let [failure, network] = &incidents[..] else { panic!("{incidents:#?}") };
+        assert_eq!((failure.kind, &failure.nodes), (IncidentKind::NodeFailed, &vec![simulator::cluster::url(node)]));
+        assert!(failure.began_ms < from_ms && failure.ended_ms >= Some(80_000), "{failure:?}");
+        assert_eq!(network.kind, IncidentKind::Network);
+        assert!(network.began_ms >= from_ms && network.ended_ms.is_some_and(|ended| ended < 80_000), "{network:?}");
     }
 }

@@ -264,9 +264,22 @@ fn a_local_fault_neither_prolongs_nor_clears_an_earlier_failure() {
     let mut recording = Recording::default();
     recording.node(1_000, A, NodeState::Failed);
     recording.node(20_000, B, NodeState::Suspect);
+    recording.event(20_000, JournalEvent::OutageBegan);
     recording.node(20_100, B, NodeState::Unknown);
     recording.event(20_100, JournalEvent::LocalFaultBegan);
-    assert_eq!(recording.only().nodes, [A]);
+    recording.event(25_000, JournalEvent::LocalFaultEnded { lasted: Duration::from_secs(5) });
+    let all: Vec<_> = recording.incidents.iter().map(|one| (one.kind, one.nodes.concat(), one.ended_ms)).collect();
+    assert_eq!(all, [(IncidentKind::NodeFailed, A.into(), None), (IncidentKind::Network, String::new(), Some(25_000))]);
+}
+
+#[test]
+fn an_incident_of_the_network_that_was_left_open_ends_with_the_first_answer() {
+    for periods in [vec![], vec![AffectedPeriod { node: A.into(), from_ms: 1_000, to_ms: None }]] {
+        let mut recording = Recording::default();
+        recording.log.resume(Incident { periods, ..Incident::new(IncidentKind::Network, 1_000) }, true);
+        recording.node(9_000, B, NodeState::Healthy);
+        assert_eq!((recording.only().ended_ms, recording.only().end), (Some(9_000), Some(IncidentEnd::FoundWell)));
+    }
 }
 
 /// Regression test: the incident stayed open for good, beside a row that called the node healthy.
@@ -299,4 +312,15 @@ fn slowness_and_a_failure_that_begin_together_are_two_incidents() {
     recording.slow(1_000, A);
     recording.node(1_000, B, NodeState::Failed);
     assert_eq!(recording.incidents.iter().map(|one| one.nodes.concat()).collect::<Vec<_>>(), [A, B]);
+}
+
+#[test]
+fn a_page_that_is_opened_again_without_a_network_leaves_no_node_blamed() {
+    let mut recording = Recording::default();
+    recording.log.resume(Incident::new(IncidentKind::Network, 1_000), true);
+    recording.node(9_000, A, NodeState::Failed);
+    recording.node(11_000, A, NodeState::Unknown);
+    recording.event(11_000, JournalEvent::LocalFaultBegan);
+    let all: Vec<_> = recording.incidents.iter().map(|one| (one.kind, one.began_ms, one.ended_ms)).collect();
+    assert_eq!(all, [(IncidentKind::Network, 9_000, None), (IncidentKind::Network, 1_000, Some(9_000))]);
 }

@@ -64,6 +64,11 @@ impl Track {
         }
     }
 
+    /// Forgets the last incident, which another track continues.
+    pub fn discard_last(&mut self) {
+        self.last = None;
+    }
+
     /// Adds a node to the open incident.
     pub fn affect(&mut self, node: &Arc<str>, at_ms: u64) {
         if self.affected.insert(Arc::clone(node))

@@ -248,8 +248,9 @@ impl IncidentStore {
             let last = |incidents: &Vec<Incident>| incidents.iter().find(|one| belongs(one.kind)).cloned();
             self.incidents.try_with_untracked(last).flatten().filter(Incident::is_open).into_iter()
         };
-        let failure = last(|kind| !matches!(kind, IncidentKind::Slow | IncidentKind::Stopped));
-        failure.chain(last(|kind| kind == IncidentKind::Slow)).for_each(|incident| log.resume(incident, fresh));
+        let failure = last(|kind| matches!(kind, IncidentKind::NodeFailed | IncidentKind::Outage));
+        let others = last(|kind| kind == IncidentKind::Slow).chain(last(|kind| kind == IncidentKind::Network));
+        failure.chain(others).for_each(|incident| log.resume(incident, fresh));
         last(|kind| kind == IncidentKind::Stopped).for_each(|incident| stop.resume(incident, fresh));
         if !fresh {
             self.next.try_set_value(api.client().recorded());
@@ -441,7 +442,9 @@ fn observe_bookings(api: ApiService, situation: SituationStore, recorder: &mut R
     if now.kind().stops_bookings() && !api.has_effects_of_drills() {
         let down = api.client().snapshot().nodes.into_iter().filter(|node| now.down.contains(&node.index));
         let down: Vec<NodeSnapshot> = down.collect();
-        let is_certain = down.iter().any(|node| node.reason == Some(FailureReason::Network));
+        let is_refused =
+            |node: &NodeSnapshot| matches!(node.reason, Some(FailureReason::Network | FailureReason::Status(_)));
+        let is_certain = down.iter().any(is_refused);
         if !is_certain && api.now().since(recorder.began) < OPENING {
             return;
         }
