@@ -13,9 +13,10 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{Notification, NotificationOptions, NotificationPermission};
 
 use crate::api_service::ApiService;
-use crate::api_service::failover::NodeState;
+use crate::api_service::failover::{Duration, NodeState};
 use crate::browser::lock::Lock;
 use crate::browser::storage::keys;
+use crate::hooks::RECONNECTS_WITHIN;
 use crate::i18n::maintenance::maintenance;
 use crate::incidents::alert_rules::AlertRules;
 use crate::incidents::log::SETTLES_WITHIN;
@@ -143,7 +144,9 @@ impl Alerts {
     pub fn watch(self, api: ApiService, situation: SituationStore, sentence: impl Fn(&Situation) -> String + 'static) {
         let (store, situation) = (situation, situation.now());
         let watches = self.watch_while_hidden(api);
-        let schedule = StoredValue::new(AlertSchedule::default());
+        // This page needs a moment of its own to find out how things stand.
+        let longest = self.rules.get_untracked().grace().saturating_sub(RECONNECTS_WITHIN);
+        let schedule = StoredValue::new(AlertSchedule::after(pending_for(api).map(|waited| waited.min(longest))));
         let cluster = use_context().unwrap_or_else(|| ClusterStore::follow(api));
         let again = Trigger::new();
         Effect::new(move |_| {
@@ -166,6 +169,9 @@ impl Alerts {
                 spawn_local(async move {
                     let _ = notify(&text).await;
                 });
+            }
+            if watches.get() {
+                keep_pending(api, schedule.with_value(AlertSchedule::is_pending));
             }
             let next = schedule.with_value(|schedule| schedule.next_look(now, grace));
             if let Some(timer) = next.and_then(|next| set_timeout_with_handle(move || again.notify(), next).ok()) {
@@ -190,6 +196,20 @@ impl Alerts {
                 });
             }
         });
+    }
+}
+
+/// Returns for how long an alert of this browser has been pending.
+fn pending_for(api: ApiService) -> Option<Duration> {
+    let since_ms: u64 = keys::ALERT_PENDING.read()?.parse().ok()?;
+    Some(Duration::from_millis((api.wall_clock_ms(api.now()) as u64).saturating_sub(since_ms)))
+}
+
+fn keep_pending(api: ApiService, is_pending: bool) {
+    match (pending_for(api), is_pending) {
+        (None, true) => keys::ALERT_PENDING.write(&(api.wall_clock_ms(api.now()) as u64).to_string()),
+        (Some(_), false) => keys::ALERT_PENDING.remove(),
+        _ => {}
     }
 }
 

@@ -96,11 +96,13 @@ keys! {
     ALERTS: String = Local, Device, "vcube.alerts";
     /// The grace period and the quiet hours of alerts.
     ALERT_RULES: String = Local, Device, "vcube.alerts.rules";
+    /// Since when an alert has waited for the end of these, in milliseconds since 1970. A reload would otherwise lose it.
+    ALERT_PENDING: String = Local, Device, "vcube.alerts.pending";
     /// Whether the browser may store the site.
     SITE_COPY: String = Local, Device, "vcube.site-copy";
     /// The reports of drills.
     DRILLS: Vec<DrillReport> = Local, Device, "vcube.drills";
-    /// When nodes were out of service, and when gateways were lost.
+    /// When nodes were out of service or cut off, and when gateways were lost.
     EPISODES: Episodes = Local, Device, "vcube.episodes";
     /// The form of the load test: one number a line, and then one line for each option.
     LOAD_TEST_FORM: String = Local, Device, "vcube.performance.form";

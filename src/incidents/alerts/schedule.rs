@@ -7,6 +7,9 @@ use crate::situation::{Kind, News, Situation};
 /// The interval at which a pending alert is reconsidered, because quiet hours may have ended.
 const QUIET_LOOK: Duration = Duration::from_secs(60);
 
+/// A cut is over when it has not come back within this time, so that a link which comes and goes causes one alert.
+const HEALS_WITHIN: Duration = Duration::from_secs(30);
+
 /// A change that justifies a notification.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Alert {
@@ -114,6 +117,8 @@ impl Pending {
 pub struct AlertSchedule {
     /// What has been suspected ever since the first answers, and is no news; `None` before these.
     inherited: Option<Vec<Trouble>>,
+    /// For how long an alert had been pending in an earlier page. Nothing counts as reported then.
+    carried_over: Option<Duration>,
     /// What the operator knows about.
     reported: Vec<Trouble>,
     pending: Vec<Pending>,
@@ -121,12 +126,23 @@ pub struct AlertSchedule {
     owes_all_clear: bool,
     reach: Reach,
     was_split: bool,
-    /// Until when the connections of this browser, and those between the nodes, may still be returning.
+    /// Until when the connections of this browser may still be returning.
     reconnects_until: Timestamp,
+    /// Until when the last cut may come back.
     heals_until: Timestamp,
 }
 
 impl AlertSchedule {
+    /// Creates the schedule of a page whose predecessor may have ended while an alert had been `pending_for` some time.
+    pub(super) fn after(pending_for: Option<Duration>) -> Self {
+        Self { carried_over: pending_for, ..Self::default() }
+    }
+
+    /// Returns whether the operator may have yet to be told of a trouble.
+    pub(super) fn is_pending(&self) -> bool {
+        !self.pending.is_empty() || self.carried_over.is_some()
+    }
+
     /// Evaluates the state of the cluster, and returns the alert to send now.
     pub fn look(&mut self, situation: &Situation, now: Timestamp, grace: Duration, quiet: bool) -> Option<Alert> {
         self.look_with(situation, &Evidence::default(), now, grace, quiet)
@@ -158,7 +174,10 @@ impl AlertSchedule {
             self.report(&troubles);
             return (!quiet).then_some(Alert::Back);
         }
-        let lasts = |trouble: &Trouble| troubles.contains(trouble) || !evidence.has_ended(*trouble, situation);
+        let may_come_back = |trouble: &Trouble| matches!(trouble, Trouble::CutOff(_)) && now < self.heals_until;
+        let lasts = |trouble: &Trouble| {
+            troubles.contains(trouble) || may_come_back(trouble) || !evidence.has_ended(*trouble, situation)
+        };
         self.reported.retain(lasts);
         self.pending.retain(|pending| lasts(&pending.trouble));
         troubles.iter().for_each(|trouble| self.see(*trouble, now));
@@ -166,8 +185,8 @@ impl AlertSchedule {
             self.report(&troubles);
             return Some(if is_stopped { Alert::NoQuorum } else { Alert::NodeFailed });
         }
-        let is_healing = situation.kind() == Kind::Cut && now < self.heals_until;
-        (is_over && !is_healing && std::mem::take(&mut self.owes_all_clear) && !quiet).then_some(Alert::Back)
+        (is_over && self.reported.is_empty() && std::mem::take(&mut self.owes_all_clear) && !quiet)
+            .then_some(Alert::Back)
     }
 
     /// Returns when to evaluate the state again even if it does not change; `None` while no alert is pending.
@@ -175,7 +194,7 @@ impl AlertSchedule {
         let bad_news = self.due_in(now, grace).map(|left| if left.is_zero() { QUIET_LOOK } else { left });
         let held_until = [self.reconnects_until, self.heals_until].into_iter();
         held_until
-            .filter(|until| self.owes_all_clear && now < *until)
+            .filter(|until| (self.owes_all_clear || !self.pending.is_empty()) && now < *until)
             .map(|until| until.since(now))
             .chain(bad_news)
             .min()
@@ -190,19 +209,29 @@ impl AlertSchedule {
             self.reconnects_until = now + RECONNECTS_WITHIN;
         }
         if std::mem::replace(&mut self.was_split, is_split) && !is_split {
-            self.heals_until = now + RECONNECTS_WITHIN;
+            self.heals_until = now + HEALS_WITHIN;
         }
     }
 
-    /// Counts what was so before anybody watched as reported.
+    /// Counts what was so before this page watched as reported, or as pending if an earlier page has left it so.
     fn inherit(&mut self, troubles: &[Trouble], suspected: &[Trouble]) {
-        let Some(inherited) = &mut self.inherited else {
-            self.inherited = Some(suspected.to_vec());
-            return self.report(troubles);
+        let inherited = match self.inherited.take() {
+            Some(before) => before.into_iter().filter(|one| suspected.contains(one)).collect(),
+            None => [troubles, suspected].concat(),
         };
-        inherited.retain(|one| suspected.contains(one));
-        let confirmed: Vec<Trouble> = inherited.iter().copied().filter(|one| troubles.contains(one)).collect();
-        self.report(&confirmed);
+        let confirmed: Vec<Trouble> = troubles.iter().copied().filter(|one| inherited.contains(one)).collect();
+        if let Some(seen_for) = self.carried_over {
+            self.pending.extend(confirmed.iter().map(|&trouble| Pending {
+                trouble,
+                seen_for,
+                seen_at: None,
+                is_doubtful: false,
+            }));
+        } else {
+            self.report(&confirmed);
+        }
+        let open = self.inherited.insert(inherited.into_iter().filter(|one| !confirmed.contains(one)).collect());
+        self.carried_over.take_if(|_| open.is_empty());
     }
 
     fn see(&mut self, trouble: Trouble, now: Timestamp) {

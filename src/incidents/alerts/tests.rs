@@ -134,13 +134,6 @@ fn that_bookings_have_resumed_is_told_although_a_node_stays_down() {
 }
 
 #[test]
-fn a_node_that_is_cut_off_from_the_others_is_told_like_one_that_is_down() {
-    let apart = Situation { news: News::Apart(vec![2]), ..nodes(3, 0) };
-    let steps = [(0, nodes(3, 0)), (1, apart.clone()), (2, apart), (3, nodes(3, 0))];
-    assert_eq!(reported(&steps, OFF, |_| false), [(1, Alert::NodeFailed), (3, Alert::Back)]);
-}
-
-#[test]
 fn a_node_that_was_irregular_when_the_page_opened_is_told_when_it_dies_unless_it_has_never_answered() {
     let steps = [(0, with(News::Irregular(vec![0]))), (60, nodes(2, 1)), (90, nodes(3, 0))];
     let silent_until =
@@ -183,10 +176,22 @@ fn a_stop_of_bookings_right_after_a_cut_is_told_without_a_further_delay() {
 }
 
 #[test]
-fn the_end_of_a_cut_is_told_when_its_last_link_is_back_or_has_had_the_time() {
-    let steps = [(0, nodes(3, 0)), (10, with(News::Apart(vec![2]))), (20, with(News::Cut(0, 2))), (22, nodes(3, 0))];
-    assert_eq!(watched(&steps, |_, _| ())[1..], [(22, Alert::Back)]);
-    assert_eq!(watched(&steps[..3], |_, _| ())[1..], [(25, Alert::Back)]);
+fn a_cut_that_comes_and_goes_is_told_once_and_its_end_when_it_has_stayed_away() {
+    let flaps = (1..6).flat_map(|round| [(round * 20, with(News::Apart(vec![2]))), (round * 20 + 10, nodes(3, 0))]);
+    let steps: Vec<_> = [(0, nodes(3, 0))].into_iter().chain(flaps).collect();
+    assert_eq!(watched(&steps, |_, _| ()), [(21, Alert::NodeFailed), (140, Alert::Back)]);
+    assert_eq!(reported(&steps, Duration::from_secs(30), |_| false), [(80, Alert::NodeFailed)]);
+}
+
+#[test]
+fn an_alert_that_an_earlier_page_has_left_pending_is_sent_on_time_if_its_cause_lasts() {
+    for (situation, expected) in [(nodes(1, 2), Some(Alert::NoQuorum)), (nodes(3, 0), None)] {
+        let (mut schedule, grace) = (AlertSchedule::after(Some(Duration::from_secs(10))), Duration::from_secs(30));
+        assert!(schedule.is_pending());
+        let alerts =
+            [0, 19, 20, 60].map(|at| schedule.look(&situation, Timestamp::from_millis(at * 1_000), grace, false));
+        assert_eq!((alerts, schedule.is_pending()), ([None, None, expected, None], false));
+    }
 }
 
 #[test]

@@ -217,9 +217,8 @@ async fn a_node_that_is_cut_off_has_one_entry_and_one_alert_whether_or_not_the_p
     browser.wait_for_text(&row(follower, ""), "cut off from the others").await;
     browser.wait_for_element(&format!("{INCIDENT}[data-kind=cut-off][data-nodes='{follower}'][data-open=true]")).await;
     links_of(follower).for_each(|(from, to)| world.cluster.heal(from, to).unwrap());
-    browser.wait_for("its end, and nothing before", "return told[0]?.includes('Everything is working')").await;
     browser.wait_for_text(&format!("{INCIDENT}[data-open=false]"), "was cut off").await;
-    assert_eq!(kinds(browser).await, json!(["cut-off"]));
+    assert_eq!((kinds(browser).await, browser.evaluate("told").await), (json!(["cut-off"]), json!([])));
 }
 
 /// Regression test: a hidden page asks for no reports, and so took every node that answered for well.
