@@ -117,8 +117,8 @@ texts! {
             "Les nœuds fonctionnent sans doute\u{a0}: vérifiez la connexion de cet appareil.",
             "The nodes are probably fine: check the connection of this device.";
         others_reach_it =
-            "Les autres l’atteignent\u{a0}: le problème est entre les deux.",
-            "The others can: the fault is between the two.";
+            "Les deux répondent\u{a0}: le problème est entre eux.",
+            "Both are running: the fault is between the two.";
         others_hear_it =
             "Les autres nœuds y ont toujours accès\u{a0}: le problème est entre ce navigateur et lui.",
             "The other nodes still hear it: the fault is between this browser and the node.";
@@ -158,6 +158,7 @@ texts! {
     pub(crate) fn evidence() -> EvidenceText {
         site_unreachable = "Ce site et ses nœuds sont injoignables", "This site and its nodes cannot be reached";
         short_site_unreachable = "Site injoignable", "Site unreachable";
+        next_may_stop = "Une seule panne peut arrêter les réservations.", "A single failure may now stop bookings.";
         bookings_resumed = "Les réservations ont repris.", "Bookings have resumed.";
         /// Value: the time of day.
         watched_until: Template<1> = t("En observation jusque vers {0}."), t("Under observation until about {0}.");

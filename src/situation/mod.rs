@@ -329,7 +329,10 @@ impl Evidence<'_> {
     fn has_no_majority(&self, down: &[usize]) -> bool {
         let (size, lost) = self.voters(down);
         let too_few = size.saturating_sub(lost.len()) < majority(size);
-        let by_checks = self.overview.quorum == Some(false) && !self.reports.is_some_and(Verdict::has_witnesses);
+        // The first node to answer may be the only one without a majority.
+        let are_all_checked = self.nodes.iter().all(|node| node.state != NodeState::Unknown);
+        let by_checks =
+            are_all_checked && self.overview.quorum == Some(false) && !self.reports.is_some_and(Verdict::has_witnesses);
         too_few || by_checks || self.reports.is_some_and(Verdict::is_quorum_lost)
     }
 

@@ -255,3 +255,11 @@ fn without_recent_reports_the_health_checks_say_who_is_cut_off() {
     }
     assert_eq!(with_quorums(&Scene::new(3), Exceptions::default(), &[false; 3]).news, News::Well, "reports are newer");
 }
+
+#[test]
+fn the_word_of_the_first_node_to_answer_does_not_stop_bookings() {
+    let mut scene = Scene::new(3);
+    scene.later(60_000);
+    scene.observed[1..].iter_mut().for_each(|node| node.state = NodeState::Unknown);
+    assert_ne!(with_quorums(&scene, Exceptions::default(), &[false]).news, News::Stopped);
+}

@@ -44,6 +44,7 @@ impl Verdict {
         let mut findings: Vec<Finding> = judge.foreign().into_iter().collect();
         let majority = judge.majority();
         let cuts = judge.cuts();
+        let hubs = judge.hubs(&cuts);
         let parted = judge.connections.parts.len() > 1;
         match &majority {
             Majority::Gone(finding) => findings.push(finding.clone()),
@@ -62,7 +63,8 @@ impl Verdict {
         let may_fail = match majority {
             // A node whose first report is still on its way is not a failed one.
             Majority::Left(_) if judge.waits_for_first_reports() => None,
-            Majority::Left(spare) => Some(spare),
+            // One node has to remain that can lead all the others.
+            Majority::Left(spare) => Some(hubs.map_or(spare, |hubs| spare.min(hubs.saturating_sub(1)))),
             Majority::Gone(_) => Some(0),
             Majority::Unknown => None,
         };
@@ -257,6 +259,17 @@ impl<'a> Judge<'a> {
         cuts
     }
 
+    /// Returns how many nodes of the main part have no cut link to another node; `None` if that is true of all.
+    fn hubs(&self, cuts: &[Finding]) -> Option<usize> {
+        let has_cut = |node: &usize| {
+            cuts.iter().any(
+                |cut| matches!(cut, Finding::Cut { from: Party::Node(from), to, .. } if from == node || to == node),
+            )
+        };
+        let main = self.listed(self.main_part());
+        Some(main.iter().filter(|node| !has_cut(node)).count()).filter(|hubs| *hubs < main.len())
+    }
+
     /// Returns whether a test of `to` by `from` failed after `to` had begun to answer the browser.
     fn fails_to_reach(&self, from: usize, to: usize) -> bool {
         let opinion = &self.matrix.opinions[from][to];
@@ -392,7 +405,8 @@ mod tests {
                 let verdict = scene.verdict();
                 assert_eq!(verdict.findings, [cut], "{nodes} nodes");
                 assert!(verdict.is_cut(from) && verdict.is_cut(to));
-                assert_eq!(verdict.may_fail, Scene::new(nodes).verdict().may_fail);
+                // Of three nodes, the third is all that connects the two.
+                assert_eq!(verdict.may_fail, if nodes == 3 { Some(0) } else { Scene::new(nodes).verdict().may_fail });
             }
         }
     }

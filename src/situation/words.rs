@@ -139,7 +139,9 @@ pub fn health(situation: &Situation) -> String {
         // The nodes may be healthy; this browser cannot know.
         Kind::Offline | Kind::Unreachable => texts().reached.fill(figures),
         // A node that is cut off passes its checks, and is not healthy for that.
-        Kind::Cut if !situation.apart().is_empty() && situation.returning.is_empty() => texts().reached.fill(figures),
+        kind if !situation.apart().is_empty() || kind == Kind::Stopped && healthy == total => {
+            texts().reached.fill([&count(healthy + situation.returning.len()), figures[1]])
+        }
         Kind::Misconfigured | Kind::Cut | Kind::Degraded if !situation.returning.is_empty() => {
             let (healthy, returning) = (texts().healthy.of(healthy).fill(figures), situation.returning.len());
             format!("{healthy} {}", texts().also_returning.of(returning).fill([&count(returning)]))
@@ -211,6 +213,7 @@ fn margin(text: &SituationText, situation: &Situation, known: &Circumstances) ->
         (Kind::Ok | Kind::Recovering, 0) => Some(text.none_may_fail.to_owned()),
         (Kind::Ok | Kind::Recovering, 1) => Some(text.one_may_fail.to_owned()),
         (Kind::Ok | Kind::Recovering, _) => Some(text.may_fail.of(spare).fill([&number(spare)])),
+        (_, 0) if matches!(situation.news, News::Cut(..)) => Some(evidence().next_may_stop.to_owned()),
         (Kind::Degraded | Kind::Cut, 0) => Some(text.next_stops.to_owned()),
         (Kind::Degraded | Kind::Cut, _) => Some(text.more_may_fail.of(spare).fill([&number(spare)])),
         _ => None,
@@ -336,8 +339,8 @@ mod tests {
         );
         assert_eq!(
             sentences(Lang::Fr, News::Cut(0, 2)),
-            "Le nœud 0 n’atteint pas le nœud 2. Les réservations continuent. | Nœuds sains : 3/3. Les autres l’atteignent : \
-             le problème est entre les deux. 1 autre peut tomber en panne sans aucune interruption."
+            "Le nœud 0 n’atteint pas le nœud 2. Les réservations continuent. | Nœuds sains : 3/3. Les deux répondent : \
+             le problème est entre eux. 1 autre peut tomber en panne sans aucune interruption."
         );
     }
 

@@ -101,8 +101,9 @@ pub fn NodeRow(
         is_stale(since, row.interval.get())
     });
     let slow = node.part(|node| node.slower.is_some());
-    let service = Memo::new(move |_| row.service.status(index.get(), row.now));
     let is_cut_off = row.situation.part(move |now| now.apart().contains(&index.get()));
+    // One that was returned to service cannot catch up while it is cut off.
+    let service = Memo::new(move |_| row.service.status(index.get(), row.now).filter(|_| !is_cut_off.get()));
     let cells = Cells { row, node };
     let foreign = cells.is(|node| node.foreign);
     let same_as = cells.text(|node| node.same_as.map_or_else(String::new, |first| first.to_string()));

@@ -52,8 +52,8 @@ pub fn refusal(matrix: &OpinionMatrix, verdict: &Verdict, index: usize, lag: Opt
         (Some(leader), _) if leader == index => Some(Refusal::Leads),
         (_, None) => Some(Refusal::Waiting),
         _ if !verdict.main.contains(&index) => Some(Refusal::Apart),
-        (_, Some(0)) => Some(Refusal::AtRisk),
         _ if verdict.is_cut(index) => Some(Refusal::Cut),
+        (_, Some(0)) => Some(Refusal::AtRisk),
         _ => lag.filter(|lag| *lag > MAX_LAG_ENTRIES).map(|entries| Refusal::Behind { entries }),
     }
 }
