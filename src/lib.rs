@@ -5,7 +5,6 @@
 //!
 //! | module | contents |
 //! |---|---|
-//! | `sorted` | sorting in little code |
 //! | [`time`] | moments, local times and days, and the time zone of the site |
 //! | [`api_service`] | calls to the cluster: the client (`crates/failover-client`) and the typed HTTP contract |
 //! | [`config`] | loads `/config.json` once (`crates/site-config` reads it), with a reason for each rejected value or a missing file |
@@ -68,7 +67,6 @@ pub mod routes;
 pub mod session;
 pub mod shell;
 pub mod situation;
-mod sorted;
 pub mod spreadsheet;
 pub mod store;
 #[cfg(feature = "test-hooks")]

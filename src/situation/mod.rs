@@ -314,7 +314,7 @@ impl Evidence<'_> {
 
     fn since(&self, nodes: &[usize]) -> impl Iterator<Item = Timestamp> {
         let mut nodes = nodes.to_vec();
-        crate::sorted::by(&mut nodes, Ord::cmp);
+        nodes.sort();
         self.nodes.iter().filter(move |node| nodes.binary_search(&node.index).is_ok()).map(|node| node.since)
     }
 
@@ -340,7 +340,7 @@ impl Evidence<'_> {
     fn majority_lost_at(&self, down: &[usize]) -> Option<Timestamp> {
         let (size, lost) = self.voters(down);
         let mut failed: Vec<Timestamp> = self.since(&lost).collect();
-        crate::sorted::by(&mut failed, Ord::cmp);
+        failed.sort();
         failed.get(size.saturating_sub(majority(size))).copied()
     }
 

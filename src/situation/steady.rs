@@ -117,7 +117,7 @@ impl Steady {
             let nodes = self.trouble.get_or_insert_default();
             nodes.extend(found.news.nodes());
             nodes.extend(found.down.iter().chain(&found.returning));
-            crate::sorted::by(nodes, Ord::cmp);
+            nodes.sort();
             nodes.dedup();
             self.recovered = None;
             return found;

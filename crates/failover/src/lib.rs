@@ -173,7 +173,6 @@ mod selection;
 mod service;
 mod slowness;
 pub mod snapshot;
-mod sorted;
 mod speed;
 mod state;
 pub mod stats;

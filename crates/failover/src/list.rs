@@ -11,7 +11,6 @@ use super::ids::NodeId;
 use super::journal::JournalEvent;
 use super::node::{Node, NodeState};
 use super::node_url::NodeUrl;
-use super::sorted::indexes_by;
 use super::time::Timestamp;
 
 /// The nodes, in the order of the configuration.
@@ -59,8 +58,8 @@ impl NodeList {
     /// Replaces the list by `urls`, in that order. Nodes that remain keep their state; the others are created by
     /// `new_node`. A duplicate URL counts once, at its first position. Returns the indexes of the new nodes.
     fn replace(&mut self, urls: &[NodeUrl], mut new_node: impl FnMut(NodeId, &NodeUrl) -> Node) -> Vec<usize> {
-        let mut before = BTreeMap::new();
-        before.extend(std::mem::take(&mut self.nodes).into_iter().map(|node| (Arc::clone(&node.url), node)));
+        let mut before: BTreeMap<_, _> =
+            std::mem::take(&mut self.nodes).into_iter().map(|node| (Arc::clone(&node.url), node)).collect();
         let mut named = BTreeSet::new();
         let mut added = Vec::new();
         for url in urls.iter().filter(|url| named.insert(url.as_str())) {
@@ -72,7 +71,8 @@ impl NodeList {
             });
             self.nodes.push(node);
         }
-        self.own_order = indexes_by(self.nodes.iter().map(|node| node.rank)).collect();
+        self.own_order = (0..self.nodes.len()).collect();
+        self.own_order.sort_by_key(|index| self.nodes[*index].rank);
         added
     }
 }
@@ -109,8 +109,7 @@ impl Failover {
     }
 
     pub(crate) fn replace_nodes(&mut self, urls: &[NodeUrl], now: Timestamp) {
-        let mut kept = BTreeSet::new();
-        kept.extend(urls.iter().map(NodeUrl::as_str));
+        let kept: BTreeSet<&str> = urls.iter().map(NodeUrl::as_str).collect();
         for index in (0..self.nodes.len()).rev() {
             if !kept.contains(&*self.nodes[index].url) {
                 self.drop_checks_of(index);

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use super::event::Action;
 use super::journal::JournalEvent;
 use super::policy::READ_INDEX_SLACK;
-use super::sorted::sorted;
 use super::{Failover, NodeId, Timestamp};
 
 /// The highest Raft log index seen, and the node that reported it.
@@ -78,7 +77,8 @@ impl Failover {
         }
         let distinct =
             self.nodes.iter().filter(|node| !node.identity.is_foreign() && node.identity.same_as().is_none());
-        let mut applied = sorted(distinct.map(|node| node.reported.applied).filter(|at| *at > 0).collect());
+        let mut applied: Vec<u64> = distinct.map(|node| node.reported.applied).filter(|at| *at > 0).collect();
+        applied.sort();
         applied.reverse();
         // No log is that long, and JavaScript cannot represent larger integers exactly.
         let longest = 1 << 53;

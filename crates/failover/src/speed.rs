@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use super::ids::NodeId;
 use super::policy::{ANSWERS_REMEMBERED as REMEMBERED, Policy};
-use super::sorted::sorted;
 use super::time::Timestamp;
 
 /// The last answers of one kind, each with its arrival time and latency, oldest first.
@@ -37,7 +36,8 @@ impl Recent {
 
 /// Returns the median of at most [`REMEMBERED`] durations; of two middle values, the longer one.
 pub(crate) fn median(durations: impl Iterator<Item = Duration>) -> Option<Duration> {
-    let sorted = sorted(durations.take(REMEMBERED).collect());
+    let mut sorted: Vec<Duration> = durations.take(REMEMBERED).collect();
+    sorted.sort();
     sorted.get(sorted.len() / 2).copied()
 }
 

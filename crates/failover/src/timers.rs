@@ -9,7 +9,6 @@ use std::collections::BinaryHeap;
 
 use super::ids::{AttemptId, CallId, NodeId, OriginId};
 use super::policy::{SPARE_TIMERS, TIMERS_PER_ITEM};
-use super::sorted::sorted;
 use super::time::Timestamp;
 
 /// What a timer stands for. The order of the variants decides between timers that are due at the same time.
@@ -78,7 +77,7 @@ impl Timers {
     pub fn retain(&mut self, live: impl Fn(Timestamp, Timer) -> bool) {
         let mut entries = std::mem::take(&mut self.0).into_vec();
         entries.retain(|Reverse((at, timer))| live(*at, *timer));
-        let mut entries = sorted(entries);
+        entries.sort();
         entries.dedup();
         self.0 = entries.into();
     }

@@ -63,7 +63,7 @@ impl FreeSeats {
         let api = expect_context::<ApiService>();
         let listed = Memo::new(move |_| {
             let count = |offer: &Offer| Some((offer.vehicle.id.clone(), offer.free_seats? as usize));
-            offers.value().with(|all| crate::sorted::inserted(all.iter().flatten().filter_map(count)))
+            offers.value().with(|all| all.iter().flatten().filter_map(count).collect())
         });
         let has_counts = use_seat_counts(offers.request());
         let needs_requests = Memo::new(move |_| has_counts.get() == Some(false));

@@ -54,7 +54,7 @@ impl Record {
     /// Creates the record from the `tickets` of one trip.
     pub fn of(mut tickets: Vec<&Ticket>) -> Self {
         let booked_at = |ticket: &Ticket| ticket.reservation.created_at.map_or(0.0, |at| at.0);
-        crate::sorted::by(&mut tickets, |a, b| booked_at(a).total_cmp(&booked_at(b)));
+        tickets.sort_by(|a, b| booked_at(a).total_cmp(&booked_at(b)));
         let held = || tickets.iter().filter(|ticket| ticket.reservation.holds());
         let has_changed = |ticket: &&&Ticket| {
             ticket
@@ -75,10 +75,8 @@ impl Record {
         Self {
             booked: first_held.or(tickets.last()).and_then(|ticket| ticket.booked.clone()),
             provider: tickets.iter().find_map(|ticket| ticket.provider.clone()),
-            prices: crate::sorted::inserted(tickets.iter().filter_map(price)),
-            cancelled_by: crate::sorted::inserted(
-                tickets.iter().filter_map(|ticket| Some((id(ticket), ticket.cancelled_by?))),
-            ),
+            prices: tickets.iter().filter_map(price).collect(),
+            cancelled_by: tickets.iter().filter_map(|ticket| Some((id(ticket), ticket.cancelled_by?))).collect(),
             called_off: last.and_then(|ticket| ticket.called_off.clone()),
             last_cancelled_by: last.and_then(|ticket| ticket.cancelled_by),
         }

@@ -38,7 +38,7 @@ impl StoredTickets {
         }
         let trips: Vec<Trip> = next.iter().take(MAX_TRIPS).map(|trip| (*trip).clone()).collect();
         let record = |trip: &Trip| Some((trip.vehicle_id.clone(), Record::clone(records.get(&trip.vehicle_id)?)));
-        let records = crate::sorted::inserted(trips.iter().filter_map(record));
+        let records = trips.iter().filter_map(record).collect();
         key(session).write(&Self { user, updated_ms: Moment::now().0, index, trips, records });
     }
 

@@ -54,9 +54,9 @@ pub fn use_watch() -> Watch {
 fn chosen(states: &[NodeState], nodes: usize) -> Vec<usize> {
     let mut places: Vec<usize> = (0..nodes).collect();
     if nodes > WATCHED {
-        crate::sorted::by_key(&mut places, |place| states.get(*place).copied().unwrap_or(NodeState::Unknown).urgency());
+        places.sort_by_key(|place| states.get(*place).copied().unwrap_or(NodeState::Unknown).urgency());
         places.truncate(WATCHED);
-        crate::sorted::by(&mut places, usize::cmp);
+        places.sort();
     }
     places
 }

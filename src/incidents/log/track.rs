@@ -26,7 +26,7 @@ pub(super) struct Track {
 impl Track {
     pub fn resume(&mut self, incident: Incident, left: bool) {
         let open = incident.periods.iter().filter(|period| period.to_ms.is_none());
-        self.affected = crate::sorted::inserted(open.map(|period| Arc::from(&*period.node)));
+        self.affected = open.map(|period| Arc::from(&*period.node)).collect();
         (self.last, self.resumed) = (Some(incident), left);
     }
 

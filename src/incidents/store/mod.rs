@@ -256,7 +256,7 @@ impl IncidentStore {
             self.next.try_set_value(api.client().recorded());
         }
         let subscription = api.client().on_change(move || self.look());
-        let uncompared = crate::sorted::inserted(api.client().snapshot().nodes.into_iter().map(|node| node.url));
+        let uncompared = api.client().snapshot().nodes.into_iter().map(|node| node.url).collect();
         let recorder = Recorder {
             log,
             stop,

@@ -107,7 +107,7 @@ fn events(results: &TestResults, outages: &[Outage], position: &dyn Fn(&str) -> 
             all.push(Event { what: What::Down(node), from, to, is_seen_here: true });
         }
     }
-    crate::sorted::by(&mut all, |a, b| a.from.total_cmp(&b.from));
+    all.sort_by(|a, b| a.from.total_cmp(&b.from));
     all
 }
 
@@ -129,7 +129,7 @@ pub fn during(pause: Period, events: &[Event]) -> Option<String> {
             _ => {}
         }
     }
-    crate::sorted::by(&mut down, Ord::cmp);
+    down.sort();
     down.dedup();
     let text = result();
     let were_down = (!down.is_empty()).then(|| text.down.of(down.len()).fill([&with_article(&down)]));

@@ -45,9 +45,7 @@ fn grouped(found: Vec<(Offer, Vehicle)>, sort: Sort) -> Vec<Group> {
 /// Returns the ids of the departures in the order of time, which does not depend on their free seats.
 fn soonest(found: &[(Offer, Vehicle)]) -> Vec<String> {
     let mut found: Vec<&(Offer, Vehicle)> = found.iter().collect();
-    crate::sorted::by(&mut found, |(a, vehicle), (b, other)| {
-        Search::default().order(a, b).then_with(|| vehicle.id.cmp(&other.id))
-    });
+    found.sort_by(|(a, vehicle), (b, other)| Search::default().order(a, b).then_with(|| vehicle.id.cmp(&other.id)));
     found.into_iter().map(|(_, vehicle)| vehicle.id.clone()).collect()
 }
 

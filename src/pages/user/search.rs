@@ -176,7 +176,7 @@ pub fn days_near<'a>(day: &str, offers: impl IntoIterator<Item = &'a Offer>) -> 
 /// Returns the places to suggest for a field, each spelling of a place once, in alphabetical order.
 pub fn places<'a>(places: impl IntoIterator<Item = &'a str>) -> Vec<String> {
     let named = places.into_iter().map(str::trim).filter(|place| !place.is_empty());
-    let by_name: BTreeMap<String, &str> = crate::sorted::inserted(named.map(|place| (plain(place), place)));
+    let by_name: BTreeMap<String, &str> = named.map(|place| (plain(place), place)).collect();
     by_name.into_values().map(str::to_owned).collect()
 }
 

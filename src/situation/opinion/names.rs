@@ -39,9 +39,8 @@ impl<'a> Names<'a> {
     fn add_dead(&mut self, observed: &[ObservedNode], reports: &[&'a NodeReport]) {
         let peers = reports.iter().filter_map(|report| report.view.as_ref()).flat_map(|view| &view.peers);
         let faulty = peers.filter(|peer| PeerState::of(peer.state.as_deref()) == PeerState::Faulty);
-        let missed: BTreeSet<&str> = crate::sorted::inserted(
-            faulty.filter_map(|peer| peer.node_id.as_deref()).filter(|id| !self.by_id.contains_key(id)),
-        );
+        let missed: BTreeSet<&str> =
+            faulty.filter_map(|peer| peer.node_id.as_deref()).filter(|id| !self.by_id.contains_key(id)).collect();
         let is_nameless = |place: &usize| observed[*place].id.is_none() && self.id(*place).is_none();
         let dead: Vec<usize> =
             (0..observed.len()).filter(|place| observed[*place].state.is_down()).filter(is_nameless).collect();

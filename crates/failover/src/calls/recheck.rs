@@ -14,7 +14,6 @@ use crate::call::AttemptReason;
 use crate::ids::CallId;
 use crate::node::Node;
 use crate::snapshot::Counter;
-use crate::sorted::indexes_by;
 use crate::time::Timestamp;
 
 /// A period without a usable node.
@@ -79,8 +78,8 @@ impl Failover {
         self.recheck.last = Some(now);
         let mut indexes: Vec<usize> = (0..self.nodes.len()).collect();
         if indexes.len() > self.policy.eager_nodes {
-            let oldest_first = indexes_by(self.nodes.iter().map(|node| node.probes.last_ended));
-            indexes = oldest_first.take(self.policy.eager_nodes).collect();
+            indexes.sort_by_key(|index| self.nodes[*index].probes.last_ended);
+            indexes.truncate(self.policy.eager_nodes);
         }
         for index in indexes {
             self.nodes[index].probes.set_recheck_pending(true);

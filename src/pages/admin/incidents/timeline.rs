@@ -74,8 +74,8 @@ fn bars(all: &[Incident], episodes: &Episodes, url: &str, from_ms: u64, to_ms: u
 fn lanes(listed: Vec<String>, all: &[Incident], from_ms: u64, to_ms: u64) -> Vec<String> {
     let periods = all.iter().flat_map(|incident| &incident.periods);
     let visible = periods.filter(|one| one.from_ms <= to_ms && one.to_ms.is_none_or(|ended| ended >= from_ms));
-    let troubled: BTreeSet<&str> = crate::sorted::inserted(visible.map(|trouble| &*trouble.node));
-    let known: BTreeSet<&str> = crate::sorted::inserted(listed.iter().map(String::as_str));
+    let troubled: BTreeSet<&str> = visible.map(|trouble| &*trouble.node).collect();
+    let known: BTreeSet<&str> = listed.iter().map(String::as_str).collect();
     let former: Vec<String> = troubled.difference(&known).map(|node| (*node).to_owned()).collect();
     let mut lanes = listed;
     lanes.extend(former);

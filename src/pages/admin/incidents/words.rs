@@ -28,7 +28,7 @@ fn positions(incident: &Incident, urls: &[Arc<str>]) -> Vec<usize> {
 /// Returns the affected nodes. If one has left the list, they are named by their addresses.
 fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
     let mut known = positions(incident, urls);
-    crate::sorted::by(&mut known, usize::cmp);
+    known.sort();
     if known.len() == incident.nodes.len() { with_article(&known) } else { incident.nodes.join(", ") }
 }
 
