@@ -43,11 +43,7 @@ pub(crate) async fn fit_nodes(app: &Node, leader: NodeId) -> BTreeSet<NodeId> {
 
 /// Like [`fit_nodes`], but waits only for these `nodes`.
 pub(crate) async fn fit_among(app: &Node, leader: NodeId, nodes: Vec<NodeId>) -> BTreeSet<NodeId> {
-    let goal = match leader == app.id {
-        true => own_goal(app),
-        false => app.peers.get(leader, "/raft/goal", ASK_LIMIT).await.ok().flatten(),
-    };
-    let Some(goal) = goal else { return BTreeSet::new() };
+    let Some(goal) = goal_of(app, leader).await else { return BTreeSet::new() };
     let ask = |node| async move {
         let fit = match node == app.id {
             true => reaches(app, goal).await,
@@ -66,6 +62,23 @@ pub(crate) async fn fit_without_leader(app: &Node, mut fit: BTreeSet<NodeId>) ->
         join_all(fit.iter().map(|node| app.peers.post(*node, "/raft/fit-among", &question, 2 * ASK_LIMIT))).await;
     // Earlier versions do not know the question, and have to be upgraded all the same.
     answers.into_iter().flatten().max_by_key(BTreeSet::len).unwrap_or(fit)
+}
+
+/// Waits briefly until this node has applied what the log of its leader holds now. Returns the leader if that one answers and
+/// this node is still behind it.
+pub(crate) async fn catch_up(app: &Node) -> Option<NodeId> {
+    let goal = goal_of(app, app.leader()?).await?;
+    let has_caught_up = app.state.wait_applied(goal.index, CATCH_UP_LIMIT).await;
+    if has_caught_up || goal.leader == app.id { None } else { Some(goal.leader) }
+}
+
+/// Returns the end of the log of `leader`, if it answers and confirms that it leads.
+async fn goal_of(app: &Node, leader: NodeId) -> Option<Goal> {
+    if leader == app.id {
+        return own_goal(app);
+    }
+
+    app.peers.get(leader, "/raft/goal", ASK_LIMIT).await.ok().flatten()
 }
 
 /// Returns the end of this node's log, if it leads.

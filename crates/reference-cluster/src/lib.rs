@@ -5,7 +5,8 @@
 //! ([`raft_net`]) and all other communication with the node's [`peers`]. Besides Raft, the nodes test each other
 //! ([`diagnosis`]), broadcast reservations in causal order ([`vcube`]), transfer the leadership on request
 //! and before they end ([`handover`], to a node that `fitness` names) and run performance tests ([`performance`]).
-//! `maintenance` keeps the leadership away from a node that an administrator has taken out of service.
+//! `maintenance` keeps the leadership away from a node that an administrator has taken out of service, and
+//! `log_format` keeps entries out of the log that a node of an earlier version cannot read.
 //!
 //! [`older`] makes a node behave like a backend without the extensions of the contract.
 //!
@@ -25,6 +26,7 @@ pub mod diagnosis;
 mod fitness;
 pub mod handover;
 pub mod harness;
+mod log_format;
 mod maintenance;
 pub mod meters;
 pub mod node;

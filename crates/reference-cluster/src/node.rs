@@ -31,7 +31,7 @@ use crate::store::checks;
 use crate::store::entry::{Action, Command};
 use crate::store::{Disk, LogStore, Machine, NodeId, Raft, StoreError};
 use crate::vcube::{self, Vcube};
-use crate::{clock, maintenance, performance};
+use crate::{clock, log_format, maintenance, performance};
 
 /// How long other nodes wait for the first node of the list before they create the cluster instead.
 const FIRST_NODE_GRACE: Duration = Duration::from_secs(3);
@@ -243,6 +243,7 @@ fn background(app: &App, members: BTreeMap<NodeId, BasicNode>, first: First, dis
     for peer in app.peers.others() {
         let peers = app.peers.clone();
         tasks.spawn(async move { peers.keep_known(peer).await });
+        tasks.spawn(log_format::watch(app.clone(), peer));
     }
     tasks
 }

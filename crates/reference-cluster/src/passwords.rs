@@ -84,6 +84,12 @@ impl Passwords {
         Ok(right??)
     }
 
+    /// Returns whether `password` is that of `account`, without counting an attempt. Only for a password that cannot be a guess.
+    pub(crate) async fn matches(&self, account: &Account, password: String) -> Result<bool, PasswordError> {
+        let hash = account.password_hash.clone();
+        Ok(self.in_turn(move || auth::check_password(Some(&hash), &password)).await??)
+    }
+
     async fn in_turn<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, PasswordError> {
         let busy = || PasswordError::Busy(COME_AGAIN);
         let _waiting = self.waiting.try_acquire().map_err(|_| busy())?;

@@ -13,7 +13,6 @@ use super::extract::{Admin, Body, LoggedIn};
 use super::write::Write;
 use super::{App, Node, Routes};
 use crate::auth::{self, AuthError};
-use crate::clock;
 use crate::store::checks;
 use crate::store::entry::{Account, Action, Caller, Rider};
 use crate::store::temporary::{Password, Replacement};
@@ -21,6 +20,7 @@ use crate::wire::{
     AccountChange, Credentials, LoginAnswer, OwnAccount, PasswordChange, PasswordChanged, ProviderRegistration, Role,
     UserRegistration,
 };
+use crate::{clock, fitness};
 
 /// Limits the cost of hashing a password.
 const PASSWORD_CHARS: std::ops::RangeInclusive<usize> = 4..=200;
@@ -162,6 +162,7 @@ async fn change_password(
     let holder = app.token_holder(&headers)?.ok_or(ApiError::LoginNeeded)?;
     // This is read before looking for an earlier response, so that it cannot be the result of the same request.
     let present = stored_account(&app, &holder.caller)?;
+    let mut proposed_hash = None;
     let response = match app.earlier_response(&write, &holder.caller).await? {
         Some(earlier) => earlier,
         None => {
@@ -172,15 +173,25 @@ async fn change_password(
             if !app.passwords.check(&present.email, Some(&present), wanted.current_password).await? {
                 return Err(ApiError::WrongPassword);
             }
-            let password_hash = app.passwords.hash(wanted.new_password).await?;
+            let password_hash = app.passwords.hash(wanted.new_password.clone()).await?;
+            proposed_hash = Some(password_hash.clone());
             app.propose(write, Some(holder.caller.clone()), Action::SetPassword { password_hash }).await?
         }
     };
     if !response.status().is_success() {
         return Ok(response);
     }
-    let identity = app.state.read(|state| state.identity.clone()).ok_or(ApiError::Starting)?;
+
+    // A token is for whoever knows the present password, and the one of this request may have been replaced since.
     let changed = stored_account(&app, &holder.caller)?;
+    let is_own = app.state.read(|state| state.password_of(&changed.id, clock::now_ms())) == Password::Own;
+    let is_present = proposed_hash.as_ref() == Some(&changed.password_hash)
+        || app.passwords.matches(&changed, wanted.new_password).await?;
+    if !is_own || !is_present {
+        return Err(ApiError::TokenRefused(AuthError::PasswordChanged));
+    }
+
+    let identity = app.state.read(|state| state.identity.clone()).ok_or(ApiError::Starting)?;
     let token = auth::issue_token(&identity, &changed.token_holder(), app.token_ttl_secs)?;
     Ok(Json(PasswordChanged { success: true, token }).into_response())
 }
@@ -222,6 +233,9 @@ async fn replace_temporary_password(
     if wanted.new_password == wanted.temporary_password {
         return Err(ApiError::Invalid("The new password must differ from the temporary one.".to_owned()));
     }
+
+    // A new leader may not have applied the administrator's reset yet.
+    fitness::catch_up(&app).await;
     let credentials = Credentials { email: wanted.email, password: wanted.temporary_password };
     let Some((account, true)) = verified(&app, credentials).await? else { return Ok(wrong_credentials()) };
     let action = Action::SetPassword { password_hash: app.passwords.hash(wanted.new_password).await? };

@@ -22,12 +22,15 @@ use crate::store::checks;
 use crate::store::entry::{Action, Caller, Command, Proposal, RequestKey, Rider, account_key_owner, key_owner};
 use crate::vcube::Content;
 use crate::wire::NewReservation;
-use crate::{auth, clock};
+use crate::{auth, clock, fitness, log_format};
 
 /// How long a write is held while there is no leader, and how long the leader's answer is awaited.
 const HOLD: Duration = Duration::from_secs(5);
 
-/// A login changes nothing, so any node can answer it.
+/// How long the leader's answer to a login is awaited before this node answers it.
+const LOGIN_LIMIT: Duration = Duration::from_secs(2);
+
+/// A login changes nothing, so any node can answer it: see [`current_login`].
 const LOGIN: &str = "/api/auth/login";
 /// This request is addressed to the future leader and not to the present one.
 const ELECT: &str = "/api/cluster/elect";
@@ -64,7 +67,12 @@ impl Node {
         let owner = || key_owner(by.as_ref(), &action);
         let _guard = write.key.as_ref().map(|key| KeyGuard::take(self, owner(), key)).transpose()?;
         let command = Command { at_ms: clock::now_ms(), by, key: write.key.clone(), action };
-        match self.commit(Proposal { command, rider }).await {
+        let proposal = Proposal { command, rider };
+        if let Some(refusal) = log_format::refusal(self, &proposal).await {
+            return Ok(answer(refusal.status, refusal.body));
+        }
+
+        match self.commit(proposal).await {
             Ok(Written { reply, .. }) => Ok(answer(reply.status, reply.body)),
             Err(WriteFailure::NotApplied) => Err(ApiError::NotLeader { leader: self.leader_for_clients() }),
             Err(WriteFailure::Unknown) => Err(ApiError::OutcomeUnknown),
@@ -130,6 +138,10 @@ fn passes_on(path: &str) -> bool {
 
 /// Middleware that lets writes pass on the leader and handles them according to [`Writes`] on a follower.
 pub async fn to_the_leader(State(app): State<App>, request: Request, next: Next) -> Response {
+    if request.method() == Method::POST && request.uri().path() == LOGIN && !app.older {
+        return current_login(&app, request, next).await.into_response();
+    }
+
     let reads = [Method::GET, Method::HEAD, Method::OPTIONS].contains(request.method());
     if reads || !passes_on(request.uri().path()) {
         return next.run(request).await;
@@ -157,6 +169,24 @@ pub async fn to_the_leader(State(app): State<App>, request: Request, next: Next)
         }
     }
     response
+}
+
+/// Has a login checked against the present password: here once this node has caught up, or else by the leader. Without a leader
+/// that answers, this node goes by what it knows, so that operators can sign in during an outage.
+async fn current_login(app: &Node, request: Request, next: Next) -> Result<Response, ApiError> {
+    let (parts, body) = request.into_parts();
+    let is_from_client = parts.extensions.get::<FromNode>().is_none();
+    let login = Held { parts, body: whole_body(body).await?, write: Write { key: None } };
+
+    let leader_ahead = fitness::catch_up(app).await;
+    if is_from_client && let Some(leader) = leader_ahead {
+        let forwarded = login.try_there(app, leader, Instant::now() + LOGIN_LIMIT).await;
+        if let Try::Answered(response) = forwarded {
+            return Ok(response);
+        }
+    }
+
+    Ok(login.here(next).await)
 }
 
 /// A write with its complete body, so that it can be attempted several times.

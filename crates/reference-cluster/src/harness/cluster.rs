@@ -276,6 +276,12 @@ impl Cluster {
         self.set_cut(from, to, false)
     }
 
+    /// Puts the nodes `one_way` apart: a round trip between two of them takes twice as long. It needs `with_links`, and a
+    /// round trip has to fit between two heartbeats.
+    pub fn delay_links(&self, one_way: Duration) -> Result<(), ClusterError> {
+        if self.links.set_delay(one_way) { Ok(()) } else { Err(ClusterError::NoLink { from: 0, to: 1 }) }
+    }
+
     fn set_cut(&self, from: usize, to: usize, cut: bool) -> Result<(), ClusterError> {
         if self.links.set_cut(from, to, cut) { Ok(()) } else { Err(ClusterError::NoLink { from, to }) }
     }

@@ -1,13 +1,17 @@
 //! The connections between the private ports of the nodes, with one link per direction. A test can block one
-//! direction while the other still works. Blocked requests are not refused; they are sent but never arrive.
+//! direction while the other still works. Blocked requests are not refused; they are sent but never arrive. A test can
+//! also delay all links, because on the loopback interface a follower hardly lags.
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
+use std::time::Duration;
 
-use tokio::io::copy_bidirectional;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::watch;
+use tokio::sync::{mpsc, watch};
 use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep_until};
 
 use super::ports::free_port;
 
@@ -16,6 +20,8 @@ use super::ports::free_port;
 pub struct Links {
     /// The port through which the first node of a pair reaches the second, and whether the link is blocked.
     ways: BTreeMap<(usize, usize), (u16, watch::Sender<bool>)>,
+    /// How long bytes take from one node to another.
+    delay: watch::Sender<Duration>,
     _tasks: JoinSet<()>,
 }
 
@@ -31,7 +37,7 @@ impl Links {
                 let port = free_port()?;
                 let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await?;
                 let (cut, is_cut) = watch::channel(false);
-                links._tasks.spawn(listen(listener, target, is_cut));
+                links._tasks.spawn(listen(listener, target, is_cut, links.delay.subscribe()));
                 links.ways.insert((from, to), (port, cut));
             }
         }
@@ -49,14 +55,20 @@ impl Links {
         is_cut.send_replace(cut);
         true
     }
+
+    /// Delays what is sent from now on, in each direction. Returns whether there are links.
+    pub(super) fn set_delay(&self, delay: Duration) -> bool {
+        self.delay.send_replace(delay);
+        !self.ways.is_empty()
+    }
 }
 
-async fn listen(listener: TcpListener, target: u16, is_cut: watch::Receiver<bool>) {
+async fn listen(listener: TcpListener, target: u16, is_cut: watch::Receiver<bool>, delay: watch::Receiver<Duration>) {
     let mut connections = JoinSet::new();
     loop {
         tokio::select! {
             connection = listener.accept() => if let Ok((stream, _)) = connection {
-                connections.spawn(pass(stream, target, is_cut.clone()));
+                connections.spawn(pass(stream, target, is_cut.clone(), delay.clone()));
             },
             Some(_) = connections.join_next() => {}
         }
@@ -64,12 +76,15 @@ async fn listen(listener: TcpListener, target: u16, is_cut: watch::Receiver<bool
 }
 
 /// A connection that was blocked is closed when the link is unblocked.
-async fn pass(mut from: TcpStream, target: u16, mut is_cut: watch::Receiver<bool>) {
+async fn pass(mut from: TcpStream, target: u16, mut is_cut: watch::Receiver<bool>, delay: watch::Receiver<Duration>) {
     let passed = async {
         let mut to = TcpStream::connect(SocketAddr::from((Ipv4Addr::LOCALHOST, target))).await?;
         from.set_nodelay(true)?;
         to.set_nodelay(true)?;
-        copy_bidirectional(&mut from, &mut to).await
+
+        let (requests, to_sender) = from.split();
+        let (responses, to_receiver) = to.split();
+        tokio::try_join!(copy_delayed(requests, to_receiver, &delay), copy_delayed(responses, to_sender, &delay))
     };
     let mut cut = is_cut.clone();
     tokio::select! {
@@ -81,11 +96,42 @@ async fn pass(mut from: TcpStream, target: u16, mut is_cut: watch::Receiver<bool
     let _ = is_cut.wait_for(|cut| !*cut).await;
 }
 
+/// Copies one direction of a connection. Reading goes on while earlier bytes wait, so that their delays do not add up.
+async fn copy_delayed(
+    mut from: ReadHalf<'_>,
+    mut to: WriteHalf<'_>,
+    delay: &watch::Receiver<Duration>,
+) -> std::io::Result<()> {
+    let (sent, mut in_flight) = mpsc::unbounded_channel();
+    let reading = async move {
+        let mut buffer = vec![0; 16 << 10];
+        loop {
+            let length = from.read(&mut buffer).await?;
+            if length == 0 {
+                return Ok(());
+            }
+
+            // The receiver lives as long as this future.
+            let _ = sent.send((Instant::now() + *delay.borrow(), buffer[..length].to_vec()));
+        }
+    };
+
+    let writing = async {
+        while let Some((due, bytes)) = in_flight.recv().await {
+            // Even a timer that is due waits for the next millisecond.
+            if due > Instant::now() {
+                sleep_until(due).await;
+            }
+            to.write_all(&bytes).await?;
+        }
+        to.shutdown().await
+    };
+
+    tokio::try_join!(reading, writing).map(drop)
+}
+
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
-    use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::time::timeout;
 
     use super::*;

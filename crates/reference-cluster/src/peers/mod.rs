@@ -115,6 +115,8 @@ struct Link {
     private: watch::Sender<Option<String>>,
     /// Whether the address was configured, so that the peer need not be asked for it.
     fixed: bool,
+    /// The newest format of log entries that the peer reads, as of its last answer.
+    log_format: watch::Sender<Option<u32>>,
 }
 
 impl Peers {
@@ -132,7 +134,8 @@ impl Peers {
             .build()?;
         let link = |(id, public): (NodeId, String)| {
             let known = addresses.private.get(&id).cloned();
-            (id, Link { public, fixed: known.is_some(), private: watch::Sender::new(known) })
+            let log_format = watch::Sender::new(None);
+            (id, Link { public, fixed: known.is_some(), private: watch::Sender::new(known), log_format })
         };
         let links = addresses.public.clone().into_iter().map(link).collect();
         Ok(Self { me, client, secret, links })
@@ -160,6 +163,17 @@ impl Peers {
     /// Returns the smallest number of nodes that are a majority of the cluster.
     pub(crate) fn majority(&self) -> usize {
         self.len() / 2 + 1
+    }
+
+    /// Returns the newest format of log entries that `peer` reads; `None` until it has answered.
+    pub(crate) fn log_format(&self, peer: NodeId) -> Option<u32> {
+        *self.links.get(&peer)?.log_format.borrow()
+    }
+
+    pub(crate) fn set_log_format(&self, peer: NodeId, format: u32) {
+        if let Some(link) = self.links.get(&peer) {
+            link.log_format.send_replace(Some(format));
+        }
     }
 
     /// Reads `path` from a peer.

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::secret::{self, Secret};
 use crate::api::App;
 use crate::store::NodeId;
-use crate::{anywhere, api, diagnosis, fitness, handover, performance, raft_net, vcube};
+use crate::{anywhere, api, diagnosis, fitness, handover, log_format, performance, raft_net, vcube};
 
 /// A random value, which is covered by [`PROOF`].
 pub const NONCE: HeaderName = HeaderName::from_static("x-cluster-nonce");
@@ -55,6 +55,7 @@ pub fn private_routes(app: &App, secret: Secret) -> Router {
         .merge(anywhere::routes())
         .merge(handover::routes())
         .merge(fitness::routes())
+        .merge(log_format::routes())
         .merge(performance::entry::routes())
         .merge(performance::runner::routes())
         .merge(performance::pulse::routes())
