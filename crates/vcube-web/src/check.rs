@@ -14,7 +14,7 @@ use crate::upstream::Upstream;
 
 /// The interval between two checks of a server.
 pub const CHECK_EVERY: Duration = Duration::from_secs(1);
-const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
+pub const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 const BODY_LIMIT_BYTES: usize = 64 << 10;
 
 /// Why a check has failed, as the end of a sentence.

@@ -1,5 +1,7 @@
 //! The answers of the gateway itself, in the form of the contract's errors.
 
+use std::time::Duration;
+
 use axum::http::header::{ALLOW, RETRY_AFTER};
 use axum::http::{HeaderValue, StatusCode};
 use axum::response::{IntoResponse as _, Response};
@@ -36,6 +38,9 @@ pub enum Failure {
     Unreachable { cause: Cause, detail: String },
     #[error("The node does not respond.")]
     Silent,
+    /// Contains how long the response was awaited.
+    #[error("The node has not responded within the gateway's limit of {} s.", .0.as_secs_f64())]
+    TimedOut(Duration),
 }
 
 impl Failure {
@@ -50,12 +55,12 @@ impl Failure {
             Self::TooSlow => (StatusCode::REQUEST_TIMEOUT, "too_slow"),
             Self::Busy => (StatusCode::SERVICE_UNAVAILABLE, BUSY),
             Self::Unreachable { .. } => (StatusCode::BAD_GATEWAY, "node_unreachable"),
-            Self::Silent => (StatusCode::GATEWAY_TIMEOUT, "node_silent"),
+            Self::Silent | Self::TimedOut(_) => (StatusCode::GATEWAY_TIMEOUT, "node_silent"),
         };
         let mut body = json!({ "error": code, "message": self.to_string() });
         match &self {
             Self::Unreachable { cause, .. } => body["cause"] = cause.code().into(),
-            Self::Silent => body["cause"] = "silent".into(),
+            Self::Silent | Self::TimedOut(_) => body["cause"] = "silent".into(),
             _ => {}
         }
         let mut response = (status, axum::Json(body)).into_response();

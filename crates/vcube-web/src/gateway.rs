@@ -24,6 +24,7 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 
 use crate::cause::Cause;
+use crate::check::CHECK_TIMEOUT;
 use crate::configuration::Configuration;
 use crate::contract::{self, Route};
 use crate::failure::Failure;
@@ -38,11 +39,16 @@ use relayed::Relayed;
 /// What precedes the index of a node in the path of a call.
 pub(crate) const PREFIX: &str = "/node/";
 
+/// How long the response to a call is awaited: the longest timeout that a user can choose. The timeout in the file is only the
+/// default of the pages, and a page that gives up earlier cancels its call.
+const CALL_TIMEOUT: Duration = Duration::from_millis(site_config::REQUEST_TIMEOUT_MS.most as u64);
+
 pub(crate) struct Gateway {
     pub nodes: Vec<Node>,
     rules: headers::Rules,
     references: References,
-    request_timeout: Duration,
+    /// How long the response to a health check is awaited. A monitor may have no timeout of its own.
+    health_timeout: Duration,
     /// Becomes true when streams have to end.
     closing: watch::Receiver<bool>,
 }
@@ -88,7 +94,7 @@ impl Gateway {
                 .collect(),
             rules: configuration.rules.clone(),
             references: References::new(&configuration.nodes),
-            request_timeout: configuration.request_timeout,
+            health_timeout: configuration.request_timeout.max(CHECK_TIMEOUT),
             closing,
         })
     }
@@ -172,9 +178,16 @@ impl Gateway {
         call: &str,
         request: Request<Full<Bytes>>,
     ) -> Result<Response<UpstreamBody>, Failure> {
-        // Some backends send the headers of a stream with its first event.
-        let limit = if route.is_stream { Duration::MAX } else { self.request_timeout };
-        timeout(limit, node.upstream.send(call, request)).await.map_err(|_| Failure::Silent)?
+        let limit = if route.is_stream {
+            // Some backends send the headers of a stream with its first event.
+            Duration::MAX
+        } else if call.split('?').next() == Some("/api/health") {
+            self.health_timeout
+        } else {
+            CALL_TIMEOUT
+        };
+
+        timeout(limit, node.upstream.send(call, request)).await.map_err(|_| Failure::TimedOut(limit))?
     }
 
     /// Returns the response for the client, in this server's own version of HTTP.

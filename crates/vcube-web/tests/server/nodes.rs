@@ -9,7 +9,7 @@ use axum::response::Redirect;
 use axum::routing::{get, post};
 use futures_util::StreamExt as _;
 use http_body_util::BodyExt as _;
-use tokio::io::AsyncWriteExt as _;
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::sync::mpsc;
 
 use crate::world::{World, dead, echo, listen, next_request, node, whole};
@@ -92,12 +92,49 @@ async fn a_dead_node_is_reported_at_once_and_reached_again_when_it_is_back() {
 }
 
 #[tokio::test]
-async fn a_silent_node_is_reported_once_the_application_stops_waiting() {
+async fn a_silent_node_is_reported_with_the_limit_of_the_gateway() {
     let (silent, address) = listen().await;
     let world = World::start_with(&[address], r#"{"requestTimeoutMs":200}"#, None).await;
     let answer = world.ask("GET /node/0/api/health", &[]).await;
     assert_eq!((answer.status.as_u16(), answer.text.contains("node_silent")), (504, true));
+    assert!(answer.text.contains("the gateway's limit of 2 s"), "{}", answer.text);
     drop(silent);
+}
+
+/// Regression test: a longer timeout on `/settings`, or of one request, ended with 504 after that of the file.
+#[tokio::test]
+async fn a_call_may_take_longer_than_the_timeout_of_the_file() {
+    let slow = async || {
+        tokio::time::sleep(Duration::from_millis(600)).await;
+        "{}"
+    };
+    let world =
+        World::start_with(&[node(Router::new().fallback(slow)).await], r#"{"requestTimeoutMs":200}"#, None).await;
+
+    let calls = [
+        "GET /node/0/reservations/",
+        "POST /node/0/reservations/",
+        "POST /node/0/api/cluster/elect",
+        "GET /node/0/api/health",
+    ];
+    let statuses = calls.map(async |call| world.ask(call, &[]).await.status);
+    assert_eq!(futures_util::future::join_all(statuses).await, [StatusCode::OK; 4]);
+}
+
+#[tokio::test]
+async fn a_call_that_its_client_gives_up_frees_the_connection_to_the_node() {
+    let (listener, address) = listen().await;
+    let world = World::start(&[address]).await;
+
+    for rest in ["\r\n", "content-length: 2\r\n\r\n{}"] {
+        let mut client = tokio::net::TcpStream::connect(world.address).await.unwrap();
+        client.write_all(format!("POST /node/0/reservations/ HTTP/1.1\r\nhost: a\r\n{rest}").as_bytes()).await.unwrap();
+        let mut at_node = next_request(&listener).await;
+
+        drop(client);
+        let closed = tokio::time::timeout(Duration::from_secs(20), at_node.read_to_end(&mut Vec::new())).await;
+        assert!(closed.is_ok(), "the gateway still waits for the node");
+    }
 }
 
 #[tokio::test]
