@@ -3,6 +3,8 @@
 //! A page knows the nodes only by their paths on its own origin. Headers that the deployment requires are added here
 //! instead of in browsers, so that keys among them stay private.
 
+mod duplicates;
+
 use std::fmt;
 use std::fs;
 use std::io;
@@ -16,6 +18,7 @@ use site_config::{Environment, FIELDS, GatewayProblem, Site, UnknownField};
 
 use crate::gateway::PREFIX;
 use crate::headers::Rules;
+use duplicates::duplicate_keys;
 
 /// The address of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +42,7 @@ pub struct Configuration {
     /// Further origins at which people open the site.
     pub(crate) origins: Vec<String>,
     pub(crate) rules: Rules,
-    /// A node that has not begun to answer after this time is silent: the application has given up by then.
+    /// The timeout of the pages whose users have not chosen another.
     pub(crate) request_timeout: Duration,
     /// The text of `/config.json`.
     pub(crate) text: String,
@@ -86,7 +89,7 @@ impl Configuration {
     }
 
     pub(crate) fn from_sources(sources: &Sources<'_>) -> Result<Self, ConfigurationError> {
-        let mut settings = sources.file.map(read).transpose()?.unwrap_or_default();
+        let (mut settings, mut warnings) = sources.file.map(read).transpose()?.unwrap_or_default();
         let listed = texts(settings.remove("nodes").unwrap_or_default());
         let given = if sources.nodes.is_empty() { &listed } else { sources.nodes };
         let (names, urls): (Vec<_>, Vec<_>) = given.iter().map(|node| split_name(node)).unzip();
@@ -102,10 +105,11 @@ impl Configuration {
         if !sources.gateways.is_empty() {
             settings.insert("gateways".to_owned(), sources.gateways.into());
         }
-        let (Site { config, topology, .. }, warnings) = check(&settings).map_err(|problems| {
+        let (Site { config, topology, .. }, about_fields) = check(&settings).map_err(|problems| {
             let path = sources.file.unwrap_or(Path::new("the options")).to_owned();
             ConfigurationError::File { path, source: io::Error::new(io::ErrorKind::InvalidData, problems.join("\n")) }
         })?;
+        warnings.extend(about_fields);
         settings.retain(|name, _| name != "headers" && FIELDS.contains(&name.as_str()));
         Ok(Self {
             names: (0..nodes.len()).map(|index| topology.name_of(&path_of(index)).map(ToString::to_string)).collect(),
@@ -175,10 +179,17 @@ fn path_among(nodes: &[NodeAddress], address: &str) -> Option<String> {
     nodes.iter().position(|node| *node == address).map(path_of)
 }
 
-fn read(path: &Path) -> Result<Map<String, Value>, ConfigurationError> {
+/// Returns the settings in a file, with a warning for each key that it repeats.
+fn read(path: &Path) -> Result<(Map<String, Value>, Vec<String>), ConfigurationError> {
     let bytes = fs::read(path).map_err(|source| ConfigurationError::File { path: path.to_owned(), source })?;
-    serde_json::from_str(&site_config::text::decode(&bytes))
-        .map_err(|source| ConfigurationError::NotJson { path: path.to_owned(), source })
+    let text = site_config::text::decode(&bytes);
+    let not_json = |source| ConfigurationError::NotJson { path: path.to_owned(), source };
+    let settings = serde_json::from_str(&text).map_err(not_json)?;
+
+    let duplicates = duplicate_keys(&text).map_err(not_json)?;
+    let warnings =
+        duplicates.iter().map(|key| format!("“{key}” is given more than once. Only its last value is used."));
+    Ok((settings, warnings.collect()))
 }
 
 /// Reads the settings as the page will. Returns them with warnings, or the reasons for which they are refused. Another
@@ -338,6 +349,25 @@ mod tests {
         let made = with_file(&["http://a"], r#"{"apiKey":"secret"}"#).unwrap();
         assert_eq!(made.text, r#"{"nodes":["/node/0"]}"#);
         assert!(matches!(&made.warnings[..], [only] if only.contains("apiKey") && !only.contains("secret")));
+    }
+
+    #[test]
+    fn a_key_that_is_given_twice_is_named_in_a_warning_without_its_values() {
+        for (file, key) in [
+            (r#"{"currency":"EUR","currency":"CAD","currency":"USD"}"#, "currency"),
+            (r#"{"maintenance":["/node/0"],"m\u0061intenance":[]}"#, "maintenance"),
+            (r#"{"headers":{"X-Key":"secret","X-Key":"secret"}}"#, "headers.X-Key"),
+            (
+                r#"{"demoAccounts":[{"role":"USER","email":"a@b.c","password":"a","password":"b"}]}"#,
+                "demoAccounts[0].password",
+            ),
+        ] {
+            let expected = format!("“{key}” is given more than once. Only its last value is used.");
+            assert_eq!(with_file(&["http://a"], file).unwrap().warnings, [expected]);
+        }
+
+        let in_two_objects = r#"{"contact":{"fr":"a","en":"a"},"bookingTerms":{"fr":"b","en":"b"},"currency":null}"#;
+        assert_eq!(with_file(&["http://a"], in_two_objects).unwrap().warnings, [""; 0]);
     }
 
     #[test]
