@@ -1,7 +1,7 @@
 //! What the backend can do. Pages ask here, and never guess it from a response.
 
-use super::ApiService;
 use super::failover::Features;
+use super::{ApiError, ApiService};
 
 impl ApiService {
     /// Returns whether the nodes recognise a repeated write by its idempotency key.
@@ -30,4 +30,9 @@ impl ApiService {
     pub(crate) fn has_seat_counts(self) -> bool {
         self.service().has_seat_counts.get().unwrap_or_else(|| self.reports_features())
     }
+}
+
+/// Returns whether a write was refused because some nodes have a version that cannot replicate it.
+pub(crate) fn needs_upgrade(error: &ApiError) -> bool {
+    matches!(error, ApiError::Refused { code: Some(code), .. } if code == "mixed_versions")
 }

@@ -34,6 +34,7 @@ pub mod email;
 pub mod endpoints;
 pub mod export;
 pub(crate) mod lag;
+mod new_password;
 pub mod operator;
 pub mod pending;
 mod prefetch;
@@ -63,10 +64,12 @@ pub use failover_client::{
 };
 pub use site_config::Options;
 
+pub(crate) use backend::needs_upgrade;
 use endpoints::auth::UserRole;
 use endpoints::listed::{Unreadable, UnreadableLists};
 use endpoints::offers::FollowedLists;
 use endpoints::wire::path_part;
+use new_password::NewPassword;
 use prefetch::Prefetched;
 
 /// The path of a node's health check.
@@ -77,6 +80,7 @@ const ORIGIN_CHECK_PATH: &str = "/config.json";
 struct Service {
     client: Client,
     prefetched: Cell<Option<Prefetched>>,
+    new_password: Cell<Option<NewPassword>>,
     followed: RefCell<FollowedLists>,
     /// Held while a list of vehicles is on its way.
     loading_vehicles: Mutex<()>,
@@ -166,6 +170,7 @@ impl ApiService {
         let service = Rc::new(Service {
             client: finish(builder, options.seed),
             prefetched: Cell::new(None),
+            new_password: Cell::new(None),
             followed: RefCell::default(),
             loading_vehicles: Mutex::default(),
             has_seat_counts: Cell::new(None),

@@ -3,9 +3,9 @@
 use super::status::status;
 use super::template::{Counted, Template, t};
 use super::texts;
-use crate::api_service::ApiError;
 use crate::api_service::answer::ORIGIN_NOT_ALLOWED;
 use crate::api_service::failover::{Duration, Unsendable};
+use crate::api_service::{ApiError, needs_upgrade};
 
 texts! {
     /// The texts about a failed call.
@@ -66,6 +66,9 @@ texts! {
         conflict =
             "Quelqu’un a été plus rapide, ou l’élément existe déjà. Actualisez la page, puis faites un autre choix.",
             "Someone else was faster, or the item already exists. Refresh the page, then make another choice.";
+        mixed_versions =
+            "Certains nœuds ont une version trop ancienne pour cette action. Réessayez après leur mise à niveau.",
+            "Some nodes have a version that is too old for this action. Try again once they have been upgraded.";
         invalid =
             "Une valeur n’a pas été acceptée. Corrigez-la, puis réessayez.",
             "A value was not accepted. Correct it, then try again.";
@@ -122,6 +125,7 @@ pub fn error_text(error: &ApiError) -> String {
                 403 => text.forbidden,
                 404 if error.is_gone() => text.not_found,
                 404 | 405 => text.no_route,
+                409 if needs_upgrade(error) => text.mixed_versions,
                 409 => text.conflict,
                 400 | 422 => text.invalid,
                 _ => text.other,

@@ -4,7 +4,9 @@
 
 mod changes;
 mod lists;
+mod maintenance;
 mod scripted;
+mod sign_in;
 
 use std::cell::RefCell;
 use std::rc::Rc;

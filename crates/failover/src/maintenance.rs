@@ -30,6 +30,8 @@ pub(crate) struct Requests {
     is_marked: bool,
     is_listed: bool,
     is_configured: bool,
+    /// Whether the node's last health report had no list, because its version knows no maintenance.
+    is_unsupported: bool,
     /// When the maintenance ended, while the node was not usable.
     returning_since: Option<Timestamp>,
 }
@@ -76,9 +78,19 @@ impl Failover {
         self.nodes.get(index).is_some_and(|node| node.maintenance.is_marked || node.maintenance.is_listed)
     }
 
-    /// Returns whether the cluster keeps a list of the nodes in maintenance.
+    /// Returns whether the cluster keeps a list of the nodes in maintenance. As with [`Failover::features`], every node that
+    /// has reported has to support it.
     pub fn lists_maintenance(&self) -> bool {
-        self.listed.index.is_some()
+        let is_obstacle = |node: &Node| node.maintenance.is_unsupported && !node.identity.is_foreign();
+        self.listed.index.is_some() && !self.nodes.iter().any(is_obstacle)
+    }
+
+    /// Takes note of whether a health report of `node` has a list of the nodes in maintenance. This causes no actions.
+    #[doc(hidden)]
+    pub fn maintenance_supported(&mut self, node: NodeId, is_supported: bool) {
+        if let Some(index) = self.nodes.index_of(node) {
+            self.nodes[index].maintenance.is_unsupported = !is_supported;
+        }
     }
 
     /// Takes note of whether a response of `node`, or of its gateway, is marked as that of a node in maintenance.

@@ -84,7 +84,8 @@ impl ApiService {
     pub async fn change_password(self, current: &str, new: &str) -> Result<Option<String>, ApiError> {
         let body = json!({ "currentPassword": current, "newPassword": new });
         // Unlike other writes, it is not stored until it is answered, because it contains passwords.
-        let answer = Answer::to(as_json(self.client().post(PASSWORD).json(&body).idempotent())).await?;
+        let request = self.client().post(PASSWORD).json(&body).idempotent();
+        let answer = self.setting_password(None, Answer::to(as_json(request))).await?;
         let issuer = answer.node;
         let PasswordAnswer { token } = answer.read()?;
         if token.is_some() {
@@ -100,14 +101,17 @@ impl ApiService {
     /// Gives another account a password that its owner has to replace, and ends its sessions. For administrators.
     pub async fn give_temporary_password(self, account: &str, password: &str) -> Result<(), ApiError> {
         let path = format!("{}/{}/temporary-password", super::admin::USERS, path_part(account));
-        submit(self.client().put(&path).json(&json!({ "temporaryPassword": password })).idempotent()).await
+        let request = self.client().put(&path).json(&json!({ "temporaryPassword": password })).idempotent();
+        self.setting_password(None, submit(request)).await
     }
 
     /// # Errors
     /// Returns [`ApiError::Unauthorized`] if the account has no such temporary password, or no longer.
     pub async fn replace_temporary_password(self, address: &str, temporary: &str, new: &str) -> Result<(), ApiError> {
-        let body = json!({ "email": email::for_node(address), "temporaryPassword": temporary, "newPassword": new });
-        submit(self.client().post("/api/auth/temporary-password").json(&body).public().idempotent().rate_limited())
-            .await
+        let address = email::for_node(address);
+        let body = json!({ "email": address, "temporaryPassword": temporary, "newPassword": new });
+        let request =
+            self.client().post("/api/auth/temporary-password").json(&body).public().idempotent().rate_limited();
+        self.setting_password(Some((&address, new)), submit(request)).await
     }
 }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize, Serializer};
 use serde_json::json;
 
 use super::super::calls::{Answer, as_json, as_text};
-use super::super::{ApiError, ApiService, Target, decode, email};
+use super::super::{ApiError, ApiService, decode, email};
 
 /// A user's role, which determines what the user may do. Parsed without regard to case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -120,20 +120,26 @@ impl ApiService {
     /// login with status 200 and gives the reason as a text, which is returned as [`ApiError::Refused`].
     pub async fn login(self, email: &str, password: &str) -> Result<Login, ApiError> {
         let address = email::for_node(email);
-        match self.login_as(&address, password).await {
-            Err(ApiError::Unauthorized { .. } | ApiError::Refused { status: 200..=299, .. })
-                if address != email.trim() =>
-            {
-                self.login_as(email.trim(), password).await
+        let mut answer = self.login_as(&address, password).await;
+
+        for pause in self.take_login_pauses(&address, password) {
+            if !is_wrong(&answer) {
+                break;
             }
-            answer => answer,
+            self.client().sleep(*pause).await;
+            answer = self.login_as(&address, password).await;
         }
+
+        if is_wrong(&answer) && address != email.trim() {
+            return self.login_as(email.trim(), password).await;
+        }
+        answer
     }
 
     async fn login_as(self, email: &str, password: &str) -> Result<Login, ApiError> {
         let request = self.client().post(LOGIN).json(&json!({ "email": email, "password": password }));
         // Every node can verify a password, and too many wrong ones lock an account.
-        let request = request.public().idempotent().target(Target::AnyNode).rate_limited();
+        let request = request.public().idempotent().target(self.login_target()).rate_limited();
         let answer = match Answer::to(as_json(request)).await {
             // Some frameworks answer 403 to a wrong password.
             Err(
@@ -162,7 +168,8 @@ impl ApiService {
     /// the account was created.
     pub async fn register_user(self, registration: UserRegistration, key: &Arc<str>) -> Result<(), ApiError> {
         let registration = UserRegistration { email: email::for_node(&registration.email), ..registration };
-        self.register(self.client().post(REGISTER_USER).json(&registration), key).await
+        let write = self.register(self.client().post(REGISTER_USER).json(&registration), key);
+        self.setting_password(Some((&registration.email, &registration.password)), write).await
     }
 
     /// Creates the account of a provider.
@@ -171,7 +178,8 @@ impl ApiService {
     /// Returns the errors of [`ApiService::register_user`].
     pub async fn register_provider(self, registration: ProviderRegistration, key: &Arc<str>) -> Result<(), ApiError> {
         let registration = ProviderRegistration { email: email::for_node(&registration.email), ..registration };
-        self.register(self.client().post(REGISTER_PROVIDER).json(&registration), key).await
+        let write = self.register(self.client().post(REGISTER_PROVIDER).json(&registration), key);
+        self.setting_password(Some((&registration.email, &registration.password)), write).await
     }
 
     async fn register(self, request: RequestBuilder, key: &str) -> Result<(), ApiError> {
@@ -182,4 +190,9 @@ impl ApiService {
             Some(Ok(_)) | None => Ok(()),
         }
     }
+}
+
+/// Returns whether a node has found the address or the password wrong.
+fn is_wrong(answer: &Result<Login, ApiError>) -> bool {
+    matches!(answer, Err(ApiError::Unauthorized { .. } | ApiError::Refused { status: 200..=299, .. }))
 }

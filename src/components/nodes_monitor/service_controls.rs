@@ -8,7 +8,7 @@ use leptos::task::spawn_local;
 
 use super::service::{Evidence, FORGOTTEN_AFTER, Status, missing, spare_without};
 use crate::api_service::failover::{Duration, Timestamp};
-use crate::api_service::{ApiError, ApiService};
+use crate::api_service::{ApiError, ApiService, needs_upgrade};
 use crate::components::dialog::{Dialog, notice_dialog};
 use crate::config::topology;
 use crate::data::{Failure, Mutation};
@@ -155,7 +155,7 @@ impl ServiceControls {
                     self.notices.announce(words);
                 }
             }
-            Err(Failure::Rejected(ApiError::Refused { status: 409, .. })) => {
+            Err(Failure::Rejected(error @ ApiError::Refused { status: 409, .. })) if !needs_upgrade(&error) => {
                 self.notices.error(untrack(|| self.refusal(index)))
             }
             Err(Failure::Unknown(_)) => self.notices.error(text.unknown.fill([&name])),
@@ -197,10 +197,16 @@ impl ServiceControls {
         };
         let steps = view! {
             <p>{move || maintenance().file_steps}</p>
-            <p><code class="line-to-copy" data-testid="maintenance-line">{move || asked.get().map(|asked| self.line(asked))}</code></p>
+            <p>
+                <code class="line-to-copy" data-testid="maintenance-line">
+                    {move || asked.get().map(|asked| self.line(asked))}
+                </code>
+            </p>
             <p hidden=move || !takes_out()>{move || format!("{} {}", risk(), maintenance().file_limit)}</p>
         };
-        let refusal = view! { <p data-testid="maintenance-refused">{move || asked.get().map(|asked| self.refusal(asked.index))}</p> };
+        let refusal = view! {
+            <p data-testid="maintenance-refused">{move || asked.get().map(|asked| self.refusal(asked.index))}</p>
+        };
         let refused_title = Signal::derive(move || maintenance().refused_title.fill([&name()]));
         let close_label = Signal::derive(move || maintenance().close.to_owned());
         view! {

@@ -12,7 +12,7 @@ use super::events::{Event, Outage, events_at, outages};
 use super::history::{History, Run};
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::performance::{TestConfiguration, TestResults, TestStatus};
-use crate::api_service::{ApiError, ApiService};
+use crate::api_service::{ApiError, ApiService, needs_upgrade};
 use crate::browser::storage::keys;
 use crate::data::{Failure, Mutation, Query, Remote};
 use crate::hooks::use_polling;
@@ -157,6 +157,7 @@ impl Busy {
 /// Says why an action on the load test has failed. `is_start` says whether it was to start one.
 pub(crate) fn failure_text(failure: &Failure, is_start: bool) -> String {
     match failure {
+        Failure::Rejected(error) if needs_upgrade(error) => error_text(error),
         Failure::Rejected(ApiError::Refused { status: 409, .. }) if is_start => performance().runs_already.to_owned(),
         Failure::Unknown(_) => performance().outcome_unknown.to_owned(),
         _ => error_text(failure.error()),

@@ -188,6 +188,10 @@ impl Driver {
                 }
                 Err(error) => (reply_of(error), None),
             };
+            if report.is_some() {
+                driver.0.core.borrow_mut().maintenance_supported(node, listed.is_some());
+            }
+
             let applied = report.as_ref().and_then(|report| report.last_applied);
             driver.event(Event::ProbeEnded { probe, reply, report });
             driver.saw_mark(node, mark);

@@ -1,0 +1,40 @@
+//! The cluster's maintenance is used only while every node supports it.
+
+use std::rc::Rc;
+
+use vcube_raft_frontend::api_service::transport::TransportError;
+
+use crate::scripted::{HEALTH, Reaction, Script, Stage, json};
+
+const WITH_MAINTENANCE: &str = r#"{"status":"UP","features":["maintenance"],"maintenance":[],"clusterId":"c1"}"#;
+const DOWN: Reaction = Reaction::Fail { after_ms: 1, error: TransportError::Network };
+
+/// Returns whether maintenance is used after the last of three nodes has reacted so to a health check.
+fn is_used_after(stage: &mut Stage, reaction: Reaction) -> bool {
+    for node in 0..2 {
+        stage.script(node, Rc::new(|_| json(200, WITH_MAINTENANCE)));
+    }
+    stage.script(2, Rc::new(move |_| reaction.clone()));
+
+    let api = stage.api;
+    stage.run(api.perform_health_check());
+    api.client().lists_maintenance()
+}
+
+#[test]
+fn maintenance_is_used_only_while_every_node_lists_it() {
+    for without in [HEALTH, r#"{"status":"UP"}"#, "OK"] {
+        let earlier: Script = Rc::new(move |_| json(200, without));
+        let mut stage = Stage::with_scripts(3, [(2, earlier)], |_| {});
+        assert!(!is_used_after(&mut stage, json(200, without)), "{without}");
+        assert!(!is_used_after(&mut stage, DOWN), "it may come back unchanged");
+
+        assert!(is_used_after(&mut stage, json(200, WITH_MAINTENANCE)));
+        assert!(is_used_after(&mut stage, DOWN), "a node is stopped during its maintenance");
+    }
+}
+
+#[test]
+fn a_node_of_another_cluster_does_not_prevent_maintenance() {
+    assert!(is_used_after(&mut Stage::new(3), json(200, r#"{"status":"UP","clusterId":"c2"}"#)));
+}
