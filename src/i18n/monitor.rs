@@ -136,6 +136,9 @@ texts! {
         alerts_refused =
             "Les notifications de ce site sont bloquées. Autorisez-les dans les réglages du navigateur, puis réessayez.",
             "Notifications are blocked for this site. Allow them in your browser settings, then try again.";
+        alerts_need_https =
+            "Les alertes exigent HTTPS\u{a0}: les navigateurs n’affichent pas les notifications d’un site en HTTP.",
+            "Alerts need HTTPS: browsers display no notifications from a site on plain HTTP.";
         alerts_unsupported = "Cet appareil n’affiche pas de notifications.", "This device displays no notifications.";
         /// The first notification.
         alerts_on =

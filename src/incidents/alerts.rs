@@ -18,6 +18,7 @@ use crate::browser::lock::Lock;
 use crate::browser::storage::keys;
 use crate::hooks::RECONNECTS_WITHIN;
 use crate::i18n::maintenance::maintenance;
+use crate::i18n::monitor::monitor;
 use crate::incidents::alert_rules::AlertRules;
 use crate::incidents::log::SETTLES_WITHIN;
 use crate::situation::Situation;
@@ -76,9 +77,15 @@ impl Alerts {
         Self::offered() && Notification::permission() == NotificationPermission::Granted
     }
 
-    /// Returns whether this browser supports notifications. On plain http it does so only for localhost.
+    /// Returns whether this browser supports notifications. On plain http it does so only for localhost: elsewhere it may
+    /// have the interface, but refuses the permission whatever its settings are.
     pub fn offered() -> bool {
-        js_sys::Reflect::has(&js_sys::global(), &"Notification".into()).unwrap_or(false)
+        window().is_secure_context() && js_sys::Reflect::has(&js_sys::global(), &"Notification".into()).unwrap_or(false)
+    }
+
+    /// Says why notifications are not [offered](Self::offered).
+    pub(crate) fn why_not_offered() -> &'static str {
+        if window().is_secure_context() { monitor().alerts_unsupported } else { monitor().alerts_need_https }
     }
 
     pub const fn on(self) -> Signal<bool> {

@@ -111,7 +111,7 @@ fn more(on_export: Callback<()>) -> impl IntoView {
                 {if Alerts::offered() {
                     alerts_switch(Alerts::from_browser())
                 } else {
-                    view! { <span class="muted">{move || monitor().alerts_unsupported}</span> }.into_any()
+                    view! { <span class="muted">{Alerts::why_not_offered}</span> }.into_any()
                 }}
                 {tool("nodes-export", || monitor().export, idle, closing(on_export))}
             </div>

@@ -4,17 +4,16 @@ use leptos::prelude::*;
 
 use crate::components::nodes_monitor::alerts_switch;
 use crate::i18n::alerts::{AlertsText, alerts};
-use crate::i18n::monitor::monitor;
 use crate::incidents::alert_rules::{AlertRules, GRACES, QuietHours};
 use crate::incidents::alerts::Alerts;
 
-/// Renders the settings, or a note if the device displays no notifications.
+/// Renders the settings, or a note that says why there can be no notifications.
 pub fn alert_settings() -> AnyView {
     if !Alerts::offered() {
         let none = view! {
             <fieldset class="choices">
                 <legend class="field-label">{move || alerts().title}</legend>
-                <p class="field-note">{move || monitor().alerts_unsupported}</p>
+                <p class="field-note">{Alerts::why_not_offered}</p>
             </fieldset>
         };
         return none.into_any();

@@ -5,7 +5,7 @@ use reference_cluster::harness::cluster::ClusterOptions;
 use reference_cluster::harness::proxy::Fault;
 
 use crate::support::browser::Look;
-use crate::support::world::World;
+use crate::support::world::{World, log_in};
 
 const INCIDENT: &str = "[data-testid=incident]";
 
@@ -117,4 +117,21 @@ async fn the_timeline_has_a_lane_a_node_and_is_brought_closer_and_farther_by_key
     world.browser.wait_for_element(&span(21_600_000)).await;
     world.browser.click("[data-testid=timeline-closer]").await;
     world.browser.wait_for_element(&span(3_600_000)).await;
+}
+
+/// Regression test: the page advised to allow notifications in the browser's settings, which cannot allow them.
+#[tokio::test]
+async fn on_plain_http_alerts_say_that_they_need_https() {
+    // The name leads to the loopback interface, and counts as secure only with this port, which is not that of the site.
+    let look = Look { internet_port: Some(1), ..Look::default() };
+    let world = World::with(ClusterOptions { nodes: 1, ..ClusterOptions::default() }, look).await;
+    let browser = &world.browser;
+
+    log_in(browser, &format!("http://booking.example:{}", world.site.port()), "admin").await;
+    browser.click("[data-testid=nodes-menu]").await;
+    browser.wait_for_text("#nodes-menu-panel", "Les alertes exigent HTTPS").await;
+
+    browser.follow_menu("/settings").await;
+    browser.wait_for_text("main[data-page=settings]", "Les alertes exigent HTTPS").await;
+    assert_eq!(browser.count("[data-testid=nodes-alerts]").await, 0);
 }
