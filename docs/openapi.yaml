@@ -122,7 +122,8 @@ paths:
       tags: [accounts]
       summary: Change the password
       description: >-
-        Ends every token issued before, on all devices. The caller continues with the token of the response.
+        Ends every token issued before, on all devices. The caller continues with the token of the response. A repetition with the
+        same key receives a token only while its new password is still that of the account, and 401 afterwards.
       x-optional: true
       x-feature: account
       parameters:
@@ -271,7 +272,7 @@ paths:
           $ref: "#/components/responses/Error"
           description: >-
             With the code `no_majority`, the other nodes that are not in maintenance are no majority that is in contact and up
-            to date.
+            to date. With `mixed_versions`, a node has to be upgraded first.
         default: { $ref: "#/components/responses/Error" }
     delete:
       operationId: endMaintenance
@@ -770,7 +771,7 @@ paths:
       summary: Give another account a temporary password
       description: >-
         For administrators. It replaces the account's password and ends its tokens. The page offers this for accounts that are
-        listed with `hasTemporaryPassword`.
+        listed with `hasTemporaryPassword`. The answer is 409 with the code `mixed_versions` if a node has to be upgraded first.
       x-optional: true
       parameters:
         - { name: id, in: path, required: true, schema: { type: string, minLength: 1 } }
@@ -877,7 +878,7 @@ paths:
         "200": { $ref: "#/components/responses/Done" }
         "409":
           $ref: "#/components/responses/Error"
-          description: A test is already running.
+          description: A test is already running or, with the code `mixed_versions`, a node has to be upgraded first.
         "422":
           $ref: "#/components/responses/Error"
           description: A value is out of its range.
@@ -897,7 +898,7 @@ paths:
         "200": { $ref: "#/components/responses/Done" }
         "409":
           $ref: "#/components/responses/Error"
-          description: A test is already running.
+          description: A test is already running or, with the code `mixed_versions`, a node has to be upgraded first.
         "422":
           $ref: "#/components/responses/Error"
           description: A value is out of its range.
@@ -917,7 +918,7 @@ paths:
         "200": { $ref: "#/components/responses/Done" }
         "409":
           $ref: "#/components/responses/Error"
-          description: A test is already running.
+          description: A test is already running or, with the code `mixed_versions`, a node has to be upgraded first.
         "422":
           $ref: "#/components/responses/Error"
           description: A value is out of its range.
