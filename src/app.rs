@@ -18,7 +18,7 @@ use web_sys::Element;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::booking::orders::Orders;
-use crate::browser::first_frame::{self, EarlyInput};
+use crate::browser::first_frame::{self, EarlyInput, FormUse};
 use crate::config::load::Unavailable;
 use crate::config::{ConfigProblem, DemoAccounts};
 use crate::hooks::provide_visibility;
@@ -33,8 +33,9 @@ use crate::pages::forbidden::ForbiddenPage;
 use crate::pages::login::LoginPage;
 use crate::pages::not_found::NotFoundPage;
 use crate::pages::refusal::{RefusalPage, UnavailablePage};
-use crate::routes::{AppRoute, ROUTES, TO_HOME, home_of, login_from};
+use crate::routes::{AppRoute, ROUTES, TO_HOME, home_of, login_from, route_at};
 use crate::session::handover::share_with_other_tabs;
+use crate::session::temporary_password::UnreadPasswords;
 use crate::session::{Account, Ending, Session};
 use crate::shell::connection_banner::ConnectionBanner;
 use crate::shell::header::Header;
@@ -57,9 +58,10 @@ use crate::store::theme::ThemeChoice;
 /// Mounts the application in the page's body. `handed` is the account taken over from another tab, for a new tab.
 pub fn mount(loaded: Loaded, api: ApiService, handed: Option<Account>) {
     let keeps = first_frame::is_keep_ticked();
+    let form = first_frame::form_use();
     let typed = first_frame::take_over();
     let typed = EarlyInput::new(typed).with_keep(keeps);
-    leptos::mount::mount_to_body(move || view! { <App loaded=loaded api=api typed=typed handed=handed /> });
+    leptos::mount::mount_to_body(move || view! { <App loaded=loaded api=api typed=typed form=form handed=handed /> });
 }
 
 /// Mounts the page that explains why the configuration is invalid and the application cannot start.
@@ -91,6 +93,8 @@ fn App(
     api: ApiService,
     /// The input from before the application ran.
     typed: EarlyInput,
+    /// Who has entered that input.
+    form: FormUse,
     /// The account taken over from another tab.
     handed: Option<Account>,
 ) -> impl IntoView {
@@ -101,16 +105,20 @@ fn App(
     provide_context(ThemeChoice::from_browser());
     let notices = NoticeStore::default();
     provide_context(notices);
-    let is_signing_in = typed.is_signing_in();
-    provide_context(typed);
     provide_context(DemoAccounts(loaded.file.demo_accounts.clone().into()));
     provide_context(Currency(loaded.file.currency.clone()));
     provide_context(loaded.file.texts.clone());
     let settings_store = SettingsStore::new(&loaded, api);
     settings_store.follow_other_tabs();
     provide_context(settings_store);
-    let session = Session::open(api, notices, handed, is_signing_in);
+    let session = Session::open(api, notices, handed, form);
+    if session.user_id().is_some() {
+        // A password that the browser filled in must not appear in the form that follows a sign-out.
+        typed.take();
+    }
+    provide_context(typed);
     provide_context(session);
+    provide_context(UnreadPasswords::new(session));
     let cluster = ClusterStore::follow(api);
     provide_context(cluster);
     provide_context(Orders::new(api, session, notices, cluster));
@@ -150,6 +158,7 @@ fn App(
                 <NewVersion />
             </Notices>
             <Pages />
+            {unread_passwords()}
         </Router>
     }
 }
@@ -158,6 +167,7 @@ fn App(
 /// from its old ones.
 #[component]
 fn Pages() -> impl IntoView {
+    store_pages();
     let mut routes: Vec<AnyNestedRoute> = Vec::new();
     for path in TO_HOME {
         routes.push(NestedRoute::new(segments(path), ToHome).into_any_nested_route());
@@ -247,6 +257,14 @@ fn drill_banner() -> impl IntoView {
     move || needed.get().then(chunks::drill_banner)
 }
 
+/// Displays temporary passwords on whichever page is open when they are set. The dialog stays once it was needed, because the
+/// browser returns the focus only from one that is closed, not from one that is removed.
+fn unread_passwords() -> impl IntoView {
+    let unread = expect_context::<UnreadPasswords>();
+    let needed = Memo::new(move |needed: Option<&bool>| needed == Some(&true) || unread.first().is_some());
+    move || needed.get().then(chunks::unread_passwords)
+}
+
 /// Prefetches the code of the pages that the user may open next, once the role is known.
 fn prefetch_pages() {
     let role = expect_context::<Session>().role();
@@ -255,6 +273,14 @@ fn prefetch_pages() {
             chunks::prefetch_for(role);
         }
     });
+}
+
+/// Has the browser store the code of the user's pages, for when their host is down.
+fn store_pages() {
+    let copy = expect_context::<SiteCopy>();
+    let role = expect_context::<Session>().role();
+    let path = use_location().pathname;
+    Effect::new(move |_| copy.require(chunks::stored_for(role.get(), route_at(&path.read()))));
 }
 
 /// Ignores the repeated key events of a held Enter key on buttons, each of which would be another click.

@@ -29,8 +29,8 @@
 //! | [`app`] | the root component: contexts, routes, route guards |
 //! | `compat` | the names of earlier releases; only a re-export refers to it |
 //!
-//! In addition, `service_worker/worker.js` is the script with which a browser stores a release build and opens it while
-//! its host is down.
+//! Two folders are not Rust. `boot` has the first frame and the scripts that run before the application, which the build
+//! inlines into `index.html`. With `service_worker`, a browser stores a release build and opens it while its host is down.
 //!
 //! # Invariants
 //!

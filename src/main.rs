@@ -20,6 +20,10 @@ use web_sys::{CustomEvent, CustomEventInit};
 /// Loads the configuration, and mounts the application or a page that explains why it cannot start.
 fn main() {
     panic::set_hook(Box::new(report_panic));
+    if first_frame::is_below_root() {
+        return;
+    }
+
     prefetch_first_page();
     wasm_bindgen_futures::spawn_local(async {
         match join(load::load_site(), handed_session()).await {
@@ -77,8 +81,8 @@ fn is_login_page() -> bool {
     path.as_deref() == Some(AppRoute::Login.path())
 }
 
-/// Prints a panic with its message, file and line to the console and passes them to the page. The script in
-/// `index.html` displays them, because the application can no longer do so.
+/// Prints a panic with its message, file and line to the console and passes them to the page. The script
+/// `src/boot/errors.js` displays them, because the application can no longer do so.
 fn report_panic(panic: &PanicHookInfo<'_>) {
     console_error_panic_hook::hook(panic);
     let details = CustomEventInit::new();

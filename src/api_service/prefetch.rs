@@ -1,4 +1,5 @@
-//! The departures, requested while a traveller types a password, so that the next page opens with them.
+//! The departures, requested while a traveller types a password or waits for the code of the search, so that this page
+//! opens with them.
 
 use futures_channel::oneshot;
 
@@ -17,9 +18,18 @@ impl ApiService {
     /// Requests the departures, if the nodes follow the contract, in which they are public. Another backend may refuse
     /// everything before a login, in a way that a browser cannot tell from a failure.
     pub async fn prefetch_vehicles(self) {
-        if !self.reports_features() {
-            return;
+        if self.reports_features() {
+            self.request_vehicles_early().await;
         }
+    }
+
+    /// Requests the departures for a page that is about to ask for them.
+    pub(crate) async fn request_vehicles_early(self) {
+        let earlier = self.service().prefetched.take();
+        if earlier.is_some() {
+            return self.service().prefetched.set(earlier);
+        }
+
         let (sender, receiver) = oneshot::channel();
         self.service().prefetched.set(Some(receiver));
         // The page that needs them asks again, and reports what goes wrong.

@@ -1,7 +1,7 @@
 //! The first frame: static HTML with a login form that is displayed until the application runs. Users can start to
 //! type immediately, and the application takes over their input.
 //!
-//! `index.html` contains the form, its texts and the script that displays it. `tests/first_frame.rs` compares them
+//! `src/boot` contains the form, its texts and the script that displays it. `tests/first_frame.rs` compares them
 //! with those of the login page.
 
 use std::sync::{Arc, Mutex};
@@ -20,6 +20,19 @@ pub(crate) const KEEP: &str = "login-keep";
 const STOPPED: &str = "stopped";
 /// The attribute that the page's inline script sets on the form when the user has submitted it.
 const SENT: &str = "data-sent";
+/// The attribute that it sets when a person, and not the browser, has changed a field.
+const TYPED: &str = "data-typed";
+
+/// What has happened to the frame's login form.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum FormUse {
+    #[default]
+    Untouched,
+    /// The browser or a password manager has filled it in, which they do without being asked.
+    Autofilled,
+    /// A person has typed into it or submitted it.
+    SigningIn,
+}
 
 /// The focused field and its selection.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,7 +70,23 @@ pub(crate) fn is_keep_ticked() -> bool {
     input(KEEP).is_some_and(|input| input.checked())
 }
 
-/// Returns whether somebody has begun to sign in with the frame's form.
+/// Returns what has happened to the form. This has to be asked before [`take_over`].
+pub(crate) fn form_use() -> FormUse {
+    if exists(&format!("#{FRAME} :is([{TYPED}], [{SENT}])")) {
+        return FormUse::SigningIn;
+    }
+
+    let is_filled = [EMAIL, PASSWORD].into_iter().filter_map(input).any(|input| !input.value().is_empty());
+    if is_filled { FormUse::Autofilled } else { FormUse::Untouched }
+}
+
+/// Returns whether `src/boot/errors.js` has reported that the site is in a folder of its host, where it cannot work.
+#[doc(hidden)]
+pub fn is_below_root() -> bool {
+    exists(&format!("#{STOPPED}[data-reason=belowRoot]"))
+}
+
+/// Returns whether the frame's form has the focus or any content, so that a sign-in is likely.
 pub fn is_in_use() -> bool {
     document().get_element_by_id(FRAME).is_some_and(|frame| read(&frame) != FormInput::default())
 }
@@ -78,12 +107,6 @@ impl EarlyInput {
     #[must_use]
     pub(crate) fn with_keep(self, keeps: bool) -> Self {
         Self { keeps, ..self }
-    }
-
-    /// Returns whether somebody has typed into the form or submitted it.
-    pub(crate) fn is_signing_in(&self) -> bool {
-        let is_begun = |typed: &FormInput| typed.sent || !typed.email.is_empty() || !typed.password.is_empty();
-        self.typed.lock().is_ok_and(|typed| typed.as_ref().is_some_and(is_begun))
     }
 
     /// Returns the input to the first caller only. A form that is displayed later begins empty.
@@ -130,6 +153,10 @@ impl FormInput {
             let _ = input.set_selection_range(start, end);
         }
     }
+}
+
+fn exists(selector: &str) -> bool {
+    matches!(document().query_selector(selector), Ok(Some(_)))
 }
 
 fn input(id: &str) -> Option<HtmlInputElement> {

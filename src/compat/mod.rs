@@ -238,7 +238,7 @@ impl Orders {
 #[doc(hidden)]
 impl Session {
     pub fn restore(api: ApiService, notices: NoticeStore, handed: Option<Account>) -> Self {
-        Self::open(api, notices, handed, false)
+        Self::open(api, notices, handed, crate::browser::first_frame::FormUse::Untouched)
     }
 }
 

@@ -85,6 +85,11 @@ fn frame(
             _ => {}
         }
     });
+    let cancel = move |event| {
+        if !is_repeated_click(&event) {
+            on_cancel.run(());
+        }
+    };
     view! {
         <dialog
             class="dialog"
@@ -100,7 +105,7 @@ fn frame(
             </h2>
             {content}
             <div class="dialog-actions">
-                <button type="button" class="btn" data-testid="confirm-cancel" on:click=move |_| on_cancel.run(())>
+                <button type="button" class="btn" data-testid="confirm-cancel" on:click=cancel>
                     {no}
                 </button>
                 {accept}

@@ -16,7 +16,7 @@ pub use crate::compat::load::*;
 const PATH: &str = "/config.json";
 /// Where the service worker offers the last valid file. A host without one sends the same file again.
 const LAST_VALID: &str = "/config.json?last-valid";
-/// The window property in which the inline script of `index.html` stores the promise of the first response.
+/// The window property in which `src/boot/config.js` stores the promise of the first response.
 const ASKED_EARLY: &str = "configAnswer";
 /// Timeout of one request, including the body. Equal to that of an attempt at a node (`requestTimeoutMs`).
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
@@ -194,7 +194,7 @@ mod tests {
     /// Regression test: a development server answered with the page itself, and the application did not start.
     #[test]
     fn a_host_that_sends_the_page_in_place_of_the_file_does_not_have_it() {
-        let page = Some((200, include_str!("../../index.html")));
+        let page = Some((200, concat!("<!doctype html><script>", include_str!("../boot/config.js"), "</script>")));
         assert_eq!(asked(&[page], true), (Ok(Config::default()), 1));
         assert_eq!(asked(&[page], false), (Err(LoadError::Unavailable(Unavailable::Missing)), 1));
     }

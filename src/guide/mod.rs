@@ -7,6 +7,9 @@ mod fr;
 
 use crate::i18n::{Lang, lang};
 
+/// The title in French and in English, for code that is loaded without the guide.
+pub(crate) const TITLES: [&str; 2] = [fr::GUIDE.title, en::GUIDE.title];
+
 /// The guide in one language.
 #[derive(Debug)]
 pub struct Guide {

@@ -8,6 +8,8 @@ texts! {
     pub(crate) fn frame() -> FrameText {
         account_and_settings = "Compte et réglages", "Account and settings";
         language = "Langue", "Language";
+        /// The heading of a node's page until its name is known.
+        node = "Nœud", "Node";
         advanced = "Avancé", "Advanced";
         live_figures = "Voir les mesures du service en direct", "See live measurements of the service";
         /// Before a notice that has waited behind a later one.

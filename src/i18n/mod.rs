@@ -192,8 +192,8 @@ macro_rules! texts {
         }
 
         impl $texts {
-            const FR: Self = Self { $( $field: $fr, )* };
-            const EN: Self = Self { $( $field: $en, )* };
+            pub(crate) const FR: Self = Self { $( $field: $fr, )* };
+            pub(crate) const EN: Self = Self { $( $field: $en, )* };
         }
 
         $(#[$about])*

@@ -106,7 +106,6 @@ texts! {
         /// A value that is missing, among those.
         no_value = "«\u{a0}non précisé\u{a0}»", "“not stated”";
         no_way_back = "Aucun retour n’est proposé après votre arrivée.", "No return is on offer after your arrival.";
-        sign_in = "Se connecter ou créer un compte", "Sign in or register";
         called_off = "Départ annulé par la compagnie.", "Departure called off by the company.";
         cancelled_by_company = "Réservation annulée par la compagnie.", "Reservation cancelled by the company.";
         cancelled_by_site = "Réservation annulée par le service de réservation.", "Reservation cancelled by the booking service.";

@@ -12,25 +12,27 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use gloo_timers::future::sleep;
 use leptos::prelude::*;
-use leptos::task::spawn_local;
+use leptos::task::{spawn_local, spawn_local_scoped_with_cancellation};
 
-use crate::api_service::PendingWrite;
+use super::outline::{outline, stand_in};
 use crate::api_service::endpoints::auth::UserRole;
+use crate::api_service::{ApiService, PendingWrite};
 use crate::browser::storage::keys;
-use crate::components::section::skeleton;
 use crate::i18n::common::common;
-use crate::routes::{AppRoute, home_of, menu_of};
+use crate::routes::{AppRoute, home_of, is_customer, menu_of, pages_of};
 use crate::shell::drill_banner::DrillBanner;
 use crate::shell::node_pill::NodePill;
 use crate::shell::operator::report_to_operator;
 use crate::shell::unfinished::Offer;
-use crate::store::site_copy::reload_page;
+use crate::store::site_copy::{SiteCopy, reload_page};
 
 /// The delay after a login or a reload before the user's other pages are prefetched. The first page has received its
 /// data from the cluster by then.
 const PREFETCH_AFTER: Duration = Duration::from_secs(3);
 /// The pauses before further attempts to prefetch. After that, the code is loaded on navigation.
 const PREFETCH_AGAIN: [Duration; 2] = [Duration::from_secs(15), Duration::from_secs(60)];
+/// The program that runs the experiments of the lab (`index.html`). A browser stores it like a chunk.
+const LAB_WORKER: &str = "lab_worker";
 
 /// A chunk could not be loaded: the network failed, or a new release has replaced the one that this page belongs to.
 #[derive(Clone, Copy, Debug)]
@@ -61,6 +63,7 @@ enum Lazy {
     Page(AppRoute),
     NodePill,
     DrillBanner,
+    UnreadPasswords,
 }
 
 /// Declares the chunks other than the first: for each its name, the function that creates its views, the function that
@@ -79,6 +82,15 @@ macro_rules! chunks {
         #[derive(Clone, Copy, PartialEq, Eq)]
         enum Chunk {
             $( $chunk, )*
+        }
+
+        impl Chunk {
+            /// Returns the name by which the build lists the chunk's files.
+            const fn name(self) -> &'static str {
+                match self {
+                    $( Self::$chunk => stringify!($name), )*
+                }
+            }
         }
 
         impl Lazy {
@@ -138,7 +150,6 @@ macro_rules! chunks {
 
 // Code that several chunks need becomes a file for each combination of them, so every additional chunk doubles the number of
 // files. Pages are therefore grouped by who opens them; docs/measurements.md has the cost of a chunk for each page.
-// `crates/site-build` knows the start pages too, to request them from the HTML.
 chunks! {
     Travel, travel, create_travel, fetch_travel: {
         Lazy::Page(AppRoute::User) => super::user::UserPage,
@@ -156,6 +167,7 @@ chunks! {
     Investigate extends operate, investigate, create_investigate, fetch_investigate: {
         Lazy::Page(AppRoute::Incidents) => super::admin::IncidentsPage,
         Lazy::Page(AppRoute::Bookings) => super::bookings::BookingsPage,
+        Lazy::UnreadPasswords => super::bookings::temporary_password::unread_passwords,
         Lazy::Page(AppRoute::Node) => super::node::NodePage,
         Lazy::Page(AppRoute::Cluster) => super::cluster::ClusterPage,
         Lazy::Page(AppRoute::Live) => super::live::LivePage,
@@ -216,17 +228,15 @@ pub(crate) async fn incidents_as_json() -> Result<String, Missing> {
 
 /// Renders the page of a route, immediately if its code is available.
 pub fn page(route: AppRoute) -> impl IntoView {
-    let title = move || route.words()(common());
-    let frame = move |busy: bool, content: AnyView| {
-        view! {
-            <main id="main" class="page" tabindex="-1" aria-busy=busy.then_some("true")>
-                <h1 class="page-title">{title}</h1>
-                {content}
-            </main>
+    shown(Lazy::Page(route), move |is_loading, content| {
+        if !is_loading {
+            // The host may have replaced the build that this browser has stored in part. Nothing is typed on this page yet.
+            spawn_local_scoped_with_cancellation(expect_context::<SiteCopy>().switch_to_newer());
+        } else if matches!(route, AppRoute::User | AppRoute::Departures) {
+            spawn_local(expect_context::<ApiService>().request_vehicles_early());
         }
-        .into_any()
-    };
-    shown(Lazy::Page(route), frame)
+        stand_in(route, is_loading, content)
+    })
 }
 
 /// Renders the node in use for the header. It is empty until its code is loaded; the page reports a failure.
@@ -237,6 +247,11 @@ pub fn node_pill() -> impl IntoView {
 /// Renders a banner for each active drill. It is empty until its code is loaded.
 pub fn drill_banner() -> impl IntoView {
     shown(Lazy::DrillBanner, |_, _| ().into_any())
+}
+
+/// Renders the dialog with the temporary passwords that an administrator has set.
+pub(crate) fn unread_passwords() -> impl IntoView {
+    shown(Lazy::UnreadPasswords, |_, _| ().into_any())
 }
 
 /// Offers to finish these writes once the code for it is loaded. If that fails, they are offered again after a reload.
@@ -278,6 +293,34 @@ fn prefetched_for(role: UserRole) -> Vec<AppRoute> {
     menu_of(role).main
 }
 
+/// Returns the name of a page's chunk; `None` for the login page, which is part of the first chunk.
+pub(super) fn chunk_of(route: AppRoute) -> Option<&'static str> {
+    Lazy::Page(route).chunk().map(Chunk::name)
+}
+
+/// Returns the names of the chunks that a browser has to store for somebody with this role, or a visitor, who is on the page
+/// `here`: those of every page in their menus. Only operators come for the lab; others get it once they have opened it.
+pub(crate) fn stored_for(role: Option<UserRole>, here: Option<AppRoute>) -> Vec<&'static str> {
+    let mut pages = vec![AppRoute::Guide];
+    pages.extend(here.filter(|page| page.roles().is_empty() || role.is_some_and(|role| page.is_open_to(role))));
+    match role {
+        None => {}
+        Some(role) if is_customer(role) => {
+            let menu = menu_of(role);
+            pages.extend(menu.main.into_iter().chain(menu.rare));
+        }
+        Some(role) => pages.extend(pages_of(role).chain([AppRoute::Lab])),
+    }
+
+    // Everybody can look at the departures, and the offer to finish an interrupted write is in their chunk too.
+    pages.push(AppRoute::Departures);
+    let mut chunks: Vec<_> = pages.iter().copied().filter_map(chunk_of).collect();
+    if pages.contains(&AppRoute::Lab) {
+        chunks.push(LAB_WORKER);
+    }
+    chunks
+}
+
 /// Loads the code of a page, which costs nothing if it is available.
 async fn prefetch(route: AppRoute) {
     // A failure is ignored here. Navigation to the page tries again and reports an error.
@@ -313,7 +356,7 @@ fn shown(lazy: Lazy, frame: impl Fn(bool, AnyView) -> AnyView + Send + 'static) 
     load();
     let content = move || match progress.get() {
         Progress::Here => now(),
-        Progress::Loading => Some(frame(true, skeleton().into_any())),
+        Progress::Loading => Some(frame(true, outline())),
         Progress::Missing => Some(frame(false, view! { <ChunkMissing on_retry=load /> }.into_any())),
     };
     content.into_any()
@@ -342,7 +385,6 @@ fn ChunkMissing(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::routes::pages_of;
 
     fn is_prefetched(role: UserRole, route: AppRoute) -> bool {
         prefetched_for(role).into_iter().any(|page| Lazy::Page(page).chunk() == Lazy::Page(route).chunk())
@@ -355,6 +397,25 @@ mod tests {
             assert!(is_prefetched(role, home_of(Some(role))), "{role:?}");
             assert!(!others.into_iter().any(|route| is_prefetched(role, route)), "{role:?}");
         }
+    }
+
+    fn stored(role: Option<UserRole>, here: AppRoute) -> Vec<&'static str> {
+        let mut chunks = stored_for(role, Some(here));
+        chunks.sort();
+        chunks.dedup();
+        chunks
+    }
+
+    #[test]
+    fn a_browser_stores_the_pages_of_its_user_and_those_that_were_opened() {
+        assert_eq!(stored(None, AppRoute::Admin), ["assist", "travel"]);
+        assert_eq!(stored(Some(UserRole::User), AppRoute::Admin), ["assist", "travel"]);
+        assert_eq!(stored(Some(UserRole::User), AppRoute::Lab), ["assist", "lab_worker", "travel"]);
+        assert_eq!(stored(Some(UserRole::Provider), AppRoute::Guide), ["assist", "provide", "travel"]);
+        assert_eq!(
+            stored(Some(UserRole::Admin), AppRoute::Guide),
+            ["assist", "investigate", "lab_worker", "operate", "travel"]
+        );
     }
 
     #[test]

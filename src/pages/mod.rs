@@ -3,6 +3,7 @@
 
 pub mod admin;
 pub mod bookings;
+mod boot_routes;
 pub mod chunks;
 pub mod cluster;
 pub mod forbidden;
@@ -14,6 +15,7 @@ pub mod live;
 pub mod login;
 pub mod node;
 pub mod not_found;
+mod outline;
 pub mod performance;
 pub mod provider;
 pub mod refusal;

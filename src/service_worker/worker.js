@@ -1,7 +1,8 @@
 // The service worker of a release build. The browser stores the site and the last valid config.json, so that the page
-// opens while its host is down.
+// opens while its host is down. Of the chunks, it stores those that a page has asked for, in this build or an earlier one.
 //
-// A release build inserts the lists of the site's files and pages before this script (crates/site-build/src/release/worker.rs).
+// A release build inserts the lists of the site's files, pages and chunks before this script
+// (crates/site-build/src/release/worker.rs).
 // It uses no library, so that `cargo install` can build it without npm. Its counterpart in the page is src/store/site_copy.rs.
 //
 // Invariants: The worker handles only requests for files of the site, pages of the application and config.json.
@@ -15,6 +16,9 @@ const CONFIG = "/config.json";
 /** The paths of the pages, in the syntax of src/routes.rs, from which the build takes them. */
 const PAGES = self.PAGES;
 
+/** The files of each chunk. Some belong to several. */
+const CHUNKS = self.CHUNKS;
+
 /** Matches files with a content hash in their name or in that of their folder: `/app-0123456789abcdef/app.js`. */
 const NAMED_BY_CONTENT = /^\/[\w-]+-[0-9a-f]{16}[/.]/;
 
@@ -25,6 +29,8 @@ const BUILD = BUILDS + FILES.find(({ url }) => url === SHELL).revision;
 const KEPT = "vcube-kept";
 /** The entry of that cache with the names of the activated builds, newest first. */
 const TAKEN = "/taken-builds";
+/** Followed by the name of a chunk that a page has asked for, this is an empty entry of that cache. */
+const WANTED = "/wanted-chunks/";
 /** The number of activated builds to keep: the current one, and the previous one, which other tabs may still run. */
 const TAKEN_AT_MOST = 2;
 /** The entry of that cache with the configuration that was stored before the present one. */
@@ -33,8 +39,12 @@ const PREVIOUS_CONFIG = "/previous-config";
 const CONFIG_WAIT = 2_000;
 /** A later response is used by the next page. Without a limit, it would prevent a new build from being activated. */
 const CONFIG_TIMEOUT = 10_000;
+/** A download that hangs must not hold up later ones. The largest file takes under a minute at 10 KB/s. */
+const FILE_TIMEOUT = 120_000;
 
 const OWN_PATHS = new Set(FILES.map(({ url }) => url));
+/** The pages without a parameter. The shell is stored under each of their paths, where a static route looks for it. */
+const FIXED_PAGES = PAGES.filter((path) => !path.includes(":"));
 const PAGE_PATH = new RegExp(`^(${PAGES.map((path) => path.replace(/:\w+/, "[^/]+")).join("|")})/?$`);
 
 self.addEventListener("fetch", (event) => {
@@ -43,7 +53,7 @@ self.addEventListener("fetch", (event) => {
 });
 
 self.addEventListener("install", (event) => {
-  skipForNodes(event);
+  addStaticRoutes(event);
   event.waitUntil(storeBuild().then(async () => removeAllBut(await takenBuilds())));
   // The page that registers this worker has already requested the configuration from the host itself.
   event.waitUntil(refreshConfiguration(new Request(CONFIG, { cache: "no-cache" })).catch(() => {}));
@@ -51,9 +61,12 @@ self.addEventListener("install", (event) => {
 
 self.addEventListener("activate", (event) => event.waitUntil(Promise.all([take(), self.clients.claim()])));
 
-// The user switches to the new build (`reloadPage` in index.html).
-self.addEventListener("message", ({ data }) => {
+self.addEventListener("message", (event) => {
+  const { data } = event;
+  // The user switches to the new build (src/boot/reload.js).
   if (data?.type === "SKIP_WAITING") self.skipWaiting();
+  // After a failure, the page asks again within a minute.
+  if (data?.type === "STORE_CHUNKS") event.waitUntil(addChunks(data.chunks).catch(() => {}));
 });
 
 // A notification leads to the page that it is about. Some browsers display only notifications of a service worker.
@@ -93,17 +106,52 @@ function stored(key, cacheName) {
   return caches.match(key, { cacheName }).catch(() => undefined);
 }
 
-/** Stores the files of this build, one at a time. Fails unless each matches its hash. */
+/** Stores the files that every page needs, and then the wanted chunks: the page names its own meanwhile. */
 async function storeBuild() {
   const cache = await caches.open(BUILD);
-  for (const { url, revision, integrity } of FILES) {
-    // A file without a revision is named after its content, so every copy is the right one.
-    if (!revision && (await cache.match(url))) continue;
-    // Requests that the user is waiting for take precedence.
-    const response = await fetch(url, { integrity, cache: revision ? "reload" : "default", priority: "low" });
-    if (!response.ok) throw new Error(`${url}: status ${response.status}`);
-    await cache.put(url, asKept(response));
+  const optional = Object.values(CHUNKS).flat();
+  const common = FILES.filter(({ url }) => !optional.includes(url));
+  await storeFiles(cache, common);
+  for (const path of FIXED_PAGES) await cache.put(path, await cache.match(SHELL));
+  await storeFiles(cache, filesOf(await wantedChunks()));
+}
+
+/** Stores chunks, and records them for later builds. */
+async function addChunks(chunks) {
+  const [kept, cache] = await Promise.all([caches.open(KEPT), caches.open(BUILD)]);
+  for (const chunk of chunks) {
+    if (!(await kept.match(WANTED + chunk))) await kept.put(WANTED + chunk, new Response());
   }
+  await storeFiles(cache, filesOf(chunks));
+}
+
+async function wantedChunks() {
+  const wanted = [];
+  for (const chunk of Object.keys(CHUNKS)) {
+    if (await stored(WANTED + chunk, KEPT)) wanted.push(chunk);
+  }
+  // The builds that kept no such record stored everything, on which any role may rely.
+  const followsWholeCopy = wanted.length === 0 && (await takenBuilds()).length > 0;
+  return followsWholeCopy ? Object.keys(CHUNKS) : wanted;
+}
+
+function filesOf(chunks) {
+  return FILES.filter(({ url }) => chunks.some((chunk) => CHUNKS[chunk]?.includes(url)));
+}
+
+/** Stores files one at a time, after those that were asked for earlier. Fails unless each matches its hash. */
+function storeFiles(cache, files) {
+  return navigator.locks.request(BUILD, async () => {
+    for (const { url, revision, integrity } of files) {
+      // A file without a revision is named after its content, so every copy is the right one.
+      if (!revision && (await cache.match(url))) continue;
+      // Requests that the user is waiting for take precedence.
+      const signal = AbortSignal.timeout(FILE_TIMEOUT);
+      const response = await fetch(url, { integrity, signal, cache: revision ? "reload" : "default", priority: "low" });
+      if (!response.ok) throw new Error(`${url}: status ${response.status}`);
+      await cache.put(url, asKept(response));
+    }
+  });
 }
 
 /** Returns the configuration of the host, or the stored one if the host does not provide JSON in time. */
@@ -129,7 +177,11 @@ async function refreshConfiguration(request) {
 async function storeConfiguration(response) {
   const kept = await caches.open(KEPT);
   const before = await kept.match(CONFIG);
-  if (before && (await before.clone().text()) !== (await response.clone().text())) await kept.put(PREVIOUS_CONFIG, before);
+  if (before) {
+    // The page is waiting, and the file has usually not changed.
+    if ((await before.clone().text()) === (await response.clone().text())) return;
+    await kept.put(PREVIOUS_CONFIG, before);
+  }
   await kept.put(CONFIG, response);
 }
 
@@ -167,15 +219,25 @@ function asKept(response) {
   return new Response(response.body, { status: response.status, statusText: response.statusText, headers });
 }
 
-/** Prevents requests to nodes from starting this worker. Without support for such routes, it ignores these requests. */
-function skipForNodes(event) {
+/**
+ * Lets the browser answer most requests without starting this worker: those to nodes, and those for stored files and pages.
+ * What is not in the cache is requested from the host. Without support for such routes, `answer` has the same results.
+ */
+function addStaticRoutes(event) {
   const { hostname, port, protocol } = location;
   const ownOrigin = { protocol: protocol.slice(0, -1), hostname, port };
-  const conditions = [
-    { not: { urlPattern: ownOrigin } },
-    ...["/api/*", "/reservations*", "/node/*"].map((pathname) => ({ urlPattern: { ...ownOrigin, pathname } })),
-  ];
-  event.addRoutes?.(conditions.map((condition) => ({ condition, source: "network" }))).catch(() => {});
+  const add = (conditions, source) =>
+    event.addRoutes?.(conditions.map((condition) => ({ condition, source }))).catch(() => {});
+
+  const toNodes = ["/api/*", "/reservations*", "/node/*"].map((pathname) => ({
+    urlPattern: { ...ownOrigin, pathname },
+  }));
+  add([{ not: { urlPattern: ownOrigin } }, ...toNodes], "network");
+
+  const exactly = (pathname) => ({ urlPattern: { ...ownOrigin, pathname, search: "" }, requestMethod: "GET" });
+  const toFiles = [...OWN_PATHS].map(exactly);
+  const toPages = FIXED_PAGES.map((path) => ({ ...exactly(path), requestMode: "navigate" }));
+  add([...toFiles, ...toPages], { cacheName: BUILD });
 }
 
 async function takenBuilds() {

@@ -6,6 +6,7 @@
 use super::{Account, Ending};
 use crate::api_service::Identity;
 use crate::api_service::endpoints::auth::UserRole;
+use crate::browser::first_frame::FormUse;
 use crate::browser::storage::keys::{self, Owner};
 use crate::browser::storage::{Area, Key, Storage};
 
@@ -17,8 +18,8 @@ const SIGNED_OUT_KEPT: usize = 100;
 pub struct Opening {
     /// The session that another tab has offered.
     pub handed: Option<Account>,
-    /// Whether somebody has begun to sign in with the form of the first frame. That person wants no other session.
-    pub is_signing_in: bool,
+    /// What has happened to the form of the first frame. A person who is signing in wants no other session.
+    pub form: FormUse,
     /// Whether the tab was closed for so long that it may be somebody else who opens it.
     pub was_long_absent: bool,
 }
@@ -71,6 +72,7 @@ pub struct Machine {
 impl Machine {
     /// Continues the session of the tab, or else takes over the one that was handed to it or is kept on the device.
     pub fn open(storage: &dyn Storage, opening: Opening) -> (Self, Vec<Action>) {
+        let is_signing_in = opening.form == FormUse::SigningIn;
         let account = storage.get(keys::SESSION);
         let ended = || storage.read(keys::SESSION_ENDED).filter(|id| !id.is_empty());
         let last_user = account.as_ref().map(|account| account.user_id.clone()).or_else(ended);
@@ -82,14 +84,14 @@ impl Machine {
                 actions.extend([Action::Identify(Some(own.identity())), Action::ForgetWrites]);
                 forget_person(storage, &own.user_id);
                 machine.leave(storage);
-            } else if is_late || opening.is_signing_in {
+            } else if is_late || is_signing_in {
                 machine.ending = if is_late { Ending::Expired } else { Ending::None };
                 machine.leave(storage);
             } else {
                 machine.account = Some(own);
             }
         }
-        if machine.account.is_none() && !opening.is_signing_in {
+        if machine.account.is_none() && !is_signing_in {
             let handed = opening.handed.filter(|handed| !is_signed_out(storage, handed));
             if let Some(account) = handed.or_else(|| kept_account(storage)) {
                 machine.enter(storage, account);

@@ -8,12 +8,14 @@ mod account;
 pub mod early_draft;
 pub mod handover;
 mod machine;
+pub(crate) mod temporary_password;
 mod tests;
 
 use leptos::prelude::*;
 
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::{ApiError, ApiService};
+use crate::browser::first_frame::FormUse;
 use crate::browser::storage::{Browser, Format, Key, keys};
 #[doc(hidden)]
 pub use crate::compat::session::*;
@@ -59,10 +61,10 @@ impl Session {
     }
 
     /// Restores the session of this tab, or takes over the one that was `handed` to a new tab or is kept on this device, unless
-    /// somebody `is_signing_in` already. `notices` are cleared at the end of each session.
-    pub(crate) fn open(api: ApiService, notices: NoticeStore, handed: Option<Account>, is_signing_in: bool) -> Self {
+    /// somebody is signing in with the `form`. `notices` are cleared at the end of each session.
+    pub(crate) fn open(api: ApiService, notices: NoticeStore, handed: Option<Account>, form: FormUse) -> Self {
         early_draft::adopt();
-        let opening = Opening { handed, is_signing_in, was_long_absent: absence::was_long() };
+        let opening = Opening { handed, form, was_long_absent: absence::was_long() };
         let (machine, actions) = Machine::open(&Browser, opening);
         let (account, ending) = (RwSignal::new(machine.account().cloned()), RwSignal::new(machine.ending()));
         let role = Memo::new(move |_| account.with(|account| account.as_ref().map(|account| account.role)));

@@ -11,6 +11,7 @@ use proptest::test_runner::RngSeed;
 
 use super::machine::{Action, Event, Machine, Opening, with_signed_out};
 use super::{Account, Ending};
+use crate::browser::first_frame::FormUse;
 use crate::browser::storage::Format;
 use crate::browser::storage::{Area, Storage};
 use crate::browser::storage::{Key, keys};
@@ -75,7 +76,7 @@ enum Step {
     /// The page opens again, or a new tab opens in place of this one.
     Open {
         is_new_tab: bool,
-        is_signing_in: bool,
+        form: FormUse,
         was_long_absent: bool,
     },
     /// The user books, types and reads tickets.
@@ -134,8 +135,8 @@ impl Device {
         let account = self.tabs[tab].machine.account().cloned();
         match (step, account) {
             (Step::SignIn { person, keeps }, _) => self.sign_in(tab, person, keeps),
-            (Step::Open { is_new_tab, is_signing_in, was_long_absent }, _) => {
-                self.open(tab, is_new_tab, Opening { handed: None, is_signing_in, was_long_absent });
+            (Step::Open { is_new_tab, form, was_long_absent }, _) => {
+                self.open(tab, is_new_tab, Opening { handed: None, form, was_long_absent });
             }
             (Step::Work, Some(Account { user_id: user, .. })) => {
                 let Tab { storage, machine, .. } = &self.tabs[tab];
@@ -177,7 +178,8 @@ impl Device {
     }
 
     fn open(&mut self, tab: usize, is_new_tab: bool, mut opening: Opening) {
-        let (before, is_signing_in) = (self.tabs[tab].user().filter(|_| !is_new_tab), opening.is_signing_in);
+        let (before, is_signing_in) =
+            (self.tabs[tab].user().filter(|_| !is_new_tab), opening.form == FormUse::SigningIn);
         if is_new_tab {
             self.tabs[tab].storage.tab.take();
             // Even a frozen tab may answer before it has caught up.
@@ -248,10 +250,11 @@ impl Device {
 
 fn any_step() -> impl Strategy<Value = Step> {
     let rarely = || prop::bool::weighted(0.3);
+    let form = prop::sample::select(&[FormUse::Untouched, FormUse::Autofilled, FormUse::SigningIn][..]);
     prop_oneof![
         3 => (0..PEOPLE.len(), any::<bool>()).prop_map(|(person, keeps)| Step::SignIn { person, keeps }),
-        4 => (any::<bool>(), rarely(), rarely()).prop_map(|(is_new_tab, is_signing_in, was_long_absent)| {
-            Step::Open { is_new_tab, is_signing_in, was_long_absent }
+        4 => (any::<bool>(), form, rarely()).prop_map(|(is_new_tab, form, was_long_absent)| {
+            Step::Open { is_new_tab, form, was_long_absent }
         }),
         3 => Just(Step::Work),
         7 => prop::sample::select(
@@ -269,13 +272,26 @@ proptest! {
     ) {
         Device::after(steps);
     }
+
+    #[test]
+    fn what_a_browser_fills_in_changes_no_session(steps in prop::collection::vec((0..TABS, any_step()), 0..40)) {
+        let mut without_autofill = steps.clone();
+        for (_, step) in &mut without_autofill {
+            if let Step::Open { form: form @ FormUse::Autofilled, .. } = step {
+                *form = FormUse::Untouched;
+            }
+        }
+
+        let users_after = |steps: Vec<_>| Device::after(steps).tabs.map(|tab| tab.user());
+        assert_eq!(users_after(steps), users_after(without_autofill));
+    }
 }
 
 const ANA: Step = Step::SignIn { person: 0, keeps: false };
 const ANA_KEPT: Step = Step::SignIn { person: 0, keeps: true };
 const BOB: Step = Step::SignIn { person: 1, keeps: false };
-const NEW_TAB: Step = Step::Open { is_new_tab: true, is_signing_in: false, was_long_absent: false };
-const REOPENED_LATE: Step = Step::Open { is_new_tab: false, is_signing_in: false, was_long_absent: true };
+const NEW_TAB: Step = Step::Open { is_new_tab: true, form: FormUse::Untouched, was_long_absent: false };
+const REOPENED_LATE: Step = Step::Open { is_new_tab: false, form: FormUse::Untouched, was_long_absent: true };
 
 fn in_one_tab(steps: &[Step]) -> Tab {
     let [tab, ..] = Device::after(steps.iter().map(|step| (0, *step))).tabs;

@@ -8,10 +8,11 @@ use leptos_router::hooks::{use_location, use_navigate};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::components::disclosure::Disclosure;
 use crate::components::form::choosing;
+use crate::hooks::value_in;
 use crate::i18n::common::{CommonText, common};
 use crate::i18n::frame::frame;
 use crate::i18n::{I18n, lang};
-use crate::routes::{AppRoute, home_of, is_customer, menu_of, route_at};
+use crate::routes::{AppRoute, home_of, is_customer, login_from, menu_of, route_at};
 use crate::session::Session;
 use crate::store::notice::NoticeStore;
 use crate::store::theme::{Theme, ThemeChoice};
@@ -32,6 +33,8 @@ pub fn Header(
         let route = path.with(|path| route_at(path)).filter(|route| *route != AppRoute::Login);
         route.map(|route| route.words()(common()))
     };
+    let is_visitor =
+        Memo::new(move |_| role.get().is_none() && path.read().trim_end_matches('/') != AppRoute::Login.path());
     view! {
         <header class="header" data-role=move || role.get().map(UserRole::as_str)>
             <div class="header-inner" node_ref=menu.frame on:keydown=menu.on_key() on:focusout=menu.on_leave()>
@@ -58,8 +61,27 @@ pub fn Header(
                     {move || (!role.get().is_some_and(is_customer)).then(|| help(path))} {account(session, path)}
                 </div>
                 {move || (role.get() == Some(UserRole::User)).then(|| tab_bar(menu, path))}
+                {move || is_visitor.get().then(sign_in_link)}
             </div>
         </header>
+    }
+}
+
+/// Renders a visitor's way to the login. It leads back to a departure that was chosen, with its seats.
+fn sign_in_link() -> impl IntoView {
+    let here = use_location();
+    let address = move || {
+        let query = here.search.get();
+        if value_in(&query, "vehicle").is_some() {
+            login_from(&format!("{}?{query}", here.pathname.get()))
+        } else {
+            AppRoute::Login.path().to_owned()
+        }
+    };
+    view! {
+        <a class="btn btn-small header-sign-in" href=address data-testid="sign-in">
+            {move || common().to_login}
+        </a>
     }
 }
 
@@ -121,9 +143,10 @@ fn menu_link(page: AppRoute, path: Memo<String>, class: &'static str) -> impl In
 /// Renders the menu with the guide and the lab.
 fn help(path: Memo<String>) -> impl IntoView {
     let menu = Disclosure::until_moved(path);
+    let label = view! { {move || common().help} <Caret /> };
     view! {
         <div class="drop" node_ref=menu.frame on:keydown=menu.on_key() on:focusout=menu.on_leave()>
-            {menu.opener("help", "nav-link drop-button", "help-panel", view! { {move || common().help} <Caret /> }.into_any())}
+            {menu.opener("help", "nav-link drop-button", "help-panel", label.into_any())}
             <div id="help-panel" class="drop-panel" data-open=move || menu.open.get().to_string()>
                 {guide_link()}
                 <a class="nav-link" href=AppRoute::Lab.path()>
@@ -173,10 +196,11 @@ fn account_menu(session: Session, role: UserRole, path: Memo<String>) -> impl In
     let pages = menu_of(role).rare.into_iter().map(|page| menu_link(page, path, "nav-link"));
     // Test scripts of every role follow a link to this page in the header. People find it in the advanced settings.
     let for_scripts = || view! { <a href=AppRoute::Live.path() hidden></a> };
+    let label = view! { {person(session)} <Caret /> };
     view! {
         <div class="drop" node_ref=menu.frame on:keydown=menu.on_key() on:focusout=menu.on_leave()>
             {is_customer(role).then(|| view! { <p class="account-name">{person(session)}</p> })}
-            {menu.opener("account", "nav-link drop-button account-button", "account-panel", view! { {person(session)} <Caret /> }.into_any())}
+            {menu.opener("account", "nav-link drop-button account-button", "account-panel", label.into_any())}
             <div id="account-panel" class="drop-panel" data-open=move || menu.open.get().to_string()>
                 {pages.collect_view()} {is_customer(role).then(|| (guide_link(), for_scripts()))} {theme_choice()}
             </div>

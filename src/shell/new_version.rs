@@ -49,12 +49,14 @@ pub fn NewVersion() -> impl IntoView {
 
 /// Applies the user's choice and looks for newer builds, beginning when the page is no longer busy.
 fn keep_site(copy: SiteCopy) {
-    let idle = StoredValue::new(false);
+    // The chunks that were required when the page was last found idle.
+    let idle_with = StoredValue::new(None);
     let changed = StoredValue::new_local(None);
     let polling = use_polling(ASK_EVERY_MS, move || async move {
-        if !idle.get_value() {
+        // A download must not compete with the page that the user is waiting for.
+        if idle_with.get_value() != Some(untrack(|| copy.required())) {
             until_idle().await;
-            idle.set_value(true);
+            idle_with.set_value(Some(untrack(|| copy.required())));
         }
         if let Some(changed) = changed.get_value() {
             copy.follow(&changed).await;
@@ -64,5 +66,5 @@ fn keep_site(copy: SiteCopy) {
     let again = Closure::<dyn Fn()>::new(move || polling.poll_now()).into_js_value();
     changed.set_value(Some(again.unchecked_into::<js_sys::Function>()));
     let wanted = copy.wanted();
-    Effect::watch(move || wanted.get(), move |_, _, _| polling.poll_now(), false);
+    Effect::watch(move || (wanted.get(), copy.required()), move |_, _, _| polling.poll_now(), false);
 }

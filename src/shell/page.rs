@@ -24,7 +24,7 @@ thread_local! {
 /// A page. When it replaces another one, its heading receives the focus and its title is announced.
 #[component]
 pub fn Page(
-    /// The name of the route, for `data-page`.
+    /// The name of the route, for test scripts (`data-page`) and for the styles that its outline shares (`data-layout`).
     name: &'static str,
     /// The heading, which is also the first part of the tab's title.
     #[prop(into)]
@@ -46,7 +46,7 @@ pub fn Page(
     });
     keep_title(title);
     view! {
-        <main id="main" class="page" data-page=name tabindex="-1">
+        <main id="main" class="page" data-page=name data-layout=name tabindex="-1">
             <h1 class="page-title" tabindex="-1" node_ref=heading>
                 {title}
             </h1>

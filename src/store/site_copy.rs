@@ -9,8 +9,9 @@ use std::time::Duration;
 use futures_channel::oneshot;
 use futures_util::future::{Either, select};
 use gloo_timers::future::sleep;
-use js_sys::{Array, Function, Promise, Reflect};
+use js_sys::{Array, Function, JSON, Promise, Reflect};
 use leptos::prelude::*;
+use serde_json::json;
 
 use crate::browser::storage::keys;
 use wasm_bindgen::closure::Closure;
@@ -43,6 +44,8 @@ pub struct SiteCopy {
     wanted: Signal<bool>,
     choose: WriteSignal<String>,
     newer: RwSignal<bool>,
+    /// The chunks that the users of this page have needed, besides the first one.
+    chunks: RwSignal<Vec<&'static str>>,
     /// The worker that was active when the page was opened, or the first one activated since.
     worker: StoredValue<Option<JsValue>, LocalStorage>,
 }
@@ -52,7 +55,14 @@ impl SiteCopy {
     pub fn from_browser(allowed: bool) -> Self {
         let (chosen, choose, _) = keys::SITE_COPY.watch();
         let wanted = Signal::derive(move || chosen.with(|chosen| chosen != OFF));
-        Self { allowed, wanted, choose, newer: RwSignal::new(false), worker: StoredValue::new_local(None) }
+        Self {
+            allowed,
+            wanted,
+            choose,
+            newer: RwSignal::new(false),
+            chunks: RwSignal::default(),
+            worker: StoredValue::new_local(None),
+        }
     }
 
     /// Returns whether there is a choice: this build has a worker, and the browser and the deployment allow it.
@@ -74,6 +84,28 @@ impl SiteCopy {
         self.newer.into()
     }
 
+    /// Adds chunks to those that [`SiteCopy::follow`] has the browser store.
+    pub(crate) fn require(self, chunks: Vec<&'static str>) {
+        for chunk in chunks {
+            if !self.chunks.read_untracked().contains(&chunk) {
+                self.chunks.write().push(chunk);
+            }
+        }
+    }
+
+    pub(crate) fn required(self) -> Vec<&'static str> {
+        self.chunks.get()
+    }
+
+    /// Reloads the page if there is a newer build, in this browser or on the host.
+    pub(crate) async fn switch_to_newer(self) {
+        if self.newer.get_untracked() {
+            reload_page();
+        } else {
+            reload_when_newer().await;
+        }
+    }
+
     /// Makes the browser store or delete the site according to the choice, and asks the host for a newer build.
     /// `changed` is called when this function has to be called again, because a newer build is being installed or is
     /// ready.
@@ -87,6 +119,7 @@ impl SiteCopy {
         };
         let Some(registration) = ask(&container, "register", &script.into()).await else { return };
         listen(&registration, "onupdatefound", changed);
+        request_chunks(&registration, &self.chunks.read_untracked());
         if let Some(worker) = part(&registration, "installing") {
             listen(&worker, "onstatechange", changed);
             return;
@@ -129,7 +162,7 @@ pub async fn until_idle() {
 
 /// Reloads the page with the newest build that the browser has stored. A plain reload would start the old one again.
 pub fn reload_page() {
-    // Defined by the script in `index.html`, which needs it when the application has stopped.
+    // Defined by `src/boot/reload.js`, because it is also needed when the application has stopped.
     let reload = Reflect::get(&window(), &JsValue::from_str("reloadPage")).ok();
     if let Some(reload) = reload.and_then(|reload| reload.dyn_into::<Function>().ok()) {
         // The function returns a promise and does not throw.
@@ -148,6 +181,17 @@ pub async fn reload_when_newer() {
     }
     if part(&registration, "waiting").is_some() {
         reload_page();
+    }
+}
+
+/// Asks the worker in use, and that of a newer build, to store these chunks. Those that they have already cost nothing.
+fn request_chunks(registration: &JsValue, chunks: &[&str]) {
+    let Ok(message) = JSON::parse(&json!({ "type": "STORE_CHUNKS", "chunks": chunks }).to_string()) else { return };
+    for worker in ["active", "waiting", "installing"].into_iter().filter_map(|state| part(registration, state)) {
+        if let Ok(post) = Reflect::get(&worker, &"postMessage".into()).and_then(JsCast::dyn_into::<Function>) {
+            // The request is repeated with the next look for a newer build.
+            let _ = post.call1(&worker, &message);
+        }
     }
 }
 

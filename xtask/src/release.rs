@@ -1,7 +1,11 @@
 //! Runs the release build (`crates/site-build`) with the tools of the project.
 
-use std::path::Path;
+use std::cmp::Reverse;
+use std::panic::resume_unwind;
+use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::thread;
 
 use site_build::{Bindings, Chunks, Effort, Kind, Release};
 
@@ -73,5 +77,23 @@ impl site_build::Tools for Installed<'_> {
         // `wasm-opt` warns about names that the splitter gives to locations in functions. They are removed here, like
         // all other names.
         process::run_quietly("optimising the application", &mut command, ADVICE)
+    }
+
+    /// The `wasm-opt` of npm has one thread, so each core takes the largest file that is left.
+    fn optimise_all(&self, options: &[String], mut files: Vec<PathBuf>) -> Result<(), Failure> {
+        files.sort_by_cached_key(|file| Reverse(file.metadata().map_or(0, |metadata| metadata.len())));
+        let next = AtomicUsize::new(0);
+        let work = || {
+            while let Some(file) = files.get(next.fetch_add(1, Ordering::Relaxed)) {
+                self.optimise(options, file)?;
+            }
+            Ok(())
+        };
+
+        let cores = thread::available_parallelism().map_or(1, usize::from);
+        thread::scope(|scope| {
+            let workers: Vec<_> = (0..cores).map(|_| scope.spawn(work)).collect();
+            workers.into_iter().try_for_each(|worker| worker.join().unwrap_or_else(|panic| resume_unwind(panic)))
+        })
     }
 }

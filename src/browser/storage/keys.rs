@@ -40,11 +40,11 @@ macro_rules! keys {
 }
 
 keys! {
-    /// The account that is signed in in this tab, as JSON. `index.html` looks for it too.
+    /// The account that is signed in in this tab, as JSON. `src/boot` looks for it too.
     SESSION: Account = Tab, Session, "vcube.session";
     /// The tickets to come, for when nothing can be reached.
     TICKETS: StoredTickets = Tab, Session, "vcube.tickets";
-    /// The account of the traveller who chose to stay signed in. `index.html` looks for it too.
+    /// The account of the traveller who chose to stay signed in. `src/boot` looks for it too.
     KEPT_SESSION: Account = Local, Session, "vcube.kept-session";
     /// The tickets of the kept session.
     KEPT_TICKETS: StoredTickets = Local, Session, "vcube.tickets";
@@ -73,7 +73,7 @@ keys! {
     SIGNED_OUT: String = Local, Device, "vcube.signed-out";
     /// When the page was left, in milliseconds since 1970.
     LEFT: String = Tab, Device, "vcube.left";
-    /// When `index.html` last reloaded the page by itself, in milliseconds since 1970.
+    /// When `src/boot` last reloaded the page by itself, in milliseconds since 1970.
     RELOADED: String = Tab, Device, "vcube.reloaded";
     /// The random number with which a tab owns its unfinished writes.
     WRITES_OWNER: String = Tab, Device, "vcube.writes-owner";
@@ -82,9 +82,9 @@ keys! {
     /// The role that signed in last, which says what to load during the next login.
     LAST_ROLE: String = Local, Device, "vcube.role";
 
-    /// The chosen language. `index.html` reads it too.
+    /// The chosen language. `src/boot` reads it too.
     LANGUAGE: String = Local, Device, "vcube.lang";
-    /// The chosen theme. `index.html` reads it too.
+    /// The chosen theme. `src/boot` reads it too.
     THEME: String = Local, Device, "vcube.theme";
     /// The changes made on `/settings`, in the format of a partial `config.json`.
     SETTINGS: String = Local, Device, "vcube.settings";
@@ -138,13 +138,13 @@ mod tests {
 
     #[test]
     fn the_keys_that_the_html_uses_are_listed_in_their_areas() {
-        let html = include_str!("../../../index.html");
+        let html = concat!(include_str!("../../boot/visit.js"), include_str!("../../boot/errors.js"));
         let used = html.match_indices("Item(\"").map(|(at, call)| {
             let area =
                 if html[..at].trim_end_matches(char::is_alphabetic).ends_with("localStorage.") { Local } else { Tab };
             (area, html[at + call.len()..].split('"').next().unwrap())
         });
-        let expected = [THEME, LANGUAGE, RELOADED, RELOADED, SESSION.as_text(), KEPT_SESSION.as_text()]
+        let expected = [THEME, LANGUAGE, SESSION.as_text(), KEPT_SESSION.as_text(), RELOADED, RELOADED]
             .map(|key| (key.area, key.name));
         assert_eq!(used.collect::<Vec<_>>(), expected);
     }

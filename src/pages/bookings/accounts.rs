@@ -81,7 +81,7 @@ fn section() -> impl IntoView {
             </Table>
         }}
         {excerpt.button("accounts-more", move || found.with(Vec::len))}
-        {password.dialogs()}
+        {password.confirmation()}
     };
     data_section("accounts", move || admin().accounts.to_owned(), remote, content)
 }

@@ -5,7 +5,7 @@ mod accounts;
 mod charts;
 mod figure_list;
 mod reservations;
-mod temporary_password;
+pub(super) mod temporary_password;
 mod top_providers;
 
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Gives an account a temporary password. It is made in this page, and exists only while its dialog is open.
+//! Gives an account a temporary password. It is made in this page, and exists only until its dialog is closed.
 
 use leptos::prelude::*;
 
@@ -9,15 +9,8 @@ use crate::data::{Failure, Mutation};
 use crate::i18n::account::temporary;
 use crate::i18n::errors::error_text;
 use crate::session::Session;
+use crate::session::temporary_password::{Issued, UnreadPasswords, generate};
 use crate::store::notice::NoticeStore;
-
-/// Returns 60 of the `random` bits as signs that cannot be confused on the phone: `k7qf-2m9x-wd4c`.
-fn password_of(random: u128) -> String {
-    const SIGNS: &[u8; 32] = b"23456789abcdefghijkmnpqrstuvwxyz";
-    let group =
-        |first: u32| (first..first + 4).map(|place| char::from(SIGNS[(random >> (5 * place)) as usize % 32])).collect();
-    [0, 4, 8].map::<_, String>(group).join("-")
-}
 
 /// A handle to the action. It is `Copy`.
 #[derive(Clone, Copy)]
@@ -25,13 +18,12 @@ pub struct TemporaryPassword {
     session: Session,
     writes: Mutation,
     asked: RwSignal<Option<Holder>>,
-    /// Whose it is, and the password.
-    given: RwSignal<Option<(String, String)>>,
+    unread: UnreadPasswords,
 }
 
 impl TemporaryPassword {
     pub fn new(writes: Mutation) -> Self {
-        Self { session: expect_context(), writes, asked: RwSignal::new(None), given: RwSignal::new(None) }
+        Self { session: expect_context(), writes, asked: RwSignal::new(None), unread: expect_context() }
     }
 
     /// Renders the button of an account, if the backend has the feature. Administrators change their own in the settings.
@@ -63,28 +55,25 @@ impl TemporaryPassword {
         else {
             return;
         };
-        let (key, password) = (id.clone(), password_of(random));
+        let (key, password) = (id.clone(), generate(random));
+        let administrator = self.session.user_id();
         let call = async move { api.give_temporary_password(&id, &password).await.map(|()| password) };
         self.writes.run(&key, call, move |result| match result {
-            // The page may have been closed meanwhile.
-            Ok(password) if !self.given.is_disposed() => self.given.set(Some((holder.address(), password))),
-            Ok(_) | Err(Failure::Unknown(_)) => notices.error(temporary().unknown.fill([&holder.address()])),
+            _ if self.session.user_id() != administrator => {}
+            Ok(password) => self.unread.add(Issued { address: holder.address(), password }),
+            Err(Failure::Unknown(_)) => notices.error(temporary().unknown.fill([&holder.address()])),
             Err(failure) => notices.error(error_text(failure.error())),
         });
     }
 
-    pub fn dialogs(self) -> impl IntoView {
-        let Self { asked, given, .. } = self;
+    pub fn confirmation(self) -> impl IntoView {
+        let asked = self.asked;
         let (api, notices) = (expect_context::<ApiService>(), expect_context::<NoticeStore>());
-        let whose = move || given.get().map(|(address, _)| address).unwrap_or_default();
-        let shown = view! {
-            <p><code class="line-to-copy" data-testid="temporary-password-text" translate="no">{move || given.get().map(|(_, password)| password)}</code></p>
-            <p>{|| temporary().hand_over}</p>
-        };
+        let whose = move || asked.get().as_ref().map(Holder::address).unwrap_or_default();
         view! {
             <Dialog
                 open=Signal::derive(move || asked.with(Option::is_some))
-                title=Signal::derive(move || temporary().question.fill([&asked.get().as_ref().map(Holder::address).unwrap_or_default()]))
+                title=Signal::derive(move || temporary().question.fill([&whose()]))
                 on_cancel=Callback::new(move |()| asked.set(None))
                 on_accept=Callback::new(move |()| self.give(api, notices))
                 no=Signal::derive(|| temporary().cancel.to_owned())
@@ -93,24 +82,27 @@ impl TemporaryPassword {
             >
                 <p>{|| temporary().effect}</p>
             </Dialog>
-            {notice_dialog(
-                Signal::derive(move || given.with(Option::is_some)),
-                Signal::derive(move || temporary().title.fill([&whose()])),
-                Signal::derive(|| temporary().close.to_owned()),
-                Callback::new(move |()| given.set(None)),
-                shown.into_any(),
-            )}
         }
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_of_sixty_bits_changes_the_password() {
-        assert_eq!(password_of(0), "2222-2222-2222");
-        assert!((0..60).all(|bit| password_of(1 << bit) != password_of(0)));
-    }
+/// Renders the dialog that displays the unread passwords, one after the other.
+pub(crate) fn unread_passwords() -> impl IntoView {
+    let unread = expect_context::<UnreadPasswords>();
+    let whose = move || unread.first().map(|issued| issued.address).unwrap_or_default();
+    let content = view! {
+        <p aria-live="polite">
+            <code class="line-to-copy" data-testid="temporary-password-text" translate="no">
+                {move || unread.first().map(|issued| issued.password)}
+            </code>
+        </p>
+        <p>{|| temporary().hand_over}</p>
+    };
+    notice_dialog(
+        Signal::derive(move || unread.first().is_some()),
+        Signal::derive(move || temporary().title.fill([&whose()])),
+        Signal::derive(|| temporary().close.to_owned()),
+        Callback::new(move |()| unread.dismiss_first()),
+        content.into_any(),
+    )
 }

@@ -161,8 +161,8 @@ pub fn LoginPage() -> impl IntoView {
 }
 
 const SIGN_IN: &str = "sign-in";
-const AS_USER: &str = "user";
-const AS_PROVIDER: &str = "provider";
+pub(super) const AS_USER: &str = "user";
+pub(super) const AS_PROVIDER: &str = "provider";
 
 #[derive(Clone, Copy)]
 struct LoginForm {
@@ -291,6 +291,7 @@ impl LoginForm {
                 }
             }
             Err(error) if temporary::is_temporary(&error) => self.ask_for_new_password(email, password),
+            Err(error @ ApiError::Unauthorized { .. }) => self.refuse_unless_temporary(email, password, error).await,
             Err(error) => self.refuse(Problem::Answer(error)),
         }
     }

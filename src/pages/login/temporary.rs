@@ -8,6 +8,7 @@ use crate::components::field::{Field, FieldKind, MIN_PASSWORD_CHARS};
 use crate::components::form::{focus, read_from_page};
 use crate::data::{Mutation, may_have_applied};
 use crate::i18n::login::login;
+use crate::session::temporary_password::as_issued;
 
 const NEW_PASSWORD: &str = "login-new-password";
 
@@ -20,6 +21,26 @@ impl LoginForm {
     pub(super) fn ask_for_new_password(self, email: String, password: String) {
         self.temporary.set(Some((email, password)));
         request_animation_frame(|| focus(NEW_PASSWORD));
+    }
+
+    /// Handles a password that was refused as it was typed. It may be a temporary one that was copied with something around it.
+    /// A password that somebody chose has to be exact, so a login that succeeds here does not count.
+    pub(super) async fn refuse_unless_temporary(self, email: String, typed: String, refusal: ApiError) {
+        let issued = as_issued(&typed);
+        if issued == typed || issued.is_empty() {
+            return self.refuse(Problem::Answer(refusal));
+        }
+
+        let answer = self.api.login(&email, &issued).await;
+        if self.password.is_disposed() {
+            return;
+        }
+        if answer.is_err_and(|error| is_temporary(&error)) {
+            self.password.set(issued.clone());
+            self.ask_for_new_password(email, issued);
+        } else {
+            self.refuse(Problem::Answer(refusal));
+        }
     }
 
     /// Returns whether the form holds the address and the password that turned out to be temporary, and tracks that.
@@ -50,7 +71,11 @@ impl LoginForm {
         let (label, hint) =
             (Signal::derive(|| login().new_password.to_owned()), Signal::derive(|| login().temporary.to_owned()));
         move || {
-            let field = || view! { <Field id=NEW_PASSWORD kind=FieldKind::NEW_PASSWORD label=label hint=hint value=self.new_password /> };
+            let field = || {
+                view! {
+                    <Field id=NEW_PASSWORD kind=FieldKind::NEW_PASSWORD label=label hint=hint value=self.new_password />
+                }
+            };
             is_replacing.get().then(field)
         }
     }

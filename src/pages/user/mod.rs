@@ -20,7 +20,6 @@ use crate::booking::trips::Trip;
 use crate::booking::trips::card::trip_cards;
 use crate::components::section::data_section;
 use crate::i18n::booking::booking;
-use crate::i18n::ticket::ticket;
 use crate::i18n::trips::trips;
 use crate::routes::AppRoute;
 use crate::session::Session;
@@ -56,7 +55,6 @@ fn search_page(state: Booking, name: &'static str) -> AnyView {
     view! {
         <Page name=name title=Signal::derive(|| booking().title.to_owned())>
             {is_own.then(|| alerts::alerts(state.trips))}
-            {(!is_own).then(|| sign_in_link(is_chosen))}
             // Otherwise they are in the bar below the seats.
             {order_notes(state.orders, Memo::new(move |_| !state.displays_seats()))}
             <div class="booking" data-chosen=move || is_chosen.get().to_string()>
@@ -67,16 +65,6 @@ fn search_page(state: Booking, name: &'static str) -> AnyView {
         </Page>
     }
     .into_any()
-}
-
-/// Renders the way to the login for a visitor. Once a departure is chosen, booking leads there and keeps the seats.
-fn sign_in_link(is_chosen: Memo<bool>) -> impl IntoView {
-    let role = expect_context::<Session>().role();
-    view! {
-        <p hidden=move || is_chosen.get() || role.get().is_some()>
-            <a href=AppRoute::Login.path() data-testid="sign-in">{|| ticket().sign_in}</a>
-        </p>
-    }
 }
 
 /// Renders the next trips, so that nobody has to look for what is already booked.

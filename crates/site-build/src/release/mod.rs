@@ -28,7 +28,7 @@ use std::process::Command;
 use wasm_split_cli_support as splitter;
 
 use crate::error::Error;
-use crate::files::{empty, files_below, replace};
+use crate::files::{copy_all, empty, files_below, hash_of, replace};
 pub use worker::remove as remove_service_worker;
 
 const BINARY: &str = "vcube-raft-frontend";
@@ -37,7 +37,7 @@ pub const TARGET: &str = "wasm32-unknown-unknown";
 /// The files that each chunk loads in addition to those that every page loads, relative to the site.
 pub type Chunks = BTreeMap<String, Vec<String>>;
 
-/// The start pages of the roles, each with its chunk. The path is the name of the role.
+/// The start pages of the roles, each with its chunk, for the report of sizes.
 pub const START_PAGES: [(&str, &str); 3] = [("/user", "travel"), ("/provider", "provide"), ("/admin", "operate")];
 
 /// What to build, and where.
@@ -89,6 +89,14 @@ pub trait Tools {
     /// # Errors
     /// Returns an error when the tool fails.
     fn optimise(&self, options: &[String], wasm: &Path) -> Result<(), Self::Error>;
+
+    /// Reduces the size of several files, in any order.
+    ///
+    /// # Errors
+    /// Returns an error when the tool fails.
+    fn optimise_all(&self, options: &[String], files: Vec<PathBuf>) -> Result<(), Self::Error> {
+        files.iter().try_for_each(|file| self.optimise(options, file))
+    }
 }
 
 /// The bindings between a wasm file and the browser.
@@ -123,10 +131,6 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
     let first = work.join("app.wasm");
     let chunks = cut_into_chunks(&whole, &first, &application)?;
     tools.bind(&first, Bindings { name: "app", kind: Kind::Page }, &application)?;
-    for script in ["app.js", "__wasm_split.js"].map(|name| application.join(name)) {
-        let text = fs::read_to_string(&script).map_err(Error::file("read", &script))?;
-        fs::write(&script, without_layout(&text)).map_err(Error::file("write", &script))?;
-    }
     let source = site::Source::read(release.root)?;
     source.copy_scripts(&application)?;
     for name in source.workers() {
@@ -135,24 +139,37 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
     }
     if release.effort == Effort::Full {
         let options: Vec<String> = source.wasm_opt_options()?.collect();
-        for file in files_below(&application)? {
-            if file.extension().is_some_and(|ending| ending == "wasm") {
-                tools.optimise(&options, &file)?;
-            }
-        }
+        let mut files = files_below(&application)?;
+        files.retain(|file| file.extension().is_some_and(|ending| ending == "wasm"));
+        tools.optimise_all(&options, files)?;
     }
-    let folder = source.lay_out(&application, &chunks, &staging, &worker::mark())?;
-    crate::complete(release.root, &staging)?;
-    worker::write(release.root, &staging)?;
-    replace(&staging, dist)?;
+
+    let folder = format!("app-{}", hash_of(&files_below(&application)?)?);
+    copy_all(&application, &staging.join(&folder))?;
     let paths = |names: Vec<String>| names.into_iter().map(|name| format!("{folder}/{name}.wasm")).collect();
-    Ok(chunks.into_iter().map(|(chunk, names)| (chunk, paths(names))).collect())
+    let chunks: Chunks = chunks.into_iter().map(|(chunk, names)| (chunk, paths(names))).collect();
+    source.lay_out(&folder, &chunks, &staging, &worker::mark())?;
+    crate::complete(release.root, &staging)?;
+
+    // A browser stores the program of a worker, like a chunk, only for those who need it.
+    let mut optional = chunks.clone();
+    for name in source.workers() {
+        optional.insert(name.to_owned(), vec![format!("{folder}/{name}.js"), format!("{folder}/{name}_bg.wasm")]);
+    }
+    worker::write(release.root, &staging, &optional)?;
+    replace(&staging, dist)?;
+    Ok(chunks)
 }
 
-/// Removes the indentation and the comments from a generated script. Neither generator writes a string of several lines.
-fn without_layout(script: &str) -> String {
-    let is_comment = |line: &str| ["//", "/*", "*"].iter().any(|start| line.starts_with(start));
-    script.lines().map(str::trim).filter(|line| !line.is_empty() && !is_comment(line)).collect::<Vec<_>>().join("\n")
+/// Formats the addresses of each chunk's files as a JavaScript object. The build generates these names, so they need no
+/// escaping.
+fn as_javascript(chunks: &Chunks) -> String {
+    let mut entries = Vec::new();
+    for (chunk, files) in chunks {
+        let addresses: Vec<String> = files.iter().map(|file| format!("\"/{file}\"")).collect();
+        entries.push(format!("{chunk}: [{}]", addresses.join(", ")));
+    }
+    format!("{{ {} }}", entries.join(", "))
 }
 
 /// Compiles a program for the browser and returns its wasm file. The application is linked with the relocations that

@@ -1,14 +1,16 @@
 //! Creates the site of a release from `index.html`, with the same result for its links as trunk would produce.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::page::{Tag, attribute, tags};
 
-use super::START_PAGES;
+use super::{Chunks, as_javascript};
 use crate::error::Error;
-use crate::files::{copy_all, files_below, hash_of};
+use crate::files::hash_of;
+
+/// The script that requests the chunks. A build of trunk has none, so `index.html` does not link it.
+const PRELOAD: &str = "src/boot/preload.js";
 
 /// The page as it is in the repository.
 pub struct Source {
@@ -21,7 +23,7 @@ impl Source {
     /// Returns an error when the page of the repository at `root` cannot be read.
     pub fn read(root: &Path) -> Result<Self, Error> {
         let path = root.join("index.html");
-        let html = fs::read_to_string(&path).map_err(Error::file("read", &path))?;
+        let html = read(&path)?;
         Ok(Self { path, html })
     }
 
@@ -79,60 +81,37 @@ impl Source {
             && self.attribute(tag, "href").is_some_and(|file| file.ends_with(".js"))
     }
 
-    /// Creates the site in `staging`, except for the parts that [`crate::complete`] adds to every kind of build. `more` is
-    /// inserted into the head of the page. `chunks` are the names of each chunk's files. Returns the name of the
-    /// application's folder.
+    /// Creates the page and the files that it links in `staging`, except for the parts that [`crate::complete`] adds to every
+    /// kind of build. `folder` is that of the application. `more` is inserted into the head of the page.
     ///
     /// # Errors
     /// Returns an error when a file cannot be read or written, or when a link is of an unknown kind.
-    pub fn lay_out(
-        &self,
-        application: &Path,
-        chunks: &BTreeMap<String, Vec<String>>,
-        staging: &Path,
-        more: &str,
-    ) -> Result<String, Error> {
-        let folder = format!("app-{}", hash_of(&files_below(application)?)?);
-        copy_all(application, &staging.join(&folder))?;
+    pub fn lay_out(&self, folder: &str, chunks: &Chunks, staging: &Path, more: &str) -> Result<(), Error> {
+        let preload = read(&self.path.with_file_name(PRELOAD))?;
+        let start = format!("{}{more}", start_of(folder, chunks, &preload));
+
         let mut page = String::with_capacity(self.html.len());
         let mut copied = 0;
         for tag in self.links() {
             page.push_str(&self.html[copied..tag.start]);
-            page.push_str(&self.in_place_of(tag, &folder, staging)?);
+            page.push_str(&self.in_place_of(tag, &start, staging)?);
             copied = tag.end;
         }
-        // All of these links are in the head. The last one follows the style sheet, which with HTTP/1.1 would otherwise
-        // wait for a connection behind the files of the chunk.
-        page.push_str(&self.preload_of_start_page(&folder, chunks)?);
-        page.push_str(more);
         page.push_str(&self.html[copied..]);
+
         let index = staging.join("index.html");
-        fs::write(&index, page).map_err(Error::file("write", &index))?;
-        Ok(folder)
+        fs::write(&index, page).map_err(Error::file("write", &index))
     }
 
-    /// Returns a script that requests the chunk of a signed-in user's start page together with the first one. The application
-    /// itself could do so only after it has started.
-    fn preload_of_start_page(&self, folder: &str, chunks: &BTreeMap<String, Vec<String>>) -> Result<String, Error> {
-        let mut pages = String::new();
-        for (path, chunk) in START_PAGES {
-            let missing = || Error::unexpected(&self.path, format!("the application has no chunk named {chunk}"));
-            pages.push_str(&format!("'{path}':['{}'],", chunks.get(chunk).ok_or_else(missing)?.join("','")));
-        }
-        // Without a session, the first statement throws.
-        Ok(format!(
-            "<script>try{{const{{role}}=JSON.parse(sessionStorage.getItem('vcube.session')),home='/'+role.toLowerCase();\
-             if([home,'/'].includes(location.pathname))for(const name of {{{pages}}}[home]??[])\
-             document.head.append(Object.assign(document.createElement('link'),\
-             {{rel:'preload',as:'fetch',crossOrigin:'',href:`/{folder}/${{name}}.wasm`}}))}}catch{{}}</script>"
-        ))
-    }
-
-    /// Returns the HTML that replaces a link for trunk.
-    fn in_place_of(&self, tag: Tag, folder: &str, staging: &Path) -> Result<String, Error> {
+    /// Returns the HTML that replaces a link for trunk. `start` is the HTML that starts the application.
+    fn in_place_of(&self, tag: Tag, start: &str, staging: &Path) -> Result<String, Error> {
         let file = self.file(tag);
         let copy = |name: &str| fs::copy(&file, staging.join(name)).map_err(Error::file("copy", &file));
         match self.attribute(tag, "rel") {
+            Some("inline") if file.extension().is_some_and(|ending| ending == "js") => {
+                Ok(format!("<script>{}</script>", read(&file)?))
+            }
+            Some("inline") if file.extension().is_some_and(|ending| ending == "html") => read(&file),
             Some("icon") => {
                 let name = format!("favicon-{}.svg", hash_of(std::slice::from_ref(&file))?);
                 copy(&name)?;
@@ -145,26 +124,29 @@ impl Source {
             }
             // Not loaded by the page: the application starts the worker on demand.
             Some("rust") if self.is_worker(tag) => Ok(String::new()),
-            Some("rust") => Ok(start_of(folder)),
+            Some("rust") => Ok(start.to_owned()),
             _ => Err(Error::unexpected(&self.path, format!("{} is not known here", tag.text(&self.html)))),
         }
     }
 }
 
-/// Returns the HTML that loads and starts the application. The wasm is compiled while it arrives; a module script alone
-/// would begin with that only after the first frame. If it fails, wasm-bindgen's own script tries again and reports why.
-///
-/// There is no preload link for the wasm: Chromium does not use its cache of compiled code for a preloaded response.
-fn start_of(folder: &str) -> String {
-    let wasm = format!("/{folder}/app_bg.wasm");
+/// Returns the HTML that loads and starts the application. `preload` is the text of [`PRELOAD`].
+fn start_of(folder: &str, chunks: &Chunks, preload: &str) -> String {
+    let chunks = as_javascript(chunks);
     format!(
-        "<link rel=\"modulepreload\" href=\"/{folder}/app.js\">\
-         <link rel=\"modulepreload\" href=\"/{folder}/__wasm_split.js\">\
-         <script>window.applicationWasm=self.WebAssembly?.compileStreaming?.(fetch('{wasm}')).catch(()=>fetch('{wasm}'))\
-         </script>\
-         <script type=\"module\">import init from '/{folder}/app.js';\
-         init({{module_or_path:window.applicationWasm??'{wasm}'}})</script>"
+        r#"<link rel="modulepreload" href="/{folder}/app.js">
+    <link rel="modulepreload" href="/{folder}/__wasm_split.js">
+    <script>vcube.build = {{ firstChunk: "/{folder}/app_bg.wasm", chunks: {chunks} }};</script>
+    <script>{preload}</script>
+    <script type="module">
+      import init from "/{folder}/app.js";
+      init({{ module_or_path: vcube.wasm }});
+    </script>"#
     )
+}
+
+fn read(file: &Path) -> Result<String, Error> {
+    fs::read_to_string(file).map_err(Error::file("read", file))
 }
 
 #[cfg(test)]
@@ -189,7 +171,7 @@ mod tests {
             source("<link data-trunk rel=rust data-type=worker data-bin=w><link data-trunk rel=rust data-bin=a>");
         assert_eq!(page.workers().collect::<Vec<_>>(), ["w"]);
         let made: Vec<_> =
-            page.links().filter_map(|tag| page.in_place_of(tag, "app-0", Path::new("/nowhere")).ok()).collect();
+            page.links().filter_map(|tag| page.in_place_of(tag, "<script>", Path::new("/nowhere")).ok()).collect();
         assert!(made.len() == 2 && made[0].is_empty() && made[1].contains("<script"), "{made:?}");
     }
 
@@ -197,7 +179,7 @@ mod tests {
     fn a_link_of_an_unknown_kind_is_refused() {
         let page = source("<link data-trunk rel=sass href=a.scss>");
         let refused =
-            page.links().map(|tag| page.in_place_of(tag, "app-0", Path::new("/nowhere"))).all(|made| made.is_err());
+            page.links().map(|tag| page.in_place_of(tag, "", Path::new("/nowhere"))).all(|made| made.is_err());
         assert!(refused && page.links().count() == 1);
     }
 }

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use super::{Chunks, as_javascript};
 use crate::error::Error;
 use crate::service_worker::{self, PAGES, SCRIPT};
 
@@ -13,14 +14,15 @@ pub fn mark() -> String {
     format!("<meta name=\"service-worker\" content=\"/{SCRIPT}\">")
 }
 
-/// Writes the script for the files in `site`, which must be complete except for this script.
+/// Writes the script for the files in `site`, which must be complete except for this script. The `optional`
+/// files are stored only when a page asks for their chunk.
 ///
 /// # Errors
 /// Returns an error when a file cannot be read or written.
-pub fn write(root: &Path, site: &Path) -> Result<(), Error> {
+pub fn write(root: &Path, site: &Path, optional: &Chunks) -> Result<(), Error> {
     let source = root.join(SOURCE);
     let code = fs::read_to_string(&source).map_err(Error::file("read", &source))?;
-    service_worker::write(site, &format!("self.PAGES={PAGES:?};\n{code}"))
+    service_worker::write(site, &format!("self.PAGES = {PAGES:?};\nself.CHUNKS = {};\n{code}", as_javascript(optional)))
 }
 
 /// Turns the complete site in the folder `site` into one without a service worker.

@@ -1,0 +1,3 @@
+// Requests the configuration for src/config/load.rs in parallel with the wasm, which saves a round trip. A preload link
+// would not revalidate a cached copy, so the list of nodes could be days old.
+window.configAnswer = fetch("/config.json", { cache: "no-cache" }).catch(() => null);
