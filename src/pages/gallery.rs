@@ -128,7 +128,9 @@ fn table() -> impl IntoView {
         Column::text("State", |(_, class, words, _): &Row| view! { <span class=*class>{*words}</span> }),
         Column::number("Number", |(.., number): &Row| *number),
     ];
-    view! { <Table columns=columns rows=Signal::stored(rows) key=|(name, ..)| *name row=plain_row class="table-cards" /> }
+    view! {
+        <Table columns=columns rows=Signal::stored(rows) key=|(name, ..)| *name row=plain_row class="table-cards" />
+    }
 }
 
 fn figure_list() -> impl IntoView {

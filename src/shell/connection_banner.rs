@@ -194,7 +194,13 @@ fn requirement(required: Requirement) -> impl IntoView {
         focus("main");
     };
     view! {
-        <section class="banner" data-tone="warn" data-testid="node-required" aria-labelledby="node-required-title" translate="no">
+        <section
+            class="banner"
+            data-tone="warn"
+            data-testid="node-required"
+            aria-labelledby="node-required-title"
+            translate="no"
+        >
             <p class="banner-text">
                 <strong id="node-required-title">
                     {move || connection().required_title.sentence([&node_name(index)])}

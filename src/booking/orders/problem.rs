@@ -261,7 +261,12 @@ fn problem_note(orders: Orders) -> impl IntoView {
         let (count, seats) = (problem.booked.len(), labels(&problem.booked));
         let text = booking();
         view! {
-            <button type="button" class="btn btn-small" data-testid="keep-booked" on:click=move |_| orders.dismiss_problem()>
+            <button
+                type="button"
+                class="btn btn-small"
+                data-testid="keep-booked"
+                on:click=move |_| orders.dismiss_problem()
+            >
                 {text.keep_booked.of(count).fill([&seats])}
             </button>
             <button
@@ -314,7 +319,11 @@ pub(crate) fn order_progress(orders: Orders) -> impl IntoView {
                 {move || booking().stop_waiting}
             </button>
         </div>
-        <div class="section-note reserve-waits" data-testid="reserve-stopped" hidden=move || unknown.with(Vec::is_empty)>
+        <div
+            class="section-note reserve-waits"
+            data-testid="reserve-stopped"
+            hidden=move || unknown.with(Vec::is_empty)
+        >
             <p>{words}</p>
         </div>
     }

@@ -161,7 +161,9 @@ fn seats(card: Card) -> impl IntoView {
         // On paper nobody can ask for the other seats.
         <p class="trip-printed-seats">
             {move || trip.with(|trip| trips().seats.of(trip.held().count()).sentence([&ticket::seats(trip)]))}
-            <bdi class="row-note">{move || trip.with(|trip| trip.held().next()?.reservation.passenger_name.clone())}</bdi>
+            <bdi class="row-note">
+                {move || trip.with(|trip| trip.held().next()?.reservation.passenger_name.clone())}
+            </bdi>
         </p>
         <button
             type="button"
@@ -247,9 +249,9 @@ fn foot(card: Card) -> impl IntoView {
     let request = state.all.request();
     let updated = move || {
         let at = request.since().get().filter(|_| request.freshness().get() == Freshness::Stale)?;
-        Some(
-            view! { <p class="trip-about" data-testid="trip-updated">{words().updated.fill([&format::date_time(at)])}</p> },
-        )
+        Some(view! {
+            <p class="trip-about" data-testid="trip-updated">{words().updated.fill([&format::date_time(at)])}</p>
+        })
     };
     view! {
         <p class="trip-foot">

@@ -83,8 +83,16 @@ pub(super) fn news(card: Card) -> impl IntoView {
         let reason = reason(disruption.as_ref());
         (disruption.is_some() || !changes.is_empty()).then(|| {
             view! {
-                <div class="trip-news" class:trip-off=is_off data-testid=if unread.is_empty() { "trip-status" } else { "trip-news" }>
-                    {disruption.as_ref().map(|disruption| view! { <p><strong>{disruption_words(disruption)}</strong></p> })}
+                <div
+                    class="trip-news"
+                    class:trip-off=is_off
+                    data-testid=if unread.is_empty() { "trip-status" } else { "trip-news" }
+                >
+                    {disruption.as_ref().map(|disruption| view! {
+                        <p>
+                            <strong>{disruption_words(disruption)}</strong>
+                        </p>
+                    })}
                     {reason.map(|reason| view! { <p>{reason}</p> })}
                     {(!changes.is_empty()).then(|| view! { <p>{changes.join(" ")}</p> })}
                     {disruption.is_some().then(|| view! { <p>{contact_link(record)}</p> })}

@@ -215,7 +215,12 @@ impl Shown {
         });
         let rows = move || (table.get() && !empty.get()).then(|| table::view(self));
         view! {
-            <figure class="chart" data-testid=spec.id data-empty=move || empty.get().to_string() aria-labelledby=title_id.clone()>
+            <figure
+                class="chart"
+                data-testid=spec.id
+                data-empty=move || empty.get().to_string()
+                aria-labelledby=title_id.clone()
+            >
                 <div class="chart-head">
                     <h3 class="chart-title" id=title_id.clone()>
                         {heading}
@@ -334,11 +339,21 @@ impl Shown {
                 on:pointerleave=move |_| selected.set(None)
             >
                 {self.shades()}
-                <svg viewBox=format!("0 0 {} {}", WIDTH, HEIGHT) preserveAspectRatio="none" aria-hidden="true" focusable="false">
+                <svg
+                    viewBox=format!("0 0 {} {}", WIDTH, HEIGHT)
+                    preserveAspectRatio="none"
+                    aria-hidden="true"
+                    focusable="false"
+                >
                     <path class="chart-grid" d=move || scale.with(Scale::grid) />
                     {self.outlines()}
                 </svg>
-                <span class="chart-cross" style:left=Signal::derive(move || cross().unwrap_or_default()) hidden=move || selected.get().is_none()></span>
+                <span
+                    class="chart-cross"
+                    style:left=Signal::derive(move || cross().unwrap_or_default())
+                    hidden=move || selected.get().is_none()
+                >
+                </span>
                 {marks}
             </div>
         }

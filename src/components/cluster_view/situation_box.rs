@@ -74,7 +74,14 @@ pub fn SituationBox(
         >
             <span class="situation-sign" aria-hidden="true">
                 <svg viewBox="0 0 16 16" width="16" height="16" focusable="false">
-                    <path d=move || sign(kind.get()) fill="none" stroke="currentColor" stroke-width="2" stroke-linecap="round" stroke-linejoin="round" />
+                    <path
+                        d=move || sign(kind.get())
+                        fill="none"
+                        stroke="currentColor"
+                        stroke-width="2"
+                        stroke-linecap="round"
+                        stroke-linejoin="round"
+                    />
                 </svg>
             </span>
             <div class="situation-text">

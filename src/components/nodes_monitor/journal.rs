@@ -105,7 +105,9 @@ pub fn JournalView(
             <div class="journal-head">
                 <h3 id="journal-heading">{move || monitor().journal}</h3>
                 {filters(store, filter, limit, fixed)}
-                <span class="muted">{move || monitor().shown_of.fill([&shown.get().to_string(), &matching.get().to_string()])}</span>
+                <span class="muted">
+                    {move || monitor().shown_of.fill([&shown.get().to_string(), &matching.get().to_string()])}
+                </span>
             </div>
             <p class="journal-empty muted" hidden=move || matching.get() != 0>
                 {empty_words}

@@ -63,8 +63,16 @@ pub(super) fn activity() -> impl IntoView {
                 <span>{move || format::integer(u64::from(scale.get() / 2))}</span>
                 <span>"0"</span>
             </div>
-            <svg viewBox=format!("0 0 {WIDTH} {HEIGHT}") preserveAspectRatio="none" aria-hidden="true" focusable="false">
-                <path class="minute-grid" d=format!("M0 .5H{WIDTH}M0 {}H{WIDTH}M0 {}.5H{WIDTH}", HEIGHT / 2, HEIGHT - 1) />
+            <svg
+                viewBox=format!("0 0 {WIDTH} {HEIGHT}")
+                preserveAspectRatio="none"
+                aria-hidden="true"
+                focusable="false"
+            >
+                <path
+                    class="minute-grid"
+                    d=format!("M0 .5H{WIDTH}M0 {}H{WIDTH}M0 {}.5H{WIDTH}", HEIGHT / 2, HEIGHT - 1)
+                />
                 <path class="minute-bar" d=move || minutes.with(|minutes| path(minutes, scale.get())) />
             </svg>
             <div class="minute-times" aria-hidden="true">

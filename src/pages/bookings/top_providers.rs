@@ -60,7 +60,13 @@ pub fn top_providers() -> impl IntoView {
         let width = format!("M0 0H{}V8H0Z", (row.share * 1_000.0).round() / 10.0);
         view! {
             <span class="share">
-                <svg class="share-bar" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true" focusable="false">
+                <svg
+                    class="share-bar"
+                    viewBox="0 0 100 8"
+                    preserveAspectRatio="none"
+                    aria-hidden="true"
+                    focusable="false"
+                >
                     <path d=width />
                 </svg>
                 {format::percent(row.share)}

@@ -121,7 +121,10 @@ pub fn faults(lab: Lab) -> impl IntoView {
         <form
             class="lab-faults"
             aria-label=move || text().faults
-            on:submit=submitting(move || lab.fault_event(node.get_untracked().min(nodes.get_untracked().saturating_sub(1)), kind.get_untracked()))
+            on:submit=submitting(move || {
+                let last = nodes.get_untracked().saturating_sub(1);
+                lab.fault_event(node.get_untracked().min(last), kind.get_untracked())
+            })
         >
             <label>
                 <span class="field-label">{move || text().node}</span>
@@ -135,7 +138,11 @@ pub fn faults(lab: Lab) -> impl IntoView {
             </label>
             <label>
                 <span class="field-label">{move || text().fault_kind}</span>
-                <select class="input" data-testid="lab-fault-kind" on:change=choosing(FaultKind::parse, move |picked| kind.set(picked))>
+                <select
+                    class="input"
+                    data-testid="lab-fault-kind"
+                    on:change=choosing(FaultKind::parse, move |picked| kind.set(picked))
+                >
                     {kind_options.into_iter().collect_view()}
                 </select>
             </label>

@@ -83,7 +83,14 @@ fn legend() -> impl IntoView {
     let item = |(sign, words): (AnyView, Signal<&'static str>)| {
         view! {
             <li>
-                <svg class="lab-clients" viewBox="0 0 16 16" width="16" height="16" aria-hidden="true" focusable="false">
+                <svg
+                    class="lab-clients"
+                    viewBox="0 0 16 16"
+                    width="16"
+                    height="16"
+                    aria-hidden="true"
+                    focusable="false"
+                >
                     {sign}
                 </svg>
                 {move || words.get()}

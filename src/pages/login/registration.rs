@@ -325,7 +325,9 @@ pub fn registration_form(state: Registration, who: Applicant) -> impl IntoView {
                 data-testid="register-submit"
                 aria-busy=move || requests.is_pending(Mutation::FORM).then_some("true")
             >
-                {move || if requests.is_pending(Mutation::FORM) { registration().submitting } else { registration().submit }}
+                {move || {
+                    if requests.is_pending(Mutation::FORM) { registration().submitting } else { registration().submit }
+                }}
             </button>
         </form>
     }

@@ -85,7 +85,9 @@ pub fn node_detail(handle: NodeHandle, refresh_ms: u32) -> impl IntoView {
     view! {
         {head(subject, controls)}
         {move || if is_out.get() {
-            view! { <p class="opinions-note" data-testid="node-out-of-service">{|| maintenance().planned_absence}</p> }.into_any()
+            view! {
+                <p class="opinions-note" data-testid="node-out-of-service">{|| maintenance().planned_absence}</p>
+            }.into_any()
         } else {
             view! { {super::cause::cause(subject)} {super::diagnosis::diagnosis(subject)} }.into_any()
         }}

@@ -116,7 +116,11 @@ fn form(subject: Subject) -> impl IntoView {
             </div>
             {form.field(seconds)}
             <div class="form-end">
-                <p class="form-problem" data-testid="drill-problem" hidden=move || problem.with(|problem| problem.is_empty())>
+                <p
+                    class="form-problem"
+                    data-testid="drill-problem"
+                    hidden=move || problem.with(|problem| problem.is_empty())
+                >
                     {problem}
                 </p>
                 <div class="form-buttons">

@@ -57,7 +57,8 @@ pub fn timeline(results: Results, events: Memo<Vec<Event>>) -> AnyView {
     ];
     view! {
         <div class="timeline-charts">
-            {chart("chart-test-throughput", per_second, "").over_seconds(vec![by_second(per_second, results, booked)], marks)}
+            {chart("chart-test-throughput", per_second, "")
+                .over_seconds(vec![by_second(per_second, results, booked)], marks)}
             {chart("chart-test-latency", words(|| result().booking_time), "ms").over_seconds(times, marks)}
         </div>
     }
@@ -81,7 +82,8 @@ pub fn event_list(results: Results, events: Memo<Vec<Event>>, lead: Signal<Strin
         view! {
             <li data-testid="test-event">
                 <span class="chart-mark" class:chart-moment=event.to == event.from aria-hidden="true"></span>
-                <b>{lead}</b> {format!("{}{}{}", chart_words().lead.fill([&when]), event.what.words(), seen.unwrap_or_default())}
+                <b>{lead}</b>
+                {format!("{}{}{}", chart_words().lead.fill([&when]), event.what.words(), seen.unwrap_or_default())}
             </li>
         }
     };
@@ -91,7 +93,11 @@ pub fn event_list(results: Results, events: Memo<Vec<Event>>, lead: Signal<Strin
         view! { <li class="muted" data-testid="load-ended"><b>{lead}</b> {when} {result().load_ended}</li> }
     };
     view! {
-        <ul class="test-events" aria-label=|| result().events hidden=move || events.with(Vec::is_empty) && load_ended.get().is_none()>
+        <ul
+            class="test-events"
+            aria-label=|| result().events
+            hidden=move || events.with(Vec::is_empty) && load_ended.get().is_none()
+        >
             {move || events.with(|events| events.iter().map(line).collect_view())}
             {move || load_ended.get().map(end)}
         </ul>

@@ -196,16 +196,32 @@ pub fn compare(state: Performance) -> impl IntoView {
             let made = move || {
                 runs[place].with(|run| {
                     let all = run.as_ref().filter(|run| run.saw_it_all())?.bookings()?;
-                    Some(format!(" · {}", result().made.fill([&format::integer(all.booked), &format::integer(all.requested)])))
+                    Some(format!(
+                        " · {}",
+                        result().made.fill([&format::integer(all.booked), &format::integer(all.requested)])
+                    ))
                 })
             };
-            view! { <li data-testid="compared-run"><b>{move || letter(place)}</b> " " <bdi>{title}</bdi> <span class="muted">{made}</span></li> }
+            view! {
+                <li data-testid="compared-run">
+                    <b>{move || letter(place)}</b>
+                    " "
+                    <bdi>{title}</bdi>
+                    <span class="muted">{made}</span>
+                </li>
+            }
         });
         view! {
             <div class="stack comparison">
                 <ul class="compared-runs">{named.into_iter().collect_view()}</ul>
                 {tables(state, chosen, timelines)}
-                <div class="stack">{charts::compared(runs, events, timelines)} <div hidden=!timelines>{key(0)} {key(1)}</div></div>
+                <div class="stack">
+                    {charts::compared(runs, events, timelines)}
+                    <div hidden=!timelines>
+                        {key(0)}
+                        {key(1)}
+                    </div>
+                </div>
             </div>
         }
         .into_any()

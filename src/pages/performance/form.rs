@@ -138,7 +138,12 @@ fn presets(form: Form) -> impl IntoView {
 fn start_button(form: Form) -> impl IntoView {
     let busy = move || form.state.is_busy(Busy::Starting);
     view! {
-        <button type="submit" class="btn btn-primary" data-testid="test-start" aria-busy=move || busy().then_some("true")>
+        <button
+            type="submit"
+            class="btn btn-primary"
+            data-testid="test-start"
+            aria-busy=move || busy().then_some("true")
+        >
             {move || if busy() { performance().starting } else { performance().start }}
         </button>
     }

@@ -53,7 +53,16 @@ fn times(results: Results, has_bookings: Memo<bool>) -> impl IntoView {
     };
     view! {
         <div>
-            {move || view! { <Table columns=columns() rows=rows key=|row| row.name row=plain_row class="table-narrow" name="test-measures" /> }}
+            {move || view! {
+                <Table
+                    columns=columns()
+                    rows=rows
+                    key=|row| row.name
+                    row=plain_row
+                    class="table-narrow"
+                    name="test-measures"
+                />
+            }}
             <p class="field-note">{note}</p>
         </div>
     }
@@ -166,11 +175,16 @@ pub fn progress(state: Performance) -> impl IntoView {
         <div class="stack" hidden=move || !has_results.get()>
             <div>
                 <p class="test-sentence" data-testid="test-sentence">{said}</p>
-                <p class="test-silent" data-testid="test-disturbed" hidden=move || !has_untimed_outage()>{|| result().saw_an_outage}</p>
+                <p class="test-silent" data-testid="test-disturbed" hidden=move || !has_untimed_outage()>
+                    {|| result().saw_an_outage}
+                </p>
                 <p class="field-note">{move || results.with(|all| all.as_ref().map(label))}</p>
             </div>
             {move || if has_bookings.get() { charts::timeline(results, events) } else { charts::of_readings(readings) }}
-            {charts::event_list(results, events, Signal::default())} {count_list(results, running)} {guessed_units(results)} {times(results, has_bookings)}
+            {charts::event_list(results, events, Signal::default())}
+            {count_list(results, running)}
+            {guessed_units(results)}
+            {times(results, has_bookings)}
         </div>
     };
     data_section("test", || performance().current.to_owned(), state.progress, content.into_any())

@@ -60,7 +60,9 @@ fn outcome(state: Performance, run: &Run) -> impl IntoView + use<> {
         .map(|words| view! { <span class="row-note run-events" data-testid="disturbed">{capitalised(&words)}</span> });
     view! {
         {sentence(results, false, &[])} {unsure_rate} {happened}
-        <span class="row-note">{format!("{} · {}", format::date_time(run.at), label(results)).trim_end_matches(" · ").to_owned()}</span>
+        <span class="row-note">
+            {format!("{} · {}", format::date_time(run.at), label(results)).trim_end_matches(" · ").to_owned()}
+        </span>
     }
 }
 

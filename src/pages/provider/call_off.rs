@@ -215,7 +215,13 @@ fn line(state: Fleet, id: StoredValue<String>) -> impl IntoView {
             hidden=move || !busy.get() && cleared.get() != Some(false)
         >
             <p>{words}</p>
-            <button type="button" class="btn btn-small" data-testid="call-off-finish" hidden=cannot_finish on:click=finish>
+            <button
+                type="button"
+                class="btn btn-small"
+                data-testid="call-off-finish"
+                hidden=cannot_finish
+                on:click=finish
+            >
                 {move || departures().finish}
             </button>
             <button

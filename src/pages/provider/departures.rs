@@ -33,7 +33,10 @@ pub fn departures(state: Fleet) -> impl IntoView {
             {move || fleet().no_vehicles}
         </p>
         <div hidden=has_none>
-            {toolbar::search(state)} {passengers.view(state)} {drafts::offer(state)} <p class="visually-hidden" role="status">
+            {toolbar::search(state)}
+            {passengers.view(state)}
+            {drafts::offer(state)}
+            <p class="visually-hidden" role="status">
                 {found} {move || passengers.in_words().map(|words| format!(", {words}"))}
             </p> <p class="fleet-empty" data-testid="no-match" hidden=move || total.get() != 0 || passengers.has_some()>
                 {move || text().no_match}
@@ -46,7 +49,11 @@ pub fn departures(state: Fleet) -> impl IntoView {
                     {move || text().show_all}
                 </a>
             </p> <ul class="fleet" hidden=move || total.get() == 0>
-                <For each=keep_focus(use_batches(ROWS_AT_ONCE, entries)) key=|entry| entry.offer.vehicle.id.clone() let:entry>
+                <For
+                    each=keep_focus(use_batches(ROWS_AT_ONCE, entries))
+                    key=|entry| entry.offer.vehicle.id.clone()
+                    let:entry
+                >
                     {row(state, entry)}
                 </For>
             </ul> <div class="fleet-foot">

@@ -158,7 +158,12 @@ fn dialog(state: Fleet) -> impl IntoView {
                 ids.extend((!event_target_checked(&event)).then(|| id.clone()));
             });
         };
-        view! { <label class="check"><input type="checkbox" prop:checked=is_chosen data-testid="draft" on:change=toggle /> {name}</label> }
+        view! {
+            <label class="check">
+                <input type="checkbox" prop:checked=is_chosen data-testid="draft" on:change=toggle />
+                {name}
+            </label>
+        }
     };
     let toggle_all = move |event| {
         let ids = offered.get_untracked().into_iter().map(|(id, _)| id);
@@ -175,7 +180,12 @@ fn dialog(state: Fleet) -> impl IntoView {
         >
             <div class="draft-choices">
                 <label class="check">
-                    <input type="checkbox" prop:checked=move || left_out.with(Vec::is_empty) data-testid="all-drafts" on:change=toggle_all />
+                    <input
+                        type="checkbox"
+                        prop:checked=move || left_out.with(Vec::is_empty)
+                        data-testid="all-drafts"
+                        on:change=toggle_all
+                    />
                     <b>{|| departures().all_drafts}</b>
                 </label>
                 <For each=move || offered.get() key=Clone::clone let:draft>

@@ -167,8 +167,16 @@ impl FoundPassengers {
         };
         let first = move || self.found.with(|found| found.iter().take(DISPLAYED).cloned().collect::<Vec<_>>());
         view! {
-            <ul class="found-passengers" aria-label=|| departures().passengers hidden=move || self.found.with(Vec::is_empty)>
-                <For each=first key=|one| (format!("{} {}", one.reservation.id, one.seat), one.reservation.holds()) let:found>
+            <ul
+                class="found-passengers"
+                aria-label=|| departures().passengers
+                hidden=move || self.found.with(Vec::is_empty)
+            >
+                <For
+                    each=first
+                    key=|one| (format!("{} {}", one.reservation.id, one.seat), one.reservation.holds())
+                    let:found
+                >
                     {line(found)}
                 </For>
             </ul>

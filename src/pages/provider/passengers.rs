@@ -43,7 +43,9 @@ pub fn on_board(state: Fleet, name: Signal<String>) -> impl IntoView {
             </button>
         </p>
         {table(state, entries, None)}
-        <p class="printed-at" data-testid="printed-at">{move || departures().printed.fill([&times::short(state.now.get())])}</p>
+        <p class="printed-at" data-testid="printed-at">
+            {move || departures().printed.fill([&times::short(state.now.get())])}
+        </p>
     };
     data_section("reservations", move || fleet().passengers_of.fill([&name.get()]), shown, content)
 }
@@ -80,7 +82,9 @@ pub fn latest(state: Fleet) -> impl IntoView {
 fn table(state: Fleet, entries: Memo<Vec<SeatBooking>>, departure: Option<Column<SeatBooking>>) -> impl IntoView {
     let booked_on = |booked: &SeatBooking| {
         let at = booked.reservation.created_at;
-        view! { <span class="booked-on">{at.map_or_else(|| format::ABSENT.to_owned(), |at| format::date_time(at.0))}</span> }
+        view! {
+            <span class="booked-on">{at.map_or_else(|| format::ABSENT.to_owned(), |at| format::date_time(at.0))}</span>
+        }
     };
     let columns = [
         Some(Column::name(|| fleet().seat, seat)),
@@ -149,7 +153,13 @@ fn departure(state: Fleet, booked: &SeatBooking) -> impl IntoView + use<> {
 fn seat(booked: &SeatBooking) -> impl IntoView + use<> {
     let status = &booked.reservation.status;
     let badge = (!status.is_confirmed()).then(|| status_badge(status));
-    view! { <span class="passenger-seat" class:to-tick=booked.reservation.holds()>{booked.seat.clone()} " " {badge}</span> }
+    view! {
+        <span class="passenger-seat" class:to-tick=booked.reservation.holds()>
+            {booked.seat.clone()}
+            " "
+            {badge}
+        </span>
+    }
 }
 
 fn phone(booked: &SeatBooking) -> impl IntoView + use<> {

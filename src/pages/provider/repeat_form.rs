@@ -174,10 +174,16 @@ impl RepeatForm {
         let cannot = move || !(1..=MOST).contains(&count());
         let content = view! {
             <form class="card form" data-testid="repeat-form" on:submit=submitting(move || self.submit())>
-                <p class="field-note" data-testid="repeats-draft" hidden=self.vehicle.with_value(|vehicle| vehicle.published)>
+                <p
+                    class="field-note"
+                    data-testid="repeats-draft"
+                    hidden=self.vehicle.with_value(|vehicle| vehicle.published)
+                >
                     {|| departures().repeats_draft}
                 </p>
-                <p class="field-note" hidden=self.vehicle.with_value(|vehicle| !vehicle.published)>{|| departures().repeats_on_sale}</p>
+                <p class="field-note" hidden=self.vehicle.with_value(|vehicle| !vehicle.published)>
+                    {|| departures().repeats_on_sale}
+                </p>
                 <fieldset class="choices">
                     <legend class="field-label">{move || fleet().repeat_on}</legend>
                     {(0..7).map(weekday).collect_view()}

@@ -147,7 +147,11 @@ fn occupancy(state: Fleet, offer: Memo<Offer>) -> impl IntoView {
         format!("M0 0H{}V8H0Z", percent.min(100))
     };
     view! {
-        <span class="occupancy" class:is-void=move || offer.with(Offer::is_called_off) && seats.get().0 == Some(0) data-testid="occupancy">
+        <span
+            class="occupancy"
+            class:is-void=move || offer.with(Offer::is_called_off) && seats.get().0 == Some(0)
+            data-testid="occupancy"
+        >
             {words}
             <svg class="share-bar" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true" focusable="false">
                 <path d=bar />
@@ -165,7 +169,9 @@ fn panel(state: Fleet, offer: Memo<Offer>) -> impl IntoView {
     let opener = offer.with_untracked(|offer| opener_id(&offer.vehicle.id));
     view! {
         <div class="on-board">
-            {reason} {on_board(state, name)} <div hidden=move || offer.with(Offer::is_called_off)>{seat_list(state, name)}</div>
+            {reason}
+            {on_board(state, name)}
+            <div hidden=move || offer.with(Offer::is_called_off)>{seat_list(state, name)}</div>
             <a
                 href=move || state.here().opening(None).link()
                 data-noscroll

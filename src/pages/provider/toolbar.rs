@@ -58,7 +58,10 @@ pub fn search(state: Fleet) -> impl IntoView {
                 data-testid="departure-search"
                 autocomplete="off"
                 aria-label=move || departures().search
-                placeholder=move || if state.bookings.has_seat_counts() { departures().search_example } else { departures().search_example_unnamed }
+                placeholder=move || {
+                    let text = departures();
+                    if state.bookings.has_seat_counts() { text.search_example } else { text.search_example_unnamed }
+                }
                 prop:value=words
                 on:input=move |event| {
                     state.replace(|here| here.filtered(|filter| filter.words = event_target_value(&event)));

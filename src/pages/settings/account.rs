@@ -152,7 +152,12 @@ impl AccountForm {
         let email = move || self.email.get().map(|email| account().email_is.fill([&email]));
         let content = view! {
             <p class="muted">{move || account().about}</p>
-            <form class="card form form-wide" novalidate data-testid="account-form" on:submit=submitting(move || self.save())>
+            <form
+                class="card form form-wide"
+                novalidate
+                data-testid="account-form"
+                on:submit=submitting(move || self.save())
+            >
                 {self.form.field(self.name)}
                 {self.form.field(self.phone)}
                 <p class="field-note">{email}</p>
@@ -181,7 +186,12 @@ impl AccountForm {
                     {problem}
                 </p>
                 <div class="form-buttons">
-                    <button type="submit" class="btn" data-testid=id aria-busy=move || write.is_busy().then_some("true")>
+                    <button
+                        type="submit"
+                        class="btn"
+                        data-testid=id
+                        aria-busy=move || write.is_busy().then_some("true")
+                    >
                         {move || if write.is_busy() { account().saving } else { words() }}
                     </button>
                 </div>

@@ -51,7 +51,12 @@ pub fn transfer(panel: SettingsPanel) -> impl IntoView {
     };
     let content = view! {
         <p data-testid="settings-changed">{changed}</p>
-        <div class="section-note" role="group" data-testid="import-problems" hidden=move || problems.with(Vec::is_empty)>
+        <div
+            class="section-note"
+            role="group"
+            data-testid="import-problems"
+            hidden=move || problems.with(Vec::is_empty)
+        >
             <div>
                 <p>{move || settings().import_refused}</p>
                 <ul class="problems">{reasons}</ul>

@@ -58,7 +58,10 @@ pub fn order_bar(state: Booking, has_seats: Memo<bool>) -> impl IntoView {
         <div class="reserve-dock">
             {order_notes(orders, Memo::new(move |_| state.displays_seats()))}
             {move || confirmation.get().map(|last| confirmation_bar(state, last))}
-            <div class="reserve-bar" hidden=move || !has_seats.get() || state.has_left() || confirmation.with(Option::is_some)>
+            <div
+                class="reserve-bar"
+                hidden=move || !has_seats.get() || state.has_left() || confirmation.with(Option::is_some)
+            >
                 <p class="reserve-about">
                     <span class="muted">{when}</span>
                     " "
@@ -111,13 +114,22 @@ fn confirmation_bar(state: Booking, Confirmation { seats, price }: Confirmation)
                 <b>{words}</b>
                 " "
                 <span class="muted">
-                    {total} {move || trips().reference_name} " " {seats.first().map(|seat| reference(&seat.reservation))}
+                    {total}
+                    {move || trips().reference_name}
+                    " "
+                    {seats.first().map(|seat| reference(&seat.reservation))}
                 </span>
             </p>
             <a class="btn btn-primary" href=to_ticket data-testid="to-trips" node_ref=link>
                 {move || ticket().see_ticket}
             </a>
-            <a class="btn" href=way_back hidden=move || way_back.get().is_none() data-testid="book-return" on:click=|_| continue_at("vehicles-title")>
+            <a
+                class="btn"
+                href=way_back
+                hidden=move || way_back.get().is_none()
+                data-testid="book-return"
+                on:click=|_| continue_at("vehicles-title")
+            >
                 {move || ticket().book_return}
             </a>
         </div>

@@ -47,7 +47,9 @@ fn place_field(
                 on:change=move |_| state.note_in_url()
             />
             <datalist id=list>
-                {move || suggested.get().into_iter().map(|place| view! { <option value=place></option> }).collect_view()}
+                {move || {
+                    suggested.get().into_iter().map(|place| view! { <option value=place></option> }).collect_view()
+                }}
             </datalist>
         </label>
     }

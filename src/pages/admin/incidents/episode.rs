@@ -61,11 +61,23 @@ pub(in crate::pages::admin) fn entry(began_ms: u64, subject: Subject, is_line: b
     };
     let dot = view! { <span class="dot" aria-hidden="true"></span> };
     let content = if is_line {
-        view! { {dot} <span class="line-what">{what}</span> <span class="line-more">{more}</span> <span class="line-when">{when}</span> }
-            .into_any()
+        view! {
+            {dot}
+            <span class="line-what">{what}</span>
+            <span class="line-more">{more}</span>
+            <span class="line-when">{when}</span>
+        }
+        .into_any()
     } else {
-        view! { <p class="incident-head">{dot} <strong>{what}</strong> <span class="muted">{more}</span> <span class="muted">{when}</span></p> }
-            .into_any()
+        view! {
+            <p class="incident-head">
+                {dot}
+                <strong>{what}</strong>
+                <span class="muted">{more}</span>
+                <span class="muted">{when}</span>
+            </p>
+        }
+        .into_any()
     };
     view! {
         <li

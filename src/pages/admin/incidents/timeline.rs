@@ -185,7 +185,11 @@ pub(super) fn timeline(all: Signal<Vec<Incident>>) -> impl IntoView {
             on:keydown=on_key
             on:wheel=on_wheel
         >
-            <For each=move || rows.with(|rows| rows.iter().map(|(url, _)| url.clone()).collect::<Vec<_>>()) key=|url| url.clone() let:url>
+            <For
+                each=move || rows.with(|rows| rows.iter().map(|(url, _)| url.clone()).collect::<Vec<_>>())
+                key=|url| url.clone()
+                let:url
+            >
                 {lane(rows, url)}
             </For>
             <p class="timeline-edges muted">
