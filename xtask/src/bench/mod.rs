@@ -25,6 +25,9 @@ pub struct Options {
     /// exists). Its login page is then measured in the same run.
     #[arg(long, value_name = "DIR")]
     react: Option<PathBuf>,
+    /// A checkout of another version with a release build in DIR/dist. Its waiting times are then measured in the same run.
+    #[arg(long, value_name = "DIR")]
+    baseline: Option<PathBuf>,
     /// Runs only one kind of measurement.
     #[arg(long, value_enum)]
     only: Option<Kind>,

@@ -24,6 +24,8 @@ const WAITS: &str = "figures::waits::";
 const PRODUCTION_VARIABLE: &str = "VCUBE_PRODUCTION";
 /// The environment variable with the folder of the existing application, if given.
 const REACT_VARIABLE: &str = "VCUBE_REACT";
+/// The environment variable with the folder of another version of this application, if given.
+const BASELINE_VARIABLE: &str = "VCUBE_BASELINE";
 
 /// The compressed release build with test hooks, as a browser receives it.
 pub struct Site {
@@ -64,18 +66,21 @@ fn build(workspace: &Workspace, tools: &Toolbox, features: &str, name: &str) -> 
 /// # Errors
 /// Returns an error when a build or a page test fails.
 pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
-    let existing = match &options.react {
-        Some(folder) => Some(copy_of_existing(folder, workspace.target.join("page-tests").join("react"))?),
-        None => None,
-    };
+    let mut others = Vec::new();
+    for (variable, name, folder) in
+        [(REACT_VARIABLE, "react", &options.react), (BASELINE_VARIABLE, "baseline", &options.baseline)]
+    {
+        if let Some(folder) = folder {
+            others.push((variable, compressed_copy(folder, workspace.target.join("page-tests").join(name))?));
+        }
+    }
+
     let site = Site::build(workspace)?;
     let production = build(workspace, &site.tools, "", "production")?;
     let page_tests = || {
         let mut command = site.page_tests(workspace);
         command.env(PRODUCTION_VARIABLE, &production);
-        if let Some(existing) = &existing {
-            command.env(REACT_VARIABLE, existing);
-        }
+        command.envs(others.clone());
         command
     };
     println!(
@@ -96,8 +101,8 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     process::run("measuring how long users wait while a node fails", &mut command, ADVICE)
 }
 
-/// Creates a compressed copy of the existing application, so that its own folder is not modified.
-fn copy_of_existing(folder: &Path, copy: PathBuf) -> Result<PathBuf, Failure> {
+/// Creates a compressed copy of another application, so that its own folder is not modified.
+fn compressed_copy(folder: &Path, copy: PathBuf) -> Result<PathBuf, Failure> {
     let built = folder.join("dist");
     if !built.join("index.html").is_file() {
         return Err(Failure::Option {

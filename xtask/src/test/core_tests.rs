@@ -42,9 +42,12 @@ const REST: [&str; 24] = [
     "failover::streams::the_live_page_goes_on_when_the_node_of_its_streams_hangs",
 ];
 
+/// `--engines` runs these too, except in the browser of WebKitGTK, which saves no passwords.
+pub const WITH_SAVED_PASSWORD: [&str; 1] = ["sessions::saved_password::a_saved_password_signs_nobody_out"];
+
 /// Returns the names of all of these tests.
 pub fn all() -> Vec<&'static str> {
-    FIRST.into_iter().chain(SECOND).chain(REST).collect()
+    FIRST.into_iter().chain(SECOND).chain(REST).chain(WITH_SAVED_PASSWORD).collect()
 }
 
 #[cfg(test)]

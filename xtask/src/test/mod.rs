@@ -315,6 +315,9 @@ impl Runner<'_> {
         if server.is_some() || suite.is_of_servers() {
             return server.is_some_and(|(_, needed)| *needed == suite);
         }
+        if suite == Suite::Webkit && core_tests::WITH_SAVED_PASSWORD.contains(&name) {
+            return false;
+        }
         if self.options.filter.is_some() {
             return suite != Suite::Release || of_releases || self.options.all;
         }

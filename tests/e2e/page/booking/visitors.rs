@@ -180,7 +180,7 @@ async fn a_temporary_password_is_shown_once_kept_nowhere_and_has_to_be_replaced(
     world.open("/login").await;
     browser.wait_for_text("[data-testid=forgot-password]", "administrateur").await;
     browser.type_into("#login-email", email).await;
-    browser.type_into("#login-password", &format!("{password}\u{e007}")).await;
+    browser.type_into("#login-password", &format!("{password} \u{e007}")).await;
     browser.wait_for_element("#login-new-password:focus").await;
     browser.type_into("#login-new-password", "my\u{e007}").await;
     browser.wait_for_text("[data-testid=login-error]", "6 caractères").await;
@@ -188,6 +188,48 @@ async fn a_temporary_password_is_shown_once_kept_nowhere_and_has_to_be_replaced(
     browser.wait_for_element("main[data-page=user]").await;
     assert_eq!(browser.evaluate("document.body.textContent.includes('6 caractères')").await, false, "nor is it spoken");
     world.cluster.client(0).unwrap().login(email, "my own").await.unwrap();
+}
+
+#[tokio::test]
+async fn a_chosen_password_with_a_space_after_it_is_wrong() {
+    let world = one_node(false).await;
+    world.open("/login").await;
+    world.fill_in_login("user").await;
+    world.browser.type_into("#login-password", " \u{e007}").await;
+    world.browser.wait_for_text("[data-testid=login-error]", "incorrect").await;
+}
+
+/// Regression test: the second password replaced the first, and one that arrived after its page was left was lost.
+#[tokio::test]
+async fn temporary_passwords_that_arrive_late_are_all_shown() {
+    const HOLD_RESPONSES: &str = "
+        const send = fetch, released = new Promise(resolve => window.release = resolve);
+        window.fetch = (request, ...more) =>
+            /temporary-password/.test(request.url) ? released.then(() => send(request, ...more)) : send(request, ...more)";
+    let world = one_node(false).await;
+    let browser = &world.browser;
+    world.log_in("admin").await;
+    browser.follow_menu("/bookings").await;
+    browser.click("[data-testid=accounts-toggle] summary").await;
+    browser.run(HOLD_RESPONSES).await;
+    let mut waiting = ["user", "provider"].map(|name| reference_cluster::demo_account(name).unwrap().email).to_vec();
+    for email in &waiting {
+        browser.click(&format!("[data-testid=temporary-password][aria-label$=' {email}']")).await;
+        browser.click("dialog[open] [data-testid=confirm-accept]").await;
+    }
+    browser.follow_menu("/admin").await;
+    browser.run("release()").await;
+
+    while !waiting.is_empty() {
+        let read = "return ['h2', 'code'].map(tag => document.querySelector(`dialog[open] ${tag}`).textContent)";
+        let [title, password]: [String; 2] =
+            serde_json::from_value(browser.wait_for("a password", read).await).unwrap();
+        let email = waiting.remove(waiting.iter().position(|email| title.contains(email)).expect("another account"));
+        let login = reqwest::Client::new().post(format!("{}/api/auth/login", world.cluster.url(0)));
+        let response = login.json(&serde_json::json!({ "email": email, "password": password })).send().await.unwrap();
+        assert!(response.text().await.unwrap().contains("temporary_password"), "{email}");
+        browser.click("dialog[open] [data-testid=confirm-cancel]").await;
+    }
 }
 
 #[tokio::test]

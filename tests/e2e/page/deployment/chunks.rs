@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 
 use crate::support::browser::{Browser, Look, js};
-use crate::support::world::{World, dist, serve_with_held_wasm};
+use crate::support::world::{World, dist, serve, serve_with_held_wasm};
 
 /// Returns the names of the application's files that the page has loaded.
 const LOADED: &str = "return performance.getEntriesByType('resource').map(entry => new URL(entry.name).pathname)\
@@ -132,6 +132,25 @@ async fn the_code_of_a_start_page_is_requested_once_and_before_the_application_r
              .filter(entry => entry.name.endsWith('/split_{chunk}.wasm')).map(entry => entry.initiatorType)"
         );
         assert_eq!(world.browser.run(&requests).await, json!(["link"]), "{account}");
+    }
+}
+
+#[tokio::test]
+async fn the_code_of_any_page_is_requested_before_the_application_runs() {
+    let browser = Browser::start(Look::default()).await;
+    let site = serve("{}").await;
+    browser.before_every_page("WebAssembly.instantiate = () => new Promise(() => {})").await;
+    for (session, path, chunk) in [
+        ("", "/departures?from=Lyon", "travel"),
+        ("", "/guide/", "assist"),
+        (r#"localStorage['vcube.kept-session'] = '{"role":"USER"}'"#, "/trips", "travel"),
+        (r#"sessionStorage['vcube.session'] = '{"role":"ADMIN"}'"#, "/nodes/1", "investigate"),
+        ("", "/admin-dashboard", "operate"),
+    ] {
+        browser.run(session).await;
+        browser.goto(&format!("{}{path}", site.url())).await;
+        let requested = format!("return (() => {{ {LOADED} }})().includes('split_{chunk}.wasm')");
+        browser.wait_for(path, &requested).await;
     }
 }
 

@@ -1,6 +1,7 @@
 //! Tests the release build, which the browser stores: the host of the page fails, hangs, sends invalid responses or
 //! serves a new build. `cargo xtask test --only release` builds it.
 
+mod roles;
 mod upgrade;
 
 use std::fs::{self, File};
@@ -117,6 +118,16 @@ pub async fn wait_until_kept(browser: &Browser) {
     browser.wait_for("the service worker", active).await;
 }
 
+/// Waits until the browser has stored a chunk, and everything that was asked for with it.
+pub async fn wait_until_stored(browser: &Browser, chunk: &str) {
+    let is_stored = format!(
+        "const {{ files }} = await (async () => {{ {KEPT} }})();
+         const isStoring = (await navigator.locks.query()).held.some(lock => lock.name.startsWith('vcube-build-'));
+         return !isStoring && files.some(file => file.endsWith('/split_{chunk}.wasm'))"
+    );
+    wait_for(browser, &is_stored).await;
+}
+
 /// Reloads the page without a session and signs in with its form.
 async fn sign_in(world: &World, host: &Host, account: &str) {
     world.browser.run("sessionStorage.clear()").await;
@@ -162,6 +173,8 @@ async fn what_is_kept(browser: &Browser) -> (Vec<String>, u64) {
 #[tokio::test]
 async fn with_its_host_dead_the_page_loads_signs_in_books_and_operates() {
     let (world, host) = start().await;
+    sign_in(&world, &host, "admin").await;
+    wait_until_stored(&world.browser, "investigate").await;
     host.proxy.set(Fault::Refuse).await;
     sign_in(&world, &host, "user").await;
     world.browser.click("[data-testid=vehicle]").await;
@@ -291,8 +304,7 @@ async fn two_tabs_run_two_builds_and_each_finds_its_files() {
     take_the_newer_build(browser, 1).await;
     browser.take_tab(&first).await;
     browser.wait_for_element("[data-testid=new-version]").await;
-    let chunk =
-        format!("return (await fetch({} + 'split_investigate.wasm', {{cache: 'no-store'}})).status", js(&folder));
+    let chunk = format!("return (await fetch({} + 'split_travel.wasm', {{cache: 'no-store'}})).status", js(&folder));
     assert_eq!(browser.run_async(&chunk).await, json!(200), "the file is available although the host no longer has it");
     browser.click("[role=tab]:not([aria-selected=true])").await;
     browser.wait_for_element("#register-name").await;

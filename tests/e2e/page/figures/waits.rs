@@ -2,7 +2,9 @@
 //! existing React application.
 //!
 //! If `VCUBE_REACT` is set to the folder of that application's build, it is measured in the same run, alternating with
-//! this one.
+//! this one. So is another version of this one in `VCUBE_BASELINE`.
+
+mod downloads;
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -12,20 +14,27 @@ use reference_cluster::seed::demo_account;
 use serde_json::json;
 
 use super::{WARM_UP, median, number, poll_costs, run_polls, script_time};
-use crate::deployment::offline::wait_until_kept;
+use crate::deployment::offline::{wait_until_kept, wait_until_stored};
 use crate::failover::scale::crowd;
 use crate::support::browser::Browser;
+use crate::support::slow_link::SlowLink;
 use crate::support::world::{World, log_in};
+
+/// The environment variables with the folders of the applications.
+const PRODUCTION: &str = "VCUBE_PRODUCTION";
+const REACT: &str = "VCUBE_REACT";
+const BASELINE: &str = "VCUBE_BASELINE";
 
 /// The number of loads per median.
 const LOADS: usize = 5;
 /// What is measured on each visit.
-const WAITS: [&str; 5] = [
+const WAITS: [&str; 6] = [
     "login: typing can begin",
     "login: handled by the application",
     "traveller: until the start page, without typing",
     "administrator: until the nodes, without typing",
     "/admin, signed in: until the nodes are shown",
+    "/departures: until the departures are shown",
 ];
 /// The fields in which a user can first type, in either application.
 const PASSWORD_FIELD: &str = "input[type=password]";
@@ -37,8 +46,8 @@ const EXISTING_NODE_CARDS: &str = ".node-card:nth-child(3)";
 
 /// How long a person takes to type a letter.
 const PER_LETTER: Duration = Duration::from_millis(120);
-/// The selector that matches when the start page of a traveller displays the departures.
-const START_PAGE: &str = "main[data-page=user] [data-testid=vehicle]";
+/// The selector that matches when the start page of a traveller or a visitor displays the departures.
+const START_PAGE: &str = "main[data-page] [data-testid=vehicle]";
 /// The selector that matches when the existing application displays a page after the login, which has no data yet.
 const EXISTING_START_PAGE: &str = ".app-header";
 
@@ -52,16 +61,15 @@ const EXISTING_POLL: &str = "
         await frame();
     };";
 
-/// Prints a row: the result in milliseconds, that of the existing application, and their ratio.
-fn row(what: &str, measured: f64, existing: Option<f64>) {
-    let beside = existing.map(|theirs| format!(" {theirs:>8.1} ms {:>6.2} ×", measured / theirs));
-    println!("wait    {what:<50} {measured:>8.1} ms{}", beside.unwrap_or_default());
+/// Prints a row: the result in milliseconds, and those of the other applications, each with the ratio to it.
+fn row(what: &str, measured: f64, others: impl IntoIterator<Item = f64>) {
+    let beside = others.into_iter().map(|theirs| format!(" {theirs:>8.1} ms {:>6.2} ×", measured / theirs));
+    println!("wait    {what:<50} {measured:>8.1} ms{}", beside.collect::<String>());
 }
 
-/// Serves the folder in this environment variable, if it is set.
-async fn site_of(variable: &str, config: Option<String>) -> Option<StaticSite> {
-    let folder = std::env::var_os(variable).filter(|folder| !folder.is_empty()).map(PathBuf::from)?;
-    Some(StaticSite::start(&folder, config, None).await.expect("the folder can be served"))
+/// Returns the folder in this environment variable, if it is set.
+fn folder_in(variable: &str) -> Option<PathBuf> {
+    std::env::var_os(variable).filter(|folder| !folder.is_empty()).map(PathBuf::from)
 }
 
 /// Makes every later page of the current tab record in `window.shownAfter` when an element first matched each selector
@@ -89,14 +97,6 @@ async fn shown_after(browser: &Browser, css: &str) -> f64 {
     number(&browser.wait_for(css, &format!("return window.shownAfter[{}]", json!(css))).await)
 }
 
-/// Limits the CPU to a quarter of its speed, and the network to that of a mobile phone.
-async fn slow_down(browser: &Browser) {
-    browser.devtools("Emulation.setCPUThrottlingRate", json!({ "rate": 4 })).await;
-    let network =
-        json!({ "offline": false, "latency": 150, "downloadThroughput": 200_000, "uploadThroughput": 200_000 });
-    browser.devtools("Network.emulateNetworkConditions", network).await;
-}
-
 /// The circumstances of a visit.
 #[derive(Clone, Copy)]
 struct Visit {
@@ -105,10 +105,13 @@ struct Visit {
     is_slow: bool,
 }
 
-/// One of the two applications, with the selectors that match when its pages are ready.
+/// One of the applications, with the selectors that match when its pages are ready.
 struct Application<'a> {
     world: &'a World,
-    site: StaticSite,
+    _site: StaticSite,
+    /// The addresses at which the browser finds the site and the nodes.
+    url: String,
+    nodes: Vec<String>,
     is_existing: bool,
     login: &'static str,
     start_page: &'static str,
@@ -122,40 +125,45 @@ impl Application<'_> {
     async fn open_tab(&self) {
         let browser = &self.world.browser;
         browser.open_tab().await;
-        let signed_out = json!({ "origin": self.site.url(), "storageTypes": "local_storage" });
+        let signed_out = json!({ "origin": self.url, "storageTypes": "local_storage" });
         browser.devtools("Storage.clearDataForOrigin", signed_out).await;
         watch_for(browser, &[PASSWORD_FIELD, self.login, self.start_page, self.node_cards]).await;
         if self.is_existing {
-            redirect_existing(self.world).await;
+            redirect_existing(browser, &self.nodes).await;
         }
     }
 
-    /// Visits the site until the browser has stored what it will.
+    /// Visits the site until the browser has stored what it will for a visitor and an administrator.
     async fn store(&self) {
         let browser = &self.world.browser;
-        browser.goto(&format!("{}/login", self.site.url())).await;
+        let first = browser.tab().await;
+        self.open_tab().await;
+        self.sign_in_administrator().await;
         if !self.is_existing {
+            browser
+                .wait_for("the service worker", "return navigator.serviceWorker.getRegistration().then(Boolean)")
+                .await;
             wait_until_kept(browser).await;
+            wait_until_stored(browser, "investigate").await;
         }
-        browser.goto("about:blank").await;
+        browser.close_tab(&first).await;
     }
 
     /// Returns the time in milliseconds until the page at `path` displays `css`.
     async fn open(&self, visit: Visit, path: &str, css: &str) -> f64 {
         let browser = &self.world.browser;
-        browser.devtools("Network.enable", json!({})).await;
         if visit.is_first {
-            forget_files(browser, &self.site.url()).await;
+            forget_files(browser, &self.url).await;
         }
         if visit.is_slow {
-            slow_down(browser).await;
+            browser.devtools("Emulation.setCPUThrottlingRate", json!({ "rate": 4 })).await;
         }
-        browser.goto(&format!("{}{path}", self.site.url())).await;
+        browser.goto(&format!("{}{path}", self.url)).await;
         shown_after(browser, css).await
     }
 
     /// Returns the times in milliseconds of [`WAITS`], each person in a new tab.
-    async fn waits(&self, visit: Visit) -> [f64; 5] {
+    async fn waits(&self, visit: Visit) -> [f64; 6] {
         let browser = &self.world.browser;
         let first = browser.tab().await;
         self.open_tab().await;
@@ -171,7 +179,15 @@ impl Application<'_> {
         self.sign_in_administrator().await;
         let cards = self.open(visit, self.dashboard, self.node_cards).await;
         browser.close_tab(&first).await;
-        [typing, handled, traveller, administrator, cards]
+
+        // The existing application displays no departures without a login.
+        let mut departures = traveller;
+        if !self.is_existing {
+            self.open_tab().await;
+            departures = self.open(visit, "/departures", START_PAGE).await;
+            browser.close_tab(&first).await;
+        }
+        [typing, handled, traveller, administrator, cards, departures]
     }
 
     /// Returns how long somebody who opens `path` waits for the login form and, after it was sent, for `css`.
@@ -191,16 +207,16 @@ impl Application<'_> {
         if self.is_existing {
             let signed_in = "localStorage.setItem('userRole', 'ADMIN'); localStorage.setItem('userId', 'admin');";
             browser.before_every_page(signed_in).await;
-            browser.goto(&format!("{}{}", self.site.url(), self.dashboard)).await;
+            browser.goto(&format!("{}{}", self.url, self.dashboard)).await;
         } else {
-            log_in(browser, &self.site.url(), "admin").await;
+            log_in(browser, &self.url, "admin").await;
         }
         browser.wait_for_element(self.node_cards).await;
     }
 }
 
-/// Makes the existing application of the current tab use the nodes of `world`: its build contains other addresses.
-async fn redirect_existing(world: &World) {
+/// Makes the existing application of the current tab use these nodes: its build contains other addresses.
+async fn redirect_existing(browser: &Browser, nodes: &[String]) {
     let script = format!(
         "const nodes = {}, send = window.fetch;
          let checked = 0;
@@ -210,9 +226,9 @@ async fn redirect_existing(world: &World) {
              if (node?.[1] && ++checked % nodes.length === 0) window.roundEnded?.();
              return response;
          }};",
-        json!(world.cluster.urls())
+        json!(nodes)
     );
-    world.browser.before_every_page(&script).await;
+    browser.before_every_page(&script).await;
 }
 
 /// Signs in at the pace of a person, and returns when the form was sent. Meanwhile, an application may load.
@@ -236,12 +252,46 @@ async fn existing_poll(existing: &Application<'_>) -> f64 {
     let first = browser.tab().await;
     // Not `open_tab`, whose search for elements in every frame would count as script.
     browser.open_tab().await;
-    redirect_existing(existing.world).await;
+    redirect_existing(browser, &existing.nodes).await;
     existing.sign_in_administrator().await;
     run_polls(browser, EXISTING_POLL, WARM_UP).await;
     let poll = script_time(browser, EXISTING_POLL, 30).await;
     browser.close_tab(&first).await;
     poll
+}
+
+/// Serves this application and then those that it is compared with. A slow connection leads to the nodes too.
+async fn applications(world: &World, is_slow: bool) -> Vec<Application<'_>> {
+    let link = SlowLink::default();
+    let reached = async |direct: &str| {
+        let port = url::Url::parse(direct).ok().and_then(|url| url.port()).expect("an address with a port");
+        if is_slow { format!("http://127.0.0.1:{}", link.to(port).await) } else { direct.to_owned() }
+    };
+    let mut nodes = Vec::new();
+    for url in world.cluster.urls() {
+        nodes.push(reached(&url).await);
+    }
+
+    assert!(folder_in(PRODUCTION).is_some(), "`cargo xtask bench` sets {PRODUCTION}");
+    let mut applications = Vec::new();
+    for variable in [PRODUCTION, REACT, BASELINE] {
+        let Some(folder) = folder_in(variable) else { continue };
+        let config = json!({ "nodes": nodes }).to_string();
+        let site = StaticSite::start(&folder, Some(config), None).await.expect("the folder can be served");
+        let is_existing = variable == REACT;
+        applications.push(Application {
+            world,
+            url: reached(&site.url()).await,
+            _site: site,
+            nodes: nodes.clone(),
+            is_existing,
+            login: if is_existing { PASSWORD_FIELD } else { LOGIN },
+            start_page: if is_existing { EXISTING_START_PAGE } else { START_PAGE },
+            dashboard: if is_existing { "/dashboard" } else { "/admin" },
+            node_cards: if is_existing { EXISTING_NODE_CARDS } else { NODE_CARDS },
+        });
+    }
+    applications
 }
 
 /// Prints the rows of one kind of visit. The first application is this one.
@@ -261,40 +311,31 @@ async fn compare(applications: &[Application<'_>], visit: Visit) {
     let device = if visit.is_slow { ", CPU ÷ 4, 1.6 Mbit/s, 150 ms" } else { "" };
     println!("\n{} visit{device}", if visit.is_first { "first" } else { "later" });
     for (wait, what) in WAITS.into_iter().enumerate() {
-        let of = |loads: &Vec<[f64; 5]>| median(loads.iter().map(|waits| waits[wait]).collect());
-        row(what, of(&measured[0]), measured.get(1).map(of));
+        let of = |loads: &Vec<[f64; 6]>| median(loads.iter().map(|waits| waits[wait]).collect());
+        row(what, of(&measured[0]), measured[1..].iter().map(of));
     }
 }
 
 #[tokio::test]
-async fn what_a_person_waits_for() {
+async fn what_a_person_waits_for_on_a_first_visit() {
     let world = &World::start().await;
-    let config = json!({ "nodes": world.cluster.urls() }).to_string();
-    let site = site_of("VCUBE_PRODUCTION", Some(config)).await.expect("`cargo xtask bench` sets VCUBE_PRODUCTION");
-    let ours = Application {
-        world,
-        site,
-        is_existing: false,
-        login: LOGIN,
-        start_page: START_PAGE,
-        dashboard: "/admin",
-        node_cards: NODE_CARDS,
-    };
-    let existing = site_of("VCUBE_REACT", None).await.map(|site| Application {
-        world,
-        site,
-        is_existing: true,
-        login: PASSWORD_FIELD,
-        start_page: EXISTING_START_PAGE,
-        dashboard: "/dashboard",
-        node_cards: EXISTING_NODE_CARDS,
-    });
-    let applications: Vec<Application<'_>> = [ours].into_iter().chain(existing).collect();
-    for (is_first, is_slow) in [(true, false), (true, true), (false, false), (false, true)] {
-        compare(&applications, Visit { is_first, is_slow }).await;
+    for is_slow in [false, true] {
+        compare(&applications(world, is_slow).await, Visit { is_first: true, is_slow }).await;
     }
+}
 
-    let theirs = match applications.get(1) {
+#[tokio::test]
+async fn what_a_person_waits_for_on_a_later_visit() {
+    let world = &World::start().await;
+    for is_slow in [false, true] {
+        compare(&applications(world, is_slow).await, Visit { is_first: false, is_slow }).await;
+    }
+}
+
+#[tokio::test]
+async fn what_a_poll_costs() {
+    let world = &World::start().await;
+    let theirs = match applications(world, false).await.iter().find(|application| application.is_existing) {
         Some(existing) => Some(existing_poll(existing).await),
         None => None,
     };

@@ -1,11 +1,11 @@
-//! Tests the static login form before the application runs.
+//! Tests the first frame, a login form or the outline of a page, before the application runs.
 
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use reference_cluster::seed::demo_account;
 use serde_json::json;
 
 use crate::support::browser::{Browser, Look};
-use crate::support::world::{World, serve_with_held_wasm};
+use crate::support::world::{World, log_in, serve_with_held_wasm};
 
 #[tokio::test]
 async fn what_is_typed_and_sent_before_the_application_runs_signs_in() {
@@ -146,6 +146,56 @@ async fn the_form_speaks_the_chosen_language() {
     browser.run("localStorage.setItem('vcube.lang', 'en')").await;
     browser.goto(&format!("{}/login", site.url())).await;
     assert_eq!(browser.run("return document.querySelector('#boot button').textContent").await, json!("Sign in"));
+}
+
+#[tokio::test]
+async fn the_first_frame_speaks_the_first_language_of_the_browser_that_the_application_has() {
+    let (site, _held) = serve_with_held_wasm("{}").await;
+    let browser = Browser::start(Look { language: "de-DE,en-GB,fr", ..Look::default() }).await;
+    browser.before_every_page("localStorage.setItem('vcube.lang', 'unknown')").await;
+    for (path, text) in [("/login", "Password"), ("/login?tab=user", "Create a user account"), ("/nowhere", "Loading…")]
+    {
+        browser.goto(&format!("{}{path}", site.url())).await;
+        browser.wait_for_text("#boot > .page:not([hidden])", text).await;
+    }
+}
+
+#[tokio::test]
+async fn every_page_begins_as_an_outline_and_nothing_of_it_moves_when_the_application_takes_over() {
+    const PLACES: &str = "
+        const page = document.querySelector('.page:not([hidden])'), heading = page.querySelector('h1');
+        const places = [page, heading, ...document.querySelectorAll('.brand, .header-sign-in:not([hidden])')]
+            .map(element => element.getBoundingClientRect()).map(({ x, y }) => [x, y]);
+        return [page.dataset.layout, heading.textContent.replace(/\\s\\d$/, ''), places]";
+    let operating =
+        ["/", "/admin/incidents", "/nodes/1", "/cluster", "/bookings", "/live", "/performance", "/research"];
+    let visits: [(Option<&str>, &[&str]); 4] = [
+        (None, &["/departures", "/guide", "/lab", "/login?tab=provider"]),
+        (Some("user"), &["/departures", "/trips", "/settings"]),
+        (Some("provider"), &["/provider-dashboard"]),
+        (Some("admin"), &operating),
+    ];
+    let cluster = Cluster::start(ClusterOptions::default()).await.expect("a cluster with a leader");
+    let (site, held) = serve_with_held_wasm(&json!({ "nodes": cluster.urls() }).to_string()).await;
+    let browser = Browser::start(Look::default()).await;
+
+    for (account, paths) in visits {
+        if let Some(account) = account {
+            browser.run("sessionStorage.clear()").await;
+            log_in(&browser, &site.url(), account).await;
+        }
+        for (path, width) in paths.iter().zip([1280, 320].into_iter().cycle()) {
+            browser.resize(width, 800).await;
+            held.send_replace(true);
+            browser.goto(&format!("{}{path}", site.url())).await;
+            browser.wait_for_text("#boot > .page:not([hidden]) .outline", "Chargement").await;
+            let outline = browser.run(PLACES).await;
+
+            held.send_replace(false);
+            browser.wait_for_element("main[data-page]").await;
+            assert_eq!(browser.run(PLACES).await, outline, "{path} at {width} px");
+        }
+    }
 }
 
 #[tokio::test]

@@ -2,7 +2,9 @@
 //! offered to another.
 
 pub mod devices;
+pub mod distant_nodes;
 pub mod first_frame;
+pub mod saved_password;
 pub mod stored;
 
 use fantoccini::wd::WindowHandle;

@@ -37,6 +37,10 @@ pub struct Look {
     pub v8_options: &'static str,
     /// Whether the test needs a Chromium with a user interface, which takes three times as much processor time.
     pub has_interface: bool,
+    /// Whether the password manager is on, which drivers turn off. Chromium has one only with a user interface.
+    pub saves_passwords: bool,
+    /// The SHA-256 of a public key that Chromium trusts, in Base64. With `any_certificate`, it would cache nothing.
+    pub trusted_key: Option<&'static str>,
 }
 
 impl Default for Look {
@@ -51,6 +55,8 @@ impl Default for Look {
             any_certificate: false,
             v8_options: "",
             has_interface: false,
+            saves_passwords: false,
+            trusted_key: None,
         }
     }
 }
@@ -255,7 +261,38 @@ impl Browser {
     /// Sends a command of Chromium's DevTools protocol to the current tab, and returns the response. Requires Chromium.
     pub async fn devtools(&self, command: &'static str, parameters: Value) -> Value {
         assert_eq!(self.engine, Engine::Chromium, "{command} requires Chromium");
-        self.client.issue_cmd(DevTools(command, parameters)).await.expect("Chromium accepts the command")
+        let body = json!({ "cmd": command, "params": parameters });
+        self.client.issue_cmd(VendorCommand("goog/cdp/execute", body)).await.expect("Chromium accepts the command")
+    }
+
+    /// Saves a password for `site` in the browser's own password manager. Requires [`Look::saves_passwords`].
+    pub async fn save_password(&self, site: &str, username: &str, password: &str) {
+        let given = format!("const [url, username, password] = {};", json!([site, username, password]));
+        let saved = if self.engine == Engine::Firefox {
+            let add = "const login = Cc['@mozilla.org/login-manager/loginInfo;1'].createInstance(Ci.nsILoginInfo);
+                       login.init(url, url, null, username, password);
+                       await Services.logins.addLoginAsync(login);
+                       return true";
+            self.set_firefox_context("chrome").await;
+            let saved = self.run_async(&format!("{given} {add}")).await;
+            self.set_firefox_context("content").await;
+            saved
+        } else {
+            let add = "const manager = chrome.passwordsPrivate;
+                       await manager.getSavedPasswordList();
+                       await manager.addPassword({ url, username, password, note: '', useAccountStore: false });
+                       while ((await manager.getSavedPasswordList()).length === 0);
+                       return true";
+            self.goto("chrome://password-manager/passwords").await;
+            self.run_async(&format!("{given} {add}")).await
+        };
+        assert_eq!(saved, true, "the password is saved");
+    }
+
+    /// Chooses whether scripts run in the page (`content`) or in Firefox's own interface (`chrome`).
+    async fn set_firefox_context(&self, context: &str) {
+        let command = VendorCommand("moz/context", json!({ "context": context }));
+        self.client.issue_cmd(command).await.expect("Firefox accepts the command");
     }
 
     /// Returns the number of bytes in use after a garbage collection, on the page's heap and outside it.
@@ -312,17 +349,17 @@ impl Browser {
     }
 }
 
-/// A command of Chromium's DevTools protocol, sent through the driver.
+/// A command that only one driver has: its path and its body.
 #[derive(Debug)]
-struct DevTools(&'static str, Value);
+struct VendorCommand(&'static str, Value);
 
-impl WebDriverCompatibleCommand for DevTools {
+impl WebDriverCompatibleCommand for VendorCommand {
     fn endpoint(&self, base_url: &url::Url, session_id: Option<&str>) -> Result<url::Url, url::ParseError> {
-        base_url.join(&format!("session/{}/goog/cdp/execute", session_id.unwrap_or_default()))
+        base_url.join(&format!("session/{}/{}", session_id.unwrap_or_default(), self.0))
     }
 
     fn method_and_body(&self, _: &url::Url) -> (http::Method, Option<String>) {
-        (http::Method::POST, Some(json!({ "cmd": self.0, "params": self.1 }).to_string()))
+        (http::Method::POST, Some(self.1.to_string()))
     }
 }
 

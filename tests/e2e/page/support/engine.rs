@@ -100,6 +100,9 @@ fn chromium(look: Look, profile: &Path) -> Value {
         // Otherwise the page would need HTTPS to ask for permissions.
         arguments.push(format!("--unsafely-treat-insecure-origin-as-secure=http://booking.example:{port}"));
     }
+    if let Some(key) = look.trusted_key {
+        arguments.push(format!("--ignore-certificate-errors-spki-list={key}"));
+    }
     if !look.v8_options.is_empty() {
         arguments.push(format!("--js-flags={}", look.v8_options));
     }
@@ -112,6 +115,9 @@ fn chromium(look: Look, profile: &Path) -> Value {
             },
         },
     });
+    if look.saves_passwords {
+        options["goog:chromeOptions"]["excludeSwitches"] = json!(["enable-automation"]);
+    }
     if let Some(shell) = headless_shell(profile).filter(|_| !look.has_interface) {
         options["goog:chromeOptions"]["binary"] = shell.into();
     }
@@ -130,10 +136,17 @@ fn headless_shell(profile: &Path) -> Option<String> {
 
 fn firefox(look: Look, profile: &Path) -> Value {
     write(&profile.join("chrome"), "userChrome.css", NARROW_WINDOW);
+    let mut arguments = vec![json!("--headless"), json!("--profile"), json!(profile)];
+    if look.saves_passwords {
+        // Only a script of Firefox's own interface can save one.
+        arguments.push(json!("--remote-allow-system-access"));
+    }
     json!({
         "moz:firefoxOptions": {
-            "args": ["--headless", "--profile", profile],
+            "args": arguments,
             "prefs": {
+                "signon.rememberSignons": look.saves_passwords,
+                "signon.autofillForms": look.saves_passwords,
                 "toolkit.legacyUserProfileCustomizations.stylesheets": true,
                 "intl.accept_languages": look.language,
                 "layout.css.prefers-color-scheme.content-override": if look.dark { 0 } else { 1 },

@@ -12,7 +12,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use vcube_web::{Configuration, Files, Server};
 
-use super::{copy_all, make_another_build, sign_in, start};
+use super::{copy_all, make_another_build, open, sign_in, start, wait_until_offered};
 use crate::support::browser::{Browser, Look};
 use crate::support::world::dist;
 
@@ -85,6 +85,32 @@ async fn a_site_below_a_path_says_that_it_needs_the_root_of_its_host() {
     let browser = Browser::start(Look::default()).await;
     browser.goto(&format!("{}/booking/index.html", site.url())).await;
     browser.wait_for_text("#stopped[role=alert]", "à la racine de son hôte").await;
+}
+
+#[tokio::test]
+async fn a_site_that_was_built_for_a_path_says_that_it_needs_the_root_of_its_host() {
+    let folder = tempfile::tempdir().expect("a folder");
+    copy_all(&dist(), &folder.path().join("booking"));
+    let index = folder.path().join("booking/index.html");
+    let html = fs::read_to_string(&index).expect("the page").replace("Content-Security-Policy", "");
+    let html = html.replace("\"/app-", "\"/booking/app-").replace("\"/style-", "\"/booking/style-");
+    fs::write(&index, html.replace("vcube.wasm });", "vcube.wasm }).then(() => window.hasRun = true)"))
+        .expect("the page is written");
+    let site = StaticSite::start(folder.path(), None, None).await.expect("the site can be served");
+    let browser = Browser::start(Look::default()).await;
+    browser.goto(&format!("{}/booking/", site.url())).await;
+    browser.wait_for("the application", "return window.hasRun").await;
+    browser.wait_for_text("#stopped[role=alert]", "à la racine de son hôte").await;
+}
+
+#[tokio::test]
+async fn a_stored_build_that_cannot_start_is_followed_by_a_new_one() {
+    let (world, host) = start().await;
+    world.browser.before_every_page("WebAssembly.instantiate = () => new Promise(() => {})").await;
+    world.browser.goto("about:blank").await;
+    host.deploy(1);
+    open(&world, &host, "/login").await;
+    wait_until_offered(&world.browser, 1).await;
 }
 
 /// Regression test: any JSON replaced the stored configuration, so a wrong value locked out returning visitors too.
