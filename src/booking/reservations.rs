@@ -9,7 +9,7 @@ use crate::i18n::booking::booking;
 /// Sorts `reservations`, newest first, and removes duplicates, which a node may send.
 pub fn newest_first(reservations: Vec<Reservation>) -> Vec<Reservation> {
     let mut listed = unique_by(reservations, |reservation| reservation.id.clone());
-    listed.sort_by(Reservation::newer_first);
+    failover::sort::by(&mut listed, Reservation::newer_first);
     listed
 }
 

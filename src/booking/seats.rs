@@ -19,7 +19,7 @@ impl SeatPlan {
     /// Creates the seat plan from a node's answer.
     pub fn new(vehicle_id: String, seats: Vec<Seat>) -> Self {
         let mut seats = unique_by(seats, |seat| seat.id.clone());
-        seats.sort_by_cached_key(|seat| (label_order(&seat.label), seat.id.clone()));
+        failover::sort::by_key(&mut seats, |seat| (label_order(&seat.label), seat.id.clone()));
         Self { vehicle_id, seats }
     }
 }

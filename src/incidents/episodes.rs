@@ -99,7 +99,7 @@ impl Episodes {
     pub fn among<'a>(&'a self, incidents: &'a [Incident]) -> Vec<Listed<'a>> {
         let mut all: Vec<_> =
             incidents.iter().map(Listed::Incident).chain(self.0.iter().map(Listed::Episode)).collect();
-        all.sort_by_key(|listed| std::cmp::Reverse(listed.key().0));
+        failover::sort::by_key(&mut all, |listed| std::cmp::Reverse(listed.key().0));
         all
     }
 

@@ -321,7 +321,7 @@ impl IncidentLog {
 
     /// The core forgets the speed of a node that is reset, chosen or removed, and will never say that it keeps pace again.
     fn forget_speed(&mut self, is_meant: &dyn Fn(&str) -> bool, end: IncidentEnd, at_ms: u64) {
-        self.slow = self.slow.iter().filter(|node| !is_meant(node)).cloned().collect();
+        self.slow.retain(|node| !is_meant(node));
         self.slowness.release_all(is_meant, end, at_ms);
     }
 

@@ -34,7 +34,7 @@ pub fn TripsPage() -> impl IntoView {
     });
     let shown = Memo::new(move |_| {
         let mut shown = state.with(|next, _| state.excerpt.of(next.iter().copied()));
-        shown.sort_by_key(|trip| !is_asked(trip));
+        failover::sort::by_key(&mut shown, |trip| !is_asked(trip));
         shown
     });
     let content = view! {

@@ -80,7 +80,7 @@ fn parts(matrix: &OpinionMatrix, reached: &[usize], mut group: Vec<usize>) -> Ve
         let places = 0..matrix.members.len();
         places.filter(|to| part.iter().any(|from| matrix.opinions[*from][*to].says(PeerState::Faulty))).count()
     };
-    parts.sort_by_cached_key(|part| (std::cmp::Reverse(part.len()), lost(part)));
+    failover::sort::by_key(&mut parts, |part| (std::cmp::Reverse(part.len()), lost(part)));
     parts
 }
 

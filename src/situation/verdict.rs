@@ -229,7 +229,7 @@ impl<'a> Judge<'a> {
         let members = members.filter(|member| member.alone_since.is_none());
         let mut leaders: Vec<_> =
             members.filter_map(|member| Some((member.term?, member.leads_since?, member))).collect();
-        leaders.sort_by_key(|(term, ..)| std::cmp::Reverse(*term));
+        failover::sort::by_key(&mut leaders, |(term, ..)| std::cmp::Reverse(*term));
         let (&(term, since, leader), others) = leaders.split_first()?;
         let (old_term, _, deposed) = others.iter().find(|(_, _, other)| other.asked >= since + CLAIM_HOLDS)?;
         let (leader, deposed) = (leader.index, deposed.index);

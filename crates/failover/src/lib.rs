@@ -173,6 +173,8 @@ mod selection;
 mod service;
 mod slowness;
 pub mod snapshot;
+#[doc(hidden)]
+pub mod sort;
 mod speed;
 mod state;
 pub mod stats;

@@ -72,7 +72,7 @@ impl NodeList {
             self.nodes.push(node);
         }
         self.own_order = (0..self.nodes.len()).collect();
-        self.own_order.sort_by_key(|index| self.nodes[*index].rank);
+        crate::sort::by_key(&mut self.own_order, |index| self.nodes[*index].rank);
         added
     }
 }

@@ -78,8 +78,7 @@ impl Failover {
         let distinct =
             self.nodes.iter().filter(|node| !node.identity.is_foreign() && node.identity.same_as().is_none());
         let mut applied: Vec<u64> = distinct.map(|node| node.reported.applied).filter(|at| *at > 0).collect();
-        applied.sort();
-        applied.reverse();
+        crate::sort::by(&mut applied, |a, b| b.cmp(a));
         // No log is that long, and JavaScript cannot represent larger integers exactly.
         let longest = 1 << 53;
         let bound = match applied.len() {

@@ -75,9 +75,8 @@ impl Timers {
 
     /// Keeps the entries for which `live` returns true, without duplicates.
     pub fn retain(&mut self, live: impl Fn(Timestamp, Timer) -> bool) {
-        let mut entries = std::mem::take(&mut self.0).into_vec();
-        entries.retain(|Reverse((at, timer))| live(*at, *timer));
-        entries.sort();
+        self.0.retain(|Reverse((at, timer))| live(*at, *timer));
+        let mut entries = std::mem::take(&mut self.0).into_sorted_vec();
         entries.dedup();
         self.0 = entries.into();
     }

@@ -138,7 +138,7 @@ impl ApiService {
         let path = format!("{RESERVATIONS}?limit={limit}");
         Box::pin(async move {
             let mut listed: Listed<Ticket> = self.load_list(self.client().get(&path)).await?;
-            listed.entries.sort_by(|a, b| a.reservation.newer_first(&b.reservation));
+            failover::sort::by(&mut listed.entries, |a, b| a.reservation.newer_first(&b.reservation));
             listed.entries.truncate(limit);
             Ok(listed)
         })

@@ -128,7 +128,7 @@ impl MyTrips {
         self.all.value().with(|all| {
             let (mut next, earlier) = divided(all.as_deref().unwrap_or_default(), now);
             self.loader.records.with(|records| {
-                next.sort_by_cached_key(|trip| {
+                failover::sort::by_key(&mut next, |trip| {
                     records.get(&trip.vehicle_id).and_then(|record| record.disruption(trip, now)).is_none()
                         || self.seen.with(|seen| seen.knows_the_end_of(trip))
                 });

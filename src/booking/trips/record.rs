@@ -54,7 +54,7 @@ impl Record {
     /// Creates the record from the `tickets` of one trip.
     pub fn of(mut tickets: Vec<&Ticket>) -> Self {
         let booked_at = |ticket: &Ticket| ticket.reservation.created_at.map_or(0.0, |at| at.0);
-        tickets.sort_by(|a, b| booked_at(a).total_cmp(&booked_at(b)));
+        failover::sort::by(&mut tickets, |a, b| booked_at(a).total_cmp(&booked_at(b)));
         let held = || tickets.iter().filter(|ticket| ticket.reservation.holds());
         let has_changed = |ticket: &&&Ticket| {
             ticket

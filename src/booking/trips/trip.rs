@@ -41,7 +41,7 @@ impl Trip {
         let Some(labels) = labels else { return };
         self.seats.iter_mut().zip(labels).for_each(|(seat, label)| seat.label = label);
         // A seat that was cancelled and booked again is listed twice, and the present reservation comes first.
-        self.seats.sort_by_cached_key(|seat| {
+        failover::sort::by_key(&mut self.seats, |seat| {
             let is_gone = !seat.reservation.holds();
             (is_gone, label_order(&seat.label), seat.reservation.id.clone())
         });
@@ -107,8 +107,8 @@ pub fn divided(trips: &[Trip], now: Moment) -> (Vec<&Trip>, Vec<&Trip>) {
     earlier.retain(|trip| trip.held().next().is_some());
     let at = |trip: &Trip| trip.leaves_at().map_or(i64::MAX, |at| at.0 as i64);
     // Cancelled trips come last, after those without a time.
-    next.sort_by_cached_key(|trip| (trip.held().next().is_none(), at(trip)));
-    earlier.sort_by_cached_key(|trip| Reverse(at(trip)));
+    failover::sort::by_key(&mut next, |trip| (trip.held().next().is_none(), at(trip)));
+    failover::sort::by_key(&mut earlier, |trip| Reverse(at(trip)));
     (next, earlier)
 }
 

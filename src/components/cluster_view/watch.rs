@@ -54,7 +54,9 @@ pub fn use_watch() -> Watch {
 fn chosen(states: &[NodeState], nodes: usize) -> Vec<usize> {
     let mut places: Vec<usize> = (0..nodes).collect();
     if nodes > WATCHED {
-        places.sort_by_key(|place| states.get(*place).copied().unwrap_or(NodeState::Unknown).urgency());
+        failover::sort::by_key(&mut places, |place| {
+            states.get(*place).copied().unwrap_or(NodeState::Unknown).urgency()
+        });
         places.truncate(WATCHED);
         places.sort();
     }

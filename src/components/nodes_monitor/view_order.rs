@@ -58,7 +58,7 @@ pub fn ordered(states: &[NodeState], filter: StateFilter, matches: impl Fn(usize
     let mut shown: Vec<usize> =
         (0..states.len()).filter(|&index| filter.admits(states[index]) && matches(index)).collect();
     if states.len() >= MANY {
-        shown.sort_by_key(|&index| states[index].urgency());
+        failover::sort::by_key(&mut shown, |&index| states[index].urgency());
     }
     shown
 }

@@ -46,7 +46,7 @@ pub(super) async fn load(connection: &Connection) -> Result<Vec<Incident>, Error
     let texts = connection.run(all).await?;
     let read = |text: &JsValue| serde_json::from_str(&text.as_string()?).ok();
     let mut incidents: Vec<Incident> = texts.iter().filter_map(read).collect();
-    incidents.sort_by_key(|incident| std::cmp::Reverse(incident.began_ms));
+    failover::sort::by_key(&mut incidents, |incident| std::cmp::Reverse(incident.began_ms));
     Ok(incidents)
 }
 

@@ -45,7 +45,7 @@ pub(super) fn charts() -> impl IntoView {
 fn at_the_site(in_utc: &[Point], offset_minutes: i64) -> Vec<Point> {
     let moved = |hour: &Point| Point { at: (hour.at + offset_minutes.div_euclid(60) as f64).rem_euclid(24.0), ..*hour };
     let mut hours: Vec<Point> = in_utc.iter().map(moved).collect();
-    hours.sort_by(|a, b| a.at.total_cmp(&b.at));
+    failover::sort::by(&mut hours, |a, b| a.at.total_cmp(&b.at));
     hours
 }
 

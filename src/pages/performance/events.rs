@@ -107,7 +107,7 @@ fn events(results: &TestResults, outages: &[Outage], position: &dyn Fn(&str) -> 
             all.push(Event { what: What::Down(node), from, to, is_seen_here: true });
         }
     }
-    all.sort_by(|a, b| a.from.total_cmp(&b.from));
+    failover::sort::by(&mut all, |a, b| a.from.total_cmp(&b.from));
     all
 }
 

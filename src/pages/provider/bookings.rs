@@ -178,7 +178,7 @@ async fn labelled(
 
 /// Sorts the reservations of a departure by seat. Those that hold no seat come last.
 pub fn by_seat(mut bookings: Vec<SeatBooking>) -> Vec<SeatBooking> {
-    bookings.sort_by_cached_key(|booked| {
+    failover::sort::by_key(&mut bookings, |booked| {
         (!booked.reservation.holds(), label_order(&booked.seat), booked.reservation.id.clone())
     });
     bookings

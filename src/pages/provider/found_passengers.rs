@@ -100,7 +100,7 @@ impl FoundPassengers {
             let Some(typed) = typed.get() else { return Vec::new() };
             let mut found: Vec<SeatBooking> =
                 known.read().iter().filter(|one| describes(&typed, &one.reservation)).cloned().collect();
-            found.sort_by(|SeatBooking { reservation: a, .. }, SeatBooking { reservation: b, .. }| {
+            failover::sort::by(&mut found, |SeatBooking { reservation: a, .. }, SeatBooking { reservation: b, .. }| {
                 b.holds().cmp(&a.holds()).then_with(|| a.newer_first(b))
             });
             let (day, now) = (state.address.with(|address| address.filter.day), state.now.get());
@@ -111,7 +111,7 @@ impl FoundPassengers {
             };
             let mut found: Vec<_> =
                 unique_by(found, |one| reference(&one.reservation)).into_iter().filter_map(dated).collect();
-            found.sort_by_key(|(place, _)| *place);
+            failover::sort::by_key(&mut found, |(place, _)| *place);
             for (_, one) in found.iter_mut().take(DISPLAYED) {
                 one.seat = seats_of(&one.reservation, &known.read());
             }

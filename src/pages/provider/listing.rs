@@ -55,7 +55,7 @@ impl Listing {
         };
         let mut listed: Vec<_> =
             offers.iter().map(|offer| (offer.vehicle.leaves_at(), offer)).filter(is_listed).collect();
-        listed.sort_by_cached_key(|&(leaves, offer)| (rank(leaves, now), offer.vehicle.id.as_str()));
+        failover::sort::by_key(&mut listed, |&(leaves, offer)| (rank(leaves, now), offer.vehicle.id.as_str()));
         let page = match listed.iter().position(|(_, offer)| is_in_view(offer)) {
             Some(index) => index / PAGE_SIZE,
             None => address.page.min(listed.len().saturating_sub(1) / PAGE_SIZE),

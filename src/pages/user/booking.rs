@@ -253,7 +253,9 @@ impl Booking {
         if search.sort == Sort::FreeSeats {
             found.iter_mut().for_each(|(offer, vehicle)| offer.free = self.free.of(&vehicle.id));
         }
-        found.sort_by(|(a, vehicle), (b, other)| search.order(a, b).then_with(|| vehicle.id.cmp(&other.id)));
+        failover::sort::by(&mut found, |(a, vehicle), (b, other)| {
+            search.order(a, b).then_with(|| vehicle.id.cmp(&other.id))
+        });
         found
     }
 

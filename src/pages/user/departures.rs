@@ -45,7 +45,9 @@ fn grouped(found: Vec<(Offer, Vehicle)>, sort: Sort) -> Vec<Group> {
 /// Returns the ids of the departures in the order of time, which does not depend on their free seats.
 fn soonest(found: &[(Offer, Vehicle)]) -> Vec<String> {
     let mut found: Vec<&(Offer, Vehicle)> = found.iter().collect();
-    found.sort_by(|(a, vehicle), (b, other)| Search::default().order(a, b).then_with(|| vehicle.id.cmp(&other.id)));
+    failover::sort::by(&mut found, |(a, vehicle), (b, other)| {
+        Search::default().order(a, b).then_with(|| vehicle.id.cmp(&other.id))
+    });
     found.into_iter().map(|(_, vehicle)| vehicle.id.clone()).collect()
 }
 

@@ -78,7 +78,7 @@ impl Failover {
         self.recheck.last = Some(now);
         let mut indexes: Vec<usize> = (0..self.nodes.len()).collect();
         if indexes.len() > self.policy.eager_nodes {
-            indexes.sort_by_key(|index| self.nodes[*index].probes.last_ended);
+            crate::sort::by_key(&mut indexes, |index| self.nodes[*index].probes.last_ended);
             indexes.truncate(self.policy.eager_nodes);
         }
         for index in indexes {
