@@ -1,7 +1,7 @@
 //! Stable sorts for code that browsers download, here and in the application.
 //!
-//! A sort of `std` is compiled again for each closure, which adds over a kilobyte after compression. With those, the
-//! traveller's page measured 2 % more. These functions share one sort, of indexes.
+//! A sort of `std` is compiled again for each closure. With those, the traveller's page measured 8 KB more in brotli,
+//! and the whole site 22 KB. These functions share one sort, of indexes.
 
 use std::cmp::Ordering;
 
