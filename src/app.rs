@@ -18,7 +18,8 @@ use web_sys::Element;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::booking::orders::Orders;
-use crate::browser::first_frame::{self, EarlyInput, FormUse};
+use crate::browser::first_frame::{self, EarlyInput, FormUse, SIGN_IN_LINK};
+use crate::components::form::focus;
 use crate::config::load::Unavailable;
 use crate::config::{ConfigProblem, DemoAccounts};
 use crate::hooks::provide_visibility;
@@ -59,9 +60,13 @@ use crate::store::theme::ThemeChoice;
 pub fn mount(loaded: Loaded, api: ApiService, handed: Option<Account>) {
     let keeps = first_frame::is_keep_ticked();
     let form = first_frame::form_use();
+    let is_link_focused = document().active_element().is_some_and(|element| element.id() == SIGN_IN_LINK);
     let typed = first_frame::take_over();
     let typed = EarlyInput::new(typed).with_keep(keeps);
     leptos::mount::mount_to_body(move || view! { <App loaded=loaded api=api typed=typed form=form handed=handed /> });
+    if is_link_focused {
+        focus(SIGN_IN_LINK);
+    }
 }
 
 /// Mounts the page that explains why the configuration is invalid and the application cannot start.

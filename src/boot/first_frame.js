@@ -2,7 +2,7 @@
 // src/browser/first_frame.rs what a person does with the form.
 "use strict";
 {
-  const { page, role } = vcube.visit;
+  const { page, pageWithSession, role } = vcube.visit;
   const language = document.documentElement.lang;
   const frame = document.getElementById("boot");
   const form = frame.querySelector("form");
@@ -11,35 +11,60 @@
     element.textContent = element.dataset[language];
   }
 
-  const isLogin = page?.layout === "login";
-  const tab = new URLSearchParams(location.search).get("tab");
-  if (!isLogin) {
-    showHeader();
-    showOutline(page?.heading);
-  } else if (Object.hasOwn(vcube.registrationHeadings, tab)) {
-    showOutline(vcube.registrationHeadings[tab]);
+  const query = new URLSearchParams(location.search);
+  const here = location.pathname + location.search;
+  const registration = query.get("tab");
+  if (page?.layout !== "login") {
+    showPage(page);
+  } else if (Object.hasOwn(vcube.registrationHeadings, registration)) {
+    showOutline("login", vcube.registrationHeadings[registration]);
+  } else if (pageWithSession === page) {
+    showForm(query.get("next"));
   } else {
-    showForm();
+    showForm(here);
+    // Browsers have no locks on plain HTTP, and may refuse them.
+    expectSessionOfAnotherTab().catch(() => {});
   }
 
-  function showHeader() {
-    frame.querySelector(".header-page").textContent = page?.name[language] ?? "";
-    const isPublic = page?.roles.length === 0;
-    frame.querySelector(".header-sign-in").hidden = Boolean(role) || !isPublic;
+  /** A new tab is given the session of a signed-in one, each of which holds a lock (src/session/handover.rs). */
+  async function expectSessionOfAnotherTab() {
+    const { held } = await navigator.locks.query();
+    const isOffered = held.some(({ name }) => name.startsWith("vcube.signed-in."));
+    if (isOffered && !form.matches(":focus-within")) showPage(pageWithSession);
   }
 
-  function showOutline(heading) {
+  function showPage(coming) {
+    frame.querySelector(".header-page").textContent = coming?.name[language] ?? "";
+
+    const signIn = frame.querySelector(".header-sign-in");
+    const isPublic = coming?.roles.length === 0;
+    signIn.hidden = Boolean(role) || !isPublic;
+    if (query.has("vehicle")) leadBack(signIn, here);
+
+    showOutline(coming?.layout, coming?.heading);
+  }
+
+  function showOutline(layout, heading) {
     // Browsers put saved passwords into hidden forms too.
     form.remove();
+    frame.querySelector("#boot-login").hidden = true;
 
-    const outline = document.getElementById("boot-outline");
-    outline.dataset.layout = page?.layout ?? "";
+    const outline = frame.querySelector("#boot-outline");
+    outline.dataset.layout = layout ?? "";
     outline.querySelector("h1").textContent = heading?.[language] ?? document.title;
     outline.hidden = false;
   }
 
-  function showForm() {
-    document.getElementById("boot-login").hidden = false;
+  /** Makes a link to the login page lead to `next` afterwards. */
+  function leadBack(link, next) {
+    const url = new URL(link.href);
+    url.searchParams.set("next", next);
+    link.href = url;
+  }
+
+  function showForm(next) {
+    frame.querySelector("#boot-login").hidden = false;
+    if (next) frame.querySelectorAll(".tab[href]").forEach((tab) => leadBack(tab, next));
 
     // When they fill in a form, Chromium sends no such event, Firefox a replacement, and extensions untrusted ones.
     form.addEventListener("beforeinput", ({ isTrusted, inputType }) => {

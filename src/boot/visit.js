@@ -10,7 +10,7 @@
   const role = storedRole();
   // A tab that a link of the application has opened may be given the session of another tab.
   const isVisitor = !role && !document.referrer.startsWith(`${location.origin}/`);
-  vcube.visit = { role, page: comingPage() };
+  vcube.visit = { role, page: comingPage(isVisitor), pageWithSession: comingPage(false) };
 
   /** Returns the language in which the application will start (`Lang::first_of`). */
   function language() {
@@ -27,7 +27,7 @@
   }
 
   /** Returns an entry of `vcube.pages`, or nothing if the page cannot be known, does not exist or is refused. */
-  function comingPage() {
+  function comingPage(isVisitor) {
     const path = location.pathname.replace(/(.)\/$/, "$1");
     if (vcube.toHome.includes(path)) {
       return isVisitor ? pageAt("/login") : vcube.pages.find((page) => page.homeOf === role);

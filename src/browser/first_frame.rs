@@ -16,6 +16,8 @@ const FRAME: &str = "boot";
 pub const EMAIL: &str = "login-email";
 pub const PASSWORD: &str = "login-password";
 pub(crate) const KEEP: &str = "login-keep";
+/// The id of the link to the login in the header, in the frame and in the application.
+pub(crate) const SIGN_IN_LINK: &str = "sign-in";
 /// The id of the message that the HTML displays when the application cannot start.
 const STOPPED: &str = "stopped";
 /// The attribute that the page's inline script sets on the form when the user has submitted it.

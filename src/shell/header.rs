@@ -6,6 +6,7 @@ use leptos_router::components::A;
 use leptos_router::hooks::{use_location, use_navigate};
 
 use crate::api_service::endpoints::auth::UserRole;
+use crate::browser::first_frame::SIGN_IN_LINK;
 use crate::components::disclosure::Disclosure;
 use crate::components::form::choosing;
 use crate::hooks::value_in;
@@ -79,7 +80,7 @@ fn sign_in_link() -> impl IntoView {
         }
     };
     view! {
-        <a class="btn btn-small header-sign-in" href=address data-testid="sign-in">
+        <a id=SIGN_IN_LINK class="btn btn-small header-sign-in" href=address data-testid="sign-in">
             {move || common().to_login}
         </a>
     }

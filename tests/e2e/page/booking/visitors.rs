@@ -209,7 +209,7 @@ async fn temporary_passwords_that_arrive_late_are_all_shown() {
     let world = one_node(false).await;
     let browser = &world.browser;
     world.log_in("admin").await;
-    browser.follow_menu("/bookings").await;
+    world.open("/bookings").await;
     browser.click("[data-testid=accounts-toggle] summary").await;
     browser.run(HOLD_RESPONSES).await;
     let mut waiting = ["user", "provider"].map(|name| reference_cluster::demo_account(name).unwrap().email).to_vec();
@@ -217,7 +217,8 @@ async fn temporary_passwords_that_arrive_late_are_all_shown() {
         browser.click(&format!("[data-testid=temporary-password][aria-label$=' {email}']")).await;
         browser.click("dialog[open] [data-testid=confirm-accept]").await;
     }
-    browser.follow_menu("/admin").await;
+    browser.click("header .brand").await;
+    browser.wait_for_element("main[data-page=admin]").await;
     browser.run("release()").await;
 
     while !waiting.is_empty() {

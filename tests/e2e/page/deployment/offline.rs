@@ -75,7 +75,7 @@ pub fn make_another_build(site: &Path, number: u32, more: &str) {
     let html = html.replace(root.text(&html), &format!("<html lang=\"fr\" data-build=\"{number}\">"));
     fs::write(&index, csp::insert(&html).expect("a policy")).expect("the page is written");
     let script = fs::read_to_string(site.join(service_worker::SCRIPT)).expect("the worker");
-    let code = script.split_once('\n').expect("the list of files is its first line").1;
+    let code = script.split_once('\n').expect("the list of files is its first line").1.replace(&old, &new);
     service_worker::write(site, &format!("{code}{more}")).expect("the worker is written");
     // The browser asks whether the worker has been modified since the last check. The answer is precise to a second,
     // in which several of these builds may be deployed.

@@ -199,6 +199,23 @@ async fn every_page_begins_as_an_outline_and_nothing_of_it_moves_when_the_applic
 }
 
 #[tokio::test]
+async fn the_links_of_the_first_frame_keep_the_chosen_departure_and_the_focus() {
+    const CHOSEN: &str = "/departures?vehicle=v-mtl-qc";
+    let (site, held) = serve_with_held_wasm(r#"{"nodes":["http://127.0.0.1:9"]}"#).await;
+    let browser = Browser::start(Look::default()).await;
+    browser.goto(&format!("{}{CHOSEN}", site.url())).await;
+    browser.click("#boot #sign-in").await;
+    browser.click("#boot-login:not([hidden]) .tab[href]").await;
+    browser.wait_for_element("#boot-outline[data-layout=login]").await;
+    assert_eq!(browser.run("return new URLSearchParams(location.search).get('next')").await, CHOSEN);
+
+    browser.goto(&format!("{}{CHOSEN}", site.url())).await;
+    browser.run("document.getElementById('sign-in').focus()").await;
+    held.send_replace(false);
+    browser.wait_for_element("header [data-testid=sign-in][href*=v-mtl-qc]:focus").await;
+}
+
+#[tokio::test]
 async fn the_accounts_of_a_demonstration_sign_in_with_one_click() {
     let cluster = Cluster::start(ClusterOptions::default()).await.expect("a cluster with a leader");
     let account = demo_account("provider").expect("a demo account");

@@ -26,6 +26,8 @@ async fn a_saved_password_signs_nobody_out() {
         browser.click("#boot .brand").await;
         if has_form {
             browser.wait_for("the saved password", "return document.getElementById('login-password').value").await;
+        } else {
+            browser.wait_for_element("#boot-outline[data-layout=admin]").await;
         }
         held.send_replace(false);
         browser.wait_for_element("main[data-page=admin]").await;
@@ -33,5 +35,5 @@ async fn a_saved_password_signs_nobody_out() {
     stays_signed_in("/admin", false).await;
     stays_signed_in("/login", true).await;
     browser.open_tab().await;
-    stays_signed_in("/admin", true).await;
+    stays_signed_in("/admin", false).await;
 }
