@@ -43,8 +43,6 @@ const CONFIG_TIMEOUT = 10_000;
 const FILE_TIMEOUT = 120_000;
 
 const OWN_PATHS = new Set(FILES.map(({ url }) => url));
-/** The pages without a parameter. The shell is stored under each of their paths, where a static route looks for it. */
-const FIXED_PAGES = PAGES.filter((path) => !path.includes(":"));
 const PAGE_PATH = new RegExp(`^(${PAGES.map((path) => path.replace(/:\w+/, "[^/]+")).join("|")})/?$`);
 
 self.addEventListener("fetch", (event) => {
@@ -53,7 +51,7 @@ self.addEventListener("fetch", (event) => {
 });
 
 self.addEventListener("install", (event) => {
-  addStaticRoutes(event);
+  skipForNodes(event);
   event.waitUntil(storeBuild().then(async () => removeAllBut(await takenBuilds())));
   // The page that registers this worker has already requested the configuration from the host itself.
   event.waitUntil(refreshConfiguration(new Request(CONFIG, { cache: "no-cache" })).catch(() => {}));
@@ -110,9 +108,9 @@ function stored(key, cacheName) {
 async function storeBuild() {
   const cache = await caches.open(BUILD);
   const optional = Object.values(CHUNKS).flat();
-  const common = FILES.filter(({ url }) => !optional.includes(url));
+  // The PNG files are the icons with which the page is installed, of which the system keeps its own copies.
+  const common = FILES.filter(({ url }) => !optional.includes(url) && !url.endsWith(".png"));
   await storeFiles(cache, common);
-  for (const path of FIXED_PAGES) await cache.put(path, await cache.match(SHELL));
   await storeFiles(cache, filesOf(await wantedChunks()));
 }
 
@@ -219,25 +217,15 @@ function asKept(response) {
   return new Response(response.body, { status: response.status, statusText: response.statusText, headers });
 }
 
-/**
- * Lets the browser answer most requests without starting this worker: those to nodes, and those for stored files and pages.
- * What is not in the cache is requested from the host. Without support for such routes, `answer` has the same results.
- */
-function addStaticRoutes(event) {
+/** Prevents requests to nodes from starting this worker. Without support for such routes, it ignores these requests. */
+function skipForNodes(event) {
   const { hostname, port, protocol } = location;
   const ownOrigin = { protocol: protocol.slice(0, -1), hostname, port };
-  const add = (conditions, source) =>
-    event.addRoutes?.(conditions.map((condition) => ({ condition, source }))).catch(() => {});
-
-  const toNodes = ["/api/*", "/reservations*", "/node/*"].map((pathname) => ({
-    urlPattern: { ...ownOrigin, pathname },
-  }));
-  add([{ not: { urlPattern: ownOrigin } }, ...toNodes], "network");
-
-  const exactly = (pathname) => ({ urlPattern: { ...ownOrigin, pathname, search: "" }, requestMethod: "GET" });
-  const toFiles = [...OWN_PATHS].map(exactly);
-  const toPages = FIXED_PAGES.map((path) => ({ ...exactly(path), requestMode: "navigate" }));
-  add([...toFiles, ...toPages], { cacheName: BUILD });
+  const conditions = [
+    { not: { urlPattern: ownOrigin } },
+    ...["/api/*", "/reservations*", "/node/*"].map((pathname) => ({ urlPattern: { ...ownOrigin, pathname } })),
+  ];
+  event.addRoutes?.(conditions.map((condition) => ({ condition, source: "network" }))).catch(() => {});
 }
 
 async function takenBuilds() {

@@ -9,7 +9,7 @@ use reference_cluster::harness::cluster::ClusterOptions;
 use reference_cluster::harness::ports::free_port;
 use serde_json::json;
 
-use crate::deployment::offline::{copy_all, make_another_build, wait_until_kept};
+use crate::deployment::offline::{copy_all, make_another_build, wait_until_kept, wait_until_stored};
 use crate::support::browser::{Browser, Look};
 use crate::support::world::{dist, log_in};
 use machines::{Failure, Machines, NAMES, Part};
@@ -133,6 +133,7 @@ impl Scene {
         let site = scene.site();
         tokio::join!(log_in(&scene.traveller, &site, "user"), log_in(&scene.operator, &site, "admin"));
         tokio::join!(wait_until_kept(&scene.traveller), wait_until_kept(&scene.operator));
+        wait_until_stored(&scene.operator, "investigate").await;
         scene
     }
 

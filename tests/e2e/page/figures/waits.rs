@@ -180,7 +180,7 @@ impl Application<'_> {
         let cards = self.open(visit, self.dashboard, self.node_cards).await;
         browser.close_tab(&first).await;
 
-        // The existing application displays no departures without a login.
+        // The existing application displays no departures without a login, so its way through the login counts.
         let mut departures = traveller;
         if !self.is_existing {
             self.open_tab().await;
