@@ -69,8 +69,8 @@ texts! {
 
         loading = "Chargement…", "Loading…";
         chunk_missing =
-            "Cette page n’a pas pu être chargée. Vérifiez votre connexion, puis réessayez. Si une nouvelle version vient d’être installée, rechargez la page.",
-            "This page could not be loaded. Check your connection, then try again. If a new version has just been installed, reload the page.";
+            "Cette page n’a pas pu être chargée. Ce navigateur n’en a pas de copie, et le site ne l’a pas fournie. Vérifiez votre connexion, puis réessayez. Si une nouvelle version vient d’être installée, rechargez la page.",
+            "This page could not be loaded. This browser has no copy of it, and the site did not send it. Check your connection, then try again. If a new version has just been installed, reload the page.";
         new_version =
             "Une nouvelle version est prête. Rechargez quand vous voulez\u{a0}: ce qui est saisi sans être envoyé sera perdu.",
             "A new version is ready. Reload when it suits you: what is typed but not sent will be lost.";

@@ -16,8 +16,8 @@ texts! {
             "A simulated cluster in which you can cause failures. This application and the one it replaces handle them side by side, with the same clients.";
         /// The worker could not be started, or has stopped.
         lost =
-            "La simulation s’est arrêtée, ou n’a pas pu démarrer.",
-            "The simulation has stopped, or could not start.";
+            "La simulation s’est arrêtée, ou n’a pas pu démarrer. Son premier démarrage exige que le site soit joignable.",
+            "The simulation has stopped, or could not start. For its first start, the site has to be reachable.";
         /// The two sets of rules.
         core = "Cette application", "This application";
         replaced = "Celle qu’elle remplace", "The one it replaces";
