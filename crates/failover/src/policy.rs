@@ -49,7 +49,10 @@ pub const READ_INDEX_SLACK: u64 = 10_000_000;
 /// lost its quorum. By default, what it reads is then taken for the present state for 10 s at most.
 pub(crate) const QUORUM_CHECKS: u32 = 3;
 
-/// A call that is answered with an error is retried once in a cluster of up to four nodes, and this often in a larger one:
+/// A read that is answered with errors is sent to at most this many nodes. Half of the retry budget pays for as many.
+pub(crate) const MOST_NODES_PER_ERROR: usize = 5;
+
+/// A write that is answered with an error is retried once in a cluster of up to four nodes, and this often in a larger one:
 /// a request that fails everywhere must not visit every node.
 pub(crate) const MOST_ERROR_RETRIES: usize = 2;
 

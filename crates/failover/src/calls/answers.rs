@@ -9,7 +9,7 @@ use crate::call::{CallFailure, CallResult, Target};
 use crate::ids::{AttemptId, NodeId};
 use crate::journal::JournalEvent;
 use crate::outcome::{FailureReason, Outcome, Reply, Verdict, verdict};
-use crate::policy::{MOST_ERROR_RETRIES, QUORUM_CHECKS};
+use crate::policy::QUORUM_CHECKS;
 use crate::selection::Fitness;
 use crate::snapshot::Counter;
 use crate::stats::Class;
@@ -111,9 +111,9 @@ impl Failover {
         if call.election.has_waited {
             // Until the election ended, no node could have done better.
         } else if let Some(reason) = error {
-            call.open_error.get_or_insert((attempt, reason));
-        } else if let Some((earlier, reason)) = call.open_error.filter(|_| *outcome == Outcome::Delivered) {
-            self.judge_node(&earlier, &Outcome::Error { reason }, now);
+            call.open_errors.entry(attempt.node).or_insert((attempt, reason));
+        } else if *outcome == Outcome::Delivered {
+            self.blame_errors(&call, attempt.node, now);
         }
         if *outcome == Outcome::Delivered && !call.election.has_waited {
             self.confirm_suspicions(&call, attempt.node, now);
@@ -136,9 +136,6 @@ impl Failover {
 
     /// Continues the call as the table of outcomes prescribes.
     fn follow_verdict(&mut self, mut call: Call, id: AttemptId, node: NodeId, outcome: &Outcome, now: Timestamp) {
-        // An error is the request's own once more nodes have given it than may be broken beside a majority that serves.
-        let minority = (self.nodes.len().saturating_sub(1) / 2).clamp(1, MOST_ERROR_RETRIES);
-        let is_last_opinion = call.retries.after_errors >= minority;
         match verdict(outcome, call.spec.replay) {
             // The request was sent before the node turned out to belong to another cluster, so its data is not what
             // the caller wants.
@@ -179,19 +176,7 @@ impl Failover {
             }
             _ if call.election.has_waited && *outcome != Outcome::Stale => self.requeue(call),
             Verdict::FindLeader => self.find_leader(call, node, outcome, now),
-            Verdict::OneRetryElsewhere if is_last_opinion && !call.live.is_empty() => self.requeue(call),
-            Verdict::OneRetryElsewhere if is_last_opinion && call.election.met_failure && call.spec.read => {
-                self.give_up_or_await_election(call, now);
-            }
-            Verdict::OneRetryElsewhere if is_last_opinion => {
-                // An earlier attempt may have been applied, which counts for more than this answer.
-                let result = call.failure(now);
-                self.complete(call, result, now);
-            }
-            Verdict::OneRetryElsewhere => {
-                call.retries.after_errors += 1;
-                self.go_on(call, now);
-            }
+            Verdict::OneRetryElsewhere => self.follow_error(call, node, now),
             // The request named no read index and the node still reports that it is behind: this answer is final.
             Verdict::NextNode
                 if *outcome == Outcome::Stale && call.findings.ignore_read_index && call.live.is_empty() =>

@@ -9,6 +9,8 @@ pub(crate) struct Budgets {
     pub retries: Bucket,
     /// Pays for hedges of slow reads.
     pub hedges: Bucket,
+    /// The position of the node that is asked after an error until the retry budget is full again (`calls::errors`).
+    turn: Option<usize>,
 }
 
 impl Budgets {
@@ -16,7 +18,16 @@ impl Budgets {
         Self {
             retries: Bucket::full(policy.retry_tokens, policy.retry_refill_milli),
             hedges: Bucket::full(policy.hedge_tokens, policy.hedge_refill_milli),
+            turn: None,
         }
+    }
+
+    pub fn turn(&self) -> Option<usize> {
+        self.turn
+    }
+
+    pub fn pass_turn_to(&mut self, position: usize) {
+        self.turn = Some(position);
     }
 
     /// Refills the buckets after a call was answered, by its first attempt or by a later one.
@@ -24,6 +35,9 @@ impl Budgets {
         self.hedges.refill();
         if by_first_attempt {
             self.retries.refill();
+        }
+        if self.retries.milli_tokens == self.retries.capacity {
+            self.turn = None;
         }
     }
 }
@@ -56,6 +70,10 @@ impl Bucket {
             }
             None => false,
         }
+    }
+
+    pub fn is_over_half_full(&self) -> bool {
+        self.milli_tokens >= TOKEN && self.milli_tokens > self.capacity / 2
     }
 
     /// Adds the refill of one success.

@@ -34,7 +34,7 @@ impl Failover {
         {
             return Some(expected);
         }
-        self.best_of_all(call, now)
+        self.remembered_opinion(call, now).or_else(|| self.best_of_all(call, now))
     }
 
     /// Returns how suitable the node at `index` is for this call.
@@ -149,7 +149,7 @@ impl Failover {
     /// Returns the worst fitness that a call may be sent to. While a node is usable or has answered a health check,
     /// suspect and failed nodes receive health checks only: a request that hangs there could occupy a connection for
     /// minutes.
-    fn worst_allowed(&self, call: &Call) -> Fitness {
+    pub(super) fn worst_allowed(&self, call: &Call) -> Fitness {
         if self.view.usable == 0 {
             if self.view.answered_once > 0 { Fitness::AnsweredOnce } else { Fitness::Failed }
         } else if call.retries.held_for >= self.policy.retry_after_person {

@@ -9,6 +9,7 @@
 //! | `transfer` | what the progress of a body means, and when a copy of it is worth its price |
 //! | `trial` | reads that show whether a node serves |
 //! | `answers` | what an outcome means for the node, and then for the call |
+//! | `errors` | how many nodes are asked after an error response |
 //! | `choice` | which node the call is sent to |
 //! | `hedge`, `leader` | second attempts; the search for the leader |
 //! | `election` | reads that no node serves because the leader was lost |
@@ -21,6 +22,7 @@ mod audit;
 mod budget;
 mod choice;
 mod election;
+mod errors;
 mod first_check;
 mod hedge;
 mod leader;
@@ -31,6 +33,7 @@ mod recheck;
 mod transfer;
 mod trial;
 
+use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 use std::time::Duration;
@@ -143,9 +146,9 @@ pub(crate) struct Call {
     carried_before: u64,
     /// Nobody waits for it: it shows whether one node serves.
     is_trial: bool,
-    /// The first attempt that was answered by an error, with that error, while it is open whether the node or the request
-    /// caused it.
-    open_error: Option<(Attempt, FailureReason)>,
+    /// Each node's first attempt that was answered by an error, with that error, while it is open whether the node or the
+    /// request caused it.
+    open_errors: BTreeMap<NodeId, (Attempt, FailureReason)>,
     /// Attempts in flight. There is more than one only during a hedge or a rescue.
     live: Vec<AttemptId>,
     /// Nodes tried in this round.
@@ -176,7 +179,7 @@ impl Call {
             extensions: 0,
             carried_before,
             is_trial: false,
-            open_error: None,
+            open_errors: BTreeMap::new(),
             live: Vec::new(),
             tried: spec.avoid.into_iter().collect(),
             checked: Vec::new(),
@@ -397,7 +400,7 @@ impl Hash for Call {
             extensions,
             carried_before,
             is_trial,
-            open_error,
+            open_errors,
             live,
             tried,
             checked,
@@ -410,7 +413,7 @@ impl Hash for Call {
             election,
             waiting_for,
         } = self;
-        (id, spec, deadline, length, extensions, open_error, live, tried, checked, trace).hash(state);
+        (id, spec, deadline, length, extensions, open_errors, live, tried, checked, trace).hash(state);
         (carried_before, is_trial, hedge, sampled, retries, leader_search, findings, waiting_for).hash(state);
         (least_attempt_timeout, election).hash(state);
     }

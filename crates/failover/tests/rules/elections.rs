@@ -62,12 +62,12 @@ fn a_read_is_served_if_the_election_ends_shortly_before_its_deadline() {
 }
 
 #[test]
-fn an_error_of_a_cluster_that_is_whole_is_returned_after_one_check_of_the_node_that_was_not_asked() {
+fn an_error_of_a_cluster_that_is_whole_is_returned_once_every_node_has_given_it() {
     let mut world = erring();
     let checks = world.probes.len();
     let completion = world.run(CallSpec::READ);
     assert!(answered(&completion) && completion.waited < Duration::from_millis(30), "{completion:?}");
-    assert_eq!((world.last_path().len(), world.probes.len() - checks), (2, 1));
+    assert_eq!((world.last_path().len(), world.probes.len() - checks), (3, 0));
 }
 
 #[test]

@@ -6,6 +6,7 @@ mod backends;
 mod controls;
 mod determinism;
 mod elections;
+mod errors;
 mod generations;
 mod hedging;
 mod identity;

@@ -63,12 +63,12 @@ fn a_bad_gateway_is_a_failure_of_the_node() {
 }
 
 #[test]
-fn a_500_is_tried_once_elsewhere_and_then_reported() {
+fn a_500_is_tried_at_every_node_and_then_reported() {
     let mut world = World::healthy(3);
     (0..3).for_each(|node| world.nodes[node] = status(500));
     let completion = world.run(CallSpec::READ);
     assert!(answered(&completion), "the caller receives the response with status 500");
-    assert_eq!(world.last_path().len(), 2);
+    assert_eq!(world.last_path().len(), 3);
     assert_eq!(attempts_with(Replay::Once, status(500)).0, 1);
 }
 

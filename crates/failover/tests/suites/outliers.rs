@@ -279,8 +279,8 @@ pub const DIFFERENCES: [Difference; 9] = [
     },
     Difference {
         asks: "a node is ejected above 85 % of failures",
-        because: "above 50 %, whatever the others do",
-        check: || assert_eq!([left_of_each(&[48, 48, 48]), left_of_each(&[60, 60, 60])], [0, 1]),
+        because: "above 50 %, whatever the others do; a read that fails everywhere counts against nobody",
+        check: || assert_eq!([left_of_each(&[48, 48, 48]), left_of_each(&[70, 67, 73])], [0, 1]),
     },
     Difference {
         asks: "at most a tenth of the nodes is ejected",

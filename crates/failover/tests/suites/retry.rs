@@ -71,7 +71,11 @@ fn with_quota(retry_tokens: u32, faulty: usize) -> World {
     world
 }
 
-pub const CASES: [Case; 28] = [
+pub const CASES: [Case; 29] = [
+    Case {
+        asks: "a 500 is tried three times",
+        check: || assert_eq!(path([status(500), status(500), well()], CallSpec::READ), [0, 1, 2]),
+    },
     Case {
         asks: "a call that fails twice succeeds at the third attempt",
         check: || assert_eq!(path([status(502), status(502), well()], CallSpec::READ), [0, 1, 2]),
@@ -250,7 +254,7 @@ pub const CASES: [Case; 28] = [
     },
 ];
 
-pub const DIFFERENCES: [Difference; 8] = [
+pub const DIFFERENCES: [Difference; 7] = [
     Difference {
         asks: "a pause before each attempt",
         because: "none before a node that has not been asked yet, because only the failing node needs one",
@@ -294,11 +298,6 @@ pub const DIFFERENCES: [Difference; 8] = [
             world.run(CallSpec::READ);
             assert_eq!(world.events("budget-refused").len(), 1);
         },
-    },
-    Difference {
-        asks: "a 500 is tried three times",
-        because: "twice, because the request is at fault if two nodes return it",
-        check: || assert_eq!(path([status(500), status(500), well()], CallSpec::READ), [0, 1]),
     },
     Difference {
         asks: "other server errors are returned to the caller",
