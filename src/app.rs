@@ -18,8 +18,7 @@ use web_sys::Element;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::booking::orders::Orders;
-use crate::browser::first_frame::{self, EarlyInput, FormUse, SIGN_IN_LINK};
-use crate::components::form::focus;
+use crate::browser::first_frame::{self, EarlyInput};
 use crate::config::load::Unavailable;
 use crate::config::{ConfigProblem, DemoAccounts};
 use crate::hooks::provide_visibility;
@@ -58,14 +57,11 @@ use crate::store::theme::ThemeChoice;
 
 /// Mounts the application in the page's body. `handed` is the account taken over from another tab, for a new tab.
 pub fn mount(loaded: Loaded, api: ApiService, handed: Option<Account>) {
-    let keeps = first_frame::is_keep_ticked();
-    let form = first_frame::form_use();
-    let is_link_focused = document().active_element().is_some_and(|element| element.id() == SIGN_IN_LINK);
-    let typed = first_frame::take_over();
-    let typed = EarlyInput::new(typed).with_keep(keeps);
-    leptos::mount::mount_to_body(move || view! { <App loaded=loaded api=api typed=typed form=form handed=handed /> });
-    if is_link_focused {
-        focus(SIGN_IN_LINK);
+    let typed = EarlyInput::take_over();
+    let caret = typed.caret();
+    leptos::mount::mount_to_body(move || view! { <App loaded=loaded api=api typed=typed handed=handed /> });
+    if let Some(caret) = caret {
+        caret.restore();
     }
 }
 
@@ -98,8 +94,6 @@ fn App(
     api: ApiService,
     /// The input from before the application ran.
     typed: EarlyInput,
-    /// Who has entered that input.
-    form: FormUse,
     /// The account taken over from another tab.
     handed: Option<Account>,
 ) -> impl IntoView {
@@ -116,7 +110,7 @@ fn App(
     let settings_store = SettingsStore::new(&loaded, api);
     settings_store.follow_other_tabs();
     provide_context(settings_store);
-    let session = Session::open(api, notices, handed, form);
+    let session = Session::open(api, notices, handed, typed.form);
     if session.user_id().is_some() {
         // A password that the browser filled in must not appear in the form that follows a sign-out.
         typed.take();
@@ -256,18 +250,24 @@ fn redirect(path: impl Display + 'static) -> impl IntoView {
 /// also follows the recovery after a drill.
 fn drill_banner() -> impl IntoView {
     let (running, role) = (expect_context::<DrillStore>().running(), expect_context::<Session>().role());
-    let needed = Memo::new(move |needed: Option<&bool>| {
-        needed == Some(&true) || role.get() == Some(UserRole::Admin) || running.with(|running| !running.is_empty())
-    });
-    move || needed.get().then(chunks::drill_banner)
+    let is_needed = move || role.get() == Some(UserRole::Admin) || running.with(|running| !running.is_empty());
+    once_needed(is_needed, chunks::drill_banner)
 }
 
 /// Displays temporary passwords on whichever page is open when they are set. The dialog stays once it was needed, because the
 /// browser returns the focus only from one that is closed, not from one that is removed.
 fn unread_passwords() -> impl IntoView {
     let unread = expect_context::<UnreadPasswords>();
-    let needed = Memo::new(move |needed: Option<&bool>| needed == Some(&true) || unread.first().is_some());
-    move || needed.get().then(chunks::unread_passwords)
+    once_needed(move || unread.first().is_some(), chunks::unread_passwords)
+}
+
+/// Renders a view from the first time that it is needed.
+fn once_needed<V: IntoView + 'static>(
+    is_needed: impl Fn() -> bool + Send + Sync + 'static,
+    view: fn() -> V,
+) -> impl IntoView {
+    let was_needed = Memo::new(move |before: Option<&bool>| before == Some(&true) || is_needed());
+    move || was_needed.get().then(view)
 }
 
 /// Prefetches the code of the pages that the user may open next, once the role is known.

@@ -32,7 +32,7 @@
 
   function onError(event) {
     const error = event.error || event.reason;
-    if (error instanceof WebAssembly.RuntimeError) {
+    if (window.WebAssembly && error instanceof WebAssembly.RuntimeError) {
       show("stopped", describe(event, error));
     } else if (document.getElementById("boot") && isOwn(event, error) && !isExplaining) {
       isExplaining = true;

@@ -8,7 +8,7 @@
   // The first chunk is compiled while it arrives. It has no preload link, because Chromium does not use its cache of
   // compiled code for a preloaded response. After a failure, wasm-bindgen's script gets a new response and reports why.
   const response = fetch(firstChunk);
-  vcube.wasm = WebAssembly.compileStreaming(response).catch(() => fetch(firstChunk));
+  vcube.wasm = window.WebAssembly?.compileStreaming(response).catch(() => fetch(firstChunk));
 
   // The others follow it, so that the application starts and calls the nodes while they are still arriving.
   response.then(preloadPage, () => {});

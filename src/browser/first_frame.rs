@@ -73,7 +73,7 @@ pub(crate) fn is_keep_ticked() -> bool {
 }
 
 /// Returns what has happened to the form. This has to be asked before [`take_over`].
-pub(crate) fn form_use() -> FormUse {
+fn form_use() -> FormUse {
     if exists(&format!("#{FRAME} :is([{TYPED}], [{SENT}])")) {
         return FormUse::SigningIn;
     }
@@ -99,16 +99,25 @@ pub struct EarlyInput {
     typed: Arc<Mutex<Option<FormInput>>>,
     /// Whether the box that keeps the session was ticked.
     pub(crate) keeps: bool,
+    /// Who has entered the input.
+    pub(crate) form: FormUse,
 }
 
 impl EarlyInput {
     pub fn new(typed: Option<FormInput>) -> Self {
-        Self { typed: Arc::new(Mutex::new(typed)), keeps: false }
+        Self { typed: Arc::new(Mutex::new(typed)), keeps: false, form: FormUse::Untouched }
     }
 
-    #[must_use]
-    pub(crate) fn with_keep(self, keeps: bool) -> Self {
-        Self { keeps, ..self }
+    /// Removes the frame from the page, and keeps what has happened in it.
+    pub(crate) fn take_over() -> Self {
+        let keeps = is_keep_ticked();
+        let form = form_use();
+        Self { keeps, form, ..Self::new(take_over()) }
+    }
+
+    /// Returns where the focus was, unless a form has taken the input.
+    pub(crate) fn caret(&self) -> Option<Caret> {
+        self.typed.lock().ok()?.as_ref()?.caret.clone()
     }
 
     /// Returns the input to the first caller only. A form that is displayed later begins empty.
@@ -144,13 +153,21 @@ impl FormInput {
                 input.set_value(text);
             }
         }
-        let Some(caret) = &self.caret else { return };
-        let Some(element) = document().get_element_by_id(&caret.field) else { return };
+        if let Some(caret) = &self.caret {
+            caret.restore();
+        }
+    }
+}
+
+impl Caret {
+    /// Focuses the application's element of the same id, if it has one.
+    pub(crate) fn restore(&self) {
+        let Some(element) = document().get_element_by_id(&self.field) else { return };
         if let Some(element) = element.dyn_ref::<HtmlElement>() {
             // This cannot fail for an element of a visible page.
             let _ = element.focus();
         }
-        if let (Some(input), Some((start, end))) = (element.dyn_ref::<HtmlInputElement>(), caret.selection) {
+        if let (Some(input), Some((start, end))) = (element.dyn_ref::<HtmlInputElement>(), self.selection) {
             // This fails for types of input that do not support selections.
             let _ = input.set_selection_range(start, end);
         }

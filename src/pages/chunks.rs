@@ -19,6 +19,7 @@ use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::{ApiService, PendingWrite};
 use crate::browser::storage::keys;
 use crate::i18n::common::common;
+use crate::i18n::format;
 use crate::routes::{AppRoute, home_of, is_customer, menu_of, pages_of};
 use crate::shell::drill_banner::DrillBanner;
 use crate::shell::node_pill::NodePill;
@@ -234,6 +235,8 @@ pub fn page(route: AppRoute) -> impl IntoView {
             spawn_local_scoped_with_cancellation(expect_context::<SiteCopy>().switch_to_newer());
         } else if matches!(route, AppRoute::User | AppRoute::Departures) {
             spawn_local(expect_context::<ApiService>().request_vehicles_early());
+            // The thread is idle until the code arrives.
+            set_timeout(format::prepare, Duration::ZERO);
         }
         stand_in(route, is_loading, content)
     })

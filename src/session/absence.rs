@@ -22,7 +22,6 @@ pub fn was_long() -> bool {
 }
 
 fn is_long(left: Option<&str>, now: Moment) -> bool {
-    // An integer, because a parser for fractions would add a table of 10 KB to the first chunk.
     let left: Option<i64> = left.and_then(|left| left.parse().ok());
     // A clock that was set back says nothing.
     left.is_some_and(|left| now.0 - left as f64 > LONG.as_millis() as f64)

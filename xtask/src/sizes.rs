@@ -46,7 +46,8 @@ pub fn print(dist: &Path, chunks: &Chunks) -> Result<(), Failure> {
     println!("Total: {}", kb(sizes.values().map(|size| size.brotli).sum()));
     println!("/login: {} until the page is displayed", kb(at_start));
     for (page, chunk) in START_PAGES {
-        let of_chunk = totals.get(chunk).copied().unwrap_or_default();
+        let of_chunk =
+            totals.get(chunk).ok_or_else(|| Failure::unexpected(dist, format!("{page} has no chunk {chunk}")))?;
         println!("{page}: {} until the page is displayed", kb(at_start + of_chunk));
     }
     Ok(())
