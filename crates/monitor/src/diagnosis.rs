@@ -1,0 +1,248 @@
+//! What the evidence of all nodes shows at one moment. Nothing here remembers anything.
+
+use std::collections::BTreeSet;
+
+use failover::{Duration, FailureReason, Timestamp};
+
+use crate::evidence::{Claim, Evidence};
+use crate::policy::{HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES, UNSTABLE_OUTAGES};
+use crate::problem::Finding;
+use crate::status::majority;
+use crate::{Contact, Fault, Leader};
+
+pub struct Diagnosis<'a> {
+    nodes: &'a [Evidence],
+    claims: Vec<Claim>,
+    /// Whether its peers reach each node that does not answer; `None` until they have tested it.
+    by_peers: Vec<Option<bool>>,
+    /// Whether each address stands for a node of this cluster. Of several addresses of one node, one does.
+    members: Vec<bool>,
+    fastest: Duration,
+    /// When a node that answers last said that it follows a working leader.
+    quorum_seen: Option<Timestamp>,
+    pub size: usize,
+    pub unlisted: usize,
+}
+
+impl<'a> Diagnosis<'a> {
+    pub fn new(nodes: &'a [Evidence]) -> Self {
+        let members = members(nodes);
+        let listed = members.iter().filter(|is_member| **is_member).count();
+        let reports = || nodes.iter().filter_map(Evidence::report);
+        let mut diagnosis = Self {
+            nodes,
+            claims: claims(nodes),
+            by_peers: by_peers(nodes),
+            members,
+            fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
+            quorum_seen: None,
+            size: reports().map(|report| report.size).max().filter(|size| *size > 1).unwrap_or(listed),
+            unlisted: reports().map(|report| report.unlisted).min().unwrap_or(0),
+        };
+        let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
+        let quorum_seen = in_quorum.map(|node| diagnosis.claims[node].at).max();
+        diagnosis.quorum_seen = quorum_seen;
+        diagnosis
+    }
+
+    pub fn witnesses(&self) -> impl Iterator<Item = usize> {
+        (0..self.nodes.len()).filter(|node| self.nodes[*node].is_witness())
+    }
+
+    pub fn is_member(&self, node: usize) -> bool {
+        self.members[node]
+    }
+
+    /// Returns whether the node is known to run, by its own answers or those of its peers.
+    pub fn is_running(&self, node: usize) -> bool {
+        self.nodes[node].contact().answers() || self.by_peers[node] == Some(true)
+    }
+
+    pub fn is_tested_by_peers(&self, node: usize) -> bool {
+        self.by_peers[node].is_some()
+    }
+
+    pub fn reports_quorum(&self) -> bool {
+        self.claims.iter().any(|claim| claim.quorum.is_some())
+    }
+
+    /// Returns whether a node follows a leader that has a majority. The leader's own word counts for more, because a
+    /// follower only knows that it receives heartbeats.
+    pub fn is_in_quorum(&self, node: usize) -> Option<bool> {
+        let claim = self.claims[node];
+        match claim.leader.filter(|leader| *leader < self.nodes.len()) {
+            _ if claim.quorum != Some(true) => claim.quorum,
+            Some(leader) if !self.is_running(leader) => None,
+            Some(leader) if self.nodes[leader].is_witness() => self.claims[leader].quorum.or(claim.quorum),
+            _ => claim.quorum,
+        }
+    }
+
+    /// Returns whether the leader that a node names cannot be asked if it has a majority.
+    pub fn has_hidden_leader(&self, node: usize) -> bool {
+        self.claims[node].leader.and_then(|leader| self.nodes.get(leader)).is_some_and(|leader| !leader.is_witness())
+    }
+
+    /// Returns the leader of the newest term.
+    pub fn leader(&self) -> Option<Leader> {
+        let named = (0..self.nodes.len()).filter(|node| self.members[*node]).filter_map(|witness| {
+            let claim = self.claims[witness];
+            let node = claim.leader.filter(|leader| *leader < self.nodes.len())?;
+            let is_followed = self.nodes[witness].is_witness() && self.is_in_quorum(witness) != Some(false);
+            Some((claim.term, is_followed && self.is_running(node), node))
+        });
+        named.max().map(|(_, leads, node)| Leader { node, leads })
+    }
+
+    pub fn absence(&self, node: usize) -> Finding {
+        let evidence = &self.nodes[node];
+        let reason = evidence.facts().and_then(|facts| facts.reason);
+        match evidence.contact() {
+            Contact::Unchecked | Contact::Doubtful => Finding::Unknown,
+            Contact::Lost if self.is_running(node) => {
+                let failure = evidence.facts().and_then(|facts| facts.check?.result.err());
+                let by_gateway = matches!(failure, Some(FailureReason::Status(502 | 504)));
+                Finding::Present(Fault::Unreachable { by_gateway })
+            }
+            Contact::Lost => Finding::Present(Fault::Down(reason)),
+            Contact::Irregular | Contact::Returning | Contact::Steady => Finding::Absent,
+        }
+    }
+
+    /// Returns `finding` for a node that answers. One that is lost has no other problem that could be seen.
+    pub fn if_answering(&self, node: usize, finding: Finding) -> Finding {
+        match self.nodes[node].contact() {
+            Contact::Unchecked | Contact::Doubtful => Finding::Unknown,
+            contact if contact.answers() && self.members[node] => finding,
+            _ => Finding::Absent,
+        }
+    }
+
+    pub fn isolation(&self, node: usize) -> Finding {
+        match self.is_in_quorum(node) {
+            Some(false) if self.quorum_seen.is_some_and(|at| at + SAME_ROUND >= self.claims[node].at) => {
+                Finding::Present(Fault::CutOff)
+            }
+            // Without any majority, there is none to be cut off from.
+            Some(false) => Finding::Unknown,
+            _ => Finding::Absent,
+        }
+    }
+
+    pub fn failing_calls(&self, node: usize) -> Finding {
+        self.nodes[node].fails_calls().map_or(Finding::Unknown, |fails| Finding::present_if(fails, Fault::FailingCalls))
+    }
+
+    pub fn slowness(&self, node: usize) -> Finding {
+        let evidence = &self.nodes[node];
+        if let Some(latency) = evidence.facts().and_then(|facts| facts.slow_reads) {
+            return Finding::Certain(Fault::Slow(latency));
+        }
+
+        match evidence.latency().filter(|latency| *latency >= SLOW_FROM) {
+            Some(latency) if latency / SLOW_FACTOR > self.fastest => Finding::Present(Fault::Slow(latency)),
+            // If all nodes are slow, the observer's connection may be.
+            Some(_) => Finding::Unknown,
+            None => Finding::Absent,
+        }
+    }
+
+    pub fn instability(&self, node: usize) -> Finding {
+        let outages = self.nodes[node].outages();
+        Finding::present_if(outages >= UNSTABLE_OUTAGES, Fault::Unstable { outages })
+    }
+
+    pub fn misconfiguration(&self, node: usize) -> Finding {
+        match self.nodes[node].facts() {
+            Some(facts) if facts.is_foreign => Finding::Present(Fault::OtherCluster),
+            Some(facts) if self.nodes[node].contact() != Contact::Unchecked => {
+                facts.same_as.map_or(Finding::Absent, |first| Finding::Present(Fault::SameAs(first)))
+            }
+            _ => Finding::Unknown,
+        }
+    }
+
+    /// Returns the pairs of running nodes of which one has failed to reach the other.
+    pub fn cut_links(&self) -> BTreeSet<(usize, usize)> {
+        let mut links = BTreeSet::new();
+        for from in self.witnesses().filter(|node| self.members[*node]) {
+            for test in self.nodes[from].tests().iter().filter(|test| test.is_own && test.passed == Some(false)) {
+                // A restarted node is called faulty until it has been tested again.
+                let is_recent =
+                    self.nodes.get(test.peer).is_some_and(|peer| test.at >= peer.contact_since() + TEST_TAKES);
+                if is_recent && self.is_running(test.peer) {
+                    links.insert((from.min(test.peer), from.max(test.peer)));
+                }
+            }
+        }
+        links
+    }
+
+    /// Returns whether bookings have stopped. `serves` says whether a node that answers serves calls.
+    pub fn stop(&self, serves: impl Fn(usize) -> bool) -> Finding {
+        let members = || (0..self.nodes.len()).filter(|node| self.members[*node]);
+        let running = members().filter(|node| self.is_running(*node)).count() + self.unlisted;
+        let has_majority = running >= majority(self.size);
+        let is_silent_about_quorum = |node: usize| self.claims[node].quorum.is_none();
+        let entrances = || self.witnesses().filter(|node| serves(*node));
+
+        if has_majority && entrances().any(|node| is_silent_about_quorum(node) || self.is_in_quorum(node) == Some(true))
+        {
+            let is_served = entrances()
+                .any(|node| self.is_in_quorum(node) != Some(false) && self.nodes[node].fails_calls() == Some(false));
+            return if is_served { Finding::Absent } else { Finding::Unknown };
+        }
+
+        let is_undecided = |node: usize| matches!(self.nodes[node].contact(), Contact::Unchecked | Contact::Doubtful);
+        let may_work = entrances().any(|node| !is_silent_about_quorum(node) && self.is_in_quorum(node) != Some(false));
+        if may_work || self.size == 0 || members().any(is_undecided) {
+            return Finding::Unknown;
+        }
+
+        // With a majority that runs, this may be an election.
+        if has_majority { Finding::Present(Fault::Stopped) } else { Finding::Certain(Fault::Stopped) }
+    }
+}
+
+/// A follower's health check does not name its leader, but a term has only one.
+fn claims(nodes: &[Evidence]) -> Vec<Claim> {
+    let mut claims: Vec<Claim> = nodes.iter().enumerate().map(|(index, node)| node.claim(index)).collect();
+    let of_witnesses = claims.iter().zip(nodes).filter(|(_, node)| node.is_witness());
+    if let Some((term, leader)) = of_witnesses.filter_map(|(claim, _)| claim.term.zip(claim.leader)).max() {
+        for claim in claims.iter_mut().filter(|claim| claim.term == Some(term)) {
+            claim.leader.get_or_insert(leader);
+        }
+    }
+    claims
+}
+
+fn members(nodes: &[Evidence]) -> Vec<bool> {
+    let is_first = |node: &Evidence| node.facts().is_none_or(|facts| !facts.is_foreign && facts.same_as.is_none());
+    let mut members: Vec<bool> = nodes.iter().map(is_first).collect();
+    for (index, node) in nodes.iter().enumerate().filter(|(_, node)| node.is_witness()) {
+        if let Some(first) = node.facts().and_then(|facts| facts.same_as)
+            && members.get(first) == Some(&true)
+            && !nodes[first].is_witness()
+        {
+            members.swap(first, index);
+        }
+    }
+    members
+}
+
+/// One peer that misses a node may be cut off itself, so those that last reached it have to test it again first.
+fn by_peers(nodes: &[Evidence]) -> Vec<Option<bool>> {
+    let tests: Vec<_> = nodes.iter().flat_map(Evidence::tests).collect();
+    let verdict = |(index, node): (usize, &Evidence)| {
+        let of_node = || tests.iter().filter(|test| test.peer == index);
+        let passed = || of_node().filter(|test| test.passed == Some(true));
+        if passed().any(|test| test.at >= node.contact_since() + if test.is_own { TEST_TAKES } else { HEARSAY_TAKES }) {
+            return Some(true);
+        }
+        if passed().any(|test| test.is_own) || passed().count() == of_node().count() {
+            return None;
+        }
+        Some(false)
+    };
+    nodes.iter().enumerate().map(verdict).collect()
+}

@@ -1,0 +1,221 @@
+//! What is known about one node.
+
+use failover::{Duration, NodeState, Timestamp};
+
+use crate::policy::{APPLIES_WITHIN, FAILED_REQUESTS, SILENT_FOR, SLOW_FROM, STABLE_AFTER, TRAILING_ENTRIES};
+use crate::problem::Finding;
+use crate::{Contact, Fault, NodeFacts, PeerReport, PeerTest, Reply};
+
+/// What a node last said about its place in Raft.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Claim {
+    pub at: Timestamp,
+    pub term: Option<u64>,
+    pub leader: Option<usize>,
+    pub quorum: Option<bool>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Evidence {
+    facts: Option<NodeFacts>,
+    /// What was learned before this time is outdated, because the observer was blind.
+    valid_from: Timestamp,
+    contact: Contact,
+    /// When the node began or ceased to answer.
+    contact_since: Timestamp,
+    report: Option<(Timestamp, PeerReport)>,
+    /// When the last request for a report was served, and how long it took; `None` if it was not.
+    served: Option<(Timestamp, Duration)>,
+    has_ever_served: bool,
+    /// The last such request was answered with an error, whoever is at fault.
+    has_erred: bool,
+    /// When these requests began to fail, and how many have.
+    failed: Option<(Timestamp, u32)>,
+    /// A log index that the node has yet to apply, and since when it is known to be committed.
+    owed: Option<(u64, Timestamp)>,
+    is_lagging: Option<bool>,
+    /// The outages since the node was last stable.
+    outages: u32,
+}
+
+impl Evidence {
+    pub fn learn(&mut self, facts: NodeFacts) {
+        if facts.check.is_some_and(|check| check.result.is_err()) {
+            self.failed = None;
+        }
+        self.facts = Some(facts);
+    }
+
+    /// Records a reply. Some backends answer an unknown route with an error, so one counts only if `any_has_served`.
+    pub fn hear(&mut self, reply: Reply, took: Duration, any_has_served: bool, now: Timestamp) {
+        let is_failure = match reply {
+            Reply::Failed => any_has_served,
+            Reply::Silent => self.has_ever_served,
+            Reply::Report(_) | Reply::Unsupported => false,
+        };
+        if is_failure {
+            self.failed.get_or_insert((now, 0)).1 += 1;
+        } else {
+            self.failed = None;
+        }
+
+        self.served = matches!(reply, Reply::Report(_) | Reply::Unsupported).then_some((now, took));
+        self.has_erred = matches!(reply, Reply::Failed);
+        self.has_ever_served |= self.served.is_some();
+        self.report = if let Reply::Report(report) = reply { Some((now, report)) } else { None };
+    }
+
+    /// Discards what was learned before a gap.
+    pub fn interrupt(&mut self, now: Timestamp) {
+        let Self { facts, has_ever_served, .. } = *self;
+        *self = Self { facts, has_ever_served, valid_from: now, contact_since: now, ..Self::default() };
+    }
+
+    /// Decides whether the node answers, and counts its outages.
+    pub fn review_contact(&mut self, now: Timestamp) {
+        let contact = self.find_contact(now);
+        if contact == Contact::Lost && self.contact != Contact::Lost {
+            self.outages += 1;
+        }
+        if contact.answers() != self.contact.answers() {
+            self.contact_since = now;
+        }
+        self.contact = contact;
+
+        if now.since(self.contact_since) >= STABLE_AFTER || self.is_planned() {
+            self.outages = 0;
+        }
+    }
+
+    fn find_contact(&self, now: Timestamp) -> Contact {
+        let Some(facts) = &self.facts else { return Contact::Unchecked };
+        let is_outdated = facts.check.map_or(Timestamp::ZERO, |check| check.at) < self.valid_from;
+        let answers_late = !facts.is_refused() && self.served.is_some_and(|(_, took)| took >= SLOW_FROM);
+        match facts.state {
+            _ if is_outdated => Contact::Unchecked,
+            NodeState::Unknown => Contact::Unchecked,
+            NodeState::Healthy => Contact::Steady,
+            NodeState::Recovering => Contact::Returning,
+            _ if facts.is_avoided_for_calls || answers_late => Contact::Irregular,
+            NodeState::Suspect if self.served.is_some_and(|(at, _)| at > facts.since) => Contact::Irregular,
+            // "Reset" makes a failed node suspect, which does not bring it back.
+            _ if self.contact == Contact::Lost => Contact::Lost,
+            NodeState::Suspect => Contact::Doubtful,
+            _ if facts.is_refused() || now.since(facts.since) >= SILENT_FOR => Contact::Lost,
+            _ => Contact::Doubtful,
+        }
+    }
+
+    /// Compares the node's log with the highest index that any node has `committed`.
+    pub fn review_log(&mut self, committed: u64, now: Timestamp) -> Finding {
+        let Some(NodeFacts { applied: Some(applied), reported_at: Some(at), .. }) = self.facts else {
+            return Finding::Absent;
+        };
+
+        let entries = committed.saturating_sub(applied);
+        match self.owed {
+            Some((index, since)) if applied < index.min(committed) => {
+                if at.since(since) >= APPLIES_WITHIN {
+                    self.is_lagging = Some(true);
+                }
+            }
+            owed => {
+                if owed.is_some() || entries == 0 {
+                    self.is_lagging = Some(self.is_lagging == Some(true) && entries > TRAILING_ENTRIES);
+                }
+                self.owed = (entries > 0).then_some((committed, now));
+            }
+        }
+        self.is_lagging
+            .map_or(Finding::Unknown, |is_lagging| Finding::present_if(is_lagging, Fault::Lagging { entries }))
+    }
+
+    /// Gives the node new time to catch up, because it cannot receive entries at present.
+    pub fn excuse_log(&mut self) {
+        self.owed = None;
+        self.is_lagging = None;
+    }
+
+    pub fn facts(&self) -> Option<&NodeFacts> {
+        self.facts.as_ref()
+    }
+
+    pub fn contact(&self) -> Contact {
+        self.contact
+    }
+
+    pub fn contact_since(&self) -> Timestamp {
+        self.contact_since
+    }
+
+    pub fn outages(&self) -> u32 {
+        self.outages
+    }
+
+    pub fn has_ever_served(&self) -> bool {
+        self.has_ever_served
+    }
+
+    pub fn has_erred(&self) -> bool {
+        self.has_erred
+    }
+
+    pub fn is_planned(&self) -> bool {
+        self.facts().is_some_and(|facts| facts.maintenance.is_some())
+    }
+
+    /// Returns whether the node belongs to this cluster and answers, so that its word counts.
+    pub fn is_witness(&self) -> bool {
+        self.contact.answers() && self.facts().is_some_and(|facts| !facts.is_foreign)
+    }
+
+    pub fn report(&self) -> Option<&PeerReport> {
+        self.report.as_ref().filter(|_| self.is_witness()).map(|(_, report)| report)
+    }
+
+    pub fn tests(&self) -> &[PeerTest] {
+        self.report().map_or(&[], |report| &report.tests)
+    }
+
+    /// Returns the newer of what the health check and the report of the node at `index` say.
+    pub fn claim(&self, index: usize) -> Claim {
+        let Some(facts) = &self.facts else { return Claim::default() };
+        let checked = Claim {
+            at: facts.reported_at.unwrap_or_default(),
+            term: facts.term,
+            leader: facts.leads.then_some(index),
+            quorum: facts.quorum,
+        };
+        let Some((at, report)) = &self.report else { return checked };
+
+        let reported = Claim { at: *at, term: report.term, leader: report.leader, quorum: report.quorum };
+        let (newer, older) = if reported.at >= checked.at { (reported, checked) } else { (checked, reported) };
+        let term = newer.term.or(older.term);
+        let leader = newer.leader.or(older.leader.filter(|_| older.term == term));
+        Claim { at: newer.at, term, leader, quorum: newer.quorum.or(older.quorum) }
+    }
+
+    /// Returns how long the latest answer took.
+    pub fn latency(&self) -> Option<Duration> {
+        self.served.map(|(_, took)| took)
+    }
+
+    pub fn has_failed_request(&self) -> bool {
+        self.failed.is_some()
+    }
+
+    /// Returns whether calls fail although health checks pass; `None` while that is being found out.
+    pub fn fails_calls(&self) -> Option<bool> {
+        let facts = self.facts()?;
+        let is_merely_late = self.latency().is_some_and(|took| took >= SLOW_FROM);
+        if facts.is_avoided_for_calls && !is_merely_late {
+            return Some(true);
+        }
+
+        match self.failed {
+            None => Some(false),
+            Some((since, count)) if count >= FAILED_REQUESTS && facts.reported_at > Some(since) => Some(true),
+            Some(_) => None,
+        }
+    }
+}

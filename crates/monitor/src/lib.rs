@@ -1,0 +1,33 @@
+//! The condition of a cluster, for its operators: whether people can book, what is wrong with which node and since when,
+//! and what can be spared.
+//!
+//! [`Monitor`] is a pure state machine without a clock, a browser or texts. [`Observation`]s go in, and a [`Status`] comes
+//! out, from which every display, incident and alert follows. Whether a node responds is decided by the crate `failover`, so
+//! that there is one failure detector. This crate is internal to the programs of this repository.
+//!
+//! | module | decides |
+//! |---|---|
+//! | `evidence` | what is known about one node, and whether that is still valid |
+//! | `diagnosis` | which problems the evidence shows, and whether bookings are possible |
+//! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
+//! | `status` | what can be spared |
+//! | `notifier` | what an operator is told, and when |
+//! | `policy` | every time and threshold |
+//!
+//! Nodes are identified by their positions in the list. Another list needs another monitor.
+
+mod diagnosis;
+mod evidence;
+mod machine;
+mod notifier;
+mod observation;
+mod policy;
+mod problem;
+mod status;
+mod tracks;
+
+pub use machine::Monitor;
+pub use notifier::{Alert, Notifier};
+pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Reply, Sight};
+pub use problem::{Fault, Key, Problem, Subject};
+pub use status::{Bookings, Contact, Leader, NodeStatus, Pace, Status};

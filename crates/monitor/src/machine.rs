@@ -1,0 +1,258 @@
+//! The state machine: it collects the evidence, follows every possible problem, and writes the status.
+
+use failover::{Maintenance, Timestamp};
+
+use crate::diagnosis::Diagnosis;
+use crate::evidence::Evidence;
+use crate::policy::{
+    ASLEEP_AFTER, CONFIRMED_AFTER, DISPUTED_FOR, FIRST_LOOK, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
+};
+use crate::problem::{Finding, Track};
+use crate::status::majority;
+use crate::tracks::{NodeTracks, Tracks};
+use crate::{Bookings, Contact, Fault, Key, Leader, NodeStatus, Observation, Pace, Sight, Status};
+
+#[derive(Debug)]
+pub struct Monitor {
+    evidence: Vec<Evidence>,
+    tracks: Tracks,
+    sight: Sight,
+    /// When the observer started, or last was blind.
+    sighted: Timestamp,
+    /// Until then, no problem is confirmed.
+    reconnects_until: Timestamp,
+    handled: Timestamp,
+    /// The highest commit index so far, and when it was last seen to grow.
+    committed: Option<u64>,
+    progressed: Option<Timestamp>,
+    status: Status,
+}
+
+impl Monitor {
+    pub fn new(nodes: usize, now: Timestamp) -> Self {
+        Self {
+            evidence: vec![Evidence::default(); nodes],
+            tracks: Tracks { nodes: vec![NodeTracks::default(); nodes], ..Tracks::default() },
+            sight: Sight::Clear,
+            sighted: now,
+            reconnects_until: now,
+            handled: now,
+            committed: None,
+            progressed: None,
+            status: Status::default(),
+        }
+    }
+
+    /// Takes what was observed. Call it every second even without observations, so that hold times pass and a sleep of the
+    /// machine is noticed.
+    pub fn handle(&mut self, observations: impl IntoIterator<Item = Observation>, now: Timestamp) {
+        if self.sight != Sight::Clear || now.since(self.handled) > ASLEEP_AFTER {
+            self.interrupt(now);
+        }
+        self.handled = now;
+        for observation in observations {
+            self.observe(observation, now);
+        }
+
+        match self.sight {
+            Sight::Clear => self.evaluate(now),
+            Sight::Paused => self.status.sight = Sight::Paused,
+            Sight::Offline { has_network } => {
+                self.interrupt(now);
+                self.reconnects_until = now + RECONNECTS_WITHIN;
+                self.tracks.offline.update(Key::Offline, Finding::Certain(Fault::Offline { has_network }), now);
+                self.tracks.offline.confirm(CONFIRMED_AFTER, now);
+                self.status = self.summarise(&Diagnosis::new(&self.evidence), now);
+            }
+        }
+    }
+
+    pub const fn status(&self) -> &Status {
+        &self.status
+    }
+
+    fn observe(&mut self, observation: Observation, now: Timestamp) {
+        match observation {
+            Observation::Sight(sight) => self.sight = sight,
+            Observation::Node(node, facts) => {
+                if let Some(evidence) = self.evidence.get_mut(node) {
+                    evidence.learn(facts);
+                }
+            }
+            Observation::Asked { node, took, reply } => {
+                let any_has_served = self.evidence.iter().any(Evidence::has_ever_served);
+                if let Some(evidence) = self.evidence.get_mut(node) {
+                    evidence.hear(reply, took, any_has_served, now);
+                }
+            }
+        }
+    }
+
+    fn interrupt(&mut self, now: Timestamp) {
+        self.sighted = now;
+        self.committed = None;
+        self.evidence.iter_mut().for_each(|evidence| evidence.interrupt(now));
+        self.tracks.of_cluster_mut().for_each(|track| track.interrupt(now));
+    }
+
+    fn evaluate(&mut self, now: Timestamp) {
+        self.evidence.iter_mut().for_each(|evidence| evidence.review_contact(now));
+        let logs = self.review_logs(now);
+        let diagnosis = Diagnosis::new(&self.evidence);
+        let is_opening = now.since(self.sighted) < OPENS_WITHIN;
+
+        for (node, (tracks, log)) in self.tracks.nodes.iter_mut().zip(logs).enumerate() {
+            tracks.update(node, &diagnosis, log, now);
+            if self.evidence[node].is_planned() {
+                // If it is still absent after its maintenance, the problem begins then.
+                tracks.absent = Track::SEEN_ABSENT;
+            }
+        }
+        self.tracks.update_links(&diagnosis, is_opening, now);
+        let stop = diagnosis.stop(|node| self.tracks.nodes[node].serves());
+        if stop != Finding::Absent || now.since(self.sighted) >= FIRST_LOOK || self.tracks.stopped.is_found() {
+            self.tracks.stopped.update(Key::Stopped, stop, now);
+        }
+        let any_answers = diagnosis.witnesses().next().is_some();
+        let is_back = any_answers || stop != Finding::Unknown;
+        self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
+
+        let is_refused = |node: &Evidence| node.facts().is_some_and(|facts| facts.is_refused());
+        let may_be_slow_start = is_opening && !any_answers && !self.evidence.iter().any(is_refused);
+        if now >= self.reconnects_until && !may_be_slow_start {
+            let has_reports = self.evidence.iter().any(|node| node.report().is_some());
+            for track in self.tracks.of_cluster_mut() {
+                let Some(problem) = track.problem() else { continue };
+                let awaits_peers =
+                    has_reports && matches!(problem.key, Key::Absent(node) if !diagnosis.is_tested_by_peers(node));
+                track.confirm(if awaits_peers || !any_answers { DISPUTED_FOR } else { CONFIRMED_AFTER }, now);
+            }
+        }
+
+        self.status = self.summarise(&diagnosis, now);
+    }
+
+    fn review_logs(&mut self, now: Timestamp) -> Vec<Finding> {
+        let witnesses = self.evidence.iter().filter(|node| node.is_witness());
+        let committed = witnesses.filter_map(|node| node.facts()?.committed).max();
+        if self.committed.is_some() && committed > self.committed {
+            self.progressed = Some(now);
+        }
+        self.committed = self.committed.max(committed);
+
+        let review = |(node, evidence): (usize, &mut Evidence)| {
+            if evidence.is_witness() && evidence.claim(node).quorum != Some(false) {
+                return evidence.review_log(committed.unwrap_or(0), now);
+            }
+            evidence.excuse_log();
+            Finding::Unknown
+        };
+        self.evidence.iter_mut().enumerate().map(review).collect()
+    }
+
+    fn summarise(&self, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Status {
+        let bookings = self.bookings(diagnosis);
+        let pace = self.pace(bookings == Bookings::Unknown && diagnosis.reports_quorum());
+        let nodes: Vec<NodeStatus> =
+            (0..self.evidence.len()).map(|node| self.node_status(node, diagnosis, pace)).collect();
+
+        let mut problems: Vec<_> = nodes.iter().flat_map(|node| node.problems.iter().copied()).collect();
+        problems.extend(self.tracks.between_nodes().filter_map(|(_, track)| track.problem()));
+        failover::sort::by_key(&mut problems, |problem| problem.key);
+
+        let repeated = self.evidence.iter().filter_map(|node| node.facts()?.same_as).count();
+        Status {
+            total: nodes.len() - repeated,
+            nodes,
+            problems,
+            bookings,
+            reports_quorum: diagnosis.reports_quorum(),
+            leader: diagnosis
+                .leader()
+                .map(|leader| Leader { leads: leader.leads && bookings != Bookings::No, ..leader }),
+            sight: self.sight,
+            pace,
+            size: diagnosis.size,
+            unlisted: diagnosis.unlisted,
+            undecided: undecided(self.tracks.between_nodes()),
+            is_complete: now.since(self.sighted) >= OPENS_WITHIN,
+        }
+    }
+
+    fn bookings(&self, diagnosis: &Diagnosis<'_>) -> Bookings {
+        if self.tracks.stopped.problem().is_some() && self.sight == Sight::Clear {
+            return Bookings::No;
+        }
+
+        let log_grows = self.progressed.is_some_and(|at| self.handled.since(at) <= PROGRESS_COUNTS_FOR);
+        // A node may acknowledge entries that it does not apply.
+        let keeps_up = |node: usize| log_grows || self.tracks.nodes[node].lagging.problem().is_none();
+        let keeping_up =
+            (0..self.evidence.len()).filter(|node| self.votes(*node, diagnosis) && keeps_up(*node)).count();
+        let takes_bookings = |node: usize| {
+            let serves = self.tracks.nodes[node].serves() && !self.evidence[node].has_erred();
+            serves && diagnosis.is_in_quorum(node) == Some(true) && (log_grows || !diagnosis.has_hidden_leader(node))
+        };
+        if keeping_up + diagnosis.unlisted >= majority(diagnosis.size) && diagnosis.witnesses().any(takes_bookings) {
+            return Bookings::Yes;
+        }
+
+        Bookings::Unknown
+    }
+
+    fn votes(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+        diagnosis.is_member(node) && diagnosis.is_running(node) && self.tracks.nodes[node].cut_off.problem().is_none()
+    }
+
+    fn pace(&self, are_bookings_in_doubt: bool) -> Pace {
+        let is_doubtful = |node: &Evidence| node.contact() == Contact::Doubtful;
+        if self.tracks.all().any(|(_, track)| track.is_changing()) || self.evidence.iter().any(is_doubtful) {
+            return Pace::Deciding;
+        }
+
+        let has_problem =
+            self.tracks.all().any(|(key, track)| track.is_found() && !matches!(key, Key::Misconfigured(_)));
+        let has_symptom =
+            |node: &Evidence| node.has_failed_request() || node.tests().iter().any(|test| test.passed != Some(true));
+        let are_all_checked = self.evidence.iter().all(|node| node.contact() != Contact::Unchecked);
+        if has_problem || (are_bookings_in_doubt && are_all_checked) || self.evidence.iter().any(has_symptom) {
+            return Pace::Troubled;
+        }
+
+        Pace::Calm
+    }
+
+    fn node_status(&self, node: usize, diagnosis: &Diagnosis<'_>, pace: Pace) -> NodeStatus {
+        let evidence = &self.evidence[node];
+        let tracks = &self.tracks.nodes[node];
+        let contact = evidence.contact();
+        let maintenance = evidence.facts().and_then(|facts| facts.maintenance);
+        let is_out = maintenance == Some(Maintenance::OutOfService);
+
+        let mut problems: Vec<_> = tracks.keyed(node).into_iter().filter_map(|(_, track)| track.problem()).collect();
+        problems.retain(|problem| !is_out || matches!(problem.key, Key::Misconfigured(_)));
+
+        // A node that cannot be asked may still vote, but nobody sees its log or its links.
+        let is_sound = contact.answers() && problems.iter().all(|problem| matches!(problem.key, Key::Misconfigured(_)));
+        // Older backends may answer the unknown request for a report with an error.
+        let may_fail_calls = evidence.has_erred() && evidence.claim(node).quorum.is_some();
+        let speaks_by_checks =
+            pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
+        let has_open_question = speaks_by_checks || tracks.lagging.is_found() || evidence.fails_calls().is_none();
+        NodeStatus {
+            contact,
+            problems,
+            maintenance,
+            lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
+            needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
+            is_member: diagnosis.is_member(node),
+            votes: self.votes(node, diagnosis),
+            undecided: undecided(tracks.keyed(node)),
+            is_dependable: diagnosis.is_member(node) && is_sound && !may_fail_calls && !is_out,
+        }
+    }
+}
+
+fn undecided<'a>(tracks: impl IntoIterator<Item = (Key, &'a Track)>) -> Vec<Key> {
+    tracks.into_iter().filter(|(_, track)| track.is_undecided()).map(|(key, _)| key).collect()
+}

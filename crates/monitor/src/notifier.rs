@@ -1,0 +1,103 @@
+//! What an operator is told: each problem once when it has outlasted their delay, and once when it is over.
+
+use std::collections::BTreeMap;
+
+use failover::{Duration, Timestamp};
+
+use crate::policy::{OPENS_WITHIN, holds};
+use crate::{Contact, Fault, Key, Problem, Sight, Status};
+
+/// The content of one notification.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Alert {
+    pub began: Vec<Problem>,
+    pub ended: Vec<Problem>,
+}
+
+#[derive(Debug)]
+pub struct Notifier {
+    started: Timestamp,
+    /// For how long an earlier page had held an alert back.
+    carried_over: Option<Duration>,
+    known: BTreeMap<Key, Known>,
+}
+
+#[derive(Debug)]
+struct Known {
+    problem: Problem,
+    /// A problem that comes and goes keeps its first beginning.
+    first_seen: Timestamp,
+    last_seen: Timestamp,
+    waited_before: Duration,
+    is_told: bool,
+}
+
+impl Notifier {
+    /// What is wrong from the start counts as told, unless an earlier page has left an alert `pending_for` some time.
+    pub const fn new(pending_for: Option<Duration>, now: Timestamp) -> Self {
+        Self { started: now, carried_over: pending_for, known: BTreeMap::new() }
+    }
+
+    /// Returns what to tell now. While it `is_quiet`, news waits. Call it every second.
+    pub fn poll(&mut self, status: &Status, delay: Duration, is_quiet: bool, now: Timestamp) -> Option<Alert> {
+        let mut alert = Alert::default();
+        for problem in status.problems.iter().filter(|problem| is_news(problem, status)) {
+            let known = self.see(problem);
+            if !known.is_told && !is_quiet && now.since(known.first_seen) + known.waited_before >= delay {
+                known.is_told = true;
+                alert.began.push(*problem);
+            }
+        }
+
+        self.known.retain(|key, known| {
+            if may_last(*key, status) {
+                known.last_seen = now;
+                return true;
+            }
+            if now.since(known.last_seen) < holds(*key).all_clear || (known.is_told && is_quiet) {
+                return true;
+            }
+            if known.is_told {
+                alert.ended.push(known.problem);
+            }
+            false
+        });
+
+        (alert != Alert::default()).then_some(alert)
+    }
+
+    /// Returns whether the operator may have yet to be told of a problem.
+    pub fn is_pending(&self, now: Timestamp) -> bool {
+        let may_be_found = self.carried_over.is_some() && now.since(self.started) < OPENS_WITHIN;
+        may_be_found || self.known.values().any(|known| !known.is_told)
+    }
+
+    fn see(&mut self, problem: &Problem) -> &mut Known {
+        let is_inherited =
+            problem.since < self.started || (!problem.is_exact && problem.since < self.started + OPENS_WITHIN);
+        let known = self.known.entry(problem.key).or_insert(Known {
+            problem: *problem,
+            first_seen: problem.since,
+            last_seen: problem.since,
+            waited_before: self.carried_over.filter(|_| is_inherited).unwrap_or_default(),
+            is_told: is_inherited && self.carried_over.is_none(),
+        });
+        known.problem = *problem;
+        known
+    }
+}
+
+/// A device without a network says nothing about the cluster.
+fn is_news(problem: &Problem, status: &Status) -> bool {
+    let is_seen = match problem.fault {
+        Fault::Offline { has_network } => has_network,
+        _ => status.sight == Sight::Clear,
+    };
+    is_seen && problem.is_confirmed && problem.clearing_since.is_none()
+}
+
+/// No problem of a node is over for the operator until that node answers steadily.
+fn may_last(key: Key, status: &Status) -> bool {
+    let is_unsteady = |node: &usize| status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Steady);
+    !status.rules_out(key) || key.nodes().iter().any(is_unsteady)
+}

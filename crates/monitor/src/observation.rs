@@ -1,0 +1,136 @@
+//! What the monitor is told.
+
+use failover::{Check, Duration, FailureReason, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
+
+use crate::policy::CHECKS_IN_A_ROW;
+
+#[derive(Clone, Debug)]
+pub enum Observation {
+    /// What the failover knows about a node, from health checks and calls.
+    Node(usize, NodeFacts),
+    /// The end of a request for a node's report on its peers.
+    Asked {
+        node: usize,
+        took: Duration,
+        reply: Reply,
+    },
+    Sight(Sight),
+}
+
+/// Whether the observer can see the cluster. While it cannot, the problems of nodes neither begin nor end.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Sight {
+    #[default]
+    Clear,
+    /// It makes no checks, like a hidden page.
+    Paused,
+    /// It reaches nothing. If it has a network nevertheless, the site may be down for everybody.
+    Offline { has_network: bool },
+}
+
+#[derive(Clone, Debug)]
+pub enum Reply {
+    Report(PeerReport),
+    /// The node has answered that it gives no report.
+    Unsupported,
+    /// It has answered with an error of its own.
+    Failed,
+    Silent,
+}
+
+/// What a node says about itself and the others.
+#[derive(Clone, Debug, Default)]
+pub struct PeerReport {
+    pub term: Option<u64>,
+    pub leader: Option<usize>,
+    /// Whether it is in contact with a majority.
+    pub quorum: Option<bool>,
+    /// The number of nodes in the cluster, listed or not.
+    pub size: usize,
+    /// How many nodes are alive that are not in the list.
+    pub unlisted: usize,
+    pub tests: Vec<PeerTest>,
+}
+
+/// The latest test of a peer that a node knows of.
+#[derive(Clone, Copy, Debug)]
+pub struct PeerTest {
+    pub peer: usize,
+    /// `None` while the peer is only suspected.
+    pub passed: Option<bool>,
+    /// The reporting node has made the test itself.
+    pub is_own: bool,
+    pub at: Timestamp,
+}
+
+/// The part of a [`NodeSnapshot`] that matters here.
+#[derive(Clone, Copy, Debug)]
+pub struct NodeFacts {
+    pub(crate) state: NodeState,
+    pub(crate) since: Timestamp,
+    pub(crate) reason: Option<FailureReason>,
+    pub(crate) check: Option<Check>,
+    pub(crate) is_avoided_for_calls: bool,
+    pub(crate) slow_reads: Option<Duration>,
+    pub(crate) is_foreign: bool,
+    pub(crate) same_as: Option<usize>,
+    pub(crate) maintenance: Option<Maintenance>,
+    /// When the last successful check brought the following.
+    pub(crate) reported_at: Option<Timestamp>,
+    pub(crate) leads: bool,
+    pub(crate) term: Option<u64>,
+    pub(crate) quorum: Option<bool>,
+    pub(crate) committed: Option<u64>,
+    pub(crate) applied: Option<u64>,
+}
+
+impl NodeFacts {
+    pub fn new(node: &NodeSnapshot, maintenance: Option<Maintenance>) -> Self {
+        let health = node.health.as_ref();
+        Self {
+            state: node.state,
+            since: node.since,
+            reason: node.reason,
+            check: node.checks.last().copied(),
+            is_avoided_for_calls: is_avoided_for_calls(node),
+            slow_reads: node.slower.map(|slower| slower.latency),
+            is_foreign: node.foreign,
+            same_as: node.same_as,
+            maintenance,
+            reported_at: node.checks.iter().rfind(|check| check.result.is_ok()).map(|check| check.at),
+            leads: health.is_some_and(|health| health.role == Some(Role::Leader)),
+            term: health.and_then(|health| health.term),
+            quorum: health.and_then(|health| health.quorum),
+            committed: health.and_then(|health| health.commit_index),
+            applied: health.and_then(|health| health.last_applied.or(health.commit_index)),
+        }
+    }
+
+    /// Returns whether the node is not used although it passes its health checks. It is alive, and votes in Raft.
+    pub const fn is_avoided_for_calls(&self) -> bool {
+        self.is_avoided_for_calls
+    }
+
+    /// Returns whether the last check failed for a reason that waiting longer would not have changed.
+    pub(crate) fn is_refused(&self) -> bool {
+        let failure = self.check.and_then(|check| check.result.err());
+        !matches!(failure, None | Some(FailureReason::TimedOut | FailureReason::Silent))
+    }
+}
+
+fn is_avoided_for_calls(node: &NodeSnapshot) -> bool {
+    if node.state.usable() {
+        return false;
+    }
+
+    let passed = node.checks.iter().rev().take_while(|check| check.result.is_ok()).count();
+    let is_checked_since = node.checks.last().is_some_and(|check| check.at > node.since);
+    match node.reason.filter(|_| passed > 0) {
+        None | Some(FailureReason::Marked) => false,
+        // A proxy answers 502 to 504 in place of a dead node.
+        Some(FailureReason::Status(status)) if !(502..=504).contains(&status) => true,
+        Some(FailureReason::Malformed | FailureReason::LowSuccessRate) => true,
+        // A node that has just died, or has just been restarted, has such a reason too.
+        Some(_) => passed >= CHECKS_IN_A_ROW && is_checked_since,
+    }
+}

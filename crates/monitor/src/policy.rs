@@ -1,0 +1,73 @@
+//! Every time and threshold of the monitor.
+
+use std::time::Duration;
+
+use crate::Key;
+
+const fn secs(seconds: u64) -> Duration {
+    Duration::from_secs(seconds)
+}
+
+/// How long a finding has to hold.
+pub struct Holds {
+    /// Until it is a problem. Elections are over by then.
+    pub begin: Duration,
+    /// Until its absence ends the problem.
+    pub end: Duration,
+    /// Until an operator is told of that end, so that a fault which comes and goes causes one alert.
+    pub all_clear: Duration,
+}
+
+pub const fn holds(key: Key) -> Holds {
+    let (begin, end, all_clear) = match key {
+        Key::Offline => (0, 0, 0),
+        Key::Stopped => (3, 2, 0),
+        Key::Absent(_) | Key::Unstable(_) | Key::Misconfigured(_) => (0, 0, 3),
+        Key::Lagging(_) => (0, 3, 10),
+        Key::FailingCalls(_) => (2, 3, 10),
+        Key::Slow(_) => (5, 5, 10),
+        Key::CutOff(_) | Key::Link(..) => (3, 1, 30),
+    };
+    Holds { begin: secs(begin), end: secs(end), all_clear: secs(all_clear) }
+}
+
+/// A problem is displayed at once, but recorded and alerted only at this age. It is then known whether it was planned.
+pub const CONFIRMED_AFTER: Duration = secs(1);
+/// That age while it is open whose fault it is: the peers have not spoken yet, or no node answers at all.
+pub const DISPUTED_FOR: Duration = secs(4);
+/// After the observer was offline, its connections return one by one.
+pub const RECONNECTS_WITHIN: Duration = secs(5);
+/// On a slow machine, all nodes may seem to time out while a page opens.
+pub const OPENS_WITHIN: Duration = secs(10);
+/// An observer that is silent for longer was asleep. A hidden page runs its timers once a minute.
+pub const ASLEEP_AFTER: Duration = secs(90);
+
+/// A node whose checks time out is down after this time, unless it turns out to answer late.
+pub const SILENT_FOR: Duration = secs(2);
+/// A peer's test says something about a change only if it ended this much later.
+pub const TEST_TAKES: Duration = secs(1);
+/// What a peer has heard from others lags behind until they have failed three tests.
+pub const HEARSAY_TAKES: Duration = secs(6);
+/// A page that opens needs this time to find out whether the nodes serve calls.
+pub const FIRST_LOOK: Duration = secs(2);
+/// What two nodes say is compared only if they said it within this time.
+pub const SAME_ROUND: Duration = Duration::from_millis(2_500);
+/// For this time, a new entry in the log shows that a majority works.
+pub const PROGRESS_COUNTS_FOR: Duration = secs(15);
+
+/// A node is slow if it takes this long, and this many times longer than the fastest one.
+pub const SLOW_FROM: Duration = Duration::from_millis(500);
+pub const SLOW_FACTOR: u32 = 4;
+
+/// A node lags if it has not applied an entry this long after another one had committed it.
+pub const APPLIES_WITHIN: Duration = secs(5);
+/// It has caught up when it lacks no more entries than this, as in Consul's autopilot.
+pub const TRAILING_ENTRIES: u64 = 250;
+
+/// A node fails calls after this many failed requests for its report, or if it is not used despite this many good checks.
+pub const FAILED_REQUESTS: u32 = 2;
+pub const CHECKS_IN_A_ROW: usize = 3;
+
+/// A node is unstable from this many outages, with less than this time from one to the next.
+pub const UNSTABLE_OUTAGES: u32 = 3;
+pub const STABLE_AFTER: Duration = secs(60);

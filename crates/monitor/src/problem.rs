@@ -1,0 +1,205 @@
+//! Problems, and their course from the first finding to the end.
+
+use failover::{Duration, FailureReason, Timestamp};
+
+use crate::policy::holds;
+
+/// Identifies a problem. The gravest sorts first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Key {
+    Offline,
+    Stopped,
+    /// The node is down or unreachable, which looks the same until its peers have spoken.
+    Absent(usize),
+    CutOff(usize),
+    FailingCalls(usize),
+    Lagging(usize),
+    Unstable(usize),
+    Slow(usize),
+    /// The lower position comes first.
+    Link(usize, usize),
+    Misconfigured(usize),
+}
+
+/// What a problem is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject {
+    Cluster,
+    Node(usize),
+    Link(usize, usize),
+}
+
+impl Key {
+    pub const fn subject(self) -> Subject {
+        match self {
+            Self::Offline | Self::Stopped => Subject::Cluster,
+            Self::Link(one, other) => Subject::Link(one, other),
+            Self::Absent(node)
+            | Self::CutOff(node)
+            | Self::FailingCalls(node)
+            | Self::Lagging(node)
+            | Self::Unstable(node)
+            | Self::Slow(node)
+            | Self::Misconfigured(node) => Subject::Node(node),
+        }
+    }
+
+    pub fn nodes(self) -> Vec<usize> {
+        match self.subject() {
+            Subject::Cluster => Vec::new(),
+            Subject::Node(node) => vec![node],
+            Subject::Link(one, other) => vec![one, other],
+        }
+    }
+}
+
+/// What is wrong, with its figure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fault {
+    /// The observer reaches nothing.
+    Offline {
+        has_network: bool,
+    },
+    /// Nobody can book.
+    Stopped,
+    Down(Option<FailureReason>),
+    /// Its peers reach the node, but the observer or its gateway does not.
+    Unreachable {
+        by_gateway: bool,
+    },
+    /// The node answers, but has no contact with the majority.
+    CutOff,
+    FailingCalls,
+    Lagging {
+        entries: u64,
+    },
+    Unstable {
+        outages: u32,
+    },
+    Slow(Duration),
+    /// One of two running nodes does not reach the other. The opposite direction may never be tested.
+    LinkCut,
+    OtherCluster,
+    /// The address leads to the node at this position.
+    SameAs(usize),
+}
+
+impl Fault {
+    /// Returns the name in test hooks and exports.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Offline { .. } => "network",
+            Self::Stopped => "stopped",
+            Self::Down(_) => "down",
+            Self::Unreachable { .. } => "unreachable",
+            Self::CutOff => "cut-off",
+            Self::FailingCalls => "failing-calls",
+            Self::Lagging { .. } => "lagging",
+            Self::Unstable { .. } => "unstable",
+            Self::Slow(_) => "slow",
+            Self::LinkCut => "link-cut",
+            Self::OtherCluster | Self::SameAs(_) => "misconfigured",
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Problem {
+    pub key: Key,
+    pub fault: Fault,
+    /// Since when it has been seen without a gap.
+    pub since: Timestamp,
+    /// Its beginning was seen. Otherwise it has lasted at least that long.
+    pub is_exact: bool,
+    /// It has lasted long enough for an incident and an alert.
+    pub is_confirmed: bool,
+    /// Since when it has no longer been found. It ends if that holds.
+    pub clearing_since: Option<Timestamp>,
+}
+
+/// What the evidence says about a possible problem.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Finding {
+    Absent,
+    /// The evidence says nothing, so a problem neither begins nor ends.
+    Unknown,
+    Present(Fault),
+    /// It is so, and cannot be a passing state.
+    Certain(Fault),
+}
+
+impl Finding {
+    pub fn present_if(is_present: bool, fault: Fault) -> Self {
+        if is_present { Self::Present(fault) } else { Self::Absent }
+    }
+}
+
+/// The course of one possible problem: absent, pending, active, clearing.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Track {
+    found: Option<Problem>,
+    is_active: bool,
+    was_seen_absent: bool,
+}
+
+impl Track {
+    pub const SEEN_ABSENT: Self = Self { found: None, is_active: false, was_seen_absent: true };
+
+    pub fn update(&mut self, key: Key, finding: Finding, now: Timestamp) {
+        match finding {
+            Finding::Unknown if self.is_active => {}
+            Finding::Unknown => self.found = None,
+            Finding::Absent => {
+                let Some(problem) = self.found.as_mut().filter(|_| self.is_active) else {
+                    *self = Self::SEEN_ABSENT;
+                    return;
+                };
+                let cleared = *problem.clearing_since.get_or_insert(now);
+                if now.since(cleared) >= holds(key).end {
+                    *self = Self::SEEN_ABSENT;
+                }
+            }
+            Finding::Present(fault) | Finding::Certain(fault) => {
+                let is_exact = self.was_seen_absent;
+                let new = Problem { key, fault, since: now, is_exact, is_confirmed: false, clearing_since: None };
+                let problem = self.found.get_or_insert(new);
+                problem.fault = fault;
+                problem.clearing_since = None;
+                self.is_active |= finding == Finding::Certain(fault) || now.since(problem.since) >= holds(key).begin;
+            }
+        }
+    }
+
+    /// Confirms an active problem that has this age.
+    pub fn confirm(&mut self, age: Duration, now: Timestamp) {
+        if let Some(problem) = self.found.as_mut().filter(|problem| self.is_active && problem.clearing_since.is_none())
+        {
+            problem.is_confirmed |= now.since(problem.since) >= age;
+        }
+    }
+
+    /// Forgets the time before a gap. An unconfirmed problem may have been the observer's own.
+    pub fn interrupt(&mut self, now: Timestamp) {
+        let kept = self.found.filter(|problem| problem.is_confirmed);
+        let found = kept.map(|problem| Problem { since: now, is_exact: false, ..problem });
+        *self = Self { found, is_active: found.is_some(), was_seen_absent: false };
+    }
+
+    pub fn problem(&self) -> Option<Problem> {
+        self.found.filter(|_| self.is_active)
+    }
+
+    pub fn is_found(&self) -> bool {
+        self.found.is_some()
+    }
+
+    /// Returns whether the problem is neither active nor known to be absent.
+    pub fn is_undecided(&self) -> bool {
+        !self.is_active && (self.found.is_some() || !self.was_seen_absent)
+    }
+
+    /// Returns whether a hold time is running.
+    pub fn is_changing(&self) -> bool {
+        self.found.is_some_and(|problem| !problem.is_confirmed || problem.clearing_since.is_some())
+    }
+}

@@ -1,0 +1,204 @@
+//! The condition of the cluster, and the arithmetic of what can be spared.
+
+use failover::Maintenance;
+
+use crate::{Fault, Key, Problem, Sight, Subject};
+
+pub(crate) const fn majority(size: usize) -> usize {
+    size / 2 + 1
+}
+
+/// Whether a seat can be booked.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Bookings {
+    /// A leader has a majority that keeps up, and a node that can be reached serves calls.
+    Yes,
+    No,
+    #[default]
+    Unknown,
+}
+
+impl Bookings {
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Yes => "yes",
+            Self::No => "no",
+            Self::Unknown => "unknown",
+        }
+    }
+}
+
+/// How a node answers the observer.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Contact {
+    #[default]
+    Unchecked,
+    Lost,
+    /// It has just failed to answer.
+    Doubtful,
+    /// It answers some requests, or late.
+    Irregular,
+    /// It answers again, and is observed for a while.
+    Returning,
+    Steady,
+}
+
+impl Contact {
+    pub const fn answers(self) -> bool {
+        matches!(self, Self::Irregular | Self::Returning | Self::Steady)
+    }
+}
+
+/// How urgently the monitor needs new observations.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Pace {
+    #[default]
+    Calm,
+    /// Something is wrong.
+    Troubled,
+    /// A problem is about to begin or to end, which must not be decided on old evidence.
+    Deciding,
+}
+
+/// The node that leads the cluster, or the last one that did.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Leader {
+    pub node: usize,
+    pub leads: bool,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct NodeStatus {
+    pub contact: Contact,
+    /// The gravest first. A node in maintenance has none but a mistake in the list.
+    pub problems: Vec<Problem>,
+    pub maintenance: Option<Maintenance>,
+    /// Bookings have stopped, and it has no majority.
+    pub lacks_majority: bool,
+    /// Only a health check can bring what the monitor has to know about it.
+    pub needs_check: bool,
+    pub(crate) is_member: bool,
+    /// It runs and is not cut off, so the present majority may rest on it.
+    pub(crate) votes: bool,
+    /// A majority can count on it, now and after a further failure.
+    pub(crate) is_dependable: bool,
+    /// Its problems that may exist without being active.
+    pub(crate) undecided: Vec<Key>,
+}
+
+impl NodeStatus {
+    pub fn is_healthy(&self) -> bool {
+        let is_about_address = |problem: &Problem| matches!(problem.key, Key::Misconfigured(_));
+        self.votes && self.contact == Contact::Steady && self.problems.iter().all(is_about_address)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Status {
+    pub nodes: Vec<NodeStatus>,
+    /// Those of the cluster, of its nodes and of the links between them, the gravest first.
+    pub problems: Vec<Problem>,
+    pub bookings: Bookings,
+    /// The nodes say whether they have a majority. Otherwise it is only known that they answer.
+    pub reports_quorum: bool,
+    pub leader: Option<Leader>,
+    pub sight: Sight,
+    pub pace: Pace,
+    /// The number of listed nodes. Several addresses of one count once.
+    pub total: usize,
+    /// The number of nodes of the cluster, and how many of them run without being listed.
+    pub(crate) size: usize,
+    pub(crate) unlisted: usize,
+    /// The problems of the cluster and of links that may exist without being active.
+    pub(crate) undecided: Vec<Key>,
+    /// The observer has had the time to find all that there is since it last was blind.
+    pub(crate) is_complete: bool,
+}
+
+impl Status {
+    pub fn problem(&self, key: Key) -> Option<&Problem> {
+        self.problems.binary_search_by_key(&key, |problem| problem.key).ok().map(|place| &self.problems[place])
+    }
+
+    /// Returns whether a problem is known not to exist.
+    pub fn rules_out(&self, key: Key) -> bool {
+        let is_plain_to_see = matches!(key, Key::Offline | Key::Stopped | Key::Absent(_) | Key::CutOff(_));
+        let has_looked = self.sight == Sight::Clear && !self.nodes.is_empty() && (is_plain_to_see || self.is_complete);
+        let is_undecided = match key.subject() {
+            Subject::Node(node) => self.nodes.get(node).is_none_or(|node| node.undecided.contains(&key)),
+            Subject::Cluster | Subject::Link(..) => self.undecided.contains(&key),
+        };
+        has_looked && self.problem(key).is_none() && !is_undecided
+    }
+
+    pub fn healthy(&self) -> usize {
+        self.nodes.iter().filter(|node| node.is_healthy()).count()
+    }
+
+    pub fn answering(&self) -> usize {
+        self.nodes.iter().filter(|node| node.is_member && node.contact.answers()).count()
+    }
+
+    pub fn nodes_where(&self, holds: impl Fn(&NodeStatus) -> bool) -> Vec<usize> {
+        (0..self.nodes.len()).filter(|node| holds(&self.nodes[*node])).collect()
+    }
+
+    /// Returns the nodes that a majority cannot count on.
+    pub fn missing(&self) -> Vec<usize> {
+        self.nodes_where(|node| node.is_member && !node.is_dependable)
+    }
+
+    /// Returns how many more nodes would have to answer for a majority.
+    pub fn short_of_majority(&self) -> usize {
+        majority(self.size).saturating_sub(self.answering() + self.unlisted)
+    }
+
+    /// Returns how many nodes may fail, whichever they are, without stopping bookings; `None` until all are checked.
+    pub fn may_fail(&self) -> Option<usize> {
+        if self.nodes.is_empty() || self.nodes.iter().any(|node| node.contact == Contact::Unchecked) {
+            return None;
+        }
+        Some(self.tolerance(&[]).unwrap_or(0))
+    }
+
+    /// Returns how many more nodes may fail once `node` is stopped; `None` if bookings may need it.
+    pub fn without(&self, node: usize) -> Option<usize> {
+        let machine = |address: usize| match self.problem(Key::Misconfigured(address)) {
+            Some(Problem { fault: Fault::SameAs(first), .. }) => *first,
+            _ => address,
+        };
+        let addresses: Vec<usize> = (0..self.nodes.len()).filter(|other| machine(*other) == machine(node)).collect();
+        self.tolerance(&addresses)
+    }
+
+    /// Returns the running nodes that bookings may need.
+    pub fn indispensable(&self) -> Vec<usize> {
+        let mut running = self.nodes_where(|node| node.votes);
+        running.retain(|node| self.tolerance(&[*node]).is_none());
+        running
+    }
+
+    /// Whatever fails, a majority of dependable nodes has to remain, and among them one that can lead, because it reaches
+    /// all others.
+    fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
+        if self.bookings == Bookings::No {
+            return None;
+        }
+
+        let remains = |node: usize| self.nodes[node].is_dependable && !stopped.contains(&node);
+        let mut at_cut_link = Vec::new();
+        for problem in &self.problems {
+            if let Key::Link(one, other) = problem.key
+                && remains(one)
+                && remains(other)
+            {
+                at_cut_link.extend([one, other]);
+            }
+        }
+
+        let remaining = || (0..self.nodes.len()).filter(|node| remains(*node));
+        let spare_voters = (remaining().count() + self.unlisted).checked_sub(majority(self.size))?;
+        let spare_leaders = remaining().filter(|node| !at_cut_link.contains(node)).count().checked_sub(1)?;
+        Some(spare_voters.min(spare_leaders))
+    }
+}

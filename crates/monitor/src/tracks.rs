@@ -1,0 +1,96 @@
+//! One [`Track`] for every problem that a cluster can have, so that none hides another.
+
+use std::collections::BTreeMap;
+
+use failover::Timestamp;
+
+use crate::diagnosis::Diagnosis;
+use crate::problem::{Finding, Track};
+use crate::{Fault, Key};
+
+#[derive(Debug, Default)]
+pub struct Tracks {
+    pub offline: Track,
+    pub stopped: Track,
+    pub nodes: Vec<NodeTracks>,
+    /// Only the links that were found to be cut.
+    pub links: BTreeMap<(usize, usize), Track>,
+}
+
+impl Tracks {
+    pub fn all(&self) -> impl Iterator<Item = (Key, &Track)> {
+        self.nodes.iter().enumerate().flat_map(|(node, tracks)| tracks.keyed(node)).chain(self.between_nodes())
+    }
+
+    /// Returns those that belong to no single node.
+    pub fn between_nodes(&self) -> impl Iterator<Item = (Key, &Track)> {
+        let links = self.links.iter().map(|((one, other), track)| (Key::Link(*one, *other), track));
+        [(Key::Offline, &self.offline), (Key::Stopped, &self.stopped)].into_iter().chain(links)
+    }
+
+    /// Returns all but that of the observer itself.
+    pub fn of_cluster_mut(&mut self) -> impl Iterator<Item = &mut Track> {
+        let nodes = self.nodes.iter_mut().flat_map(|tracks| {
+            let NodeTracks { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured } = tracks;
+            [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
+        });
+        nodes.chain(self.links.values_mut()).chain([&mut self.stopped])
+    }
+
+    /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.
+    pub fn update_links(&mut self, diagnosis: &Diagnosis<'_>, is_opening: bool, now: Timestamp) {
+        let mut cut = diagnosis.cut_links();
+        // The links of a node that is cut off are part of that problem.
+        cut.retain(|(one, other)| !self.nodes[*one].cut_off.is_found() && !self.nodes[*other].cut_off.is_found());
+        for link in &cut {
+            self.links.entry(*link).or_insert(if is_opening { Track::default() } else { Track::SEEN_ABSENT });
+        }
+
+        for (link, track) in &mut self.links {
+            let otherwise = if is_opening { Finding::Unknown } else { Finding::Absent };
+            let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut) } else { otherwise };
+            track.update(Key::Link(link.0, link.1), finding, now);
+        }
+        self.links.retain(|_, track| track.is_found());
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct NodeTracks {
+    pub absent: Track,
+    pub cut_off: Track,
+    pub failing_calls: Track,
+    pub lagging: Track,
+    pub unstable: Track,
+    pub slow: Track,
+    pub misconfigured: Track,
+}
+
+impl NodeTracks {
+    pub fn update(&mut self, node: usize, diagnosis: &Diagnosis<'_>, log: Finding, now: Timestamp) {
+        let seen = |finding| diagnosis.if_answering(node, finding);
+        self.absent.update(Key::Absent(node), diagnosis.absence(node), now);
+        self.cut_off.update(Key::CutOff(node), seen(diagnosis.isolation(node)), now);
+        self.failing_calls.update(Key::FailingCalls(node), seen(diagnosis.failing_calls(node)), now);
+        self.lagging.update(Key::Lagging(node), seen(log), now);
+        self.unstable.update(Key::Unstable(node), diagnosis.instability(node), now);
+        self.slow.update(Key::Slow(node), seen(diagnosis.slowness(node)), now);
+        self.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
+    }
+
+    pub fn keyed(&self, node: usize) -> [(Key, &Track); 7] {
+        [
+            (Key::Absent(node), &self.absent),
+            (Key::CutOff(node), &self.cut_off),
+            (Key::FailingCalls(node), &self.failing_calls),
+            (Key::Lagging(node), &self.lagging),
+            (Key::Unstable(node), &self.unstable),
+            (Key::Slow(node), &self.slow),
+            (Key::Misconfigured(node), &self.misconfigured),
+        ]
+    }
+
+    pub fn serves(&self) -> bool {
+        self.failing_calls.problem().is_none()
+    }
+}

@@ -1,0 +1,8 @@
+//! Holds the monitor against a simulated cluster.
+
+#![allow(clippy::expect_used, reason = "tests fail by panicking")]
+
+mod cases;
+mod cluster;
+mod page;
+mod properties;
