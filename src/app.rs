@@ -118,11 +118,12 @@ fn App(
     provide_context(typed);
     provide_context(session);
     provide_context(UnreadPasswords::new(session));
+    crate::config::topology::set_site_list(loaded.file.nodes.iter().map(|node| node.as_str()));
     let cluster = ClusterStore::follow(api);
     provide_context(cluster);
     provide_context(Orders::new(api, session, notices, cluster));
     provide_context(BarrierStore::follow(api, cluster));
-    provide_context(SituationStore::follow(api, cluster));
+    provide_context(SituationStore::new(api, cluster));
     provide_context(DrillStore::new(api));
     provide_context(IncidentStore::default());
     provide_context(MaintenanceStore::new(cluster));

@@ -17,7 +17,7 @@
 //! | [`session`] | who is signed in, across tabs and reloads: a pure state machine and its driver |
 //! | [`console`] | mirrors the journal to the browser's console |
 //! | [`words`] | the wording for node states, events and durations; pure functions |
-//! | [`situation`] | what is the matter with the cluster: one value, computed from the failover core's state and the nodes' reports |
+//! | [`situation`] | the condition of the cluster as `crates/monitor` judges it, and its wording |
 //! | [`routes`] | the route table: each path, its page, the roles that may open it, and each role's start page |
 //! | [`hooks`] | reusable reactive behaviour (polling, visibility, streams); each hook is cleaned up with its owner |
 //! | `incidents` | the record of what went wrong, and alerts |
@@ -38,8 +38,8 @@
 //! - The package `failover` (`crates/failover`, re-exported as `api_service::failover`) depends on `std`
 //!   alone. It reads no clock, has no randomness other than its seed, and uses neither the browser nor async.
 //! - Within `api_service` only `browser` uses `web_sys`, and nothing depends on views.
-//! - The failover core is the single source of truth about nodes: the monitor displays its state and sends it
-//!   commands.
+//! - The failover core decides where this browser sends a request. The package `monitor` decides what an operator is told:
+//!   the problems of nodes, whether bookings are possible, and what can be spared.
 //! - No external input can make the page panic: values from a node, a file or the browser never meet `unwrap`
 //!   or `expect`.
 //! - A session token exists only in the session's storage (the tab, unless a traveller asks to stay signed in), in the `Authorization` header and, briefly, in a

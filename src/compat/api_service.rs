@@ -21,7 +21,8 @@ use crate::api_service::failover::{
 use crate::api_service::transport::{Runtime, Transport};
 use crate::api_service::{ApiError, ApiRequest, ApiService, Call, Options, PendingWrite, Subscription, decode};
 
-pub use crate::incidents::{booking_stop, log as incident};
+pub use super::booking_stop;
+pub use crate::incidents::log as incident;
 
 #[doc(hidden)]
 impl ApiService {

@@ -1,10 +1,13 @@
 //! The names of earlier releases, which programs may still use. They are hidden from the documentation: modules that
 //! are re-exported where they used to be, and methods of types that live elsewhere. The application itself uses none of them.
 
+pub mod alerts;
 pub mod api_service;
+pub mod booking_stop;
 pub mod hooks;
 mod near;
 pub mod pending;
+pub mod situation;
 
 use leptos::prelude::*;
 
@@ -13,6 +16,7 @@ use crate::api_service::failover::Duration;
 use crate::api_service::failover::NodeSnapshot;
 use crate::booking::orders::{Orders, WantedSeat};
 use crate::browser::channel::Channel;
+use crate::components::cluster_view::Watch;
 use crate::components::disclosure::Disclosure;
 use crate::components::form::Form;
 use crate::components::recovery::Recovery;
@@ -22,7 +26,7 @@ use crate::situation::Situation;
 use crate::situation::opinion::OpinionMatrix;
 use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
-use crate::store::cluster::{NodeHandle, Overview, Standing};
+use crate::store::cluster::{ClusterStore, NodeHandle, Overview, Standing};
 use crate::store::notice::NoticeStore;
 
 pub mod browser {
@@ -135,32 +139,9 @@ pub mod wire {
     pub type TimeStamp = Moment;
 }
 
-pub mod situation_words {
-    use crate::api_service::Timestamp;
-    use crate::situation::Situation;
-    use crate::situation::circumstances::Circumstances;
-    use crate::situation::words::{details_in, headline_in, summary_in};
-
-    pub fn headline(situation: &Situation, now: Timestamp) -> String {
-        headline_in(situation, &Circumstances::default(), now)
-    }
-
-    pub fn details(situation: &Situation, time_of_day: impl Fn(Timestamp) -> String) -> String {
-        details_in(situation, &Circumstances::default(), time_of_day)
-    }
-
-    pub fn summary(situation: &Situation, current: Option<usize>) -> String {
-        summary_in(situation, &Circumstances::default(), current)
-    }
-}
-
 pub mod session {
     /// The beginning of the storage keys of everything that a user has typed, but not saved.
     pub const DRAFTS: &str = crate::browser::storage::keys::DRAFTS.name;
-}
-
-pub mod situation {
-    pub use crate::store::cluster::{Leader, Overview, Standing};
 }
 
 pub mod store {
@@ -190,7 +171,7 @@ impl SituationStore {
 #[doc(hidden)]
 impl Situation {
     pub fn of(overview: &Overview, nodes: &[Standing], reports: Option<&Verdict>) -> Self {
-        Self::of_evidence(overview, nodes, reports, crate::situation::Exceptions::default())
+        Self::of_evidence(overview, nodes, reports, situation::Exceptions::default())
     }
 
     /// Returns the node that leads the cluster now.
@@ -258,5 +239,27 @@ impl Recovery {
     /// Returns the longest time for which a user could not go on, whether requests moved, failed, or had no node at all.
     pub fn longest_interruption(&self) -> Option<Duration> {
         self.longest_wait.max(self.longest_failure).max(self.longest_outage)
+    }
+}
+
+#[doc(hidden)]
+impl crate::incidents::store::IncidentStore {
+    /// Records incidents while the page is `visible`, until the current owner is cleaned up.
+    pub fn follow(self, api: ApiService, situation: SituationStore, visible: Signal<bool>) {
+        let cluster = use_context().unwrap_or_else(|| ClusterStore::follow(api));
+        Watch::new(api, cluster, situation).follow_few();
+        self.keep_record(api, situation, visible);
+    }
+}
+
+#[doc(hidden)]
+impl Watch {
+    pub fn follow_few(self) {
+        self.run(Signal::stored(false));
+    }
+
+    pub fn follow(self) {
+        self.ask_closely();
+        self.follow_few();
     }
 }

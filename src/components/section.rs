@@ -10,7 +10,6 @@ use crate::hooks::focus_in_place;
 use crate::i18n::common::common;
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
-use crate::situation::Kind;
 use crate::situation::store::SituationStore;
 
 /// Renders a section with a heading whose content depends on `data`.
@@ -47,8 +46,8 @@ fn section_frame(
     content: AnyView,
 ) -> impl IntoView {
     let (error, since, freshness, running) = (data.error(), data.since(), data.freshness(), data.running());
-    let situation = use_context::<SituationStore>().map(SituationStore::kind);
-    let is_outage = move || situation.is_some_and(|kind| matches!(kind.get(), Kind::Offline | Kind::Unreachable));
+    let situation = use_context::<SituationStore>();
+    let is_outage = move || situation.and_then(SituationStore::outage).is_some();
     let note = Memo::new(move |_| {
         let why = error.with(|error| error.as_ref().map(error_text)).unwrap_or_default();
         match (freshness.get(), since.get()) {

@@ -258,7 +258,7 @@ const OPERATE: &[Topic] = &[
         title: "Avant d’arrêter ou de mettre à jour un nœud",
         blocks: &[Block::Steps(&[
             "Ouvrez «\u{a0}Cluster\u{a0}» et parcourez la liste de vérification. Elle indique ce qui a été mesuré et, pour chaque vérification qui échoue, que faire. Vous pouvez l’imprimer sur une page.",
-            "Dans la liste des nœuds, sélectionnez «\u{a0}Mettre hors service…\u{a0}» sur la ligne du nœud, puis confirmez. Si le serveur n’a pas cette fonction, écrivez dans config.json la ligne que la boîte de dialogue affiche.",
+            "Dans la liste des nœuds, sélectionnez «\u{a0}Mettre en maintenance…\u{a0}» sur la ligne du nœud, puis confirmez. Si le serveur n’a pas cette fonction, écrivez dans config.json la ligne que la boîte de dialogue affiche.",
             "Attendez que la ligne indique «\u{a0}arrêt sans risque\u{a0}».",
             "Arrêtez le nœud, faites votre intervention, redémarrez-le, et attendez que la ligne indique de nouveau «\u{a0}arrêt sans risque\u{a0}».",
             "Sélectionnez «\u{a0}Remettre en service\u{a0}», et attendez que la ligne n’indique plus «\u{a0}de retour\u{a0}» avant de passer au nœud suivant.",
@@ -273,7 +273,7 @@ const OPERATE: &[Topic] = &[
                 "Fait du nœud le nœud préféré de ce navigateur, immédiatement. Les pages des autres restent où elles sont. «\u{a0}Annuler\u{a0}» revient en arrière. Si le nœud n’est pas sain, une boîte de dialogue montre d’abord son état et l’effet.",
             ),
             (
-                "Mettre hors service",
+                "Mettre en maintenance",
                 "Les pages de tous les utilisateurs quittent le nœud. Il sert encore s’il n’en reste aucun autre, et son absence ne déclenche pas d’alerte. C’est refusé si les autres nœuds ne forment pas une majorité.",
             ),
             ("Revenir au choix automatique", "Supprime la préférence pour un nœud."),

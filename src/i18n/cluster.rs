@@ -161,7 +161,7 @@ texts! {
 
         leadership = "Changer de leader", "Transfer leadership";
         levers_hint =
-            "Confie le rôle de leader à un autre nœud. Pour arrêter un nœud, choisissez plutôt «\u{a0}Mettre hors service\u{a0}» dans la vue d’ensemble.",
+            "Confie le rôle de leader à un autre nœud. Pour arrêter un nœud, choisissez plutôt «\u{a0}Mettre en maintenance\u{a0}» dans la vue d’ensemble.",
             "Hands the leader role to another node. To stop a node, select “Take out of service” in the overview instead.";
         lead_of: Template<1> = t("Nommer le {0} leader"), t("Make {0} leader");
         relieve = "Remplacer le leader", "Replace the leader";

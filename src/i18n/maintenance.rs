@@ -7,27 +7,27 @@ texts! {
     /// What the situation says. Values: the nodes, with the article that French requires.
     pub(crate) fn planned() -> PlannedText {
         is_out: Counted<1> =
-            Counted { one: t("{0} est hors service"), many: t("{0} sont hors service") },
+            Counted { one: t("{0} est en maintenance"), many: t("{0} sont en maintenance") },
             Counted { one: t("{0} is out of service"), many: t("{0} are out of service") };
         /// While such a node still runs.
         next_stops =
             "Si un autre nœud tombe en panne pendant cet arrêt, les réservations s’arrêtent.",
             "If another node fails while it is stopped, bookings stop.";
         too_many = "S’ils sont tous arrêtés, les réservations s’arrêtent.", "If all of them are stopped, bookings stop.";
-        short: Template<1> = t("{0} hors service"), t("{0} out of service");
+        short: Template<1> = t("{0} en maintenance"), t("{0} out of service");
     }
 }
 
 texts! {
     /// The texts of the monitor and of the incidents. Unless noted, the value is the node.
     pub(crate) fn maintenance() -> MaintenanceText {
-        take_out = "Mettre hors service…", "Take out of service…";
+        take_out = "Mettre en maintenance…", "Take out of service…";
         give_back = "Remettre en service", "Return to service";
 
         leaving = "en cours de retrait", "leaving";
-        ready = "hors service\u{a0}: arrêt sans risque", "out of service: safe to stop";
-        stopped = "hors service\u{a0}: arrêté", "out of service: stopped";
-        needed = "hors service\u{a0}: ne pas l’arrêter", "out of service: do not stop";
+        ready = "en maintenance\u{a0}: arrêt sans risque", "out of service: safe to stop";
+        stopped = "en maintenance\u{a0}: arrêté", "out of service: stopped";
+        needed = "en maintenance\u{a0}: ne pas l’arrêter", "out of service: do not stop";
         returning = "de retour", "returning";
         cut_off = "coupé des autres", "cut off from the others";
         why_needed = "les autres nœuds ne forment pas une majorité", "the other nodes are no majority";
@@ -38,8 +38,8 @@ texts! {
         why_forgotten = "depuis plus de 4\u{a0}heures\u{a0}: un oubli\u{a0}?", "for more than 4\u{a0}hours: forgotten?";
         why_returning = "rattrape les autres nœuds", "catching up with the others";
 
-        title: Template<1> = t("Mettre le {0} hors service\u{a0}?"), t("Take {0} out of service?");
-        accept = "Mettre hors service", "Take out of service";
+        title: Template<1> = t("Mettre le {0} en maintenance\u{a0}?"), t("Take {0} out of service?");
+        accept = "Mettre en maintenance", "Take out of service";
         cancel = "Annuler", "Cancel";
         close = "Fermer", "Close";
         effect: Template<1> =
@@ -71,7 +71,7 @@ texts! {
             t("Le {0} n’a pas répondu depuis l’ouverture de cette page, qui ignore donc son identifiant. Les pages l’évitent déjà. Pour taire ses alertes\u{a0}: PUT /api/cluster/maintenance/ID."),
             t("This page does not know the id of {0}, which has not responded since it was opened. Pages avoid the node already. To silence its alerts: PUT /api/cluster/maintenance/ID.");
 
-        file_title: Template<1> = t("Mettre le {0} hors service"), t("Take {0} out of service");
+        file_title: Template<1> = t("Mettre le {0} en maintenance"), t("Take {0} out of service");
         file_back_title: Template<1> = t("Remettre le {0} en service"), t("Return {0} to service");
         file_steps =
             "Écrivez cette ligne dans config.json, sur chaque machine qui sert le site, puis rechargez vcube-web (SIGHUP). Sans passerelle, les pages la lisent sous une minute.",
@@ -87,19 +87,19 @@ texts! {
             t("Le cluster n’a pas confirmé le changement. La ligne du {0} indique ce qu’il en est."),
             t("The cluster has not confirmed the change. The row of {0} shows how it stands.");
         needs_majority =
-            "Ce changement attend une majorité. Démarrez d’abord les nœuds arrêtés\u{a0}: même hors service, ils comptent.",
+            "Ce changement attend une majorité. Démarrez d’abord les nœuds arrêtés\u{a0}: même en maintenance, ils comptent.",
             "This change waits for a majority. First start the nodes that are stopped: they count even when out of service.";
         not_running =
             "Il ne répond pas encore, et compte donc comme en panne.",
             "It does not answer yet, so it counts as down.";
         used_last =
-            "Tant qu’il est hors service, il reste utilisé en dernier.",
+            "Tant qu’il est en maintenance, il reste utilisé en dernier.",
             "While it is out of service, it is still used last.";
         cannot_lead =
-            "Leader inchangé\u{a0}: ce nœud est hors service. Remettez-le d’abord en service.",
+            "Leader inchangé\u{a0}: ce nœud est en maintenance. Remettez-le d’abord en service.",
             "Leader unchanged: this node is out of service. Return it to service first.";
         planned_absence =
-            "Ce nœud est hors service\u{a0}: son absence est prévue et ne déclenche aucune alerte. Sa ligne, dans la vue d’ensemble, indique s’il peut être arrêté, et le remet en service.",
+            "Ce nœud est en maintenance\u{a0}: son absence est prévue et ne déclenche aucune alerte. Sa ligne, dans la vue d’ensemble, indique s’il peut être arrêté, et le remet en service.",
             "This node is out of service: its absence is planned, and raises no alert. Its row in the overview says whether it is safe to stop, and returns it to service.";
 
         watch_ended =
@@ -128,7 +128,7 @@ texts! {
         gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was down");
 
         /// Value of these two: the node with the article that French requires.
-        was_out: Template<1> = t("{0} était hors service"), t("{0} was out of service");
+        was_out: Template<1> = t("{0} était en maintenance"), t("{0} was out of service");
         was_cut_off: Template<1> = t("{0} était coupé des autres"), t("{0} was cut off from the others");
         /// Value: a duration.
         at_most: Template<1> = t("au plus {0}"), t("at most {0}");

@@ -67,6 +67,7 @@ pub(crate) mod maintenance;
 pub mod monitor;
 pub mod node;
 pub mod performance;
+pub(crate) mod problems;
 pub mod registration;
 pub(crate) mod results;
 pub mod settings;

@@ -1,32 +1,27 @@
 //! Alerts for operators who are not looking at the page: a browser notification, and a mark on the tab's icon. They
 //! are off by default.
 
-mod schedule;
-mod tests;
-
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use monitor::{Notifier, Status};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Notification, NotificationOptions, NotificationPermission};
 
 use crate::api_service::ApiService;
-use crate::api_service::failover::{Duration, NodeState};
+use crate::api_service::failover::Duration;
 use crate::browser::lock::Lock;
 use crate::browser::storage::keys;
-use crate::hooks::RECONNECTS_WITHIN;
+#[doc(hidden)]
+pub use crate::compat::alerts::{Alert, AlertSchedule};
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::incidents::alert_rules::AlertRules;
-use crate::incidents::log::SETTLES_WITHIN;
-use crate::situation::Situation;
+use crate::incidents::words::alert_text;
 use crate::situation::store::SituationStore;
-use crate::store::cluster::ClusterStore;
 use crate::store::site_copy;
-pub use schedule::{Alert, AlertSchedule};
-use schedule::{Evidence, Trouble};
 
 const ON: &str = "on";
 const OFF: &str = "off";
@@ -122,7 +117,7 @@ impl Alerts {
 
     /// Lets one tab of the browser check the nodes while it is hidden, as long as alerts are on. Ends with the current
     /// owner. Returns whether this is that tab.
-    fn watch_while_hidden(self, api: ApiService) -> Signal<bool> {
+    pub(crate) fn watch_while_hidden(self, api: ApiService) -> Signal<bool> {
         let claim = StoredValue::new_local(None::<Lock>);
         let watches = RwSignal::new(false);
         on_cleanup(move || api.client().watch_while_hidden(false));
@@ -145,51 +140,50 @@ impl Alerts {
         watches.into()
     }
 
-    /// Sends a notification for every change of the cluster that justifies one, with the text that `sentence` returns.
-    /// Marks the tab's icon while a node is lost or bookings are stopped. Of several tabs, one sends the notifications. Ends with the current
-    /// owner, and says so.
-    pub fn watch(self, api: ApiService, situation: SituationStore, sentence: impl Fn(&Situation) -> String + 'static) {
-        let (store, situation) = (situation, situation.now());
-        let watches = self.watch_while_hidden(api);
-        // This page needs a moment of its own to find out how things stand.
-        let longest = self.rules.get_untracked().grace().saturating_sub(RECONNECTS_WITHIN);
-        let schedule = StoredValue::new(AlertSchedule::after(pending_for(api).map(|waited| waited.min(longest))));
-        let cluster = use_context().unwrap_or_else(|| ClusterStore::follow(api));
-        let again = Trigger::new();
+    /// Sends a notification when a problem begins or ends, and marks the tab's icon while there is one. Of several tabs, the one
+    /// that `watches` sends them. Ends with the current owner, and says so.
+    pub(crate) fn send(self, api: ApiService, situation: SituationStore, watches: Signal<bool>) {
+        // What is created in an effect ends when it runs again.
         Effect::new(move |_| {
-            again.track();
+            situation.cluster.nodes().track();
             if !self.on.get() {
-                return schedule.set_value(AlertSchedule::default());
+                return;
             }
-            let (rules, now) = (self.rules.get(), api.now());
-            let grace = rules.grace().max(SETTLES_WITHIN);
-            // A failure that a drill simulates is no reason for an alert. A real one is reported afterwards.
-            let quiet = rules.is_quiet(minute_of_day()) || api.has_effects_of_drills();
-            let evidence = evidence(store, cluster);
-            let due = situation.with(|situation| {
-                let due =
-                    schedule.try_update_value(|schedule| schedule.look_with(situation, &evidence, now, grace, quiet));
-                due.flatten().map(|_| sentence(situation))
-            });
-            if let Some(text) = due.filter(|_| watches.get_untracked()) {
-                // The permission may have been revoked meanwhile. Then no notification is wanted.
-                spawn_local(async move {
-                    let _ = notify(&text).await;
-                });
-            }
-            if watches.get() {
-                keep_pending(api, schedule.with_value(AlertSchedule::is_pending));
-            }
-            let next = schedule.with_value(|schedule| schedule.next_look(now, grace));
-            if let Some(timer) = next.and_then(|next| set_timeout_with_handle(move || again.notify(), next).ok()) {
+
+            let notifier = StoredValue::new(Notifier::new(pending_for(api), api.now()));
+            let poll = move || {
+                untrack(|| self.poll(api, &mut notifier.write_value(), &situation.status.read(), watches.get()))
+            };
+            Effect::watch(move || situation.status.track(), move |(), _, _| poll(), true);
+            if let Ok(timer) = set_interval_with_handle(poll, Duration::from_secs(1)) {
                 on_cleanup(move || timer.clear());
             }
         });
-        Effect::new(move |_| {
-            let is_amiss =
-                |now: &Situation| !now.down.is_empty() || !now.apart().is_empty() || now.kind().stops_bookings();
-            mark_icon(self.on.get() && situation.with(is_amiss));
-        });
+
+        let has_problem = situation.select(|status| status.problems.iter().any(|problem| problem.is_confirmed));
+        Effect::new(move |_| mark_icon(self.on.get() && has_problem.get()));
+        self.tell_when_watch_ends(watches);
+    }
+
+    fn poll(self, api: ApiService, notifier: &mut Notifier, status: &Status, watches: bool) {
+        let rules = self.rules.get();
+        // A failure that a drill simulates is no reason for an alert. A real one is reported afterwards.
+        let is_quiet = rules.is_quiet(minute_of_day()) || api.has_effects_of_drills();
+        let alert = notifier.poll(status, rules.grace(), is_quiet, api.now());
+        if !watches {
+            return;
+        }
+
+        keep_pending(api, notifier.is_pending(api.now()));
+        if let Some(text) = alert.map(|alert| alert_text(&alert, status)) {
+            spawn_local(async move {
+                // The permission may have been revoked meanwhile. Then no notification is wanted.
+                let _ = notify(&text).await;
+            });
+        }
+    }
+
+    pub(crate) fn tell_when_watch_ends(self, watches: Signal<bool>) {
         let has_to_tell = Arc::new(AtomicBool::new(false));
         let is_watching = Arc::clone(&has_to_tell);
         Effect::new(move |_| is_watching.store(self.on.get() && watches.get(), Ordering::Relaxed));
@@ -207,12 +201,12 @@ impl Alerts {
 }
 
 /// Returns for how long an alert of this browser has been pending.
-fn pending_for(api: ApiService) -> Option<Duration> {
+pub(crate) fn pending_for(api: ApiService) -> Option<Duration> {
     let since_ms: u64 = keys::ALERT_PENDING.read()?.parse().ok()?;
     Some(Duration::from_millis((api.wall_clock_ms(api.now()) as u64).saturating_sub(since_ms)))
 }
 
-fn keep_pending(api: ApiService, is_pending: bool) {
+pub(crate) fn keep_pending(api: ApiService, is_pending: bool) {
     match (pending_for(api), is_pending) {
         (None, true) => keys::ALERT_PENDING.write(&(api.wall_clock_ms(api.now()) as u64).to_string()),
         (Some(_), false) => keys::ALERT_PENDING.remove(),
@@ -220,26 +214,8 @@ fn keep_pending(api: ApiService, is_pending: bool) {
     }
 }
 
-/// Returns what the schedule has to know about each node, and tracks that.
-fn evidence(situation: SituationStore, cluster: ClusterStore) -> Evidence {
-    let (nodes, known) = (cluster.standings().get(), situation.circumstances());
-    let mut evidence = Evidence { has_network: !known.offline, ..Evidence::default() };
-    for node in nodes {
-        let (index, is_alone) = (node.index, node.quorum == Some(false));
-        if known.planned.contains(&index) || node.state == NodeState::Healthy && !is_alone {
-            evidence.fine.push(index);
-            continue;
-        }
-        let last_seen = cluster.node(index).and_then(|node| node.with_untracked(|node| node.last_seen));
-        evidence.suspected.extend(last_seen.is_none().then_some(Trouble::Down(index)));
-        evidence.suspected.extend(is_alone.then_some(Trouble::CutOff(index)));
-        evidence.failing_calls.extend((node.state.is_down() && known.failing_calls.contains(&index)).then_some(index));
-    }
-    evidence
-}
-
 /// Returns the minute of the day in the user's time zone.
-fn minute_of_day() -> u16 {
+pub(crate) fn minute_of_day() -> u16 {
     let now = js_sys::Date::new_0();
     // The result is below 1,440.
     (now.get_hours() * 60 + now.get_minutes()) as u16
@@ -253,7 +229,7 @@ const TITLE: &str = "VCube-Raft";
 ///
 /// `use_web_notification` of leptos-use 0.20 is not used, because it requests permission as soon as it is created,
 /// and panics in such browsers.
-async fn notify(text: &str) -> Result<(), NoAlerts> {
+pub(crate) async fn notify(text: &str) -> Result<(), NoAlerts> {
     let options = NotificationOptions::new();
     options.set_body(text);
     if Notification::new_with_options(TITLE, &options).is_ok() {
@@ -263,7 +239,7 @@ async fn notify(text: &str) -> Result<(), NoAlerts> {
 }
 
 /// Replaces the tab's icon by a marked one, or restores the original, which is kept in an attribute.
-fn mark_icon(marked: bool) {
+pub(crate) fn mark_icon(marked: bool) {
     let Some(link) = document().query_selector("link[rel=icon]").ok().flatten() else { return };
     const PLAIN: &str = "data-plain";
     let plain = link.get_attribute(PLAIN).or_else(|| link.get_attribute("href")).unwrap_or_default();

@@ -63,6 +63,13 @@ pub(crate) enum Listed<'a> {
 pub(crate) type Key = (u64, Option<Subject>);
 
 impl Listed<'_> {
+    pub fn is_open(self) -> bool {
+        match self {
+            Self::Incident(incident) => incident.is_open(),
+            Self::Episode(episode) => episode.ended_ms.is_none(),
+        }
+    }
+
     pub fn key(self) -> Key {
         match self {
             Self::Incident(incident) => (incident.began_ms, None),
@@ -74,6 +81,11 @@ impl Listed<'_> {
 impl Serialize for Listed<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
+            Self::Incident(incident) if incident.topic().as_cause().is_some() => {
+                let mut fields = json!(incident);
+                fields["kind"] = incident.kind_name().into();
+                fields.serialize(serializer)
+            }
             Self::Incident(incident) => incident.serialize(serializer),
             Self::Episode(Episode { subject, began_ms, ended_ms, is_found_ended, by, said_ms: _ }) => {
                 let (kind, nodes) = (subject.kind(), [subject.address()]);

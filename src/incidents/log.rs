@@ -1,5 +1,5 @@
-//! Incidents: groups the journal into what an operator regards as one incident, from the first symptom until the last
-//! affected node has recovered. This module is pure: it turns journal entries into incidents.
+//! The stored form of an incident, and [`IncidentLog`], which derives incidents from the journal alone for the performance
+//! tests of a role that keeps no record. This module is pure.
 
 mod tests;
 mod track;
@@ -191,8 +191,6 @@ pub struct IncidentLog {
     slow: BTreeSet<Arc<str>>,
     /// The nodes whose failure the core has taken back, by making them unknown.
     cleared: BTreeSet<Arc<str>>,
-    /// The nodes in maintenance.
-    planned: Vec<Arc<str>>,
     /// The failures were reset, and no node has failed since.
     reset: bool,
     /// When the page was opened; `None` if it does not matter.
@@ -227,8 +225,6 @@ impl IncidentLog {
     /// Processes a journal entry that was written at `at_ms`.
     pub fn observe(&mut self, entry: &Entry, at_ms: u64) {
         match &entry.event {
-            JournalEvent::NodeChanged { node, .. } | JournalEvent::FoundSlow { node, .. }
-                if self.planned.contains(node) => {}
             JournalEvent::NodeChanged { node, to, reason, .. } => self.node_changed(node, *to, *reason, at_ms),
             JournalEvent::FoundSlow { node, .. } => {
                 self.slow.insert(Arc::clone(node));
@@ -323,17 +319,6 @@ impl IncidentLog {
     fn forget_speed(&mut self, is_meant: &dyn Fn(&str) -> bool, end: IncidentEnd, at_ms: u64) {
         self.slow.retain(|node| !is_meant(node));
         self.slowness.release_all(is_meant, end, at_ms);
-    }
-
-    /// Sets the nodes in maintenance, whose absence is no incident from now on. Returns those that no longer are.
-    pub(crate) fn set_planned(&mut self, planned: Vec<Arc<str>>, at_ms: u64) -> Vec<Arc<str>> {
-        for node in &planned {
-            self.slow.remove(node);
-            self.failures.excuse(node, at_ms);
-            self.slowness.excuse(node, at_ms);
-        }
-        let before = std::mem::replace(&mut self.planned, planned);
-        before.into_iter().filter(|node| !self.planned.contains(node)).collect()
     }
 
     /// Returns the first time from `at_ms` on at which no incident of this log began, because the beginning identifies one.

@@ -1,17 +1,18 @@
 //! The record of what went wrong with the cluster, and the alerts about it.
 //!
-//! [`log`] and [`booking_stop`] turn the journal into incidents, and [`store`] keeps them in the browser. [`alerts`] tells an
+//! [`record`] turns the problems of the monitor into incidents, and [`store`] keeps them in the browser. [`alerts`] tells an
 //! operator who is looking elsewhere. A node in [`maintenance`] causes none: it is among the [`episodes`], as a lost gateway
 //! and a node that is [`cut_off`] are.
 
 pub mod alert_rules;
 pub mod alerts;
-pub mod booking_stop;
+pub(crate) mod clock;
 pub(crate) mod cut_off;
 pub(crate) mod episode_store;
 pub(crate) mod episodes;
 pub mod log;
 pub(crate) mod maintenance;
 mod properties;
+pub(crate) mod record;
 pub mod store;
 pub(crate) mod words;

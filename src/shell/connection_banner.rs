@@ -42,11 +42,10 @@ pub fn ConnectionBanner() -> impl IntoView {
         let has_line = route == Some(AppRoute::Trips) && role.get() == Some(UserRole::User);
         has_line || (operates && matches!(route, Some(AppRoute::Admin | AppRoute::Cluster)))
     });
-    let is_operator = Memo::new(move |_| role.get() == Some(UserRole::Admin));
     let lost = store.part(is_connection_lost);
-    let kind = situation.kind();
+    let is_stopped = move || situation.for_operator.get().is_some_and(|words| words.kind == Kind::Stopped);
     // Travellers do not see that bookings are stopped while some nodes answer: their booking says so.
-    let shown = Memo::new(move |_| !has_box.get() && (lost.get() || is_operator.get() && kind.get() == Kind::Stopped));
+    let shown = Memo::new(move |_| !has_box.get() && (lost.get() || is_stopped()));
     let barrier = expect_context::<BarrierStore>();
     let required = store.part(|overview| overview.required);
     view! {
@@ -68,7 +67,7 @@ pub(crate) fn connection_line(updated: Signal<Option<f64>>) -> impl IntoView {
     let line = move || {
         view! {
             <p class="connection-line muted" data-testid="connection-lost">
-                <span data-testid="situation" data-kind=move || situation.kind().get().as_str()>
+                <span data-testid="situation" data-kind=move || situation.outage().map(Kind::as_str)>
                     {move || plain_title(situation, false)}
                 </span>
                 " "
@@ -81,7 +80,7 @@ pub(crate) fn connection_line(updated: Signal<Option<f64>>) -> impl IntoView {
 
 /// Returns that nothing can be reached, for those who know nothing of nodes.
 fn plain_title(situation: SituationStore, is_booking: bool) -> &'static str {
-    match situation.kind().get() {
+    match situation.outage().unwrap_or(Kind::Unreachable) {
         Kind::Offline if !situation.is_device_offline() => frame().site_unreachable,
         Kind::Offline if is_booking => texts().you_are_offline,
         Kind::Offline => frame().offline,
@@ -90,7 +89,9 @@ fn plain_title(situation: SituationStore, is_booking: bool) -> &'static str {
 }
 
 fn banner(situation: SituationStore, lost: Memo<bool>) -> AnyView {
-    let (orders, kind, words) = (expect_context::<Orders>(), situation.kind(), situation.for_operator);
+    let (orders, words) = (expect_context::<Orders>(), situation.for_operator);
+    let kind =
+        Memo::new(move |_| words.get().map(|words| words.kind).or(situation.outage()).unwrap_or(Kind::Unreachable));
     let title = move || words.get().map_or_else(|| plain_title(situation, orders.is_busy()).into(), |it| it.headline);
     let more = move || match kind.get() {
         Kind::Offline if !situation.is_device_offline() => connection().local_fault_text.to_owned(),

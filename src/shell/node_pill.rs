@@ -4,16 +4,16 @@
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
-use crate::components::cluster_view::{LostGateways, use_watch};
+use crate::components::cluster_view::LostGateways;
 use crate::components::disclosure::Disclosure;
 use crate::components::glyph::Glyph;
 use crate::components::nodes_monitor::{NodeControls, SwitchConfirmation};
-use crate::hooks::use_visibility;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
-use crate::incidents::store::IncidentStore;
+use crate::incidents::clock::ProblemClock;
+use crate::situation::condition::{appearance, problem_names};
+use crate::situation::sentence::{brief, fraction};
 use crate::situation::store::SituationStore;
-use crate::situation::words::figures;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
 use crate::words::node_name;
@@ -27,20 +27,15 @@ pub fn NodePill() -> impl IntoView {
     let api = expect_context::<ApiService>();
     let controls = NodeControls::new(api, expect_context::<NoticeStore>());
     let situation = expect_context::<SituationStore>();
-    // The nodes' reports and the incidents are followed from here, because this component exists on every page of the users
-    // who may see them, and only there.
-    use_watch().follow_few();
-    expect_context::<IncidentStore>().follow(api, situation, use_visibility());
     let popup = Disclosure::new();
     let Disclosure { open, button, frame } = popup;
     let current = store.part(|overview| overview.current);
     let gateways = LostGateways::follow(api, situation);
-    gateways.watch(api);
     let words = Memo::new(move |_| {
-        let nodes = situation.summary(current.get());
+        let nodes = brief(&situation.status.read(), current.get());
         gateways.sentence().map_or_else(|| nodes.clone(), |lost| format!("{nodes} · {lost}"))
     });
-    let count = Memo::new(move |_| situation.now().with(figures));
+    let count = situation.select(fraction);
     let kind = Memo::new(move |_| gateways.kind());
     view! {
         <div class="pill-frame" translate="no" node_ref=frame on:keydown=popup.on_key() on:focusout=popup.on_leave()>
@@ -57,7 +52,12 @@ pub fn NodePill() -> impl IntoView {
                 on:click=move |_| open.update(|open| *open = !*open)
             >
                 <span class="dot" aria-hidden="true"></span>
-                <span data-testid="situation" data-kind=move || situation.hooks_of(kind.get()).0>
+                <span
+                    data-testid="situation"
+                    data-kind=move || situation.hooks_of(kind.get()).0
+                    data-bookings=move || situation.status.read().bookings.as_str()
+                    data-may-fail=move || situation.status.read().may_fail().map(|count| count.to_string())
+                >
                     {count} <span class="visually-hidden">{words}</span>
                 </span>
             </button>
@@ -70,35 +70,39 @@ pub fn NodePill() -> impl IntoView {
 }
 
 fn list(store: ClusterStore, controls: NodeControls, gateways: LostGateways) -> impl IntoView {
+    let clock = ProblemClock::new();
     view! {
         <p class="pill-gateways">{move || gateways.sentence().unwrap_or_default()}</p>
         <ul class="pill-nodes" aria-label=move || monitor().pill_title>
             <For each=move || store.nodes().get() key=|node| node.url.clone() let:node>
-                {entry(store, controls, node)}
+                {entry(store, controls, clock, node)}
             </For>
         </ul>
     }
 }
 
-fn entry(store: ClusterStore, controls: NodeControls, node: NodeHandle) -> impl IntoView {
+fn entry(store: ClusterStore, controls: NodeControls, clock: ProblemClock, node: NodeHandle) -> impl IntoView {
     let index = node.part(|node| node.index);
     let state = node.part(|node| node.state);
-    let foreign = node.part(|node| node.foreign);
+    let status = expect_context::<SituationStore>().node(index);
     let current = store.part(|overview| overview.current);
     let preferred = store.part(|overview| overview.preferred);
-    let shape = Memo::new(move |_| state.get().outline());
+    let shape = Memo::new(move |_| status.with(appearance).outline());
     let name = Memo::new(move |_| node_name(index.get()));
     let role = Memo::new(move |_| {
         let text = monitor();
-        let state_word = if foreign.get() { text.other_cluster } else { state.get().word() };
-        let mut words = vec![state_word.to_owned()];
+        let mut words = vec![clock.condition(&status.read())];
         words.extend((current.get() == Some(index.get())).then(|| text.in_use.to_owned()));
         words.extend((preferred.get() == Some(index.get())).then(|| text.preferred.to_owned()));
         words.join(" · ")
     });
     let url = node.url.to_string();
     view! {
-        <li class="pill-node" data-node-state=move || state.get().as_str()>
+        <li
+            class="pill-node"
+            data-node-state=move || state.get().as_str()
+            data-problems=move || status.with(problem_names)
+        >
             <Glyph outline=shape />
             <span class="pill-node-text">
                 <span class="node-name">{move || capitalised(&name.get())}</span>

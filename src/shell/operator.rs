@@ -6,50 +6,51 @@ use leptos::task::spawn_local;
 
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::maintenance::Absences;
+use crate::components::cluster_view::{LostGateways, use_watch};
 use crate::config::load::problems_on_host;
 use crate::data::{Freshness, Query};
-use crate::hooks::use_now;
+use crate::hooks::use_visibility;
 use crate::i18n::config::{config_text, problem_text};
 use crate::incidents::alerts::Alerts;
+use crate::incidents::clock::ProblemClock;
 use crate::incidents::cut_off;
 use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::maintenance::{ASK_EVERY, MaintenanceStore};
+use crate::incidents::store::IncidentStore;
+use crate::situation::Kind;
+use crate::situation::sentence::{brief, tally, title};
 use crate::situation::store::{OperatorWords, SituationStore};
-use crate::situation::words::health;
-use crate::situation::{News, Situation};
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
 
-/// Announces changes of the situation to operators who use a screen reader, and notifies those who have enabled alerts.
+/// Runs the monitor and what follows from it: incidents, alerts, the title, and announcements for screen readers.
 /// Ends with the current owner.
 pub fn report_to_operator() {
     let (api, situation) = (expect_context::<ApiService>(), expect_context::<SituationStore>());
     let notices = expect_context::<NoticeStore>();
-    let words = move |now: &Situation| {
-        format!("{}. {}", untrack(|| situation.headline(api.now())).trim_end_matches('.'), health(now))
-    };
-    let news = situation.part(|situation| situation.news.clone());
-    Effect::watch(
-        move || news.get(),
-        move |after, before, _| {
-            if is_announced(before, after) {
-                notices.announce_background(situation.now().with_untracked(words));
-            }
-        },
-        false,
-    );
-    Alerts::from_browser().watch(api, situation, words);
+    let alerts = Alerts::from_browser();
+    let watches_while_hidden = alerts.watch_while_hidden(api);
+    use_watch().run(watches_while_hidden);
+    alerts.send(api, situation, watches_while_hidden);
+    expect_context::<IncidentStore>().keep_record(api, situation, use_visibility());
+    LostGateways::follow(api, situation).watch(api);
+
     tell_broken_configuration(notices);
     follow_maintenance(api);
     let (cluster, episodes) = (expect_context::<ClusterStore>(), expect_context::<EpisodeStore>());
     episodes.follow_lists(api, cluster);
     cut_off::record(api, cluster, situation, episodes);
-    let (current, tick) = (cluster.part(|overview| overview.current), use_now(1_000));
-    Effect::new(move |_| {
-        tick.track();
-        let (summary, headline) = (situation.summary(current.get()), situation.headline(api.now()));
-        situation.for_operator.set(Some(OperatorWords { summary, headline, health: situation.now().with(health) }));
+
+    let clock = ProblemClock::new();
+    let current = cluster.part(|overview| overview.current);
+    let words = situation.select(move |status| OperatorWords {
+        kind: Kind::of(status),
+        summary: brief(status, current.get()),
+        headline: title(status, &|problem| clock.lasted(problem)),
+        health: tally(status),
     });
+    Effect::new(move |_| situation.for_operator.set(Some(words.get())));
+    announce_changes(situation, words, notices);
     on_cleanup(move || drop(situation.for_operator.try_set(None)));
 }
 
@@ -71,12 +72,20 @@ fn follow_maintenance(api: ApiService) {
     });
 }
 
-/// Returns whether an operator is told of this change. The first checks of a healthy cluster are no change.
-fn is_announced(before: Option<&News>, after: &News) -> bool {
-    match (before, after) {
-        (_, News::Checking) | (None | Some(News::Checking), News::Well) => false,
-        _ => before != Some(after),
-    }
+/// Tells a screen reader when a problem begins or ends. Checking the nodes is no change.
+fn announce_changes(situation: SituationStore, words: Memo<OperatorWords>, notices: NoticeStore) {
+    let news = situation.select(|status| (Kind::of(status), status.problems.len(), status.bookings));
+    Effect::new(move |was_well: Option<bool>| {
+        let was_well = was_well.unwrap_or(true);
+        let (kind, ..) = news.get();
+        if kind == Kind::Checking || (kind == Kind::Ok && was_well) {
+            return was_well;
+        }
+
+        let OperatorWords { headline, health, .. } = words.get_untracked();
+        notices.announce_background(format!("{}. {health}", headline.trim_end_matches('.')));
+        kind == Kind::Ok
+    });
 }
 
 /// Displays what is wrong with `config.json`, if it was broken after this browser had stored a valid one.
@@ -88,22 +97,4 @@ fn tell_broken_configuration(notices: NoticeStore) {
             notices.error(config_text().broken_on_host.fill([&reasons.join(" ")]));
         }
     });
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_change_of_state_is_announced() {
-        let down = News::Down(vec![0]);
-        assert!(is_announced(Some(&News::Well), &down) && is_announced(Some(&down), &News::Well));
-        assert!(!is_announced(Some(&down), &down) && !is_announced(Some(&down), &News::Checking));
-    }
-
-    #[test]
-    fn the_first_answers_of_a_healthy_cluster_are_not_announced() {
-        assert!(!is_announced(None, &News::Well) && !is_announced(Some(&News::Checking), &News::Well));
-        assert!(is_announced(Some(&News::Checking), &News::Stopped));
-    }
 }

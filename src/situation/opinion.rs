@@ -6,6 +6,8 @@ mod names;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use monitor::{PeerReport, PeerTest};
+
 use crate::api_service::endpoints::cluster::{ClusterView, PeerView};
 use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Duration, NodeState, Timestamp};
@@ -176,11 +178,6 @@ impl NodeReport {
         self.view.as_ref()
     }
 
-    /// Returns whether the node has recently reported its opinions.
-    pub(crate) fn is_recent(&self, now: Timestamp) -> bool {
-        self.status == ReportStatus::Received && self.is_alive(now)
-    }
-
     /// Returns whether the node has answered recently.
     fn is_alive(&self, now: Timestamp) -> bool {
         !matches!(self.status, ReportStatus::NotAsked | ReportStatus::Silent) && now.since(self.answered) <= REACHED_FOR
@@ -349,6 +346,33 @@ impl OpinionMatrix {
         let browser =
             observed.iter().zip(&reports).map(|(node, report)| seen_by_browser(node, report, old_after, now)).collect();
         Self { now, members, browser, opinions, unlisted: unlisted.len(), tests, messages, interval }
+    }
+
+    /// Returns the row of the node at `index` for the monitor. That node has said `quorum` about itself.
+    pub(crate) fn report_of(&self, index: usize, quorum: Option<bool>) -> PeerReport {
+        let Some((member, row)) = self.members.iter().zip(&self.opinions).find(|(member, _)| member.index == index)
+        else {
+            return PeerReport::default();
+        };
+
+        let test = |(peer, opinion): (&Member, &Opinion)| {
+            let passed = match opinion.state {
+                PeerState::Unknown => return None,
+                PeerState::Correct if !opinion.stale => Some(true),
+                PeerState::Correct | PeerState::Suspect => None,
+                PeerState::Faulty => Some(false),
+            };
+            Some(PeerTest { peer: peer.index, passed, is_own: opinion.is_tested(), at: opinion.found_at(self.now)? })
+        };
+        let tests = self.members.iter().zip(row).filter_map(test).collect();
+        PeerReport {
+            term: member.term,
+            leader: member.leader,
+            quorum,
+            size: member.knows,
+            unlisted: self.unlisted,
+            tests,
+        }
     }
 
     /// Returns the index of the leader, according to the reachable nodes that have a majority. One that led in an earlier

@@ -5,27 +5,31 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use monitor::{NodeStatus, Status};
 
 use crate::api_service::ApiService;
-use crate::api_service::Timestamp;
-use crate::situation::circumstances::{Circumstances, fails_calls};
 use crate::situation::opinion::{NodeReport, OpinionMatrix, ReportStatus};
-use crate::situation::steady::Steady;
 use crate::situation::verdict::Verdict;
-use crate::situation::{Exceptions, Kind, Situation};
+use crate::situation::{Kind, Situation};
 use crate::store::cluster::ClusterStore;
 
 /// A handle to the situation. It is `Copy` and available through `expect_context`.
 #[derive(Clone, Copy)]
 pub struct SituationStore {
-    shown: Memo<Situation>,
-    known: Memo<Circumstances>,
+    /// Written by the monitor's driver alone. Empty on pages that do not run it.
+    pub(crate) status: RwSignal<Status>,
+    pub(crate) cluster: ClusterStore,
+    pub(crate) is_device_offline: Memo<bool>,
+    /// How many pages want the reports of the nodes every second.
+    pub(crate) close_watchers: RwSignal<usize>,
+    /// Notified when the operator asks for a refresh.
+    pub(crate) refreshed: Trigger,
+    /// Only `compat` fills and reads this.
+    pub(crate) released: Memo<Situation>,
     /// The last report of each node, by its address.
-    reports: RwSignal<BTreeMap<Arc<str>, NodeReport>>,
+    pub(crate) reports: RwSignal<BTreeMap<Arc<str>, NodeReport>>,
     /// What the nodes report about each other; `None` while nobody asks for it.
-    heard: RwSignal<Option<(OpinionMatrix, Verdict)>>,
-    /// How much earlier than this page has seen it the situation began, according to the record of incidents.
-    pub(crate) earlier_ms: RwSignal<f64>,
+    pub(crate) heard: RwSignal<Option<(OpinionMatrix, Verdict)>>,
     /// What the gateway that has served the page says about all gateways.
     pub(crate) gateways: RwSignal<GatewayReport>,
     /// Set while an operator is signed in, by code that others do not have to load.
@@ -40,123 +44,71 @@ pub(crate) struct GatewayReport {
     pub with_other_nodes: Vec<String>,
 }
 
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 pub(crate) struct OperatorWords {
+    pub kind: Kind,
     pub summary: String,
     pub headline: String,
     pub health: String,
 }
 
 impl SituationStore {
-    /// Creates a store that follows `cluster` until the current owner is cleaned up.
-    pub fn follow(api: ApiService, cluster: ClusterStore) -> Self {
-        let heard = RwSignal::new(None);
-        let failing_calls = failing_calls(cluster);
-        let found = Memo::new(move |_| {
-            let (nodes, failing, planned) = (cluster.standings().get(), failing_calls.get(), cluster.in_maintenance());
-            let exceptions = Exceptions { failing_calls: &failing, planned: &planned };
-            heard.with(|heard: &Option<(OpinionMatrix, Verdict)>| {
-                // Of a large cluster, only some nodes are asked. These say nothing about the majority.
-                let all = heard.as_ref().filter(|(matrix, _)| matrix.members.len() == nodes.len());
-                let verdict = all.map(|(_, verdict)| verdict);
-                cluster.overview().with(|overview| Situation::of_evidence(overview, &nodes, verdict, exceptions))
-            })
-        });
-        let steady = StoredValue::new(Steady::default());
-        let again = RwSignal::new(());
-        let shown = Memo::new(move |_| {
-            again.track();
-            let found = found.get();
-            let see = |steady: &mut Steady| {
-                steady.excuse(&cluster.out_of_service());
-                steady.see(found, api.now())
-            };
-            steady.try_update_value(see).unwrap_or_else(Situation::unknown)
-        });
+    pub(crate) fn new(api: ApiService, cluster: ClusterStore) -> Self {
         // No signal of the cluster changes when the browser goes offline during a local fault.
         let changed = Trigger::new();
         StoredValue::new_local(api.client().on_change(move || changed.notify()));
-        let known = Memo::new(move |_| {
-            shown.with(|shown| Circumstances {
-                offline: shown.kind() == Kind::Offline && {
-                    changed.track();
-                    !api.client().snapshot().online
-                },
-                resumed: steady.try_with_value(Steady::has_resumed).unwrap_or(false),
-                watched_until: shown.returning.iter().filter_map(|node| api.watched_until(*node)).max(),
-                failing_calls: failing_calls.get(),
-                planned: cluster.in_maintenance(),
-                stop_ended: steady.try_with_value(Steady::stop_ended).flatten(),
-            })
+        let is_device_offline = Memo::new(move |_| {
+            if cluster.overview().read().local_fault.is_none() {
+                return false;
+            }
+            changed.track();
+            !api.client().snapshot().online
         });
-        let store = Self {
-            shown,
-            known,
+
+        Self {
+            status: RwSignal::default(),
+            cluster,
+            is_device_offline,
+            close_watchers: RwSignal::new(0),
+            refreshed: Trigger::new(),
+            released: Memo::new(|_| Situation::unknown()),
             reports: RwSignal::default(),
-            heard,
-            earlier_ms: RwSignal::new(0.0),
+            heard: RwSignal::new(None),
             gateways: RwSignal::default(),
             for_operator: RwSignal::new(None),
-        };
-        let waits = StoredValue::new(false);
-        Effect::new(move |_| {
-            found.track();
-            store.look_again(api, steady, again, waits);
-        });
-        store
+        }
     }
 
-    /// Evaluates the situation again when news that may pass will have held.
-    fn look_again(self, api: ApiService, steady: StoredValue<Steady>, again: RwSignal<()>, waits: StoredValue<bool>) {
-        self.shown.with_untracked(|_| ());
-        let next = steady.try_with_value(|steady| steady.next_look(api.now())).flatten();
-        let Some(next) = next.filter(|_| waits.try_get_value() == Some(false)) else { return };
-        waits.set_value(true);
-        let look = move || {
-            // The page may have been closed meanwhile.
-            if waits.try_set_value(false).is_none() {
-                again.set(());
-                self.look_again(api, steady, again, waits);
-            }
-        };
-        set_timeout(look, next);
-    }
-
-    pub const fn now(self) -> Memo<Situation> {
-        self.shown
-    }
-
-    /// Returns a memo of a part of the situation, which notifies only when that part changes.
-    pub fn part<T>(self, read: impl Fn(&Situation) -> T + Send + Sync + 'static) -> Memo<T>
+    /// Returns a memo of a part of the status, which notifies only when that part changes.
+    pub(crate) fn select<T>(self, read: impl Fn(&Status) -> T + Send + Sync + 'static) -> Memo<T>
     where
         T: PartialEq + Send + Sync + 'static,
     {
-        Memo::new(move |_| self.shown.with(|situation| read(situation)))
+        Memo::new(move |_| read(&self.status.read()))
     }
 
-    pub fn kind(self) -> Memo<Kind> {
-        self.part(Situation::kind)
+    pub(crate) fn node(self, index: Memo<usize>) -> Memo<NodeStatus> {
+        self.select(move |status| status.nodes.get(index.get()).cloned().unwrap_or_default())
+    }
+
+    /// Returns why this browser can send no request, which is all that a traveller's page knows; `None` if it can.
+    pub(crate) fn outage(self) -> Option<Kind> {
+        let overview = self.cluster.overview().read();
+        if overview.local_fault.is_some() {
+            return Some(Kind::Offline);
+        }
+        (overview.total > 0 && overview.usable == 0).then_some(Kind::Unreachable)
     }
 
     /// Returns whether the browser confirms that the network of this device is the cause.
     pub fn is_device_offline(self) -> bool {
-        self.known.with(|known| known.offline)
-    }
-
-    /// Returns when the last stop of bookings ended, if that was before the situation said so.
-    pub(crate) fn stop_ended(self) -> Option<Timestamp> {
-        self.known.try_with_untracked(|known| known.stop_ended).flatten()
+        self.is_device_offline.get()
     }
 
     /// Returns the values for `data-kind` and `data-tone` of a situation of this kind.
     pub(crate) fn hooks_of(self, kind: Kind) -> (&'static str, &'static str) {
-        let is_planned = kind == Kind::Ok && self.known.with(|known| !known.planned.is_empty());
+        let is_planned = kind == Kind::Ok && !self.cluster.in_maintenance().is_empty();
         if is_planned { ("maintenance", Kind::Recovering.tone()) } else { (kind.as_str(), kind.tone()) }
-    }
-
-    /// Returns what is known beside the situation.
-    pub(crate) fn circumstances(self) -> Circumstances {
-        self.known.get()
     }
 
     /// Returns the last report of each node.
@@ -198,14 +150,4 @@ impl SituationStore {
             })
         })
     }
-}
-
-/// Returns the nodes that answer their health checks, but fail calls.
-fn failing_calls(cluster: ClusterStore) -> Memo<Vec<usize>> {
-    Memo::new(move |_| {
-        cluster.standings().with(|nodes| {
-            let unused = nodes.iter().filter(|node| !node.state.usable() && !node.foreign).map(|node| node.index);
-            unused.filter(|index| cluster.node(*index).is_some_and(|node| node.with(fails_calls))).collect()
-        })
-    })
 }

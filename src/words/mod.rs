@@ -29,9 +29,9 @@ pub(crate) fn numbered_node(index: usize) -> String {
     status().node.fill([&index.to_string()])
 }
 
-/// Returns what distinguishes a node from the others: the name that the site gives it, or else its position.
+/// Returns what distinguishes a node from the others: the name that the site gives it, or else its number.
 pub(crate) fn node_label(index: usize) -> String {
-    topology::name_at(index).map_or_else(|| index.to_string(), |name| name.to_string())
+    topology::name_at(index).map_or_else(|| topology::number_at(index).to_string(), |name| name.to_string())
 }
 
 /// Returns the name of the node at `url` as [`node_name`] does, or its address if it has left `urls`.

@@ -7,7 +7,7 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::super::failover::{Duration, NodeSnapshot, Timestamp};
+use super::super::failover::{Duration, NodeSnapshot};
 use super::super::lenient::{or_default, or_none};
 use super::super::{ApiError, ApiService, answer, decode};
 use super::metrics::RaftMetrics;
@@ -214,11 +214,6 @@ impl ApiService {
     pub(crate) async fn gateway_cause(self, index: usize) -> Result<Option<String>, ApiError> {
         let response = response_of(self, index, self.client().get("/api/health").public()).await?;
         Ok(response.and_then(|response| Some(vcube::body(&response).json()?.get("cause")?.as_str()?.to_owned())))
-    }
-
-    /// Returns until when the node at `index`, which is coming back, is watched before it counts as healthy.
-    pub(crate) fn watched_until(self, index: usize) -> Option<Timestamp> {
-        self.client().watched_until(index)
     }
 }
 

@@ -102,6 +102,8 @@ keys! {
     SITE_COPY: String = Local, Device, "vcube.site-copy";
     /// The reports of drills.
     DRILLS: Vec<DrillReport> = Local, Device, "vcube.drills";
+    /// When a page last watched an open incident, in milliseconds since 1970.
+    WATCHED_UNTIL: String = Local, Device, "vcube.watched";
     /// When nodes were out of service or cut off, and when gateways were lost.
     EPISODES: Episodes = Local, Device, "vcube.episodes";
     /// The form of the load test: one number a line, and then one line for each option.

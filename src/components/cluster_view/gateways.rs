@@ -9,6 +9,7 @@ use web_sys::RequestCache;
 
 use crate::api_service::ApiService;
 use crate::api_service::browser::own_file;
+use crate::components::nodes_monitor::use_pause_ms;
 use crate::config::topology;
 use crate::hooks::{use_aftermath, use_polling};
 use crate::i18n::maintenance::maintenance;
@@ -21,7 +22,6 @@ use crate::situation::store::{GatewayReport, SituationStore};
 use crate::situation::words::{gateways_lost, hosts};
 
 const REPORT: &str = "/gateways.json";
-const ASK_EVERY_MS: u32 = 5_000;
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 
 /// A handle to what is wrong with the gateways. It is `Copy`.
@@ -36,7 +36,7 @@ pub(crate) struct LostGateways {
 impl LostGateways {
     /// Follows the gateways until the current owner is cleaned up.
     pub fn follow(api: ApiService, situation: SituationStore) -> Self {
-        let (nodes, report) = (situation.kind(), situation.gateways);
+        let (nodes, report) = (situation.select(Kind::of), situation.gateways);
         let lost = RwSignal::new(api.client().unreachable_gateways());
         StoredValue::new_local(api.client().on_change(move || {
             let found = api.client().unreachable_gateways();
@@ -65,7 +65,7 @@ impl LostGateways {
             return;
         }
         let is_asked = RwSignal::new(false);
-        use_polling(ASK_EVERY_MS, move || async move {
+        use_polling(use_pause_ms(), move || async move {
             let answer = own_file(REPORT, None, RequestCache::NoStore, ANSWER_WITHIN).await;
             let report = answer.and_then(|(_, body)| serde_json::from_slice(&body).ok());
             self.report.set(read(&report.unwrap_or_default()));

@@ -1,20 +1,23 @@
 //! The situation of the cluster in a box at the top of a page: what travellers experience, why, and the one thing to do.
 
 use leptos::prelude::*;
+use monitor::{Bookings, Key, Status};
 
-use super::words::{may_fail, others, sentence};
+use super::words::{others, sentence};
 use super::{LostGateways, use_watch};
 use crate::api_service::ApiService;
 use crate::components::reconnect::{Reconnect, is_connection_lost};
 use crate::hooks::use_now;
-use crate::i18n::format;
 use crate::i18n::situation::situation as texts;
+use crate::incidents::clock::ProblemClock;
 use crate::routes::AppRoute;
+use crate::situation::Kind;
+use crate::situation::finding::{Finding, Party};
+use crate::situation::opinion::OpinionMatrix;
+use crate::situation::sentence::{self, after_bookings, explanation, margin, tally};
 use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
-use crate::situation::words::health;
-use crate::situation::{Kind, News, Situation};
-use crate::store::cluster::{ClusterStore, Overview};
+use crate::store::cluster::ClusterStore;
 
 /// The box. Its size does not depend on the situation, so that nothing below it moves.
 #[component]
@@ -25,7 +28,8 @@ pub fn SituationBox(
 ) -> impl IntoView {
     let (api, store) = (expect_context::<ApiService>(), expect_context::<ClusterStore>());
     let situation = expect_context::<SituationStore>();
-    let now = situation.now();
+    let now = situation.status;
+    let clock = ProblemClock::new();
     let gateways = LostGateways::follow(api, situation);
     // A lost gateway is the headline while nothing is wrong with the nodes, and a further sentence otherwise.
     let also_lost =
@@ -35,33 +39,23 @@ pub fn SituationBox(
     let title = Memo::new(move |_| {
         tick.track();
         match gateways.sentence().filter(|_| gateways.are_the_only_trouble()) {
-            Some(lost) => format!("{lost} {}", texts().bookings_continue),
-            None => situation.headline(api.now()),
+            Some(lost) => after_bookings(&now.read(), &lost),
+            None => sentence::title(&now.read(), &|problem| clock.lasted(problem)),
         }
     });
-    let status = Memo::new(move |_| now.with(health));
+    let status = Memo::new(move |_| now.with(tally));
     let watch = use_watch();
     let count = watch.listed();
-    let time_of_day = move |at| {
-        let earlier_ms = if now.with(|now| now.since) == Some(at) { situation.earlier_ms.get() } else { 0.0 };
-        format::time_of_day(api.wall_clock_ms(at) - earlier_ms)
-    };
     let why = Memo::new(move |_| {
-        let explained = |verdict: &Verdict| {
-            (expert && now.with(|now| now.is_explained_by(verdict))).then(|| reported(verdict, count.get()))
-        };
+        let now = now.read();
+        if expert && explains(&watch.verdict().read(), &watch.matrix().read(), &now) {
+            return reported(&watch.verdict().read(), count.get(), &now);
+        }
         // How many nodes may fail says nothing about a machine that also has the last gateway.
-        let plain = || match gateways.are_the_only_trouble() {
-            true => gateways.advice().to_owned(),
-            false => situation.details(time_of_day),
-        };
-        watch.verdict().with(explained).unwrap_or_else(plain)
+        if gateways.are_the_only_trouble() { gateways.advice().to_owned() } else { explanation(&now) }
     });
-    let figure = move |read: fn(&Overview) -> Option<usize>| {
-        move || store.overview().with(read).map_or_else(String::new, |value| value.to_string())
-    };
-    let way = situation.part(move |now| way_out(now, expert));
-    let verdict = move |read: fn(&Verdict) -> Option<String>| move || watch.verdict().with(read);
+    let figure = move |read: fn(&Status) -> Option<usize>| move || now.with(read).map(|value| value.to_string());
+    let way = situation.select(move |now| way_out(now, expert));
     view! {
         // A browser's translation feature replaces text nodes, which then would no longer be updated.
         <section
@@ -69,6 +63,8 @@ pub fn SituationBox(
             data-testid="situation"
             data-kind=move || situation.hooks_of(kind.get()).0
             data-tone=move || situation.hooks_of(kind.get()).1
+            data-bookings=move || now.read().bookings.as_str()
+            data-may-fail=figure(Status::may_fail)
             aria-labelledby="situation-title"
             translate="no"
         >
@@ -89,9 +85,9 @@ pub fn SituationBox(
                 <p>
                     <span
                         data-testid="cluster-status"
-                        data-healthy=figure(|overview| Some(overview.healthy))
-                        data-total=figure(|overview| Some(overview.total))
-                        data-current-index=figure(|overview| overview.current)
+                        data-healthy=figure(|now| Some(now.healthy()))
+                        data-total=figure(|now| Some(now.total))
+                        data-current-index=move || store.overview().read().current.map(|node| node.to_string()).unwrap_or_default()
                     >
                         {status}
                     </span>
@@ -99,8 +95,8 @@ pub fn SituationBox(
                     {move || also_lost.get()}
                     <span
                         data-testid="cluster-sentence"
-                        data-kind=verdict(|verdict| Some(verdict.kind().to_owned()))
-                        data-may-fail=verdict(|verdict| verdict.may_fail.map(|count| count.to_string()))
+                        data-kind=move || watch.verdict().with(Verdict::kind)
+                        data-may-fail=figure(Status::may_fail)
                     >
                         {why}
                     </span>
@@ -114,12 +110,27 @@ pub fn SituationBox(
     }
 }
 
+/// Returns whether the findings of the matrix say all that the monitor does, and nothing else.
+fn explains(verdict: &Verdict, matrix: &OpinionMatrix, now: &Status) -> bool {
+    let is_in_matrix =
+        |key| matches!(key, Key::Stopped | Key::Absent(_) | Key::CutOff(_) | Key::Link(..) | Key::Misconfigured(_));
+    // A link is called one-way only if the other direction is tested at all.
+    let is_guess = |finding: &Finding| match finding {
+        Finding::Cut { from: Party::Node(from), to, .. } => !matrix.tests.contains(&(*to, *from)),
+        _ => false,
+    };
+    Kind::of(now) >= Kind::Stopped
+        && verdict.is_quorum_lost() == (now.bookings == Bookings::No)
+        && now.problems.iter().all(|problem| is_in_matrix(problem.key))
+        && !verdict.findings.iter().any(is_guess)
+}
+
 /// Returns what the nodes report: all findings, and how many more nodes may fail.
-fn reported(verdict: &Verdict, nodes: usize) -> String {
+fn reported(verdict: &Verdict, nodes: usize, now: &Status) -> String {
     let mut sentences: Vec<String> =
         verdict.findings.first().map(|finding| sentence(finding, nodes)).into_iter().collect();
     sentences.extend(others(verdict, nodes));
-    sentences.extend(may_fail(verdict));
+    sentences.extend(margin(now));
     sentences.join(" ")
 }
 
@@ -152,20 +163,15 @@ impl Remedy {
 }
 
 /// Returns the address and the words of the link.
-fn way_out(now: &Situation, expert: bool) -> Option<(String, Remedy)> {
-    let node = |index: usize| (format!("{}/{index}", AppRoute::Node.path()), Remedy::FindCause);
-    let connections = || (AppRoute::Cluster.path().to_owned(), Remedy::SeeConnections);
-    match &now.news {
-        News::Stopped => match now.down.first() {
-            Some(first) => Some(node(*first)),
-            None => (!expert).then(connections),
-        },
-        News::OtherCluster(_) | News::Duplicate(..) => Some((AppRoute::Settings.path().to_owned(), Remedy::CheckList)),
-        News::Cut(..) | News::Apart(_) => (!expert).then(connections),
-        News::FromHere(nodes) | News::Down(nodes) | News::Irregular(nodes) | News::Slow(nodes) => {
-            nodes.first().map(|first| node(*first))
+fn way_out(now: &Status, expert: bool) -> Option<(String, Remedy)> {
+    let cause = now.problems.iter().find(|problem| problem.key != Key::Stopped).or(now.problems.first())?;
+    match cause.key {
+        Key::Misconfigured(_) => Some((AppRoute::Settings.path().to_owned(), Remedy::CheckList)),
+        Key::Stopped | Key::CutOff(_) | Key::Link(..) if expert => None,
+        Key::Stopped | Key::CutOff(_) | Key::Link(..) => {
+            Some((AppRoute::Cluster.path().to_owned(), Remedy::SeeConnections))
         }
-        News::Offline | News::Unreachable | News::ComingBack(_) | News::Back(_) | News::Checking | News::Well => None,
+        key => Some((format!("{}/{}", AppRoute::Node.path(), key.nodes().first()?), Remedy::FindCause)),
     }
 }
 

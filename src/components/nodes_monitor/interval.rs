@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use crate::browser::storage::keys;
+use crate::store::settings::SettingsStore;
 
 /// The intervals offered, in seconds.
 pub const CHOICES: [u32; 4] = [5, 10, 30, 60];
@@ -22,6 +23,16 @@ pub fn use_interval(monitor_refresh_ms: u32) -> RwSignal<Interval> {
     let interval = RwSignal::new(kept.unwrap_or_else(|| Interval::from_config(monitor_refresh_ms)));
     Effect::watch(move || interval.get(), move |picked, _, _| keep.set(picked.to_stored()), false);
     interval
+}
+
+/// Returns the chosen pause in milliseconds, which follows new choices; 0 while automatic refresh is off.
+pub(crate) fn use_pause_ms() -> Memo<u32> {
+    let (kept, ..) = keys::MONITOR_INTERVAL.watch();
+    let settings = use_context::<SettingsStore>();
+    Memo::new(move |_| {
+        let configured = settings.map_or(CHOICES[1] * 1_000, |settings| settings.config().read().monitor_refresh_ms);
+        Interval::from_stored(&kept.read()).unwrap_or(Interval::from_config(configured)).pause_ms()
+    })
 }
 
 /// Deletes the stored choice, so that the interval of the configuration applies again.

@@ -1,4 +1,4 @@
-//! The nodes monitor: the live state of every node as known to the failover core, and the operator's controls.
+//! The nodes monitor: the live state of every node as the crate `monitor` judges it, and the operator's controls.
 //!
 //! [`NodesMonitor`] is a container that connects the store and the service to presentational components. The wording
 //! comes from pure functions in [`crate::words`], which are tested without a browser.
@@ -20,6 +20,7 @@ use leptos::prelude::*;
 
 pub use confirmation::SwitchConfirmation;
 pub use controls::NodeControls;
+pub(crate) use interval::use_pause_ms;
 pub use interval::{forget_interval, use_interval};
 pub use journal::JournalView;
 pub use toolbar::alerts_switch;
@@ -30,6 +31,8 @@ use crate::components::download::{self, FileKind};
 use crate::hooks::{use_now, use_presence};
 use crate::i18n::common::common;
 use crate::i18n::monitor::monitor;
+use crate::incidents::clock::ProblemClock;
+use crate::situation::store::SituationStore;
 use crate::situation::words::preferred_sentence;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
@@ -64,12 +67,16 @@ pub fn NodesMonitor(
     });
     let expected = expected_interval(refresh.interval.into(), background_ms);
     let service = ServiceControls::new();
+    let situation = expect_context::<SituationStore>();
+    let on_refresh = move |()| {
+        situation.refreshed.notify();
+        refresh.now(api);
+    };
     let row = RowContext {
-        api,
         service,
-        incidents: expect_context(),
+        clock: ProblemClock::new(),
         store,
-        situation: expect_context(),
+        situation,
         now: now.into(),
         interval: expected.into(),
         busy: controls.busy(),
@@ -93,7 +100,7 @@ pub fn NodesMonitor(
                 <Toolbar
                     interval=refresh.interval
                     refreshing=refresh.in_progress()
-                    on_refresh=Callback::new(move |()| refresh.now(api))
+                    on_refresh=Callback::new(on_refresh)
                     on_reset=Callback::new(move |()| controls.reset_all())
                     on_export=Callback::new(move |()| save_journal(api, notices))
                 />

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos_router::components::A;
+use monitor::NodeStatus;
 
 use super::service::Status;
 use super::service_controls::ServiceControls;
 use super::view_order::MANY;
-use crate::api_service::ApiService;
 use crate::api_service::failover::snapshot::NodeSnapshot;
-use crate::api_service::failover::{Duration, FailureReason, NodeState, Timestamp};
+use crate::api_service::failover::{Duration, FailureReason, Timestamp};
 use crate::components::check_bar::{CheckMarks, bars};
 use crate::hooks::is_repeated_click;
 use crate::i18n::connection::connection;
@@ -18,20 +18,17 @@ use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
-use crate::incidents::store::IncidentStore;
+use crate::incidents::clock::ProblemClock;
+use crate::situation::condition::problem_names;
 use crate::situation::store::SituationStore;
-use crate::situation::{Kind, Situation};
 use crate::store::cluster::{ClusterStore, NodeHandle};
-use crate::words::{
-    age, checks_summary, duration, identity_words, is_stale, node_name, reason, slower_than, whole_seconds,
-};
+use crate::words::{age, checks_summary, duration, identity_words, is_stale, node_name, reason, slower_than};
 
 /// The context shared by all rows.
 #[derive(Clone, Copy)]
 pub struct RowContext {
-    pub api: ApiService,
     pub(super) service: ServiceControls,
-    pub incidents: IncidentStore,
+    pub(super) clock: ProblemClock,
     pub store: ClusterStore,
     pub situation: SituationStore,
     /// The present time, updated about once a second.
@@ -101,9 +98,10 @@ pub fn NodeRow(
         is_stale(since, row.interval.get())
     });
     let slow = node.part(|node| node.slower.is_some());
-    let is_cut_off = row.situation.part(move |now| now.apart().contains(&index.get()));
-    // One that was returned to service cannot catch up while it is cut off.
-    let service = Memo::new(move |_| row.service.status(index.get(), row.now).filter(|_| !is_cut_off.get()));
+    let status = row.situation.node(index);
+    // One that was returned to service cannot catch up while it has a problem.
+    let service =
+        Memo::new(move |_| row.service.status(index.get(), row.now).filter(|_| status.read().problems.is_empty()));
     let cells = Cells { row, node };
     let foreign = cells.is(|node| node.foreign);
     let same_as = cells.text(|node| node.same_as.map_or_else(String::new, |first| first.to_string()));
@@ -111,13 +109,13 @@ pub fn NodeRow(
         <li
             class="node"
             class:is-needed=move || service.get().is_some_and(|status| status.is_needed)
-            class:is-cut-off=is_cut_off
             aria-setsize=move || total.get().to_string()
             aria-posinset=move || position.run(Arc::clone(&place)).to_string()
             data-testid="node"
             data-node-index=move || index.get().to_string()
             data-node-url=url
             data-node-state=move || state.get().as_str()
+            data-problems=move || status.with(problem_names)
             data-current=move || is_current.get().to_string()
             data-preferred=move || is_preferred.get().to_string()
             data-stale=move || stale.get().to_string()
@@ -127,7 +125,7 @@ pub fn NodeRow(
             data-maintenance=move || service.get().map(|status| status.progress.as_str())
         >
             {identity(&cells, url_shown, index, is_current, is_preferred)}
-            {condition(&cells, index, state, stale, service, is_cut_off)}
+            {condition(&cells, index, status, stale, service)}
             {response(&cells)}
             {checks(&cells, index)}
             {ages(&cells)}
@@ -143,7 +141,7 @@ fn identity(
     is_current: Memo<bool>,
     is_preferred: Memo<bool>,
 ) -> impl IntoView + use<> {
-    let leader = cells.row.situation.part(|situation| situation.leader);
+    let leader = cells.row.situation.select(|status| status.leader);
     let leads = move |leads: bool| {
         Signal::derive(move || leader.get().is_some_and(|leader| leader.node == index.get() && leader.leads == leads))
     };
@@ -169,20 +167,6 @@ fn identity(
     }
 }
 
-/// Returns the state of a node in plain words. `is_alone` means that it answers, but reaches no majority.
-fn state_words(node: &NodeSnapshot, is_alone: bool, down_for: Duration) -> String {
-    let text = monitor();
-    match node.state {
-        _ if node.foreign => text.other_cluster.to_owned(),
-        NodeState::Failed | NodeState::Probing => text.down_for.fill([&whole_seconds(down_for.as_secs())]),
-        NodeState::Suspect => text.irregular.to_owned(),
-        NodeState::Recovering => text.coming_back.to_owned(),
-        NodeState::Unknown => text.being_checked.to_owned(),
-        NodeState::Healthy if is_alone => text.alone.to_owned(),
-        NodeState::Healthy => text.healthy.to_owned(),
-    }
-}
-
 /// Returns the reason in plain words. The technical one is on the node's page.
 fn reason_words(code: FailureReason) -> String {
     match code {
@@ -195,12 +179,11 @@ fn reason_words(code: FailureReason) -> String {
 fn condition(
     cells: &Cells,
     index: Memo<usize>,
-    state: Memo<NodeState>,
+    status: Memo<NodeStatus>,
     stale: Memo<bool>,
     service: Memo<Option<Status>>,
-    is_cut_off: Memo<bool>,
 ) -> impl IntoView + use<> {
-    let RowContext { api, incidents, now, situation, on_reset, .. } = cells.row;
+    let RowContext { clock, on_reset, .. } = cells.row;
     let node = cells.node.clone();
     let detail = move || {
         if stale.get() && !node.with(|node| node.foreign) {
@@ -218,26 +201,9 @@ fn condition(
             None => slower_than(node).unwrap_or_default(),
         })
     };
-    let is_alone = situation.part(|now: &Situation| now.kind() == Kind::Stopped);
-    // Only the words of a node that is down count up.
-    let shown_at = Memo::new(move |_| if state.get().is_down() { now.get() } else { Timestamp::ZERO });
-    let node = cells.node.clone();
-    let words = move || {
-        index.track();
-        if let Some(status) = service.get() {
-            return status.words.to_owned();
-        }
-        if is_cut_off.get() {
-            return maintenance().cut_off.to_owned();
-        }
-        node.with(|node| {
-            let since_ms = incidents.state_since_ms(api, node);
-            state_words(
-                node,
-                is_alone.get(),
-                Duration::from_millis((api.wall_clock_ms(shown_at.get()) - since_ms) as u64),
-            )
-        })
+    let words = move || match service.get() {
+        Some(service) => service.words.to_owned(),
+        None => clock.condition(&status.read()),
     };
     let has_failed = cells.is(|node| node.state.is_in_trouble() || node.slower.is_some());
     view! {

@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use monitor::{Bookings, Contact};
 
-use super::service::{Evidence, FORGOTTEN_AFTER, Status, missing, spare_without};
+use super::service::{Evidence, FORGOTTEN_AFTER, Status};
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::api_service::{ApiError, ApiService, needs_upgrade};
 use crate::components::dialog::{Dialog, notice_dialog};
@@ -18,7 +19,6 @@ use crate::i18n::maintenance::maintenance;
 use crate::incidents::episode_store::EpisodeStore;
 use crate::incidents::episodes::Subject;
 use crate::incidents::maintenance::MaintenanceStore;
-use crate::situation::steady::HOLD;
 use crate::situation::store::SituationStore;
 use crate::situation::words::with_article;
 use crate::store::cluster::{ClusterStore, NodeHandle};
@@ -74,7 +74,8 @@ impl ServiceControls {
             return None;
         }
         let now_ms = self.api.wall_clock_ms(now.get()) as u64;
-        let (url, state) = self.cluster.node(index)?.with(|node| (Arc::clone(&node.url), node.state));
+        let url = self.cluster.node(index)?.url;
+        let contact = self.situation.status.read().nodes.get(index)?.contact;
         let began_ms = self.episodes.with(|all| Some(all.open(&Subject::Maintenance(url.to_string()))?.began_ms));
         let lasted = Duration::from_millis(now_ms.saturating_sub(began_ms.unwrap_or(now_ms)));
         let evidence = Evidence {
@@ -84,9 +85,7 @@ impl ServiceControls {
             is_known_to_all: self.api.client().announces_maintenance(index) || lasted >= READ_EVERY,
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
-            others_answer: self.others_answer(index),
-            has_just_begun: lasted < HOLD,
-            answers: state.usable(),
+            answers: contact != Contact::Lost,
         };
         evidence.status()
     }
@@ -96,25 +95,18 @@ impl ServiceControls {
     }
 
     fn spare_without(self, index: usize) -> Option<usize> {
-        self.cluster.standings().with(|nodes| spare_without(index, nodes, &self.cluster.out_of_service()))
+        self.situation.status.read().without(index)
     }
 
     /// Returns why the cluster needs the node at `index`, with the others that this browser knows to be missing.
     fn refusal(self, index: usize) -> String {
-        let (text, mut others) =
-            (maintenance(), missing(&self.cluster.standings().read(), &self.cluster.out_of_service()));
+        let (text, mut others) = (maintenance(), self.situation.status.read().missing());
         others.retain(|other| *other != index);
         let rule = text.refused.fill([&node_name(index)]);
         match others.len() {
             0 => rule,
             count => format!("{} {rule}", text.missing.of(count).sentence([&with_article(&others)])),
         }
-    }
-
-    fn others_answer(self, index: usize) -> bool {
-        let mut nodes = self.cluster.standings().get();
-        nodes.iter_mut().for_each(|node| node.quorum = None);
-        spare_without(index, &nodes, &self.cluster.out_of_service()).is_some()
     }
 
     pub fn is_pending(self, index: usize) -> bool {
@@ -135,7 +127,7 @@ impl ServiceControls {
         let Some(id) = untrack(|| self.store.id_of(index, self.situation)) else {
             return self.notices.error(text.unknown_id.fill([&name]));
         };
-        if self.situation.now().with_untracked(|now| now.kind().stops_bookings()) {
+        if self.situation.status.read_untracked().bookings == Bookings::No {
             self.notices.info(text.needs_majority);
         }
         let call = async move {

@@ -140,21 +140,6 @@ fn a_reset_that_did_not_help_is_not_what_ended_an_incident() {
 }
 
 #[test]
-fn maintenance_ends_the_outage_of_its_node_and_takes_back_one_that_has_only_just_begun() {
-    for (planned_at, expected) in [(1_200, vec![]), (9_000, vec![(Some(9_000), None)])] {
-        let mut log = IncidentLog::default();
-        let event =
-            JournalEvent::NodeChanged { node: A.into(), from: NodeState::Healthy, to: NodeState::Failed, reason: None };
-        let failed = Entry { sequence: 0, at: Timestamp::ZERO, event };
-        log.observe(&failed, 1_000);
-        assert_eq!(log.take_changed(1_100), []);
-        log.set_planned(vec![A.into()], planned_at);
-        log.observe(&failed, 10_000);
-        assert_eq!(log.take_changed(20_000).iter().map(|one| (one.ended_ms, one.end)).collect::<Vec<_>>(), expected);
-    }
-}
-
-#[test]
 fn a_fault_of_the_own_network_is_an_incident_of_the_network_and_not_of_its_nodes() {
     let mut recording = Recording::default();
     recording.node(1_000, A, NodeState::Failed);

@@ -99,14 +99,6 @@ impl Track {
         self.end_if_over(end, at_ms);
     }
 
-    /// Ends the period of a node whose absence is planned. An incident of this node alone that has only just begun was none.
-    pub fn excuse(&mut self, node: &str, at_ms: u64) {
-        if self.affected.contains(node) {
-            self.last.take_if(|last| last.nodes.len() == 1 && last.duration(at_ms) < SETTLES_WITHIN);
-            self.release(node, None, at_ms);
-        }
-    }
-
     /// Ends the periods of the affected nodes for which `goes` holds.
     pub fn release_all(&mut self, goes: &dyn Fn(&str) -> bool, end: IncidentEnd, at_ms: u64) {
         let gone: Vec<Arc<str>> = self.affected.iter().filter(|node| goes(node)).cloned().collect();

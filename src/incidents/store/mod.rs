@@ -9,31 +9,31 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use gloo_timers::future::sleep;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use monitor::{Key, Problem};
 
-use crate::api_service::failover::node::NodeState;
-use crate::api_service::failover::{FailureReason, JournalEvent, NodeSnapshot, Policy, Timestamp};
-use crate::api_service::{ApiService, Drill, Entry, Subscription};
+use crate::api_service::ApiService;
 use crate::browser::channel::Channel;
 use crate::browser::lock::Lock;
-use crate::incidents::booking_stop::BookingStop;
-use crate::incidents::log::{Incident, IncidentKind, IncidentLog, OPENING, SETTLES_WITHIN};
+use crate::browser::storage::keys;
+use crate::incidents::log::{Incident, IncidentLog};
+use crate::incidents::record::{Present, Record, Topic, insert};
 use crate::situation::store::SituationStore;
-use crate::situation::{Kind, News, Situation};
 use connection::Connection;
 use database::Part;
 
 /// The name of the lock of the recording tab, and of the channel on which it announces changes.
 const NAME: &str = "vcube.incidents";
 
-/// The minimum interval between two updates of the display. When many nodes fail at once, the journal changes hundreds of
-/// times a second.
-const PUBLISH_EVERY: Duration = Duration::from_millis(250);
+/// How often the record is brought up to date.
+const RECORD_EVERY: Duration = Duration::from_millis(500);
 
-/// After this time, a stop of bookings has lasted long enough to be an incident.
-const STOP_LASTS: Duration = Duration::from_millis(2_500);
+/// A shorter time without a watching page is a reload, or a look at another tab.
+const SHORTEST_GAP_MS: u64 = 10_000;
+
+/// A failure that begins this soon after a drill is its effect: a simulated check may end later than the drill.
+const DRILL_LINGERS: Duration = Duration::from_secs(5);
 
 /// A handle to the incidents. It is `Copy`.
 #[derive(Clone, Copy)]
@@ -59,25 +59,9 @@ struct Following {
     saving: bool,
     /// Whether this tab wants to record, which it does while it is visible: a hidden page does not check the nodes.
     wanted: bool,
-    /// What this tab knows about a node from before this time is outdated, because the page was hidden.
-    known_from: Timestamp,
-    recorder: Option<Recorder>,
+    /// Set in the recording tab.
+    recorder: Option<Record>,
     lock: Option<Lock>,
-}
-
-/// The state of the recording tab.
-struct Recorder {
-    log: IncidentLog,
-    stop: BookingStop,
-    /// Since when this tab has seen bookings stopped.
-    stop_began: Option<Timestamp>,
-    /// When this tab began to record.
-    began: Timestamp,
-    /// The nodes that were not compared with the log yet.
-    uncompared: BTreeSet<Arc<str>>,
-    /// Whether [`IncidentStore::publish`] is about to run.
-    scheduled: bool,
-    _subscription: Subscription,
 }
 
 impl Default for IncidentStore {
@@ -102,34 +86,13 @@ impl IncidentStore {
         log.take_changed(api.wall_clock_ms(api.now()) as u64)
     }
 
-    /// Returns when the present outage of the node at `url` began, which may be before this page was opened.
-    fn down_since_ms(self, url: &str) -> Option<u64> {
-        self.incidents.with(|all| {
-            let periods = all.iter().filter(|one| one.is_open()).flat_map(|one| &one.periods);
-            periods.filter(|period| period.node == url && period.to_ms.is_none()).map(|period| period.from_ms).max()
-        })
-    }
-
-    /// Returns since when `node` has been in its state: by the record of its outage, if it is down and there is one.
-    pub(crate) fn state_since_ms(self, api: ApiService, node: &NodeSnapshot) -> f64 {
-        let recorded = node.state.is_down().then(|| self.down_since_ms(&node.url)).flatten();
-        recorded.map_or_else(|| api.wall_clock_ms(node.since), |ms| ms as f64)
-    }
-
-    /// Returns when what the situation is about began, if there is a record of it.
-    fn began_ms(self, api: ApiService, now: &Situation) -> Option<u64> {
-        if now.kind().stops_bookings() {
-            let is_stop = |one: &&Incident| one.kind == IncidentKind::Stopped && one.is_open();
-            return self.incidents.with(|all| Some(all.iter().find(is_stop)?.began_ms));
-        }
-        let (News::Down(down) | News::FromHere(down)) = &now.news else { return None };
-        let nodes = api.client().snapshot().nodes;
-        down.iter().filter_map(|index| self.down_since_ms(&nodes.get(*index)?.url)).min()
+    pub(super) fn all(self) -> RwSignal<Vec<Incident>> {
+        self.incidents
     }
 
     /// Records incidents while the page is `visible`, or displays those recorded by another tab, until the current owner is
     /// cleaned up.
-    pub fn follow(self, api: ApiService, situation: SituationStore, visible: Signal<bool>) {
+    pub(crate) fn keep_record(self, api: ApiService, situation: SituationStore, visible: Signal<bool>) {
         let channel = Channel::open(NAME).map(Rc::new);
         if let Some(channel) = &channel {
             channel.listen(move |_| spawn_local(self.load()));
@@ -142,35 +105,15 @@ impl IncidentStore {
             unsaved: BTreeSet::new(),
             saving: false,
             wanted: false,
-            known_from: Timestamp::ZERO,
             recorder: None,
             lock: None,
         };
         self.following.set_value(Some(following));
         let is_loaded = RwSignal::new(false);
-        Effect::new(move |was_visible: Option<bool>| {
-            let is_visible = visible.get();
-            if is_visible && was_visible == Some(false) {
-                self.update(|following| following.known_from = following.api.now());
-            }
-            if is_visible && is_loaded.get() {
-                self.claim()
-            } else {
-                self.stop()
-            }
-            is_visible
-        });
-        let news = situation.part(|situation| (situation.news.clone(), situation.down.clone()));
-        Effect::new(move |_| {
-            let lasts = if news.get().0.kind().stops_bookings() { STOP_LASTS } else { SETTLES_WITHIN };
-            set_timeout(move || self.look(), lasts);
-            self.look();
-        });
-        Effect::new(move |_| {
-            let earlier_ms =
-                situation.now().with(|now| Some(api.wall_clock_ms(now.since?) - self.began_ms(api, now)? as f64));
-            situation.earlier_ms.set(earlier_ms.unwrap_or_default());
-        });
+        Effect::new(move |_| if visible.get() && is_loaded.get() { self.claim() } else { self.stop() });
+        if let Ok(timer) = set_interval_with_handle(move || self.look(), RECORD_EVERY) {
+            on_cleanup(move || timer.clear());
+        }
         on_cleanup(move || {
             // The signals may already have been disposed with the page.
             self.following.try_set_value(None);
@@ -198,7 +141,6 @@ impl IncidentStore {
 
     /// Leaves the recording to another tab.
     fn stop(self) {
-        self.publish();
         self.update(|following| {
             let waited = std::mem::take(&mut following.wanted) && following.recorder.is_none();
             if waited {
@@ -242,129 +184,46 @@ impl IncidentStore {
         self.forget_old().await;
         // The page may have been hidden meanwhile.
         let Some(api) = self.update(|following| following.wanted.then_some(following.api)).flatten() else { return };
-        let mut log = IncidentLog::since(api.wall_clock_ms(api.now()) as u64);
-        let mut stop = BookingStop::default();
-        let last = |belongs: fn(IncidentKind) -> bool| {
-            let last = |incidents: &Vec<Incident>| incidents.iter().find(|one| belongs(one.kind)).cloned();
-            self.incidents.try_with_untracked(last).flatten().filter(Incident::is_open).into_iter()
-        };
-        let failure = last(|kind| matches!(kind, IncidentKind::NodeFailed | IncidentKind::Outage));
-        let others = last(|kind| kind == IncidentKind::Slow).chain(last(|kind| kind == IncidentKind::Network));
-        failure.chain(others).for_each(|incident| log.resume(incident, fresh));
-        last(|kind| kind == IncidentKind::Stopped).for_each(|incident| stop.resume(incident, fresh));
         if !fresh {
             self.next.try_set_value(api.client().recorded());
         }
-        let subscription = api.client().on_change(move || self.look());
-        let uncompared = api.client().snapshot().nodes.into_iter().map(|node| node.url).collect();
-        let recorder = Recorder {
-            log,
-            stop,
-            stop_began: None,
-            began: api.now(),
-            uncompared,
-            scheduled: false,
-            _subscription: subscription,
-        };
-        self.update(|following| following.recorder = Some(recorder));
+        self.update(|following| following.recorder = Some(Record::default()));
         self.look();
     }
 
-    /// Compares the log with the state of each node once that is known, because the changes that another tab should have
-    /// recorded are not among the new entries of this tab's journal.
-    fn catch_up(self) {
-        self.update(|following| {
-            let Following { api, known_from, recorder: Some(recorder), .. } = following else { return };
-            if recorder.uncompared.is_empty() {
-                return;
-            }
-            let at = api.now();
-            for node in api.client().snapshot().nodes {
-                let is_known = node.last_checked.is_some_and(|checked| checked > *known_from)
-                    && !matches!(node.state, NodeState::Unknown | NodeState::Probing);
-                if !is_known || !recorder.uncompared.remove(&node.url) {
-                    continue;
-                }
-                if node.slower.is_some() {
-                    recorder.log.is_still_slow(&node.url);
-                }
-                let (from, to) = (node.state, node.state);
-                let event = JournalEvent::NodeChanged { node: node.url, from, to, reason: node.reason };
-                let entry = Entry { sequence: 0, at, event };
-                if !is_simulated(*api, &entry) {
-                    recorder.log.observe(&entry, api.wall_clock_ms(at) as u64);
-                }
-            }
-        });
-    }
-
-    /// Evaluates the new entries of the journal, and schedules the display of the result.
+    /// Brings the incidents up to date with the monitor, if this tab records.
     fn look(self) {
-        self.discard_stop();
-        let idle = self.update(|following| {
-            let Following { api, situation, recorder: Some(recorder), .. } = following else { return false };
-            let planned = api.client().in_maintenance().into_iter().map(|(_, url, _)| url).collect();
-            // A node that is down when its maintenance has ended begins an incident then.
-            recorder.uncompared.extend(recorder.log.set_planned(planned, api.wall_clock_ms(api.now()) as u64));
-            for entry in api.client().journal_since(self.next.get_value()) {
-                self.next.set_value(entry.sequence + 1);
-                if is_simulated(*api, &entry) {
-                    continue;
-                }
-                recorder.log.observe(&entry, api.wall_clock_ms(entry.at) as u64);
-            }
-            observe_bookings(*api, *situation, recorder);
-            !std::mem::replace(&mut recorder.scheduled, true)
-        });
-        if idle == Some(true) {
-            spawn_local(async move {
-                sleep(PUBLISH_EVERY).await;
-                self.publish();
-            });
-        }
-    }
-
-    /// Forgets a stop of bookings that was only the beginning of a local fault, which says nothing about the nodes.
-    fn discard_stop(self) {
-        let began_ms = self.update(|following| {
-            let recorder = following.recorder.as_mut()?;
-            let now = following.situation.now().try_get_untracked()?;
-            let began = recorder.stop_began.take_if(|began| is_part_of_local_fault(*began, &now))?;
-            recorder.stop = BookingStop::default();
-            Some(following.api.wall_clock_ms(began) as u64)
-        });
-        if let Some(began_ms) = began_ms.flatten() {
-            spawn_local(self.forget(move |one| one.kind == IncidentKind::Stopped && one.began_ms >= began_ms));
-        }
-    }
-
-    /// Displays and stores the incidents that have changed since the last time.
-    fn publish(self) {
-        self.catch_up();
         let changed = self.update(|following| {
-            let Following { api, recorder: Some(recorder), .. } = following else { return Vec::new() };
-            recorder.scheduled = false;
-            let now_ms = api.wall_clock_ms(api.now()) as u64;
-            recorder.log.retain_listed(|url| api.client().find(url).is_some(), now_ms);
-            let mut changed = recorder.log.take_changed(now_ms);
-            changed.extend(recorder.stop.take_changed(now_ms));
+            let Following { api, situation, recorder: Some(record), .. } = following else { return Vec::new() };
+            let status = situation.status.read_untracked();
+            let urls = untrack(|| situation.cluster.urls());
+            if urls.len() != status.nodes.len() {
+                return Vec::new();
+            }
+
+            let entries = api.client().journal_since(self.next.get_value());
+            self.next.set_value(api.client().recorded());
+            let now = api.now();
+            let now_ms = api.wall_clock_ms(now) as u64;
+            let is_simulated = |problem: &Problem| is_simulated(*api, problem, &urls);
+            let present =
+                Present { status: &status, urls: &urls, entries: &entries, now, now_ms, is_simulated: &is_simulated };
+
+            let mut all = self.incidents.write_untracked();
+            let gap = record_gap(&mut all, now_ms);
+            if gap.is_some() {
+                *record = Record::default();
+            }
+            let mut changed = record.update(&mut all, &present);
+            changed.extend(gap);
             changed
         });
-        changed.into_iter().flatten().for_each(|incident| self.take(incident));
-        self.save_all();
-    }
 
-    /// Displays and stores a new version of `incident`, keeping the existing note.
-    fn take(self, incident: Incident) {
-        let key = incident.began_ms;
-        self.incidents.try_update(|incidents| match incidents.iter_mut().find(|known| known.began_ms == key) {
-            Some(known) => {
-                let note = std::mem::take(&mut known.note);
-                *known = Incident { note, ..incident };
-            }
-            None => incidents.insert(incidents.partition_point(|known| known.began_ms > key), incident),
-        });
-        self.save(key, Part::Events);
+        for began_ms in changed.into_iter().flatten() {
+            self.incidents.notify();
+            self.save(began_ms, Part::Events);
+        }
+        self.save_all();
     }
 
     /// Sets the operator's note on the incident that began at `began_ms`.
@@ -435,63 +294,30 @@ impl IncidentStore {
     }
 }
 
-/// Records whether bookings are possible, unless a drill only makes it seem otherwise. On a slow machine, all nodes may seem
-/// to time out while the page opens.
-fn observe_bookings(api: ApiService, situation: SituationStore, recorder: &mut Recorder) {
-    let Some(now) = situation.now().try_get_untracked() else { return };
-    if now.kind().stops_bookings() && !api.has_effects_of_drills() {
-        let down = api.client().snapshot().nodes.into_iter().filter(|node| now.down.contains(&node.index));
-        let down: Vec<NodeSnapshot> = down.collect();
-        let is_refused =
-            |node: &NodeSnapshot| matches!(node.reason, Some(FailureReason::Network | FailureReason::Status(_)));
-        let is_certain = down.iter().any(is_refused);
-        if !is_certain && api.now().since(recorder.began) < OPENING {
-            return;
-        }
-        let since = now.since.unwrap_or_else(|| api.now());
-        let nodes = down.into_iter().map(|node| node.url.to_string()).collect();
-        recorder.stop_began.get_or_insert(since);
-        recorder.stop.stopped(nodes, recorder.log.free_from(api.wall_clock_ms(since) as u64));
-    } else if now.kind() > Kind::Stopped && now.kind() != Kind::Checking {
-        // A page that has just been opened may know of one failure, and not yet of the other.
-        let is_undecided = |node: &NodeSnapshot| node.last_seen.is_none() && !node.state.is_down();
-        if recorder.stop.is_resumed() && api.client().snapshot().nodes.iter().any(is_undecided) {
-            return;
-        }
-        recorder.stop_began = None;
-        recorder.stop.possible(api.wall_clock_ms(situation.stop_ended().unwrap_or_else(|| api.now())) as u64);
-    }
+/// Records that a page is watching the open incidents. Returns the beginning of a new entry for the time in which none was.
+fn record_gap(all: &mut Vec<Incident>, now_ms: u64) -> Option<u64> {
+    let opened_ms = all.iter().find(|one| one.is_open())?.began_ms;
+    let watched_ms = keys::WATCHED_UNTIL.read().and_then(|ms| ms.parse::<u64>().ok());
+    keys::WATCHED_UNTIL.write(&now_ms.to_string());
+
+    let from_ms = watched_ms.filter(|ms| *ms >= opened_ms && now_ms.saturating_sub(*ms) >= SHORTEST_GAP_MS)?;
+    let gap = Incident { ended_ms: Some(now_ms), ..Topic::Unwatched.begin(all, from_ms) };
+    let began_ms = gap.began_ms;
+    insert(all, gap);
+    Some(began_ms)
 }
 
-/// Returns whether there is a local fault, and the core has taken back the failures of the time `began`.
-fn is_part_of_local_fault(began: Timestamp, now: &Situation) -> bool {
-    now.kind() == Kind::Offline && now.since.is_some_and(|since| began + Policy::default().local_fault_window >= since)
-}
-
-/// Returns whether the event is the effect of a drill, which is no incident. A check that was simulated may end after the
-/// drill.
-fn is_simulated(api: ApiService, entry: &Entry) -> bool {
-    let drill = entry.event.node().and_then(|node| api.client().last_drill(node));
-    let ended = |drill: &Drill| drill.until + Policy::default().probe_timeout;
-    drill.is_some_and(|(drill, _)| (drill.began..=ended(&drill)).contains(&entry.at))
+/// Returns whether a problem is the effect of a drill, which is no incident. One that outlasts those effects is real.
+fn is_simulated(api: ApiService, problem: &Problem, urls: &[Arc<str>]) -> bool {
+    let began_in_drill = |node: &usize| {
+        let drill = api.client().last_drill(&urls[*node]);
+        drill.is_some_and(|(drill, _)| (drill.began..=drill.until + DRILL_LINGERS).contains(&problem.since))
+    };
+    api.has_effects_of_drills() && (problem.key == Key::Stopped || problem.key.nodes().iter().any(began_in_drill))
 }
 
 /// Returns the stored incidents, for test scripts.
 #[cfg(feature = "test-hooks")]
 pub async fn kept() -> Vec<Incident> {
     database::load(&Connection::default()).await.unwrap_or_default()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_stop_that_began_with_a_local_fault_is_part_of_it() {
-        let at = Timestamp::from_millis;
-        let now = |news| Situation { news, since: Some(at(10_000)), ..Situation::unknown() };
-        let is_part = |ms| is_part_of_local_fault(at(ms), &now(News::Offline));
-        assert_eq!([2_000, 9_900, 10_500].map(is_part), [false, true, true]);
-        assert!(!is_part_of_local_fault(at(10_000), &now(News::Unreachable)));
-    }
 }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use super::incidents::{Summary, episode, listed_keys, summary};
+use super::incidents::{Summary, episode, length, open_first, summary, test_id};
 use crate::api_service::ApiService;
 use crate::hooks::use_now;
 use crate::i18n::format;
@@ -10,18 +10,17 @@ use crate::i18n::incidents::incidents;
 use crate::incidents::episodes::Key;
 use crate::incidents::log::{Incident, IncidentEnd};
 use crate::incidents::store::IncidentStore;
-use crate::incidents::words::lasted;
 use crate::routes::AppRoute;
 use crate::store::cluster::ClusterStore;
 
-/// The number of incidents displayed.
+/// The number of incidents displayed, unless more are open.
 const SHOWN: usize = 4;
 
 pub(super) fn latest_incidents() -> impl IntoView {
     let all = expect_context::<IncidentStore>().incidents();
-    let keys = listed_keys();
+    let keys = open_first(SHOWN);
     let none = Memo::new(move |_| keys.with(Vec::is_empty));
-    let shown = move || keys.with(|keys| keys.iter().take(SHOWN).cloned().collect::<Vec<_>>());
+    let shown = move || keys.get();
     let entry = move |(began_ms, subject): Key| match subject {
         Some(subject) => episode::entry(began_ms, subject, true),
         None => line(all, began_ms).into_any(),
@@ -59,8 +58,7 @@ fn line(all: Signal<Vec<Incident>>, began_ms: u64) -> impl IntoView {
             if this.is_open() {
                 tick.track();
             }
-            let ms = this.duration(api.wall_clock_ms(api.now()) as u64).as_millis() as u64;
-            let lasted = lasted(ms, this.is_open());
+            let lasted = length(this, api.wall_clock_ms(api.now()) as u64);
             let start = if this.is_open() { incidents().open.to_owned() } else { format::time_of_day(began_ms as f64) };
             Some(format!("{start} · {lasted}"))
         });
@@ -72,8 +70,8 @@ fn line(all: Signal<Vec<Incident>>, began_ms: u64) -> impl IntoView {
     view! {
         <li
             class="line"
-            data-testid="incident"
-            data-kind=of(|one| one.kind.as_str().to_owned())
+            data-testid=of(test_id)
+            data-kind=of(|one| one.kind_name().to_owned())
             data-nodes=nodes
             data-open=of(|one| one.is_open().to_string())
             data-end=of(|one| one.end.map_or("", IncidentEnd::as_str).to_owned())

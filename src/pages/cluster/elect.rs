@@ -5,11 +5,12 @@ use std::rc::Rc;
 
 use futures_util::future::join;
 use gloo_timers::future::sleep;
+use monitor::{Bookings, Status};
 
 use crate::api_service::endpoints::cluster::{Elected, NodeAnswer};
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::api_service::{ApiError, ApiService};
-use crate::situation::opinion::{OpinionMatrix, PeerState, ReportStatus};
+use crate::situation::opinion::{OpinionMatrix, ReportStatus};
 use crate::situation::verdict::Verdict;
 
 /// Maximum number of log entries that a candidate may lack. The nodes enforce the same limit.
@@ -91,13 +92,14 @@ pub enum Remainder {
 }
 
 /// Returns what remains after the node at `index` is stopped; `None` while this is unknown.
-pub fn without(matrix: &OpinionMatrix, verdict: &Verdict, index: usize) -> Option<Remainder> {
-    // Once the quorum is lost, stopping another node changes nothing about it.
-    let spare = verdict.may_fail.filter(|_| !verdict.is_quorum_lost())?;
-    let place = matrix.members.iter().position(|member| member.index == index)?;
-    let is_well = matrix.members[place].is_ours() && matrix.browser[place].says(PeerState::Correct);
-    Some(match spare.checked_sub(1) {
-        _ if !is_well && !verdict.main.contains(&index) && !verdict.is_cut(index) => Remainder::Unchanged,
+pub fn without(status: &Status, index: usize) -> Option<Remainder> {
+    // Once bookings have stopped, stopping another node changes nothing about it.
+    if status.may_fail().is_none() || status.bookings == Bookings::No {
+        return None;
+    }
+
+    Some(match status.without(index) {
+        Some(_) if status.missing().contains(&index) => Remainder::Unchanged,
         Some(left) => Remainder::Majority(left),
         None => Remainder::NoMajority,
     })
@@ -235,22 +237,6 @@ mod tests {
         scene.kill(4);
         assert_eq!(relieved(&scene, [0; 5]), Err(Refusal::AtRisk));
         assert_eq!(relieved(&Scene::new(1), [0; 5]), Err(Refusal::Silent), "there is no other node");
-    }
-
-    #[test]
-    fn it_is_known_before_a_node_is_stopped_whether_a_majority_remains() {
-        let left = |scene: &Scene, index| without(&scene.matrix(), &scene.verdict(), index);
-        let mut scene = Scene::new(5);
-        assert_eq!(left(&scene, 0), Some(Remainder::Majority(1)));
-        scene.kill(4);
-        assert_eq!((left(&scene, 0), left(&scene, 4)), (Some(Remainder::Majority(0)), Some(Remainder::Unchanged)));
-        scene.kill(3);
-        assert_eq!(left(&scene, 0), Some(Remainder::NoMajority));
-        scene.later(6_000);
-        assert_eq!(left(&scene, 0), None, "outdated opinions are disregarded");
-        let mut scene = Scene::new(3);
-        scene.lost_to_the_browser(2, 5_000);
-        assert_eq!(left(&scene, 2), Some(Remainder::Majority(0)), "the other nodes reach it");
     }
 
     #[test]

@@ -163,15 +163,13 @@ fn row(control: LeadershipControl, index: usize) -> impl IntoView {
     let store = expect_context::<ClusterStore>();
     let refused = Memo::new(move |_| {
         let judge = |matrix: &OpinionMatrix, verdict: &Verdict| refusal(matrix, verdict, index, behind(store, index));
-        let found = watch.matrix().with(|matrix| watch.verdict().with(|verdict| judge(matrix, verdict)));
+        let found = watch.matrix().with(|matrix| judge(matrix, &watch.findings()));
         found.or_else(|| transfers.is_busy().then_some(Refusal::Busy))
     });
     let leads = Memo::new(move |_| watch.matrix().with(OpinionMatrix::leader) == Some(index));
     let is_busy = move || transfers.is_pending(&index.to_string());
     let why = move || refused.get().filter(|_| !is_busy()).map(|refusal| reason(cluster(), refusal));
-    let left = Memo::new(move |_| {
-        watch.matrix().with(|matrix| watch.verdict().with(|verdict| without(matrix, verdict, index)))
-    });
+    let left = Memo::new(move |_| without(&watch.situation.status.read(), index));
     let reason_id = format!("elect-refusal-{index}");
     view! {
         <li class="lever">
@@ -228,7 +226,7 @@ fn relieve(control: LeadershipControl, store: ClusterStore, index: usize) -> imp
     let next = scoped(move || {
         let judge =
             |matrix: &OpinionMatrix, verdict: &Verdict| successor(matrix, verdict, index, |other| behind(store, other));
-        let found = watch.matrix().with(|matrix| watch.verdict().with(|verdict| judge(matrix, verdict)));
+        let found = watch.matrix().with(|matrix| judge(matrix, &watch.findings()));
         if transfers.is_busy() { Err(Refusal::Busy) } else { found }
     });
     view! {
@@ -287,7 +285,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
         }
     };
     let relieved = move |index: usize| {
-        let left = watch.matrix().with(|matrix| watch.verdict().with(|verdict| without(matrix, verdict, index)));
+        let left = without(&watch.situation.status.read(), index);
         left.map(remainder).into_iter().chain([cluster().relieved_by.sentence([&target()])])
     };
     let cost = move || {

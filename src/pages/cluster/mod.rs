@@ -13,7 +13,7 @@ use leptos::prelude::*;
 
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::auth::UserRole;
-use crate::components::cluster_view::{SituationBox, use_watch};
+use crate::components::cluster_view::{SituationBox, use_monitor, use_watch};
 use crate::components::section::section;
 use crate::hooks::use_polling;
 use crate::i18n::checks::checks as checks_text;
@@ -35,13 +35,8 @@ pub fn ClusterPage() -> impl IntoView {
     // Health checks provide the nodes' identities and log positions.
     use_polling(expect_context::<SettingsStore>().now().monitor_refresh_ms, move || api.perform_health_check());
     let operates = Memo::new(move |_| role.get() == Some(UserRole::Admin));
-    // For administrators, the header asks the nodes as long as they are few.
-    let few = watch.are_few();
-    Effect::new(move |_| {
-        if !(operates.get() && few.get()) {
-            watch.follow();
-        }
-    });
+    use_monitor();
+    watch.ask_closely();
     view! {
         <Page name="cluster" title=text(|text| text.title)>
             <SituationBox expert=true />

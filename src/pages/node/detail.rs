@@ -19,7 +19,10 @@ use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::{MonitorText, monitor};
 use crate::i18n::node::{NodeText, node};
-use crate::incidents::store::IncidentStore;
+use crate::i18n::problems::problems;
+use crate::incidents::clock::ProblemClock;
+use crate::situation::condition::{appearance, problem_names};
+use crate::situation::sentence::advice;
 use crate::situation::store::SituationStore;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
@@ -91,9 +94,12 @@ pub fn node_detail(handle: NodeHandle, refresh_ms: u32) -> impl IntoView {
         } else {
             view! { {super::cause::cause(subject)} {super::diagnosis::diagnosis(subject)} }.into_any()
         }}
-        {super::opinions::opinions(subject)}
-        {figures_and_checks(subject)}
         {super::own_report::own_report(subject)}
+        <details class="why node-statistics" data-testid="node-statistics">
+            <summary>{|| problems().statistics}</summary>
+            {super::opinions::opinions(subject)}
+            {figures_and_checks(subject)}
+        </details>
         {super::drill::drill_section(subject)}
         {section(
             "node-journal",
@@ -112,7 +118,9 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
     let preferred = store.part(|overview| overview.preferred);
     let is_current = Memo::new(move |_| current.get() == Some(index.get()) && !state.get().is_down());
     let is_preferred = Memo::new(move |_| preferred.get() == Some(index.get()));
-    let leader = expect_context::<SituationStore>().part(|situation| situation.leader);
+    let situation = expect_context::<SituationStore>();
+    let status = situation.node(index);
+    let leader = situation.select(|status| status.leader);
     let leads = move |leads: bool| {
         Memo::new(move |_| leader.get().is_some_and(|leader| leader.node == index.get() && leader.leads == leads))
     };
@@ -124,13 +132,19 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
         }
         .into_any()
     };
-    let (api, incidents) = (subject.api, expect_context::<IncidentStore>());
-    let since_ms =
-        Memo::new(move |_| subject.handle.with_value(|handle| handle.with(|node| incidents.state_since_ms(api, node))));
+    let clock = ProblemClock::new();
+    let in_state_since = subject.part(|node| node.since);
+    let since_ms = Memo::new(move |_| match status.read().problems.first() {
+        Some(problem) => clock.since_ms(problem) as f64,
+        None => subject.api.wall_clock_ms(in_state_since.get()),
+    });
+    let next_step = move || status.read().problems.iter().find_map(|problem| advice(problem.fault));
     let since_words = Signal::derive(move || {
         let since_ms = since_ms.get();
         let passed = Duration::from_millis((subject.api.wall_clock_ms(subject.now.get()) - since_ms) as u64);
-        node().since.fill([&format::time_of_day(since_ms), &age(passed)])
+        let since = node().since.fill([&format::time_of_day(since_ms), &age(passed)]);
+        let is_exact = status.read().problems.first().is_none_or(|problem| problem.is_exact);
+        if is_exact { since } else { problems().or_earlier.fill([&since]) }
     });
     // No record says when a node in maintenance was stopped.
     let is_stopped = move || state.get().is_down() && store.is_out_of_service(index.get());
@@ -143,20 +157,22 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
             data-node-index=move || index.get().to_string()
             data-node-url=subject.url().to_string()
             data-node-state=move || state.get().as_str()
+            data-problems=move || status.with(problem_names)
             data-current=move || is_current.get().to_string()
             data-preferred=move || is_preferred.get().to_string()
             aria-label=move || monitor().state
         >
             <p class="node-head-line">
                 <span class="node-state">
-                    <Glyph outline=Signal::derive(move || state.get().outline()) />
-                    {move || if is_stopped() { maintenance().stopped } else { state.get().word() }}
+                    <Glyph outline=Signal::derive(move || status.with(appearance).outline()) />
+                    {move || clock.condition(&status.read())}
                 </span>
                 {tag(is_current, |text| text.in_use)} {tag(is_preferred, |text| text.preferred)}
                 {tag(leads(true), |text| text.leader)} {tag(leads(false), |text| text.last_leader)}
                 <span class="muted" hidden=is_stopped>{since_words}</span>
             </p>
             <p class="node-why" data-testid="node-reason">{why}</p>
+            {move || next_step().map(|words| view! { <p data-testid="node-advice">{words}</p> })}
             <p class="node-url">{subject.url().to_string()}</p>
             {last_known(subject)}
             {buttons(subject, controls, is_preferred)}

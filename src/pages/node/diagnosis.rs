@@ -136,8 +136,10 @@ fn checklist(subject: Subject) -> impl IntoView {
     let secure = subject.url().starts_with("https:");
     let mixed_words = subject.text(if mixed { |text| text.item_mixed_yes } else { |text| text.item_mixed_no });
     let tls_words = subject.text(if secure { |text| text.item_tls_text } else { |text| text.item_tls_no });
+    let base =
+        if subject.url().starts_with('/') { format!("{origin}{}", subject.url()) } else { subject.url().to_string() };
     let cors_words = Signal::derive(move || node().item_cors_text.fill([&origin]));
-    let refused_words = Signal::derive(move || node().item_refused_text.fill([&url.get_value()]));
+    let refused_words = Signal::derive(move || node().item_refused_text.fill([&base]));
     let address = address::at(&subject.url(), "/api/health");
     let content = view! {
         <p class="muted">{subject.text(|text| text.why_text)}</p>

@@ -7,7 +7,8 @@ use super::figures::Unit;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::performance::{Period, TestEvent, TestResults};
 use crate::i18n::results::result;
-use crate::incidents::log::{AffectedPeriod, Incident, IncidentKind};
+use crate::incidents::log::{AffectedPeriod, Incident};
+use crate::incidents::record::Topic;
 use crate::situation::words::with_article;
 
 /// A leader that is noticed this long after the end of a pause has still ended it.
@@ -37,7 +38,7 @@ pub fn outages(
         let (from, to) = (second(period.from_ms), second(period.to_ms.unwrap_or(u64::MAX)));
         (from < to).then_some(Outage { node: position(&period.node)?, from, to })
     };
-    let failures = incidents.iter().filter(|one| matches!(one.kind, IncidentKind::NodeFailed | IncidentKind::Outage));
+    let failures = incidents.iter().filter(|one| one.topic() == Topic::Down);
     failures.flat_map(|one| &one.periods).filter_map(outage).collect()
 }
 
@@ -144,6 +145,7 @@ pub fn during(pause: Period, events: &[Event]) -> Option<String> {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
+    use crate::incidents::log::IncidentKind;
 
     #[test]
     fn an_outage_is_cut_to_the_time_of_the_test() {

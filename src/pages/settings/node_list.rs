@@ -16,6 +16,9 @@ use crate::hooks::is_repeated_click;
 use crate::i18n::config::url_words;
 use crate::i18n::settings::{SettingsText, settings};
 use crate::i18n::template::capitalised;
+use crate::incidents::clock::ProblemClock;
+use crate::situation::condition::{appearance, problem_names};
+use crate::situation::store::SituationStore;
 use crate::store::cluster::ClusterStore;
 use crate::words::check_result;
 use crate::words::state::Presentation;
@@ -181,12 +184,22 @@ fn name(list: NodeList, url: String) -> impl IntoView {
 }
 
 fn state(list: NodeList, url: String) -> impl IntoView {
-    let state = list.state_of(url.clone());
+    let routing = list.state_of(url.clone());
+    let situation = expect_context::<SituationStore>();
+    let clock = ProblemClock::new();
+    let listed = url.clone();
+    // The monitor runs for administrators. Others see how this browser routes its requests.
+    let status = situation.select(move |status| {
+        let index = situation.cluster.nodes().read().iter().position(|node| *node.url == *listed)?;
+        status.nodes.get(index).cloned()
+    });
+    let badge = move || status.read().as_ref().map_or(routing.get(), appearance).badge();
+    let words = move || status.get().map_or_else(|| routing.get().word().to_owned(), |node| clock.condition(&node));
     let tested = move || {
         list.tested.with(|tested| tested.as_ref().filter(|(node, _)| *node == url).map(|(_, words)| words.clone()))
     };
     view! {
-        <span class=move || state.get().badge()>{move || state.get().word()}</span>
+        <span class=badge data-problems=move || status.read().as_ref().map(problem_names)>{words}</span>
         <span class="row-note">{tested}</span>
     }
 }

@@ -82,6 +82,7 @@ pub struct ClusterStore {
     states: RwSignal<Vec<NodeState>>,
     journal: RwSignal<Vec<Entry>>,
     maintenance: RwSignal<Vec<(usize, Arc<str>, Maintenance)>>,
+    updated: Trigger,
     readers: Readers,
     /// The core's revision and the length of its journal at the last update.
     seen: StoredValue<(u64, u64)>,
@@ -120,6 +121,7 @@ impl ClusterStore {
             states,
             journal,
             maintenance: RwSignal::default(),
+            updated: Trigger::new(),
             readers,
             seen: StoredValue::new((0, 0)),
             owner: StoredValue::new(Owner::current()),
@@ -182,6 +184,7 @@ impl ClusterStore {
             self.maintenance.set(maintenance);
         }
         self.summarise(&changes.snapshot);
+        self.updated.notify();
         if length != recorded {
             let new = api.client().journal_since(recorded);
             self.journal.update(|journal| {
@@ -238,6 +241,11 @@ impl ClusterStore {
             None => make(),
         };
         NodeHandle { url, snapshot }
+    }
+
+    /// Tracks every change of any node, which is cheaper than tracking a thousand signals.
+    pub(crate) fn track(self) {
+        self.updated.track();
     }
 
     /// Returns the figures for the cluster as a whole.

@@ -5,7 +5,7 @@ mod table;
 mod timeline;
 mod words;
 
-pub(super) use words::{Summary, indexes, summary};
+pub(super) use words::{Summary, indexes, length, summary, test_id};
 
 use leptos::html::Ol;
 use leptos::prelude::*;
@@ -32,10 +32,23 @@ use crate::words::{duration, reason_of_word};
 const FIRST: usize = 5;
 
 /// Returns the keys of the incidents and of the episodes, newest first.
-pub(super) fn listed_keys() -> Memo<Vec<Key>> {
+fn listed_keys() -> Memo<Vec<Key>> {
     let (all, episodes) = (expect_context::<IncidentStore>().incidents(), expect_context::<EpisodeStore>());
     Memo::new(move |_| {
         all.with(|all| episodes.with(|episodes| episodes.among(all).into_iter().map(Listed::key).collect()))
+    })
+}
+
+/// Returns the keys of the open entries, followed by the latest others until there are `wanted`.
+pub(super) fn open_first(wanted: usize) -> Memo<Vec<Key>> {
+    let (all, episodes) = (expect_context::<IncidentStore>().incidents(), expect_context::<EpisodeStore>());
+    Memo::new(move |_| {
+        let all = all.read();
+        episodes.with(|episodes| {
+            let (open, ended): (Vec<_>, Vec<_>) = episodes.among(&all).into_iter().partition(|one| one.is_open());
+            let shown = wanted.max(open.len());
+            open.into_iter().chain(ended).take(shown).map(Listed::key).collect()
+        })
     })
 }
 
@@ -52,9 +65,10 @@ pub(super) fn incident_section() -> impl IntoView {
     let oldest = Memo::new(move |before: Option<&Option<u64>>| {
         before.copied().flatten().or_else(|| keys.with(|keys| Some(keys.get(FIRST - 1)?.0)))
     });
+    let open = open_first(0);
     let shown = Memo::new(move |_| {
         let oldest = oldest.get().filter(|_| !every.get()).unwrap_or_default();
-        keys.get().into_iter().filter(|(began_ms, _)| *began_ms >= oldest).collect::<Vec<_>>()
+        keys.get().into_iter().filter(|key| key.0 >= oldest || open.read().contains(key)).collect::<Vec<_>>()
     });
     let entry = move |(began_ms, subject): Key| match subject {
         Some(subject) => episode::entry(began_ms, subject, false),
@@ -124,7 +138,7 @@ fn export(
 fn facts(incident: &Incident) -> String {
     let text = incidents();
     let mut facts = Vec::new();
-    if let Some(cause) = &incident.cause {
+    if let Some(cause) = incident.cause.as_ref().filter(|_| incident.topic().as_cause().is_none()) {
         facts.push(format!("{}{}", chart().lead.fill([text.cause]), reason_of_word(cause)));
     }
     if incident.moved > 0 {
@@ -169,8 +183,8 @@ fn incident_view(store: IncidentStore, began_ms: u64) -> impl IntoView {
     view! {
         <li
             class="incident"
-            data-testid="incident"
-            data-kind=of(|one| one.kind.as_str().to_owned())
+            data-testid=of(test_id)
+            data-kind=of(|one| one.kind_name().to_owned())
             data-nodes=nodes
             data-open=move || open.get().to_string()
             data-end=of(|one| one.end.map_or("", IncidentEnd::as_str).to_owned())
@@ -193,8 +207,7 @@ fn lasts(this: Signal<Option<Incident>>) -> impl IntoView {
     let api = expect_context::<ApiService>();
     let open = Memo::new(move |_| this.with(|one| one.as_ref().is_some_and(Incident::is_open)));
     let written = move |now_ms: u64| {
-        let lasted = this.with(|one| one.as_ref().map(|one| one.duration(now_ms))).unwrap_or_default();
-        let lasted = crate::incidents::words::lasted(lasted.as_millis() as u64, open.get());
+        let lasted = this.with(|one| one.as_ref().map(|one| length(one, now_ms))).unwrap_or_default();
         (if open.get() { incidents().lasts } else { incidents().lasted }).fill([&lasted])
     };
     // The content is updated every second, so it exists only while it is needed.

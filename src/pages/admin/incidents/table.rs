@@ -26,7 +26,7 @@ pub fn csv(incidents: &[Listed<'_>], time: impl Fn(u64) -> String) -> String {
     let tenths = |seconds: f64| spreadsheet::number(Some((seconds * 10.0).round() / 10.0));
     let records = incidents.iter().map(|listed| {
         let (kind, incident) = match listed {
-            Listed::Incident(incident) => (incident.kind.as_str(), (*incident).clone()),
+            Listed::Incident(incident) => (incident.kind_name(), (*incident).clone()),
             // It has the columns of an incident that cost nothing, with the administrator in that of the note.
             Listed::Episode(Episode { subject, began_ms, ended_ms, is_found_ended, by, .. }) => {
                 let (nodes, note) = (vec![subject.address().to_owned()], by.clone().unwrap_or_default());

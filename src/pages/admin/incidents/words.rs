@@ -3,8 +3,11 @@
 use std::sync::Arc;
 
 use crate::i18n::incidents::incidents;
-use crate::i18n::template::Counted;
-use crate::incidents::log::{Incident, IncidentKind};
+use crate::i18n::maintenance::maintenance;
+use crate::i18n::problems::problems;
+use crate::incidents::log::{Incident, IncidentEnd, IncidentKind};
+use crate::incidents::record::Topic;
+use crate::incidents::words::{lasted, matter};
 use crate::situation::words::with_article;
 
 /// An incident in words.
@@ -34,35 +37,39 @@ fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
 
 /// Describes `incident`. Another one of `all` may be the stop of bookings that it caused.
 pub fn summary(incident: &Incident, all: &[Incident], urls: &[Arc<str>]) -> Summary {
-    let (text, open) = (incidents(), incident.is_open());
     let nodes = names(incident, urls);
-    let about = |now: Counted<1>, then: Counted<1>| {
-        let form = if open { now } else { then };
-        let form = form.of(incident.nodes.len());
-        // An address is no word that could be capitalised.
-        if nodes.contains("://") { form.fill([&nodes]) } else { form.sentence([&nodes]) }
-    };
     let end = |one: &Incident| one.ended_ms.unwrap_or(u64::MAX);
-    // A stop of bookings is listed once, with its own length.
-    let has_stop = all.iter().any(|other| {
-        let overlaps = other.began_ms <= end(incident) && incident.began_ms <= end(other);
-        other.kind == IncidentKind::Stopped && overlaps && (!open || other.is_open())
-    });
-    let what = match incident.present_kind() {
-        IncidentKind::Slow => about(text.slow_now, text.slow),
-        IncidentKind::Outage if open => text.outage_now.to_owned(),
-        IncidentKind::Outage if !has_stop => text.outage.to_owned(),
-        IncidentKind::NodeFailed | IncidentKind::Outage => about(text.down_now, text.down),
-        IncidentKind::Network => (if open { text.network_now } else { text.network }).to_owned(),
-        IncidentKind::Stopped => text.stopped.to_owned(),
+    let overlaps = |topic| {
+        all.iter()
+            .any(|other| other.topic() == topic && other.began_ms <= end(incident) && incident.began_ms <= end(other))
     };
-    let effect = match incident.present_kind() {
-        IncidentKind::Stopped => nodes,
+    let has_gap =
+        incident.end == Some(IncidentEnd::FoundWell) || overlaps(Topic::Unwatched) || overlaps(Topic::Network);
+
+    // Earlier versions recorded outages. A stop of bookings is listed once, with its own length.
+    let what = match incident.kind {
+        IncidentKind::Outage if !incident.is_open() && !overlaps(Topic::Stopped) => incidents().outage.to_owned(),
+        _ => matter(incident.topic(), incident.is_open(), &nodes, incident.nodes.len()),
+    };
+    let effect = match incident.kind {
         IncidentKind::Network | IncidentKind::Outage => String::new(),
-        _ if has_stop => String::new(),
-        _ => (if open { text.continue_now } else { text.continued }).to_owned(),
+        _ if has_gap => problems().partly_watched.to_owned(),
+        IncidentKind::Stopped => nodes,
+        _ if incident.is_open() || overlaps(Topic::Stopped) => String::new(),
+        _ => problems().no_stop_seen.to_owned(),
     };
     Summary { what, effect }
+}
+
+/// Returns for how long an incident has lasted. If nobody saw its end, that is an upper bound.
+pub fn length(incident: &Incident, now_ms: u64) -> String {
+    let length = lasted(incident.duration(now_ms).as_millis() as u64, incident.is_open());
+    if incident.end == Some(IncidentEnd::FoundWell) { maintenance().at_most.fill([&length]) } else { length }
+}
+
+/// Returns the value for `data-testid`.
+pub fn test_id(incident: &Incident) -> String {
+    (if incident.topic() == Topic::Unwatched { "unwatched" } else { "incident" }).to_owned()
 }
 
 #[cfg(test)]
@@ -88,7 +95,7 @@ mod tests {
         };
         assert_eq!(summarised(Lang::En, &down), "Nodes 0 and 2 were down – ", "the stop is listed once");
         assert_eq!(summarised(Lang::En, &stop), "Bookings stopped – nodes 0 and 2");
-        assert_eq!(summarised(Lang::Fr, &before), "Le nœud 1 était en panne – les réservations continuaient");
+        assert_eq!(summarised(Lang::Fr, &before), "Le nœud 1 était en panne – aucun arrêt des réservations constaté");
         assert_eq!(indexes(&down, &urls), "2,0");
     }
 
@@ -96,6 +103,6 @@ mod tests {
     fn an_open_incident_is_told_in_the_present_and_a_node_that_left_the_list_by_its_address() {
         let open = incident(IncidentKind::NodeFailed, &["http://gone"], 10, None);
         let summary = speaking(Lang::En, || summary(&open, &[], &["http://a".into()]));
-        assert_eq!((&*summary.what, &*summary.effect), ("http://gone is down", "bookings continue"));
+        assert_eq!((&*summary.what, &*summary.effect), ("http://gone is down", ""));
     }
 }

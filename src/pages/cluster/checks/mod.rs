@@ -160,7 +160,7 @@ fn evaluated(meter: Meter) -> Memo<Vec<Outcome>> {
         let facts = Facts {
             nodes: shown.map(|node| node.with(|node| facts_of(node, highest.get()))).collect(),
             matrix,
-            verdict: Some(watch.verdict().get()),
+            verdict: Some(watch.findings()),
             measurements: meter.found.get(),
         };
         facts.evaluate()

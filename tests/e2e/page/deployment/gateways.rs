@@ -179,7 +179,7 @@ impl Scene {
             self.operator.wait_for_text(SITUATION, &format!("Gateway {host} cannot be reached.")).await;
         }
         if part == Part::Gateway {
-            self.operator.wait_for_text("#situation-title", "cannot be reached. Bookings continue.").await;
+            self.operator.wait_for_text("#situation-title", "Bookings continue. Gateway").await;
             self.operator.wait_for_text(SITUATION, "Check the machine").await;
             let pill = "[data-testid=node-pill][aria-label*='cannot be reached'] [data-kind=degraded]";
             self.operator.wait_for_element(pill).await;

@@ -54,7 +54,7 @@ async fn the_leader_is_restarted_without_an_alert_and_with_one_entry_that_says_w
     // The page has then never heard the node's id.
     browser.reload().await;
     let calm = format!("{SITUATION}[data-kind=maintenance]");
-    browser.wait_for_text(&calm, "is out of service. Bookings continue.").await;
+    browser.wait_for_text(&calm, &format!("Bookings continue. Node\u{a0}{leader} is out of service.")).await;
     browser.wait_for_text(&calm, "If another one fails, bookings stop.").await;
     browser.wait_for_element(&row(leader, "[data-node-state=failed][data-maintenance=ready]")).await;
     browser.click(&row(leader, " [data-testid=node-link]")).await;

@@ -10,6 +10,7 @@ pub mod node_names;
 pub mod node_page;
 pub mod presence;
 pub mod rehearsal;
+pub mod truth;
 
 use reference_cluster::wire::Reservation;
 

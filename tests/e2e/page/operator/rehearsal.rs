@@ -22,7 +22,7 @@ const RECORD: &str = "
         const status = document.querySelector('[data-testid=cluster-status]');
         if (situations.length && nodes.length && status) {
             const kind = situations[0].dataset.kind;
-            const healthy = nodes.filter(node => node.dataset.nodeState === 'healthy').length;
+            const healthy = nodes.filter(node => node.dataset.nodeState === 'healthy' && !node.dataset.problems).length;
             const found = {
                 'two situations': situations.some(one => one.dataset.kind !== kind),
                 'better news than a node': nodes.some(node => order.indexOf(kind) > order.indexOf(worst[node.dataset.nodeState])),

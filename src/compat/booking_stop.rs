@@ -1,7 +1,7 @@
 //! The time in which nobody could book a seat, as an incident of its own. This module is pure.
 
-use super::log::{Incident, IncidentEnd, IncidentKind};
 use crate::api_service::failover::Duration;
+use crate::incidents::log::{Incident, IncidentEnd, IncidentKind};
 
 /// A shorter interruption is an election, or a page that was busy for a moment.
 const NOTICED_AFTER: Duration = Duration::from_secs(2);
@@ -22,11 +22,6 @@ impl BookingStop {
     /// Continues an open incident. `left` means that no page has observed the cluster since an earlier one was closed.
     pub fn resume(&mut self, incident: Incident, left: bool) {
         (self.last, self.resumed, self.noticed) = (Some(incident), left, true);
-    }
-
-    /// Returns whether an earlier page has left a stop open, which this one has not seen yet.
-    pub(crate) fn is_resumed(&self) -> bool {
-        self.resumed && self.last.as_ref().is_some_and(Incident::is_open)
     }
 
     /// Records that bookings have been impossible since `since_ms` because these nodes are down.

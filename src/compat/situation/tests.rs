@@ -3,9 +3,9 @@
 
 #![cfg(test)]
 
-use super::scene::Scene;
 use super::{Exceptions, Kind, News, Overview, Situation, Standing};
 use crate::api_service::failover::{Failover, NodeState, NodeUrl, Policy, Timestamp};
+use crate::situation::scene::Scene;
 
 /// What has happened to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -23,8 +23,6 @@ pub struct Steady {
     resumed: Option<Timestamp>,
     /// Since when nobody has been able to book, whichever nodes were down meanwhile.
     stop_began: Option<Timestamp>,
-    /// Whether bookings were stopped, and nodes have been coming back ever since.
-    follows_a_stop: bool,
     /// The nodes in trouble since all was well, and since when none is; `None` while all is well.
     trouble: Option<Vec<usize>>,
     recovered: Option<Timestamp>,
@@ -43,8 +41,6 @@ impl Steady {
         self.shown = Some((shown.kind(), since));
         self.stop_began = shown.kind().stops_bookings().then(|| self.stop_began.unwrap_or(since));
         shown.since = if shown.kind() == Kind::Stopped { self.stop_began } else { Some(since) };
-        let is_returning = shown.kind() == Kind::Recovering || !shown.returning.is_empty();
-        self.follows_a_stop = shown.kind().stops_bookings() || self.follows_a_stop && is_returning;
         shown
     }
 
@@ -53,16 +49,6 @@ impl Steady {
         let Some(nodes) = self.trouble.as_mut().filter(|nodes| !nodes.is_empty()) else { return };
         nodes.retain(|node| !planned.contains(node));
         self.trouble.take_if(|nodes| nodes.is_empty());
-    }
-
-    /// Returns whether the nodes that are coming back have ended a stop of bookings.
-    pub(crate) const fn has_resumed(&self) -> bool {
-        self.follows_a_stop && self.stop_began.is_none()
-    }
-
-    /// Returns when the majority was back that has ended the last stop of bookings.
-    pub(crate) fn stop_ended(&self) -> Option<Timestamp> {
-        self.resumed.filter(|_| !self.stopped)
     }
 
     /// Returns when to look again even if nothing changes; `None` while nothing is pending.
@@ -202,19 +188,5 @@ mod tests {
         let now = Timestamp::from_millis(1_000);
         steady.see(of(News::Well), now);
         assert_eq!(steady.next_look(now), Some(HOLD));
-    }
-
-    #[test]
-    fn bookings_have_resumed_from_the_end_of_a_stop_until_its_nodes_are_back() {
-        let mut steady = Steady::default();
-        let mut resumed = |ms, news| {
-            steady.see(of(news), Timestamp::from_millis(ms));
-            steady.has_resumed()
-        };
-        let back = || News::ComingBack(vec![1]);
-        assert!(!resumed(0, back()), "they never stopped");
-        assert!(!resumed(1_000, News::Stopped) && !resumed(2_000, back()));
-        assert!(resumed(5_000, back()) && resumed(40_000, News::Well));
-        assert!(!resumed(43_000, News::Well) && !resumed(50_000, back()));
     }
 }

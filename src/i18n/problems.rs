@@ -1,0 +1,63 @@
+//! Texts about the problems that the monitor finds.
+
+use super::template::{Counted, Template, t};
+use super::texts;
+
+texts! {
+    /// Unless noted, the values are nodes, with the article that French requires.
+    pub(crate) fn problems() -> ProblemText {
+        lagging: Counted<1> =
+            Counted { one: t("{0} est en retard"), many: t("{0} sont en retard") },
+            Counted { one: t("{0} is lagging behind"), many: t("{0} are lagging behind") };
+        failing: Counted<1> =
+            Counted { one: t("{0} échoue aux requêtes"), many: t("{0} échouent aux requêtes") },
+            Counted { one: t("{0} fails requests"), many: t("{0} fail requests") };
+        unstable: Counted<1> =
+            Counted { one: t("{0} est instable"), many: t("{0} sont instables") },
+            Counted { one: t("{0} is unstable"), many: t("{0} are unstable") };
+        by_gateway: Template<1> = t("La passerelle n’atteint pas {0}"), t("The gateway cannot reach {0}");
+        link: Template<1> = t("La liaison entre {0} est coupée"), t("The link between {0} is cut");
+
+        all_answer = "Tous les nœuds répondent", "All nodes answer";
+        unconfirmed = "Rien ne confirme que l’on peut réserver.", "Bookings cannot be confirmed.";
+        /// Values: how many nodes answer, and how many there are.
+        answering: Template<2> = t("Nœuds qui répondent\u{a0}: {0}/{1}."), t("{0} of {1} nodes answer.");
+        untold = "Ils n’indiquent pas si l’on peut réserver.", "They do not report whether bookings are possible.";
+        needed: Template<1> = t("N’arrêtez pas {0}."), t("Do not stop {0}.");
+        gateway_advice =
+            "Les autres nœuds y ont accès\u{a0}: vérifiez le réseau de la passerelle.",
+            "The fault is not between the nodes: check the gateway’s network.";
+        see_logs = "Consultez les journaux des nœuds.", "Look at the logs of the nodes.";
+
+        /// What a row says. Value: its figure.
+        or_more: Template<1> = t("{0} au moins"), t("{0} or more");
+        or_earlier: Template<1> = t("{0} ou plus tôt"), t("{0} or earlier");
+        behind: Counted<1> =
+            Counted { one: t("{0} entrée de retard"), many: t("{0} entrées de retard") },
+            Counted { one: t("{0} entry behind"), many: t("{0} entries behind") };
+        outages: Template<1> = t("instable\u{a0}: {0} pannes rapprochées"), t("unstable: down {0} times in a row");
+        takes: Template<1> = t("lent\u{a0}: {0}"), t("slow: {0}");
+        row_failing = "ses requêtes échouent", "fails requests";
+        row_from_here = "injoignable d’ici", "unreachable from here";
+        row_by_gateway = "injoignable par la passerelle", "unreachable for the gateway";
+        row_twice = "listé deux fois", "listed twice";
+        why_leaving = "attend que les autres prennent le relais", "waiting for the others to take over";
+
+        /// Incidents and alerts that have ended.
+        was_lagging: Template<1> = t("{0} était en retard"), t("{0} was lagging behind");
+        was_failing: Template<1> = t("{0} échouait aux requêtes"), t("{0} failed requests");
+        was_unstable: Template<1> = t("{0} était instable"), t("{0} was unstable");
+        was_unreachable: Template<1> = t("{0} était injoignable"), t("{0} was unreachable");
+        is_unreachable: Template<1> = t("{0} est injoignable"), t("{0} is unreachable");
+        was_link: Template<1> = t("La liaison entre {0} était coupée"), t("The link between {0} was cut");
+        misconfigured: Template<1> = t("Erreur dans la liste\u{a0}: {0}"), t("Mistake in the list: {0}");
+        /// Value: one of the sentences above.
+        resolved: Template<1> = t("Résolu\u{a0}: {0}."), t("Resolved: {0}.");
+        site_is_back = "Le site est de nouveau joignable.", "The site can be reached again.";
+        unwatched = "Sans surveillance", "Not watched";
+        partly_watched = "en partie sans surveillance", "partly not watched";
+        no_stop_seen = "aucun arrêt des réservations constaté", "no stop of bookings seen";
+
+        statistics = "Ce que ce navigateur a mesuré", "What this browser has measured";
+    }
+}

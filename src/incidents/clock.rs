@@ -1,0 +1,57 @@
+//! Says for how long a problem has lasted. The record may know of a time before this page was opened.
+
+use leptos::prelude::*;
+use monitor::{NodeStatus, Problem};
+
+use super::record::Topic;
+use super::store::IncidentStore;
+use crate::api_service::{ApiService, Timestamp};
+use crate::hooks::use_now;
+use crate::i18n::problems::problems;
+use crate::situation::condition::condition;
+use crate::store::cluster::ClusterStore;
+
+/// A handle, which is `Copy`.
+#[derive(Clone, Copy)]
+pub(crate) struct ProblemClock {
+    api: ApiService,
+    cluster: ClusterStore,
+    incidents: IncidentStore,
+    tick: Signal<Timestamp>,
+}
+
+impl ProblemClock {
+    pub fn new() -> Self {
+        Self { api: expect_context(), cluster: expect_context(), incidents: expect_context(), tick: use_now(1_000) }
+    }
+
+    /// Returns the condition of a node in words, and tracks the time if they contain one.
+    pub fn condition(self, node: &NodeStatus) -> String {
+        condition(node, &|problem| self.lasted(problem))
+    }
+
+    /// Returns "31 s", or "31 s or more" if this page has not seen the beginning.
+    pub fn lasted(self, problem: &Problem) -> String {
+        self.tick.track();
+        let now_ms = self.api.wall_clock_ms(self.api.now()) as u64;
+        let lasted = super::words::lasted(now_ms.saturating_sub(self.since_ms(problem)), true);
+        if problem.is_exact { lasted } else { problems().or_more.fill([&lasted]) }
+    }
+
+    /// Returns since when this browser has seen a problem without a gap.
+    pub fn since_ms(self, problem: &Problem) -> u64 {
+        let own = self.api.wall_clock_ms(problem.since) as u64;
+        let node = problem.key.nodes().first().and_then(|node| self.cluster.node(*node));
+        let all = self.incidents.all().read();
+        let mut open = all.iter().filter(|one| one.is_open() && one.topic() == Topic::of(problem.fault));
+        let recorded = open.find_map(|one| match &node {
+            Some(node) => {
+                Some(one.periods.iter().find(|period| *period.node == *node.url && period.to_ms.is_none())?.from_ms)
+            }
+            None => Some(one.began_ms),
+        });
+
+        let gaps = all.iter().filter(|one| matches!(one.topic(), Topic::Unwatched | Topic::Network));
+        recorded.map_or(own, |began_ms| gaps.filter_map(|gap| gap.ended_ms).fold(began_ms, u64::max))
+    }
+}

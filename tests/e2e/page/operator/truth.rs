@@ -1,0 +1,146 @@
+//! Holds what the operator's pages say against what was done to real nodes, and against a booking.
+
+use std::time::Duration;
+
+use reference_cluster::harness::client::Client;
+use reference_cluster::harness::cluster::ClusterOptions;
+use reference_cluster::harness::proxy::Fault;
+use serde_json::json;
+
+use super::maintenance::{ALERTS, row};
+use crate::support::browser::Look;
+use crate::support::world::World;
+
+const SITUATION: &str = "main [data-testid=situation]";
+
+/// Returns the page of an administrator, and the nodes with the leader first.
+async fn on_call() -> (World, [usize; 3]) {
+    let election_ms = Some((900, 1_800));
+    let options = ClusterOptions { with_proxies: true, with_links: true, election_ms, ..ClusterOptions::default() };
+    let world = World::with(options, Look { language: "en", ..Look::default() }).await;
+    world.browser.before_every_page(ALERTS).await;
+    world.log_in("admin").await;
+    world.browser.wait_for_element(&format!("{SITUATION}[data-bookings=yes] [data-kind=agree]")).await;
+
+    let leader = world.cluster.wait_for_leader().await.unwrap();
+    (world, [0, 1, 2].map(|step| (leader + step) % 3))
+}
+
+/// Gives a node the problem of this name, and waits until its row has it.
+async fn afflict(world: &World, node: usize, problem: &str) {
+    let cluster = &world.cluster;
+    match problem {
+        "down" => cluster.kill(node).unwrap(),
+        "slow" => cluster.fault(node, Fault::Slow(Duration::from_millis(1_200))).await.unwrap(),
+        "failing-calls" => cluster.fault(node, Fault::OnlyHealth).await.unwrap(),
+        "unreachable" => cluster.fault(node, Fault::Refuse).await.unwrap(),
+        _ => {
+            for other in (0..3).filter(|other| *other != node) {
+                cluster.cut(node, other).unwrap();
+                cluster.cut(other, node).unwrap();
+            }
+        }
+    }
+    world.browser.click("[data-testid=nodes-refresh]").await;
+    world.browser.wait_for_element(&row(node, &format!("[data-problems='{problem}']"))).await;
+}
+
+async fn can_book(world: &World) -> bool {
+    for url in world.cluster.urls() {
+        let client = Client::with_timeout(url, Duration::from_secs(4)).unwrap();
+        if let Ok(client) = client.login_demo("user").await
+            && client.book_any("v-mtl-qc").await.is_ok()
+        {
+            return true;
+        }
+    }
+    false
+}
+
+/// Each fault has the rank of its node: 0 is the leader.
+async fn every_surface_shows(faults: [(usize, &str); 2]) {
+    let (world, nodes) = on_call().await;
+    let browser = &world.browser;
+    for (rank, problem) in faults {
+        afflict(&world, nodes[rank], problem).await;
+    }
+
+    let bookings = if can_book(&world).await { "yes" } else { "no" };
+    for place in ["main", "header"] {
+        browser.wait_for_element(&format!("{place} [data-bookings={bookings}][data-may-fail='0']")).await;
+    }
+    for (rank, problem) in faults {
+        let node = nodes[rank];
+        let kind = if problem == "down" { "node-failed" } else { problem };
+        browser.wait_for_text(SITUATION, &format!("Node\u{a0}{node}")).await;
+        browser
+            .wait_for_element(&format!("[data-testid=incident][data-kind={kind}][data-nodes='{node}'][data-open=true]"))
+            .await;
+        let once = format!("return told.filter(text => text.includes('Node\u{a0}{node}')).length === 1");
+        browser.wait_for("one alert that names the node", &once).await;
+    }
+    if bookings == "yes" {
+        assert_eq!(browser.run_async("return (await apiService.incidents()).length").await, 2, "{faults:?}");
+    }
+
+    let (rank, problem) = faults[0];
+    browser.click(&row(nodes[rank], " [data-testid=node-link]")).await;
+    browser.wait_for_element(&format!("[data-testid=node-detail][data-problems={problem}]")).await;
+    browser.click("[data-testid=node-pill]").await;
+    browser.wait_for_element(&format!(".pill-node[data-problems={problem}]")).await;
+}
+
+/// Regression test: this caused four incidents "Bookings stopped" and nine notifications in a minute.
+#[tokio::test]
+async fn a_slow_leader_and_a_dead_follower_are_two_incidents_and_two_alerts() {
+    every_surface_shows([(0, "slow"), (2, "down")]).await;
+}
+
+#[tokio::test]
+#[ignore = "takes minutes: cargo xtask test --long"]
+async fn every_pair_of_faults_of_two_followers_is_shown_everywhere_as_a_booking_finds_it() {
+    let problems = ["cut-off", "unreachable", "failing-calls", "slow", "down"];
+    for (place, first) in problems.iter().enumerate() {
+        for second in &problems[place + 1..] {
+            println!("{first} and {second}");
+            every_surface_shows([(1, first), (2, second)]).await;
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_time_in_which_no_page_was_open_is_listed_as_not_watched() {
+    let (world, [_, follower, _]) = on_call().await;
+    let browser = &world.browser;
+    afflict(&world, follower, "down").await;
+    browser.wait_for("a watched incident", "return !!localStorage['vcube.watched']").await;
+
+    browser.goto(&format!("{}/config.json", world.site.url())).await;
+    world.cluster.restart(follower).await.unwrap();
+    browser.wait_for("more than a reload", "return Date.now() - localStorage['vcube.watched'] > 10000").await;
+    world.open("/admin").await;
+
+    browser.wait_for_element("[data-testid=unwatched]").await;
+    browser.wait_for_text("[data-testid=incident][data-end=found-well]", "partly not watched").await;
+    browser.wait_for_text("[data-testid=incident]", "at most").await;
+}
+
+#[tokio::test]
+#[ignore = "takes minutes: cargo xtask test --long"]
+async fn a_calm_minute_costs_at_most_sixty_requests_and_off_asks_for_no_report() {
+    let (world, _) = on_call().await;
+    let browser = &world.browser;
+    let count = "window.sent = []; const real = fetch; \
+        window.fetch = (request, ...rest) => { sent.push(String(request.url ?? request)); return real(request, ...rest) }";
+    browser.wait_for("the other pages have been loaded", "return performance.now() > 12000").await;
+    browser.run(count).await;
+    tokio::time::sleep(Duration::from_secs(60)).await;
+    let sent = browser.evaluate("sent.length").await;
+    println!("a calm minute: {sent} requests");
+    assert!(sent.as_u64().is_some_and(|sent| (30..=60).contains(&sent)), "{}", browser.evaluate("sent").await);
+
+    browser.click("[data-testid=nodes-auto-refresh]").await;
+    browser.run("sent.length = 0").await;
+    tokio::time::sleep(Duration::from_secs(25)).await;
+    assert_eq!(browser.evaluate("sent.filter(url => url.includes('/cluster/view'))").await, json!([]));
+}
