@@ -2,7 +2,7 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use chrono::{DateTime, NaiveDateTime};
+use chrono::{DateTime, NaiveDateTime, SecondsFormat, Timelike as _, Utc};
 
 /// Returns the milliseconds since 1970, or 0 on a clock that is set to an earlier time.
 pub fn now_ms() -> u64 {
@@ -11,11 +11,7 @@ pub fn now_ms() -> u64 {
 
 /// Formats `ms` since 1970 as ISO 8601 in UTC, with milliseconds.
 pub fn iso(ms: u64) -> String {
-    let (seconds, millis) = (ms / 1_000, ms % 1_000);
-    let (days, second_of_day) = (seconds / 86_400, seconds % 86_400);
-    let (year, month, day) = civil(days);
-    let (hour, minute, second) = (second_of_day / 3_600, second_of_day / 60 % 60, second_of_day % 60);
-    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}.{millis:03}Z")
+    utc(ms).to_rfc3339_opts(SecondsFormat::Millis, true)
 }
 
 /// The zone in which a day ends last, 12 hours behind UTC.
@@ -39,20 +35,11 @@ pub fn has_passed(time: &str, now_ms: u64) -> bool {
 
 /// Returns the hour of the day in UTC, from 0 to 23.
 pub fn hour_of_day(ms: u64) -> u64 {
-    ms / 3_600_000 % 24
+    utc(ms).hour().into()
 }
 
-/// Converts days since 1970 to year, month and day. Internally the year begins in March, so that the leap day is its
-/// last day.
-fn civil(days: u64) -> (u64, u64, u64) {
-    let days = days + 719_468;
-    let (era, day_of_era) = (days / 146_097, days % 146_097);
-    let year_of_era = (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let shifted = (5 * day_of_year + 2) / 153;
-    let month = if shifted < 10 { shifted + 3 } else { shifted - 9 };
-    let year = era * 400 + year_of_era + u64::from(month <= 2);
-    (year, month, day_of_year - (153 * shifted + 2) / 5 + 1)
+fn utc(ms: u64) -> DateTime<Utc> {
+    i64::try_from(ms).ok().and_then(DateTime::from_timestamp_millis).unwrap_or(DateTime::<Utc>::MAX_UTC)
 }
 
 #[cfg(test)]
