@@ -263,6 +263,15 @@ paths:
       x-feature: maintenance
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              type: [object, "null"]
+              properties:
+                reason: { type: [string, "null"], maxLength: 200, description: Plain text. A backend may ignore it. }
+            example: { reason: "Disk swap, do not restart" }
       responses:
         "200": { $ref: "#/components/responses/Maintenance" }
         "404":
@@ -1366,6 +1375,9 @@ components:
               by:
                 $ref: "#/components/schemas/Text"
                 description: The name of the administrator who began it.
+              reason:
+                $ref: "#/components/schemas/Text"
+                description: What that administrator wrote for the others.
       examples:
         - nodes: [{ nodeId: 1, state: ready, since: "2026-05-04T08:20:00Z", by: Alice Tremblay }]
 

@@ -1,11 +1,13 @@
 //! Takes nodes out of service and returns them, and tells clients about it.
 
 use axum::Json;
+use axum::body::Bytes;
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderName, HeaderValue};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, put};
+use serde::{Deserialize, Serialize};
 
 use super::error::ApiError;
 use super::extract::{Admin, LoggedIn, Researcher};
@@ -16,9 +18,30 @@ use crate::fitness::{fit_among, fit_without_leader};
 use crate::store::NodeId;
 use crate::store::entry::{Action, Caller};
 use crate::store::maintenance::{Absence, Change, Support};
-use crate::wire::{Maintenance, MaintenanceState, NodeInMaintenance};
+use crate::wire::{MaintenanceState, NodeInMaintenance};
 
 pub(super) const X_NODE_MAINTENANCE: HeaderName = HeaderName::from_static("x-node-maintenance");
+
+const MAX_REASON_CHARS: usize = 200;
+
+#[derive(Deserialize)]
+struct Beginning {
+    reason: Option<String>,
+}
+
+/// [`crate::wire::Maintenance`] with the reasons. That type is released, and cannot gain a field.
+#[derive(Serialize)]
+struct Maintenance {
+    nodes: Vec<Explained>,
+}
+
+#[derive(Serialize)]
+struct Explained {
+    #[serde(flatten)]
+    node: NodeInMaintenance,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
+}
 
 pub fn routes() -> Routes {
     vec![("/api/cluster/maintenance", get(list)), ("/api/cluster/maintenance/{nodeId}", put(begin).delete(end))]
@@ -43,8 +66,10 @@ async fn begin(
     _: Admin,
     LoggedIn(by): LoggedIn,
     Path(node): Path<String>,
+    body: Bytes,
 ) -> Result<Response, ApiError> {
     let node = member(&app, &node)?;
+    let reason = reason_in(&body)?;
     let mut support = support(&app, app.id).await;
     if node == app.id {
         support.fit = fit_without_leader(&app, support.fit).await;
@@ -58,7 +83,7 @@ async fn begin(
     if let Some(refusal) = app.state.read(|state| state.roster.refusal(node, &support)) {
         return Ok(answer(refusal.status, refusal.body));
     }
-    commit(&app, write, by, Change::Begin { node, support }).await
+    commit(&app, write, by, Change::Begin { node, support, reason }).await
 }
 
 async fn end(
@@ -69,6 +94,20 @@ async fn end(
     Path(node): Path<String>,
 ) -> Result<Response, ApiError> {
     commit(&app, write, by, Change::End { node: member(&app, &node)? }).await
+}
+
+fn reason_in(body: &[u8]) -> Result<Option<String>, ApiError> {
+    if body.trim_ascii().is_empty() {
+        return Ok(None);
+    }
+
+    let beginning: Option<Beginning> =
+        serde_json::from_slice(body).map_err(|error| ApiError::Invalid(format!("The body: {error}.")))?;
+    let reason = beginning.and_then(|beginning| beginning.reason).unwrap_or_default();
+    if reason.chars().count() > MAX_REASON_CHARS {
+        return Err(ApiError::Invalid(format!("The reason may have {MAX_REASON_CHARS} characters at most.")));
+    }
+    Ok(Some(reason.trim().to_owned()).filter(|reason| !reason.is_empty()))
 }
 
 fn member(app: &Node, id: &str) -> Result<NodeId, ApiError> {
@@ -98,7 +137,7 @@ async fn report(app: &Node) -> Maintenance {
         let is_ready = |node| {
             found.as_ref().is_some_and(|(leader, support)| *leader != node && state.roster.can_spare(node, support))
         };
-        let entry = |(node, absence): (NodeId, &Absence)| NodeInMaintenance {
+        let entry = |node: NodeId, absence: &Absence| NodeInMaintenance {
             node_id: node,
             state: match absence.returning {
                 true => MaintenanceState::Returning,
@@ -108,6 +147,7 @@ async fn report(app: &Node) -> Maintenance {
             since: clock::iso(absence.since_ms),
             by: absence.by.clone(),
         };
-        Maintenance { nodes: state.roster.entries().map(entry).collect() }
+        let explained = |(node, absence)| Explained { node: entry(node, absence), reason: absence.reason.clone() };
+        Maintenance { nodes: state.roster.entries().map(explained).collect() }
     })
 }

@@ -23,6 +23,9 @@ pub enum Change {
     Begin {
         node: NodeId,
         support: Support,
+        /// An earlier version ignores it, and goes on replicating.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<String>,
     },
     End {
         node: NodeId,
@@ -49,6 +52,8 @@ pub(crate) struct Absence {
     pub(crate) since_ms: u64,
     /// The name of the administrator who began it.
     pub(crate) by: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) reason: Option<String>,
     /// Whether the maintenance has ended.
     pub(crate) returning: bool,
 }
@@ -85,13 +90,13 @@ impl Roster {
 impl State {
     pub(super) fn change_roster(&mut self, at_ms: u64, by: Option<&Caller>, change: Change) -> Result<Reply, Refusal> {
         match change {
-            Change::Begin { node, support } => {
+            Change::Begin { node, support, reason } => {
                 let by = self.administrator(by)?;
                 if let Some(refusal) = self.roster.refusal(node, &support) {
                     return Ok(refusal);
                 }
                 if !self.roster.is_out(node) {
-                    self.roster.0.insert(node, Absence { since_ms: at_ms, by, returning: false });
+                    self.roster.0.insert(node, Absence { since_ms: at_ms, by, reason, returning: false });
                 }
             }
             Change::End { node } => {
@@ -130,7 +135,7 @@ mod tests {
     }
 
     fn begin(node: NodeId, fit: impl IntoIterator<Item = NodeId>, majority: usize) -> Change {
-        Change::Begin { node, support: Support { fit: fit.into_iter().collect(), majority } }
+        Change::Begin { node, support: Support { fit: fit.into_iter().collect(), majority }, reason: None }
     }
 
     fn entries(state: &State) -> Vec<(NodeId, u64, &str, bool)> {
