@@ -23,7 +23,7 @@
 //! # Ok(()) }
 //! ```
 //!
-//! [`ApiService`] begins with the seven methods of the React frontend. The event streams are in [`browser::stream`], and the
+//! [`ApiService`] begins with that client and the seven methods of the React frontend. The event streams are in [`browser::stream`], and the
 //! journal of failures is saved by [`export`].
 
 pub mod action;
@@ -101,6 +101,14 @@ thread_local! {
 /// A handle to the page's service. It is valid only on the thread that created it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ApiService(usize);
+
+impl ApiService {
+    /// Returns the client, which makes every request: `client().get(path).timeout(limit).send()`. The typed calls in
+    /// [`endpoints`] begin here too.
+    pub fn client(self) -> Client {
+        self.service().client.clone()
+    }
+}
 
 /// The seven methods of the React frontend's `apiService`.
 impl ApiService {
@@ -185,11 +193,6 @@ impl ApiService {
 
     fn service(self) -> Rc<Service> {
         SERVICES.with_borrow(|services| Rc::clone(&services[self.0]))
-    }
-
-    /// Returns the client, for a request that has no method of its own.
-    pub fn client(self) -> Client {
-        self.service().client.clone()
     }
 
     /// Exports the journal and the state of every node as JSON. The export contains no token, because the core never

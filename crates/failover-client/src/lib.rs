@@ -30,6 +30,8 @@ mod error;
 mod extra_headers;
 mod gateways;
 pub mod http;
+#[doc(hidden)]
+pub mod internal;
 mod lines;
 mod listening;
 mod operator;
@@ -69,6 +71,6 @@ pub use sse::SseEvent;
 pub use testing::VirtualTime;
 
 #[doc(hidden)]
-pub use compat::{Access, ApiRequest, Body, Call, Delivered, Expected, Method, Repeat, Response, internal};
+pub use compat::{Access, ApiRequest, Body, Delivered, Expected, Method, Repeat, Response};
 #[doc(hidden)]
-pub use {extra_headers::ExtraHeaders, vcube::error::ApiError};
+pub use {extra_headers::ExtraHeaders, vcube::Call, vcube::error::ApiError};

@@ -3,19 +3,16 @@
 use std::rc::Rc;
 
 use failover::{CallFailure, Duration, Failover, NodeId, Trace};
-use futures_util::future::LocalBoxFuture;
 use serde::de::DeserializeOwned;
 
-use super::internal::answer::{json, refusal};
+use super::internal::answer::refusal;
 use super::request::{Access, ApiRequest, Expected, Repeat};
 use super::transport::{FromEarlier, Method, Response, Runtime, Transport, TransportError};
 use crate::call::CallRequest;
 use crate::driver::{Caller, Driver, HeaderRules};
+use crate::vcube::answer::json;
 use crate::vcube::decode;
-use crate::{ApiError, Builder, Client, Error, PendingWrite, Protocol, RequestBuilder, address, http, vcube};
-
-/// The future of a call. Dropping it cancels the call.
-pub type Call<T> = LocalBoxFuture<'static, Result<T, ApiError>>;
+use crate::{ApiError, Builder, Call, Client, Error, PendingWrite, Protocol, RequestBuilder, address, http, vcube};
 
 /// An answer as returned to the caller.
 #[derive(Clone, Debug)]

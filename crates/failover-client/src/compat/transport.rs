@@ -86,9 +86,6 @@ impl Request {
     }
 }
 
-/// The status that stands for every redirect, because browsers hide which one it was.
-pub const REDIRECTED: u16 = http::REDIRECTED;
-
 /// A complete response, including its body.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Response {

@@ -3,7 +3,7 @@
 //! Applications need only [`Response`]. The rest is for giving a client a [`Transport`] and a [`Runtime`] of one's own.
 
 mod request;
-mod response;
+pub(crate) mod response;
 mod transport;
 
 use std::rc::Rc;

@@ -14,7 +14,7 @@ use super::{Headers, Parts, header_in};
 use crate::error::{Error, ErrorKind};
 
 /// The status that stands for every redirect, because browsers hide which one it was.
-pub(crate) const REDIRECTED: u16 = 302;
+pub const REDIRECTED: u16 = 302;
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 

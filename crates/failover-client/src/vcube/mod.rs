@@ -23,6 +23,9 @@ use crate::http::{Conditional, Request, Response};
 use crate::protocol::Conventions;
 use crate::{ApiError, Client, Error, ErrorKind, Protocol};
 
+/// The future of a call. Dropping it cancels the call.
+pub type Call<T> = LocalBoxFuture<'static, Result<T, ApiError>>;
+
 pub(crate) const HEALTH_PATH: &str = "/api/health";
 /// The header with the log index that a node had applied.
 pub(crate) const LOG_INDEX: &str = "X-Raft-Index";
