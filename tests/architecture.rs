@@ -125,8 +125,7 @@ fn a_module_uses_only_what_stands_before_it() {
     let order = code_map();
     for (file, code) in code_of("") {
         let room = file.split(['/', '.']).next().unwrap_or_default();
-        // The list of what is stored names the types of all modules.
-        if OUTSIDE.contains(&room) || file == "browser/storage/keys.rs" {
+        if OUTSIDE.contains(&room) {
             continue;
         }
         let place = order.iter().position(|name| name == room);

@@ -3,15 +3,22 @@
 groups:
   - name: vcube
     rules:
+      # While no gateway reports, as during a restart of the only one, its last word counts, so that alerts go on.
       - record: vcube:node_up
-        expr: max by (node, address) (vcube_node_up)
+        expr: >-
+          max by (node, address) (vcube_node_up)
+          or max by (node, address) (last_over_time(vcube_node_up[2m]))
+            unless on () (count(vcube_node_up) unless count(vcube_node_up) < count(vcube_node_maintenance))
 
       - record: vcube:node_quorum
         expr: max by (node, address) (vcube_node_quorum)
 
-      # Where no node reports whether it has a quorum, a majority of the nodes has to be up.
+      # Gateways of earlier versions do not say so. Then a node has to have a quorum or, where none reports that, a majority
+      # has to be up.
       - record: vcube:bookings_possible
-        expr: max(vcube:node_quorum) or (avg(vcube:node_up) > bool 0.5)
+        expr: >-
+          1 - (min(vcube_bookings_stopped) or min(last_over_time(vcube_bookings_stopped[2m])))
+          or max(vcube:node_quorum) or (avg(vcube:node_up) > bool 0.5)
 
       # A gateway that reaches no node has outdated knowledge. It counts only if there is no other, as during a restart.
       - record: vcube:node_maintenance
@@ -37,6 +44,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Bookings have stopped: the cluster has no majority."
+
+      - alert: VCubeBookingsFailing
+        expr: max(max_over_time(vcube_bookings_failing[30s])) == 1 unless vcube:bookings_possible == 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Bookings are failing, although the nodes pass their checks."
 
       - alert: VCubeAllGatewaysDown
         expr: max(up{job="vcube-web"}) == 0
@@ -66,6 +79,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} ({{ $labels.address }}) is up, but cut off from the majority."
+
+      - alert: VCubeNodeLagging
+        expr: max by (node, address) (vcube_node_problem{problem="lagging"})
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} ({{ $labels.address }}) is lagging behind."
 
       # Only while its checks pass: otherwise another alert has the cause.
       - alert: VCubeNodeFailsCalls
@@ -144,6 +164,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The gateway {{ $labels.instance }} refuses visitors."
+
+      - alert: VCubeRecordNotSaved
+        expr: vcube_record_saved == 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway {{ $labels.instance }} cannot save its record: its log says why."
 
       - alert: VCubeCertificateExpires
         expr: vcube_certificate_expiry_timestamp_seconds - time() < 14 * 24 * 3600 >= 0

@@ -57,6 +57,20 @@ pub(crate) fn set_site_list<'a>(urls: impl Iterator<Item = &'a str>) {
     POSITIONS.set(urls.map(str::to_owned).zip(0..).collect());
 }
 
+/// Returns the addresses in `config.json`, in its order, if they are those that `vcube-web` gives its nodes.
+pub(crate) fn behind_gateway() -> Vec<String> {
+    POSITIONS.with_borrow(|positions| {
+        let mut urls = vec![String::new(); positions.len()];
+        for (url, position) in positions {
+            match urls.get_mut(*position) {
+                Some(place) if url.ends_with(&format!("/node/{position}")) => place.clone_from(url),
+                _ => return Vec::new(),
+            }
+        }
+        urls
+    })
+}
+
 /// A machine has the same number in every browser: its position in the list of the site. Those that a user has added are
 /// numbered after them, unless they replace the whole list.
 fn numbers(urls: &[&str], of_site: &BTreeMap<String, usize>) -> Vec<usize> {

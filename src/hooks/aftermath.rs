@@ -1,12 +1,8 @@
 //! The seconds after a condition has ended, in which what it has left behind is no news.
 
-use std::time::Duration;
-
 use leptos::prelude::*;
 use leptos_use_timeout_fn::use_timeout_fn;
-
-/// Every node and gateway has been asked again within this time.
-pub(crate) const RECONNECTS_WITHIN: Duration = Duration::from_secs(5);
+use monitor::RECONNECTS_WITHIN;
 
 /// Returns whether `holds` has ceased to be true within the last seconds.
 pub(crate) fn use_aftermath(holds: Signal<bool>) -> Signal<bool> {

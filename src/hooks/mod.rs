@@ -13,13 +13,14 @@ mod refresh;
 mod scoped;
 mod share;
 mod stream;
+mod timer;
 mod url_query;
 mod visibility;
 mod wake;
 
 #[doc(hidden)]
 pub use crate::compat::hooks::*;
-pub(crate) use aftermath::{RECONNECTS_WITHIN, use_aftermath};
+pub(crate) use aftermath::use_aftermath;
 pub use batches::use_batches;
 pub use focus::{focus_in_place, focused, keep_focus};
 pub use in_progress::InProgress;
@@ -32,6 +33,7 @@ pub use refresh::PageRefresh;
 pub use scoped::scoped;
 pub(crate) use scoped::use_until;
 pub use stream::{StreamNotice, StreamState, use_stream};
+pub(crate) use timer::use_timer;
 pub use url_query::{use_query_value, use_query_values, use_set_query_value, value_in};
 pub use visibility::{provide_visibility, use_visibility};
 pub(crate) use wake::Notify;

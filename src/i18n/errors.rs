@@ -76,8 +76,8 @@ texts! {
             "Le service a refusé la requête. Vérifiez la saisie, puis réessayez.",
             "The service rejected the request. Check your input, then try again.";
         server: Template<1> =
-            t("Le service n’a pas pu traiter la requête (HTTP\u{a0}{0}). Réessayez\u{a0}; si le problème persiste, contactez votre administrateur."),
-            t("The service could not process the request (HTTP\u{a0}{0}). Try again; if the problem persists, contact your administrator.");
+            t("Le service n’a pas pu traiter la requête (HTTP\u{a0}{0}). Réessayez dans un instant."),
+            t("The service could not process the request (HTTP\u{a0}{0}). Try again in a moment.");
         overloaded_for: Template<1> =
             t("Le service est surchargé. Réessayez dans {0}."),
             t("The service is overloaded. Try again in {0}.");

@@ -24,6 +24,7 @@ pub(super) enum Kind {
     Measured,
     Compact,
     Percent,
+    Availability,
     HourAndMinute,
     Day,
     TimeOfDay,
@@ -45,6 +46,7 @@ impl Kind {
             Self::Measured => r#"{"maximumFractionDigits":2}"#,
             Self::Compact => r#"{"notation":"compact","maximumFractionDigits":3}"#,
             Self::Percent => r#"{"style":"percent","maximumFractionDigits":1}"#,
+            Self::Availability => r#"{"style":"percent","maximumFractionDigits":3}"#,
             Self::HourAndMinute => r#"{"timeStyle":"short"}"#,
             Self::Day => r#"{"day":"numeric","month":"short"}"#,
             Self::TimeOfDay => r#"{"timeStyle":"medium"}"#,
@@ -197,6 +199,12 @@ impl Currency {
         });
         call(&formatter, value)
     }
+}
+
+/// Formats an availability with as many decimals as its nines need. It is rounded down.
+pub(crate) fn availability(share: f64) -> String {
+    let steps = if share < 0.999 { 1e3 } else { 1e5 };
+    write(Kind::Availability, (share * steps).floor() / steps)
 }
 
 /// Formats a fraction from 0 to 1 as a percentage: `97,5 %`. Only an exact 1 becomes 100 %, and only an exact 0 becomes 0 %.

@@ -40,6 +40,12 @@ texts! {
 
         title: Template<1> = t("Mettre le {0} en maintenance\u{a0}?"), t("Take {0} out of service?");
         accept = "Mettre en maintenance", "Take out of service";
+        reason = "Motif, visible de tous les administrateurs (facultatif)", "Reason, shown to every administrator (optional)";
+        /// Value: the limit.
+        reason_too_long: Template<1> = t("Raccourcissez-le à {0} caractères."), t("Shorten it to {0} characters.");
+        reason_not_kept =
+            "Le nœud est en maintenance, mais le cluster n’a pas gardé votre motif\u{a0}: prévenez vos collègues.",
+            "The node is out of service, but the cluster has not kept your reason: tell your colleagues.";
         cancel = "Annuler", "Cancel";
         close = "Fermer", "Close";
         effect: Template<1> =

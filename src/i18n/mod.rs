@@ -68,6 +68,7 @@ pub mod monitor;
 pub mod node;
 pub mod performance;
 pub(crate) mod problems;
+pub(crate) mod record;
 pub mod registration;
 pub(crate) mod results;
 pub mod settings;

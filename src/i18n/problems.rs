@@ -23,7 +23,9 @@ texts! {
         /// Values: how many nodes answer, and how many there are.
         answering: Template<2> = t("Nœuds qui répondent\u{a0}: {0}/{1}."), t("{0} of {1} nodes answer.");
         untold = "Ils n’indiquent pas si l’on peut réserver.", "They do not report whether bookings are possible.";
+        no_margin = "Ils n’indiquent pas combien peuvent tomber en panne.", "They do not report how many may fail.";
         needed: Template<1> = t("N’arrêtez pas {0}."), t("Do not stop {0}.");
+        start: Template<1> = t("Démarrez {0}."), t("Start {0}.");
         gateway_advice =
             "Les autres nœuds y ont accès\u{a0}: vérifiez le réseau de la passerelle.",
             "The fault is not between the nodes: check the gateway’s network.";

@@ -16,6 +16,7 @@ use crate::browser::lock::Lock;
 use crate::browser::storage::keys;
 #[doc(hidden)]
 pub use crate::compat::alerts::{Alert, AlertSchedule};
+use crate::hooks::use_timer;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::incidents::alert_rules::AlertRules;
@@ -155,9 +156,7 @@ impl Alerts {
                 untrack(|| self.poll(api, &mut notifier.write_value(), &situation.status.read(), watches.get()))
             };
             Effect::watch(move || situation.status.track(), move |(), _, _| poll(), true);
-            if let Ok(timer) = set_interval_with_handle(poll, Duration::from_secs(1)) {
-                on_cleanup(move || timer.clear());
-            }
+            use_timer(Duration::from_secs(1), poll);
         });
 
         let has_problem = situation.select(|status| status.problems.iter().any(|problem| problem.is_confirmed));

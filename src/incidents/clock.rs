@@ -3,9 +3,10 @@
 use leptos::prelude::*;
 use monitor::{NodeStatus, Problem};
 
-use super::record::Topic;
 use super::store::IncidentStore;
+use super::topic::Topic;
 use crate::api_service::{ApiService, Timestamp};
+use crate::config::topology;
 use crate::hooks::use_now;
 use crate::i18n::problems::problems;
 use crate::situation::condition::condition;
@@ -30,16 +31,33 @@ impl ProblemClock {
         condition(node, &|problem| self.lasted(problem))
     }
 
-    /// Returns "31 s", or "31 s or more" if this page has not seen the beginning.
+    /// Returns "31 s", or "31 s or more" if nobody has seen the beginning.
     pub fn lasted(self, problem: &Problem) -> String {
         self.tick.track();
         let now_ms = self.api.wall_clock_ms(self.api.now()) as u64;
-        let lasted = super::words::lasted(now_ms.saturating_sub(self.since_ms(problem)), true);
-        if problem.is_exact { lasted } else { problems().or_more.fill([&lasted]) }
+        let (since_ms, is_exact) = self.since(problem);
+        let lasted = super::words::lasted(now_ms.saturating_sub(since_ms), true);
+        if is_exact { lasted } else { problems().or_more.fill([&lasted]) }
     }
 
-    /// Returns since when this browser has seen a problem without a gap.
-    pub fn since_ms(self, problem: &Problem) -> u64 {
+    /// Returns since when a problem has been seen without a gap, and whether that was its beginning.
+    pub fn since(self, problem: &Problem) -> (u64, bool) {
+        self.by_gateways(problem).unwrap_or_else(|| (self.by_this_browser(problem), problem.is_exact))
+    }
+
+    fn by_gateways(self, problem: &Problem) -> Option<(u64, bool)> {
+        let history = self.incidents.shared.history.read();
+        let history = history.as_ref()?;
+        let mut open = history.events.iter().filter(|event| event.entry.ended.is_none());
+        let event = open.find(|event| {
+            Topic::of_kind(event.entry.kind) == Some(Topic::of(problem.fault))
+                && problem.key.nodes().into_iter().all(|node| event.entry.nodes.contains(&topology::number_at(node)))
+        })?;
+        let since_ms = event.found_at.unwrap_or(event.entry.began);
+        Some((since_ms.saturating_add_signed(history.ahead_ms.saturating_neg()), event.found_at.is_none()))
+    }
+
+    fn by_this_browser(self, problem: &Problem) -> u64 {
         let own = self.api.wall_clock_ms(problem.since) as u64;
         let node = problem.key.nodes().first().and_then(|node| self.cluster.node(*node));
         let all = self.incidents.all().read();

@@ -4,9 +4,13 @@ use leptos::prelude::*;
 
 use super::episodes::{Episodes, Subject};
 use crate::api_service::ApiService;
-use crate::browser::storage::keys;
+use crate::browser::storage::{Json, Key, keys};
 use crate::config::topology;
 use crate::store::cluster::ClusterStore;
+
+pub(crate) const EPISODES: Key<Episodes> = keys::EPISODES.typed();
+
+impl Json for Episodes {}
 
 /// A handle, which is `Copy` and available through `expect_context`.
 #[derive(Clone, Copy, Default)]
@@ -48,11 +52,11 @@ impl EpisodeStore {
 
     /// Changes the stored version, which other tabs write too.
     pub fn change(self, change: &dyn Fn(&mut Episodes)) {
-        let before = keys::EPISODES.read().unwrap_or_else(|| self.0.get_untracked());
+        let before = EPISODES.read().unwrap_or_else(|| self.0.get_untracked());
         let mut after = before.clone();
         change(&mut after);
         if after != before {
-            keys::EPISODES.write(&after);
+            EPISODES.write(&after);
         }
         if self.0.with_untracked(|shown| *shown != after) {
             self.0.set(after);

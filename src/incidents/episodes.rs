@@ -1,10 +1,7 @@
 //! What is listed among the incidents although the journal knows nothing of it: maintenance, a node that is cut off from the
 //! others, and the loss of a gateway. This module is pure.
 
-use serde::{Deserialize, Serialize, Serializer};
-use serde_json::json;
-
-use super::log::{Incident, IncidentEnd};
+use serde::{Deserialize, Serialize};
 
 /// Maximum number of episodes, the newest ones.
 const KEPT: usize = 200;
@@ -22,15 +19,6 @@ pub(crate) enum Subject {
 }
 
 impl Subject {
-    /// Returns the value for `data-kind`, which is also the kind in exports.
-    pub const fn kind(&self) -> &'static str {
-        match self {
-            Self::Maintenance(_) => "maintenance",
-            Self::Gateway(_) => "gateway",
-            Self::CutOff(_) => "cut-off",
-        }
-    }
-
     pub fn address(&self) -> &str {
         let (Self::Maintenance(address) | Self::Gateway(address) | Self::CutOff(address)) = self;
         address
@@ -48,53 +36,10 @@ pub(crate) struct Episode {
     pub is_found_ended: bool,
     /// The administrator, if the cluster names one.
     pub by: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
     /// When the cluster says that it began, by its own clock. This tells one maintenance of a node from the next.
     said_ms: Option<u64>,
-}
-
-/// An entry of the list of incidents.
-#[derive(Clone, Copy)]
-pub(crate) enum Listed<'a> {
-    Incident(&'a Incident),
-    Episode(&'a Episode),
-}
-
-/// Identifies a [`Listed`] by its beginning and, for an episode, its subject.
-pub(crate) type Key = (u64, Option<Subject>);
-
-impl Listed<'_> {
-    pub fn is_open(self) -> bool {
-        match self {
-            Self::Incident(incident) => incident.is_open(),
-            Self::Episode(episode) => episode.ended_ms.is_none(),
-        }
-    }
-
-    pub fn key(self) -> Key {
-        match self {
-            Self::Incident(incident) => (incident.began_ms, None),
-            Self::Episode(episode) => (episode.began_ms, Some(episode.subject.clone())),
-        }
-    }
-}
-
-impl Serialize for Listed<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match self {
-            Self::Incident(incident) if incident.topic().as_cause().is_some() => {
-                let mut fields = json!(incident);
-                fields["kind"] = incident.kind_name().into();
-                fields.serialize(serializer)
-            }
-            Self::Incident(incident) => incident.serialize(serializer),
-            Self::Episode(Episode { subject, began_ms, ended_ms, is_found_ended, by, said_ms: _ }) => {
-                let (kind, nodes) = (subject.kind(), [subject.address()]);
-                let end = is_found_ended.then_some(IncidentEnd::FoundWell);
-                json!({ "began_ms": began_ms, "ended_ms": ended_ms, "kind": kind, "nodes": nodes, "by": by, "end": end })
-                    .serialize(serializer)
-            }
-        }
-    }
 }
 
 /// Newest first.
@@ -107,20 +52,8 @@ impl Episodes {
         &self.0
     }
 
-    /// Returns the episodes together with `incidents`, newest first.
-    pub fn among<'a>(&'a self, incidents: &'a [Incident]) -> Vec<Listed<'a>> {
-        let mut all: Vec<_> =
-            incidents.iter().map(Listed::Incident).chain(self.0.iter().map(Listed::Episode)).collect();
-        failover::sort::by_key(&mut all, |listed| std::cmp::Reverse(listed.key().0));
-        all
-    }
-
-    pub fn to_json_among(&self, incidents: &[Incident]) -> String {
-        serde_json::to_string_pretty(&self.among(incidents)).unwrap_or_default()
-    }
-
     /// Returns the periods in which `subject` has held, newest first. The present one has no end.
-    pub fn periods_of(&self, subject: Subject) -> impl Iterator<Item = (u64, Option<u64>)> {
+    fn periods_of(&self, subject: Subject) -> impl Iterator<Item = (u64, Option<u64>)> {
         self.0.iter().filter(move |one| one.subject == subject).map(|one| (one.began_ms, one.ended_ms))
     }
 
@@ -153,6 +86,7 @@ impl Episodes {
                         ended_ms: None,
                         is_found_ended: false,
                         by: None,
+                        reason: None,
                         said_ms: None,
                     },
                 );
@@ -181,6 +115,12 @@ impl Episodes {
         self.0.retain(|one| {
             !matches!(one.subject, Subject::Gateway(_)) || one.ended_ms.is_some() || one.began_ms < since_ms
         });
+    }
+
+    pub fn explain(&mut self, subject: &Subject, reason: &str) {
+        if let Some(open) = self.open_mut(subject) {
+            open.reason = Some(reason.to_owned());
+        }
     }
 
     /// Adds to the open episode of `subject` when the cluster says that it began, and who began it.

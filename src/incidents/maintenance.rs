@@ -34,6 +34,12 @@ impl MaintenanceStore {
         self.absence_of(index).map(|absence| absence.progress())
     }
 
+    /// Returns the reason that an administrator gave. It is also known while the cluster cannot be asked.
+    pub fn reason_of(self, index: usize, episodes: EpisodeStore) -> Option<String> {
+        let subject = Subject::Maintenance(self.cluster.node(index)?.url.to_string());
+        episodes.with(|all| all.open(&subject)?.reason.clone())
+    }
+
     /// Returns the id by which the cluster knows the node at `index`.
     pub fn id_of(self, index: usize, situation: SituationStore) -> Option<String> {
         let by_its_peers = || {
@@ -109,6 +115,9 @@ impl MaintenanceStore {
             for (index, subject) in subjects().filter(|(_, subject)| episodes.with(|all| all.open(subject).is_some())) {
                 if let Some(Absence { since: Some(since), by, .. }) = self.absence_of(index) {
                     episodes.change(&|episodes| episodes.complete(&subject, since.0 as u64, by.as_deref()));
+                }
+                if let Some(reason) = self.absence_of(index).and_then(|absence| absence.reason()) {
+                    episodes.change(&|episodes| episodes.explain(&subject, &reason));
                 }
             }
         });

@@ -3,6 +3,8 @@
 //! [`record`] turns the problems of the monitor into incidents, and [`store`] keeps them in the browser. [`alerts`] tells an
 //! operator who is looking elsewhere. A node in [`maintenance`] causes none: it is among the [`episodes`], as a lost gateway
 //! and a node that is [`cut_off`] are.
+//!
+//! Gateways keep a record too, which is [`shared`] by all operators. [`list`] makes one list of it all.
 
 pub mod alert_rules;
 pub mod alerts;
@@ -10,9 +12,12 @@ pub(crate) mod clock;
 pub(crate) mod cut_off;
 pub(crate) mod episode_store;
 pub(crate) mod episodes;
+pub(crate) mod list;
 pub mod log;
 pub(crate) mod maintenance;
 mod properties;
 pub(crate) mod record;
+pub(crate) mod shared;
 pub mod store;
+pub(crate) mod topic;
 pub(crate) mod words;

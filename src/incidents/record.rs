@@ -1,115 +1,17 @@
 //! An incident is the interval of a problem. This module is pure: it brings a list of incidents up to date with a status.
-//!
-//! The stored format has few kinds. The others are stored as [`IncidentKind::NodeFailed`], with their name as the cause.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use monitor::{Contact, Fault, Key, Problem, Sight, Status};
 
-use super::log::{AffectedPeriod, Incident, IncidentEnd, IncidentKind};
+use super::log::{AffectedPeriod, Incident, IncidentEnd};
+use super::topic::Topic;
 use crate::api_service::export::reason_word;
 use crate::api_service::failover::{Entry, JournalEvent, Timestamp};
 
 /// With this many open incidents, further nodes that go down join the latest one. A thousand may fail at once.
 const MOST_OPEN: usize = 16;
-
-/// What an incident is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Topic {
-    Network,
-    Stopped,
-    Down,
-    Slow,
-    CutOff,
-    Unreachable,
-    FailingCalls,
-    Lagging,
-    Unstable,
-    LinkCut,
-    Misconfigured,
-    /// No page was watching while an incident was open.
-    Unwatched,
-}
-
-/// The topics that are stored as a cause, with their names in `data-kind` and in exports.
-const CAUSES: [(Topic, &str); 7] = [
-    (Topic::Unreachable, "unreachable"),
-    (Topic::FailingCalls, "failing-calls"),
-    (Topic::Lagging, "lagging"),
-    (Topic::Unstable, "unstable"),
-    (Topic::LinkCut, "link-cut"),
-    (Topic::Misconfigured, "misconfigured"),
-    (Topic::Unwatched, "unwatched"),
-];
-
-impl Topic {
-    pub fn of(fault: Fault) -> Self {
-        match fault {
-            Fault::Offline { .. } => Self::Network,
-            Fault::Stopped => Self::Stopped,
-            Fault::Down(_) => Self::Down,
-            Fault::Unreachable { .. } => Self::Unreachable,
-            Fault::CutOff => Self::CutOff,
-            Fault::FailingCalls => Self::FailingCalls,
-            Fault::Lagging { .. } => Self::Lagging,
-            Fault::Unstable { .. } => Self::Unstable,
-            Fault::Slow(_) => Self::Slow,
-            Fault::LinkCut => Self::LinkCut,
-            Fault::OtherCluster | Fault::SameAs(_) => Self::Misconfigured,
-        }
-    }
-
-    pub fn as_cause(self) -> Option<&'static str> {
-        CAUSES.iter().find(|(topic, _)| *topic == self).map(|(_, name)| *name)
-    }
-
-    /// Returns the problem of this topic about `nodes`.
-    fn key(self, nodes: &[usize]) -> Option<Key> {
-        Some(match (self, nodes) {
-            (Self::Network, _) => Key::Offline,
-            (Self::Stopped, _) => Key::Stopped,
-            (Self::Down | Self::Unreachable, &[node]) => Key::Absent(node),
-            (Self::Slow, &[node]) => Key::Slow(node),
-            (Self::FailingCalls, &[node]) => Key::FailingCalls(node),
-            (Self::Lagging, &[node]) => Key::Lagging(node),
-            (Self::Unstable, &[node]) => Key::Unstable(node),
-            (Self::Misconfigured, &[node]) => Key::Misconfigured(node),
-            (Self::LinkCut, &[one, other]) => Key::Link(one.min(other), one.max(other)),
-            _ => return None,
-        })
-    }
-
-    /// Creates an incident with a beginning that none of `all` has, because that identifies it.
-    pub fn begin(self, all: &[Incident], at_ms: u64) -> Incident {
-        let kind = match self {
-            Self::Network | Self::Unwatched => IncidentKind::Network,
-            Self::Stopped => IncidentKind::Stopped,
-            Self::Slow => IncidentKind::Slow,
-            _ => IncidentKind::NodeFailed,
-        };
-        let began_ms = (at_ms..u64::MAX).find(|ms| all.iter().all(|one| one.began_ms != *ms)).unwrap_or(at_ms);
-        Incident { cause: self.as_cause().map(str::to_owned), ..Incident::new(kind, began_ms) }
-    }
-}
-
-impl Incident {
-    pub(crate) fn topic(&self) -> Topic {
-        let by_cause = CAUSES.iter().find(|(_, name)| self.cause.as_deref() == Some(name));
-        match (by_cause, self.kind) {
-            (Some((topic, _)), _) => *topic,
-            (None, IncidentKind::Network) => Topic::Network,
-            (None, IncidentKind::Stopped) => Topic::Stopped,
-            (None, IncidentKind::Slow) => Topic::Slow,
-            (None, IncidentKind::NodeFailed | IncidentKind::Outage) => Topic::Down,
-        }
-    }
-
-    /// Returns the value for `data-kind`, which is also the kind in exports.
-    pub(crate) fn kind_name(&self) -> &'static str {
-        self.topic().as_cause().unwrap_or(self.kind.as_str())
-    }
-}
 
 /// One moment of a page.
 pub(crate) struct Present<'a> {
@@ -165,10 +67,13 @@ impl Record {
             status.problems.iter().filter(|problem| status.sight == Sight::Clear || problem.key == Key::Offline)
         {
             let is_unchecked = |node: &usize| status.nodes[*node].contact == Contact::Unchecked;
-            if problem.key.nodes().iter().any(is_unchecked) {
+            if problem.key.nodes().iter().any(is_unchecked) || (problem.key == Key::Stopped && !status.is_checked()) {
                 continue;
             }
-            self.seen.insert(problem.key, *problem);
+            // One that is carried over a gap, and is clearing at once, has ended unseen.
+            if problem.clearing_since.is_none() || self.seen.contains_key(&problem.key) {
+                self.seen.insert(problem.key, *problem);
+            }
             if problem.is_confirmed && !recorded.contains(&problem.key) && !(present.is_simulated)(problem) {
                 open(all, problem, present);
             }
@@ -218,10 +123,8 @@ impl Record {
         let Some(key) = key else { return Some((present.now_ms, Some(IncidentEnd::Removed))) };
         let status = present.status;
         if let Some(problem) = status.problem(key) {
-            // The peers of a node that is being restarted reach it first, so the opposite change is no new incident.
-            let has_died =
-                topic == Topic::Unreachable && problem.is_confirmed && matches!(problem.fault, Fault::Down(_));
-            return has_died.then_some((present.now_ms, None));
+            let has_changed = problem.is_confirmed && Topic::of(problem.recorded_as) != topic;
+            return has_changed.then_some((present.ms(problem.since), None));
         }
         if !status.rules_out(key) {
             return None;
@@ -234,17 +137,14 @@ impl Record {
 }
 
 fn open(all: &mut Vec<Incident>, problem: &Problem, present: &Present<'_>) {
-    let topic = Topic::of(problem.fault);
+    let topic = Topic::of(problem.recorded_as);
     let nodes = match topic {
         // That is among the episodes.
         Topic::CutOff => return,
         Topic::Stopped => present.addresses(present.status.nodes_where(|node| node.contact == Contact::Lost)),
         _ => present.addresses(problem.key.nodes()),
     };
-    let is_predecessor =
-        |one: &&Incident| topic == Topic::Down && one.topic() == Topic::Unreachable && one.nodes == nodes;
-    let from_ms =
-        all.iter().filter(is_predecessor).filter_map(|one| one.ended_ms).fold(present.ms(problem.since), u64::max);
+    let from_ms = present.ms(problem.since);
     let periods = match &nodes[..] {
         [node] if topic != Topic::Stopped => vec![AffectedPeriod { node: node.clone(), from_ms, to_ms: None }],
         _ => Vec::new(),
@@ -261,7 +161,7 @@ fn open(all: &mut Vec<Incident>, problem: &Problem, present: &Present<'_>) {
     }
 
     let mut incident = Incident { nodes, periods, ..topic.begin(all, from_ms) };
-    if let Fault::Down(reason) = problem.fault {
+    if let Fault::Down(reason) = problem.recorded_as {
         incident.cause = reason.map(reason_word);
     }
     insert(all, incident);
@@ -290,4 +190,39 @@ fn count(all: &mut [Incident], event: &JournalEvent) -> bool {
     }
     incident.longest_ms = incident.longest_ms.max(Some(waited.as_millis() as u64));
     true
+}
+
+#[cfg(test)]
+mod tests {
+    use failover::{Duration, FailureReason, HealthReport};
+    use monitor::{Monitor, NodeFacts, Observation};
+
+    use super::*;
+
+    /// Returns the incidents of a single node. Each letter is a second: `u`p, `d`own, or `h`idden page.
+    fn recorded(story: &str) -> Vec<(Topic, u64, Option<IncidentEnd>)> {
+        let mut now = Timestamp::ZERO;
+        let mut monitor = Monitor::new(1, now);
+        let (mut facts, mut record, mut all) = (NodeFacts::default(), Record::default(), Vec::new());
+        for letter in story.chars() {
+            now = now + Duration::from_secs(1);
+            let sight = Observation::Sight(if letter == 'h' { Sight::Paused } else { Sight::Clear });
+            let health = HealthReport::default();
+            facts.record_check(if letter == 'u' { Ok(&health) } else { Err(FailureReason::Network) }, now, now);
+            for observation in [sight, Observation::Node(0, facts)] {
+                monitor.handle([observation], now);
+                let (status, urls, now_ms) = (monitor.status(), &["a".into()], now.as_millis());
+                record.update(&mut all, &Present { status, urls, entries: &[], now, now_ms, is_simulated: &|_| false });
+            }
+        }
+        all.iter().map(|one| (one.topic(), one.began_ms / 1_000, one.end)).collect()
+    }
+
+    #[test]
+    fn an_incident_begins_with_the_first_failed_check_and_has_recovered_only_if_that_was_seen() {
+        for (story, end) in [("uuuddddddduuuu", IncidentEnd::Recovered), ("uuudddddddhhuuuu", IncidentEnd::FoundWell)] {
+            assert_eq!(recorded(story), [(Topic::Down, 4, Some(end)), (Topic::Stopped, 4, Some(end))], "{story}");
+        }
+        assert_eq!(recorded("uuuduuu"), []);
+    }
 }

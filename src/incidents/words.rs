@@ -3,10 +3,11 @@
 use monitor::{Alert, Key, Status};
 
 use super::log::IncidentEnd;
-use super::record::Topic;
+use super::topic::Topic;
 use crate::i18n::incidents::{IncidentText, incidents};
-use crate::i18n::maintenance::maintenance;
+use crate::i18n::maintenance::{maintenance, planned};
 use crate::i18n::problems::problems;
+use crate::i18n::record::record;
 use crate::i18n::situation::{evidence, situation};
 use crate::situation::sentence::{after_bookings, name_problems, tally};
 use crate::situation::words::with_article;
@@ -34,6 +35,9 @@ pub(crate) fn matter(topic: Topic, is_open: bool, nodes: &str, count: usize) -> 
     let (now, then) = match topic {
         Topic::Network => return incidents().network.to_owned(),
         Topic::Stopped => return incidents().stopped.to_owned(),
+        Topic::FailingBookings => return (if is_open { record().failing } else { record().were_failing }).to_owned(),
+        Topic::Maintenance => (planned().is_out.of(count), maintenance().was_out),
+        Topic::Gateway => (maintenance().gateway_is_out, maintenance().gateway_was_out),
         Topic::Unwatched => return text.unwatched.to_owned(),
         Topic::Down => (incidents().down_now.of(count), incidents().down.of(count)),
         Topic::Slow => (incidents().slow_now.of(count), incidents().slow.of(count)),
@@ -62,10 +66,14 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
         let nodes = problem.key.nodes();
         sentences.push(match problem.key {
             Key::Offline => problems().site_is_back.to_owned(),
+            Key::FailingBookings => record().no_longer_failing.to_owned(),
             Key::Stopped => evidence().bookings_resumed.to_owned(),
-            _ => {
-                problems().resolved.fill([&matter(Topic::of(problem.fault), false, &with_article(&nodes), nodes.len())])
-            }
+            _ => problems().resolved.fill([&matter(
+                Topic::of(problem.recorded_as),
+                false,
+                &with_article(&nodes),
+                nodes.len(),
+            )]),
         });
     }
     sentences.push(tally(status));

@@ -217,8 +217,10 @@ fn make_offer(offer: Offer, writes: Vec<PendingWrite>) -> Result<(), Missing> {
     leptos::wasm_split::wasm_split(operate, wasm_split_path = ::leptos::wasm_split, fallible)
 )]
 fn read_incidents() -> Result<futures_util::future::LocalBoxFuture<'static, String>, Missing> {
-    let episodes = keys::EPISODES.read().unwrap_or_default();
-    Ok(crate::incidents::store::kept().map(move |kept| episodes.to_json_among(&kept)).boxed_local())
+    use crate::incidents::list::{combine, to_json};
+
+    let episodes = crate::incidents::episode_store::EPISODES.read().unwrap_or_default();
+    Ok(crate::incidents::store::kept().map(move |kept| to_json(&combine(&kept, &episodes, None, &[]))).boxed_local())
 }
 
 /// Returns the stored incidents as JSON, for test scripts. The code for it is loaded with that for operators.

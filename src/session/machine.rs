@@ -10,6 +10,9 @@ use crate::browser::first_frame::FormUse;
 use crate::browser::storage::keys::{self, Owner};
 use crate::browser::storage::{Area, Key, Storage};
 
+const SESSION: Key<Account> = keys::SESSION.typed();
+const KEPT_SESSION: Key<Account> = keys::KEPT_SESSION.typed();
+
 /// The number of ended sessions that are remembered.
 const SIGNED_OUT_KEPT: usize = 100;
 
@@ -73,7 +76,7 @@ impl Machine {
     /// Continues the session of the tab, or else takes over the one that was handed to it or is kept on the device.
     pub fn open(storage: &dyn Storage, opening: Opening) -> (Self, Vec<Action>) {
         let is_signing_in = opening.form == FormUse::SigningIn;
-        let account = storage.get(keys::SESSION);
+        let account = storage.get(SESSION);
         let ended = || storage.read(keys::SESSION_ENDED).filter(|id| !id.is_empty());
         let last_user = account.as_ref().map(|account| account.user_id.clone()).or_else(ended);
         let mut machine = Self { last_user, ..Self::default() };
@@ -107,14 +110,14 @@ impl Machine {
         };
         match event {
             Event::SignedIn(new) => return self.sign_in(storage, new),
-            Event::Keep if account.role == UserRole::User => storage.set(keys::KEPT_SESSION, &account),
+            Event::Keep if account.role == UserRole::User => storage.set(KEPT_SESSION, &account),
             Event::Changed(changed)
                 if changed.session_id() == account.session_id() && changed.user_id == account.user_id =>
             {
                 if is_kept(storage, &account) {
-                    storage.set(keys::KEPT_SESSION, &changed);
+                    storage.set(KEPT_SESSION, &changed);
                 }
-                storage.set(keys::SESSION, &changed);
+                storage.set(SESSION, &changed);
                 self.account = Some(changed);
                 return vec![self.identify()];
             }
@@ -123,7 +126,7 @@ impl Machine {
                     let ended = storage.read(keys::SIGNED_OUT).unwrap_or_default();
                     storage.write(keys::SIGNED_OUT, &with_signed_out(&ended, id));
                 }
-                if storage.get(keys::KEPT_SESSION).is_some_and(|kept| kept.user_id == account.user_id) {
+                if storage.get(KEPT_SESSION).is_some_and(|kept| kept.user_id == account.user_id) {
                     forget(storage, Owner::Session, Area::Local);
                 }
                 let mut actions = self.sign_out(storage, &account);
@@ -138,7 +141,7 @@ impl Machine {
             Event::Rejected { was_ever_accepted } => {
                 // Another tab may have renewed the kept session with a token that is still valid.
                 if is_kept(storage, &account)
-                    && storage.get(keys::KEPT_SESSION).is_some_and(|kept| kept.token() == account.token())
+                    && storage.get(KEPT_SESSION).is_some_and(|kept| kept.token() == account.token())
                 {
                     forget(storage, Owner::Session, Area::Local);
                 }
@@ -210,7 +213,7 @@ impl Machine {
             storage.write(keys::SESSION_ENDED, "");
         }
         forget(storage, Owner::Session, Area::Tab);
-        storage.set(keys::SESSION, &account);
+        storage.set(SESSION, &account);
         (self.account, self.ending) = (Some(account), Ending::None);
     }
 
@@ -264,7 +267,7 @@ fn is_another_persons(storage: &dyn Storage, user: &str) -> bool {
 
 /// Returns the traveller who has chosen to stay signed in on this device.
 fn kept_account(storage: &dyn Storage) -> Option<Account> {
-    storage.get(keys::KEPT_SESSION).filter(|account| account.role == UserRole::User && !is_signed_out(storage, account))
+    storage.get(KEPT_SESSION).filter(|account| account.role == UserRole::User && !is_signed_out(storage, account))
 }
 
 fn is_kept(storage: &dyn Storage, account: &Account) -> bool {

@@ -57,7 +57,7 @@ pub enum Ending {
 impl Session {
     /// Returns whether no user is or was signed in in this tab, apart from one who closed it long ago.
     pub fn is_new_tab() -> bool {
-        (keys::SESSION.as_text().read().is_none() || absence::was_long()) && keys::SESSION_ENDED.read().is_none()
+        (keys::SESSION.read().is_none() || absence::was_long()) && keys::SESSION_ENDED.read().is_none()
     }
 
     /// Restores the session of this tab, or takes over the one that was `handed` to a new tab or is kept on this device, unless

@@ -140,13 +140,10 @@ impl Device {
             }
             (Step::Work, Some(Account { user_id: user, .. })) => {
                 let Tab { storage, machine, .. } = &self.tabs[tab];
-                storage.write(
-                    if machine.is_kept(storage) { keys::KEPT_TICKETS.as_text() } else { keys::TICKETS.as_text() },
-                    &user,
-                );
+                storage.write(if machine.is_kept(storage) { keys::KEPT_TICKETS } else { keys::TICKETS }, &user);
                 storage.write_at(keys::DRAFTS, "vehicle", &user);
-                storage.write_at(keys::ORDERS.as_text(), &user, &user);
-                machine.write_own(storage, keys::TRIPS_SEEN.as_text(), &user);
+                storage.write_at(keys::ORDERS, &user, &user);
+                machine.write_own(storage, keys::TRIPS_SEEN, &user);
             }
             (Step::Rename, Some(account)) => self.handle(tab, Event::Changed(account.changed(Some("N".into()), None))),
             (Step::SignOut, Some(account)) => {
@@ -231,17 +228,14 @@ impl Device {
         for tab in &self.tabs {
             let (user, account) = (tab.user(), tab.machine.account());
             assert_eq!(tab.identified, user, "requests are those of the page's user");
-            assert_eq!(tab.storage.read(keys::SESSION.as_text()).as_deref().and_then(Account::parse).as_ref(), account);
+            assert_eq!(tab.storage.read(keys::SESSION).as_deref().and_then(Account::parse).as_ref(), account);
             let has_ended =
                 |account: &Account| self.signed_out.iter().any(|ended| ended.session_id() == account.session_id());
             assert!(tab.is_frozen || !account.is_some_and(has_ended), "a sign-out reaches every tab");
             let Some(user) = user else { continue };
-            let tickets =
-                if tab.machine.is_kept(&tab.storage) { keys::KEPT_TICKETS.as_text() } else { keys::TICKETS.as_text() };
+            let tickets = if tab.machine.is_kept(&tab.storage) { keys::KEPT_TICKETS } else { keys::TICKETS };
             let draft = tab.storage.tab.borrow().get(&keys::DRAFTS.name_at("vehicle")).cloned();
-            for shown in
-                [tab.storage.read(tickets), tab.machine.read_own(&tab.storage, keys::TRIPS_SEEN.as_text()), draft]
-            {
+            for shown in [tab.storage.read(tickets), tab.machine.read_own(&tab.storage, keys::TRIPS_SEEN), draft] {
                 assert!(shown.as_ref().is_none_or(|shown| *shown == user), "{user} is shown that of {shown:?}");
             }
         }
@@ -324,7 +318,7 @@ fn an_order_with_an_unknown_outcome_waits_for_its_author() {
 #[test]
 fn what_somebody_does_after_another_person_has_signed_in_stays_in_their_tab() {
     let [Tab { storage, machine, .. }, other, _] = Device::after([(0, ANA), (1, BOB), (0, Step::Work)]).tabs;
-    assert_eq!(machine.read_own(&storage, keys::TRIPS_SEEN.as_text()).as_deref(), Some("ana"));
+    assert_eq!(machine.read_own(&storage, keys::TRIPS_SEEN).as_deref(), Some("ana"));
     assert_eq!(other.storage.mentions("ana"), [""; 0]);
 }
 
@@ -337,10 +331,10 @@ fn a_sign_out_ends_no_other_session() {
 #[test]
 fn what_an_earlier_version_stored_without_an_owner_stays() {
     let mut device = Device::after([]);
-    device.tabs[0].storage.write(keys::TRIPS_SEEN.as_text(), "[]");
+    device.tabs[0].storage.write(keys::TRIPS_SEEN, "[]");
     device.step(0, ANA);
     let Tab { storage, machine, .. } = &device.tabs[0];
-    assert_eq!(machine.read_own(storage, keys::TRIPS_SEEN.as_text()).as_deref(), Some("[]"));
+    assert_eq!(machine.read_own(storage, keys::TRIPS_SEEN).as_deref(), Some("[]"));
 }
 
 #[test]

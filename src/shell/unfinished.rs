@@ -55,7 +55,7 @@ pub fn offer_unfinished_writes(offer: fn(Offer, Vec<PendingWrite>)) {
     Effect::new(move |_| {
         let is_here = person.with(Option::is_some) && is_owner.get();
         let writes = if is_here { api.client().unfinished_writes() } else { Vec::new() };
-        let has_orders = |user: &String| keys::ORDERS.as_text().read_at(user).is_some();
+        let has_orders = |user: &String| keys::ORDERS.read_at(user).is_some();
         if !writes.is_empty() || (is_here && person.with(|user| user.as_ref().is_some_and(has_orders))) {
             untrack(|| offer(present, writes));
         }

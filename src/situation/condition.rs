@@ -28,6 +28,11 @@ pub fn condition(node: &NodeStatus, lasted: &dyn Fn(&Problem) -> String) -> Stri
     words.to_owned()
 }
 
+/// Returns what is wrong with a node in maintenance, apart from its absence.
+pub fn excused(node: &NodeStatus) -> Vec<String> {
+    node.excused.iter().map(|problem| describe(problem, &|_| String::new())).collect()
+}
+
 /// Returns the state whose icon and colour stand for the condition.
 pub fn appearance(node: &NodeStatus) -> NodeState {
     match node.contact {
@@ -58,6 +63,6 @@ fn describe(problem: &Problem, lasted: &dyn Fn(&Problem) -> String) -> String {
         Fault::OtherCluster => monitor().other_cluster.to_owned(),
         Fault::SameAs(_) => text.row_twice.to_owned(),
         // These belong to no single node.
-        Fault::Offline { .. } | Fault::Stopped | Fault::LinkCut => String::new(),
+        Fault::Offline { .. } | Fault::Stopped | Fault::FailingBookings { .. } | Fault::LinkCut => String::new(),
     }
 }

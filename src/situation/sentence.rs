@@ -9,6 +9,7 @@ use super::words::{names, with_article};
 use crate::i18n::connection::connection;
 use crate::i18n::maintenance::planned;
 use crate::i18n::problems::problems;
+use crate::i18n::record::record;
 use crate::i18n::situation::{evidence, situation as texts};
 use crate::i18n::template::{Counted, capitalised};
 use crate::words::{count, node_name};
@@ -20,6 +21,9 @@ pub fn title(status: &Status, lasted: &dyn Fn(&Problem) -> String) -> String {
         (Kind::Offline, _) if is_device_offline(status) => text.offline.to_owned(),
         (Kind::Offline, _) => evidence().site_unreachable.to_owned(),
         (Kind::Unreachable, _) => text.unreachable.to_owned(),
+        (Kind::Stopped, _) if !status.is_stopped() => {
+            record().failing_for.fill([&status.problem(Key::FailingBookings).map(lasted).unwrap_or_default()])
+        }
         (Kind::Stopped, _) => text.stopped.fill([&status.problem(Key::Stopped).map(lasted).unwrap_or_default()]),
         (_, Some(first)) => after_bookings(status, first),
         (Kind::Ok, None) if status.bookings == Bookings::Yes => text.well.to_owned(),
@@ -32,7 +36,7 @@ pub fn title(status: &Status, lasted: &dyn Fn(&Problem) -> String) -> String {
 pub fn after_bookings(status: &Status, news: &str) -> String {
     match status.bookings {
         Bookings::Yes => format!("{} {news}", texts().bookings_continue),
-        Bookings::No => format!("{}. {news}", texts().short_stopped),
+        Bookings::No => format!("{}. {news}", no_bookings(status)),
         Bookings::Unknown => news.to_owned(),
     }
 }
@@ -62,7 +66,7 @@ pub fn explanation(status: &Status) -> String {
         Kind::Offline if is_device_offline(status) => return text.probably_fine.to_owned(),
         Kind::Offline => return connection().local_fault_text.to_owned(),
         Kind::Unreachable => return String::new(),
-        Kind::Checking if status.may_fail().is_none() => return String::new(),
+        Kind::Checking if !status.is_checked() => return String::new(),
         Kind::Stopped => sentences.push(way_to_resume(status)),
         _ => {
             // The advice is about the problem that the title names.
@@ -77,12 +81,12 @@ pub fn explanation(status: &Status) -> String {
 /// Returns two or three words for the pill and the tab, with the healthy nodes. `current` is the node in use.
 pub fn brief(status: &Status, current: Option<usize>) -> String {
     let text = texts();
-    let down = status.nodes_where(|node| node.problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_))));
+    let down = down(status);
     let words = match Kind::of(status) {
         Kind::Offline if is_device_offline(status) => Some(text.short_offline.to_owned()),
         Kind::Offline => Some(evidence().short_site_unreachable.to_owned()),
         Kind::Unreachable => Some(text.short_unreachable.to_owned()),
-        Kind::Stopped => Some(text.short_stopped.to_owned()),
+        Kind::Stopped => Some(no_bookings(status).to_owned()),
         Kind::Checking => Some(text.short_checking.to_owned()),
         _ if !down.is_empty() => Some(text.short_down.fill([&capitalised(&names(&down))])),
         _ => statements(status).first().map(|first| first.trim_end_matches('.').to_owned()).or(current.map(node_name)),
@@ -115,7 +119,9 @@ pub fn advice(fault: Fault) -> Option<&'static str> {
         Fault::Unreachable { by_gateway: true } => Some(problems().gateway_advice),
         Fault::Unreachable { by_gateway: false } => Some(text.others_hear_it),
         Fault::CutOff | Fault::LinkCut => Some(text.check_network),
-        Fault::FailingCalls | Fault::Lagging { .. } | Fault::Unstable { .. } => Some(problems().see_logs),
+        Fault::FailingBookings { .. } | Fault::FailingCalls | Fault::Lagging { .. } | Fault::Unstable { .. } => {
+            Some(problems().see_logs)
+        }
         Fault::OtherCluster => Some(text.not_used),
         Fault::SameAs(_) => Some(text.counted_once),
         Fault::Down(_) | Fault::Slow(_) | Fault::Offline { .. } | Fault::Stopped => None,
@@ -129,6 +135,7 @@ pub fn margin(status: &Status) -> Option<String> {
         Bookings::No => return None,
         Bookings::Unknown if status.reports_quorum => return Some(with_needed(problems().unconfirmed, status)),
         Bookings::Unknown => return Some(with_needed(problems().untold, status)),
+        Bookings::Yes if !status.reports_quorum => return Some(with_needed(problems().no_margin, status)),
         Bookings::Yes => {}
     }
 
@@ -177,6 +184,7 @@ fn statement(fault: Fault, nodes: &[usize]) -> String {
     match fault {
         Fault::Offline { .. } => evidence().site_unreachable.to_owned(),
         Fault::Stopped => text.short_stopped.to_owned(),
+        Fault::FailingBookings { .. } => record().failing.to_owned(),
         Fault::Down(_) => about(text.down, nodes),
         Fault::Unreachable { by_gateway: true } => problems().by_gateway.fill([&with_article(nodes)]),
         Fault::Unreachable { by_gateway: false } => about(text.from_here, nodes),
@@ -195,22 +203,35 @@ fn about(form: Counted<1>, nodes: &[usize]) -> String {
     form.of(nodes.len()).sentence([&with_article(nodes)])
 }
 
+fn no_bookings(status: &Status) -> &'static str {
+    if status.is_stopped() { texts().short_stopped } else { record().failing }
+}
+
 fn way_to_resume(status: &Status) -> String {
     let text = texts();
+    if let Some(Fault::FailingBookings { attempts }) = status.problems.first().map(|gravest| gravest.fault) {
+        return format!("{} {}", record().failed_in_a_row.number(attempts.into()), problems().see_logs);
+    }
     if status.problem(Key::Stopped).is_some_and(|stop| stop.clearing_since.is_some()) {
         return text.resuming.to_owned();
     }
 
     let lost = status.nodes_where(|node| node.contact == Contact::Lost).len();
+    let down = down(status);
     let fails_calls = status.problems.iter().any(|problem| problem.fault == Fault::FailingCalls);
     match (status.short_of_majority(), lost) {
         (0, _) if fails_calls => problems().see_logs.to_owned(),
         (_, 0) => text.no_agreement.to_owned(),
-        (0, _) => evidence().no_majority.to_owned(),
+        (0, _) if down.is_empty() => evidence().no_majority.to_owned(),
+        (0, _) => format!("{} {}", problems().start.fill([&with_article(&down)]), evidence().no_majority),
         (_, 1) => text.restart_it.to_owned(),
         (1, _) => text.restart_one.to_owned(),
         (missing, _) => text.restart_several.number(missing as u64),
     }
+}
+
+fn down(status: &Status) -> Vec<usize> {
+    status.nodes_where(|node| node.problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_))))
 }
 
 fn is_device_offline(status: &Status) -> bool {

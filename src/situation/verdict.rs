@@ -8,7 +8,7 @@ use super::connections::{Connections, TEST_LIMIT};
 use super::finding::{Finding, Party};
 use super::opinion::{Opinion, OpinionMatrix, PeerState, ReportStatus};
 use crate::api_service::failover::{Duration, Timestamp};
-use crate::store::cluster::standing::majority;
+use monitor::majority;
 
 /// How long the browser has to fail to reach a node before it is reported.
 const BROWSER_GRACE: Duration = Duration::from_secs(1);

@@ -8,7 +8,11 @@ use serde::{Deserialize, Serialize};
 use crate::api_service::drill::Observation;
 use crate::api_service::failover::Duration;
 use crate::api_service::{ApiService, Drill, DrillError, DrillKind};
-use crate::browser::storage::keys;
+use crate::browser::storage::{Json, Key, keys};
+
+const DRILLS: Key<Vec<DrillReport>> = keys::DRILLS.typed();
+
+impl Json for Vec<DrillReport> {}
 
 /// Maximum number of stored reports: enough to compare every kind of drill on several nodes.
 const KEPT: usize = 20;
@@ -125,7 +129,7 @@ impl DrillStore {
     /// Deletes every report.
     pub fn forget_reports(self) {
         self.reports.set(Vec::new());
-        keys::DRILLS.remove();
+        DRILLS.remove();
     }
 
     /// Notices drills that have reached their time limit, which is no change of the service. Called every second while a
@@ -196,8 +200,8 @@ impl DrillStore {
             reports.truncate(KEPT);
         });
         let reports = self.reports.get_untracked();
-        keys::DRILLS.write(&reports);
-        self.is_stored.set_value(keys::DRILLS.read() == Some(reports));
+        DRILLS.write(&reports);
+        self.is_stored.set_value(DRILLS.read() == Some(reports));
     }
 
     /// Returns the active drill of the node at `url`.
@@ -207,5 +211,5 @@ impl DrillStore {
 }
 
 fn stored_reports() -> Vec<DrillReport> {
-    keys::DRILLS.read().unwrap_or_default()
+    DRILLS.read().unwrap_or_default()
 }

@@ -2,7 +2,9 @@
 
 use failover::{Duration, NodeState, Timestamp};
 
-use crate::policy::{APPLIES_WITHIN, FAILED_REQUESTS, SILENT_FOR, SLOW_FROM, STABLE_AFTER, TRAILING_ENTRIES};
+use crate::policy::{
+    APPLIES_WITHIN, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM, STABLE_AFTER, TRAILING_ENTRIES,
+};
 use crate::problem::Finding;
 use crate::{Contact, Fault, NodeFacts, PeerReport, PeerTest, Reply};
 
@@ -23,6 +25,8 @@ pub struct Evidence {
     contact: Contact,
     /// When the node began or ceased to answer.
     contact_since: Timestamp,
+    /// When the first request was sent that it has not answered, if that was seen.
+    silent_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
@@ -79,6 +83,7 @@ impl Evidence {
         }
         if contact.answers() != self.contact.answers() {
             self.contact_since = now;
+            self.silent_since = self.facts.filter(|_| !contact.answers()).map(|facts| facts.since.max(self.valid_from));
         }
         self.contact = contact;
 
@@ -146,6 +151,11 @@ impl Evidence {
 
     pub fn contact_since(&self) -> Timestamp {
         self.contact_since
+    }
+
+    /// Returns when the node fell silent, if that was a moment ago.
+    pub fn fell_silent(&self, now: Timestamp) -> Option<Timestamp> {
+        self.silent_since.filter(|at| now.since(*at) <= SILENCE_SHOWS_WITHIN)
     }
 
     pub fn outages(&self) -> u32 {

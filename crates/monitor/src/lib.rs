@@ -2,8 +2,8 @@
 //! and what can be spared.
 //!
 //! [`Monitor`] is a pure state machine without a clock, a browser or texts. [`Observation`]s go in, and a [`Status`] comes
-//! out, from which every display, incident and alert follows. Whether a node responds is decided by the crate `failover`, so
-//! that there is one failure detector. This crate is internal to the programs of this repository.
+//! out, from which every display, incident and alert follows. A page and the gateway both run it. In a page, the crate `failover`
+//! decides whether a node responds. This crate is internal to the programs of this repository.
 //!
 //! | module | decides |
 //! |---|---|
@@ -11,6 +11,8 @@
 //! | `diagnosis` | which problems the evidence shows, and whether bookings are possible |
 //! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
 //! | `status` | what can be spared |
+//! | `streak` | when failed booking attempts are a problem |
+//! | `pace` | how often a page asks |
 //! | `notifier` | what an operator is told, and when |
 //! | `policy` | every time and threshold |
 //!
@@ -21,13 +23,18 @@ mod evidence;
 mod machine;
 mod notifier;
 mod observation;
+mod pace;
 mod policy;
 mod problem;
 mod status;
+mod streak;
 mod tracks;
 
 pub use machine::Monitor;
 pub use notifier::{Alert, Notifier};
 pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Reply, Sight};
+pub use pace::{Attention, Pace};
+pub use policy::RECONNECTS_WITHIN;
 pub use problem::{Fault, Key, Problem, Subject};
-pub use status::{Bookings, Contact, Leader, NodeStatus, Pace, Status};
+pub use status::{Bookings, Contact, Leader, NodeStatus, Status, majority};
+pub use streak::{Failures, Streak};

@@ -5,18 +5,21 @@ use failover::{Maintenance, Timestamp};
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::policy::{
-    ASLEEP_AFTER, CONFIRMED_AFTER, DISPUTED_FOR, FIRST_LOOK, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
+    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, FIRST_LOOK, OPENS_WITHIN,
+    PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
 };
 use crate::problem::{Finding, Track};
 use crate::status::majority;
 use crate::tracks::{NodeTracks, Tracks};
-use crate::{Bookings, Contact, Fault, Key, Leader, NodeStatus, Observation, Pace, Sight, Status};
+use crate::{Bookings, Contact, Failures, Fault, Key, Leader, NodeStatus, Observation, Pace, Sight, Status};
 
 #[derive(Debug)]
 pub struct Monitor {
     evidence: Vec<Evidence>,
     tracks: Tracks,
     sight: Sight,
+    failures: Option<Failures>,
+    booked_at: Option<Timestamp>,
     /// When the observer started, or last was blind.
     sighted: Timestamp,
     /// Until then, no problem is confirmed.
@@ -34,6 +37,8 @@ impl Monitor {
             evidence: vec![Evidence::default(); nodes],
             tracks: Tracks { nodes: vec![NodeTracks::default(); nodes], ..Tracks::default() },
             sight: Sight::Clear,
+            failures: None,
+            booked_at: None,
             sighted: now,
             reconnects_until: now,
             handled: now,
@@ -74,6 +79,10 @@ impl Monitor {
     fn observe(&mut self, observation: Observation, now: Timestamp) {
         match observation {
             Observation::Sight(sight) => self.sight = sight,
+            Observation::Bookings { failures, succeeded_at } => {
+                self.failures = failures;
+                self.booked_at = succeeded_at;
+            }
             Observation::Node(node, facts) => {
                 if let Some(evidence) = self.evidence.get_mut(node) {
                     evidence.learn(facts);
@@ -103,16 +112,30 @@ impl Monitor {
 
         for (node, (tracks, log)) in self.tracks.nodes.iter_mut().zip(logs).enumerate() {
             tracks.update(node, &diagnosis, log, now);
+            tracks.absent.backdate(self.evidence[node].fell_silent(now));
             if self.evidence[node].is_planned() {
                 // If it is still absent after its maintenance, the problem begins then.
                 tracks.absent = Track::SEEN_ABSENT;
             }
         }
         self.tracks.update_links(&diagnosis, is_opening, now);
-        let stop = diagnosis.stop(|node| self.tracks.nodes[node].serves());
+
+        let stop = if self.proof(&diagnosis).is_some() { Finding::Absent } else { self.stop(&diagnosis) };
         if stop != Finding::Absent || now.since(self.sighted) >= FIRST_LOOK || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop, now);
         }
+        if matches!(stop, Finding::Certain(_)) {
+            self.tracks.stopped.backdate(self.evidence.iter().filter_map(|node| node.fell_silent(now)).max());
+        }
+
+        let failing = self.failures.map(|Failures { attempts, .. }| Fault::FailingBookings { attempts });
+        self.tracks.failing_bookings.update(
+            Key::FailingBookings,
+            failing.map_or(Finding::Absent, Finding::Certain),
+            now,
+        );
+        self.tracks.failing_bookings.backdate(self.failures.map(|failures| failures.since));
+
         let any_answers = diagnosis.witnesses().next().is_some();
         let is_back = any_answers || stop != Finding::Unknown;
         self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
@@ -130,6 +153,21 @@ impl Monitor {
         }
 
         self.status = self.summarise(&diagnosis, now);
+    }
+
+    fn stop(&self, diagnosis: &Diagnosis<'_>) -> Finding {
+        diagnosis.stop(|node| self.tracks.nodes[node].serves())
+    }
+
+    /// Returns when a booking has succeeded in spite of all that is wrong now. That outweighs what is inferred from silent or
+    /// erring nodes, but not their own word about the majority.
+    fn proof(&self, diagnosis: &Diagnosis<'_>) -> Option<Timestamp> {
+        let booked_at = self.booked_at?;
+        let losses = self.evidence.iter().filter(|node| !node.contact().answers()).map(Evidence::contact_since);
+        let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
+        let last_failure = losses.chain(errors).fold(self.sighted, Timestamp::max);
+        let may_have_majority = diagnosis.witnesses().any(|node| diagnosis.is_in_quorum(node) != Some(false));
+        (may_have_majority && booked_at > last_failure + BOOKING_TAKES).then_some(booked_at)
     }
 
     fn review_logs(&mut self, now: Timestamp) -> Vec<Finding> {
@@ -160,16 +198,22 @@ impl Monitor {
         problems.extend(self.tracks.between_nodes().filter_map(|(_, track)| track.problem()));
         failover::sort::by_key(&mut problems, |problem| problem.key);
 
+        let is_stopped = self.tracks.stopped.problem().is_some();
+        let can_serve = match self.stop(diagnosis) {
+            Finding::Absent => true,
+            Finding::Unknown => !is_stopped,
+            Finding::Present(_) | Finding::Certain(_) => false,
+        };
+
         let repeated = self.evidence.iter().filter_map(|node| node.facts()?.same_as).count();
         Status {
             total: nodes.len() - repeated,
             nodes,
             problems,
             bookings,
+            can_serve,
             reports_quorum: diagnosis.reports_quorum(),
-            leader: diagnosis
-                .leader()
-                .map(|leader| Leader { leads: leader.leads && bookings != Bookings::No, ..leader }),
+            leader: diagnosis.leader().map(|leader| Leader { leads: leader.leads && !is_stopped, ..leader }),
             sight: self.sight,
             pace,
             size: diagnosis.size,
@@ -180,8 +224,15 @@ impl Monitor {
     }
 
     fn bookings(&self, diagnosis: &Diagnosis<'_>) -> Bookings {
-        if self.tracks.stopped.problem().is_some() && self.sight == Sight::Clear {
+        let obstacle = self.tracks.stopped.problem().or(self.tracks.failing_bookings.problem());
+        if obstacle.is_some() && self.sight == Sight::Clear {
             return Bookings::No;
+        }
+
+        if !diagnosis.reports_quorum()
+            && self.proof(diagnosis).is_some_and(|at| self.handled.since(at) <= BOOKING_COUNTS_FOR)
+        {
+            return Bookings::Yes;
         }
 
         let log_grows = self.progressed.is_some_and(|at| self.handled.since(at) <= PROGRESS_COUNTS_FOR);
@@ -229,8 +280,9 @@ impl Monitor {
         let maintenance = evidence.facts().and_then(|facts| facts.maintenance);
         let is_out = maintenance == Some(Maintenance::OutOfService);
 
-        let mut problems: Vec<_> = tracks.keyed(node).into_iter().filter_map(|(_, track)| track.problem()).collect();
-        problems.retain(|problem| !is_out || matches!(problem.key, Key::Misconfigured(_)));
+        let found = tracks.keyed(node).into_iter().filter_map(|(_, track)| track.problem());
+        let (problems, excused): (Vec<_>, Vec<_>) =
+            found.partition(|problem| !is_out || matches!(problem.key, Key::Misconfigured(_)));
 
         // A node that cannot be asked may still vote, but nobody sees its log or its links.
         let is_sound = contact.answers() && problems.iter().all(|problem| matches!(problem.key, Key::Misconfigured(_)));
@@ -242,6 +294,7 @@ impl Monitor {
         NodeStatus {
             contact,
             problems,
+            excused,
             maintenance,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),

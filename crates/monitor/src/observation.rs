@@ -1,18 +1,24 @@
 //! What the monitor is told.
 
-use failover::{Check, Duration, FailureReason, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
+use failover::{Check, Duration, FailureReason, HealthReport, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
 
+use crate::Failures;
 use crate::policy::CHECKS_IN_A_ROW;
 
 #[derive(Clone, Debug)]
 pub enum Observation {
-    /// What the failover knows about a node, from health checks and calls.
+    /// What is known about a node, from health checks and calls.
     Node(usize, NodeFacts),
     /// The end of a request for a node's report on its peers.
     Asked {
         node: usize,
         took: Duration,
         reply: Reply,
+    },
+    /// What a gateway has seen of bookings. It holds until the next such observation.
+    Bookings {
+        failures: Option<Failures>,
+        succeeded_at: Option<Timestamp>,
     },
     Sight(Sight),
 }
@@ -63,7 +69,7 @@ pub struct PeerTest {
     pub at: Timestamp,
 }
 
-/// The part of a [`NodeSnapshot`] that matters here.
+/// In a page, the part of a [`NodeSnapshot`] that matters here. A gateway has only its checks.
 #[derive(Clone, Copy, Debug)]
 pub struct NodeFacts {
     pub(crate) state: NodeState,
@@ -84,10 +90,31 @@ pub struct NodeFacts {
     pub(crate) applied: Option<u64>,
 }
 
+impl Default for NodeFacts {
+    fn default() -> Self {
+        Self {
+            state: NodeState::Unknown,
+            since: Timestamp::ZERO,
+            reason: None,
+            check: None,
+            is_avoided_for_calls: false,
+            slow_reads: None,
+            is_foreign: false,
+            same_as: None,
+            maintenance: None,
+            reported_at: None,
+            leads: false,
+            term: None,
+            quorum: None,
+            committed: None,
+            applied: None,
+        }
+    }
+}
+
 impl NodeFacts {
     pub fn new(node: &NodeSnapshot, maintenance: Option<Maintenance>) -> Self {
-        let health = node.health.as_ref();
-        Self {
+        let mut facts = Self {
             state: node.state,
             since: node.since,
             reason: node.reason,
@@ -98,12 +125,54 @@ impl NodeFacts {
             same_as: node.same_as,
             maintenance,
             reported_at: node.checks.iter().rfind(|check| check.result.is_ok()).map(|check| check.at),
-            leads: health.is_some_and(|health| health.role == Some(Role::Leader)),
-            term: health.and_then(|health| health.term),
-            quorum: health.and_then(|health| health.quorum),
-            committed: health.and_then(|health| health.commit_index),
-            applied: health.and_then(|health| health.last_applied.or(health.commit_index)),
+            ..Self::default()
+        };
+        if let Some(health) = &node.health {
+            facts.read(health);
         }
+        facts
+    }
+
+    /// Records a check of a gateway. A node that was up is down after two failures in a row.
+    pub fn record_check(&mut self, result: Result<&HealthReport, FailureReason>, began: Timestamp, now: Timestamp) {
+        if self.check.map(|check| check.result.is_ok()) != Some(result.is_ok()) {
+            self.since = began;
+        }
+        self.state = match result {
+            Ok(_) => NodeState::Healthy,
+            Err(_) if self.has_passed() => NodeState::Suspect,
+            Err(_) => NodeState::Failed,
+        };
+        self.reason = result.err();
+        self.check = Some(Check { at: now, result: result.map(|_| now.since(began)) });
+
+        if let Ok(health) = result {
+            self.reported_at = Some(now);
+            self.read(health);
+        }
+    }
+
+    /// Adds what a gateway knows from the other nodes.
+    pub fn among_others(self, is_in_maintenance: bool, is_foreign: bool) -> Self {
+        Self { maintenance: is_in_maintenance.then_some(Maintenance::OutOfService), is_foreign, ..self }
+    }
+
+    /// Returns `None` before the first check.
+    pub fn is_up(&self) -> Option<bool> {
+        self.check.map(|_| !self.state.is_down())
+    }
+
+    /// Returns whether there was a check, and the last one has passed.
+    pub fn has_passed(&self) -> bool {
+        self.check.is_some_and(|check| check.result.is_ok())
+    }
+
+    fn read(&mut self, health: &HealthReport) {
+        self.leads = health.role == Some(Role::Leader);
+        self.term = health.term;
+        self.quorum = health.quorum;
+        self.committed = health.commit_index;
+        self.applied = health.last_applied.or(health.commit_index);
     }
 
     /// Returns whether the node is not used although it passes its health checks. It is alive, and votes in Raft.

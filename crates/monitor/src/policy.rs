@@ -20,7 +20,7 @@ pub struct Holds {
 
 pub const fn holds(key: Key) -> Holds {
     let (begin, end, all_clear) = match key {
-        Key::Offline => (0, 0, 0),
+        Key::Offline | Key::FailingBookings => (0, 0, 0),
         Key::Stopped => (3, 2, 0),
         Key::Absent(_) | Key::Unstable(_) | Key::Misconfigured(_) => (0, 0, 3),
         Key::Lagging(_) => (0, 3, 10),
@@ -44,6 +44,8 @@ pub const ASLEEP_AFTER: Duration = secs(90);
 
 /// A node whose checks time out is down after this time, unless it turns out to answer late.
 pub const SILENT_FOR: Duration = secs(2);
+/// What follows from a node's silence is dated from its beginning, if it is found within this time.
+pub const SILENCE_SHOWS_WITHIN: Duration = secs(10);
 /// A peer's test says something about a change only if it ended this much later.
 pub const TEST_TAKES: Duration = secs(1);
 /// What a peer has heard from others lags behind until they have failed three tests.
@@ -71,3 +73,19 @@ pub const CHECKS_IN_A_ROW: usize = 3;
 /// A node is unstable from this many outages, with less than this time from one to the next.
 pub const UNSTABLE_OUTAGES: u32 = 3;
 pub const STABLE_AFTER: Duration = secs(60);
+
+/// A booking that ends this soon after a failure may have been made before it.
+pub const BOOKING_TAKES: Duration = Duration::from_millis(500);
+/// For this time, a booking shows that a backend works which reports nothing.
+pub const BOOKING_COUNTS_FOR: Duration = secs(30);
+/// Bookings are failing after this many failed attempts in a row. Some backends answer a taken seat with 500, so it takes
+/// more than a traveller's mistakes.
+pub const FAILING_ATTEMPTS: u32 = 20;
+/// They have to be spread over this time, which outlasts an election.
+pub const FAILING_FOR: Duration = secs(5);
+/// Without a further attempt, they say nothing about the present after this time.
+pub const FAILING_IS_FORGOTTEN_AFTER: Duration = secs(600);
+
+/// How often a page asks while something is wrong: if its operator is looking, and otherwise.
+pub const ASK_CLOSELY: Duration = secs(1);
+pub const ASK_IN_BACKGROUND: Duration = secs(30);

@@ -1,14 +1,17 @@
 //! Problems, and their course from the first finding to the end.
 
+use std::mem::discriminant;
+
 use failover::{Duration, FailureReason, Timestamp};
 
-use crate::policy::holds;
+use crate::policy::{DISPUTED_FOR, holds};
 
 /// Identifies a problem. The gravest sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Key {
     Offline,
     Stopped,
+    FailingBookings,
     /// The node is down or unreachable, which looks the same until its peers have spoken.
     Absent(usize),
     CutOff(usize),
@@ -32,7 +35,7 @@ pub enum Subject {
 impl Key {
     pub const fn subject(self) -> Subject {
         match self {
-            Self::Offline | Self::Stopped => Subject::Cluster,
+            Self::Offline | Self::Stopped | Self::FailingBookings => Subject::Cluster,
             Self::Link(one, other) => Subject::Link(one, other),
             Self::Absent(node)
             | Self::CutOff(node)
@@ -60,8 +63,12 @@ pub enum Fault {
     Offline {
         has_network: bool,
     },
-    /// Nobody can book.
+    /// No node can take a booking.
     Stopped,
+    /// The nodes seem to work, but no booking succeeds.
+    FailingBookings {
+        attempts: u32,
+    },
     Down(Option<FailureReason>),
     /// Its peers reach the node, but the observer or its gateway does not.
     Unreachable {
@@ -90,6 +97,7 @@ impl Fault {
         match self {
             Self::Offline { .. } => "network",
             Self::Stopped => "stopped",
+            Self::FailingBookings { .. } => "failing-bookings",
             Self::Down(_) => "down",
             Self::Unreachable { .. } => "unreachable",
             Self::CutOff => "cut-off",
@@ -107,6 +115,8 @@ impl Fault {
 pub struct Problem {
     pub key: Key,
     pub fault: Fault,
+    /// The fault for the record. A change of its kind has to last: the peers of a restarted node reach it first.
+    pub recorded_as: Fault,
     /// Since when it has been seen without a gap.
     pub since: Timestamp,
     /// Its beginning was seen. Otherwise it has lasted at least that long.
@@ -138,35 +148,67 @@ impl Finding {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Track {
     found: Option<Problem>,
+    /// When a fault of the present kind was first found. Hold times count from here.
+    found_at: Timestamp,
     is_active: bool,
     was_seen_absent: bool,
 }
 
 impl Track {
-    pub const SEEN_ABSENT: Self = Self { found: None, is_active: false, was_seen_absent: true };
+    pub const SEEN_ABSENT: Self =
+        Self { found: None, found_at: Timestamp::ZERO, is_active: false, was_seen_absent: true };
 
     pub fn update(&mut self, key: Key, finding: Finding, now: Timestamp) {
+        let is_clearing = self.found.is_some_and(|problem| problem.clearing_since.is_some());
         match finding {
+            Finding::Absent => self.clear(key, now),
+            Finding::Unknown if is_clearing => self.clear(key, now),
             Finding::Unknown if self.is_active => {}
             Finding::Unknown => self.found = None,
-            Finding::Absent => {
-                let Some(problem) = self.found.as_mut().filter(|_| self.is_active) else {
-                    *self = Self::SEEN_ABSENT;
-                    return;
-                };
-                let cleared = *problem.clearing_since.get_or_insert(now);
-                if now.since(cleared) >= holds(key).end {
-                    *self = Self::SEEN_ABSENT;
-                }
-            }
             Finding::Present(fault) | Finding::Certain(fault) => {
-                let is_exact = self.was_seen_absent;
-                let new = Problem { key, fault, since: now, is_exact, is_confirmed: false, clearing_since: None };
-                let problem = self.found.get_or_insert(new);
-                problem.fault = fault;
-                problem.clearing_since = None;
-                self.is_active |= finding == Finding::Certain(fault) || now.since(problem.since) >= holds(key).begin;
+                self.find(key, fault, now);
+                self.is_active |= finding == Finding::Certain(fault) || now.since(self.found_at) >= holds(key).begin;
             }
+        }
+    }
+
+    fn find(&mut self, key: Key, fault: Fault, now: Timestamp) {
+        let is_other_kind = |known: Fault| discriminant(&known) != discriminant(&fault);
+        if self.found.is_none_or(|problem| problem.is_confirmed && is_other_kind(problem.fault)) {
+            self.found_at = now;
+        }
+
+        let problem = self.found.get_or_insert(Problem {
+            key,
+            fault,
+            recorded_as: fault,
+            since: now,
+            is_exact: self.was_seen_absent,
+            is_confirmed: false,
+            clearing_since: None,
+        });
+        problem.fault = fault;
+        problem.clearing_since = None;
+
+        if !problem.is_confirmed || !is_other_kind(problem.recorded_as) {
+            problem.recorded_as = fault;
+        } else if now.since(self.found_at) >= DISPUTED_FOR {
+            problem.recorded_as = fault;
+            problem.since = self.found_at;
+        }
+    }
+
+    fn clear(&mut self, key: Key, now: Timestamp) {
+        let active = self.found.as_mut().filter(|_| self.is_active);
+        if active.is_none_or(|problem| now.since(*problem.clearing_since.get_or_insert(now)) >= holds(key).end) {
+            *self = Self::SEEN_ABSENT;
+        }
+    }
+
+    /// Moves the beginning of a new problem back to its first sign.
+    pub fn backdate(&mut self, first_sign: Option<Timestamp>) {
+        if let (Some(problem), Some(at)) = (self.found.as_mut().filter(|problem| !problem.is_confirmed), first_sign) {
+            problem.since = problem.since.min(at);
         }
     }
 
@@ -174,7 +216,7 @@ impl Track {
     pub fn confirm(&mut self, age: Duration, now: Timestamp) {
         if let Some(problem) = self.found.as_mut().filter(|problem| self.is_active && problem.clearing_since.is_none())
         {
-            problem.is_confirmed |= now.since(problem.since) >= age;
+            problem.is_confirmed |= now.since(self.found_at) >= age;
         }
     }
 
@@ -182,7 +224,7 @@ impl Track {
     pub fn interrupt(&mut self, now: Timestamp) {
         let kept = self.found.filter(|problem| problem.is_confirmed);
         let found = kept.map(|problem| Problem { since: now, is_exact: false, ..problem });
-        *self = Self { found, is_active: found.is_some(), was_seen_absent: false };
+        *self = Self { found, found_at: now, is_active: found.is_some(), was_seen_absent: false };
     }
 
     pub fn problem(&self) -> Option<Problem> {

@@ -2,9 +2,9 @@
 
 use failover::Maintenance;
 
-use crate::{Fault, Key, Problem, Sight, Subject};
+use crate::{Fault, Key, Pace, Problem, Sight, Subject};
 
-pub(crate) const fn majority(size: usize) -> usize {
+pub const fn majority(size: usize) -> usize {
     size / 2 + 1
 }
 
@@ -49,17 +49,6 @@ impl Contact {
     }
 }
 
-/// How urgently the monitor needs new observations.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Pace {
-    #[default]
-    Calm,
-    /// Something is wrong.
-    Troubled,
-    /// A problem is about to begin or to end, which must not be decided on old evidence.
-    Deciding,
-}
-
 /// The node that leads the cluster, or the last one that did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Leader {
@@ -72,6 +61,8 @@ pub struct NodeStatus {
     pub contact: Contact,
     /// The gravest first. A node in maintenance has none but a mistake in the list.
     pub problems: Vec<Problem>,
+    /// The others of a node in maintenance. They are displayed, but cause no incident or alert.
+    pub excused: Vec<Problem>,
     pub maintenance: Option<Maintenance>,
     /// Bookings have stopped, and it has no majority.
     pub lacks_majority: bool,
@@ -99,6 +90,8 @@ pub struct Status {
     /// Those of the cluster, of its nodes and of the links between them, the gravest first.
     pub problems: Vec<Problem>,
     pub bookings: Bookings,
+    /// The checks show no reason against a booking at this moment. No hold time applies, and no client can change it.
+    pub can_serve: bool,
     /// The nodes say whether they have a majority. Otherwise it is only known that they answer.
     pub reports_quorum: bool,
     pub leader: Option<Leader>,
@@ -131,6 +124,16 @@ impl Status {
         has_looked && self.problem(key).is_none() && !is_undecided
     }
 
+    /// Returns whether no node can take a booking.
+    pub fn is_stopped(&self) -> bool {
+        self.bookings == Bookings::No && self.problem(Key::Stopped).is_some()
+    }
+
+    /// Returns whether every node has been checked.
+    pub fn is_checked(&self) -> bool {
+        !self.nodes.is_empty() && self.nodes.iter().all(|node| node.contact != Contact::Unchecked)
+    }
+
     pub fn healthy(&self) -> usize {
         self.nodes.iter().filter(|node| node.is_healthy()).count()
     }
@@ -155,10 +158,7 @@ impl Status {
 
     /// Returns how many nodes may fail, whichever they are, without stopping bookings; `None` until all are checked.
     pub fn may_fail(&self) -> Option<usize> {
-        if self.nodes.is_empty() || self.nodes.iter().any(|node| node.contact == Contact::Unchecked) {
-            return None;
-        }
-        Some(self.tolerance(&[]).unwrap_or(0))
+        self.is_checked().then(|| self.tolerance(&[]).unwrap_or(0))
     }
 
     /// Returns how many more nodes may fail once `node` is stopped; `None` if bookings may need it.
@@ -181,7 +181,7 @@ impl Status {
     /// Whatever fails, a majority of dependable nodes has to remain, and among them one that can lead, because it reaches
     /// all others.
     fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
-        if self.bookings == Bookings::No {
+        if self.is_stopped() {
             return None;
         }
 

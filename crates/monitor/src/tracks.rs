@@ -12,6 +12,7 @@ use crate::{Fault, Key};
 pub struct Tracks {
     pub offline: Track,
     pub stopped: Track,
+    pub failing_bookings: Track,
     pub nodes: Vec<NodeTracks>,
     /// Only the links that were found to be cut.
     pub links: BTreeMap<(usize, usize), Track>,
@@ -25,7 +26,9 @@ impl Tracks {
     /// Returns those that belong to no single node.
     pub fn between_nodes(&self) -> impl Iterator<Item = (Key, &Track)> {
         let links = self.links.iter().map(|((one, other), track)| (Key::Link(*one, *other), track));
-        [(Key::Offline, &self.offline), (Key::Stopped, &self.stopped)].into_iter().chain(links)
+        [(Key::Offline, &self.offline), (Key::Stopped, &self.stopped), (Key::FailingBookings, &self.failing_bookings)]
+            .into_iter()
+            .chain(links)
     }
 
     /// Returns all but that of the observer itself.
@@ -34,7 +37,7 @@ impl Tracks {
             let NodeTracks { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured } = tracks;
             [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
         });
-        nodes.chain(self.links.values_mut()).chain([&mut self.stopped])
+        nodes.chain(self.links.values_mut()).chain([&mut self.stopped, &mut self.failing_bookings])
     }
 
     /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.

@@ -1,10 +1,11 @@
-//! What the regular checks of nodes and of other gateways have in common: the request, and when a failure is believed.
+//! What the regular checks of nodes and of other gateways have in common.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::header::ACCEPT;
-use axum::http::{HeaderMap, HeaderValue, Request, Response};
+use axum::http::{HeaderMap, HeaderValue, Request, Response, StatusCode};
+use failover::FailureReason;
 use http_body_util::{BodyExt as _, Full, Limited};
 use serde_json::Value;
 use tokio::time::timeout;
@@ -24,15 +25,7 @@ pub struct Fault {
     pub public: String,
     /// What the log says. It may name private addresses.
     pub detail: String,
-}
-
-/// What the checks of a server have shown. A single failure of a server that was up is not believed.
-#[derive(Clone)]
-pub struct Verdict<T> {
-    /// `None` before the first check.
-    pub believed: Option<Result<T, Fault>>,
-    /// Whether the last check has failed.
-    has_failed: bool,
+    pub reason: FailureReason,
 }
 
 /// Requests `path`. A body that is no JSON is `null`. Returns `None` if this gateway could not ask, which says nothing about
@@ -47,46 +40,28 @@ pub async fn ask(server: &Arc<Upstream>, path: &str, headers: HeaderMap) -> Opti
             Ok(body) => Ok(Response::from_parts(head, serde_json::from_slice(&body.to_bytes()).unwrap_or_default())),
             // What follows a status that fails the check does not matter.
             Err(_) if !head.status.is_success() => Ok(Response::from_parts(head, Value::Null)),
-            Err(error) => Err(Fault::new(format!("{path} answers incompletely: {error}"))),
+            Err(error) => Err(Fault::new(FailureReason::Malformed, format!("{path} answers incompletely: {error}"))),
         })
     };
     match timeout(CHECK_TIMEOUT, exchange).await.unwrap_or(Err(Failure::Silent)) {
         Ok(result) => Some(result),
-        Err(Failure::Unreachable { cause, detail }) => Some(Err(Fault { public: cause.words().into(), detail })),
-        Err(Failure::Silent) => Some(Err(Fault::new(format!("no answer within {} s", CHECK_TIMEOUT.as_secs())))),
+        Err(Failure::Unreachable { cause, detail }) => {
+            Some(Err(Fault { public: cause.words().into(), detail, reason: FailureReason::Network }))
+        }
+        Err(Failure::Silent) => {
+            Some(Err(Fault::new(FailureReason::TimedOut, format!("no answer within {} s", CHECK_TIMEOUT.as_secs()))))
+        }
         Err(_) => None,
     }
 }
 
 impl Fault {
     /// Creates a fault whose description is no secret.
-    pub fn new(text: String) -> Self {
-        Self { public: text.clone(), detail: text }
-    }
-}
-
-impl<T> Verdict<T> {
-    pub fn record(&mut self, result: Result<T, Fault>) {
-        let is_first_failure = result.is_err() && !self.has_failed && self.believed.is_some();
-        self.has_failed = result.is_err();
-        if !is_first_failure {
-            self.believed = Some(result);
-        }
+    pub fn new(reason: FailureReason, text: String) -> Self {
+        Self { public: text.clone(), detail: text, reason }
     }
 
-    /// Returns whether there was a check, and the last one has passed.
-    pub fn has_passed(&self) -> bool {
-        self.believed.is_some() && !self.has_failed
-    }
-
-    /// Returns what the server has reported, while it is up.
-    pub fn report(&self) -> Option<&T> {
-        self.believed.as_ref()?.as_ref().ok()
-    }
-}
-
-impl<T> Default for Verdict<T> {
-    fn default() -> Self {
-        Self { believed: None, has_failed: false }
+    pub fn of_status(path: &str, status: StatusCode) -> Self {
+        Self::new(FailureReason::Status(status.as_u16()), format!("{path} answers {status}"))
     }
 }

@@ -23,6 +23,7 @@ use http_body_util::Full;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+use crate::attempts::Attempt;
 use crate::cause::Cause;
 use crate::check::CHECK_TIMEOUT;
 use crate::configuration::Configuration;
@@ -109,11 +110,15 @@ impl Gateway {
         let target = head.uri.path_and_query().cloned().unwrap_or(PathAndQuery::from_static("/"));
         let Some((index, node, call)) = self.node_of(target.as_str()) else { return Failure::NoSuchCall.response() };
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
+        let attempt = Attempt::begin(&head.method, call, &node.attempts);
         let response = self.pass_on(node, call, Request::from_parts(head, body), caller, places).await;
         let mut response = response.unwrap_or_else(Failure::response);
         let call = Call { node: index, target: call, public_host: public_host.as_deref() };
         self.references.translate(response.headers_mut(), call);
         node.calls.count(response.status());
+        if let Some(attempt) = attempt {
+            attempt.end(response.status());
+        }
         response
     }
 
@@ -132,6 +137,11 @@ impl Gateway {
     /// See [`Node::watch`].
     pub fn watch(&self, node: &Node) -> impl Future<Output = ()> + use<> {
         node.clone().watch(self.rules.added.clone())
+    }
+
+    /// See [`Node::ask_for_view`].
+    pub fn ask_for_view(&self, node: &Node) -> impl Future<Output = ()> + use<> {
+        node.clone().ask_for_view(self.rules.added.clone())
     }
 
     /// Returns the node that a target such as `/node/1/api/health` names, with its index and the rest of the target.

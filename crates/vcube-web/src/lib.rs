@@ -3,7 +3,8 @@
 //!
 //! ```text
 //! server: connections, TLS, limits ─▶ responder ─┬─ /node/0/…, /node/1/…   gateway: calls of the contract, to the nodes
-//!                                                ├─ /health, /readyz, …    node: the gateway's own health checks
+//!                                                ├─ /health, /readyz, …    observer: what the monitor makes of the checks
+//!                                                ├─ /status.json           record: what has happened
 //!                                                ├─ /gateways.json         siblings: the checks of the other gateways
 //!                                                └─ everything else        files: the site; siblings: another build
 //! ```
@@ -23,11 +24,16 @@
 //! | [`gateway`], `failure`, `cause` | passes a call to its node, and answers in place of a node that does not, with the reason |
 //! | `headers` | which headers are passed on in either direction |
 //! | `upstream` | the connections to a node |
-//! | `check`, `node`, `metrics` | health checks, and what Prometheus reads |
+//! | `check`, `node`, `attempts` | the evidence: health checks, reports on peers, and the outcomes of bookings |
+//! | `observer` | runs the crate `monitor` on that evidence, and logs what changes |
+//! | `record` | keeps and publishes the history |
+//! | `metrics` | what Prometheus reads |
 //! | `maintenance` | which nodes are out of service |
 
+mod attempts;
 mod cause;
 mod check;
+mod clock;
 pub mod configuration;
 pub mod contract;
 mod cors;
@@ -38,8 +44,10 @@ mod headers;
 mod maintenance;
 mod metrics;
 mod node;
+mod observer;
 pub mod program;
 mod proxies;
+mod record;
 mod request;
 mod responder;
 pub mod server;

@@ -28,8 +28,8 @@ pub fn of(nodes: &[Node]) -> Vec<bool> {
 
 fn in_cluster(nodes: &[Health]) -> Vec<bool> {
     // A node without a quorum may have missed a change. If none is up, the one that was heard last knows best.
-    let standing = |node: &Health| match node.verdict.report() {
-        Some(report) => (true, report.quorum != Some(false), None),
+    let standing = |node: &Health| match node.report() {
+        Some(report) => (true, report.raft.quorum != Some(false), None),
         None => (false, false, node.heard_at),
     };
     let best = nodes.iter().map(standing).max();
@@ -42,7 +42,7 @@ fn in_cluster(nodes: &[Health]) -> Vec<bool> {
     let unknown_are_listed = listed.iter().filter(|id| !ids.contains(id)).count() >= nodes.len() - ids.len();
     let is_listed = |node: &Health| match &node.last_report.id {
         Some(id) => listed.contains(id),
-        None => unknown_are_listed && node.verdict.report().is_none(),
+        None => unknown_are_listed && node.report().is_none(),
     };
     nodes.iter().map(|node| is_listed(node) || (is_believed(node) && node.last_report.is_marked)).collect()
 }

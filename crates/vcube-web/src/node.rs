@@ -1,22 +1,26 @@
-//! What the gateway knows about a node. Readiness, the log and the metrics come from its own health checks, because a
-//! visitor's call can fail for reasons of its own, and at night there is none. Calls are passed on whatever they show.
+//! What the gateway finds out about a node. The monitor judges it by the gateway's own checks, because a visitor's call can
+//! fail for reasons of its own, and at night there is none. Calls are passed on whatever they show.
+
+pub mod view;
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use axum::http::{HeaderMap, Response, StatusCode};
+use failover::{FailureReason, HealthReport, Role, Timestamp};
+use monitor::NodeFacts;
 use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
-use crate::check::{self, CHECK_EVERY, Fault, Verdict};
+use crate::attempts::Attempts;
+use crate::check::{self, CHECK_EVERY, Fault};
 use crate::configuration::NodeAddress;
 use crate::upstream::{Connector, Upstream};
-use crate::{headers, locked, maintenance};
+use crate::{clock, headers, locked, maintenance};
+use view::View;
 
-const HEALTH_PATH: &str = "/api/health";
-/// The roles that a node may report.
-pub const ROLES: [&str; 4] = ["leader", "follower", "candidate", "learner"];
+pub const HEALTH_PATH: &str = "/api/health";
 
 #[derive(Clone)]
 pub struct Node {
@@ -26,11 +30,17 @@ pub struct Node {
     pub is_taken_out: bool,
     pub upstream: Arc<Upstream>,
     pub calls: Arc<Calls>,
+    /// Those that the observer has not taken yet.
+    pub attempts: Arc<Mutex<Attempts>>,
+    /// The latest, unless the observer has taken it.
+    pub view: Arc<Mutex<Option<View>>>,
     /// The connection of the checks, which no call uses.
     probe: Arc<Upstream>,
     health: Arc<Mutex<Health>>,
     /// Locked during a check.
     checking: Arc<tokio::sync::Mutex<()>>,
+    /// Locked during a request for the view.
+    asking: Arc<tokio::sync::Mutex<()>>,
 }
 
 /// The number of calls by the class of their status, from 2xx to 5xx.
@@ -40,7 +50,9 @@ pub struct Calls([AtomicU64; 4]);
 /// What the checks of a node have shown.
 #[derive(Clone, Default)]
 pub struct Health {
-    pub verdict: Verdict<Report>,
+    pub facts: NodeFacts,
+    /// Why the last check has failed.
+    pub fault: Option<Fault>,
     /// The duration of the last check.
     pub duration: Duration,
     /// What the node has said when it last passed a check, and when that was.
@@ -58,8 +70,9 @@ pub struct Health {
 /// What a node says about itself. A backend may leave out any of it.
 #[derive(Clone, Default)]
 pub struct Report {
-    pub role: Option<&'static str>,
-    pub quorum: Option<bool>,
+    pub raft: HealthReport,
+    /// Whether it offers its view of the others.
+    has_view: bool,
     pub id: Option<String>,
     pub cluster_id: Option<String>,
     /// The ids of the nodes in maintenance.
@@ -86,6 +99,9 @@ impl Node {
                 upstream,
                 probe,
                 calls: Arc::default(),
+                attempts: Arc::default(),
+                view: Arc::default(),
+                asking: Arc::default(),
                 health: Arc::default(),
                 checking: Arc::default(),
             },
@@ -122,7 +138,7 @@ impl Node {
         self.check(headers, Duration::ZERO).await;
     }
 
-    /// Checks the node, unless the last check is younger than `max_age`, and logs what has changed. The request carries `headers`.
+    /// Checks the node, unless the last check is younger than `max_age`. The request carries `headers`.
     pub async fn check(self, headers: HeaderMap, max_age: Duration) {
         let is_recent = || locked(&self.health).checked_at.is_some_and(|checked_at| checked_at.elapsed() < max_age);
         if is_recent() {
@@ -132,16 +148,25 @@ impl Node {
         if is_recent() {
             return;
         }
-        let began = Instant::now();
+        let began = clock::now();
         let Some(answer) = check::ask(&self.probe, HEALTH_PATH, headers).await else { return };
-        let change = locked(&self.health).record(answer, began.elapsed());
-        let (label, address) = (&self.label, &self.upstream.address);
-        match change {
-            Some(Ok(())) => tracing::info!("Node {label} ({address}) is up."),
-            Some(Err(Fault { detail, .. })) => {
-                tracing::warn!("Node {label} ({address}) {detail}. It is checked at {address}{HEALTH_PATH}")
-            }
-            None => {}
+        let mut health = locked(&self.health);
+        health.record(answer, began);
+        if !health.last_report.has_view {
+            *locked(&self.view) = Some(View::of_check(health.facts.has_passed(), began));
+        }
+    }
+
+    /// Asks for the node's view of the others, if it has one. That takes the way of a call, and so shows whether calls work.
+    pub async fn ask_for_view(self, headers: HeaderMap) {
+        let Ok(_asking) = self.asking.try_lock() else { return };
+        if !locked(&self.health).last_report.has_view {
+            return;
+        }
+
+        let began = clock::now();
+        if let Some(answer) = check::ask(&self.upstream, view::PATH, headers).await {
+            *locked(&self.view) = Some(View::new(answer.ok(), began));
         }
     }
 }
@@ -151,16 +176,24 @@ impl Report {
         let (head, body) = response.into_parts();
         // A node that limits its callers is working.
         if !head.status.is_success() && head.status != StatusCode::TOO_MANY_REQUESTS {
-            return Err(Fault::new(format!("{HEALTH_PATH} answers {}", head.status)));
+            return Err(Fault::of_status(HEALTH_PATH, head.status));
         }
         if head.status.is_success() && headers::media_type(&head.headers).eq_ignore_ascii_case("text/html") {
-            return Err(Fault::new(format!("{HEALTH_PATH} answers with a web page")));
+            return Err(Fault::new(FailureReason::Malformed, format!("{HEALTH_PATH} answers with a web page")));
         }
-        let role =
-            body["role"].as_str().and_then(|role| ROLES.into_iter().find(|name| name.eq_ignore_ascii_case(role)));
-        Ok(Self {
-            role,
+
+        let role = body["role"].as_str().unwrap_or_default();
+        let raft = HealthReport {
+            role: Role::ALL.into_iter().find(|known| known.as_str().eq_ignore_ascii_case(role)),
+            term: body["term"].as_u64(),
             quorum: body["quorum"].as_bool(),
+            commit_index: body["commitIndex"].as_u64(),
+            last_applied: body["lastApplied"].as_u64(),
+            ..HealthReport::default()
+        };
+        Ok(Self {
+            raft,
+            has_view: body["features"].as_array().into_iter().flatten().any(|feature| feature == "cluster-view"),
             id: id(&body["nodeId"]),
             cluster_id: id(&body["clusterId"]),
             maintenance: body["maintenance"].as_array().into_iter().flatten().filter_map(id).collect(),
@@ -175,28 +208,19 @@ fn id(value: &Value) -> Option<String> {
 }
 
 impl Health {
-    /// Returns whether the node answers, with or without a quorum, or else why not.
-    pub fn answers(&self) -> Result<(), Fault> {
-        if self.reports_error || self.verdict.report().is_some() { Ok(()) } else { self.can_serve() }
+    /// Returns whether the node answers, with or without a quorum.
+    pub fn answers(&self) -> bool {
+        self.reports_error || self.report().is_some()
     }
 
-    /// Returns whether the node can serve bookings, or else why not, as the end of a sentence about it.
-    pub fn can_serve(&self) -> Result<(), Fault> {
-        match &self.verdict.believed {
-            None => Err(Fault::new("has not been checked".into())),
-            Some(Err(Fault { public, detail })) => {
-                Err(Fault { public: format!("is down: {public}"), detail: format!("is down: {detail}") })
-            }
-            Some(Ok(Report { quorum: Some(false), .. })) => Err(Fault::new("has no quorum".into())),
-            Some(Ok(_)) => Ok(()),
-        }
+    /// Returns what the node has reported, while it is up.
+    pub fn report(&self) -> Option<&Report> {
+        self.facts.is_up()?.then_some(&self.last_report)
     }
 
-    /// Records a check. If the node's state has changed, returns [`Health::can_serve`].
-    fn record(&mut self, answer: Result<Response<Value>, Fault>, duration: Duration) -> Option<Result<(), Fault>> {
-        let state = |health: &Self| (health.verdict.believed.as_ref().map(Result::is_ok), health.can_serve().is_ok());
-        let before = state(self);
-        (self.duration, self.checked_at) = (duration, Some(Instant::now()));
+    fn record(&mut self, answer: Result<Response<Value>, Fault>, began: Timestamp) {
+        let now = clock::now();
+        (self.duration, self.checked_at) = (now.since(began), Some(Instant::now()));
         // A proxy in front of a dead node has these statuses too, but no JSON.
         self.reports_error = answer
             .as_ref()
@@ -204,10 +228,10 @@ impl Health {
         let result = answer.and_then(Report::read);
         match &result {
             Ok(report) => (self.last_report, self.heard_at) = (report.clone(), self.checked_at),
-            Err(_) => self.interruptions += u64::from(self.verdict.has_passed() && !self.is_in_maintenance),
+            Err(_) => self.interruptions += u64::from(self.facts.has_passed() && !self.is_in_maintenance),
         }
-        self.verdict.record(result);
-        (state(self) != before).then(|| self.can_serve())
+        self.facts.record_check(result.as_ref().map(|report| &report.raft).map_err(|fault| fault.reason), began, now);
+        self.fault = result.err();
     }
 }
 
@@ -238,7 +262,10 @@ mod tests {
 
         fn and_after(mut self, bodies: &[Option<Value>]) -> Self {
             for body in bodies {
-                self.record(body.clone().map(Response::new).ok_or(Fault::new("refused".into())), Duration::ZERO);
+                self.record(
+                    body.clone().map(Response::new).ok_or(Fault::new(FailureReason::Network, "refused".into())),
+                    clock::now(),
+                );
             }
             self
         }
@@ -254,7 +281,7 @@ mod tests {
             let (mut connection, _) = listener.accept().await.unwrap();
             let _ = connection.read(&mut [0; 1_024]).await.unwrap();
             connection.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n{}").await.unwrap();
-            while !node.health().verdict.has_passed() {
+            while !node.health().facts.has_passed() {
                 tokio::task::yield_now().await;
             }
             if crashes {
@@ -277,22 +304,9 @@ mod tests {
     }
 
     #[test]
-    fn each_change_is_reported_once_and_a_single_failure_is_none() {
-        let up = |quorum: Option<bool>| Ok(Response::new(serde_json::json!({ "quorum": quorum })));
-        let down = |reason: &str| Err(Fault::new(reason.to_owned()));
-        let checks = [
-            (up(None), Some(Ok(()))),
-            (down("once"), None),
-            (up(Some(true)), None),
-            (up(Some(false)), Some(Err(Fault::new("has no quorum".into())))),
-            (down("first"), None),
-            (down("second"), Some(Err(Fault::new("is down: second".into())))),
-            (down("third"), None),
-            (up(Some(true)), Some(Ok(()))),
-        ];
-        let mut health = Health::default();
-        for (index, (result, change)) in checks.into_iter().enumerate() {
-            assert_eq!(health.record(result, Duration::ZERO), change, "{index}");
-        }
+    fn a_node_that_was_up_is_down_after_two_failures_in_a_row() {
+        let checks = [None, Some(Value::Null), None, Some(Value::Null), None, None];
+        let states: Vec<_> = (1..=checks.len()).map(|count| Health::after(&checks[..count]).answers()).collect();
+        assert_eq!(states, [false, true, true, true, true, false]);
     }
 }

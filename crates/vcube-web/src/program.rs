@@ -16,6 +16,7 @@ use tokio::sync::watch;
 use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
 
 use crate::proxies::TrustedProxies;
+use crate::record::Record;
 use crate::server::places::MAX_REFUSALS;
 use crate::server::{MAX_CONNECTIONS, Options};
 use crate::{Configuration, Server, upstream};
@@ -112,8 +113,13 @@ async fn run(arguments: Arguments, site: Site) -> Result<(), Error> {
         (arguments.files(site)?, arguments.configuration()?, arguments.certificate()?);
     configuration.warnings.iter().for_each(|warning| tracing::warn!("{warning}"));
     let max_connections = max_connections(&arguments, &configuration)?;
-    let options =
-        Options { max_connections, trusted_proxies: TrustedProxies(arguments.trusted_proxies.clone()), drain: DRAIN };
+    let record = (!arguments.no_record).then(|| Record::open(arguments.state.as_deref()));
+    let options = Options {
+        max_connections,
+        trusted_proxies: TrustedProxies(arguments.trusted_proxies.clone()),
+        drain: DRAIN,
+        record,
+    };
     let (end, ending) = watch::channel(false);
     let tls = certificate.as_ref().map(|certificate| certificate.acceptor.clone());
     let server = Server::with_options(files, &configuration, tls, ending, options)?;

@@ -13,23 +13,25 @@ use axum::response::{IntoResponse as _, Response};
 use site_build::service_worker::is_named_by_content;
 use tokio::sync::watch;
 
-use crate::check::Fault;
 use crate::cors::Cors;
 use crate::failure::Failure;
 use crate::gateway::{self, Gateway};
-use crate::node::Health;
 use crate::proxies::Caller;
+use crate::record::publish;
 use crate::server::Shared;
 use crate::siblings::{self, Sibling, builds};
-use crate::{Configuration, Files};
+use crate::{Configuration, Files, locked};
 
 /// The page may be part of no other, and connects only to this server and to the gateways that follow.
 const PAGE_POLICY: &str = "frame-ancestors 'none'; connect-src 'self'";
 /// A probe repeats a check that is older, which happens only if nobody checks the nodes regularly.
 const MAX_CHECK_AGE: Duration = Duration::from_secs(5);
 
-/// What a probe asks of at least one node.
-type Condition = fn(&Health) -> Result<(), Fault>;
+#[derive(Clone, Copy)]
+enum Probe {
+    Ready,
+    Health,
+}
 
 pub struct Responder {
     pub gateway: Gateway,
@@ -96,10 +98,12 @@ impl Responder {
         }
         let mut response = match head.uri.path() {
             "/healthz" => state(StatusCode::OK, "ok".into()),
-            "/readyz" => Box::pin(self.probe(shared, Health::answers, "ready")).await,
-            "/health" => Box::pin(self.probe(shared, Health::can_serve, "ok")).await,
+            "/readyz" => Box::pin(self.probe(shared, Probe::Ready, "ready")).await,
+            "/health" => Box::pin(self.probe(shared, Probe::Health, "ok")).await,
+            status_record::PATH => Box::pin(publish::respond(&shared.observer, &head)).await,
             siblings::REPORT_PATH => {
-                ([(CACHE_CONTROL, "no-store")], Json(siblings::report(&self.siblings, &self.gateway.nodes)))
+                let booked_ago = locked(&shared.observer).booked_ago();
+                ([(CACHE_CONTROL, "no-store")], Json(siblings::report(&self.siblings, &self.gateway.nodes, booked_ago)))
                     .into_response()
             }
             _ => self.file(&head, caller, shared).await,
@@ -124,33 +128,26 @@ impl Responder {
         }
     }
 
-    /// Returns whether visitors should be sent to this server, or else why not. A cluster without a majority is no reason:
+    /// Returns whether visitors should be sent to this server. A cluster without a majority is no reason:
     /// it is the same for all gateways, and people can still read their tickets.
-    pub fn readiness(&self, shared: &Shared) -> Result<(), String> {
-        self.has_node(shared, Health::answers)
+    pub fn is_ready(&self, shared: &Shared) -> bool {
+        !shared.is_ending() && self.gateway.nodes.iter().any(|node| node.health().answers())
     }
 
-    /// Returns whether this server goes on and has a node that meets `condition`, or else why not.
-    fn has_node(&self, shared: &Shared, condition: Condition) -> Result<(), String> {
+    async fn probe(&self, shared: &Shared, probe: Probe, success: &str) -> Response {
         if shared.is_ending() {
-            return Err("The gateway is shutting down.".into());
+            return state(StatusCode::SERVICE_UNAVAILABLE, "The gateway is shutting down.".into());
         }
-        let mut reasons = String::from("No node can serve.");
-        for node in &self.gateway.nodes {
-            let Err(reason) = condition(&node.health()) else { return Ok(()) };
-            reasons.push_str(&format!("\nNode {} {}.", node.label, reason.public));
-        }
-        Err(reasons)
-    }
 
-    async fn probe(&self, shared: &Shared, condition: Condition, success: &str) -> Response {
-        if !shared.is_ending() {
-            self.gateway.check_nodes(MAX_CHECK_AGE).await;
+        self.gateway.check_nodes(MAX_CHECK_AGE).await;
+        let (observer, responder) = shared.observed();
+        let passes = responder.is_ready(shared) && (matches!(probe, Probe::Ready) || observer.status().can_serve);
+        if passes {
+            return state(StatusCode::OK, success.into());
         }
-        match self.has_node(shared, condition) {
-            Ok(()) => state(StatusCode::OK, success.into()),
-            Err(reason) => state(StatusCode::SERVICE_UNAVAILABLE, reason),
-        }
+
+        let conditions = observer.conditions(&responder.gateway.nodes);
+        state(StatusCode::SERVICE_UNAVAILABLE, format!("No node can serve.{conditions}"))
     }
 
     async fn file(&self, head: &Parts, caller: Caller, shared: &Shared) -> Response {

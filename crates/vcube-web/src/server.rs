@@ -9,7 +9,7 @@ mod visitor;
 
 use std::io;
 use std::pin::pin;
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use tokio::net::{TcpListener, TcpStream};
@@ -17,7 +17,9 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
+use crate::observer::Observer;
 use crate::proxies::TrustedProxies;
+use crate::record::Record;
 use crate::responder::Responder;
 use crate::{Configuration, Files, locked};
 use places::Places;
@@ -44,12 +46,14 @@ pub(crate) struct Options {
     pub trusted_proxies: TrustedProxies,
     /// How long the server goes on serving after it was asked to end, so that a load balancer learns of it first.
     pub drain: Duration,
+    pub record: Option<Record>,
 }
 
 /// What the connections of a server share.
 pub(crate) struct Shared {
     pub places: Arc<Places>,
     pub trusted_proxies: TrustedProxies,
+    pub observer: Mutex<Observer>,
     responder: Mutex<Arc<Responder>>,
     tls: Option<Mutex<TlsAcceptor>>,
     /// Becomes true when the server is asked to end.
@@ -70,7 +74,8 @@ impl Server {
         ending: watch::Receiver<bool>,
     ) -> io::Result<Self> {
         let trusted_proxies = TrustedProxies::default();
-        let options = Options { max_connections: MAX_CONNECTIONS, trusted_proxies, drain: Duration::ZERO };
+        let options =
+            Options { max_connections: MAX_CONNECTIONS, trusted_proxies, drain: Duration::ZERO, record: None };
         Self::with_options(files, configuration, tls, ending, options)
     }
 
@@ -86,6 +91,7 @@ impl Server {
         let shared = Shared {
             places: Places::new(options.max_connections),
             trusted_proxies: options.trusted_proxies,
+            observer: Mutex::new(Observer::new(options.record)),
             responder: Mutex::new(Arc::new(responder)),
             tls: tls.map(Mutex::new),
             ending,
@@ -147,6 +153,14 @@ impl Server {
 impl Shared {
     pub fn responder(&self) -> Arc<Responder> {
         locked(&self.responder).clone()
+    }
+
+    /// Returns the observer with a recent status, and the responder whose nodes that is about.
+    pub fn observed(&self) -> (MutexGuard<'_, Observer>, Arc<Responder>) {
+        let mut observer = locked(&self.observer);
+        let responder = self.responder();
+        observer.review_if_due(&responder.gateway.nodes, &responder.siblings);
+        (observer, responder)
     }
 
     /// Applies another configuration to the requests that follow.

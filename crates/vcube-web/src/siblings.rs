@@ -5,6 +5,7 @@ mod lineup;
 mod sibling;
 
 use std::io;
+use std::time::Duration;
 
 use serde_json::{Value, json};
 
@@ -27,11 +28,15 @@ pub fn of(configuration: &Configuration, known: &[Sibling]) -> io::Result<Vec<Si
     Ok(addresses.iter().map(sibling).collect())
 }
 
-/// Returns what this gateway has found out about each, for pages, and its `own` nodes, for the others.
-pub fn report(siblings: &[Sibling], nodes: &[Node]) -> Value {
+/// Returns what this gateway has found out about each, for pages, and its `own` nodes and last booking, for the others.
+pub fn report(siblings: &[Sibling], nodes: &[Node], booked_ago: Option<Duration>) -> Value {
     let entry = |sibling: &Sibling| {
         let Finding { state, nodes } = sibling.finding();
         json!({ "origin": sibling.origin, "state": state, "nodes": nodes })
     };
-    json!({ "gateways": siblings.iter().map(entry).collect::<Value>(), "own": Lineup::of(nodes) })
+    let mut report = json!({ "gateways": siblings.iter().map(entry).collect::<Value>(), "own": Lineup::of(nodes) });
+    if let Some(ago) = booked_ago {
+        report["bookedMsAgo"] = (ago.as_millis() as u64).into();
+    }
+    report
 }

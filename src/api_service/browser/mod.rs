@@ -1,5 +1,6 @@
 //! The service in a browser: the only folder under `api_service` that uses browser APIs.
 
+mod gateway_status;
 mod own_file;
 pub mod stream;
 
@@ -10,6 +11,7 @@ use failover_client::internal::browser as client;
 pub use crate::compat::browser::*;
 #[doc(hidden)]
 pub use client::{Fetch, Page, Reach, local_network, pause, test_node};
+pub(crate) use gateway_status::{StatusAnswer, gateway_status};
 pub use own_file::own_file;
 
 use super::failover::Duration;

@@ -1,6 +1,7 @@
 //! Taking a node out of service for everybody. Optional: a node lists the feature `maintenance`.
 
 use serde::Deserialize;
+use serde_json::json;
 
 use super::super::calls::load;
 use super::super::{ApiService, Call, lenient};
@@ -8,6 +9,7 @@ use super::wire;
 use crate::time::Moment;
 
 const MAINTENANCE: &str = "/api/cluster/maintenance";
+pub(crate) const MAX_REASON_CHARS: usize = 200;
 
 /// How far a node is in leaving or returning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,9 +43,17 @@ pub struct Absence {
     /// The name of the administrator who began it.
     #[serde(deserialize_with = "lenient::or_none")]
     pub by: Option<String>,
+    #[serde(deserialize_with = "lenient::or_none")]
+    reason: Option<String>,
 }
 
 impl Absence {
+    /// Returns what the administrator wrote for the others, within the contract's limit.
+    pub(crate) fn reason(&self) -> Option<String> {
+        let reason = self.reason.as_deref()?.trim();
+        (!reason.is_empty()).then(|| reason.chars().take(MAX_REASON_CHARS).collect())
+    }
+
     /// A state that this version does not know promises nothing.
     pub fn progress(&self) -> Progress {
         let known = [Progress::Ready, Progress::Returning].into_iter().find(|one| one.as_str() == self.state);
@@ -66,6 +76,11 @@ impl ApiService {
     /// Takes the node with this id out of service. The cluster refuses with 409 if that would cost the majority.
     pub fn begin_maintenance(self, node_id: &str) -> Call<Absences> {
         load(self.client().put(&format!("{MAINTENANCE}/{}", wire::path_part(node_id))).idempotent())
+    }
+
+    pub(crate) fn begin_maintenance_because(self, node_id: &str, reason: &str) -> Call<Absences> {
+        let request = self.client().put(&format!("{MAINTENANCE}/{}", wire::path_part(node_id)));
+        load(request.json(&json!({ "reason": reason })).idempotent())
     }
 
     pub fn end_maintenance(self, node_id: &str) -> Call<Absences> {

@@ -14,9 +14,13 @@ use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::api_service::endpoints::listed::Listed;
 use crate::api_service::endpoints::reservations::{NewReservation, Reservation};
 use crate::booking::seats::vehicle_name;
-use crate::browser::storage::keys;
+use crate::browser::storage::{Json, Key as StorageKey, keys};
 use crate::session::Ending;
 use crate::time::Moment;
+
+const ORDERS: StorageKey<Vec<Request>> = keys::ORDERS.typed();
+
+impl Json for Vec<Request> {}
 
 /// How often the state of the cluster is read while a booking waits for it, in milliseconds.
 const LOOK_MS: u32 = 250;
@@ -60,7 +64,7 @@ impl Orders {
         }
         self.follow_session();
         let Some(user) = self.session.user_id().filter(|_| self.user().is_none()) else { return };
-        let stored = keys::ORDERS.read_at(&user).unwrap_or_default();
+        let stored = ORDERS.read_at(&user).unwrap_or_default();
         self.driver.update_value(|driver| driver.user = Some(user));
         self.change(|ledger| ledger.restore(stored, Moment::now().0));
     }
@@ -183,5 +187,5 @@ impl Orders {
 }
 
 fn store(user: &str, orders: &Vec<Request>) {
-    if orders.is_empty() { keys::ORDERS.remove_at(user) } else { keys::ORDERS.write_at(user, orders) }
+    if orders.is_empty() { ORDERS.remove_at(user) } else { ORDERS.write_at(user, orders) }
 }

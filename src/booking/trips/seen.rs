@@ -11,9 +11,13 @@ use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::wire::WireTime;
 use crate::booking::seats::vehicle_name;
-use crate::browser::storage::keys;
+use crate::browser::storage::{Json, Key, keys};
 use crate::session::Session;
 use crate::time::Moment;
+
+const TRIPS_SEEN: Key<SeenTrips> = keys::TRIPS_SEEN.typed();
+
+impl Json for SeenTrips {}
 
 /// Maximum number of trips to remember.
 pub const KEPT: usize = 100;
@@ -120,11 +124,11 @@ impl SeenTrips {
 
     /// Returns `None` if nothing is stored, as in a browser that refuses to store anything.
     pub fn read(session: Session) -> Option<Self> {
-        session.read_own(keys::TRIPS_SEEN)
+        session.read_own(TRIPS_SEEN)
     }
 
     pub fn store(&self, session: Session) {
-        session.write_own(keys::TRIPS_SEEN, self);
+        session.write_own(TRIPS_SEEN, self);
     }
 
     /// Returns what has changed since the trip was last seen, or since it was booked on another device.

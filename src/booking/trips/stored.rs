@@ -6,9 +6,14 @@ use super::record::{Record, Records};
 use super::trip::Trip;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::auth::UserRole;
-use crate::browser::storage::{Key, keys};
+use crate::browser::storage::{Json, Key, keys};
 use crate::session::Session;
 use crate::time::Moment;
+
+const TICKETS: Key<StoredTickets> = keys::TICKETS.typed();
+const KEPT_TICKETS: Key<StoredTickets> = keys::KEPT_TICKETS.typed();
+
+impl Json for StoredTickets {}
 
 /// Maximum number of trips to store, the next ones first.
 const MAX_TRIPS: usize = 20;
@@ -66,7 +71,7 @@ pub fn traveller(session: Session) -> Option<String> {
 }
 
 fn key(session: Session) -> Key<StoredTickets> {
-    if session.is_kept() { keys::KEPT_TICKETS } else { keys::TICKETS }
+    if session.is_kept() { KEPT_TICKETS } else { TICKETS }
 }
 
 #[cfg(test)]

@@ -83,6 +83,11 @@ impl<T> Key<T> {
 }
 
 impl Key {
+    /// Returns the key of the same value as a `T`.
+    pub const fn typed<T: Format>(self) -> Key<T> {
+        Key::new(self.area, self.name, self.owner)
+    }
+
     /// Follows a value in `localStorage`, also when another tab changes it. Returns it, its setter, and a function that deletes it.
     pub fn watch(self) -> (Signal<String>, WriteSignal<String>, impl Fn() + Clone) {
         use_local_storage::<String, FromToStringCodec>(self.name)

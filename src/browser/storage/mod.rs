@@ -7,7 +7,7 @@ mod key;
 pub(crate) mod keys;
 mod tests;
 
-pub(crate) use key::{Format, Key};
+pub(crate) use key::{Format, Json, Key};
 
 /// The storage area of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -10,11 +10,11 @@ use super::situation::Situation;
 use super::situation::store::failing_calls;
 use crate::api_service::ApiService;
 use crate::api_service::failover::NodeState;
-use crate::hooks::RECONNECTS_WITHIN;
 use crate::incidents::alerts::{Alerts, keep_pending, mark_icon, minute_of_day, notify, pending_for};
 use crate::incidents::log::SETTLES_WITHIN;
 use crate::situation::store::SituationStore;
 use crate::store::cluster::ClusterStore;
+use monitor::RECONNECTS_WITHIN;
 pub use schedule::{Alert, AlertSchedule};
 use schedule::{Evidence, Trouble};
 

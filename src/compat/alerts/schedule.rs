@@ -1,8 +1,8 @@
 //! Decides which alerts are sent and when. This module is pure: the time is passed in.
 
 use crate::api_service::failover::{Duration, Timestamp};
-use crate::hooks::RECONNECTS_WITHIN;
 use crate::situation::{Kind, News, Situation};
+use monitor::RECONNECTS_WITHIN;
 
 /// The interval at which a pending alert is reconsidered, because quiet hours may have ended.
 const QUIET_LOOK: Duration = Duration::from_secs(60);

@@ -10,8 +10,8 @@ use crate::api_service::failover::{ClusterMode, NodeState, Timestamp};
 use crate::situation::Kind;
 use crate::situation::finding::{Finding, Party};
 use crate::situation::verdict::Verdict;
-use crate::store::cluster::standing::majority;
 pub use crate::store::cluster::{Leader, Overview, Standing};
+use monitor::majority;
 
 /// What is the matter. Nodes are identified by their positions in the list.
 #[derive(Clone, Debug, PartialEq, Eq)]

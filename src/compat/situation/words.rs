@@ -9,8 +9,8 @@ use crate::i18n::status::status;
 use crate::i18n::template::capitalised;
 use crate::situation::words::{names, with_article};
 use crate::situation::{Kind, News, Situation};
-use crate::store::cluster::standing::majority;
 use crate::words::{count, node_name, whole_seconds};
+use monitor::majority;
 
 pub fn headline(situation: &Situation, now: Timestamp) -> String {
     headline_in(situation, &Circumstances::default(), now)

@@ -4,20 +4,22 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Monitor, NodeFacts, Observation, Pace, Sight, Status};
+use monitor::{Attention, Monitor, NodeFacts, Observation, Pace, Sight, Status};
 
 use super::watch::{WATCHED, Watch, use_watch};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::components::nodes_monitor::use_pause_ms;
-use crate::hooks::use_visibility;
+use crate::hooks::{use_timer, use_visibility};
+use crate::incidents::shared::SharedRecord;
+use crate::incidents::store::IncidentStore;
 use crate::session::Session;
 use crate::situation::opinion::{ASK_EVERY, ReportStatus};
 use crate::situation::store::SituationStore;
 use crate::store::cluster::ClusterStore;
 
-/// How often the nodes are asked while something is wrong, if automatic refresh is off or the page is hidden.
-const IN_BACKGROUND: Duration = Duration::from_secs(30);
+/// How often a node that gives no report is asked for one while all is calm.
+const ASK_AGAIN_AFTER: Duration = Duration::from_secs(30);
 /// The least time between the health checks that the monitor asks for.
 const CHECK_AFTER: Duration = Duration::from_millis(1_500);
 
@@ -35,6 +37,20 @@ impl Watch {
     pub(crate) fn run(self, watches_while_hidden: Signal<bool>) {
         let visible = use_visibility();
         let pause_ms = use_pause_ms();
+        let attention = Memo::new(move |_| match pause_ms.get() {
+            _ if !visible.get() => Attention::Hidden,
+            _ if self.situation.close_watchers.get() > 0 => Attention::Close,
+            0 => Attention::Off,
+            pause_ms => Attention::Every(Duration::from_millis(pause_ms.into())),
+        });
+
+        let record = expect_context::<IncidentStore>().shared;
+        let role = expect_context::<Session>().role().get_untracked();
+        if matches!(role, Some(UserRole::Admin | UserRole::Researcher)) {
+            let interval = Signal::derive(move || self.situation.status.read().interval(attention.get()));
+            record.follow(self.api, self.situation, interval);
+        }
+
         // What is created in an effect ends when it runs again, so each list of nodes has a monitor of its own.
         Effect::new(move |_| {
             let nodes = self.store.nodes().with(Vec::len);
@@ -43,7 +59,7 @@ impl Watch {
                 last_round: None,
                 requests: vec![Request::Idle; nodes],
             };
-            Driver { watch: self, state: StoredValue::new(state), visible, watches_while_hidden, pause_ms }.start();
+            Driver { watch: self, state: StoredValue::new(state), attention, watches_while_hidden, record }.start();
         });
         on_cleanup(move || {
             self.situation.status.try_set(Status::default());
@@ -56,9 +72,9 @@ impl Watch {
 struct Driver {
     watch: Watch,
     state: StoredValue<State>,
-    visible: Signal<bool>,
+    attention: Memo<Attention>,
     watches_while_hidden: Signal<bool>,
-    pause_ms: Memo<u32>,
+    record: SharedRecord,
 }
 
 struct State {
@@ -81,31 +97,30 @@ impl Driver {
         let Watch { store, situation, .. } = self.watch;
         Effect::new(move |_| {
             store.track();
-            situation.close_watchers.track();
+            self.attention.track();
             let sight = self.sight();
             untrack(|| {
                 self.handle(facts(store).chain([Observation::Sight(sight)]).collect());
                 self.ask_if_due(Duration::ZERO);
             });
         });
+        Effect::new(move |_| self.handle(vec![self.record.observation(self.watch.api)]));
         Effect::watch(move || situation.refreshed.track(), move |(), _, _| self.ask_all(), false);
 
         let tick = move || {
             self.handle(Vec::new());
-            if situation.close_watchers.get() > 0 && self.visible.get() {
+            if self.attention.get() == Attention::Close {
                 // Opinions grow old even while no answer arrives.
                 situation.set_reports(Some(self.watch.combine()));
             }
             // Timers are not exact, and a round must not slip to the next tick.
             self.ask_if_due(ASK_EVERY / 2);
         };
-        if let Ok(timer) = set_interval_with_handle(move || untrack(tick), ASK_EVERY) {
-            on_cleanup(move || timer.clear());
-        }
+        use_timer(ASK_EVERY, tick);
     }
 
     fn sight(self) -> Sight {
-        if !self.visible.get() && !self.watches_while_hidden.get() {
+        if self.attention.get() == Attention::Hidden && !self.watches_while_hidden.get() {
             return Sight::Paused;
         }
         if self.watch.store.overview().read().local_fault.is_some() {
@@ -131,23 +146,8 @@ impl Driver {
     /// Returns the time between two rounds; `None` if there are to be none.
     fn interval(self) -> Option<Duration> {
         let status = self.watch.situation.status.read();
-        let is_close = self.watch.situation.close_watchers.get() > 0 && self.visible.get();
-        if status.sight != Sight::Clear || (status.nodes.len() > WATCHED && !is_close) {
-            return None;
-        }
-
-        let is_refreshing = self.visible.get() && self.pause_ms.get() > 0;
-        let is_unchecked = status.may_fail().is_none();
-        match status.pace {
-            _ if is_close || is_unchecked => Some(ASK_EVERY),
-            Pace::Deciding => Some(ASK_EVERY),
-            Pace::Troubled if is_refreshing => Some(ASK_EVERY),
-            Pace::Troubled => Some(IN_BACKGROUND),
-            Pace::Calm if is_refreshing => Some(Duration::from_millis(self.pause_ms.get().into())),
-            Pace::Calm if self.visible.get() => None,
-            // Alerts are on.
-            Pace::Calm => Some(IN_BACKGROUND * 2),
-        }
+        let attention = self.attention.get();
+        status.interval(attention).filter(|_| status.nodes.len() <= WATCHED || attention == Attention::Close)
     }
 
     fn ask_if_due(self, tolerance: Duration) {
@@ -214,7 +214,7 @@ impl State {
         let is_due = match self.requests.get(node) {
             None | Some(Request::InFlight) => false,
             Some(Request::Unsupported(at)) => {
-                self.monitor.status().pace != Pace::Calm || now.since(*at) >= IN_BACKGROUND
+                self.monitor.status().pace != Pace::Calm || now.since(*at) >= ASK_AGAIN_AFTER
             }
             Some(Request::Idle) => true,
         };

@@ -1,5 +1,6 @@
 //! The situation of the cluster in a box at the top of a page: what travellers experience, why, and the one thing to do.
 
+use failover::Duration;
 use leptos::prelude::*;
 use monitor::{Bookings, Key, Status};
 
@@ -8,8 +9,11 @@ use super::{LostGateways, use_watch};
 use crate::api_service::ApiService;
 use crate::components::reconnect::{Reconnect, is_connection_lost};
 use crate::hooks::use_now;
+use crate::i18n::record::record;
 use crate::i18n::situation::situation as texts;
 use crate::incidents::clock::ProblemClock;
+use crate::incidents::shared::SharedRecord;
+use crate::incidents::store::IncidentStore;
 use crate::routes::AppRoute;
 use crate::situation::Kind;
 use crate::situation::finding::{Finding, Party};
@@ -18,6 +22,7 @@ use crate::situation::sentence::{self, after_bookings, explanation, margin, tall
 use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
 use crate::store::cluster::ClusterStore;
+use crate::words::age;
 
 /// The box. Its size does not depend on the situation, so that nothing below it moves.
 #[component]
@@ -35,13 +40,9 @@ pub fn SituationBox(
     let also_lost =
         Memo::new(move |_| gateways.sentence().filter(|_| !gateways.are_the_only_trouble()).map(|lost| lost + " "));
     let kind = Memo::new(move |_| gateways.kind());
-    let tick = use_now(1_000);
-    let title = Memo::new(move |_| {
-        tick.track();
-        match gateways.sentence().filter(|_| gateways.are_the_only_trouble()) {
-            Some(lost) => after_bookings(&now.read(), &lost),
-            None => sentence::title(&now.read(), &|problem| clock.lasted(problem)),
-        }
+    let title = Memo::new(move |_| match gateways.sentence().filter(|_| gateways.are_the_only_trouble()) {
+        Some(lost) => after_bookings(&now.read(), &lost),
+        None => sentence::title(&now.read(), &|problem| clock.lasted(problem)),
     });
     let status = Memo::new(move |_| now.with(tally));
     let watch = use_watch();
@@ -55,6 +56,8 @@ pub fn SituationBox(
         if gateways.are_the_only_trouble() { gateways.advice().to_owned() } else { explanation(&now) }
     });
     let figure = move |read: fn(&Status) -> Option<usize>| move || now.with(read).map(|value| value.to_string());
+    let shared = expect_context::<IncidentStore>().shared;
+    let has_record = Memo::new(move |_| shared.history.read().is_some());
     let way = situation.select(move |now| way_out(now, expert));
     view! {
         // A browser's translation feature replaces text nodes, which then would no longer be updated.
@@ -101,6 +104,7 @@ pub fn SituationBox(
                         {why}
                     </span>
                 </p>
+                {move || has_record.get().then(|| last_booking(api, shared))}
             </div>
             {move || {
                 let lost = store.overview().with(is_connection_lost);
@@ -108,6 +112,17 @@ pub fn SituationBox(
             }}
         </section>
     }
+}
+
+/// Renders how long ago a gateway saw a booking succeed.
+fn last_booking(api: ApiService, shared: SharedRecord) -> impl IntoView {
+    let now = use_now(1_000);
+    let words = move || {
+        let Some(at_ms) = shared.sources.read().last_booking_ms else { return record().no_booking.to_owned() };
+        let ago = Duration::from_millis((api.wall_clock_ms(now.get()) as u64).saturating_sub(at_ms));
+        record().last_booking.fill([&age(ago)])
+    };
+    view! { <p class="last-booking" data-testid="last-booking">{words}</p> }
 }
 
 /// Returns whether the findings of the matrix say all that the monitor does, and nothing else.

@@ -9,10 +9,12 @@ use wasm_bindgen::JsCast;
 
 use super::node_row::{NodeRow, RowContext};
 use super::view_order::{MANY, StateFilter, ordered, window};
+use crate::api_service::failover::NodeState;
 use crate::config::topology;
 use crate::hooks::{use_query_value, use_set_query_value};
 use crate::i18n::format;
 use crate::i18n::monitor::{MonitorText, monitor};
+use crate::situation::condition::appearance;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::words::node_name;
 
@@ -28,6 +30,8 @@ const SEEN_AT_FIRST: f64 = 640.0;
 #[derive(Clone, Copy)]
 struct ListState {
     store: ClusterStore,
+    /// The condition of each node, by which it is sorted and filtered.
+    states: Memo<Vec<NodeState>>,
     filter: Memo<StateFilter>,
     text: RwSignal<String>,
     /// Whether the pointer or the focus is on a row. The order of the rows is then kept.
@@ -49,6 +53,7 @@ pub fn NodeList(
         Memo::new(move |_| asked.with(|asked| asked.as_deref().and_then(StateFilter::parse)).unwrap_or_default());
     let state = ListState {
         store,
+        states: row.situation.select(|status| status.nodes.iter().map(appearance).collect()),
         filter,
         text: RwSignal::new(String::new()),
         held: RwSignal::new(false),
@@ -116,7 +121,7 @@ pub fn NodeList(
 impl ListState {
     /// Returns the nodes to display, in order.
     fn order(self) -> Memo<Vec<NodeHandle>> {
-        let states = self.store.states();
+        let states = self.states;
         // The filter at the time of the last sorting. Held rows keep their positions until it changes.
         let made_for = StoredValue::new((StateFilter::All, String::new(), 0_usize));
         Memo::new(move |before: Option<&Vec<NodeHandle>>| {
@@ -174,7 +179,7 @@ fn filters(state: ListState) -> impl IntoView {
     });
     let choices = StateFilter::ALL.map(|choice| {
         let count = Memo::new(move |_| {
-            state.store.states().with(|states| states.iter().filter(|state| choice.admits(**state)).count())
+            state.states.with(|states| states.iter().filter(|state| choice.admits(**state)).count())
         });
         let words = move || {
             let text = monitor();

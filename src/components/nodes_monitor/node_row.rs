@@ -19,7 +19,7 @@ use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
 use crate::incidents::clock::ProblemClock;
-use crate::situation::condition::problem_names;
+use crate::situation::condition::{excused, problem_names};
 use crate::situation::store::SituationStore;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::words::{age, checks_summary, duration, identity_words, is_stale, node_name, reason, slower_than};
@@ -183,14 +183,15 @@ fn condition(
     stale: Memo<bool>,
     service: Memo<Option<Status>>,
 ) -> impl IntoView + use<> {
-    let RowContext { clock, on_reset, .. } = cells.row;
+    let RowContext { clock, on_reset, service: controls, .. } = cells.row;
     let node = cells.node.clone();
     let detail = move || {
         if stale.get() && !node.with(|node| node.foreign) {
             return monitor().old_data.to_owned();
         }
-        if let Some(status) = service.get() {
-            return status.why.to_owned();
+        if let Some(service) = service.get() {
+            let why = Some(service.why.to_owned()).filter(|why| !why.is_empty());
+            return status.with(excused).into_iter().chain(why).collect::<Vec<_>>().join(", ");
         }
         if let Some(words) = node.with(identity_words) {
             return words;
@@ -205,6 +206,10 @@ fn condition(
         Some(service) => service.words.to_owned(),
         None => clock.condition(&status.read()),
     };
+    let planned_for = move || {
+        let reason = service.get().and_then(|_| controls.reason_of(index.get()))?;
+        Some(view! { <q class="maintenance-reason" data-testid="maintenance-reason" dir="auto">{reason}</q> })
+    };
     let has_failed = cells.is(|node| node.state.is_in_trouble() || node.slower.is_some());
     view! {
         <div class="node-condition">
@@ -213,6 +218,7 @@ fn condition(
                 {words}
             </span>
             <span class="node-reason">{detail}</span>
+            {planned_for}
             <button
                 type="button"
                 class="btn btn-quiet node-reset"

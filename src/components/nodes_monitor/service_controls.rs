@@ -5,12 +5,14 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Bookings, Contact};
+use monitor::Contact;
 
 use super::service::{Evidence, FORGOTTEN_AFTER, Status};
+use crate::api_service::endpoints::maintenance::MAX_REASON_CHARS;
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::api_service::{ApiError, ApiService, needs_upgrade};
 use crate::components::dialog::{Dialog, notice_dialog};
+use crate::components::field::{Field, FieldKind};
 use crate::config::topology;
 use crate::data::{Failure, Mutation};
 use crate::hooks::use_polling;
@@ -48,6 +50,8 @@ pub(super) struct ServiceControls {
     notices: NoticeStore,
     writes: Mutation,
     asked: RwSignal<Option<Asked>>,
+    /// What is typed as the reason. It stays after a refusal.
+    reason: RwSignal<String>,
 }
 
 impl ServiceControls {
@@ -64,6 +68,7 @@ impl ServiceControls {
             notices,
             writes: Mutation::new(),
             asked,
+            reason: RwSignal::default(),
         }
     }
 
@@ -88,6 +93,10 @@ impl ServiceControls {
             answers: contact != Contact::Lost,
         };
         evidence.status()
+    }
+
+    pub fn reason_of(self, index: usize) -> Option<String> {
+        self.store.reason_of(index, self.episodes)
     }
 
     fn is_by_file(self, url: &Arc<str>) -> bool {
@@ -127,17 +136,29 @@ impl ServiceControls {
         let Some(id) = untrack(|| self.store.id_of(index, self.situation)) else {
             return self.notices.error(text.unknown_id.fill([&name]));
         };
-        if self.situation.status.read_untracked().bookings == Bookings::No {
+        if self.situation.status.read_untracked().is_stopped() {
             self.notices.info(text.needs_majority);
         }
+
+        let reason =
+            Some(self.reason.get_untracked().trim().to_owned()).filter(|reason| takes_out && !reason.is_empty());
+        let request = match &reason {
+            Some(reason) => api.begin_maintenance_because(&id, reason),
+            None if takes_out => api.begin_maintenance(&id),
+            None => api.end_maintenance(&id),
+        };
         let call = async move {
-            let result = if takes_out { api.begin_maintenance(&id) } else { api.end_maintenance(&id) }.await;
+            let result = request.await;
             // The client learns of it as that of every other page does.
             spawn_local(async move { api.client().perform_health_check().await });
             result
         };
         self.writes.run(&index.to_string(), call, move |result| match result {
             Ok(absences) => {
+                if reason.is_some() && !absences.nodes.iter().any(|absence| absence.reason() == reason) {
+                    self.notices.info(text.reason_not_kept);
+                }
+                self.reason.try_set(String::new());
                 self.store.take(absences);
                 let words = if takes_out { text.taken_out.fill([&name]) } else { text.given_back.sentence([&name]) };
                 let is_down = |node: NodeHandle| node.with_untracked(|node| node.state.is_down());
@@ -176,7 +197,17 @@ impl ServiceControls {
         };
         let name = move || asked.get().map(|asked| node_name(asked.index)).unwrap_or_default();
         let close = Callback::new(move |()| asked.set(None));
-        let accept = move |()| asked.try_update(Option::take).flatten().into_iter().for_each(|asked| self.send(asked));
+        let is_too_long = move || self.reason.read().trim().chars().count() > MAX_REASON_CHARS;
+        let problem = Signal::derive(move || {
+            if is_too_long() { maintenance().reason_too_long.number(MAX_REASON_CHARS as u64) } else { String::new() }
+        });
+        let accept = move |()| {
+            if !untrack(is_too_long)
+                && let Some(asked) = asked.try_update(Option::take).flatten()
+            {
+                self.send(asked);
+            }
+        };
         let risk = move || match spare.get() {
             Some(count @ 1..) => maintenance().to_spare.of(count).number(count as u64),
             _ => maintenance().none_to_spare.to_owned(),
@@ -212,6 +243,13 @@ impl ServiceControls {
             >
                 <p>{move || maintenance().effect.fill([&name()])}</p>
                 <p>{risk}</p>
+                <Field
+                    id="maintenance-reason"
+                    kind=FieldKind::TEXT.optional()
+                    label=Signal::derive(move || maintenance().reason.to_owned())
+                    value=self.reason
+                    problem=problem
+                />
             </Dialog>
             {notice_dialog(is(|_, is_refused| is_refused), refused_title, close_label, close, refusal.into_any())}
             {notice_dialog(by_file, Signal::derive(file_title), close_label, close, steps.into_any())}

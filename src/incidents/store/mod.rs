@@ -17,8 +17,14 @@ use crate::api_service::ApiService;
 use crate::browser::channel::Channel;
 use crate::browser::lock::Lock;
 use crate::browser::storage::keys;
+use crate::config::topology;
+use crate::hooks::use_timer;
+use crate::incidents::episode_store::EpisodeStore;
+use crate::incidents::list::{self, Listed};
 use crate::incidents::log::{Incident, IncidentLog};
-use crate::incidents::record::{Present, Record, Topic, insert};
+use crate::incidents::record::{Present, Record, insert};
+use crate::incidents::shared::SharedRecord;
+use crate::incidents::topic::Topic;
 use crate::situation::store::SituationStore;
 use connection::Connection;
 use database::Part;
@@ -45,6 +51,7 @@ pub struct IncidentStore {
     /// The sequence number of the next journal entry to evaluate. It outlasts the recorder, so that no entry is evaluated
     /// twice.
     next: StoredValue<u64>,
+    pub(crate) shared: SharedRecord,
 }
 
 /// The resources that are held while incidents are followed.
@@ -66,7 +73,12 @@ struct Following {
 
 impl Default for IncidentStore {
     fn default() -> Self {
-        Self { incidents: RwSignal::default(), following: StoredValue::new_local(None), next: StoredValue::new(0) }
+        Self {
+            incidents: RwSignal::default(),
+            following: StoredValue::new_local(None),
+            next: StoredValue::new(0),
+            shared: SharedRecord::default(),
+        }
     }
 }
 
@@ -84,6 +96,14 @@ impl IncidentStore {
         let mut log = IncidentLog::default();
         api.client().journal_since(0).iter().for_each(|entry| log.observe(entry, api.wall_clock_ms(entry.at) as u64));
         log.take_changed(api.wall_clock_ms(api.now()) as u64)
+    }
+
+    /// Returns them together with the episodes and the history of the gateways, newest first.
+    pub(crate) fn list(self, episodes: EpisodeStore) -> Memo<Vec<Listed>> {
+        Memo::new(move |_| {
+            let (incidents, history) = (self.incidents.read(), self.shared.history.read());
+            episodes.with(|episodes| list::combine(&incidents, episodes, history.as_ref(), &topology::behind_gateway()))
+        })
     }
 
     pub(super) fn all(self) -> RwSignal<Vec<Incident>> {
@@ -111,9 +131,7 @@ impl IncidentStore {
         self.following.set_value(Some(following));
         let is_loaded = RwSignal::new(false);
         Effect::new(move |_| if visible.get() && is_loaded.get() { self.claim() } else { self.stop() });
-        if let Ok(timer) = set_interval_with_handle(move || self.look(), RECORD_EVERY) {
-            on_cleanup(move || timer.clear());
-        }
+        use_timer(RECORD_EVERY, move || self.look());
         on_cleanup(move || {
             // The signals may already have been disposed with the page.
             self.following.try_set_value(None);
@@ -167,9 +185,11 @@ impl IncidentStore {
         self.incidents.try_update(|incidents| {
             let records = self.update(|following| following.recorder.is_some()).unwrap_or(false);
             if records {
-                for incident in incidents.iter_mut() {
-                    if let Some(kept) = kept.iter().find(|kept| kept.began_ms == incident.began_ms) {
-                        incident.note.clone_from(&kept.note);
+                for kept in kept {
+                    match incidents.iter_mut().find(|incident| incident.began_ms == kept.began_ms) {
+                        Some(incident) => incident.note = kept.note,
+                        None if kept.note.is_empty() => {}
+                        None => insert(incidents, kept),
                     }
                 }
             } else {
@@ -236,6 +256,20 @@ impl IncidentStore {
         self.save(began_ms, Part::Note);
     }
 
+    /// Sets the note of an entry. If only the gateways have recorded it, this browser stores a copy for the note.
+    pub(crate) fn annotate(self, mut listed: Listed, note: &str) {
+        let began_ms = listed.stored_as.unwrap_or_else(|| {
+            listed.shift(
+                self.shared.history.read_untracked().as_ref().map_or(0, |history| history.ahead_ms.saturating_neg()),
+            );
+            let mut all = self.incidents.write_untracked();
+            let began_ms = listed.topic.begin(&all, listed.incident.began_ms).began_ms;
+            insert(&mut all, Incident { began_ms, ..listed.incident });
+            began_ms
+        });
+        self.note(began_ms, note);
+    }
+
     /// Saves the present version of a part of an incident. Saves run one after another, and intermediate versions are
     /// skipped.
     fn save(self, began_ms: u64, part: Part) {
@@ -298,7 +332,9 @@ impl IncidentStore {
 fn record_gap(all: &mut Vec<Incident>, now_ms: u64) -> Option<u64> {
     let opened_ms = all.iter().find(|one| one.is_open())?.began_ms;
     let watched_ms = keys::WATCHED_UNTIL.read().and_then(|ms| ms.parse::<u64>().ok());
-    keys::WATCHED_UNTIL.write(&now_ms.to_string());
+    if watched_ms.is_none_or(|ms| ms.abs_diff(now_ms) >= SHORTEST_GAP_MS / 5) {
+        keys::WATCHED_UNTIL.write(&now_ms.to_string());
+    }
 
     let from_ms = watched_ms.filter(|ms| *ms >= opened_ms && now_ms.saturating_sub(*ms) >= SHORTEST_GAP_MS)?;
     let gap = Incident { ended_ms: Some(now_ms), ..Topic::Unwatched.begin(all, from_ms) };

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use futures_util::future::join;
 use gloo_timers::future::sleep;
-use monitor::{Bookings, Status};
+use monitor::Status;
 
 use crate::api_service::endpoints::cluster::{Elected, NodeAnswer};
 use crate::api_service::failover::{Duration, Timestamp};
@@ -94,7 +94,7 @@ pub enum Remainder {
 /// Returns what remains after the node at `index` is stopped; `None` while this is unknown.
 pub fn without(status: &Status, index: usize) -> Option<Remainder> {
     // Once bookings have stopped, stopping another node changes nothing about it.
-    if status.may_fail().is_none() || status.bookings == Bookings::No {
+    if !status.is_checked() || status.is_stopped() {
         return None;
     }
 

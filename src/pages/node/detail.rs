@@ -21,6 +21,7 @@ use crate::i18n::monitor::{MonitorText, monitor};
 use crate::i18n::node::{NodeText, node};
 use crate::i18n::problems::problems;
 use crate::incidents::clock::ProblemClock;
+use crate::incidents::maintenance::MaintenanceStore;
 use crate::situation::condition::{appearance, problem_names};
 use crate::situation::sentence::advice;
 use crate::situation::store::SituationStore;
@@ -84,12 +85,19 @@ pub fn node_detail(handle: NodeHandle, refresh_ms: u32) -> impl IntoView {
         // An error means that the list was edited and the node no longer exists.
         let _ = api.client().probe_node(index.get_untracked()).await;
     });
+    let (planned, episodes) = (expect_context::<MaintenanceStore>(), expect_context());
+    let planned_for = move || {
+        let reason = planned.reason_of(index.get(), episodes)?;
+        Some(view! { <q class="maintenance-reason" data-testid="maintenance-reason" dir="auto">{reason}</q> })
+    };
     let is_out = Memo::new(move |_| store.is_out_of_service(index.get()));
     view! {
         {head(subject, controls)}
         {move || if is_out.get() {
             view! {
-                <p class="opinions-note" data-testid="node-out-of-service">{|| maintenance().planned_absence}</p>
+                <p class="opinions-note" data-testid="node-out-of-service">
+                    {planned_for} " " {|| maintenance().planned_absence}
+                </p>
             }.into_any()
         } else {
             view! { {super::cause::cause(subject)} {super::diagnosis::diagnosis(subject)} }.into_any()
@@ -135,7 +143,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
     let clock = ProblemClock::new();
     let in_state_since = subject.part(|node| node.since);
     let since_ms = Memo::new(move |_| match status.read().problems.first() {
-        Some(problem) => clock.since_ms(problem) as f64,
+        Some(problem) => clock.since(problem).0 as f64,
         None => subject.api.wall_clock_ms(in_state_since.get()),
     });
     let next_step = move || status.read().problems.iter().find_map(|problem| advice(problem.fault));
@@ -143,7 +151,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
         let since_ms = since_ms.get();
         let passed = Duration::from_millis((subject.api.wall_clock_ms(subject.now.get()) - since_ms) as u64);
         let since = node().since.fill([&format::time_of_day(since_ms), &age(passed)]);
-        let is_exact = status.read().problems.first().is_none_or(|problem| problem.is_exact);
+        let is_exact = status.read().problems.first().is_none_or(|problem| clock.since(problem).1);
         if is_exact { since } else { problems().or_earlier.fill([&since]) }
     });
     // No record says when a node in maintenance was stopped.

@@ -8,7 +8,7 @@ use crate::api_service::ApiService;
 use crate::api_service::endpoints::performance::{Period, TestEvent, TestResults};
 use crate::i18n::results::result;
 use crate::incidents::log::{AffectedPeriod, Incident};
-use crate::incidents::record::Topic;
+use crate::incidents::topic::Topic;
 use crate::situation::words::with_article;
 
 /// A leader that is noticed this long after the end of a pause has still ended it.

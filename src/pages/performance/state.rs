@@ -13,13 +13,15 @@ use super::history::{History, Run};
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::endpoints::performance::{TestConfiguration, TestResults, TestStatus};
 use crate::api_service::{ApiError, ApiService, needs_upgrade};
-use crate::browser::storage::keys;
+use crate::browser::storage::{Key, keys};
 use crate::data::{Failure, Mutation, Query, Remote};
 use crate::hooks::use_polling;
 use crate::i18n::errors::error_text;
 use crate::i18n::performance::{PerformanceText, performance};
 use crate::incidents::store::IncidentStore;
 use crate::store::notice::NoticeStore;
+
+const LOAD_TEST_HISTORY: Key<History> = keys::LOAD_TEST_HISTORY.typed();
 
 /// The pause between two requests, and that during a test with a timeline.
 const PAUSE: Duration = Duration::from_secs(3);
@@ -199,7 +201,7 @@ impl Performance {
             incidents: expect_context(),
             notices: expect_context(),
             progress,
-            history: RwSignal::new(keys::LOAD_TEST_HISTORY.read().unwrap_or_default()),
+            history: RwSignal::new(LOAD_TEST_HISTORY.read().unwrap_or_default()),
             writes: Mutation::one_at_a_time().refreshes(move || progress.refresh()),
             chosen: [RwSignal::new(None), RwSignal::new(None)],
         };
@@ -252,9 +254,9 @@ impl Performance {
     /// Stores the history if `change` returns `true`.
     fn change_history(self, change: impl FnOnce(&mut History) -> bool) {
         // Another tab may have stored a run meanwhile.
-        let mut history = keys::LOAD_TEST_HISTORY.read().unwrap_or_else(|| self.history.get_untracked());
+        let mut history = LOAD_TEST_HISTORY.read().unwrap_or_else(|| self.history.get_untracked());
         if change(&mut history) {
-            keys::LOAD_TEST_HISTORY.write(&history);
+            LOAD_TEST_HISTORY.write(&history);
         }
         if self.history.with_untracked(|shown| *shown != history) {
             self.history.set(history);
@@ -343,7 +345,7 @@ impl Performance {
     }
 
     pub(super) fn clear_history(self) {
-        keys::LOAD_TEST_HISTORY.remove();
+        LOAD_TEST_HISTORY.remove();
         self.history.set(History::default());
         for chosen in self.chosen {
             chosen.set(None);

@@ -8,13 +8,17 @@ use super::row::opener_id;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::call_off::CalledOff;
 use crate::booking::departure::called;
-use crate::browser::storage::keys;
+use crate::browser::storage::{Json, Key, keys};
 use crate::components::form::focus;
 use crate::components::section::continue_at;
 use crate::data::Failure;
 use crate::i18n::booking::booking;
 use crate::i18n::departures::departures;
 use crate::i18n::errors::error_text;
+
+const CALL_OFFS: Key<Vec<BegunCallOff>> = keys::CALL_OFFS.typed();
+
+impl Json for Vec<BegunCallOff> {}
 
 /// A call-off that was begun.
 #[derive(Clone, Deserialize, PartialEq, Serialize)]
@@ -42,7 +46,7 @@ impl CallOffs {
     pub fn new(provider: &str) -> Self {
         Self {
             provider: StoredValue::new(provider.to_owned()),
-            begun: RwSignal::new(keys::CALL_OFFS.read_at(provider).unwrap_or_default()),
+            begun: RwSignal::new(CALL_OFFS.read_at(provider).unwrap_or_default()),
             is_refused: RwSignal::new(false),
         }
     }
@@ -80,7 +84,7 @@ impl CallOffs {
         self.begun.try_update(|all| {
             change(all);
             let provider = self.provider.get_value();
-            if all.is_empty() { keys::CALL_OFFS.remove_at(&provider) } else { keys::CALL_OFFS.write_at(&provider, all) }
+            if all.is_empty() { CALL_OFFS.remove_at(&provider) } else { CALL_OFFS.write_at(&provider, all) }
         });
     }
 }

@@ -3,6 +3,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::fields::FormInput;
+use crate::browser::storage::{Json, Key, keys};
+
+pub(super) const VEHICLE_DRAFTS: Key<Draft> = keys::VEHICLE_DRAFTS.typed();
+
+impl Json for Draft {}
 
 /// How long a draft is restored, in milliseconds: one day. An older one is probably no longer relevant.
 const OFFERED_FOR_MS: f64 = 86_400_000.0;

@@ -4,7 +4,7 @@ use futures_util::future::join;
 use leptos::prelude::*;
 
 use super::address::NEW;
-use super::draft::Draft;
+use super::draft::{Draft, VEHICLE_DRAFTS};
 use super::fields::{self, FormInput};
 use super::vehicle_form::{CHECK, VehicleForm};
 use super::warning::Warning;
@@ -15,7 +15,6 @@ use crate::api_service::endpoints::wire::WireTime;
 use crate::api_service::{ActionKey, ApiError, ApiService};
 use crate::booking::departure::called;
 use crate::booking::seats::SeatPlan;
-use crate::browser::storage::keys;
 use crate::components::form::{Refusals, focus};
 use crate::components::time_field;
 use crate::data::{Failure, Mutation};
@@ -240,8 +239,8 @@ impl VehicleForm {
     /// Deletes the draft of what has been saved.
     fn forget_draft(sent: &Sent) {
         let key = Draft::key_of(&sent.fields.provider_id, &sent.vehicle);
-        if keys::VEHICLE_DRAFTS.read_at(&key).is_some_and(|draft| draft.typed == sent.typed) {
-            keys::VEHICLE_DRAFTS.remove_at(&key);
+        if VEHICLE_DRAFTS.read_at(&key).is_some_and(|draft| draft.typed == sent.typed) {
+            VEHICLE_DRAFTS.remove_at(&key);
         }
     }
 

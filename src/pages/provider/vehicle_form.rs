@@ -4,7 +4,7 @@
 use leptos::prelude::*;
 
 use super::address::NEW;
-use super::draft::Draft;
+use super::draft::{Draft, VEHICLE_DRAFTS};
 use super::fields::{self, EditedTimes, FIELDS, FormInput};
 use super::fleet::{Fleet, find};
 use super::row_actions::{edit_id, menu_id};
@@ -15,7 +15,6 @@ use super::{price, repeat};
 use crate::api_service::ActionKey;
 use crate::api_service::failover::Duration;
 use crate::booking::departure::called;
-use crate::browser::storage::keys;
 use crate::components::field::FieldKind;
 use crate::components::form::{Form, FormField, focus, form_problem, submitting};
 use crate::components::time_field;
@@ -224,7 +223,7 @@ impl VehicleForm {
 
     fn draft_of(self, id: &str) -> Option<Draft> {
         let provider = self.state.session.user_id()?;
-        keys::VEHICLE_DRAFTS.read_at(&Draft::key_of(&provider, id))?.offered_to(&provider, id, js_sys::Date::now())
+        VEHICLE_DRAFTS.read_at(&Draft::key_of(&provider, id))?.offered_to(&provider, id, js_sys::Date::now())
     }
 
     /// Stores the content while the form is open and differs from the vehicle.
@@ -233,11 +232,11 @@ impl VehicleForm {
         let (Some(vehicle), Some(provider)) = (self.filled_for.get(), self.state.session.user_id()) else { return };
         let key = Draft::key_of(&provider, &vehicle);
         if !publish && self.initial.with_value(|initial| *initial == typed) {
-            return keys::VEHICLE_DRAFTS.remove_at(&key);
+            return VEHICLE_DRAFTS.remove_at(&key);
         }
         let initial = self.initial.get_value();
         let draft = Draft { provider, vehicle, typed, initial, publish, since_ms: js_sys::Date::now() };
-        keys::VEHICLE_DRAFTS.write_at(&key, &draft);
+        VEHICLE_DRAFTS.write_at(&key, &draft);
     }
 
     /// Closes the form and deletes the draft. The list goes to the departure that was edited or `created`, and the focus
@@ -246,7 +245,7 @@ impl VehicleForm {
         let vehicle = self.filled_for.try_get_untracked().flatten();
         self.filled_for.try_set(None);
         if let (Some(provider), Some(vehicle)) = (self.state.session.user_id(), &vehicle) {
-            keys::VEHICLE_DRAFTS.remove_at(&Draft::key_of(&provider, vehicle));
+            VEHICLE_DRAFTS.remove_at(&Draft::key_of(&provider, vehicle));
         }
         let edited = vehicle.filter(|id| id != NEW);
         self.state.go(|here| here.without_form(edited.as_deref().or(created)));

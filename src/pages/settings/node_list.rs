@@ -32,6 +32,7 @@ struct NodeList {
     panel: SettingsPanel,
     api: ApiService,
     cluster: ClusterStore,
+    clock: ProblemClock,
     asked: Asked,
     typed: RwSignal<String>,
     refused: RwSignal<Option<(String, NotAdded)>>,
@@ -45,6 +46,7 @@ struct NodeList {
 
 pub fn node_list(panel: SettingsPanel) -> impl IntoView {
     let list = NodeList {
+        clock: ProblemClock::new(),
         panel,
         api: expect_context(),
         cluster: expect_context(),
@@ -186,7 +188,6 @@ fn name(list: NodeList, url: String) -> impl IntoView {
 fn state(list: NodeList, url: String) -> impl IntoView {
     let routing = list.state_of(url.clone());
     let situation = expect_context::<SituationStore>();
-    let clock = ProblemClock::new();
     let listed = url.clone();
     // The monitor runs for administrators. Others see how this browser routes its requests.
     let status = situation.select(move |status| {
@@ -194,7 +195,8 @@ fn state(list: NodeList, url: String) -> impl IntoView {
         status.nodes.get(index).cloned()
     });
     let badge = move || status.read().as_ref().map_or(routing.get(), appearance).badge();
-    let words = move || status.get().map_or_else(|| routing.get().word().to_owned(), |node| clock.condition(&node));
+    let words =
+        move || status.get().map_or_else(|| routing.get().word().to_owned(), |node| list.clock.condition(&node));
     let tested = move || {
         list.tested.with(|tested| tested.as_ref().filter(|(node, _)| *node == url).map(|(_, words)| words.clone()))
     };

@@ -50,8 +50,3 @@ pub struct Leader {
     /// Whether it still leads.
     pub leads: bool,
 }
-
-/// Returns how many of `size` nodes are a majority.
-pub(crate) const fn majority(size: usize) -> usize {
-    size / 2 + 1
-}

@@ -1,7 +1,7 @@
 //! Situations in which caution alone is not enough. Three nodes, of which node 0 leads.
 
 use failover::{Duration, Timestamp};
-use monitor::{Bookings, Key, Sight};
+use monitor::{Bookings, Fault, Key, Sight, Streak};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{self, *};
@@ -141,4 +141,72 @@ fn a_device_without_a_network_blames_no_node_and_sends_no_alert() {
     page.sight = Sight::Clear;
     page.pass(30);
     assert_eq!((told(&page), page.incidents), (vec![], vec![Key::Offline]));
+}
+
+#[test]
+fn a_node_in_maintenance_shows_that_it_is_cut_off_and_alerts_nobody() {
+    let mut page = watching(Cluster::new(3));
+    page.set_maintenance(2, true);
+    page.cluster.defects.push((2, Isolated));
+    page.pass(30);
+    assert_eq!((page.status().nodes[2].excused[0].fault, told(&page)), (Fault::CutOff, vec![]));
+}
+
+#[test]
+fn a_stop_begins_when_the_last_node_that_was_needed_fell_silent() {
+    let page = with(&[(1, Killed), (2, Frozen)]);
+    let since = |key| page.status().problem(key).expect("a problem").since;
+    assert_eq!(since(Key::Stopped), since(Key::Absent(2)));
+}
+
+#[test]
+fn a_restarted_node_that_stays_out_of_reach_is_recorded_as_unreachable_from_then_on() {
+    let mut page = with(&[(2, Killed)]);
+    let restarted = page.now;
+    page.cluster.defects = vec![(2, Hidden)];
+    page.pass(2);
+    assert_eq!(page.status().problems[0].recorded_as.as_str(), "down");
+    page.pass(10);
+    assert_eq!(page.status().problems[0].recorded_as.as_str(), "unreachable");
+    assert!(page.status().problems[0].since >= restarted);
+}
+
+#[test]
+fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
+    let page = with(&[(2, Killed)]);
+    let second = |second: u64| Timestamp::from_millis(second * 1_000);
+    let streak = |node, seconds, attempts| {
+        let mut streak = Streak::default();
+        (1..=seconds).for_each(|at| streak.fail(node, attempts, page.status(), second(at)));
+        streak
+    };
+    assert_eq!(streak(0, 19, 1).failures(second(20)), None, "a traveller's mistakes");
+    assert_eq!(streak(0, 3, 500).failures(second(20)), None, "an election");
+    assert_eq!(streak(2, 20, 2).failures(second(20)), None, "a dead node");
+
+    let mut failing = streak(0, 20, 2);
+    failing.succeed(second(0));
+    assert_eq!(failing.failures(second(20)).map(|found| (found.since, found.attempts)), Some((second(1), 40)));
+    assert_eq!(failing.failures(second(700)), None, "nobody has tried for long");
+    failing.succeed(second(20));
+    assert_eq!(failing.failures(second(20)), None);
+}
+
+#[test]
+fn a_booking_disproves_a_stop_that_was_only_inferred_until_a_further_node_fails() {
+    let mut page = watching(Cluster::new(3));
+    page.cluster.is_terse = true;
+    page.reload();
+    page.hear_of_booking();
+    page.cluster.defects.extend([(1, Hidden), (2, Hidden)]);
+    page.pass(15);
+    assert_eq!(page.status().bookings, Bookings::No);
+    page.hear_of_booking();
+    assert_eq!(page.status().bookings, Bookings::Yes);
+    page.pass(60);
+    assert_eq!(page.status().bookings, Bookings::Unknown);
+
+    let mut without_majority = with(&[(1, Killed), (2, Killed)]);
+    without_majority.hear_of_booking();
+    assert_eq!(without_majority.status().bookings, Bookings::No);
 }

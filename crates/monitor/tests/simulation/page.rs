@@ -1,7 +1,7 @@
 //! An administrator's page in virtual time: the real failover, monitor and notifier, polled as the application does.
 
 use failover::{Action, Answer, Duration, Event, Failover, NodeUrl, Policy, Timestamp};
-use monitor::{Alert, Key, Monitor, NodeFacts, Notifier, Observation, Pace, Reply, Sight, Status};
+use monitor::{Alert, Attention, Key, Monitor, NodeFacts, Notifier, Observation, Reply, Sight, Status};
 
 use crate::cluster::{Cluster, Defect};
 
@@ -53,6 +53,12 @@ impl Page {
         self.monitor.status()
     }
 
+    /// Passes on a gateway's word that a booking has just succeeded.
+    pub fn hear_of_booking(&mut self) {
+        self.monitor.handle([Observation::Bookings { failures: None, succeeded_at: Some(self.now) }], self.now);
+        self.pass(3);
+    }
+
     pub fn reload(&mut self) {
         let pending_for = self.notifier.is_pending(self.now).then_some(Duration::ZERO);
         let notifier = Notifier::new(pending_for, self.now);
@@ -79,7 +85,7 @@ impl Page {
         let is_round = self.now.since(self.opened).as_secs().is_multiple_of(10);
         if is_round {
             self.core.ask_for_round(self.now);
-        } else if self.status().pace == Pace::Calm && self.status().may_fail().is_some() {
+        } else if self.status().interval(Attention::Every(10 * SECOND)) > Some(SECOND) {
             return;
         }
 

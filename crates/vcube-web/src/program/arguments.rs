@@ -51,6 +51,12 @@ pub struct Arguments {
     /// open files allows.
     #[arg(long, value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(4..))]
     pub max_connections: Option<usize>,
+    /// The folder in which the record of incidents is kept for 90 days. Without it, the record ends with the process.
+    #[arg(long, value_name = "FOLDER", overrides_with = "state")]
+    pub state: Option<PathBuf>,
+    /// Keeps no record, and does not publish /status.json.
+    #[arg(long)]
+    pub no_record: bool,
     /// Reads the options, the configuration and the certificate, says what is wrong, and ends with 0 or 1.
     #[arg(long)]
     pub check: bool,

@@ -16,10 +16,11 @@ use super::Error;
 use super::arguments::Arguments;
 use super::system::{self, Signal, Signals};
 use crate::check::CHECK_EVERY;
+use crate::observer::REVIEW_EVERY;
 use crate::server::Shared;
 use crate::siblings::Lineup;
 use crate::tls::Certificate;
-use crate::{locked, maintenance, metrics};
+use crate::{locked, metrics};
 
 pub struct Supervisor {
     pub arguments: Arguments,
@@ -31,7 +32,7 @@ pub struct Supervisor {
 impl Supervisor {
     /// Runs for as long as the program does. `end` asks the server to end.
     pub async fn run(&self, signals: Signals, end: watch::Sender<bool>) {
-        tokio::join!(self.follow(signals, end), self.check_regularly(), feed_watchdog());
+        tokio::join!(self.follow(signals, end), self.check_regularly(), self.review_regularly(), feed_watchdog());
     }
 
     /// Returns the routes of the port for metrics.
@@ -87,6 +88,13 @@ impl Supervisor {
         Ok(self.server.reconfigure(&configuration)?)
     }
 
+    async fn review_regularly(&self) {
+        loop {
+            drop(self.server.observed());
+            sleep(REVIEW_EVERY).await;
+        }
+    }
+
     async fn check_regularly(&self) {
         let mut ticks = interval(CHECK_EVERY);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -95,8 +103,8 @@ impl Supervisor {
             ticks.tick().await;
             let responder = self.server.responder();
             let gateway = &responder.gateway;
-            for (node, is_in_maintenance) in gateway.nodes.iter().zip(maintenance::of(&gateway.nodes)) {
-                node.note_maintenance(is_in_maintenance);
+            for node in &gateway.nodes {
+                tokio::spawn(gateway.ask_for_view(node));
             }
             // A silent node does not delay the checks of the others.
             for node in gateway.nodes.iter().filter(|node| !node.is_being_checked()) {

@@ -49,8 +49,8 @@ impl Lineup {
         let id = |Health { last_report, .. }: &Health| {
             Some(digest(last_report.cluster_id.iter().chain([last_report.id.as_ref()?]), ID_DIGEST_BYTES))
         };
-        let reaches_node = healths.iter().any(|health| health.answers().is_ok());
-        let are_checked = healths.iter().all(|health| health.verdict.believed.is_some());
+        let reaches_node = healths.iter().any(Health::answers);
+        let are_checked = healths.iter().all(|health| health.facts.is_up().is_some());
         Self {
             reaches_node: (reaches_node || are_checked).then_some(reaches_node),
             addresses: digest(sorted.iter().copied(), ADDRESS_DIGEST_BYTES),

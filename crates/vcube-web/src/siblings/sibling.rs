@@ -1,25 +1,35 @@
 //! What a gateway knows about another one, from asking it as a page would.
 
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use axum::http::{HeaderMap, Response, StatusCode};
+use failover::Timestamp;
 use serde::{Deserialize as _, Serialize};
 use serde_json::Value;
 
 use super::REPORT_PATH;
 use super::lineup::{Agreement, Lineup};
-use crate::check::{self, Fault, Verdict};
+use crate::check::{self, Fault};
 use crate::failure::BUSY;
-use crate::locked;
 use crate::upstream::Upstream;
+use crate::{clock, locked};
 
 #[derive(Clone)]
 pub struct Sibling {
     pub origin: String,
     pub upstream: Arc<Upstream>,
-    verdict: Arc<Mutex<Verdict<Finding>>>,
+    known: Arc<Mutex<Known>>,
     /// Locked during a check.
     checking: Arc<tokio::sync::Mutex<()>>,
+}
+
+#[derive(Default)]
+struct Known {
+    finding: Finding,
+    /// When the first of the checks began that have failed in a row.
+    failing_since: Option<Timestamp>,
+    booked_at: Option<Timestamp>,
 }
 
 /// What the checks of a gateway have shown.
@@ -46,26 +56,34 @@ impl Sibling {
     pub fn new(origin: String, upstream: Arc<Upstream>, known: &[Self]) -> Self {
         match known.iter().find(|sibling| sibling.origin == origin) {
             Some(sibling) => Self { upstream, ..sibling.clone() },
-            None => Self { origin, upstream, verdict: Arc::default(), checking: Arc::default() },
+            None => Self { origin, upstream, known: Arc::default(), checking: Arc::default() },
         }
     }
 
     pub fn finding(&self) -> Finding {
-        match locked(&self.verdict).believed {
-            None => Finding::default(),
-            Some(Ok(finding)) => finding,
-            Some(Err(_)) => Finding { state: State::Lost, nodes: Agreement::Unknown },
-        }
+        locked(&self.known).finding
+    }
+
+    pub fn lost_since(&self) -> Option<Timestamp> {
+        let known = locked(&self.known);
+        known.failing_since.filter(|_| known.finding.state == State::Lost)
+    }
+
+    /// Returns when a booking last succeeded there. It may be the repetition of one that has failed here.
+    pub fn booked_at(&self) -> Option<Timestamp> {
+        locked(&self.known).booked_at
     }
 
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, and logs what has changed.
     pub async fn check(self, own: Lineup) {
         let Ok(_checking) = self.checking.try_lock() else { return };
+        let began = clock::now();
         let Some(answer) = check::ask(&self.upstream, REPORT_PATH, HeaderMap::new()).await else { return };
         let before = self.finding();
+        let booked_ago = answer.as_ref().ok().and_then(|answer| answer.body()["bookedMsAgo"].as_u64());
         let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
-        locked(&self.verdict).record(result);
+        locked(&self.known).record(result.ok(), booked_ago.map(Duration::from_millis), began);
         self.log(before, self.finding(), &reason.unwrap_or_default());
     }
 
@@ -89,6 +107,22 @@ impl Sibling {
     }
 }
 
+impl Known {
+    /// Records a check. A gateway that was up is lost after two failures in a row.
+    fn record(&mut self, finding: Option<Finding>, booked_ago: Option<Duration>, began: Timestamp) {
+        let Some(finding) = finding else {
+            if self.failing_since.is_some() || self.finding.state == State::Unknown {
+                self.finding = Finding { state: State::Lost, nodes: Agreement::Unknown };
+            }
+            self.failing_since.get_or_insert(began);
+            return;
+        };
+
+        let booked_ago = booked_ago.filter(|_| finding.nodes != Agreement::OtherNodes);
+        *self = Self { finding, failing_since: None, booked_at: booked_ago.map(|ago| began.saturating_sub(ago)) };
+    }
+}
+
 impl Finding {
     fn read(answer: &Response<Value>, own: &Lineup, before: Self) -> Result<Self, Fault> {
         let (status, body) = (answer.status(), answer.body());
@@ -97,7 +131,7 @@ impl Finding {
             return Ok(if before.state == State::NoNode { before } else { Self { state: State::Up, ..before } });
         }
         if status.is_server_error() {
-            return Err(Fault::new(format!("{REPORT_PATH} answers {status}")));
+            return Err(Fault::of_status(REPORT_PATH, status));
         }
         // Another kind of server, or an earlier version, says nothing about its nodes.
         let Ok(other) = Lineup::deserialize(&body["own"]) else {

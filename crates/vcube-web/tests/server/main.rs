@@ -25,6 +25,8 @@ mod operation;
 #[cfg(unix)]
 mod program;
 #[cfg(unix)]
+mod record;
+#[cfg(unix)]
 mod running;
 #[cfg(unix)]
 mod siblings;

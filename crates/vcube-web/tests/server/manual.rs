@@ -31,7 +31,7 @@ fn unit(machine: &Path, key: &str, prefix: &str) -> Command {
     let mut shell = Command::new("sh");
     // The shell's own `kill` is always there.
     shell.arg("-ec").arg(format!(". etc/options; {prefix} {}", lines.join("\n").replace("/bin/kill", "kill")));
-    shell.current_dir(machine).stdout(Stdio::null()).stderr(Stdio::null());
+    shell.env("STATE_DIRECTORY", "state").current_dir(machine).stdout(Stdio::null()).stderr(Stdio::null());
     shell
 }
 
@@ -89,6 +89,8 @@ async fn three_machines_are_set_up_and_renewed_as_the_manual_says() {
             (call.status.as_u16(), call.header("access-control-allow-origin")),
             (200, "https://booking.example")
         );
+
+        assert!(get("/status.json").await.text.contains(r#""storage":"disk""#));
 
         let reload = || unit(folder, "ExecReload=", "").env("MAINPID", gateway.0.id().to_string()).status().unwrap();
         certify(&folder.join("etc"), 2020);

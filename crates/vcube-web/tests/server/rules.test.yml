@@ -165,3 +165,31 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: vcube-web }
             exp_annotations: { summary: "Prometheus has no target in the job vcube-web, so no other alert can fire." }
+
+  - name: alerts go on while the only gateway restarts, and follow its monitor
+    interval: 5s
+    input_series:
+      - { series: 'vcube_node_up{node="0",address="u0"}', values: 0x5 stale _ 0x5 }
+      - { series: 'vcube_node_up{node="1",address="u1"}', values: 1x5 stale _ 1x5 }
+      - { series: 'vcube_node_quorum{node="1",address="u1"}', values: 1x5 stale _ 1x5 }
+      - { series: vcube_bookings_stopped, values: 1x5 stale _ 1x5 }
+    alert_rule_test:
+      - eval_time: 40s
+        alertname: VCubeNodeDown
+        exp_alerts:
+          - exp_labels: { severity: warning, node: "0", address: u0 }
+            exp_annotations: { summary: Node 0 (u0) is down. }
+      - { eval_time: 40s, alertname: VCubeBookingsStopped, exp_alerts: *stopped }
+
+  - name: failing bookings are reported once, whichever gateway sees them
+    interval: 5s
+    input_series:
+      - { series: 'vcube_bookings_failing{instance="a"}', values: 0 0 1 }
+      - { series: 'vcube_bookings_failing{instance="b"}', values: 0 0 0 }
+    alert_rule_test:
+      - { eval_time: 5s, alertname: VCubeBookingsFailing }
+      - eval_time: 10s
+        alertname: VCubeBookingsFailing
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Bookings are failing, although the nodes pass their checks." }

@@ -1,10 +1,10 @@
 //! Incidents as a table for spreadsheets.
 
-use crate::incidents::episodes::{Episode, Listed};
-use crate::incidents::log::{Incident, IncidentEnd, IncidentKind};
+use crate::incidents::list::Listed;
+use crate::incidents::log::IncidentEnd;
 use crate::spreadsheet;
 
-const HEADINGS: [&str; 14] = [
+const HEADINGS: [&str; 16] = [
     "began",
     "ended",
     "duration_s",
@@ -19,45 +19,34 @@ const HEADINGS: [&str; 14] = [
     "note",
     "began_zone",
     "ended_zone",
+    "booking_attempts_failed",
+    "reason",
 ];
 
 /// Formats incidents as CSV. `time` formats a time in milliseconds since 1970.
-pub fn csv(incidents: &[Listed<'_>], time: impl Fn(u64) -> String) -> String {
+pub fn csv(incidents: &[Listed], time: impl Fn(u64) -> String) -> String {
     let tenths = |seconds: f64| spreadsheet::number(Some((seconds * 10.0).round() / 10.0));
     let records = incidents.iter().map(|listed| {
-        let (kind, incident) = match listed {
-            Listed::Incident(incident) => (incident.kind_name(), (*incident).clone()),
-            // It has the columns of an incident that cost nothing, with the administrator in that of the note.
-            Listed::Episode(Episode { subject, began_ms, ended_ms, is_found_ended, by, .. }) => {
-                let (nodes, note) = (vec![subject.address().to_owned()], by.clone().unwrap_or_default());
-                (
-                    subject.kind(),
-                    Incident {
-                        ended_ms: *ended_ms,
-                        end: is_found_ended.then_some(IncidentEnd::FoundWell),
-                        nodes,
-                        note,
-                        ..Incident::new(IncidentKind::Slow, *began_ms)
-                    },
-                )
-            }
-        };
+        let incident = &listed.incident;
+        let cause = incident.cause.as_deref().filter(|_| !listed.topic.is_episode());
         let lasted = incident.ended_ms.map(|ended| incident.duration(ended).as_secs_f64());
         [
             time(incident.began_ms),
             incident.ended_ms.map(&time).unwrap_or_default(),
             lasted.map(tenths).unwrap_or_default(),
             incident.outage_ms.map(|ms| tenths(ms as f64 / 1_000.0)).unwrap_or_default(),
-            kind.to_owned(),
+            incident.kind_name().to_owned(),
             spreadsheet::text(&incident.nodes.join(" ")),
-            spreadsheet::text(incident.cause.as_deref().unwrap_or_default()),
+            spreadsheet::text(cause.unwrap_or_default()),
             incident.moved.to_string(),
             incident.failed.to_string(),
             incident.longest_ms.map(|ms| ms.to_string()).unwrap_or_default(),
             incident.end.map_or("", IncidentEnd::as_str).to_owned(),
-            spreadsheet::text(&incident.note),
+            spreadsheet::text(listed.by.as_ref().unwrap_or(&incident.note)),
             spreadsheet::zone(incident.began_ms as f64),
             incident.ended_ms.map(|ended| spreadsheet::zone(ended as f64)).unwrap_or_default(),
+            listed.failed_attempts.map(|count| count.to_string()).unwrap_or_default(),
+            spreadsheet::text(listed.reason.as_deref().unwrap_or_default()),
         ]
     });
     spreadsheet::csv(&HEADINGS, records)
@@ -67,6 +56,7 @@ pub fn csv(incidents: &[Listed<'_>], time: impl Fn(u64) -> String) -> String {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
+    use crate::incidents::log::{Incident, IncidentKind};
 
     #[test]
     fn a_row_has_the_duration_in_seconds_and_the_note_in_one_field() {
@@ -86,11 +76,11 @@ mod tests {
             note: "a \"test\", planned".into(),
         };
         crate::time::zone::set_site(Some("UTC".into()));
-        let written = speaking(Lang::En, || csv(&[Listed::Incident(&incident)], |ms| ms.to_string()));
+        let written = speaking(Lang::En, || csv(&[Listed::new(incident)], |ms| ms.to_string()));
         let row = written.lines().nth(1).unwrap_or_default().replace('"', "");
         assert_eq!(
             row,
-            "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned,UTC+00:00,UTC+00:00"
+            "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned,UTC+00:00,UTC+00:00,,"
         );
         assert_eq!(written.lines().next().unwrap_or_default().replace('"', ""), HEADINGS.join(","));
     }

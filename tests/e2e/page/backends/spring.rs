@@ -6,6 +6,7 @@ mod backend;
 use reference_cluster::harness::static_site::StaticSite;
 use serde_json::{Value, json};
 
+use crate::operator::morning::night::{self, Nodes};
 use crate::support::browser::{Browser, Look, js};
 use crate::support::world::{log_in, serve};
 use backend::Backend;
@@ -195,4 +196,21 @@ async fn nodes_that_allow_another_address_are_not_called_silent() {
     scene.open("/login").await;
     scene.browser.wait_for_text("[data-testid=connection-lost]", &scene.site.url()).await;
     scene.browser.wait_for_text("[data-testid=connection-lost]", "n’autorisent pas").await;
+}
+
+impl Nodes for Backend {
+    const NEEDS_MAJORITY: bool = false;
+
+    fn urls(&self) -> Vec<String> {
+        Backend::urls(self)
+    }
+
+    async fn set_running(&mut self, node: usize, runs: bool) {
+        if runs { self.restart(node) } else { self.kill(node) }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_morning_lists_what_happened_in_a_night_although_the_nodes_report_only_up() {
+    night::pass_and_compare(Backend::start(&[]).await).await;
 }

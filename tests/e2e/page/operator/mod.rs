@@ -6,6 +6,7 @@ pub mod drill;
 pub mod identity;
 pub mod incidents;
 pub mod maintenance;
+pub mod morning;
 pub mod node_names;
 pub mod node_page;
 pub mod presence;

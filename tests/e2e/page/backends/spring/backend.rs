@@ -96,6 +96,10 @@ impl Backend {
         self.command(&format!("kill {index}"));
     }
 
+    pub fn restart(&mut self, index: usize) {
+        self.command(&format!("start {index}"));
+    }
+
     /// Ends every session.
     pub fn expire_sessions(&mut self) {
         self.command("expire");

@@ -1,0 +1,59 @@
+//! Counts how the attempts to book end.
+
+use std::ops::AddAssign;
+use std::sync::Mutex;
+use std::time::{Duration, Instant};
+
+use axum::http::{Method, StatusCode};
+
+use crate::locked;
+
+/// A client that leaves after this time has given up waiting. One that leaves earlier says nothing about the node.
+const GIVEN_UP_AFTER: Duration = Duration::from_secs(1);
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Attempts {
+    pub succeeded: u32,
+    /// Answered with 3xx or 4xx, as for a taken seat.
+    pub refused: u32,
+    pub failed: u32,
+}
+
+impl AddAssign for Attempts {
+    fn add_assign(&mut self, other: Self) {
+        self.succeeded = self.succeeded.saturating_add(other.succeeded);
+        self.refused = self.refused.saturating_add(other.refused);
+        self.failed = self.failed.saturating_add(other.failed);
+    }
+}
+
+/// An attempt in progress. It is counted when it is dropped, which also happens when its client leaves.
+pub struct Attempt<'a> {
+    counts: &'a Mutex<Attempts>,
+    began: Instant,
+    status: Option<StatusCode>,
+}
+
+impl<'a> Attempt<'a> {
+    /// Returns `None` for a call that is no booking.
+    pub fn begin(method: &Method, call: &str, counts: &'a Mutex<Attempts>) -> Option<Self> {
+        let is_booking = method == Method::POST && call.split('?').next() == Some("/reservations/");
+        is_booking.then(|| Self { counts, began: Instant::now(), status: None })
+    }
+
+    pub fn end(mut self, status: StatusCode) {
+        self.status = Some(status);
+    }
+}
+
+impl Drop for Attempt<'_> {
+    fn drop(&mut self) {
+        let none = Attempts::default();
+        *locked(self.counts) += match self.status {
+            Some(status) if status.is_success() => Attempts { succeeded: 1, ..none },
+            Some(status) if !status.is_server_error() => Attempts { refused: 1, ..none },
+            None if self.began.elapsed() < GIVEN_UP_AFTER => none,
+            _ => Attempts { failed: 1, ..none },
+        };
+    }
+}

@@ -1,0 +1,17 @@
+//! The two clocks: a steady one for the monitor, and the calendar for the record.
+
+use std::sync::LazyLock;
+use std::time::{Instant, UNIX_EPOCH};
+
+use failover::Timestamp;
+
+static START: LazyLock<Instant> = LazyLock::new(Instant::now);
+
+pub fn now() -> Timestamp {
+    Timestamp::ZERO + START.elapsed()
+}
+
+/// Returns the milliseconds since 1970.
+pub fn now_ms() -> u64 {
+    UNIX_EPOCH.elapsed().map_or(0, |since| since.as_millis() as u64)
+}

@@ -1,0 +1,77 @@
+//! A node's view of the others, translated for the monitor.
+
+use std::time::Duration;
+
+use axum::http::Response;
+use failover::Timestamp;
+use monitor::{Observation, PeerReport, PeerTest, Reply};
+use serde_json::Value;
+
+use super::id;
+use crate::clock;
+
+pub const PATH: &str = "/api/cluster/view";
+
+pub struct View {
+    answer: Option<Response<Value>>,
+    asked: Timestamp,
+    answered: Timestamp,
+}
+
+impl View {
+    pub fn new(answer: Option<Response<Value>>, asked: Timestamp) -> Self {
+        Self { answer, asked, answered: clock::now() }
+    }
+
+    /// Stands in for the view of a node that has none. Its health check still shows how fast it is.
+    pub fn of_check(has_passed: bool, asked: Timestamp) -> Self {
+        Self::new(has_passed.then(Response::default), asked)
+    }
+
+    /// `ids` are those of the listed nodes, as far as they have told them.
+    pub fn observation(&self, node: usize, ids: &[Option<&String>]) -> Observation {
+        let reply = match &self.answer {
+            None => Reply::Silent,
+            Some(answer) if answer.status().is_server_error() => Reply::Failed,
+            Some(answer) => self.report(answer.body(), ids).map_or(Reply::Unsupported, Reply::Report),
+        };
+        Observation::Asked { node, took: self.answered.since(self.asked), reply }
+    }
+
+    fn report(&self, body: &Value, ids: &[Option<&String>]) -> Option<PeerReport> {
+        let peers = body["peers"].as_array()?;
+        let by_id = |name: &Value| id(name).and_then(|name| ids.iter().position(|known| *known == Some(&name)));
+
+        // A node that has never answered has the id that is left over. Among several in the same state, any will do.
+        let strangers: Vec<&Value> = peers.iter().filter(|peer| by_id(&peer["nodeId"]).is_none()).collect();
+        let nameless: Vec<usize> = (0..ids.len()).filter(|node| ids[*node].is_none()).collect();
+        let are_alike =
+            strangers.len() == nameless.len() && strangers.iter().all(|peer| peer["state"] == strangers[0]["state"]);
+        let left_over =
+            |name: &Value| nameless.get(strangers.iter().position(|peer| peer["nodeId"] == *name)?).copied();
+        let position = |name: &Value| by_id(name).or_else(|| left_over(name).filter(|_| are_alike));
+
+        let test = |peer: &Value| {
+            let passed = match peer["state"].as_str()? {
+                "correct" => Some(true),
+                "suspect" => None,
+                "faulty" => Some(false),
+                _ => return None,
+            };
+            Some(PeerTest {
+                peer: position(&peer["nodeId"])?,
+                passed,
+                is_own: peer["heardFrom"].is_null() || peer["testedBy"] == body["nodeId"],
+                at: self.answered.saturating_sub(Duration::from_millis(peer["ageMs"].as_u64()?)),
+            })
+        };
+        Some(PeerReport {
+            term: body["term"].as_u64(),
+            leader: position(&body["leaderId"]),
+            quorum: body["quorum"].as_bool(),
+            size: peers.len() + 1,
+            unlisted: strangers.iter().filter(|peer| !are_alike && peer["state"] == "correct").count(),
+            tests: peers.iter().filter_map(test).collect(),
+        })
+    }
+}

@@ -1,0 +1,151 @@
+//! Runs the monitor on what the gateway has found out. `/health`, the log, the metrics and the record follow from its status.
+
+mod words;
+
+use std::time::Duration;
+
+use failover::Timestamp;
+use monitor::{Monitor, Observation, Status, Streak};
+
+use crate::attempts::Attempts;
+use crate::configuration::NodeAddress;
+use crate::node::{Health, Node};
+use crate::record::{Moment, Record};
+use crate::siblings::Sibling;
+use crate::{clock, locked, maintenance};
+use words::Log;
+
+/// How often the status is brought up to date.
+pub const REVIEW_EVERY: Duration = Duration::from_millis(250);
+/// After a longer time between two reviews, the process was suspended or the clock was set.
+const LONGEST_STEP_MS: u64 = 4_000;
+
+pub struct Observer {
+    run: Run,
+    log: Log,
+    /// When a booking last succeeded through this gateway.
+    booked_at: Option<Timestamp>,
+    attempts: Attempts,
+    /// Only the program has one, because it checks the nodes regularly.
+    pub record: Option<Record>,
+}
+
+/// A time in which the same nodes are watched without a break.
+struct Run {
+    addresses: Vec<NodeAddress>,
+    monitor: Monitor,
+    streak: Streak,
+    reviewed_ms: u64,
+}
+
+impl Run {
+    fn new(nodes: &[Node]) -> Self {
+        Self {
+            addresses: nodes.iter().map(|node| node.upstream.address.clone()).collect(),
+            monitor: Monitor::new(nodes.len(), clock::now()),
+            streak: Streak::default(),
+            reviewed_ms: clock::now_ms(),
+        }
+    }
+
+    fn goes_on(&self, nodes: &[Node], now_ms: u64) -> bool {
+        now_ms.abs_diff(self.reviewed_ms) <= LONGEST_STEP_MS
+            && nodes.iter().map(|node| &node.upstream.address).eq(&self.addresses)
+    }
+}
+
+impl Observer {
+    pub fn new(record: Option<Record>) -> Self {
+        Self { run: Run::new(&[]), log: Log::default(), booked_at: None, attempts: Attempts::default(), record }
+    }
+
+    pub fn status(&self) -> &Status {
+        self.run.monitor.status()
+    }
+
+    /// Returns the attempts since the start of the program.
+    pub fn attempts(&self) -> Attempts {
+        self.attempts
+    }
+
+    /// Returns the age of the last booking, if the record is published.
+    pub fn booked_ago(&self) -> Option<Duration> {
+        self.record.as_ref().and(self.booked_at).map(|at| clock::now().since(at))
+    }
+
+    /// Returns a line about each node, which anybody may read.
+    pub fn conditions(&self, nodes: &[Node]) -> String {
+        words::conditions(self.status(), nodes)
+    }
+
+    /// Makes a review unless the last one still holds, so that a flood of probes costs little.
+    pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling]) {
+        let now_ms = clock::now_ms();
+        let is_recent = Duration::from_millis(now_ms.abs_diff(self.run.reviewed_ms)) < REVIEW_EVERY;
+        if !(is_recent && self.status().is_checked() && self.run.goes_on(nodes, now_ms)) {
+            self.review(nodes, siblings);
+        }
+    }
+
+    fn review(&mut self, nodes: &[Node], siblings: &[Sibling]) {
+        let (now, now_ms) = (clock::now(), clock::now_ms());
+        if !self.run.goes_on(nodes, now_ms) {
+            self.run = Run::new(nodes);
+            if let Some(record) = &mut self.record {
+                record.begin_run(nodes, now_ms);
+            }
+        }
+        self.run.reviewed_ms = now_ms;
+
+        let attempts = self.count_attempts(nodes, now);
+        let booked_at = siblings.iter().map(Sibling::booked_at).fold(self.booked_at, Option::max);
+        if let Some(at) = booked_at {
+            self.run.streak.succeed(at);
+        }
+
+        let mut observations = observe(nodes);
+        observations.push(Observation::Bookings { failures: self.run.streak.failures(now), succeeded_at: booked_at });
+        self.run.monitor.handle(observations, now);
+
+        let status = self.run.monitor.status();
+        self.log.follow(status, nodes);
+        if let Some(record) = &mut self.record {
+            let lost = siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.lost_since()?)));
+            record.follow(&Moment { status, attempts, booked_at, lost_gateways: lost.collect(), now, now_ms });
+        }
+    }
+
+    /// Returns the attempts since the last review.
+    fn count_attempts(&mut self, nodes: &[Node], now: Timestamp) -> Attempts {
+        let mut all = Attempts::default();
+        for (index, node) in nodes.iter().enumerate() {
+            let attempts = std::mem::take(&mut *locked(&node.attempts));
+            self.run.streak.fail(index, attempts.failed, self.run.monitor.status(), now);
+            all += attempts;
+        }
+
+        if all.succeeded > 0 {
+            self.booked_at = Some(now);
+        }
+        self.attempts += all;
+        all
+    }
+}
+
+fn observe(nodes: &[Node]) -> Vec<Observation> {
+    let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
+    let clusters = || healths.iter().filter_map(|health| health.last_report.cluster_id.as_ref());
+    let cluster = clusters().find(|id| clusters().filter(|other| other == id).count() * 2 > clusters().count());
+    let is_foreign = |health: &Health| cluster.zip(health.last_report.cluster_id.as_ref()).is_some_and(|(a, b)| a != b);
+    let ids: Vec<_> =
+        healths.iter().map(|health| health.last_report.id.as_ref().filter(|_| !is_foreign(health))).collect();
+
+    let mut observations = Vec::new();
+    for (index, is_in_maintenance) in maintenance::of(nodes).into_iter().enumerate() {
+        let (node, health) = (&nodes[index], &healths[index]);
+        node.note_maintenance(is_in_maintenance);
+        observations.extend(locked(&node.view).take().map(|view| view.observation(index, &ids)));
+        observations.push(Observation::Node(index, health.facts.among_others(is_in_maintenance, is_foreign(health))));
+    }
+    observations
+}

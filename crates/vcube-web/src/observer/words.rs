@@ -1,0 +1,94 @@
+//! The status in words, for the log and for probes.
+
+use std::collections::BTreeMap;
+
+use monitor::{Contact, Fault, Key, NodeStatus, Status};
+
+use crate::node::{HEALTH_PATH, Node};
+
+const UP: &str = "is up";
+const NO_QUORUM: &str = "has no quorum";
+
+/// Remembers what was logged, so that each change is logged once.
+#[derive(Default)]
+pub struct Log {
+    /// The condition of each node, by its address.
+    nodes: BTreeMap<String, String>,
+    /// The problems of no single node.
+    others: Vec<String>,
+}
+
+impl Log {
+    pub fn follow(&mut self, status: &Status, nodes: &[Node]) {
+        for (node, state) in nodes.iter().zip(&status.nodes) {
+            let is_settled = !matches!(state.contact, Contact::Unchecked | Contact::Doubtful);
+            let (label, address, now) = (&node.label, &node.upstream.address, condition(state));
+            if !is_settled || self.nodes.insert(address.to_string(), now.clone()).as_ref() == Some(&now) {
+                continue;
+            }
+
+            if now == UP {
+                tracing::info!("Node {label} ({address}) {now}.");
+            } else {
+                let why = node.health().fault.map(|fault| format!(": {}", fault.detail)).unwrap_or_default();
+                tracing::warn!("Node {label} ({address}) {now}{why}. It is checked at {address}{HEALTH_PATH}");
+            }
+        }
+
+        let others: Vec<String> = status.problems.iter().filter_map(|problem| of_cluster(problem.key, nodes)).collect();
+        others.iter().filter(|line| !self.others.contains(line)).for_each(|line| tracing::warn!("{line}"));
+        self.others.iter().filter(|line| !others.contains(line)).for_each(|line| tracing::info!("Resolved: {line}"));
+        self.others = others;
+    }
+}
+
+/// Returns a line about each node, without private addresses.
+pub fn conditions(status: &Status, nodes: &[Node]) -> String {
+    let line = |(node, state): (&Node, &NodeStatus)| {
+        let health = node.health();
+        // A probe has no hold time.
+        let lacks_majority = state.lacks_majority || health.last_report.raft.quorum == Some(false);
+        let words = Some(condition(state)).filter(|words| words != UP || !lacks_majority);
+        let why = health.fault.map(|fault| format!(": {}", fault.public)).unwrap_or_default();
+        format!("\nNode {} {}{why}.", node.label, words.as_deref().unwrap_or(NO_QUORUM))
+    };
+    nodes.iter().zip(&status.nodes).map(line).collect()
+}
+
+fn condition(node: &NodeStatus) -> String {
+    let faults = node.problems.iter().chain(&node.excused).filter_map(|problem| of_node(problem.fault));
+    let faults: Vec<&str> = faults.collect();
+    match node.contact {
+        _ if !faults.is_empty() => faults.join(", and "),
+        Contact::Unchecked => "has not been checked".into(),
+        Contact::Lost | Contact::Doubtful => "is down".into(),
+        _ if node.lacks_majority => NO_QUORUM.into(),
+        _ => UP.into(),
+    }
+}
+
+fn of_node(fault: Fault) -> Option<&'static str> {
+    Some(match fault {
+        Fault::Down(_) => "is down",
+        Fault::Unreachable { .. } => "is reached by its peers, but not from here",
+        Fault::CutOff => NO_QUORUM,
+        Fault::FailingCalls => "fails calls",
+        Fault::Lagging { .. } => "is lagging behind",
+        Fault::Unstable { .. } => "is unstable",
+        Fault::Slow(_) => "is slow",
+        Fault::OtherCluster => "belongs to another cluster",
+        Fault::SameAs(_) => "is listed twice",
+        Fault::Offline { .. } | Fault::Stopped | Fault::FailingBookings { .. } | Fault::LinkCut => return None,
+    })
+}
+
+fn of_cluster(key: Key, nodes: &[Node]) -> Option<String> {
+    match key {
+        Key::Stopped => Some("Bookings have stopped.".into()),
+        Key::FailingBookings => Some("Bookings are failing, although the nodes pass their checks.".into()),
+        Key::Link(one, other) => {
+            Some(format!("The link between the nodes {} and {} is cut.", nodes[one].label, nodes[other].label))
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,57 @@
+//! What has happened to the cluster, as this gateway has seen it.
+//!
+//! The `recorder` turns the monitor's status into entries. They are kept in memory as [`Content`], from which `publish` serves
+//! `/status.json`. With `--state`, a thread copies the content to the `disk`, so that no request waits for that.
+
+mod content;
+mod disk;
+pub mod publish;
+mod recorder;
+
+use std::path::Path;
+use std::sync::{Arc, Mutex};
+
+use crate::locked;
+use crate::node::Node;
+use content::{Content, Machine};
+use disk::Writer;
+pub use recorder::Moment;
+use recorder::Recorder;
+
+pub struct Record {
+    content: Arc<Mutex<Content>>,
+    recorder: Recorder,
+    writer: Option<Writer>,
+}
+
+impl Record {
+    /// Continues the record in `folder`, if there is one. A folder that cannot be used is logged and published.
+    pub fn open(folder: Option<&Path>) -> Self {
+        let content = Arc::default();
+        let writer = folder.and_then(|folder| Writer::start(folder, &content));
+        Self { content, recorder: Recorder::new(0), writer }
+    }
+
+    /// Begins a time of watching `nodes`. What was open ends when it was last seen.
+    pub fn begin_run(&mut self, nodes: &[Node], now_ms: u64) {
+        let machine = |(index, node): (usize, &Node)| Machine {
+            name: Some(node.label.clone()).filter(|label| *label != index.to_string()),
+            address: node.upstream.address.to_string(),
+        };
+        let began_ms = locked(&self.content).begin_run(nodes.iter().enumerate().map(machine).collect(), now_ms);
+        self.recorder = Recorder::new(began_ms);
+    }
+
+    pub fn follow(&mut self, moment: &Moment<'_>) {
+        let ended = self.recorder.follow(moment);
+        let has_news = !ended.is_empty();
+        locked(&self.content).update(self.recorder.open(), ended, moment.attempts, moment.now_ms);
+        if let Some(writer) = self.writer.as_ref().filter(|_| has_news) {
+            writer.save_now();
+        }
+    }
+
+    pub fn storage(&self) -> status_record::Storage {
+        locked(&self.content).storage
+    }
+}

@@ -1,0 +1,196 @@
+//! The record in memory, bounded in age and size.
+
+use std::collections::VecDeque;
+
+use serde::{Deserialize, Serialize};
+use status_record::{Entry, FORMAT, Kind, Page, Storage};
+
+use crate::attempts::Attempts;
+
+pub const MINUTE_MS: u64 = 60_000;
+const KEPT_MS: u64 = 90 * 24 * 60 * MINUTE_MS;
+const MOST_ENTRIES: usize = 30_000;
+/// A new run that begins within this time follows the last one without a gap, as after a change of the list.
+const SEAMLESS_MS: u64 = 500;
+/// An end is published once it is saved, so that a crash cannot take it back, but no later than this.
+const SAVED_WITHIN_MS: u64 = 10_000;
+
+/// Here, the nodes of an entry are positions in [`Head::machines`], so that they outlast a change of the list.
+#[derive(Default)]
+pub struct Content {
+    pub head: Head,
+    pub ended: VecDeque<Entry>,
+    /// The number of the first of these.
+    pub first: u64,
+    /// The entries with lower numbers would outlast a crash.
+    saved: u64,
+    /// The minutes with attempts, by their beginnings.
+    pub minutes: VecDeque<(u64, Attempts)>,
+    pub storage: Storage,
+    /// The machine of each listed node.
+    listed: Vec<usize>,
+    edition: u64,
+}
+
+/// The part that changes.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct Head {
+    /// Every node that was ever listed.
+    machines: Vec<Machine>,
+    open: Vec<Entry>,
+    watched_until: u64,
+    last_booking: Option<u64>,
+    /// Entries that ended before this time were dropped, so it no longer counts as watched.
+    kept_from: u64,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Machine {
+    pub name: Option<String>,
+    pub address: String,
+}
+
+impl Content {
+    /// Ends what is open, and takes a list of nodes. Returns the beginning of the new run.
+    pub fn begin_run(&mut self, nodes: Vec<Machine>, now_ms: u64) -> u64 {
+        let is_seamless = !self.listed.is_empty() && now_ms.abs_diff(self.head.watched_until) <= SEAMLESS_MS;
+        let Head { machines, open, watched_until, .. } = &mut self.head;
+        self.ended.extend(open.drain(..).map(|entry| Entry { ended: Some(*watched_until), ..entry }));
+        self.saved = self.first + self.ended.len() as u64;
+        self.edition = now_ms;
+
+        self.listed.clear();
+        for node in nodes {
+            let free = || machines.iter().enumerate().filter(|(place, _)| !self.listed.contains(place));
+            let by_name = free().find(|(_, known)| node.name.is_some() && known.name == node.name);
+            let known = by_name.or_else(|| free().find(|(_, known)| known.address == node.address));
+            let place = known.map_or(machines.len(), |(place, _)| place);
+            match machines.get_mut(place) {
+                Some(known) => *known = node,
+                None => machines.push(node),
+            }
+            self.listed.push(place);
+        }
+        if is_seamless { *watched_until } else { now_ms }
+    }
+
+    /// Takes entries whose nodes are positions in the list.
+    pub fn update(&mut self, mut open: Vec<Entry>, mut ended: Vec<Entry>, attempts: Attempts, now_ms: u64) {
+        for node in open.iter_mut().chain(&mut ended).flat_map(|entry| &mut entry.nodes) {
+            *node = self.listed[*node];
+        }
+        self.ended.extend(ended);
+        self.head.open = open;
+        self.head.watched_until = now_ms;
+
+        if attempts.succeeded > 0 {
+            self.head.last_booking = Some(now_ms - now_ms % 1_000);
+        }
+        let minute = now_ms - now_ms % MINUTE_MS;
+        match self.minutes.back_mut() {
+            // The clock may have been set back.
+            Some((last, counts)) if *last >= minute => *counts += attempts,
+            _ if attempts == Attempts::default() => {}
+            _ => self.minutes.push_back((minute, attempts)),
+        }
+        self.forget_before(now_ms.saturating_sub(KEPT_MS));
+    }
+
+    pub fn confirm_saved(&mut self, below: u64) {
+        self.saved = self.saved.max(below);
+    }
+
+    fn forget_before(&mut self, oldest_ms: u64) {
+        while let Some(end) = self.ended.front().map(|entry| entry.span().end)
+            && (end < oldest_ms || self.ended.len() > MOST_ENTRIES)
+        {
+            self.head.kept_from = end;
+            self.ended.pop_front();
+            self.first += 1;
+        }
+        self.minutes.drain(..self.minutes.partition_point(|(at, _)| *at < oldest_ms));
+    }
+
+    /// Returns what is open, and up to `count` of the ended entries with a number below `before`.
+    pub fn page(&self, before: u64, count: usize) -> Page {
+        let is_being_saved = |entry: &&Entry| {
+            self.storage == Storage::Disk && self.head.watched_until.abs_diff(entry.span().end) < SAVED_WITHIN_MS
+        };
+        let unsaved = self.ended.iter().skip(self.saved.saturating_sub(self.first) as usize);
+        let certain = self.ended.len() - unsaved.rev().take_while(is_being_saved).count();
+        let open = self.head.open.iter().chain(self.ended.range(certain..));
+
+        let end = before.saturating_sub(self.first).min(certain as u64) as usize;
+        let start = end.saturating_sub(count);
+        Page {
+            format: FORMAT,
+            edition: self.edition,
+            storage: self.storage,
+            last_booking: self.head.last_booking,
+            open: open.map(|entry| Entry { ended: None, ..self.published(entry) }).collect(),
+            ended: self.ended.range(start..end).map(|entry| self.published(entry)).collect(),
+            first: self.first + start as u64,
+            has_earlier: start > 0,
+            ..Page::default()
+        }
+    }
+
+    fn published(&self, entry: &Entry) -> Entry {
+        let nodes = (0..self.listed.len()).filter(|node| entry.nodes.contains(&self.listed[*node])).collect();
+        let began = if entry.kind == Kind::Watched { entry.began.max(self.head.kept_from) } else { entry.began };
+        Entry { nodes, began, ..entry.clone() }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Reads a list such as `a Paris=b`.
+    fn list(nodes: &str) -> Vec<Machine> {
+        let machine = |node: &str| match node.split_once('=') {
+            Some((name, address)) => Machine { name: Some(name.into()), address: address.into() },
+            None => Machine { name: None, address: node.into() },
+        };
+        nodes.split(' ').map(machine).collect()
+    }
+
+    fn down(node: usize, ended: u64) -> Entry {
+        Entry { kind: Kind::Down, nodes: vec![node], ended: Some(ended), ..Entry::default() }
+    }
+
+    #[test]
+    fn an_end_is_published_once_it_is_saved_or_the_disk_hangs() {
+        for (saved, now_ms, ended) in [(0, 5, 0), (1, 5, 1), (0, 20_000, 1)] {
+            let mut content = Content { storage: Storage::Disk, ..Content::default() };
+            content.begin_run(list("a"), 0);
+            content.update(Vec::new(), vec![down(0, 5)], Attempts::default(), now_ms);
+            content.saved = saved;
+            let page = content.page(u64::MAX, 9);
+            assert_eq!((page.open.len(), page.ended.len()), (1 - ended, ended));
+        }
+    }
+
+    #[test]
+    fn an_entry_stays_with_its_machine_when_the_list_changes() {
+        let mut content = Content::default();
+        content.begin_run(list("a Paris=b c"), 0);
+        content.update(Vec::new(), (0..3).map(|node| down(node, 5)).collect(), Attempts::default(), 5);
+        content.begin_run(list("Lyon=c d Paris=e"), 10);
+        let nodes: Vec<_> = content.page(u64::MAX, 9).ended.into_iter().map(|entry| entry.nodes).collect();
+        assert_eq!(nodes, [vec![], vec![2], vec![0]]);
+    }
+
+    #[test]
+    fn the_time_of_entries_that_were_too_many_or_too_old_no_longer_counts_as_watched() {
+        let mut content = Content::default();
+        let run = || vec![Entry { kind: Kind::Watched, ..Entry::default() }];
+        let many = (1..=MOST_ENTRIES as u64 + 7).map(|at| down(0, at)).collect();
+        content.begin_run(list("a"), 0);
+        content.update(run(), many, Attempts { failed: 1, ..Attempts::default() }, 50_000);
+        assert_eq!((content.ended.len(), content.page(0, 0).open[0].began), (MOST_ENTRIES, 7));
+
+        content.update(run(), Vec::new(), Attempts::default(), KEPT_MS + 101);
+        assert_eq!((content.first, content.page(0, 0).open[0].began, content.minutes.len()), (100, 100, 0));
+    }
+}

@@ -1,0 +1,74 @@
+//! Texts about what the gateways have recorded.
+
+use super::template::{Counted, Template, t};
+use super::texts;
+
+texts! {
+    pub(crate) fn record() -> RecordText {
+        failing = "Les réservations échouent", "Bookings are failing";
+        were_failing = "Les réservations échouaient", "Bookings were failing";
+        /// Value: a duration.
+        failing_for: Template<1> =
+            t("Les réservations échouent\u{a0}: aucune n’a abouti depuis {0}"),
+            t("Bookings are failing: none has succeeded for {0}");
+        failed_in_a_row: Template<1> = t("{0} tentatives de suite ont échoué."), t("{0} attempts in a row have failed.");
+        no_longer_failing = "Plus aucune réservation n’échoue.", "Bookings are no longer failing.";
+        attempts_failed: Counted<1> =
+            Counted { one: t("{0} tentative de réservation a échoué"), many: t("{0} tentatives de réservation ont échoué") },
+            Counted { one: t("{0} booking attempt failed"), many: t("{0} booking attempts failed") };
+        no_attempt_failed = "aucune tentative de réservation n’a échoué", "no booking attempt failed";
+        /// Value: a duration.
+        none_succeeded: Template<1> = t("aucune n’a abouti pendant {0}"), t("none succeeded for {0}");
+        /// Value: an age.
+        last_booking: Template<1> = t("Dernière réservation\u{a0}: {0}"), t("Last booking: {0}");
+        no_booking = "Aucune réservation vue jusqu’ici", "No booking seen yet";
+        former_node = "un ancien nœud", "a former node";
+        only_here = "vu par ce navigateur seulement", "seen only by this browser";
+        end_unseen = "sa fin n’a pas été vue", "its end was not seen";
+        own_note = "Note (dans ce navigateur)", "Note (in this browser only)";
+
+        loading = "Chargement de l’historique…", "Loading the history…";
+        show_more: Template<1> = t("En afficher {0} de plus"), t("Show {0} more");
+        /// Value of these two: a date.
+        none_since: Template<1> = t("Aucun incident depuis le {0}."), t("No incidents since {0}.");
+        recorded_since: Template<1> =
+            t("Enregistré par le serveur depuis le {0}, pour tous les administrateurs. Une page répète une tentative échouée\u{a0}: ce ne sont pas des voyageurs que l’on compte."),
+            t("Recorded on the server since {0}, for all administrators. Pages repeat a failed attempt, so attempts are not travellers.");
+        no_record =
+            "Sans l’historique d’une passerelle (vcube-web), on ignore ce qui s’est passé page fermée, et si les réservations aboutissent.",
+            "Without the record of a gateway (vcube-web), it is not known what happened while this page was closed, or whether bookings succeed.";
+
+        /// Value of the following: the hosts of gateways.
+        silent: Template<1> =
+            t("L’historique de {0} est inaccessible\u{a0}: les tentatives passées par là peuvent manquer."),
+            t("The record of {0} cannot be loaded: attempts that went through it may be missing.");
+        in_memory: Template<1> =
+            t("L’historique de {0} ne survit pas à un redémarrage\u{a0}: ajoutez l’option --state."),
+            t("The record of {0} ends with a restart: add the option --state to keep it.");
+        full: Template<1> =
+            t("Le disque de {0} est plein\u{a0}: libérez de la place, ou un redémarrage perdra les nouveaux incidents."),
+            t("The disk of {0} is full: free some space, or a restart will lose the new incidents.");
+        damaged: Template<1> =
+            t("Le fichier d’historique de {0} est endommagé\u{a0}: il n’est ni lu ni modifié. Le journal de la passerelle indique quoi faire."),
+            t("The record file of {0} is damaged, and is neither read nor changed. The gateway’s log says what to do.");
+        later_version: Template<1> =
+            t("Le fichier d’historique de {0} vient d’une version ultérieure\u{a0}: il n’est ni lu ni modifié. Mettez vcube-web à jour."),
+            t("The record file of {0} is of a later version, and is neither read nor changed. Upgrade vcube-web.");
+        unwritable: Template<1> =
+            t("L’historique de {0} ne peut pas être enregistré. Le journal de la passerelle indique pourquoi."),
+            t("The record of {0} cannot be saved. The gateway’s log says why.");
+
+        availability = "Disponibilité", "Availability";
+        bookings = "Réservations", "Bookings";
+        day = "24\u{a0}heures", "24\u{a0}hours";
+        month = "30\u{a0}jours", "30\u{a0}days";
+        available = "disponible", "available";
+        impaired = "dégradé", "degraded";
+        unavailable = "indisponible", "unavailable";
+        unwatched = "sans surveillance", "not watched";
+        /// Value: a duration.
+        of_watched: Template<1> =
+            t("Pourcentages du temps surveillé ({0}), hors maintenance pour un nœud."),
+            t("Percentages are of the watched time ({0}), without a node’s maintenance.");
+    }
+}

@@ -1,0 +1,178 @@
+//! What the timeline shows of bookings and of each node, and their availability. This module is pure.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use status_record::{OPEN, Spans};
+
+use crate::incidents::list::Listed;
+use crate::incidents::topic::Topic;
+
+/// Maximum number of lanes of nodes.
+const MAX_LANES: usize = 16;
+/// The width of a lane in its own units, and the least width of a bar, with which it can still be seen.
+const WIDTH: f64 = 1_000.0;
+const LEAST: f64 = 4.0;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shade {
+    Available,
+    Unwatched,
+    Planned,
+    Impaired,
+    Failed,
+    StillFailed,
+}
+
+impl Shade {
+    /// In the order in which they are drawn. A short failure is widened, and covers its neighbours.
+    pub const ALL: [Self; 6] =
+        [Self::Available, Self::Unwatched, Self::Planned, Self::Impaired, Self::Failed, Self::StillFailed];
+
+    fn of(topic: Topic, span: &Range<u64>) -> Self {
+        match topic {
+            Topic::Maintenance => Self::Planned,
+            Topic::Slow | Topic::Lagging | Topic::Unstable | Topic::Misconfigured => Self::Impaired,
+            _ if span.end == OPEN => Self::StillFailed,
+            _ => Self::Failed,
+        }
+    }
+
+    pub const fn class(self) -> &'static str {
+        match self {
+            Self::Available => "timeline-available",
+            Self::Unwatched => "timeline-unwatched",
+            Self::Planned => "timeline-bar timeline-planned",
+            Self::Impaired => "timeline-bar timeline-slow",
+            Self::Failed => "timeline-bar",
+            Self::StillFailed => "timeline-bar timeline-open",
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Lane {
+    window: Range<u64>,
+    bars: Vec<(Shade, Range<u64>)>,
+}
+
+impl Lane {
+    /// Returns the lane of the node at `url`, or else that of bookings. Where gateways have `watched`, only their word counts,
+    /// so that everybody has the same figures.
+    pub fn new(all: &[Listed], url: Option<&str>, watched: Option<&Spans>, window: Range<u64>) -> Self {
+        let mut bars = Vec::new();
+        if let Some(watched) = watched {
+            bars.extend(watched.within(window.clone()).map(|span| (Shade::Available, span)));
+            bars.extend(watched.gaps(window.clone()).iter().map(|span| (Shade::Unwatched, span)));
+        }
+
+        for one in all {
+            let periods = one.incident.periods.iter().filter(|period| Some(&*period.node) == url);
+            let whole = (url.is_none() && one.topic.is_of_bookings()).then(|| one.span());
+            for span in periods.map(|period| period.from_ms..period.to_ms.unwrap_or(OPEN)).chain(whole) {
+                let shade = Shade::of(one.topic, &span);
+                let visible = span.start.max(window.start)..span.end.min(window.end);
+                match watched {
+                    _ if visible.is_empty() => {}
+                    Some(watched) if one.is_shared() => bars.extend(watched.within(visible).map(|part| (shade, part))),
+                    Some(watched) => bars.extend(watched.gaps(visible).iter().map(|part| (shade, part))),
+                    None => bars.push((shade, visible)),
+                }
+            }
+        }
+        Self { window, bars }
+    }
+
+    fn times(&self, shades: &[Shade]) -> Spans {
+        self.bars.iter().filter(|(shade, _)| shades.contains(shade)).map(|(_, span)| span.clone()).collect()
+    }
+
+    /// Returns the share of the watched time, outside of maintenance, without a failure.
+    pub fn availability(&self) -> Option<f64> {
+        let due = self.times(&[Shade::Available]).without(&self.times(&[Shade::Planned]));
+        let served = due.without(&self.times(&[Shade::Failed, Shade::StillFailed]));
+        (due.total_ms() > 0).then(|| served.total_ms() as f64 / due.total_ms() as f64)
+    }
+
+    /// Returns all bars of a shade as one SVG path; `None` if there are none.
+    pub fn outline(&self, shade: Shade) -> Option<String> {
+        let Range { start, end } = self.window;
+        let ms_per_unit = (end - start) as f64 / WIDTH;
+        let least_ms = if shade == Shade::Available { 0 } else { (LEAST * ms_per_unit) as u64 };
+        let widened = |span: Range<u64>| span.start.min(end - least_ms)..span.end.max(span.start + least_ms).min(end);
+
+        let bar = |span: Range<u64>| {
+            let [x, width] = [span.start - start, span.end - span.start].map(|ms| ms as f64 / ms_per_unit);
+            format!("M{x:.1} 3h{width:.1}v14h-{width:.1}z")
+        };
+        let outline: String = self.times(&[shade]).iter().map(widened).collect::<Spans>().iter().map(bar).collect();
+        (!outline.is_empty()).then_some(outline)
+    }
+}
+
+/// Returns the nodes of the list, followed by former nodes with an incident in the `window`. If there are more than
+/// [`MAX_LANES`], only nodes with an incident are returned, and no more than that.
+pub fn nodes(listed: Vec<String>, all: &[Listed], window: Range<u64>) -> Vec<String> {
+    let periods = all.iter().flat_map(|one| &one.incident.periods);
+    let visible =
+        periods.filter(|one| one.from_ms <= window.end && one.to_ms.is_none_or(|ended| ended >= window.start));
+    let troubled: BTreeSet<&str> = visible.map(|trouble| &*trouble.node).collect();
+    let known: BTreeSet<&str> = listed.iter().map(String::as_str).collect();
+    let former: Vec<String> = troubled.difference(&known).map(|node| (*node).to_owned()).collect();
+    let mut lanes = listed;
+    lanes.extend(former);
+    if lanes.len() > MAX_LANES {
+        lanes.retain(|node| troubled.contains(&**node));
+        lanes.truncate(MAX_LANES);
+    }
+    lanes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::incidents::log::{AffectedPeriod, Incident};
+
+    fn entry(topic: Topic, node: &str, from_ms: u64, to_ms: Option<u64>) -> Listed {
+        let periods = vec![AffectedPeriod { node: node.into(), from_ms, to_ms }];
+        Listed {
+            failed_attempts: Some(0),
+            ..Listed::new(Incident { periods, ended_ms: to_ms, ..topic.begin(&[], from_ms) })
+        }
+    }
+
+    #[test]
+    fn a_bar_is_as_long_as_the_trouble_and_never_too_narrow_to_be_seen() {
+        let all = [(100, Some(200)), (300, Some(301)), (900, None)].map(|(from, to)| entry(Topic::Down, "a", from, to));
+        let outline = |window, shade| Lane::new(&all, Some("a"), None, window).outline(shade).unwrap_or_default();
+        assert_eq!(outline(0..1_000, Shade::Failed), "M100.0 3h100.0v14h-100.0zM300.0 3h4.0v14h-4.0z");
+        assert_eq!(outline(0..1_000, Shade::StillFailed), "M900.0 3h100.0v14h-100.0z");
+        assert_eq!(outline(400..800, Shade::Failed), "");
+        assert_eq!(outline(0..1_000, Shade::Available), "", "nothing is green without a record");
+    }
+
+    #[test]
+    fn availability_counts_neither_what_nobody_watched_nor_maintenance_nor_what_only_this_browser_saw() {
+        let own = Listed { failed_attempts: None, ..entry(Topic::Unreachable, "a", 0, Some(50)) };
+        let all = [entry(Topic::Down, "a", 150, Some(750)), entry(Topic::Maintenance, "a", 900, None), own];
+        let watched = [0..200, 700..OPEN].into_iter().collect();
+        let lane = |url, window| Lane::new(&all, url, Some(&watched), window);
+        assert_eq!([Some("a"), None].map(|url| lane(url, 0..1_000).availability()), [Some(0.75), Some(1.0)]);
+        assert_eq!((lane(None, 300..600).availability(), lane(None, 300..600).outline(Shade::Available)), (None, None));
+    }
+
+    #[test]
+    fn a_node_that_left_the_list_keeps_its_lane_while_its_trouble_is_seen() {
+        let all = [entry(Topic::Down, "gone", 100, Some(200))];
+        assert_eq!(nodes(vec!["a".into()], &all, 0..300), ["a", "gone"]);
+        assert_eq!(nodes(vec!["a".into()], &all, 201..300), ["a"]);
+    }
+
+    #[test]
+    fn of_many_nodes_only_those_with_an_incident_have_a_lane() {
+        let listed: Vec<String> = (0..1_000).map(|index| index.to_string()).collect();
+        let all: Vec<_> = listed.iter().map(|node| entry(Topic::Down, node, 100, None)).collect();
+        assert_eq!(nodes(listed.clone(), &all[7..8], 0..300), ["7"]);
+        assert_eq!(nodes(listed.clone(), &all, 0..300), listed[..MAX_LANES]);
+    }
+}

@@ -1,0 +1,63 @@
+//! Says where the list comes from, and what it therefore lacks.
+
+use leptos::prelude::*;
+use status_record::Storage;
+
+use crate::i18n::format;
+use crate::i18n::incidents::incidents;
+use crate::i18n::record::record;
+use crate::incidents::shared::SharedRecord;
+use crate::situation::words::hosts;
+
+/// Returns from when on the loaded history is complete; `None` without a record.
+fn since(shared: SharedRecord) -> Option<String> {
+    let history = shared.history.read();
+    let history = history.as_ref()?;
+    Some(format::date_time(history.watched.iter().next()?.start.max(history.complete_from) as f64))
+}
+
+/// Returns what stands in place of an empty list.
+pub fn nothing_listed(shared: SharedRecord) -> String {
+    if !shared.sources.read().are_asked {
+        return record().loading.to_owned();
+    }
+    since(shared).map_or_else(|| incidents().none.to_owned(), |since| record().none_since.fill([&since]))
+}
+
+/// Returns who has recorded the list.
+pub fn origin(shared: SharedRecord) -> String {
+    if shared.is_loading() {
+        return record().loading.to_owned();
+    }
+    since(shared).map_or_else(|| incidents().seen_here.to_owned(), |since| record().recorded_since.fill([&since]))
+}
+
+/// Renders what is not known, or not being saved. Only `in_full` has what needs no action now.
+pub fn caveats(shared: SharedRecord, in_full: bool) -> impl IntoView {
+    let words = Memo::new(move |_| {
+        let (text, sources) = (record(), shared.sources.read());
+        if sources.are_asked && sources.gateways.is_empty() {
+            return text.no_record.to_owned();
+        }
+
+        let forms = [
+            (None, text.silent),
+            (Some(Storage::Full), text.full),
+            (Some(Storage::Damaged), text.damaged),
+            (Some(Storage::LaterVersion), text.later_version),
+            (Some(Storage::Unwritable), text.unwritable),
+        ];
+        let mut sentences = Vec::new();
+        for (storage, form) in forms.into_iter().chain(in_full.then_some((Some(Storage::Memory), text.in_memory))) {
+            let affected = sources.gateways.iter().filter(|(_, kept)| *kept == storage);
+            let origins: Vec<String> = affected.map(|(origin, _)| origin.clone()).collect();
+            sentences.extend(hosts(&origins).map(|hosts| form.fill([&hosts])));
+        }
+        sentences.join(" ")
+    });
+    view! {
+        <p class="muted record-caveats" data-testid="record-caveats" hidden=move || words.read().is_empty()>
+            {words}
+        </p>
+    }
+}

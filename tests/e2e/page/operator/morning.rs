@@ -1,0 +1,114 @@
+//! What an administrator finds who was not there: the record of the gateways.
+
+pub mod night;
+
+use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
+use serde_json::{Value, json};
+
+use super::maintenance::{ALERTS, row};
+use crate::deployment::gateways::machines::{Failure, Machines, Part};
+use crate::interface::accessibility::{axe, check};
+use crate::support::browser::{Browser, Look};
+use crate::support::world::{World, log_in};
+use night::{Night, Nodes};
+
+const SITUATION: &str = "main [data-testid=situation]";
+
+impl Nodes for Cluster {
+    const NEEDS_MAJORITY: bool = true;
+
+    fn urls(&self) -> Vec<String> {
+        Cluster::urls(self)
+    }
+
+    async fn set_running(&mut self, node: usize, runs: bool) {
+        if runs { self.restart(node).await.unwrap() } else { self.kill(node).unwrap() }
+    }
+}
+
+async fn administrator(site: &str) -> Browser {
+    let browser = Browser::start(Look { language: "en", ..Look::default() }).await;
+    browser.before_every_page(ALERTS).await;
+    log_in(&browser, site, "admin").await;
+    browser
+}
+
+#[tokio::test]
+async fn a_fresh_browser_lists_what_happened_in_a_night_without_any_page() {
+    let browser = night::pass_and_compare(Cluster::start(ClusterOptions::default()).await.unwrap()).await;
+    check(&browser, &axe(), "the morning").await;
+}
+
+#[tokio::test]
+async fn failing_bookings_are_the_headline_an_incident_and_an_alert() {
+    let cluster = Cluster::start(ClusterOptions::default()).await.unwrap();
+    let night = Night::begin(&cluster.urls()).await;
+    let browser = administrator(&night.site).await;
+    browser.wait_for_text("[data-testid=last-booking]", "Last booking").await;
+
+    night.fail_bookings(true);
+    night.wait_until("failing-bookings", 1).await;
+    browser.wait_for_text(&format!("{SITUATION}[data-bookings=no]"), "Bookings are failing").await;
+    browser.wait_for_text("[data-testid=incident][data-open=true]", "booking attempts failed").await;
+    browser.wait_for("an alert", "return told.length === 1 && told[0].includes('Bookings are failing')").await;
+
+    night.fail_bookings(false);
+    browser.wait_for_element(&format!("{SITUATION}[data-bookings=yes]")).await;
+    assert_eq!(browser.count("[data-testid=incident]").await, 1);
+}
+
+#[tokio::test]
+async fn a_colleague_has_the_same_incident_with_one_of_three_gateways_dead_and_can_keep_a_note() {
+    const DOWN: &str = "[data-testid=incident][data-kind=node-failed][data-nodes='1']";
+    let times = async |browser: &Browser| {
+        browser.wait_for_element(&format!("{DOWN}[data-open=false]")).await;
+        let list = format!(
+            "[...document.querySelectorAll(\"{DOWN}\")].flatMap(({{dataset}}) => [+dataset.began, +dataset.ended])"
+        );
+        serde_json::from_value::<[u64; 2]>(browser.evaluate(&list).await).expect("one incident")
+    };
+    let mut machines = Machines::start(ClusterOptions::default()).await;
+    let first = administrator(&machines.url(0)).await;
+    machines.fail(1, Part::Node, Failure::Killed).await;
+    first.wait_for_element(DOWN).await;
+    night::wait_until(&machines.url(2), "down", 1).await;
+    machines.repair(1, Part::Node, Failure::Killed).await;
+    let seen = times(&first).await;
+
+    machines.fail(0, Part::Gateway, Failure::Killed).await;
+    let colleague = administrator(&machines.url(2)).await;
+    let found = times(&colleague).await;
+    assert!(seen.iter().zip(found).all(|(one, other)| one.abs_diff(other) <= 3_000), "{seen:?} and {found:?}");
+    colleague.wait_for_text("[data-testid=record-caveats]", "cannot be loaded").await;
+
+    let note = format!("{DOWN} [data-testid=incident-note]");
+    colleague.click("[data-testid=to-incidents]").await;
+    colleague.type_into(&note, "fuse\u{e007}").await;
+    colleague.wait_for("a stored note", "return (await apiService.incidents()).some(one => one.note === 'fuse')").await;
+    colleague.reload().await;
+    colleague.wait_for_element("[data-testid=availability]").await;
+    colleague.wait_for("the note", &format!("return document.querySelector(\"{note}\")?.value === 'fuse'")).await;
+    assert_eq!(times(&colleague).await, found);
+}
+
+#[tokio::test]
+async fn the_reason_of_a_maintenance_reaches_a_colleague_as_text_also_without_a_gateway() {
+    const REASON: &str = "<b>Disk swap</b>, do not restart";
+    let world = World::start().await;
+    world.log_in("admin").await;
+    world.wait_until_all_healthy().await;
+    world.browser.click(&row(1, " [data-testid=node-maintenance]")).await;
+    world.browser.type_into("dialog[open] [data-testid=maintenance-reason]", REASON).await;
+    world.browser.click("dialog[open] [data-testid=confirm-accept]").await;
+    world.browser.wait_for_element(&row(1, "[data-maintenance=ready]")).await;
+    world.cluster.terminate(1).await.unwrap();
+
+    let colleague = administrator(&world.site.url()).await;
+    colleague.wait_for_text(&row(1, " [data-testid=maintenance-reason]"), REASON).await;
+    colleague.wait_for_text("[data-testid=record-caveats]", "it is not known what happened").await;
+
+    let admin = world.cluster.client(0).unwrap().login_demo("admin").await.unwrap();
+    for reason in [Value::from("é".repeat(201)), json!(7)] {
+        assert_eq!(admin.put("/api/cluster/maintenance/1", &json!({ "reason": reason })).await.unwrap().status, 400);
+    }
+}
