@@ -123,21 +123,20 @@ impl Nodes {
         Running::start("creating departures", &mut command, REBUILD)
     }
 
-    /// Starts a few simulated travellers who reserve and cancel seats, for the lifetime of this process.
-    ///
-    /// # Errors
-    /// Returns an error when the program cannot be started.
-    pub fn start_traffic(&self, program: &Path, folder: &Path) -> Result<Running, Failure> {
-        let (output, errors) = open_log(&folder.join("traffic.log"))?;
-        let urls: Vec<String> = self.urls().collect();
-        let mut command = Command::new(program);
-        command.args(["traffic", "--nodes", &urls.join(",")]).stdout(output).stderr(errors);
-        Running::start_with_lifeline("starting the simulated travellers", &mut command, "run the demo with --quiet")
-    }
-
-    fn urls(&self) -> impl Iterator<Item = String> {
+    pub fn urls(&self) -> impl Iterator<Item = String> {
         self.ports.iter().map(|port| format!("http://127.0.0.1:{port}"))
     }
+}
+
+/// Starts a few simulated travellers who reserve and cancel seats, for the lifetime of this process.
+///
+/// # Errors
+/// Returns an error when the program cannot be started.
+pub fn start_traffic(program: &Path, urls: &[String], folder: &Path) -> Result<Running, Failure> {
+    let (output, errors) = open_log(&folder.join("traffic.log"))?;
+    let mut command = Command::new(program);
+    command.args(["traffic", "--nodes", &urls.join(",")]).stdout(output).stderr(errors);
+    Running::start_with_lifeline("starting the simulated travellers", &mut command, "run the demo with --quiet")
 }
 
 fn ended() -> Failure {

@@ -1,6 +1,7 @@
 //! `cargo xtask demo`: runs a real cluster on this machine and serves the application, until Ctrl-C.
 
 mod console;
+mod gateway;
 
 use std::env;
 use std::fs::{self, Permissions};
@@ -16,7 +17,7 @@ use tempfile::TempDir;
 
 use crate::cluster_process::{self, DemoAccount, Description, Nodes};
 use crate::failure::Failure;
-use crate::jobs::Job;
+use crate::jobs::{self, Job};
 use crate::process::{Running, ended, pause};
 use crate::tools::Toolbox;
 use crate::workspace::Workspace;
@@ -52,6 +53,13 @@ pub struct Options {
     /// Disables the simulated travellers, who occasionally reserve and cancel seats.
     #[arg(long)]
     quiet: bool,
+    /// Serves the application and the nodes through vcube-web, which records what happens while no page is open. Edits are
+    /// then not built automatically.
+    #[arg(long)]
+    gateway: bool,
+    /// Starts only the nodes, for `trunk serve` in another terminal.
+    #[arg(long, conflicts_with_all = ["gateway", "release"])]
+    only_nodes: bool,
 }
 
 /// # Errors
@@ -59,15 +67,12 @@ pub struct Options {
 /// fails to start.
 pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     let ports = ports::of_nodes(&options.ports, options.nodes, options.app_port)?;
-    ensure_free(&ports, options.app_port)?;
-    let untooled = Toolbox::new();
-    let built = std::env::var_os(NODE_VARIABLE);
-    let node = built.is_none().then(|| cluster_process::build(workspace, &untooled));
-    let beside = node.into_iter().chain([application(workspace, &untooled, options)]).collect();
-    let tools = untooled.with_trunk(workspace, options.release, beside)?;
+    ensure_free(&ports, options)?;
+    let built = env::var_os(NODE_VARIABLE);
+    let tools = build(workspace, options, built.is_none())?;
     let program = built.map_or_else(|| cluster_process::program(workspace), Into::into);
     // The builds may have taken minutes, so another program may use the ports by now.
-    ensure_free(&ports, options.app_port)?;
+    ensure_free(&ports, options)?;
     let folder = folder()?;
 
     println!("\nStarting {} nodes …", ports.len());
@@ -76,35 +81,78 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     if let Some(leader) = leader {
         println!("The cluster has a leader: node {leader}.");
     }
-    println!("Building the page …");
     let _timetable = nodes.start_timetable(&program, folder.path())?;
-    let _travellers = if options.quiet { None } else { Some(nodes.start_traffic(&program, folder.path())?) };
+    let urls = if options.gateway { gateway::node_urls(options.app_port, ports.len()) } else { nodes.urls().collect() };
+    let _travellers =
+        if options.quiet { None } else { Some(cluster_process::start_traffic(&program, &urls, folder.path())?) };
+    if options.only_nodes {
+        announce(None, &nodes.describe()?);
+        return attend(&mut nodes, |_| Ok(()));
+    }
 
+    println!("Building the page …");
     let config = folder.path().join("config.json");
     let text = config_for(workspace, &ports, &accounts)?;
     fs::write(&config, text).map_err(Failure::file("write", &config))?;
-    let start = || start_page(workspace, &tools, options, &config, &folder.path().join("dist"));
-    let mut page = ServedPage { running: start()?, ready: false, failures: 0 };
-    let console = Console::open();
-    loop {
-        while let Some(line) = console.next_line() {
-            nodes.tell(&line)?;
+    let dist = folder.path().join("dist");
+    if options.gateway {
+        trunk::build(workspace, &tools, trunk::Site { release: options.release, features: "", dist: &dist })?;
+    }
+    let start = || {
+        if options.gateway {
+            return gateway::start(&program.with_file_name("vcube-web"), options.app_port, &config, &dist);
         }
-        nodes.ensure_running()?;
+        start_page(workspace, &tools, options, &config, &dist)
+    };
+
+    let name = if options.gateway { "gateway" } else { "trunk" };
+    let mut page = ServedPage { name, running: start()?, ready: false, failures: 0 };
+    attend(&mut nodes, |nodes| {
         if let Some(status) = page.running.poll() {
             page.start_again(status, start)?;
         }
         if !page.ready && http::get(options.app_port, "/").is_some_and(|(status, _)| status == 200) {
             page.ready = true;
             page.failures = 0;
-            announce(options.app_port, page.running.pid(), &nodes.describe()?);
+            announce(Some((&page, options.app_port)), &nodes.describe()?);
         }
+        Ok(())
+    })
+}
+
+/// Builds and installs what the options need, and no more.
+fn build(workspace: &Workspace, options: &Options, needs_servers: bool) -> Result<Toolbox, Failure> {
+    let tools = Toolbox::new();
+    let mut servers = cluster_process::build(workspace, &tools);
+    if options.gateway {
+        servers.command.args(["--package", "vcube-web", "--bin", "vcube-web"]);
+        servers.crates += gateway::CRATES;
+    }
+
+    let mut builds = Vec::from_iter(needs_servers.then_some(servers));
+    if options.only_nodes {
+        return jobs::run(vec![builds]).map(|()| tools);
+    }
+    builds.push(application(workspace, &tools, options));
+    tools.with_trunk(workspace, options.release, builds)
+}
+
+/// Passes typed commands to the nodes, and calls `check` in between, until Ctrl-C or a failure.
+fn attend(nodes: &mut Nodes, mut check: impl FnMut(&mut Nodes) -> Result<(), Failure>) -> Result<(), Failure> {
+    let console = Console::open();
+    loop {
+        while let Some(line) = console.next_line() {
+            nodes.tell(&line)?;
+        }
+        nodes.ensure_running()?;
+        check(nodes)?;
         pause(WATCH)?;
     }
 }
 
-/// The trunk process, which builds and serves the page.
+/// The process that serves the page: trunk, which also builds it, or the gateway.
 struct ServedPage {
+    name: &'static str,
     running: Running,
     /// Whether this process has already served the page.
     ready: bool,
@@ -117,7 +165,7 @@ impl ServedPage {
     /// (notify-rs/notify#678), which must not end the cluster.
     fn start_again(&mut self, status: ExitStatus, start: impl Fn() -> Result<Running, Failure>) -> Result<(), Failure> {
         self.failures += u32::from(!self.ready);
-        let what = format!("trunk, which serves the application, {}", ended(status));
+        let what = format!("{}, which serves the application, {}", self.name, ended(status));
         if self.failures >= MAX_FAILURES {
             return Err(Failure::Cluster {
                 what: format!("{what}, {MAX_FAILURES} times in a row without serving anything"),
@@ -157,11 +205,14 @@ fn application(workspace: &Workspace, tools: &Toolbox, options: &Options) -> Job
     }
 }
 
-fn ensure_free(nodes: &[u16], app: u16) -> Result<(), Failure> {
+fn ensure_free(nodes: &[u16], options: &Options) -> Result<(), Failure> {
     for (index, port) in nodes.iter().enumerate() {
         ports::ensure_free(*port, &format!("node {index}"), "--ports")?;
     }
-    ports::ensure_free(app, "the application", "--app-port")
+    if options.only_nodes {
+        return Ok(());
+    }
+    ports::ensure_free(options.app_port, "the application", "--app-port")
 }
 
 fn start_page(
@@ -209,15 +260,20 @@ fn folder() -> Result<TempDir, Failure> {
     made.map_err(Failure::file("create a folder in", &parent))
 }
 
-fn announce(app_port: u16, page: u32, Description { nodes, accounts, commands, .. }: &Description) {
-    println!("\nThe application:  http://localhost:{app_port}\n");
+fn announce(page: Option<(&ServedPage, u16)>, Description { nodes, accounts, commands, .. }: &Description) {
+    match page {
+        Some((_, port)) => println!("\nThe application:  http://localhost:{port}\n"),
+        None => println!("\nThe nodes are ready. Run `trunk serve` in another terminal.\n"),
+    }
     for (index, node) in nodes.iter().enumerate() {
         let process = node.process.map_or_else(|| "not running".to_owned(), |id| format!("process {id}"));
         println!("  node {index:<2} {:<22} {process}", node.url);
     }
-    println!("  trunk   http://localhost:{app_port:<5} process {page}");
+    if let Some((page, port)) = page {
+        println!("  {:<7} http://localhost:{port:<5} process {}", page.name, page.running.pid());
+    }
     if !accounts.is_empty() {
-        println!("\nDemo accounts (the login page offers them as buttons):");
+        println!("\nDemo accounts{}:", if page.is_some() { " (the login page offers them as buttons)" } else { "" });
     }
     for DemoAccount { role, email, password } in accounts {
         println!("  {role:<10}  {email:<22}  {password}");
@@ -255,7 +311,7 @@ mod tests {
             Running::start("a program", &mut command, "")
         };
         let running = command().unwrap();
-        let mut page = ServedPage { running, ready: true, failures: 0 };
+        let mut page = ServedPage { name: "trunk", running, ready: true, failures: 0 };
         for _ in 0..MAX_FAILURES {
             let status = page.running.wait().unwrap();
             assert!(page.start_again(status, command).is_ok(), "after {} failures", page.failures);
