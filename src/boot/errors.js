@@ -6,6 +6,7 @@
       stopped:
         "L’application s’est arrêtée à cause d’une erreur. Une réservation en cours sera terminée après le rechargement.",
       belowRoot: "Ce site doit être servi à la racine de son hôte, et non dans un sous-dossier.",
+      noWasm: "Ce site a besoin de WebAssembly, désactivé dans ce navigateur. Activez-le, ou changez de navigateur.",
       reload: "Recharger la page",
       details: "Détails",
     },
@@ -13,6 +14,7 @@
       stopped:
         "The application has stopped because of an error. A reservation in progress will be finished after reloading.",
       belowRoot: "This site has to be served at the root of its host, and not below a path.",
+      noWasm: "This site needs WebAssembly, which is turned off in this browser. Turn it on, or use another browser.",
       reload: "Reload the page",
       details: "Details",
     },
@@ -31,6 +33,9 @@
   document.addEventListener("readystatechange", refuseBuildForFolder, { once: true });
 
   function onError(event) {
+    // A preload is only a hint. Whatever needs the file deals with its absence.
+    if (event.target.rel === "preload") return;
+
     const error = event.error || event.reason;
     if (window.WebAssembly && error instanceof WebAssembly.RuntimeError) {
       show("stopped", describe(event, error));
@@ -62,6 +67,8 @@
 
   /** A file is missing if the site was copied to a folder, or if its host has just been upgraded to another build. */
   async function explainFailedStart(details) {
+    if (!window.WebAssembly) return show("noWasm", details);
+
     const file = await firstMissing(linkedFiles());
     if (!file) return show("stopped", details);
 

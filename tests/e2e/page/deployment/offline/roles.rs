@@ -57,3 +57,22 @@ async fn a_copy_without_a_record_of_its_users_is_replaced_by_a_whole_one() {
     wait_until_offered(browser, 1).await;
     assert_eq!(stored_chunks(browser, "0001/").await.len(), 6);
 }
+
+/// Regression test: the failed preload of its code counted as a failed start.
+#[tokio::test]
+async fn a_page_that_is_not_stored_offers_a_retry_and_stops_nothing_while_the_host_is_dead() {
+    let (world, host) = start().await;
+    sign_in(&world, &host, "user").await;
+    host.proxy.set(Fault::Refuse).await;
+    world.browser.goto(&format!("{}/live", host.url())).await;
+    world.browser.wait_for_element("[data-testid=retry]").await;
+    assert_eq!(world.browser.count("#stopped").await, 0);
+}
+
+#[tokio::test]
+async fn a_browser_without_webassembly_is_told_so() {
+    let (world, _host) = start().await;
+    world.browser.before_every_page("delete window.WebAssembly").await;
+    world.browser.reload().await;
+    world.browser.wait_for_element("#stopped[data-reason=noWasm]").await;
+}
