@@ -85,6 +85,9 @@ texts! {
         file_limit =
             "Ce serveur ne peut pas changer de leader à la demande\u{a0}: arrêter le leader coûte une élection, pendant laquelle les réservations attendent. Une réservation en cours peut être à refaire.",
             "This backend cannot hand over its leadership: stopping the leader costs an election, during which bookings wait. One that is under way may have to be made again.";
+        untold =
+            "Les autres nœuds répondent, mais n’indiquent pas s’ils s’atteignent entre eux\u{a0}: vérifiez-le avant d’arrêter celui-ci.",
+            "The other nodes answer, but do not report whether they reach each other: check that before you stop this one.";
 
         taken_out: Template<1> = t("Les pages de tous les utilisateurs quittent le {0}."), t("Everybody’s pages are leaving {0}.");
         /// Begins a sentence.

@@ -22,6 +22,8 @@ texts! {
         /// Value: an age.
         last_booking: Template<1> = t("Dernière réservation\u{a0}: {0}"), t("Last booking: {0}");
         no_booking = "Aucune réservation vue jusqu’ici", "No booking seen yet";
+        no_connection = "connexion refusée ou interrompue", "connection refused or lost";
+        no_gateway = "passerelle arrêtée\u{a0}: le site était peut-être injoignable", "gateway not running: the site may have been unreachable";
         former_node = "un ancien nœud", "a former node";
         only_here = "vu par ce navigateur seulement", "seen only by this browser";
         end_unseen = "sa fin n’a pas été vue", "its end was not seen";
@@ -40,8 +42,8 @@ texts! {
 
         /// Value of the following: the hosts of gateways.
         silent: Template<1> =
-            t("L’historique de {0} est inaccessible\u{a0}: les tentatives passées par là peuvent manquer."),
-            t("The record of {0} cannot be loaded: attempts that went through it may be missing.");
+            t("L’historique de {0} est inaccessible\u{a0}: la liste et ses nombres peuvent changer à son retour."),
+            t("The record of {0} cannot be loaded: the list and its counts may change when it is back.");
         in_memory: Template<1> =
             t("L’historique de {0} ne survit pas à un redémarrage\u{a0}: ajoutez l’option --state."),
             t("The record of {0} ends with a restart: add the option --state to keep it.");

@@ -91,6 +91,11 @@ impl Listed {
         self.incident.began_ms..self.incident.ended_ms.unwrap_or(OPEN)
     }
 
+    /// Returns the failed attempts of a stop of bookings. Those of its nodes are the same ones, and others were repeated.
+    pub fn lost_attempts(&self) -> Option<u32> {
+        self.failed_attempts.filter(|_| self.topic.is_of_bookings())
+    }
+
     pub fn is_shared(&self) -> bool {
         self.failed_attempts.is_some()
     }
@@ -146,7 +151,7 @@ impl Listed {
         if let Some(reason) = &self.reason {
             fields["reason"] = reason.as_str().into();
         }
-        if let Some(attempts) = self.failed_attempts {
+        if let Some(attempts) = self.lost_attempts() {
             fields["booking_attempts_failed"] = attempts.into();
         }
         fields

@@ -209,21 +209,25 @@ fn no_bookings(status: &Status) -> &'static str {
 
 fn way_to_resume(status: &Status) -> String {
     let text = texts();
+    let down = down(status);
+    let start = || problems().start.fill([&with_article(&down)]);
     if let Some(Fault::FailingBookings { attempts }) = status.problems.first().map(|gravest| gravest.fault) {
-        return format!("{} {}", record().failed_in_a_row.number(attempts.into()), problems().see_logs);
+        let advice = if down.is_empty() { problems().see_logs.to_owned() } else { start() };
+        return format!("{} {advice}", record().failed_in_a_row.number(attempts.into()));
     }
     if status.problem(Key::Stopped).is_some_and(|stop| stop.clearing_since.is_some()) {
         return text.resuming.to_owned();
     }
 
     let lost = status.nodes_where(|node| node.contact == Contact::Lost).len();
-    let down = down(status);
     let fails_calls = status.problems.iter().any(|problem| problem.fault == Fault::FailingCalls);
     match (status.short_of_majority(), lost) {
         (0, _) if fails_calls => problems().see_logs.to_owned(),
         (_, 0) => text.no_agreement.to_owned(),
         (0, _) if down.is_empty() => evidence().no_majority.to_owned(),
-        (0, _) => format!("{} {}", problems().start.fill([&with_article(&down)]), evidence().no_majority),
+        (0, _) => format!("{} {}", start(), evidence().no_majority),
+        // Somebody may be working on the machines that are out of service.
+        (missing, _) if (missing..lost).contains(&down.len()) => start(),
         (_, 1) => text.restart_it.to_owned(),
         (1, _) => text.restart_one.to_owned(),
         (missing, _) => text.restart_several.number(missing as u64),

@@ -58,6 +58,12 @@ impl<'a> Diagnosis<'a> {
         self.nodes[node].contact().answers() || self.by_peers[node] == Some(true)
     }
 
+    /// Returns whether the node counts as running only because its silence has not lasted long enough yet.
+    pub fn may_have_frozen(&self, node: usize, now: Timestamp) -> bool {
+        let evidence = &self.nodes[node];
+        evidence.contact().answers() && evidence.heard_at().is_none_or(|at| now.since(at) > SAME_ROUND)
+    }
+
     pub fn is_tested_by_peers(&self, node: usize) -> bool {
         self.by_peers[node].is_some()
     }

@@ -31,6 +31,8 @@ pub struct Evidence {
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
     has_ever_served: bool,
+    /// When it last replied in any way.
+    replied_at: Option<Timestamp>,
     /// The last such request was answered with an error, whoever is at fault.
     has_erred: bool,
     /// When these requests began to fail, and how many have.
@@ -64,6 +66,9 @@ impl Evidence {
         }
 
         self.served = matches!(reply, Reply::Report(_) | Reply::Unsupported).then_some((now, took));
+        if !matches!(reply, Reply::Silent) {
+            self.replied_at = Some(now);
+        }
         self.has_erred = matches!(reply, Reply::Failed);
         self.has_ever_served |= self.served.is_some();
         self.report = if let Reply::Report(report) = reply { Some((now, report)) } else { None };
@@ -156,6 +161,10 @@ impl Evidence {
     /// Returns when the node fell silent, if that was a moment ago.
     pub fn fell_silent(&self, now: Timestamp) -> Option<Timestamp> {
         self.silent_since.filter(|at| now.since(*at) <= SILENCE_SHOWS_WITHIN)
+    }
+
+    pub fn heard_at(&self) -> Option<Timestamp> {
+        self.replied_at.max(self.facts()?.reported_at)
     }
 
     pub fn outages(&self) -> u32 {

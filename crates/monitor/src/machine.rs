@@ -301,7 +301,11 @@ impl Monitor {
             is_member: diagnosis.is_member(node),
             votes: self.votes(node, diagnosis),
             undecided: undecided(tracks.keyed(node)),
-            is_dependable: diagnosis.is_member(node) && is_sound && !may_fail_calls && !is_out,
+            is_dependable: diagnosis.is_member(node)
+                && is_sound
+                && !tracks.cut_off.is_found()
+                && !may_fail_calls
+                && !is_out,
         }
     }
 }

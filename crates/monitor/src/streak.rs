@@ -17,12 +17,24 @@ pub struct Streak {
     attempts: u32,
     first: Timestamp,
     last: Timestamp,
+    /// It is long enough to be a problem.
+    is_long: bool,
 }
 
 impl Streak {
+    /// Continues a problem over a restart of the gateway, until a booking succeeds.
+    pub fn resumed(now: Timestamp) -> Self {
+        Self { attempts: 0, first: now, last: now, is_long: true }
+    }
+
+    /// Returns how many attempts in a row have failed here.
+    pub fn attempts(&self) -> u32 {
+        self.attempts
+    }
+
     /// Counts attempts that have failed at a node, unless a known problem explains them.
     pub fn fail(&mut self, node: usize, attempts: u32, status: &Status, now: Timestamp) {
-        if status.is_stopped() && self.failures(now).is_none() {
+        if status.is_stopped() && !self.is_long {
             self.attempts = 0;
         }
 
@@ -33,8 +45,8 @@ impl Streak {
             return;
         }
 
-        if self.attempts == 0 || self.is_forgotten(now) {
-            *self = Self { first: now, ..Self::default() };
+        if self.attempts == 0 && !self.is_long {
+            self.first = now;
         }
         self.attempts = self.attempts.saturating_add(attempts);
         self.last = now;
@@ -43,16 +55,18 @@ impl Streak {
     /// Records that a booking has succeeded at this time, through any gateway.
     pub fn succeed(&mut self, at: Timestamp) {
         if at >= self.first {
-            self.attempts = 0;
+            *self = Self::default();
         }
     }
 
-    pub fn failures(&self, now: Timestamp) -> Option<Failures> {
-        let is_long = self.attempts >= FAILING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR;
-        (is_long && !self.is_forgotten(now)).then_some(Failures { since: self.first, attempts: self.attempts })
-    }
+    /// Returns whether bookings are failing. Travellers are spread over the gateways, whose streaks add up to `everywhere`.
+    pub fn review(&mut self, everywhere: u32, now: Timestamp) -> Option<Failures> {
+        if now.since(self.last) >= FAILING_IS_FORGOTTEN_AFTER {
+            *self = Self::default();
+        }
 
-    fn is_forgotten(&self, now: Timestamp) -> bool {
-        now.since(self.last) >= FAILING_IS_FORGOTTEN_AFTER
+        let are_many = self.attempts > 0 && self.attempts.max(everywhere) >= FAILING_ATTEMPTS;
+        self.is_long |= are_many && self.last.since(self.first) >= FAILING_FOR;
+        self.is_long.then_some(Failures { since: self.first, attempts: self.attempts })
     }
 }

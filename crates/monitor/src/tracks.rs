@@ -45,6 +45,10 @@ impl Tracks {
         let mut cut = diagnosis.cut_links();
         // The links of a node that is cut off are part of that problem.
         cut.retain(|(one, other)| !self.nodes[*one].cut_off.is_found() && !self.nodes[*other].cut_off.is_found());
+        cut.retain(|link| {
+            let is_known = self.links.get(link).is_some_and(|track| track.problem().is_some());
+            is_known || ![link.0, link.1].into_iter().any(|node| diagnosis.may_have_frozen(node, now))
+        });
         for link in &cut {
             self.links.entry(*link).or_insert(if is_opening { Track::default() } else { Track::SEEN_ABSENT });
         }

@@ -29,6 +29,8 @@ pub struct Page {
     /// The number of the first of these. `?before=` with it gives the preceding page.
     pub first: u64,
     pub has_earlier: bool,
+    /// The latest stops of bookings among the earlier entries, with the runs that saw them, so that lesser ones do not bury them.
+    pub notable: Vec<Entry>,
 }
 
 /// Where a record is kept. In all cases but `Disk`, what is added ends with the process.
@@ -96,4 +98,10 @@ pub enum Kind {
     #[default]
     #[serde(other)]
     Unknown,
+}
+
+impl Kind {
+    pub fn is_of_bookings(self) -> bool {
+        matches!(self, Self::Stopped | Self::FailingBookings)
+    }
 }

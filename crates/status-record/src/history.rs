@@ -17,7 +17,7 @@ pub struct History {
     pub watched: Spans,
     /// The same for each node, which may have been listed later.
     pub watched_nodes: BTreeMap<usize, Spans>,
-    /// What has ended before this time has not been loaded.
+    /// What has ended before this time has not been loaded, apart from some stops of bookings.
     pub complete_from: u64,
     /// How far these times are ahead of the browser's clock.
     pub ahead_ms: i64,
@@ -60,6 +60,7 @@ impl History {
                 for run in entries.iter_mut().filter(|entry| entry.kind == Kind::Watched) {
                     run.began = run.began.max(from);
                 }
+                entries.retain(|entry| entry.span().end >= from);
             }
             records.push((entries, own_time(replica, replica.heard_ms)));
         }
@@ -81,7 +82,7 @@ impl History {
             let refuted = witnesses.iter().flat_map(|witness| witness.refutes(subject)).collect();
             events.extend(events_of(&entries, &refuted, &watched));
         }
-        events.retain(|event| event.entry.span().end >= complete_from);
+        events.retain(|event| event.entry.span().end >= complete_from || event.entry.kind.is_of_bookings());
         Self { events, watched, watched_nodes, complete_from, ahead_ms }
     }
 
@@ -110,7 +111,8 @@ impl<'a> Witness<'a> {
     /// Returns when this gateway knows better than one that has recorded `subject`, whose own network may be at fault.
     fn refutes(&self, subject @ (kind, nodes, _): Subject<'a>) -> Vec<Range<u64>> {
         let hidden_by: &[Kind] = match kind {
-            Kind::Down | Kind::Stopped | Kind::Gateway => &[],
+            Kind::Down | Kind::Stopped => &[],
+            Kind::Gateway => &[Kind::Stopped],
             Kind::Unreachable | Kind::Slow | Kind::Unstable | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
             // The nodes themselves say so, or only the gateway that people use can see it.
             _ => return Vec::new(),

@@ -44,6 +44,7 @@ impl Replica {
         self.page.ended.splice(..0, page.ended);
         self.page.first = page.first;
         self.page.has_earlier = page.has_earlier;
+        self.page.notable = page.notable;
         true
     }
 
@@ -67,7 +68,7 @@ impl Replica {
             ended: entry.ended.or(self.is_lost.then_some(self.heard_ms)).map(|at| at.saturating_add_signed(shift_ms)),
             ..entry.clone()
         };
-        self.page.ended.iter().chain(&self.page.open).map(shifted).collect()
+        self.page.notable.iter().chain(&self.page.ended).chain(&self.page.open).map(shifted).collect()
     }
 
     /// Returns the time from which no entry is missing.

@@ -101,3 +101,14 @@ fn pages_are_joined_unless_they_leave_a_hole_or_are_of_another_edition() {
     load(&mut replica, part(7, 9), NOW, 0);
     assert_eq!(*replica.page(), part(7, 9));
 }
+
+#[test]
+fn a_stop_that_is_not_on_the_latest_page_is_known_and_is_counted_once_when_its_page_arrives() {
+    let earlier = page(&[(Stopped, 100, 137)], 0);
+    let latest = page(&[(Watched, 1, NOW), (Down, 500, 510)], 0);
+    let mut replica = Replica::default();
+    load(&mut replica, Page { first: 1, has_earlier: true, notable: earlier.ended.clone(), ..latest }, NOW, 0);
+    assert_eq!(facts(&[&replica])[0], (Stopped, 100, 137));
+    replica.take_earlier(earlier);
+    assert_eq!(History::of(&[&replica]).events[0].entry.failed, 5);
+}

@@ -5,6 +5,7 @@ use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
 use axum::http::{Method, StatusCode};
+use serde::{Deserialize, Serialize};
 
 use crate::locked;
 
@@ -25,6 +26,14 @@ impl AddAssign for Attempts {
         self.refused = self.refused.saturating_add(other.refused);
         self.failed = self.failed.saturating_add(other.failed);
     }
+}
+
+/// What a gateway tells the others, because a page repeats a failed attempt at any of them.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Latest {
+    pub succeeded_ms_ago: Option<u64>,
+    pub failed_in_a_row: u32,
 }
 
 /// An attempt in progress. It is counted when it is dropped, which also happens when its client leaves.

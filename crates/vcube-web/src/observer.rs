@@ -7,7 +7,7 @@ use std::time::Duration;
 use failover::Timestamp;
 use monitor::{Monitor, Observation, Status, Streak};
 
-use crate::attempts::Attempts;
+use crate::attempts::{Attempts, Latest};
 use crate::configuration::NodeAddress;
 use crate::node::{Health, Node};
 use crate::record::{Moment, Record};
@@ -68,9 +68,10 @@ impl Observer {
         self.attempts
     }
 
-    /// Returns the age of the last booking, if the record is published.
-    pub fn booked_ago(&self) -> Option<Duration> {
-        self.record.as_ref().and(self.booked_at).map(|at| clock::now().since(at))
+    /// Returns `None` unless the record is published.
+    pub fn latest_bookings(&self) -> Option<Latest> {
+        let succeeded_ms_ago = self.booked_at.map(|at| clock::now().since(at).as_millis() as u64);
+        self.record.is_some().then(|| Latest { succeeded_ms_ago, failed_in_a_row: self.run.streak.attempts() })
     }
 
     /// Returns a line about each node, which anybody may read.
@@ -92,6 +93,9 @@ impl Observer {
         if !self.run.goes_on(nodes, now_ms) {
             self.run = Run::new(nodes);
             if let Some(record) = &mut self.record {
+                if record.were_bookings_failing(now_ms) {
+                    self.run.streak = Streak::resumed(now);
+                }
                 record.begin_run(nodes, now_ms);
             }
         }
@@ -103,14 +107,17 @@ impl Observer {
             self.run.streak.succeed(at);
         }
 
+        let everywhere = siblings.iter().map(Sibling::failed_in_a_row).fold(0, u32::saturating_add);
         let mut observations = observe(nodes);
-        observations.push(Observation::Bookings { failures: self.run.streak.failures(now), succeeded_at: booked_at });
+        observations
+            .push(Observation::Bookings { failures: self.run.streak.review(everywhere, now), succeeded_at: booked_at });
         self.run.monitor.handle(observations, now);
 
         let status = self.run.monitor.status();
         self.log.follow(status, nodes);
         if let Some(record) = &mut self.record {
-            let lost = siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.lost_since()?)));
+            let lost =
+                siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.out_since(siblings)?)));
             record.follow(&Moment { status, attempts, booked_at, lost_gateways: lost.collect(), now, now_ms });
         }
     }

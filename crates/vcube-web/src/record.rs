@@ -11,6 +11,8 @@ mod recorder;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
+use status_record::{Kind, Storage};
+
 use crate::locked;
 use crate::node::Node;
 use content::{Content, Machine};
@@ -32,6 +34,11 @@ impl Record {
         Self { content, recorder: Recorder::new(0), writer }
     }
 
+    /// Returns whether bookings were failing when the last run ended, a moment ago.
+    pub fn were_bookings_failing(&self, now_ms: u64) -> bool {
+        locked(&self.content).was_just_open(Kind::FailingBookings, now_ms)
+    }
+
     /// Begins a time of watching `nodes`. What was open ends when it was last seen.
     pub fn begin_run(&mut self, nodes: &[Node], now_ms: u64) {
         let machine = |(index, node): (usize, &Node)| Machine {
@@ -51,7 +58,7 @@ impl Record {
         }
     }
 
-    pub fn storage(&self) -> status_record::Storage {
+    pub fn storage(&self) -> Storage {
         locked(&self.content).storage
     }
 }

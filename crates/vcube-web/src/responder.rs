@@ -102,8 +102,11 @@ impl Responder {
             "/health" => Box::pin(self.probe(shared, Probe::Health, "ok")).await,
             status_record::PATH => Box::pin(publish::respond(&shared.observer, &head)).await,
             siblings::REPORT_PATH => {
-                let booked_ago = locked(&shared.observer).booked_ago();
-                ([(CACHE_CONTROL, "no-store")], Json(siblings::report(&self.siblings, &self.gateway.nodes, booked_ago)))
+                let latest_bookings = locked(&shared.observer).latest_bookings();
+                (
+                    [(CACHE_CONTROL, "no-store")],
+                    Json(siblings::report(&self.siblings, &self.gateway.nodes, latest_bookings)),
+                )
                     .into_response()
             }
             _ => self.file(&head, caller, shared).await,

@@ -5,10 +5,10 @@ mod lineup;
 mod sibling;
 
 use std::io;
-use std::time::Duration;
 
 use serde_json::{Value, json};
 
+use crate::attempts::Latest;
 use crate::configuration::{Configuration, NodeAddress};
 use crate::node::Node;
 use crate::upstream::{Connector, Upstream};
@@ -28,15 +28,15 @@ pub fn of(configuration: &Configuration, known: &[Sibling]) -> io::Result<Vec<Si
     Ok(addresses.iter().map(sibling).collect())
 }
 
-/// Returns what this gateway has found out about each, for pages, and its `own` nodes and last booking, for the others.
-pub fn report(siblings: &[Sibling], nodes: &[Node], booked_ago: Option<Duration>) -> Value {
+/// Returns what this gateway has found out about each, for pages, and its `own` nodes and latest `bookings`, for the others.
+pub fn report(siblings: &[Sibling], nodes: &[Node], bookings: Option<Latest>) -> Value {
     let entry = |sibling: &Sibling| {
         let Finding { state, nodes } = sibling.finding();
         json!({ "origin": sibling.origin, "state": state, "nodes": nodes })
     };
     let mut report = json!({ "gateways": siblings.iter().map(entry).collect::<Value>(), "own": Lineup::of(nodes) });
-    if let Some(ago) = booked_ago {
-        report["bookedMsAgo"] = (ago.as_millis() as u64).into();
+    if let Some(bookings) = bookings {
+        report["bookings"] = json!(bookings);
     }
     report
 }

@@ -8,6 +8,7 @@ use super::words::{others, sentence};
 use super::{LostGateways, use_watch};
 use crate::api_service::ApiService;
 use crate::components::reconnect::{Reconnect, is_connection_lost};
+use crate::config::topology;
 use crate::hooks::use_now;
 use crate::i18n::record::record;
 use crate::i18n::situation::situation as texts;
@@ -57,7 +58,9 @@ pub fn SituationBox(
     });
     let figure = move |read: fn(&Status) -> Option<usize>| move || now.with(read).map(|value| value.to_string());
     let shared = expect_context::<IncidentStore>().shared;
-    let has_record = Memo::new(move |_| shared.history.read().is_some());
+    // Its line is there before the first answer, so that nothing moves.
+    let is_expected = move || !shared.sources.read().are_asked && !topology::behind_gateway().is_empty();
+    let has_record = Memo::new(move |_| shared.history.read().is_some() || is_expected());
     let way = situation.select(move |now| way_out(now, expert));
     view! {
         // A browser's translation feature replaces text nodes, which then would no longer be updated.
@@ -118,6 +121,9 @@ pub fn SituationBox(
 fn last_booking(api: ApiService, shared: SharedRecord) -> impl IntoView {
     let now = use_now(1_000);
     let words = move || {
+        if !shared.sources.read().are_asked {
+            return record().loading.to_owned();
+        }
         let Some(at_ms) = shared.sources.read().last_booking_ms else { return record().no_booking.to_owned() };
         let ago = Duration::from_millis((api.wall_clock_ms(now.get()) as u64).saturating_sub(at_ms));
         record().last_booking.fill([&age(ago)])

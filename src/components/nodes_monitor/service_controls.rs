@@ -226,6 +226,7 @@ impl ServiceControls {
                 </code>
             </p>
             <p hidden=move || !takes_out()>{move || format!("{} {}", risk(), maintenance().file_limit)}</p>
+            <p hidden=move || !takes_out() || self.situation.status.read().reports_quorum>{move || maintenance().untold}</p>
         };
         let refusal = view! {
             <p data-testid="maintenance-refused">{move || asked.get().map(|asked| self.refusal(asked.index))}</p>

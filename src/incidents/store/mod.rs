@@ -100,7 +100,13 @@ impl IncidentStore {
 
     /// Returns them together with the episodes and the history of the gateways, newest first.
     pub(crate) fn list(self, episodes: EpisodeStore) -> Memo<Vec<Listed>> {
+        let are_asked = Memo::new(move |_| self.shared.sources.read().are_asked);
         Memo::new(move |_| {
+            // What this browser remembers may be about to be corrected.
+            if !are_asked.get() {
+                return Vec::new();
+            }
+
             let (incidents, history) = (self.incidents.read(), self.shared.history.read());
             episodes.with(|episodes| list::combine(&incidents, episodes, history.as_ref(), &topology::behind_gateway()))
         })

@@ -180,16 +180,17 @@ fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
         (1..=seconds).for_each(|at| streak.fail(node, attempts, page.status(), second(at)));
         streak
     };
-    assert_eq!(streak(0, 19, 1).failures(second(20)), None, "a traveller's mistakes");
-    assert_eq!(streak(0, 3, 500).failures(second(20)), None, "an election");
-    assert_eq!(streak(2, 20, 2).failures(second(20)), None, "a dead node");
+    assert_eq!(streak(0, 19, 1).review(0, second(20)), None, "a traveller's mistakes");
+    assert_eq!(streak(0, 3, 500).review(0, second(20)), None, "an election");
+    assert_eq!(streak(2, 20, 2).review(0, second(20)), None, "a dead node");
+    assert!(streak(0, 7, 1).review(21, second(8)).is_some(), "spread over three gateways");
 
     let mut failing = streak(0, 20, 2);
     failing.succeed(second(0));
-    assert_eq!(failing.failures(second(20)).map(|found| (found.since, found.attempts)), Some((second(1), 40)));
-    assert_eq!(failing.failures(second(700)), None, "nobody has tried for long");
+    assert_eq!(failing.review(0, second(20)).map(|found| (found.since, found.attempts)), Some((second(1), 40)));
+    assert_eq!(streak(0, 20, 2).review(0, second(700)), None, "nobody has tried for long");
     failing.succeed(second(20));
-    assert_eq!(failing.failures(second(20)), None);
+    assert_eq!(failing.review(0, second(20)), None);
 }
 
 #[test]

@@ -10,6 +10,7 @@ use crate::attempts::Attempts;
 pub const MINUTE_MS: u64 = 60_000;
 const KEPT_MS: u64 = 90 * 24 * 60 * MINUTE_MS;
 const MOST_ENTRIES: usize = 30_000;
+const MOST_NOTABLE: usize = 8;
 /// A new run that begins within this time follows the last one without a gap, as after a change of the list.
 const SEAMLESS_MS: u64 = 500;
 /// An end is published once it is saved, so that a crash cannot take it back, but no later than this.
@@ -55,6 +56,8 @@ impl Content {
     pub fn begin_run(&mut self, nodes: Vec<Machine>, now_ms: u64) -> u64 {
         let is_seamless = !self.listed.is_empty() && now_ms.abs_diff(self.head.watched_until) <= SEAMLESS_MS;
         let Head { machines, open, watched_until, .. } = &mut self.head;
+        // The run includes its last review. An entry that ends with the run would count as having ended unseen.
+        *watched_until += 1;
         self.ended.extend(open.drain(..).map(|entry| Entry { ended: Some(*watched_until), ..entry }));
         self.saved = self.first + self.ended.len() as u64;
         self.edition = now_ms;
@@ -96,6 +99,10 @@ impl Content {
         self.forget_before(now_ms.saturating_sub(KEPT_MS));
     }
 
+    pub fn was_just_open(&self, kind: Kind, now_ms: u64) -> bool {
+        now_ms.abs_diff(self.head.watched_until) < MINUTE_MS && self.head.open.iter().any(|entry| entry.kind == kind)
+    }
+
     pub fn confirm_saved(&mut self, below: u64) {
         self.saved = self.saved.max(below);
     }
@@ -122,6 +129,8 @@ impl Content {
 
         let end = before.saturating_sub(self.first).min(certain as u64) as usize;
         let start = end.saturating_sub(count);
+        let notable =
+            self.ended.range(..start).rev().filter(|entry| entry.kind.is_of_bookings() || entry.kind == Kind::Watched);
         Page {
             format: FORMAT,
             edition: self.edition,
@@ -131,6 +140,7 @@ impl Content {
             ended: self.ended.range(start..end).map(|entry| self.published(entry)).collect(),
             first: self.first + start as u64,
             has_earlier: start > 0,
+            notable: notable.take(MOST_NOTABLE).map(|entry| self.published(entry)).collect(),
             ..Page::default()
         }
     }

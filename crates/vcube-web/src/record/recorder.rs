@@ -69,7 +69,7 @@ impl Recorder {
             let successor = found.iter().find(|new| is_absence(entry) && is_absence(new) && new.nodes == entry.nodes);
             // Without a success, bookings are known to have failed only until the last attempt.
             let is_given_up = entry.kind == Kind::FailingBookings && booked_ms < Some(entry.began);
-            let last_failure = self.failures.back().filter(|_| is_given_up).map(|(at, _)| *at);
+            let last_failure = is_given_up.then(|| self.failures.back().map_or(entry.began, |(at, _)| *at));
             let end = entry.ended.or(successor.map(|new| new.began)).or(last_failure).unwrap_or(moment.now_ms);
             entry.ended = Some(end.max(entry.began));
         }

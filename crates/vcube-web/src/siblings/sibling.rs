@@ -10,6 +10,7 @@ use serde_json::Value;
 
 use super::REPORT_PATH;
 use super::lineup::{Agreement, Lineup};
+use crate::attempts::Latest;
 use crate::check::{self, Fault};
 use crate::failure::BUSY;
 use crate::upstream::Upstream;
@@ -29,7 +30,10 @@ struct Known {
     finding: Finding,
     /// When the first of the checks began that have failed in a row.
     failing_since: Option<Timestamp>,
+    /// Since when it has been of no use, through its own fault.
+    out_since: Option<Timestamp>,
     booked_at: Option<Timestamp>,
+    failed_in_a_row: u32,
 }
 
 /// What the checks of a gateway have shown.
@@ -64,14 +68,23 @@ impl Sibling {
         locked(&self.known).finding
     }
 
-    pub fn lost_since(&self) -> Option<Timestamp> {
-        let known = locked(&self.known);
-        known.failing_since.filter(|_| known.finding.state == State::Lost)
+    /// Returns since when it is lost, or reaches no node although another of `all` does.
+    pub fn out_since(&self, all: &[Self]) -> Option<Timestamp> {
+        let is_its_fault =
+            self.finding().state == State::Lost || all.iter().any(|other| other.finding().state == State::Up);
+        let mut known = locked(&self.known);
+        // After an outage of all nodes, one gateway is the last to reach them again.
+        known.out_since.take_if(|_| !is_its_fault);
+        known.out_since
     }
 
-    /// Returns when a booking last succeeded there. It may be the repetition of one that has failed here.
+    /// Returns when a booking last succeeded there.
     pub fn booked_at(&self) -> Option<Timestamp> {
         locked(&self.known).booked_at
+    }
+
+    pub fn failed_in_a_row(&self) -> u32 {
+        locked(&self.known).failed_in_a_row
     }
 
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, and logs what has changed.
@@ -80,10 +93,10 @@ impl Sibling {
         let began = clock::now();
         let Some(answer) = check::ask(&self.upstream, REPORT_PATH, HeaderMap::new()).await else { return };
         let before = self.finding();
-        let booked_ago = answer.as_ref().ok().and_then(|answer| answer.body()["bookedMsAgo"].as_u64());
+        let bookings = answer.as_ref().ok().and_then(|answer| Latest::deserialize(&answer.body()["bookings"]).ok());
         let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
-        locked(&self.known).record(result.ok(), booked_ago.map(Duration::from_millis), began);
+        locked(&self.known).record(result.ok(), bookings, began);
         self.log(before, self.finding(), &reason.unwrap_or_default());
     }
 
@@ -109,17 +122,22 @@ impl Sibling {
 
 impl Known {
     /// Records a check. A gateway that was up is lost after two failures in a row.
-    fn record(&mut self, finding: Option<Finding>, booked_ago: Option<Duration>, began: Timestamp) {
+    fn record(&mut self, finding: Option<Finding>, bookings: Option<Latest>, began: Timestamp) {
         let Some(finding) = finding else {
             if self.failing_since.is_some() || self.finding.state == State::Unknown {
                 self.finding = Finding { state: State::Lost, nodes: Agreement::Unknown };
+                self.out_since.get_or_insert(self.failing_since.unwrap_or(began));
             }
             self.failing_since.get_or_insert(began);
+            self.failed_in_a_row = 0;
             return;
         };
 
-        let booked_ago = booked_ago.filter(|_| finding.nodes != Agreement::OtherNodes);
-        *self = Self { finding, failing_since: None, booked_at: booked_ago.map(|ago| began.saturating_sub(ago)) };
+        let Latest { succeeded_ms_ago, failed_in_a_row } =
+            bookings.filter(|_| finding.nodes != Agreement::OtherNodes).unwrap_or_default();
+        let booked_at = succeeded_ms_ago.map(|ms| began.saturating_sub(Duration::from_millis(ms)));
+        let out_since = (finding.state != State::Up).then(|| self.out_since.unwrap_or(began));
+        *self = Self { finding, failing_since: None, out_since, booked_at, failed_in_a_row };
     }
 }
 

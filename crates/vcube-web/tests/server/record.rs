@@ -92,6 +92,37 @@ async fn failing_bookings_are_counted_leave_the_probes_alone_and_end_with_a_succ
 }
 
 #[tokio::test]
+async fn a_gateway_that_alone_reaches_no_node_is_recorded_by_the_others() {
+    let [one, other] = [free_address(), free_address()];
+    let gateways = format!("--gateway http://{one} --gateway http://{other}");
+    let _blind = Running::start(&format!("{gateways} --listen {other} --node http://{}", dead().await));
+    let seeing = Running::start(&format!("{gateways} --listen {one} --node http://{}", echo().await));
+    let entry = eventually("an entry", async || open(&seeing, Kind::Gateway).await).await;
+    assert_eq!(entry.gateway, Some(format!("http://{other}")));
+}
+
+#[tokio::test]
+async fn bookings_still_count_as_failing_after_a_restart() {
+    let folder = tempfile::tempdir().unwrap();
+    let options = format!("--node http://{} --state {}", booking(500, json!({})).await, folder.path().display());
+    let mut gateway = Running::start(&options);
+    let try_to_book = async || {
+        gateway.ask("POST /node/0/reservations/", &[]).await;
+        saved(folder.path(), "failing-bookings")
+    };
+    eventually("failing bookings", try_to_book).await;
+    gateway.process.signal(Signal::TERM);
+    gateway.process.wait().await;
+    Running::start(&options).wait_for_log("Bookings are failing").await;
+}
+
+/// Returns whether an entry of this kind has been written to the log of the database.
+fn saved(folder: &Path, kind: &str) -> Option<()> {
+    let log = fs::read(folder.join("record.sqlite-wal")).ok()?;
+    String::from_utf8_lossy(&log).contains(&format!("\"{kind}\"")).then_some(())
+}
+
+#[tokio::test]
 async fn health_fails_if_the_leader_has_no_quorum_whatever_its_follower_believes() {
     let leader = booking(500, json!({ "role": "leader", "term": 3, "quorum": false })).await;
     let follower = booking(500, json!({ "role": "follower", "term": 3, "quorum": true })).await;
@@ -133,9 +164,7 @@ async fn full_record(folder: &Path) -> String {
         options += &format!(" --node http://{}", echo().await);
     }
     let gateway = Running::start(&options);
-    let has_nodes =
-        || Some(String::from_utf8_lossy(&fs::read(folder.join("record.sqlite-wal")).ok()?).contains("watched\""));
-    eventually("a saved run", async || has_nodes()?.then_some(())).await;
+    eventually("a saved run", async || saved(folder, "watched")).await;
     drop(gateway);
 
     let began = now_ms() / 60_000 * 60_000 - 129_000 * 60_000;

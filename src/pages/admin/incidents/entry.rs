@@ -68,6 +68,9 @@ impl Entry {
     fn when(self, this: &Listed) -> String {
         let at = |ms: u64| format::date_and_second(ms as f64);
         match this.incident.ended_ms {
+            Some(ended_ms) if ended_ms.saturating_sub(this.incident.began_ms) < RECENT_MS => {
+                incidents().from_to.fill([&at(this.incident.began_ms), &format::time_of_day(ended_ms as f64)])
+            }
             Some(ended_ms) => incidents().from_to.fill([&at(this.incident.began_ms), &at(ended_ms)]),
             None => incidents().since.fill([&at(this.incident.began_ms)]),
         }

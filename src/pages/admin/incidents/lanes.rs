@@ -13,6 +13,9 @@ const MAX_LANES: usize = 16;
 /// The width of a lane in its own units, and the least width of a bar, with which it can still be seen.
 const WIDTH: f64 = 1_000.0;
 const LEAST: f64 = 4.0;
+/// Many short bars share this width, down to a hairline each, so that they do not look like one long failure.
+const LEAST_OF_ALL: f64 = 60.0;
+const HAIRLINE: f64 = 0.1;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shade {
@@ -98,14 +101,16 @@ impl Lane {
     pub fn outline(&self, shade: Shade) -> Option<String> {
         let Range { start, end } = self.window;
         let ms_per_unit = (end - start) as f64 / WIDTH;
-        let least_ms = if shade == Shade::Available { 0 } else { (LEAST * ms_per_unit) as u64 };
+        let times = self.times(&[shade]);
+        let least = (LEAST_OF_ALL / times.iter().count() as f64).clamp(HAIRLINE, LEAST);
+        let least_ms = if shade == Shade::Available { 0 } else { (least * ms_per_unit) as u64 };
         let widened = |span: Range<u64>| span.start.min(end - least_ms)..span.end.max(span.start + least_ms).min(end);
 
         let bar = |span: Range<u64>| {
             let [x, width] = [span.start - start, span.end - span.start].map(|ms| ms as f64 / ms_per_unit);
             format!("M{x:.1} 3h{width:.1}v14h-{width:.1}z")
         };
-        let outline: String = self.times(&[shade]).iter().map(widened).collect::<Spans>().iter().map(bar).collect();
+        let outline: String = times.iter().map(widened).collect::<Spans>().iter().map(bar).collect();
         (!outline.is_empty()).then_some(outline)
     }
 }

@@ -45,7 +45,7 @@ pub fn csv(incidents: &[Listed], time: impl Fn(u64) -> String) -> String {
             spreadsheet::text(listed.by.as_ref().unwrap_or(&incident.note)),
             spreadsheet::zone(incident.began_ms as f64),
             incident.ended_ms.map(|ended| spreadsheet::zone(ended as f64)).unwrap_or_default(),
-            listed.failed_attempts.map(|count| count.to_string()).unwrap_or_default(),
+            listed.lost_attempts().map(|count| count.to_string()).unwrap_or_default(),
             spreadsheet::text(listed.reason.as_deref().unwrap_or_default()),
         ]
     });

@@ -50,14 +50,14 @@ pub fn what(Listed { incident, topic, impact, .. }: &Listed, urls: &[Arc<str>]) 
 /// Returns what travellers noticed. A stop of bookings names the nodes that were down, and a maintenance who began it.
 pub fn effect(listed: &Listed, urls: &[Arc<str>]) -> String {
     let mut parts = Vec::new();
-    if listed.topic == Topic::Maintenance {
-        let text = maintenance();
-        parts.push(listed.by.as_ref().map_or_else(|| text.is_planned.to_owned(), |by| text.planned_by.fill([by])));
+    parts.extend(listed.by.as_ref().map(|by| maintenance().planned_by.fill([by])));
+    if listed.topic == Topic::Unwatched && listed.stored_as.is_none() {
+        parts.push(record().no_gateway.to_owned());
     }
     if listed.topic == Topic::Stopped && !listed.incident.nodes.is_empty() {
         parts.push(names(&listed.incident, urls));
     }
-    parts.extend(listed.failed_attempts.filter(|_| listed.topic.is_of_bookings()).map(attempts));
+    parts.extend(listed.lost_attempts().map(attempts));
 
     let impact = match listed.impact {
         _ if listed.incident.kind == IncidentKind::Outage => None,
@@ -83,7 +83,13 @@ pub fn facts(listed: &Listed, has_record: bool) -> String {
     let text = incidents();
     let mut facts = Vec::new();
     if let Some(cause) = incident.cause.as_ref().filter(|_| incident.topic().as_cause().is_none()) {
-        facts.push(format!("{}{}", chart().lead.fill([text.cause]), reason_of_word(cause)));
+        // The usual words list what a browser cannot tell apart.
+        let cause = if listed.is_shared() && cause == "network" {
+            record().no_connection.to_owned()
+        } else {
+            reason_of_word(cause)
+        };
+        facts.push(format!("{}{cause}", chart().lead.fill([text.cause])));
     }
     if incident.moved > 0 {
         facts.push(text.moved.of(incident.moved as usize).number(u64::from(incident.moved)));
@@ -97,7 +103,7 @@ pub fn facts(listed: &Listed, has_record: bool) -> String {
     if let Some(outage) = incident.outage_ms {
         facts.push(text.with_outage.fill([&duration(Duration::from_millis(outage))]));
     }
-    if listed.topic == Topic::FailingBookings && !incident.is_open() && listed.impact != Impact::PartlyWatched {
+    if listed.lost_attempts() > Some(0) && !incident.is_open() && listed.impact != Impact::PartlyWatched {
         facts.push(record().none_succeeded.fill([&length(incident, 0)]));
     }
     if let Some(end) = incident.end {
