@@ -40,6 +40,9 @@ mod unix {
     impl Signals {
         /// Signals count from this call.
         pub fn new() -> io::Result<Self> {
+            // A limit on the size of files then fails the write like a full disk, instead of ending the program.
+            drop(signal(SignalKind::from_raw(rustix::process::Signal::XFSZ.as_raw()))?);
+
             let (terminate, interrupt) = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
             Ok(Self { terminate, interrupt, hangup: signal(SignalKind::hangup())? })
         }

@@ -68,10 +68,11 @@ impl Sibling {
         locked(&self.known).finding
     }
 
-    /// Returns since when it is lost, or reaches no node although another of `all` does.
+    /// Returns since when it is lost or reaches no node, unless that is so of `all`.
     pub fn out_since(&self, all: &[Self]) -> Option<Timestamp> {
-        let is_its_fault =
-            self.finding().state == State::Lost || all.iter().any(|other| other.finding().state == State::Up);
+        let any_is = |state| all.iter().any(|other| other.finding().state == state);
+        // A gateway that reaches none, not even itself, may merely be unable to use their public addresses.
+        let is_its_fault = any_is(State::Up) || (self.finding().state == State::Lost && any_is(State::NoNode));
         let mut known = locked(&self.known);
         // After an outage of all nodes, one gateway is the last to reach them again.
         known.out_since.take_if(|_| !is_its_fault);
