@@ -227,7 +227,12 @@ impl Health {
             .is_ok_and(|answer| matches!(answer.status().as_u16(), 500 | 503) && answer.body().is_object());
         let result = answer.and_then(Report::read);
         match &result {
-            Ok(report) => (self.last_report, self.heard_at) = (report.clone(), self.checked_at),
+            Ok(report) => {
+                // A node that is starting may not have read the id of its cluster yet.
+                let cluster_id = report.cluster_id.clone().or(self.last_report.cluster_id.take());
+                self.last_report = Report { cluster_id, ..report.clone() };
+                self.heard_at = self.checked_at;
+            }
             Err(_) => self.interruptions += u64::from(self.facts.has_passed() && !self.is_in_maintenance),
         }
         self.facts.record_check(result.as_ref().map(|report| &report.raft).map_err(|fault| fault.reason), began, now);
@@ -293,6 +298,13 @@ mod tests {
             watch.await.unwrap();
             assert_eq!(node.health().interruptions, interruptions);
         }
+    }
+
+    #[test]
+    fn a_restarted_node_stays_in_its_cluster_until_it_names_another() {
+        let checks = [Some("a"), None, Some("b")].map(|id| Some(serde_json::json!({ "clusterId": id })));
+        let ids = [2, 3].map(|count| Health::after(&checks[..count]).last_report.cluster_id.unwrap());
+        assert_eq!(ids, ["a", "b"]);
     }
 
     #[test]
