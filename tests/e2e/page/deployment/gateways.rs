@@ -162,7 +162,7 @@ impl Scene {
         let served = if machine == self.home { ", which served the page" } else { "" };
         println!("{part:?} {failure:?} on the {role}'s machine{served}: booked in {} ms", took.as_millis());
         self.operator_learns_of(machine, part).await;
-        if self.machines.resumes_streams {
+        if !self.machines.are_older {
             self.traveller.wait_for("the event of the booking", "return window.events > 0").await;
         }
         self.traveller.reload().await;
@@ -179,7 +179,8 @@ impl Scene {
             self.operator.wait_for_text(SITUATION, &format!("Gateway {host} cannot be reached.")).await;
         }
         if part == Part::Gateway {
-            self.operator.wait_for_text("#situation-title", "Bookings continue. Gateway").await;
+            let title = if self.machines.are_older { "Gateway" } else { "Bookings continue. Gateway" };
+            self.operator.wait_for_text("#situation-title", title).await;
             self.operator.wait_for_text(SITUATION, "Check the machine").await;
             let pill = "[data-testid=node-pill][aria-label*='cannot be reached'] [data-kind=degraded]";
             self.operator.wait_for_element(pill).await;

@@ -28,18 +28,18 @@ pub enum Failure {
 
 pub struct Machines {
     pub cluster: Cluster,
-    /// Whether a stream that moves receives the events that it has missed.
-    pub resumes_streams: bool,
+    /// Such nodes neither resume a stream nor report their majority.
+    pub are_older: bool,
     addresses: [String; 3],
     gateways: [Option<Child>; 3],
 }
 
 impl Machines {
     pub async fn start(options: ClusterOptions) -> Self {
-        let resumes_streams = !options.older;
+        let are_older = options.older;
         let cluster = Cluster::start(options).await.expect("a cluster with a leader");
         let addresses = [2, 3, 4].map(|host| format!("127.0.0.{host}:{}", free_port().expect("a free port")));
-        let mut machines = Self { cluster, resumes_streams, addresses, gateways: [None, None, None] };
+        let mut machines = Self { cluster, are_older, addresses, gateways: [None, None, None] };
         for machine in 0..3 {
             machines.start_gateway(machine, &dist()).await;
         }
