@@ -42,7 +42,7 @@ impl Notifier {
     pub fn poll(&mut self, status: &Status, delay: Duration, is_quiet: bool, now: Timestamp) -> Option<Alert> {
         let mut alert = Alert::default();
         for problem in status.problems.iter().filter(|problem| is_news(problem, status)) {
-            let known = self.see(problem);
+            let known = self.see(problem, now);
             if !known.is_told && !is_quiet && now.since(known.first_seen) + known.waited_before >= delay {
                 known.is_told = true;
                 alert.began.push(*problem);
@@ -72,9 +72,13 @@ impl Notifier {
         may_be_found || self.known.values().any(|known| !known.is_told)
     }
 
-    fn see(&mut self, problem: &Problem) -> &mut Known {
-        let is_inherited =
+    fn see(&mut self, problem: &Problem, now: Timestamp) -> &mut Known {
+        // Failing bookings are dated from the first attempt, which may be long before anybody could be told.
+        let is_found_late = problem.key == Key::FailingBookings && now.since(self.started) >= OPENS_WITHIN;
+        let began_earlier =
             problem.since < self.started || (!problem.is_exact && problem.since < self.started + OPENS_WITHIN);
+        let is_inherited = began_earlier && !is_found_late;
+
         let known = self.known.entry(problem.key).or_insert(Known {
             problem: *problem,
             first_seen: problem.since,

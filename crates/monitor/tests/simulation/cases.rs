@@ -211,3 +211,10 @@ fn a_booking_disproves_a_stop_that_was_only_inferred_until_a_further_node_fails(
     without_majority.hear_of_booking();
     assert_eq!(without_majority.status().bookings, Bookings::No);
 }
+
+#[test]
+fn failing_bookings_are_told_although_the_first_of_them_preceded_the_page() {
+    let mut page = watching(Cluster::new(3));
+    page.hear_of_failures(Timestamp::ZERO);
+    assert_eq!(told(&page), [Key::FailingBookings]);
+}

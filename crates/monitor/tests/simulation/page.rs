@@ -1,7 +1,7 @@
 //! An administrator's page in virtual time: the real failover, monitor and notifier, polled as the application does.
 
 use failover::{Action, Answer, Duration, Event, Failover, NodeUrl, Policy, Timestamp};
-use monitor::{Alert, Attention, Key, Monitor, NodeFacts, Notifier, Observation, Reply, Sight, Status};
+use monitor::{Alert, Attention, Failures, Key, Monitor, NodeFacts, Notifier, Observation, Reply, Sight, Status};
 
 use crate::cluster::{Cluster, Defect};
 
@@ -56,6 +56,12 @@ impl Page {
     /// Passes on a gateway's word that a booking has just succeeded.
     pub fn hear_of_booking(&mut self) {
         self.monitor.handle([Observation::Bookings { failures: None, succeeded_at: Some(self.now) }], self.now);
+        self.pass(3);
+    }
+
+    pub fn hear_of_failures(&mut self, since: Timestamp) {
+        let failures = Some(Failures { since, attempts: 20 });
+        self.monitor.handle([Observation::Bookings { failures, succeeded_at: None }], self.now);
         self.pass(3);
     }
 

@@ -45,6 +45,9 @@ async fn failing_bookings_are_the_headline_an_incident_and_an_alert() {
     let night = Night::begin(&cluster.urls()).await;
     let browser = administrator(&night.site).await;
     browser.wait_for_text("[data-testid=last-booking]", "Last booking").await;
+    // What is wrong while a page opens is not told.
+    browser.run("window.opened = performance.now()").await;
+    browser.wait_for("a page that has been open for a while", "return performance.now() > opened + 4000").await;
 
     night.fail_bookings(true);
     night.wait_until("failing-bookings", 1).await;
