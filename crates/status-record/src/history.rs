@@ -7,7 +7,7 @@ use crate::replica::CLOCKS_AGREE_WITHIN_MS;
 use crate::{Entry, Kind, OPEN, Replica, Spans};
 
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
-const FINDS_ALL_WITHIN_MS: u64 = 12_000;
+pub const FINDS_ALL_WITHIN_MS: u64 = 12_000;
 
 /// Its times are those of the middle one of the gateways' clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub struct History {
     pub events: Vec<Event>,
     /// When any gateway was watching.
     pub watched: Spans,
-    /// The same for each node, which may have been listed later.
+    /// When each node was watched, which may have been listed later than the others.
     pub watched_nodes: BTreeMap<usize, Spans>,
     /// What has ended before this time has not been loaded, apart from some stops of bookings.
     pub complete_from: u64,

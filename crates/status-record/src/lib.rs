@@ -9,6 +9,6 @@ mod replica;
 mod spans;
 
 pub use format::{CLOCK_HEADER, Entry, FORMAT, Kind, PATH, Page, Storage};
-pub use history::{Event, History};
+pub use history::{Event, FINDS_ALL_WITHIN_MS, History};
 pub use replica::Replica;
 pub use spans::{OPEN, Spans};

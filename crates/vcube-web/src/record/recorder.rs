@@ -5,14 +5,12 @@ use std::time::Duration;
 
 use failover::{FailureReason, Timestamp};
 use monitor::{Contact, Fault, Problem, Status};
-use status_record::{Entry, Kind};
+use status_record::{Entry, FINDS_ALL_WITHIN_MS, Kind};
 
 use crate::attempts::Attempts;
 
 /// What is found this soon after the start was there before, unless its beginning was seen.
 const FIRST_LOOK_MS: u64 = 2_500;
-/// The same for a problem, which may take longer to show.
-const FIRST_DIAGNOSIS_MS: u64 = 12_000;
 /// A gateway that is away for less was restarted.
 const LOST_AFTER: Duration = Duration::from_secs(3);
 /// A booking that ends this soon after a beginning may have been made before it.
@@ -86,7 +84,7 @@ impl Recorder {
             if new.nodes.len() > open.nodes.len() {
                 open.nodes = new.nodes;
             }
-            let is_in_spite_of = is_incident(open) && !matches!(open.kind, Kind::Stopped | Kind::FailingBookings);
+            let is_in_spite_of = is_incident(open) && !open.kind.is_of_bookings();
             open.booked |= is_in_spite_of && new.ended.is_none() && booked_ms >= Some(open.began + UNDER_WAY_MS);
         }
         ended
@@ -138,7 +136,7 @@ impl Recorder {
         } else if problem.is_exact {
             0
         } else {
-            FIRST_DIAGNOSIS_MS
+            FINDS_ALL_WITHIN_MS
         };
         let lost = || moment.status.nodes_where(|node| node.contact == Contact::Lost);
         Entry {
