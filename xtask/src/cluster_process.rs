@@ -6,6 +6,7 @@ use std::process::{Command, Stdio};
 
 use serde::{Deserialize, Serialize};
 
+use crate::estimate::Cost;
 use crate::failure::Failure;
 use crate::jobs::Job;
 use crate::process::{self, Running};
@@ -19,11 +20,12 @@ const REBUILD: &str = "rebuild it: cargo build --package reference-cluster";
 pub fn build(workspace: &Workspace, tools: &Toolbox) -> Job {
     let mut command = tools.command(workspace, "cargo");
     command.args(["build", "--package", "reference-cluster", "--bin", "vcube-node"]);
+    // Nobody edits the nodes while the demo runs, and their first build is quicker without.
+    command.env("CARGO_INCREMENTAL", "0");
     Job {
         name: "the reference cluster".to_owned(),
         command,
-        crates: 255,
-        seconds: 280,
+        cost: Cost { crates: 165, seconds: 230, last: "reference-cluster", last_seconds: 65 },
         advice: "read cargo's messages above".to_owned(),
     }
 }

@@ -6,8 +6,9 @@ use std::process::{Command, Stdio};
 use crate::failure::Failure;
 use crate::process::Running;
 
-/// About how many crates it adds to the build of the nodes.
+/// About how many crates it adds to the build of the nodes, and seconds of one core.
 pub const CRATES: u32 = 45;
+pub const SECONDS: u32 = 90;
 
 /// Returns the addresses of the nodes behind it, so that it sees the bookings of the simulated travellers.
 pub fn node_urls(port: u16, nodes: usize) -> Vec<String> {

@@ -16,6 +16,7 @@ use site_build::CONFIG_VARIABLE;
 use tempfile::TempDir;
 
 use crate::cluster_process::{self, DemoAccount, Description, Nodes};
+use crate::estimate::Cost;
 use crate::failure::Failure;
 use crate::jobs::{self, Job};
 use crate::process::{Running, ended, pause};
@@ -90,7 +91,7 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
         return attend(&mut nodes, |_| Ok(()));
     }
 
-    println!("Building the page …");
+    println!("Assembling the page, which takes {} …", if options.release { "minutes" } else { "up to half a minute" });
     let config = folder.path().join("config.json");
     let text = config_for(workspace, &ports, &accounts)?;
     fs::write(&config, text).map_err(Failure::file("write", &config))?;
@@ -126,7 +127,8 @@ fn build(workspace: &Workspace, options: &Options, needs_servers: bool) -> Resul
     let mut servers = cluster_process::build(workspace, &tools);
     if options.gateway {
         servers.command.args(["--package", "vcube-web", "--bin", "vcube-web"]);
-        servers.crates += gateway::CRATES;
+        servers.cost.crates += gateway::CRATES;
+        servers.cost.seconds += gateway::SECONDS;
     }
 
     let mut builds = Vec::from_iter(needs_servers.then_some(servers));
@@ -199,8 +201,7 @@ fn application(workspace: &Workspace, tools: &Toolbox, options: &Options) -> Job
     Job {
         name: "the application".to_owned(),
         command,
-        crates: 213,
-        seconds: 210,
+        cost: Cost { crates: 215, seconds: 350, last: "vcube-raft-frontend", last_seconds: 115 },
         advice: "read cargo's messages above".to_owned(),
     }
 }

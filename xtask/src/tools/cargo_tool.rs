@@ -5,13 +5,15 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::{folder, is_executable, on_path, version, version_line};
+use crate::estimate::Cost;
 use crate::jobs::Job;
 use crate::process;
 use crate::workspace::Workspace;
 
 /// The profile for tools that are built from source. They have little to compute: a light build is finished minutes
 /// earlier and costs about a second when the tool runs.
-const LIGHT_PROFILE: [(&str, &str); 4] = [
+const LIGHT_PROFILE: [(&str, &str); 5] = [
+    ("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0"),
     ("CARGO_PROFILE_RELEASE_LTO", "off"),
     ("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16"),
     ("CARGO_PROFILE_RELEASE_DEBUG", "false"),
@@ -48,12 +50,9 @@ pub struct CargoTool {
     pub locked: bool,
     /// Whether to build without default features.
     pub bare: bool,
-    /// The `opt-level` of the build.
-    pub optimisation: &'static str,
-    /// The number of crates to compile.
-    pub crates: u32,
-    /// The duration of the build in seconds on two cores, while another job runs.
-    pub seconds: u32,
+    /// The libraries in which it spends its time. Only these are optimised.
+    pub optimised: &'static [&'static str],
+    pub cost: Cost,
 }
 
 /// Where a tool was found.
@@ -117,8 +116,11 @@ impl CargoTool {
 
     /// Returns the job that builds the tool from source.
     pub fn build(&self, workspace: &Workspace) -> Job {
-        let mut command = Command::new("cargo");
-        command.args(["install", self.package, "--version", &self.version, "--root"]).arg(self.root(workspace));
+        // The builds beside it end with a long crate on one core. With a low priority, this one is left for the other cores.
+        let mut command = Command::new("nice");
+        command
+            .args(["cargo", "install", self.package, "--version", &self.version, "--root"])
+            .arg(self.root(workspace));
         if self.locked {
             command.arg("--locked");
         }
@@ -127,12 +129,14 @@ impl CargoTool {
         }
         // A separate target folder, so that the tools can share compiled dependencies.
         command.env("CARGO_TARGET_DIR", workspace.cache.join("tools-target"));
-        command.envs(LIGHT_PROFILE).env("CARGO_PROFILE_RELEASE_OPT_LEVEL", self.optimisation);
+        command.envs(LIGHT_PROFILE);
+        for library in self.optimised {
+            command.args(["--config", &format!("profile.release.package.{library}.opt-level=1")]);
+        }
         Job {
             name: self.package.to_owned(),
             command,
-            crates: self.crates,
-            seconds: self.seconds,
+            cost: self.cost,
             advice: format!(
                 "read cargo's message above; when crates.io is out of reach, put {} {} on PATH yourself",
                 self.programs.join(" and "),

@@ -24,6 +24,7 @@ use npm::Packages;
 pub use npm::clients;
 pub use servers::{ensure_etcd, ensure_load_tools, ensure_prometheus, ensure_proxies, ensure_spring};
 
+use crate::estimate::Cost;
 use crate::failure::Failure;
 use crate::jobs::{self, Job};
 use crate::process;
@@ -219,9 +220,8 @@ fn trunk() -> CargoTool {
         locked: true,
         // The default features provide TLS and a check for new versions, which are not needed with `--offline`.
         bare: true,
-        optimisation: "0",
-        crates: 368,
-        seconds: 430,
+        optimised: &[],
+        cost: Cost { crates: 368, seconds: 600, last: "trunk", last_seconds: 30 },
     }
 }
 
@@ -237,9 +237,9 @@ fn wasm_bindgen(version: String) -> CargoTool {
         // Version 0.2.130 was released with a lock file that does not build.
         locked: false,
         bare: true,
-        optimisation: "1",
-        crates: 150,
-        seconds: 240,
+        // These read and write the application after every edit.
+        optimised: &["rustc-demangle", "walrus", "wasm-encoder", "wasmparser"],
+        cost: Cost { crates: 150, seconds: 250, last: "wasm-bindgen-cli", last_seconds: 10 },
     }
 }
 

@@ -3,6 +3,7 @@
 use super::cargo_tool::{Accepts, CargoTool};
 use super::debian::DebianPackages;
 use super::on_path;
+use crate::estimate::Cost;
 use crate::failure::Failure;
 
 /// The possible names of Firefox on PATH.
@@ -48,8 +49,7 @@ pub fn geckodriver() -> CargoTool {
         on_conda_forge: true,
         locked: true,
         bare: false,
-        optimisation: "0",
-        crates: 200,
-        seconds: 120,
+        optimised: &[],
+        cost: Cost { crates: 200, seconds: 220, last: "geckodriver", last_seconds: 10 },
     }
 }
