@@ -17,6 +17,7 @@ use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use failover_client::http::Request;
 use scripted::{Stage, healthy_with, json};
 use serde_json::Value;
 use vcube_raft_frontend::api_service::endpoints::auth::{Login, ProviderRegistration, UserRegistration, UserRole};
@@ -25,7 +26,6 @@ use vcube_raft_frontend::api_service::endpoints::fleet::VehicleFields;
 use vcube_raft_frontend::api_service::endpoints::listed::Listed;
 use vcube_raft_frontend::api_service::endpoints::reservations::{NewReservation, ReservationStatus};
 use vcube_raft_frontend::api_service::endpoints::wire::WireTime;
-use vcube_raft_frontend::api_service::transport::{Method, Request};
 use vcube_raft_frontend::api_service::{ApiError, ApiService, Identity};
 use vcube_raft_frontend::time::Moment;
 
@@ -66,7 +66,7 @@ where
     let bodies = fixture(name);
     ["newer", "older"].map(|shape| {
         let (result, request) = answered(200, &bodies[shape].to_string(), &call);
-        assert_eq!(request.url, format!("http://node-0.test{path}"), "{name}");
+        assert_eq!(request.url(), format!("http://node-0.test{path}"), "{name}");
         result.unwrap_or_else(|error| panic!("{name}, {shape}: {error}"))
     })
 }
@@ -158,10 +158,10 @@ fn a_registration_is_read_and_a_refusal_in_a_200_is_a_refusal() {
 fn a_registration_carries_the_key_of_the_action_and_nothing_that_says_who_asks() {
     let (_, request) =
         answered(201, r#"{"success":true}"#, |api| async move { api.register_provider(provider(), &key()).await });
-    let header = |name: &str| request.headers.iter().find(|(header, _)| &**header == name).map(|(_, value)| &**value);
+    let header = |name: &str| request.header(name);
     assert_eq!(header("Idempotency-Key"), Some("key-of-the-action"));
     assert_eq!(header("Authorization"), None);
-    let body: Value = serde_json::from_str(request.body.as_deref().unwrap_or_default()).expect("a JSON body");
+    let body: Value = serde_json::from_slice(request.body().unwrap_or_default()).expect("a JSON body");
     for field in ["email", "password", "contactName", "phone", "companyName", "description"] {
         assert!(body[field].is_string(), "{field} is missing in {body}");
     }
@@ -196,7 +196,7 @@ fn seats_are_read_and_a_label_may_be_a_number() {
     assert_eq!(older[0].label, "7");
     let (_, public) = answered(200, "[]", |api| async move { api.seats("v-1").await });
     let (_, own) = answered(200, "[]", |api| async move { api.own_seats("v-1").await });
-    let says_who = |request: &Request| request.headers.iter().any(|(name, _)| &**name == "Authorization");
+    let says_who = |request: &Request| request.header("Authorization").is_some();
     assert_eq!((says_who(&public), says_who(&own)), (false, true), "own seats need a token");
 }
 
@@ -261,7 +261,7 @@ where
     Fut: Future<Output = Result<(), ApiError>> + 'static,
 {
     let (result, request) = answered(200, "", call);
-    assert_eq!(result, Ok(()), "{}: a body is not required", request.url);
+    assert_eq!(result, Ok(()), "{}: a body is not required", request.url());
     request
 }
 
@@ -270,38 +270,35 @@ fn every_write_goes_to_its_path_by_its_method() {
     let fields =
         || VehicleFields { provider_id: "p-71".into(), name: "Bus".into(), capacity: 12, ..Default::default() };
     let writes = [
-        (
-            sent(|api| async move { api.create_vehicle(&fields(), &key()).await }),
-            (Method::Post, "/api/integrated/vehicles"),
-        ),
+        (sent(|api| async move { api.create_vehicle(&fields(), &key()).await }), ("POST", "/api/integrated/vehicles")),
         (
             sent(|api| async move { api.update_vehicle("v-1", &fields(), &key()).await }),
-            (Method::Put, "/api/integrated/vehicles/v-1"),
+            ("PUT", "/api/integrated/vehicles/v-1"),
         ),
         (
             sent(|api| async move { api.delete_vehicle("v-1", "p-71").await.map(drop) }),
-            (Method::Delete, "/api/integrated/vehicles/v-1"),
+            ("DELETE", "/api/integrated/vehicles/v-1"),
         ),
         (
             sent(|api| async move { api.set_vehicle_published("v-1", true).await }),
-            (Method::Post, "/api/integrated/vehicles/v-1/publish"),
+            ("POST", "/api/integrated/vehicles/v-1/publish"),
         ),
         (
             sent(|api| async move { api.set_vehicle_published("v-1", false).await }),
-            (Method::Post, "/api/integrated/vehicles/v-1/unpublish"),
+            ("POST", "/api/integrated/vehicles/v-1/unpublish"),
         ),
         (
             sent(|api| async move { api.cancel_reservation("r 5", None).await.map(drop) }),
-            (Method::Put, "/reservations/r%205/cancel"),
+            ("PUT", "/reservations/r%205/cancel"),
         ),
         (
             sent(|api| async move { api.delete_reservation("r-5", None).await.map(drop) }),
-            (Method::Delete, "/reservations/r-5"),
+            ("DELETE", "/reservations/r-5"),
         ),
     ];
     for (request, (method, path)) in writes {
-        assert_eq!((request.method, request.url.as_str()), (method, format!("http://node-0.test{path}").as_str()));
-        let has = |name: &str| request.headers.iter().any(|(header, _)| &**header == name);
+        assert_eq!((request.method(), request.url()), (method, format!("http://node-0.test{path}").as_str()));
+        let has = |name: &str| request.header(name).is_some();
         // Also if repeating is harmless: the late copy of an "unpublish" would undo the "publish" that followed it.
         assert!(has("Idempotency-Key") && has("Authorization"), "{path}");
     }
@@ -311,7 +308,7 @@ fn every_write_goes_to_its_path_by_its_method() {
 fn what_is_not_said_of_a_vehicle_is_not_sent_but_whether_it_is_on_offer_always_is() {
     let fields = VehicleFields { provider_id: "p-71".into(), name: "Bus".into(), capacity: 12, ..Default::default() };
     let request = sent(|api| async move { api.create_vehicle(&fields, &key()).await });
-    let body: Value = serde_json::from_str(request.body.as_deref().unwrap_or_default()).expect("a JSON body");
+    let body: Value = serde_json::from_slice(request.body().unwrap_or_default()).expect("a JSON body");
     let mut names: Vec<&str> = body.as_object().expect("an object").keys().map(String::as_str).collect();
     names.sort_unstable();
     assert_eq!(names, ["capacity", "licensePlate", "make", "model", "name", "providerId", "published"]);
@@ -365,7 +362,7 @@ fn wanted() -> NewReservation {
 /// Returns the result of a reservation when the node answers `made` to it, and `listed` to a request for the list.
 fn booked(made: &'static str, listed: &'static str) -> Result<String, ApiError> {
     let mut stage = Stage::new(1);
-    let answer = move |request: &Request| json(201, if request.method == Method::Post { made } else { listed });
+    let answer = move |request: &Request| json(201, if request.method() == "POST" { made } else { listed });
     stage.script(0, Rc::new(answer));
     stage.api.identify(Some(Identity { user_id: "9".into(), role: "USER".into(), token: None }));
     let api = stage.api;
@@ -435,7 +432,7 @@ fn a_node_without_a_view_and_one_that_does_not_answer_are_told_apart() {
     let call = stage.api.cluster_view(1);
     assert_eq!(stage.run(call), Ok(NodeAnswer::Silent), "the request does not fail over");
     let asked = stage.requests();
-    assert!(asked.iter().all(|request| request.url.starts_with("http://node-1.test")), "{asked:?}");
+    assert!(asked.iter().all(|request| request.url().starts_with("http://node-1.test")), "{asked:?}");
 }
 
 #[test]
@@ -461,8 +458,8 @@ fn the_wish_that_a_node_lead_goes_to_that_node_once_and_says_who_asks() {
     let elect = |status, body| answered(status, body, |api| api.elect(0));
     let (led, request) = elect(202, r#"{"term":9}"#);
     assert_eq!(led, Ok(NodeAnswer::Yes(Elected { term: Some(9), stalled_ms: None })));
-    assert_eq!((request.method, request.url.as_str()), (Method::Post, "http://node-0.test/api/cluster/elect"));
-    assert!(request.headers.iter().any(|(name, value)| &**name == "Authorization" && &**value == "Bearer t0k3n"));
+    assert_eq!((request.method(), request.url()), ("POST", "http://node-0.test/api/cluster/elect"));
+    assert!(request.header("Authorization") == Some("Bearer t0k3n"));
     let (refused, _) = elect(409, r#"{"error":"behind","message":"too far behind"}"#);
     let code =
         |error: &ApiError| matches!(error, ApiError::Refused { status: 409, code: Some(code), .. } if code == "behind");

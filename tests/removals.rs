@@ -11,9 +11,9 @@ use std::cell::Cell;
 use std::future::Future;
 use std::rc::Rc;
 
+use failover_client::http::Request;
 use scripted::{HEALTH, Reaction, Stage, json};
 use vcube_raft_frontend::api_service::endpoints::removal::Removal;
-use vcube_raft_frontend::api_service::transport::{Method, Request};
 use vcube_raft_frontend::api_service::{ApiError, ApiService, Identity};
 
 /// The response of a framework to an unknown route.
@@ -39,10 +39,10 @@ where
     let mut stage = Stage::new(1);
     let (lists, looks) = (lists.to_owned(), Cell::new(0));
     let answer = move |request: &Request| {
-        if request.url.ends_with("/api/health") {
+        if request.url().ends_with("/api/health") {
             return json(200, HEALTH);
         }
-        if request.method != Method::Get {
+        if request.method() != "GET" {
             return answer.clone();
         }
         let look = looks.replace(looks.get() + 1);
@@ -133,13 +133,13 @@ fn cancellation_by_deletion(
     let mut stage = Stage::new(1);
     let deleted = Rc::new(Cell::new(false));
     let noted = Rc::clone(&deleted);
-    let answer = move |request: &Request| match request.method {
-        Method::Put => to_cancel.clone(),
-        Method::Delete => {
-            noted.set(request.url.ends_with("/reservations/1"));
+    let answer = move |request: &Request| match request.method() {
+        "PUT" => to_cancel.clone(),
+        "DELETE" => {
+            noted.set(request.url().ends_with("/reservations/1"));
             to_delete.clone()
         }
-        _ if request.url.ends_with("/api/health") => json(200, HEALTH),
+        _ if request.url().ends_with("/api/health") => json(200, HEALTH),
         _ => json(200, if noted.get() { after } else { LISTED }),
     };
     stage.script(0, Rc::new(answer));

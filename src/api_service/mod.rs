@@ -23,7 +23,7 @@
 //! # Ok(()) }
 //! ```
 //!
-//! [`ApiService`] begins with that client and the seven methods of the React frontend. The event streams are in [`browser::stream`], and the
+//! [`ApiService`] begins with that client and the other methods of the React frontend. The event streams are in [`browser::stream`], and the
 //! journal of failures is saved by [`export`].
 
 pub mod action;
@@ -104,24 +104,14 @@ pub struct ApiService(usize);
 
 impl ApiService {
     /// Returns the client, which makes every request: `client().get(path).timeout(limit).send()`. The typed calls in
-    /// [`endpoints`] begin here too.
+    /// [`endpoints`] begin here too. It takes the place of `fetchWithFailover` of the React frontend.
     pub fn client(self) -> Client {
         self.service().client.clone()
     }
 }
 
-/// The seven methods of the React frontend's `apiService`.
+/// The other six methods of the React frontend's `apiService`.
 impl ApiService {
-    /// Sends `request` to any node that can answer it, within the request's deadline. Retries, too, carry the
-    /// identity of the user who is signed in now. For a timeout of its own, any method or the headers of the response, make
-    /// the request with [`ApiService::client`].
-    ///
-    /// # Errors
-    /// Returns the errors described in [`ApiError`], except that a 4xx response counts as delivered.
-    pub fn fetch_with_failover(self, request: ApiRequest) -> Call<Delivered> {
-        self.client().fetch_with_failover(request)
-    }
-
     /// Checks every node once, and resolves when all checks have ended. A check in flight counts as such.
     pub async fn perform_health_check(self) {
         self.client().perform_health_check().await;
@@ -157,7 +147,7 @@ impl ApiService {
 }
 
 impl ApiService {
-    /// Creates the service. Its health checks begin with [`Self::start_checks`] or with the first call.
+    /// Creates the service. Its health checks begin with [`Client::start_checks`] or with the first call.
     pub fn with_transport(
         options: Options,
         transport: impl Transport + 'static,

@@ -19,10 +19,23 @@ use crate::api_service::failover::{
     Timestamp,
 };
 use crate::api_service::transport::{Runtime, Transport};
-use crate::api_service::{ApiError, ApiRequest, ApiService, Call, Options, PendingWrite, Subscription, decode};
+use crate::api_service::{
+    ApiError, ApiRequest, ApiService, Call, Delivered, Options, PendingWrite, Subscription, decode,
+};
 
 pub use super::booking_stop;
 pub use crate::incidents::log as incident;
+
+impl ApiService {
+    /// Sends `request` to any node that can answer it. New code uses [`ApiService::client`], which also has a timeout for each
+    /// request, any method, and the headers of the response.
+    ///
+    /// # Errors
+    /// Returns the errors described in [`ApiError`], except that a 4xx response counts as delivered.
+    pub fn fetch_with_failover(self, request: ApiRequest) -> Call<Delivered> {
+        self.client().fetch_with_failover(request)
+    }
+}
 
 #[doc(hidden)]
 impl ApiService {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use failover_client::http::Request;
 use serde_json::Value;
 use vcube_raft_frontend::api_service::browser::stream::StreamKind;
 use vcube_raft_frontend::api_service::endpoints::accounts::AccountChange;
@@ -12,7 +13,6 @@ use vcube_raft_frontend::api_service::endpoints::performance::{NUMBERS, SWITCHES
 use vcube_raft_frontend::api_service::endpoints::reservations::NewReservation;
 use vcube_raft_frontend::api_service::endpoints::series::Series;
 use vcube_raft_frontend::api_service::endpoints::wire::WireTime;
-use vcube_raft_frontend::api_service::transport::Request;
 use vcube_raft_frontend::api_service::{ApiService, Identity};
 
 use crate::document::operations;
@@ -95,16 +95,15 @@ fn requests() -> Vec<Request> {
 
 /// Returns the operation of a request, and the names in its query.
 fn operation_of(request: &Request, known: &BTreeSet<(String, String)>) -> ((String, String), Vec<String>) {
-    let url = url::Url::parse(&request.url).expect("a URL");
+    let url = url::Url::parse(request.url()).expect("a URL");
     assert_eq!(url.origin().ascii_serialization(), base(0));
     let fits = |(method, template): &&(String, String)| {
         let (wanted, given) = (template.split('/'), url.path().split('/'));
         let same = |(wanted, given): (&str, &str)| wanted == given || (wanted.starts_with('{') && !given.is_empty());
-        method == request.method.as_str()
-            && wanted.clone().count() == given.clone().count()
-            && wanted.zip(given).all(same)
+        method == request.method() && wanted.clone().count() == given.clone().count() && wanted.zip(given).all(same)
     };
-    let found = known.iter().find(fits).unwrap_or_else(|| panic!("{:?} {url} is not in the contract", request.method));
+    let found =
+        known.iter().find(fits).unwrap_or_else(|| panic!("{:?} {url} is not in the contract", request.method()));
     (found.clone(), url.query_pairs().map(|(name, _)| name.into_owned()).collect())
 }
 
@@ -122,18 +121,18 @@ fn every_request_has_the_body_and_the_parameters_of_its_operation() {
     let (contract, known) = (Contract::read(), operations());
     for request in requests() {
         let ((method, path), query) = operation_of(&request, &known);
-        let headers = request.headers.iter().map(|(name, _)| name.to_string());
+        let headers = request.headers().map(|(name, _)| name.to_string());
         let general = ["Accept", "Authorization", "Content-Type"];
         for name in headers.filter(|name| !general.contains(&name.as_str())).chain(query) {
             assert!(contract.parameters(&method, &path).contains(&name.as_str()), "{method} {path}: {name}");
         }
         let described = format!("{}/requestBody", operation(&method, &path));
-        let Some(body) = request.body.as_deref() else {
+        let Some(body) = request.body() else {
             let is_required = contract.document.pointer(&described).is_some_and(|body| body["required"] == true);
             assert!(!is_required, "{method} {path} needs a body");
             continue;
         };
-        let body: Value = serde_json::from_str(body).expect("JSON");
+        let body: Value = serde_json::from_slice(body).expect("JSON");
         let schema = format!("{described}/content/application~1json/schema");
         assert_eq!(contract.validate(&schema, &body), Ok(()), "{method} {path}");
     }

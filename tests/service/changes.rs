@@ -2,16 +2,16 @@
 
 use std::rc::Rc;
 
+use failover_client::http::{Request, TransportError};
 use vcube_raft_frontend::api_service::Identity;
-use vcube_raft_frontend::api_service::transport::{Request, Response, TransportError};
 
 use crate::BOOKED;
 use crate::Stage;
-use crate::scripted::{HEALTH, Reaction, json};
+use crate::scripted::{HEALTH, Reaction, json, json_with};
 
 fn node(answer: impl Fn(&Request) -> Reaction + 'static) -> Stage {
     let script =
-        move |request: &Request| if request.url.ends_with("/health") { json(200, HEALTH) } else { answer(request) };
+        move |request: &Request| if request.url().ends_with("/health") { json(200, HEALTH) } else { answer(request) };
     let stage = Stage::with_scripts(1, [(0, Rc::new(script) as _)], |_| {});
     sign_in(&stage);
     stage
@@ -22,12 +22,11 @@ fn sign_in(stage: &Stage) {
 }
 
 fn is_conditional(request: &Request) -> bool {
-    request.headers.iter().any(|(name, value)| &**name == "If-None-Match" && &**value == "\"1\"")
+    request.header("If-None-Match") == Some("\"1\"")
 }
 
 fn tagged_list(entries: usize) -> Reaction {
-    let body = format!("[{}]", vec![BOOKED; entries].join(",")).into();
-    Reaction::Tagged { tag: "\"1\"", response: Response { status: 200, body, ..Response::default() } }
+    json_with(200, &format!("[{}]", vec![BOOKED; entries].join(",")), "ETag", "\"1\"")
 }
 
 /// Reads the reservations. Returns their number, and which of the requests for it were conditional.
@@ -68,22 +67,21 @@ fn vehicle(id: &str, name: &str) -> String {
 }
 
 fn at_index(index: u64, body: String) -> Reaction {
-    let response = Response { status: 200, body: body.into(), raft_index: Some(index), ..Response::default() };
-    Reaction::Answer { after_ms: 5, response }
+    json_with(200, &body, "X-Raft-Index", index)
 }
 
 /// Reads the vehicles. Returns their names, and the queries of the requests for them.
 fn names(stage: &mut Stage) -> (String, String) {
     stage.log.requests.take();
     let listed = stage.run(stage.api.vehicles_of("p")).expect("a list");
-    let query = |request: &Request| request.url.split_once('?').map_or("whole", |(_, query)| query).to_owned();
+    let query = |request: &Request| request.url().split_once('?').map_or("whole", |(_, query)| query).to_owned();
     let names: Vec<String> = listed.entries.into_iter().map(|vehicle| vehicle.name).collect();
     (names.join(" "), stage.requests().iter().map(query).collect::<Vec<_>>().join(" "))
 }
 
 #[test]
 fn a_list_of_vehicles_takes_over_changes_and_is_loaded_again_when_one_has_left_it() {
-    let mut stage = node(|request| match request.url.split_once("?changedSince=") {
+    let mut stage = node(|request| match request.url().split_once("?changedSince=") {
         None => at_index(5, format!("[{},{}]", vehicle("1", "a"), vehicle("2", "b"))),
         Some((_, "5")) => {
             at_index(7, format!(r#"{{"changed":[{},{}],"count":3}}"#, vehicle("3", "c"), vehicle("1", "A")))

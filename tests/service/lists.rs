@@ -62,8 +62,8 @@ fn prefetched_departures_are_used_once_and_only_while_they_are_recent() {
 /// Regression test: on a slow line the list was loaded twice at the same time.
 #[test]
 fn departures_that_are_still_being_prefetched_are_not_requested_again_after_the_login() {
-    let Reaction::Answer { response, .. } = json(200, r#"[{"id":"v","providerId":"p"}]"#) else { panic!("an answer") };
-    let slow = healthy_with(Reaction::Answer { after_ms: 900, response });
+    let Reaction::Answer { body, .. } = json(200, r#"[{"id":"v","providerId":"p"}]"#) else { panic!("an answer") };
+    let slow = healthy_with(Reaction::Answer { after_ms: 900, status: 200, header: None, body });
     let mut stage = Stage::with_scripts(1, [(0, slow)], |_| {});
     let api = stage.api;
     stage.start(api.prefetch_vehicles());
@@ -78,5 +78,5 @@ fn a_backend_that_reports_no_features_is_asked_nothing_before_the_login() {
     let older: Script = Rc::new(|_| json(200, r#"{"status":"UP"}"#));
     let mut stage = Stage::with_scripts(1, [(0, older)], |_| {});
     stage.run(stage.api.prefetch_vehicles());
-    assert_eq!(stage.requests(), []);
+    assert_eq!(stage.requests().len(), 0);
 }

@@ -11,11 +11,10 @@ mod sign_in;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use scripted::{HEALTH, Reaction, Script, Stage, base, header, healthy_with, json};
+use failover_client::http::{Request, TransportError};
+use scripted::{HEALTH, Reaction, Script, Stage, base, healthy_with, json, json_with};
 use vcube_raft_frontend::api_service::endpoints::cluster::NodeAnswer;
 use vcube_raft_frontend::api_service::endpoints::reservations::NewReservation;
-use vcube_raft_frontend::api_service::failover::Duration;
-use vcube_raft_frontend::api_service::transport::{Cache, Request, Response, TransportError};
 use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, ExtraHeaders, Identity};
 
 fn booking() -> NewReservation {
@@ -34,10 +33,10 @@ fn a_booking_keeps_its_key_over_every_node_that_it_is_sent_to() {
     assert_eq!(booked.map(|reservation| reservation.id), Ok("r1".into()));
     let requests = stage.requests();
     assert_eq!(requests.len(), 2);
-    let keys: Vec<_> = requests.iter().map(|request| header(request, "Idempotency-Key")).collect();
+    let keys: Vec<_> = requests.iter().map(|request| request.header("Idempotency-Key")).collect();
     assert!(keys[0].is_some_and(|key| key.len() == 32));
     assert_eq!(keys[0], keys[1]);
-    assert_eq!(requests[0].body, requests[1].body);
+    assert_eq!(requests[0].body(), requests[1].body());
 }
 
 /// Regression test: the header proved that nothing was applied, and the booking was made twice.
@@ -45,16 +44,14 @@ fn a_booking_keeps_its_key_over_every_node_that_it_is_sent_to() {
 fn a_booking_that_a_cache_answers_with_a_page_and_a_time_to_wait_is_not_sent_again() {
     let mut stage = Stage::with(2, |options| options.idempotency_keys = Some(false));
     let page = "<!DOCTYPE html><title>503 Backend fetch failed</title>";
-    let retry_after = Some(Duration::from_secs(5));
-    let response = Response { status: 503, body: page.into(), retry_after, ..Response::default() };
-    stage.script(0, healthy_with(Reaction::Answer { after_ms: 5, response: response.clone() }));
+    stage.script(0, healthy_with(json_with(503, page, "Retry-After", 5)));
     let api = stage.api;
     let booked = stage.run(async move { api.reserve(booking(), &api.new_idempotency_key()).await });
     assert!(matches!(booked, Err(ApiError::OutcomeUnknown { .. })), "{booked:?}");
     assert_eq!(stage.requests().len(), 1);
     // A node that says so itself has not applied it.
-    let body = r#"{"error":"no_leader","message":"No leader."}"#.into();
-    stage.script(1, healthy_with(Reaction::Answer { after_ms: 5, response: Response { body, ..response } }));
+    let body = r#"{"error":"no_leader","message":"No leader."}"#;
+    stage.script(1, healthy_with(json_with(503, body, "Retry-After", 5)));
     stage.script(0, healthy_with(json(201, BOOKED)));
     let booked = stage.run(async move { api.reserve(booking(), &api.new_idempotency_key()).await });
     assert!(booked.is_ok(), "{booked:?}");
@@ -67,7 +64,7 @@ fn a_booking_on_an_older_backend_is_sent_once_and_its_outcome_is_unknown() {
         stage.script(
             node,
             Rc::new(|request| {
-                if request.url.ends_with("/api/health") {
+                if request.url().ends_with("/api/health") {
                     return json(200, r#"{"status":"UP"}"#);
                 }
                 Reaction::Fail { after_ms: 1, error: TransportError::Network }
@@ -80,7 +77,7 @@ fn a_booking_on_an_older_backend_is_sent_once_and_its_outcome_is_unknown() {
     assert!(matches!(result, Err(ApiError::OutcomeUnknown { node: Some(node) }) if *node == *base(0)));
     let requests = stage.requests();
     assert_eq!(requests.len(), 1);
-    assert_eq!(header(&requests[0], "Idempotency-Key"), None);
+    assert_eq!(requests[0].header("Idempotency-Key"), None);
 }
 
 #[test]
@@ -95,9 +92,9 @@ fn the_token_goes_to_calls_that_say_who_asks_and_to_no_other() {
     stage.run(async move { api.perform_health_check().await });
     let requests = stage.log.requests.borrow();
     for request in requests.iter() {
-        let expected = request.url.ends_with("/private").then_some("Bearer secret");
-        assert_eq!(header(request, "Authorization"), expected, "{}", request.url);
-        assert!(!request.url.contains("secret"));
+        let expected = request.url().ends_with("/private").then_some("Bearer secret");
+        assert_eq!(request.header("Authorization"), expected, "{}", request.url());
+        assert!(!request.url().contains("secret"));
     }
     drop(requests);
     assert!(!api.export_journal().contains("secret"));
@@ -124,7 +121,7 @@ fn a_node_of_another_cluster_receives_neither_token_nor_identity() {
         assert!(matches!(answers, (Ok(NodeAnswer::Silent), Ok(NodeAnswer::Silent), true)), "{answers:?}");
         let requests = stage.log.requests.borrow();
         assert_eq!(requests.len() - before, 1, "its view of the cluster is public");
-        assert!(requests[before..].iter().all(|request| request.headers.is_empty()), "{:?}", &requests[before..]);
+        assert!(requests[before..].iter().all(|request| request.headers().count() == 0), "{:?}", &requests[before..]);
     }
 }
 
@@ -150,13 +147,13 @@ fn a_backend_that_gave_no_token_is_told_who_asks_with_every_call_but_health_chec
         stage.advance(60_000);
         let requests = stage.requests();
         for read in &requests[..2] {
-            assert_eq!(header(read, "X-User-Id"), is_sent.then_some("7"), "{legacy:?}");
-            assert_eq!(header(read, "X-User-Role"), is_sent.then_some("ADMIN"), "{legacy:?}");
+            assert_eq!(read.header("X-User-Id"), is_sent.then_some("7"), "{legacy:?}");
+            assert_eq!(read.header("X-User-Role"), is_sent.then_some("ADMIN"), "{legacy:?}");
         }
-        assert_eq!(header(&requests[2], "X-User-Id"), None, "a login has no identity yet");
+        assert_eq!(requests[2].header("X-User-Id"), None, "a login has no identity yet");
         let checks = stage.log.requests.borrow();
-        let mut checks = checks.iter().filter(|request| request.url.ends_with("/api/health"));
-        assert!(checks.all(|check| check.headers.is_empty()));
+        let mut checks = checks.iter().filter(|request| request.url().ends_with("/api/health"));
+        assert!(checks.all(|check| check.headers().count() == 0));
     }
 }
 
@@ -172,11 +169,10 @@ fn headers_of_the_deployment_go_with_every_request() {
     });
     stage.run(async move { api.perform_health_check().await });
     let requests = stage.log.requests.borrow();
-    let paths: Vec<&str> = requests.iter().map(|request| request.url.trim_start_matches("http://")).collect();
+    let paths: Vec<&str> = requests.iter().map(|request| request.url().trim_start_matches("http://")).collect();
     assert!(requests.len() >= 5, "{paths:?}");
     for request in requests.iter() {
-        assert_eq!(header(request, "X-Api-Key"), Some("secret"), "{}", request.url);
-        assert_ne!(request.cache, Cache::Bypassed, "{}", request.url);
+        assert_eq!(request.header("X-Api-Key"), Some("secret"), "{}", request.url());
     }
     drop(requests);
     assert!(!api.export_journal().contains("secret"));
@@ -278,7 +274,7 @@ fn a_401_after_an_attempt_without_an_answer_leaves_the_booking_to_be_finished() 
 fn a_401_of_the_issuer_ends_the_session_at_once() {
     let mut stage = Stage::new(3);
     let login = json(200, r#"{"success":true,"role":"USER","userId":3,"token":"t"}"#);
-    let script: Script = Rc::new(move |request| match request.url.rsplit('/').next() {
+    let script: Script = Rc::new(move |request| match request.url().rsplit('/').next() {
         Some("health") => json(200, HEALTH),
         Some("login") => login.clone(),
         _ => json(401, "{}"),
@@ -299,8 +295,10 @@ fn a_node_that_refuses_its_status_is_asked_with_the_token_and_ends_no_session() 
     let mut stage = Stage::new(2);
     let api = stage.api;
     api.identify(Some(Identity { user_id: "u".into(), role: "ADMIN".into(), token: Some("secret".into()) }));
-    let is_signed = |headers: &[(Rc<str>, Rc<str>)]| headers.iter().any(|(name, _)| &**name == "Authorization");
-    stage.script(0, Rc::new(move |request| json(if is_signed(&request.headers) { 200 } else { 401 }, "{}")));
+    stage.script(
+        0,
+        Rc::new(move |request| json(if request.header("Authorization").is_some() { 200 } else { 401 }, "{}")),
+    );
     stage.script(1, Rc::new(|_| json(401, "{}")));
     let answers = stage.run(async move { (api.raft_status(0).await, api.raft_status(1).await) });
     assert!(matches!(answers, (Ok(NodeAnswer::Yes(_)), Err(ApiError::Refused { status: 401, .. }))), "{answers:?}");

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use vcube_raft_frontend::api_service::transport::TransportError;
+use failover_client::http::TransportError;
 
 use crate::scripted::{HEALTH, Reaction, Script, Stage, json};
 

@@ -31,8 +31,8 @@ impl Stage {
             let mut options =
                 Options { nodes, policy, legacy_identity_headers: None, headers, idempotency_keys: None, seed: 3 };
             change(&mut options);
-            let api = ApiService::new(options, transport, time);
-            api.start_checks();
+            let api = ApiService::with_transport(options, transport, time);
+            api.client().start_checks();
             api
         })
     }

@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
+use failover_client::http::TransportError;
 use vcube_raft_frontend::api_service::endpoints::auth::{ProviderRegistration, UserRegistration};
 use vcube_raft_frontend::api_service::failover::Duration;
-use vcube_raft_frontend::api_service::transport::TransportError;
 use vcube_raft_frontend::api_service::{ApiError, ApiService};
 
 use crate::scripted::{HEALTH, Reaction, Script, Stage, json};
@@ -51,7 +51,7 @@ impl Write {
 
 /// A node that accepts every write, and a login while it `knows` the password.
 fn node(health: &'static str, knows: impl Fn() -> bool + 'static) -> Script {
-    Rc::new(move |request| match request.url.rsplit('/').next() {
+    Rc::new(move |request| match request.url().rsplit('/').next() {
         Some("health") => json(200, health),
         Some("login") if knows() => json(200, r#"{"role":"USER","userId":"ana","token":"t"}"#),
         Some("login") => json(401, r#"{"error":"unauthorized"}"#),

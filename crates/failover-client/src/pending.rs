@@ -176,7 +176,6 @@ mod tests {
     use std::rc::Rc;
 
     use super::*;
-    use crate::{ApiRequest, Method};
 
     #[derive(Clone, Default)]
     struct Memory(Rc<RefCell<Option<String>>>);
@@ -191,10 +190,13 @@ mod tests {
         }
     }
 
-    fn order(key: &str) -> ApiRequest {
-        let mut request = ApiRequest::write(Method::Post, "/orders", Some("{}".into()), Repeat::NeedsKey);
-        request.idempotency_key = Some(key.into());
-        request
+    fn order(key: &str) -> CallRequest {
+        CallRequest {
+            headers: vec![(JSON.0.into(), JSON.1.into())],
+            body: Some(b"{}".as_slice().into()),
+            idempotency_key: Some(key.into()),
+            ..CallRequest::new("POST", "/orders", Protocol::http())
+        }
     }
 
     /// Returns the pending writes as loaded after a reload of the page.
@@ -210,15 +212,15 @@ mod tests {
         let mut before = loaded_again(&memory, 5.0);
         ["k1", "k2"]
             .iter()
-            .filter_map(|key| PendingWrite::of(&order(key), "ana", 5.0))
+            .filter_map(|key| PendingWrite::of_call(&order(key), "ana", 5.0))
             .for_each(|write| before.began(write));
         before.ended("k1");
 
         let after = loaded_again(&memory, 6.0).of("ana", 6.0);
         assert_eq!(after.len(), 1);
-        let Some(again) = after[0].request() else { panic!("a POST") };
+        let Some(again) = after[0].call(Protocol::http()) else { panic!("a POST") };
         assert_eq!((again.idempotency_key.as_deref(), &*again.path), (Some("k2"), "/orders"));
-        assert_eq!(again.body.as_deref(), Some("{}"));
+        assert_eq!(again.body.as_deref(), Some(b"{}".as_slice()));
     }
 
     /// Regression test: an order that was made again after a reload was still offered after the next one.
@@ -226,7 +228,7 @@ mod tests {
     fn a_write_that_was_made_again_with_another_key_is_not_offered_any_more() {
         let memory = Memory::default();
         let mut writes = loaded_again(&memory, 0.0);
-        let kept = |key, user| PendingWrite::of(&order(key), user, 0.0);
+        let kept = |key, user| PendingWrite::of_call(&order(key), user, 0.0);
         kept("k1", "ana").into_iter().chain(kept("k2", "bob")).for_each(|write| writes.began(write));
         let mut writes = loaded_again(&memory, 1.0);
         kept("k3", "ana").into_iter().chain(kept("k4", "ana")).for_each(|write| writes.began(write));
@@ -239,7 +241,7 @@ mod tests {
     #[test]
     fn a_refusal_says_nothing_of_an_earlier_attempt_at_the_same_action() {
         let mut writes = PendingWrites::default();
-        let kept = |key| PendingWrite::of(&order(key), "ana", 0.0);
+        let kept = |key| PendingWrite::of_call(&order(key), "ana", 0.0);
         kept("k1").into_iter().for_each(|write| writes.began(write));
         writes.unanswered("k1");
         kept("k2").into_iter().for_each(|write| writes.began(write));
@@ -254,7 +256,7 @@ mod tests {
         let memory = Memory::default();
         let mut writes = loaded_again(&memory, 0.0);
         for (key, user) in [("k1", "ana"), ("k2", "bob")] {
-            PendingWrite::of(&order(key), user, 0.0).into_iter().for_each(|write| writes.began(write));
+            PendingWrite::of_call(&order(key), user, 0.0).into_iter().for_each(|write| writes.began(write));
         }
         let keys =
             |user| loaded_again(&memory, 1.0).of(user, 1.0).into_iter().map(|write| write.key).collect::<Vec<_>>();
@@ -265,7 +267,7 @@ mod tests {
     fn a_write_that_its_cluster_may_have_forgotten_is_not_offered_any_more() {
         let memory = Memory::default();
         let mut writes = loaded_again(&memory, 0.0);
-        PendingWrite::of(&order("k"), "ana", 0.0).into_iter().for_each(|write| writes.began(write));
+        PendingWrite::of_call(&order("k"), "ana", 0.0).into_iter().for_each(|write| writes.began(write));
         for (now_ms, offered) in [(OFFERED_FOR_MS, 1), (OFFERED_FOR_MS + 1.0, 0), (-OFFERED_FOR_MS - 1.0, 0)] {
             assert_eq!(writes.of("ana", now_ms).len(), offered, "{now_ms}");
             assert_eq!(loaded_again(&memory, now_ms).of("ana", 0.0).len(), offered, "{now_ms}");
@@ -275,7 +277,7 @@ mod tests {
     #[test]
     fn a_write_is_under_way_until_nobody_waits_for_it() {
         let mut writes = PendingWrites::default();
-        PendingWrite::of(&order("k"), "ana", 0.0).into_iter().for_each(|write| writes.began(write));
+        PendingWrite::of_call(&order("k"), "ana", 0.0).into_iter().for_each(|write| writes.began(write));
         assert!(writes.is_under_way("k"));
         writes.unanswered("k");
         assert!(!writes.is_under_way("k"));
@@ -284,9 +286,9 @@ mod tests {
 
     #[test]
     fn passwords_and_writes_without_a_key_are_not_kept() {
-        assert_eq!(PendingWrite::of(&order("k").public(), "ana", 0.0), None);
-        let bare = ApiRequest::write(Method::Post, "/x", None, Repeat::NeedsKey);
-        assert_eq!(PendingWrite::of(&bare, "ana", 0.0), None);
+        assert_eq!(PendingWrite::of_call(&CallRequest { access: Access::Public, ..order("k") }, "ana", 0.0), None);
+        let bare = CallRequest::new("POST", "/x", Protocol::http());
+        assert_eq!(PendingWrite::of_call(&bare, "ana", 0.0), None);
     }
 
     #[test]

@@ -87,13 +87,11 @@ fn header_value(text: &str) -> Cow<'_, str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ApiRequest;
-    use crate::{Method, Repeat};
+    use crate::Protocol;
 
-    fn names(legacy_identity: Option<bool>, token: Option<&str>, request: &ApiRequest) -> Vec<String> {
+    fn names(legacy_identity: Option<bool>, token: Option<&str>, request: &CallRequest) -> Vec<String> {
         let identity = Identity { user_id: "u-7".into(), role: "USER".into(), token: token.map(str::to_owned) };
-        let headers =
-            HeaderRules { legacy_identity, ..HeaderRules::default() }.headers(&request.clone().into(), Some(&identity));
+        let headers = HeaderRules { legacy_identity, ..HeaderRules::default() }.headers(request, Some(&identity));
         headers.iter().map(|(name, _)| name.to_string()).collect()
     }
 
@@ -101,9 +99,12 @@ mod tests {
     /// including public reads. This caused a loop of logins and 401 responses.
     #[test]
     fn a_login_without_a_token_says_who_asks_with_every_call_unless_it_is_forbidden() {
-        let own = ApiRequest::read("/orders", Access::Authenticated);
-        let public = ApiRequest::read("/products", Access::Public);
-        let login = ApiRequest::write(Method::Post, "/api/auth/login", None, Repeat::Harmless).public();
+        let own = CallRequest::new("GET", "/orders", Protocol::vcube_raft());
+        let public = CallRequest { access: Access::Public, ..own.clone() };
+        let login = CallRequest {
+            access: Access::Public,
+            ..CallRequest::new("POST", "/api/auth/login", Protocol::vcube_raft())
+        };
         let who = ["X-User-Id", "X-User-Role"];
         for read in [&own, &public] {
             assert_eq!(names(None, None, read), who);

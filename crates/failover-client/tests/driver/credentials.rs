@@ -3,21 +3,21 @@
 use std::rc::Rc;
 
 use failover_client::failover::NodeUrl;
-use failover_client::internal::transport::{Method, Request};
-use failover_client::{Access, ApiError, ApiRequest, Identity, Repeat};
+use failover_client::http::Request;
+use failover_client::{ApiError, Identity, RequestBuilder};
 
-use crate::Stage;
 use crate::scripted::{HEALTH, Reaction, Script, base, json};
+use crate::{Stage, submit};
 
 const FORBIDDEN: &str = r#"{"timestamp":1,"status":403,"error":"Forbidden","path":"/"}"#;
 
 fn has_token(request: &Request) -> bool {
-    request.headers.iter().any(|(name, value)| &**name == "Authorization" && &**value == "Bearer t")
+    request.header("Authorization") == Some("Bearer t")
 }
 
 /// Answers health checks, and other requests as `answer` says.
 fn healthy(answer: impl Fn(&Request) -> Reaction + 'static) -> Script {
-    Rc::new(move |request| if request.url.ends_with("/api/health") { json(200, HEALTH) } else { answer(request) })
+    Rc::new(move |request| if request.url().ends_with("/api/health") { json(200, HEALTH) } else { answer(request) })
 }
 
 /// Starts two nodes that answer like this to a signed-in user.
@@ -28,9 +28,8 @@ fn signed_in(answer: impl Fn(&Request) -> Reaction + Clone + 'static) -> Stage {
     stage
 }
 
-fn read(stage: &mut Stage, access: Access) -> Result<(), ApiError> {
-    let api = stage.api;
-    stage.run(async move { api.send(ApiRequest::read("/api/integrated/vehicles", access)).await.map(drop) })
+fn read(stage: &mut Stage, access: fn(RequestBuilder) -> RequestBuilder) -> Result<(), ApiError> {
+    stage.run(submit(access(stage.api.get("/api/integrated/vehicles"))))
 }
 
 /// Regression test: the session ended, and the login led to the same refusal.
@@ -40,14 +39,14 @@ fn nodes_that_refuse_public_reads_without_credentials_receive_them_from_then_on(
         let mut stage =
             signed_in(move |request| if has_token(request) { json(200, "[]") } else { json(refusal, FORBIDDEN) });
         for _ in 0..2 {
-            assert_eq!(read(&mut stage, Access::Public), Ok(()));
+            assert_eq!(read(&mut stage, RequestBuilder::public), Ok(()));
         }
         let with_token: Vec<bool> = stage.requests().iter().map(has_token).collect();
         assert_eq!(with_token.iter().filter(|with| **with).count(), 2, "{with_token:?}");
         assert_eq!(with_token.last(), Some(&true));
         let before = stage.requests().len();
         stage.api.set_nodes(&[NodeUrl::from_normalized(base(1))]);
-        assert_eq!(read(&mut stage, Access::Public), Ok(()));
+        assert_eq!(read(&mut stage, RequestBuilder::public), Ok(()));
         assert!(!has_token(&stage.requests()[before]), "other nodes may serve everybody");
     }
 }
@@ -55,7 +54,7 @@ fn nodes_that_refuse_public_reads_without_credentials_receive_them_from_then_on(
 #[test]
 fn a_request_that_is_to_be_anonymous_stays_so() {
     let mut stage = signed_in(|request| json(if has_token(request) { 200 } else { 401 }, "[]"));
-    assert!(matches!(read(&mut stage, Access::Anonymous), Err(ApiError::Unauthorized { .. })));
+    assert!(matches!(read(&mut stage, RequestBuilder::anonymous), Err(ApiError::Unauthorized { .. })));
     assert!(!stage.requests().iter().any(has_token));
 }
 
@@ -63,19 +62,19 @@ fn a_request_that_is_to_be_anonymous_stays_so() {
 #[test]
 fn a_403_without_a_reason_ends_the_session_if_even_the_users_own_list_is_refused() {
     let mut stage = signed_in(|_| json(403, FORBIDDEN));
-    assert!(matches!(read(&mut stage, Access::Authenticated), Err(ApiError::Unauthorized { .. })));
+    assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Unauthorized { .. })));
 
-    let own = |request: &Request| request.url.ends_with("/reservations/byUser/ana");
+    let own = |request: &Request| request.url().ends_with("/reservations/byUser/ana");
     let mut stage = signed_in(move |request| json(if own(request) { 200 } else { 403 }, FORBIDDEN));
-    assert!(matches!(read(&mut stage, Access::Authenticated), Err(ApiError::Refused { status: 403, .. })));
+    assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Refused { status: 403, .. })));
 
     let mut stage = signed_in(move |request| json(if own(request) { 200 } else { 401 }, FORBIDDEN));
     let api = stage.api;
-    let booking = ApiRequest::write(Method::Post, "/reservations/", Some("{}".into()), Repeat::NeedsKey);
-    let refused = stage.run(async move { api.send(booking).await.map(drop) });
+    let booking = api.post("/reservations/").json(&1);
+    let refused = stage.run(submit(booking));
     assert!(matches!(refused, Err(ApiError::Refused { status: 403, .. })), "the session is valid: {refused:?}");
 
     let mut stage = signed_in(|_| json(403, r#"{"error":"forbidden","message":"Administrators only."}"#));
-    assert!(matches!(read(&mut stage, Access::Authenticated), Err(ApiError::Refused { status: 403, .. })));
+    assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Refused { status: 403, .. })));
     assert_eq!(stage.requests().len(), 1, "the node itself has given a reason");
 }

@@ -3,15 +3,15 @@
 use std::rc::Rc;
 
 use failover_client::failover::{Duration, NodeState};
-use failover_client::{Access, ApiRequest, Client, Drill, DrillError, DrillKind};
+use failover_client::{Client, Drill, DrillError, DrillKind};
 
-use crate::Stage;
 use crate::scripted::base;
+use crate::{Stage, ask};
 
 const LENGTH: Duration = Drill::SHORTEST;
 
 async fn read(api: &Client) -> bool {
-    api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await.is_ok()
+    ask(api.get("/x").public()).await.is_ok()
 }
 
 #[test]
@@ -48,7 +48,8 @@ fn nothing_is_sent_to_a_node_that_looks_dead_hung_or_ill() {
         let before = stage.log.requests.borrow().len();
         assert!(stage.run(read(api)), "{}", kind.as_str());
         stage.run(api.perform_health_check());
-        let sent = stage.log.requests.borrow().iter().skip(before).any(|request| request.url.starts_with(&base(home)));
+        let sent =
+            stage.log.requests.borrow().iter().skip(before).any(|request| request.url().starts_with(&base(home)));
         assert!(!sent, "{}", kind.as_str());
     }
 }
@@ -87,5 +88,5 @@ fn a_drill_that_is_ended_by_hand_lets_the_next_request_through() {
     api.end_drill(&drill.url);
     stage.run(api.perform_health_check());
     let asked = Rc::clone(&stage.log);
-    assert!(asked.requests.borrow().iter().rev().take(2).any(|request| request.url.starts_with(&*drill.url)));
+    assert!(asked.requests.borrow().iter().rev().take(2).any(|request| request.url().starts_with(&*drill.url)));
 }

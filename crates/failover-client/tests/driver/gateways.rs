@@ -3,12 +3,11 @@
 use std::rc::Rc;
 
 use failover_client::failover::{NodeState, NodeUrl};
-use failover_client::internal::transport::{Method, Request, TransportError};
-use failover_client::{Access, ApiError, ApiRequest, Identity, Repeat};
+use failover_client::http::{Request, TransportError};
+use failover_client::{ApiError, Identity};
 
-use crate::Stage;
-use crate::scripted::header;
 use crate::scripted::{HEALTH, Reaction, Script, json};
+use crate::{Stage, submit};
 
 const GATEWAYS: [&str; 3] = ["http://a.test", "http://b.test", "http://c.test"];
 const REFUSED: Reaction = Reaction::Fail { after_ms: 1, error: TransportError::Network };
@@ -18,9 +17,9 @@ fn always(reaction: Reaction) -> Script {
 }
 
 fn working(request: &Request) -> Reaction {
-    match request.method {
-        Method::Get => json(200, HEALTH),
-        _ if request.url.contains("/node/0/") => json(200, "{}"),
+    match request.method() {
+        "GET" => json(200, HEALTH),
+        _ if request.url().contains("/node/0/") => json(200, "{}"),
         _ => json(503, r#"{"error":"not_leader"}"#),
     }
 }
@@ -36,11 +35,18 @@ fn stage() -> Stage {
     stage
 }
 
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Repeat {
+    WithKey,
+    Never,
+}
+
 /// Sends a write, and returns its result, its duration in milliseconds, and the copies that were sent.
 fn write(stage: &mut Stage, repeat: Repeat) -> (Result<(), ApiError>, u64, Vec<Request>) {
     let (api, began) = (stage.api, stage.api.now());
-    let result = stage.run(api.send(ApiRequest::write(Method::Post, "/x", Some("{}".into()), repeat))).map(drop);
-    let copies = stage.requests().into_iter().filter(|request| request.method == Method::Post).collect();
+    let request = api.post("/x").json(&1);
+    let result = stage.run(submit(if repeat == Repeat::Never { request.once() } else { request }));
+    let copies = stage.requests().into_iter().filter(|request| request.method() == "POST").collect();
     (result, api.now().since(began).as_millis() as u64, copies)
 }
 
@@ -51,7 +57,7 @@ fn blames_a_node(stage: &Stage) -> bool {
 #[test]
 fn each_node_is_reached_through_its_own_gateway() {
     let stage = stage();
-    let mut urls: Vec<String> = stage.log.requests.borrow().iter().map(|request| request.url.clone()).collect();
+    let mut urls: Vec<String> = stage.log.requests.borrow().iter().map(|request| request.url().to_owned()).collect();
     urls.sort();
     urls.dedup();
     assert_eq!(urls, [0, 1, 2].map(|node| format!("{}/node/{node}/api/health", GATEWAYS[node])));
@@ -59,14 +65,13 @@ fn each_node_is_reached_through_its_own_gateway() {
 
 #[test]
 fn a_write_reaches_the_leader_whose_gateway_is_dead_or_frozen_and_only_the_gateway_is_blamed() {
-    for (failure, repeat) in [REFUSED, Reaction::Hang].iter().flat_map(|f| [(f, Repeat::NeedsKey), (f, Repeat::Never)])
-    {
+    for (failure, repeat) in [REFUSED, Reaction::Hang].iter().flat_map(|f| [(f, Repeat::WithKey), (f, Repeat::Never)]) {
         let mut stage = stage();
         stage.script_url(GATEWAYS[0], always(failure.clone()));
         let (result, took_ms, copies) = write(&mut stage, repeat);
         assert!(result.is_ok() && took_ms < 400, "{failure:?} {repeat:?}: {result:?} after {took_ms} ms");
         assert_eq!(copies.len(), if repeat == Repeat::Never { 1 } else { 2 });
-        assert!(copies.iter().all(|copy| header(copy, "Idempotency-Key") == header(&copies[0], "Idempotency-Key")));
+        assert!(copies.iter().all(|copy| copy.header("Idempotency-Key") == copies[0].header("Idempotency-Key")));
         stage.advance(3_000);
         assert_eq!(stage.api.unreachable_gateways(), [GATEWAYS[0]]);
         assert!(!blames_a_node(&stage), "{failure:?} {repeat:?}");
@@ -80,14 +85,14 @@ fn a_write_reaches_the_leader_whose_gateway_is_dead_or_frozen_and_only_the_gatew
 #[test]
 fn the_leader_is_reached_around_a_gateway_that_lives_but_reaches_no_node_and_a_dead_node_is_asked_for_twice() {
     let without = |path: &'static str| -> Script {
-        Rc::new(move |request| match request.url.contains(path) {
+        Rc::new(move |request| match request.url().contains(path) {
             true => json(502, r#"{"error":"node_unreachable"}"#),
             false => working(request),
         })
     };
     let mut stage = stage();
     stage.script_url(GATEWAYS[0], without("/node/"));
-    let (result, took_ms, _) = write(&mut stage, Repeat::NeedsKey);
+    let (result, took_ms, _) = write(&mut stage, Repeat::WithKey);
     assert!(result.is_ok() && took_ms < 100, "{result:?} after {took_ms} ms");
     stage.advance(60_000);
     assert!(!blames_a_node(&stage));
@@ -95,7 +100,7 @@ fn the_leader_is_reached_around_a_gateway_that_lives_but_reaches_no_node_and_a_d
     GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, without("/node/2/")));
     stage.log.requests.take();
     assert!(stage.run(stage.api.probe_node(2)).is_ok_and(|check| check.is_some_and(|check| check.result.is_err())));
-    assert_eq!(stage.log.requests.take().iter().filter(|request| request.url.contains("/node/2/")).count(), 2);
+    assert_eq!(stage.log.requests.take().iter().filter(|request| request.url().contains("/node/2/")).count(), 2);
 }
 
 #[test]
@@ -103,7 +108,7 @@ fn a_write_without_a_key_is_not_sent_again_when_its_gateway_dies_with_it() {
     let mut stage = stage();
     let is_dead = std::cell::Cell::new(false);
     let dying = move |request: &Request| {
-        is_dead.set(is_dead.get() || request.method == Method::Post);
+        is_dead.set(is_dead.get() || request.method() == "POST");
         if is_dead.get() { REFUSED } else { working(request) }
     };
     stage.script_url(GATEWAYS[0], Rc::new(dying));
@@ -116,22 +121,23 @@ fn a_write_without_a_key_is_not_sent_again_when_its_gateway_dies_with_it() {
 fn a_refusal_of_a_second_copy_does_not_prove_that_nothing_was_applied() {
     let mut stage = stage();
     stage.script_url(GATEWAYS[0], always(REFUSED));
-    let refusing = |request: &Request| match request.method {
-        Method::Get => working(request),
+    let refusing = |request: &Request| match request.method() {
+        "GET" => working(request),
         _ => json(503, r#"{"error":"not_leader"}"#),
     };
     GATEWAYS[1..].iter().for_each(|gateway| stage.script_url(gateway, Rc::new(refusing)));
-    let (result, ..) = write(&mut stage, Repeat::NeedsKey);
+    let (result, ..) = write(&mut stage, Repeat::WithKey);
     assert!(matches!(result, Err(ApiError::OutcomeUnknown { .. })), "{result:?}");
 }
 
 #[test]
 fn a_node_that_hangs_behind_a_working_gateway_is_blamed_and_the_gateway_is_not() {
     let mut stage = stage();
-    let hanging = |request: &Request| if request.url.contains("/node/0/") { Reaction::Hang } else { working(request) };
+    let hanging =
+        |request: &Request| if request.url().contains("/node/0/") { Reaction::Hang } else { working(request) };
     GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(hanging)));
     let api = stage.api;
-    assert!(stage.run(api.send(ApiRequest::read("/x", Access::Public))).is_ok());
+    assert!(stage.run(submit(api.get("/x").public())).is_ok());
     stage.run(api.perform_health_check());
     stage.advance(5_000);
     assert!(!api.snapshot().nodes[0].state.usable());
@@ -143,17 +149,17 @@ fn a_gateway_that_is_full_passes_even_a_write_without_a_key_to_the_next() {
     let mut stage = stage();
     stage.script_url(GATEWAYS[0], always(json(503, r#"{"error":"gateway_busy"}"#)));
     let (result, _, copies) = write(&mut stage, Repeat::Never);
-    assert_eq!((result, copies.last().map(|copy| &*copy.url)), (Ok(()), Some("http://b.test/node/0/x")));
+    assert_eq!((result, copies.last().map(Request::url)), (Ok(()), Some("http://b.test/node/0/x")));
     assert!(!blames_a_node(&stage));
 }
 
 /// Regression test: the browser reports its refusal of the preflight like a dead node, and no booking was made in 45 s.
 #[test]
 fn a_write_goes_around_a_full_gateway_that_refuses_even_the_preflight() {
-    for repeat in [Repeat::NeedsKey, Repeat::Never] {
+    for repeat in [Repeat::WithKey, Repeat::Never] {
         let mut stage = stage();
         let full = |request: &Request| {
-            if request.headers.is_empty() { json(503, r#"{"error":"gateway_busy"}"#) } else { REFUSED }
+            if request.headers().count() == 0 { json(503, r#"{"error":"gateway_busy"}"#) } else { REFUSED }
         };
         stage.script_url(GATEWAYS[0], Rc::new(full));
         let (result, took_ms, _) = write(&mut stage, repeat);
@@ -167,14 +173,14 @@ fn without_any_gateway_the_fault_is_local_and_the_token_has_gone_nowhere_else() 
     let mut stage = stage();
     GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, always(REFUSED)));
     let api = stage.api;
-    assert!(stage.run(api.send(ApiRequest::read("/x", Access::Authenticated))).is_err());
+    assert!(stage.run(submit(api.get("/x"))).is_err());
     stage.advance(3_000);
     assert!(api.snapshot().local_fault.is_some());
     let is_configured = |url: &str| url.starts_with('/') || GATEWAYS.iter().any(|gateway| url.starts_with(gateway));
-    assert!(stage.log.requests.borrow().iter().all(|request| is_configured(&request.url)));
+    assert!(stage.log.requests.borrow().iter().all(|request| is_configured(request.url())));
 
     GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(working)));
-    assert!(stage.run(api.send(ApiRequest::read("/x", Access::Authenticated))).is_ok());
+    assert!(stage.run(submit(api.get("/x"))).is_ok());
     stage.advance(100);
     assert_eq!(api.unreachable_gateways(), [""; 0]);
 }

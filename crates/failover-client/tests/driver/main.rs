@@ -1,5 +1,4 @@
-//! Tests the client with scripted nodes in virtual time. `requests` and `lines` use the present interface. The others use that
-//! of earlier releases, which is a layer over it, and so guard both.
+//! Tests the client with scripted nodes in virtual time. Only `released` uses the interface of earlier releases.
 
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
@@ -7,6 +6,7 @@ mod credentials;
 mod drill;
 mod gateways;
 mod lines;
+mod released;
 mod requests;
 mod scripted;
 mod sessions;
@@ -16,11 +16,11 @@ mod trials;
 use std::cell::Cell;
 use std::rc::Rc;
 
-use failover_client::failover::{Duration, Unsendable};
-use failover_client::internal::transport::{Body, Cache, Method, Response, TransportError};
-use failover_client::{Access, ApiError, ApiRequest, Builder, Client, Identity, Protocol, Repeat};
-use scripted::{HEALTH, Reaction, Script, header, healthy_with, json};
-use serde_json::Value;
+use failover_client::failover::Unsendable;
+use failover_client::http::{Response, TransportError};
+use failover_client::{ApiError, Builder, Call, Client, ErrorKind, Protocol, RequestBuilder, vcube};
+use futures_util::FutureExt as _;
+use scripted::{HEALTH, Reaction, Script, healthy_with, json, json_with};
 
 /// The client is leaked, so that tasks can copy their reference to it.
 type Stage = scripted::Stage<&'static Client>;
@@ -35,11 +35,21 @@ impl Stage {
         Self::create(nodes, scripted, |nodes, transport, time| {
             let builder = Builder::new(nodes).protocol(Protocol::vcube_raft()).origin_check_path("/config.json");
             let builder = builder.session_check(|user| format!("/reservations/byUser/{}", user.user_id));
-            let client: &Client = Box::leak(Box::new(builder.build_on(transport, time, 3)));
+            let client: &Client = Box::leak(Box::new(builder.build_idle(Rc::new(transport), Rc::new(time), 3)));
             client.start_checks();
             client
         })
     }
+}
+
+/// Sends a request whose answer has to be JSON, as the application does. A 4xx is an answer too.
+fn ask(request: RequestBuilder) -> Call<Response> {
+    Box::pin(request.validate(vcube::is_json).send().map(vcube::delivered))
+}
+
+/// Sends a request, and turns a refusal into an error.
+fn submit(request: RequestBuilder) -> Call<()> {
+    Box::pin(ask(request).map(|answer| vcube::refusal(&answer?).map_or(Ok(()), Err)))
 }
 
 #[test]
@@ -47,10 +57,10 @@ fn a_read_moves_to_the_next_node_when_one_refuses() {
     let mut stage = Stage::new(3);
     stage.script(0, Rc::new(|_| Reaction::Fail { after_ms: 1, error: TransportError::Network }));
     let api = stage.api;
-    let delivered = stage.run(async move { api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await });
+    let delivered = stage.run(ask(api.get("/x").public()));
     let delivered = delivered.expect("two nodes are healthy");
-    assert_eq!(delivered.trace.len(), 2);
-    assert_ne!(api.index_of(delivered.node), Some(0));
+    assert_eq!(delivered.attempts().len(), 2);
+    assert_ne!(delivered.node(), scripted::base(0));
 }
 
 #[test]
@@ -58,8 +68,8 @@ fn a_body_that_breaks_off_is_a_failure_of_its_node() {
     let mut stage = Stage::new(2);
     stage.script(0, healthy_with(Reaction::Fail { after_ms: 5, error: TransportError::Truncated }));
     let api = stage.api;
-    let delivered = stage.run(async move { api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await });
-    assert_eq!(delivered.map(|delivered| delivered.trace.len()), Ok(2));
+    let delivered = stage.run(ask(api.get("/x").public()));
+    assert_eq!(delivered.map(|delivered| delivered.attempts().len()), Ok(2));
 }
 
 /// Regression test: after the page had closed a stream, Tomcat cut one response off, and its node became suspect.
@@ -92,7 +102,7 @@ fn what_the_browser_refuses_to_send_is_an_error_of_its_own_and_blames_no_node() 
     let error = TransportError::Unsendable(Unsendable::Header);
     (0..2).for_each(|node| stage.script(node, healthy_with(Reaction::Fail { after_ms: 0, error })));
     let api = stage.api;
-    let result = stage.run(async move { api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await });
+    let result = stage.run(ask(api.get("/x").public()));
     assert_eq!(result.err(), Some(ApiError::Unsendable { what: Unsendable::Header }));
     assert_eq!((stage.requests().len(), api.snapshot().healthy()), (1, 2));
 }
@@ -102,24 +112,11 @@ fn a_page_instead_of_json_is_tried_elsewhere_and_then_said_to_be_no_json() {
     let mut stage = Stage::new(2);
     stage.script(0, healthy_with(json(200, "<!doctype html>")));
     let api = stage.api;
-    let ask = move || async move { api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await };
-    assert!(stage.run(ask()).is_ok());
+    let read = || ask(api.get("/x").public());
+    assert!(stage.run(read()).is_ok());
     stage.script(1, healthy_with(json(200, "<!doctype html>")));
-    let error = stage.run(ask()).err();
+    let error = stage.run(read()).err();
     assert!(matches!(error, Some(ApiError::Decode { path, .. }) if path == "/x"));
-}
-
-#[test]
-fn a_check_takes_as_long_as_the_browser_measured() {
-    let mut stage = Stage::new(2);
-    let api = stage.api;
-    let latency = move || api.snapshot().nodes[0].latency;
-    assert_eq!(latency(), Some(Duration::from_millis(5)), "measured with the core's clock");
-    let took = Some(Duration::from_millis(2));
-    let response = Response { status: 200, body: HEALTH.into(), took, ..Response::default() };
-    stage.script(0, Rc::new(move |_| Reaction::Answer { after_ms: 5, response: response.clone() }));
-    stage.run(api.perform_health_check());
-    assert_eq!(latency(), took);
 }
 
 #[test]
@@ -127,7 +124,7 @@ fn a_dropped_call_takes_its_request_back_and_leaves_nothing_behind() {
     let mut stage = Stage::new(3);
     stage.script(0, healthy_with(Reaction::Hang));
     let api = stage.api;
-    let call = Box::pin(async move { api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await });
+    let call = Box::pin(ask(api.get("/x").public()));
     let (task, handle) = futures_util::future::abortable(call);
     let ended = stage.start(task);
     stage.advance(90);
@@ -150,7 +147,7 @@ fn ten_thousand_calls_leave_no_timer_and_no_request_behind() {
         for _ in 0..100 {
             let done = Rc::clone(&done);
             stage.start(async move {
-                let answer = api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await;
+                let answer = ask(api.get("/x").public()).await;
                 done.set(done.get() + u32::from(answer.is_ok()));
             });
         }
@@ -170,12 +167,11 @@ fn ten_thousand_calls_leave_no_timer_and_no_request_behind() {
 fn an_answer_that_is_too_long_is_an_error_of_its_own_and_blames_no_node() {
     let mut stage = Stage::new(3);
     let api = stage.api;
-    let long = Response { status: 200, body: Body::TooLong, ..Response::default() };
-    (0..3).for_each(|node| stage.script(node, healthy_with(Reaction::Answer { after_ms: 5, response: long.clone() })));
+    let long = json(200, &" ".repeat((8 << 20) + 1));
+    (0..3).for_each(|node| stage.script(node, healthy_with(long.clone())));
     for _ in 0..10 {
-        let read = async move { api.fetch::<Value>(ApiRequest::read("/reservations/", Access::Public)).await };
-        let error = stage.run(read).expect_err("there is no complete answer").to_string();
-        assert!(error.contains("/reservations/") && error.contains("8 MiB"), "{error}");
+        let error = stage.run(api.get("/reservations/").send()).expect_err("there is no complete answer");
+        assert_eq!(error.kind(), ErrorKind::TooLarge);
     }
     assert_eq!(stage.requests().len(), 10, "another node would give the same answer");
     assert_eq!(api.snapshot().healthy(), 3);
@@ -194,75 +190,31 @@ fn a_web_page_in_place_of_a_health_report_is_a_failed_check() {
     assert_eq!(api.snapshot().healthy(), 1);
 }
 
-/// Regression test: a list of vehicles that could be cached for a minute was displayed as it was before a
-/// reservation, and was even used to verify a reservation with an unknown outcome.
-#[test]
-fn what_a_cache_may_keep_is_confirmed_by_the_node_each_time_it_is_read() {
-    let mut stage = Stage::new(1);
-    let api = stage.api;
-    let kept = Response { status: 200, body: "[]".into(), kept: true, ..Response::default() };
-    stage.script(0, healthy_with(Reaction::Answer { after_ms: 5, response: kept }));
-    let sign_in = move |user: &str| {
-        api.set_identity(Some(Identity { user_id: user.into(), role: "USER".into(), token: Some("t".into()) }));
-    };
-    let read = move || async move { api.fetch_with_failover(ApiRequest::read("/x", Access::Authenticated)).await };
-    sign_in("ana");
-    assert!(stage.run(read()).is_ok());
-    assert!(stage.run(read()).is_ok());
-    let write = ApiRequest::write(Method::Post, "/reservations/", Some("{}".into()), Repeat::NeedsKey);
-    assert!(stage.run(async move { api.fetch_with_failover(write).await }).is_ok());
-    assert!(stage.run(read()).is_ok());
-    assert!(stage.run(read()).is_ok());
-    sign_in("bob");
-    assert!(stage.run(read()).is_ok());
-    let reads = stage.requests();
-    let reads: Vec<Cache> =
-        reads.iter().filter(|request| request.method == Method::Get).map(|request| request.cache).collect();
-    use Cache::Confirmed;
-    assert_eq!(reads, [Confirmed; 5]);
-}
-
 #[test]
 fn after_a_failover_no_older_data_is_asked_for() {
     let mut stage = Stage::new(2);
-    let fresh = Response { status: 200, body: "{}".into(), raft_index: Some(41), ..Response::default() };
-    stage.script(0, healthy_with(Reaction::Answer { after_ms: 5, response: fresh }));
-    let api = stage.api;
-    let ask = move |access| async move { api.fetch_with_failover(ApiRequest::read("/x?a=1", access)).await };
-    assert!(stage.run(ask(Access::Public)).is_ok());
-    assert!(api.switch_to_node(1).is_ok());
-    assert!(stage.run(ask(Access::Public)).is_ok());
-    assert!(stage.run(ask(Access::Authenticated)).is_ok());
+    stage.script(0, healthy_with(json_with(200, "{}", "X-Raft-Index", 41)));
+    let read = stage.api.get("/x?a=1");
+    assert!(stage.run(ask(read.clone().public())).is_ok());
+    assert!(stage.api.switch_to_node(1).is_ok());
+    assert!(stage.run(ask(read.clone().public())).is_ok());
+    assert!(stage.run(ask(read)).is_ok());
     let requests = stage.requests();
-    assert!(requests[0].url.ends_with("/x?a=1"));
-    assert!(requests[1].url.ends_with("/x?a=1&minIndex=41"), "{}", requests[1].url);
-    assert_eq!(header(&requests[2], "X-Raft-Min-Index"), Some("41"));
+    assert!(requests[0].url().ends_with("/x?a=1"));
+    assert!(requests[1].url().ends_with("/x?a=1&minIndex=41"), "{}", requests[1].url());
+    assert_eq!(requests[2].header("X-Raft-Min-Index"), Some("41"));
 }
 
 #[test]
 fn an_index_of_the_log_that_no_log_has_is_not_asked_for_elsewhere() {
     let mut stage = Stage::new(2);
-    let absurd = Response { status: 200, body: "{}".into(), raft_index: Some(u64::MAX), ..Response::default() };
-    stage.script(0, healthy_with(Reaction::Answer { after_ms: 5, response: absurd }));
+    stage.script(0, healthy_with(json_with(200, "{}", "X-Raft-Index", u64::MAX)));
     let api = stage.api;
-    let ask = move || async move { api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await };
-    assert!(stage.run(ask()).is_ok());
+    let read = || ask(api.get("/x").public());
+    assert!(stage.run(read()).is_ok());
     assert!(api.switch_to_node(1).is_ok());
-    assert!(stage.run(ask()).is_ok());
-    assert!(stage.requests()[1].url.ends_with("/x"), "{}", stage.requests()[1].url);
-}
-
-#[test]
-fn a_read_without_headers_bypasses_the_cache_and_one_with_headers_does_not() {
-    let mut stage = Stage::new(1);
-    let api = stage.api;
-    api.set_identity(Some(Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) }));
-    let ask = move |access| async move { api.fetch_with_failover(ApiRequest::read("/x", access)).await };
-    assert!(stage.run(ask(Access::Public)).is_ok());
-    assert!(stage.run(ask(Access::Authenticated)).is_ok());
-    let requests = stage.requests();
-    assert!(requests[0].cache == Cache::Bypassed && requests[0].headers.is_empty());
-    assert!(requests[1].cache != Cache::Bypassed);
+    assert!(stage.run(read()).is_ok());
+    assert!(stage.requests()[1].url().ends_with("/x"), "{}", stage.requests()[1].url());
 }
 
 #[test]
@@ -297,10 +249,7 @@ fn another_write_can_be_forbidden_to_repeat_even_where_keys_are_honoured() {
     let mut stage = Stage::new(2);
     stage.script(0, healthy_with(Reaction::Fail { after_ms: 1, error: TransportError::Network }));
     let api = stage.api;
-    let mut request =
-        ApiRequest::write(failover_client::internal::transport::Method::Post, "/x", None, Repeat::NeedsKey);
-    request.idempotent(Some(false), || api.new_idempotency_key());
-    let result = stage.run(async move { api.fetch_with_failover(request).await });
+    let result = stage.run(ask(api.post("/x").once()));
     assert!(matches!(result, Err(ApiError::OutcomeUnknown { .. })));
     assert_eq!(stage.requests().len(), 1);
     assert!(HEALTH.contains("idempotency-key"));

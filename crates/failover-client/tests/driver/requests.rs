@@ -6,8 +6,7 @@ use std::time::Duration;
 
 use failover_client::http::{Incoming, Request, Response, Runtime as _, TransportError};
 use failover_client::{
-    Access, ApiError, ApiRequest, Builder, Classification, Client, Error, ErrorKind, Health, Identity, Method, Repeat,
-    RequestBuilder, VirtualTime,
+    Builder, Classification, Client, Error, ErrorKind, Health, Identity, RequestBuilder, VirtualTime,
 };
 
 const NODES: [&str; 3] = ["http://a", "http://b", "http://c"];
@@ -91,16 +90,6 @@ fn the_address_the_headers_and_the_body_arrive_as_they_were_given() {
     assert_eq!(sent.body(), Some(&[0, 255, 10][..]));
 }
 
-/// Regression test: etcd answered 201 and stored an empty value.
-#[test]
-fn a_request_of_the_earlier_kind_keeps_its_content_type_too() {
-    let cluster = Cluster::serving(|_| reply(201, "{}"));
-    let mut request = ApiRequest::write(Method::Put, "/keys/a", Some("value=1".into()), Repeat::Never);
-    request.headers.push(("content-type".into(), "text/plain".into()));
-    assert!(cluster.time.run(cluster.client.fetch_with_failover(request)).is_some_and(|result| result.is_ok()));
-    assert_eq!(cluster.seen.take()[0].headers().collect::<Vec<_>>(), [("content-type", "text/plain")]);
-}
-
 #[test]
 fn the_response_arrives_as_it_was_sent() {
     let document = r#"{"success":false,"z":18446744073709551616,"a":1}"#;
@@ -177,16 +166,6 @@ fn a_write_is_sent_once_and_may_have_applied_unless_its_response_proves_otherwis
             cluster.send(|client| client.put("/x")).and_then(Response::error_for_status).expect_err("no success");
         assert_eq!((error.may_have_applied(), cluster.called().len()), (may_have_applied, 1), "{error}");
     }
-}
-
-/// Regression test: Consul committed the write later, and the caller had been given a plain failure.
-#[test]
-fn a_write_of_the_earlier_kind_has_an_unknown_outcome_after_a_500_that_is_not_of_the_contract() {
-    let cluster = Cluster::serving(|_| reply(500, "leadership lost while committing log"));
-    let send = |request| cluster.time.run(cluster.client.fetch_with_failover(request)).and_then(Result::err);
-    let error = send(ApiRequest::write(Method::Put, "/x", None, Repeat::NeedsKey));
-    assert!(matches!(error, Some(ApiError::OutcomeUnknown { .. })), "{error:?}");
-    assert_eq!(send(ApiRequest::read("/x", Access::Public)), Some(ApiError::Server { status: 500 }));
 }
 
 #[test]

@@ -6,39 +6,26 @@ use std::rc::Rc;
 
 use failover_client::VirtualTime;
 use failover_client::failover::{Duration, NodeUrl};
-use failover_client::internal::transport::{Request, Response, Runtime, Transport, TransportError};
-use futures_util::future::{LocalBoxFuture, TryFutureExt as _};
+use failover_client::http::{Incoming, Request, Runtime as _, Transport, TransportError};
+use futures_util::future::LocalBoxFuture;
+use futures_util::stream;
 
 /// The behaviour of a node: a status and body, no answer or an error, after a given time.
 pub type Script = Rc<dyn Fn(&Request) -> Reaction>;
 
 #[derive(Clone, Debug)]
 pub enum Reaction {
-    Answer {
-        after_ms: u64,
-        response: Response,
-    },
-    /// An answer whose bytes are reported, as a browser does.
-    Followed(Response),
-    /// An answer with an `ETag`.
-    #[allow(dead_code, reason = "the tests of the application's lists use it")]
-    Tagged {
-        tag: &'static str,
-        response: Response,
-    },
-    Fail {
-        after_ms: u64,
-        error: TransportError,
-    },
+    Answer { after_ms: u64, status: u16, header: Option<(&'static str, String)>, body: String },
+    Fail { after_ms: u64, error: TransportError },
     Hang,
 }
 
 pub fn json(status: u16, body: &str) -> Reaction {
-    Reaction::Answer { after_ms: 5, response: Response { status, body: body.into(), ..Response::default() } }
+    Reaction::Answer { after_ms: 5, status, header: None, body: body.into() }
 }
 
-pub fn header<'a>(request: &'a Request, name: &str) -> Option<&'a str> {
-    request.headers.iter().find(|(known, _)| &**known == name).map(|(_, value)| &**value)
+pub fn json_with(status: u16, body: &str, header: &'static str, value: impl ToString) -> Reaction {
+    Reaction::Answer { after_ms: 5, status, header: Some((header, value.to_string())), body: body.into() }
 }
 
 /// The requests received by the nodes, and the number of requests that were cancelled before an answer.
@@ -48,7 +35,7 @@ pub struct Log {
     pub dropped: Cell<u32>,
 }
 
-struct ScriptedTransport {
+pub struct ScriptedTransport {
     clock: VirtualTime,
     scripts: Rc<RefCell<BTreeMap<String, Script>>>,
     log: Rc<Log>,
@@ -68,18 +55,10 @@ impl Drop for CountDrop {
 }
 
 impl Transport for ScriptedTransport {
-    fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
-        Box::pin(self.send_for_tag(request, Box::new(|| {}), Rc::new(|_| {})).map_ok(|(response, _)| response))
-    }
-
-    fn send_for_tag(
-        &self,
-        request: Request,
-        _: Box<dyn FnOnce()>,
-        on_bytes: Rc<dyn Fn(usize)>,
-    ) -> LocalBoxFuture<'static, Result<(Response, Option<String>), TransportError>> {
+    fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
         let scripts = self.scripts.borrow();
-        let script = scripts.iter().find(|(base, _)| request.url.starts_with(base.as_str())).map(|(_, script)| script);
+        let script =
+            scripts.iter().find(|(base, _)| request.url().starts_with(base.as_str())).map(|(_, script)| script);
         let reaction = script.map_or(Reaction::Fail { after_ms: 0, error: TransportError::Network }, |s| s(&request));
         self.log.requests.borrow_mut().push(request);
         let clock = self.clock.clone();
@@ -88,16 +67,11 @@ impl Transport for ScriptedTransport {
             // This moves the whole guard into the closure, and not only its field.
             let mut counted = guard;
             let result = match reaction {
-                Reaction::Answer { after_ms, response } => {
+                Reaction::Answer { after_ms, status, header, body } => {
                     clock.sleep(Duration::from_millis(after_ms)).await;
-                    Ok((response, None))
+                    let response = Incoming::streaming(status, stream::iter([Ok(body.into_bytes())]));
+                    Ok(header.iter().fold(response, |response, (name, value)| response.header(name, value)))
                 }
-                Reaction::Followed(response) => {
-                    clock.sleep(Duration::from_millis(5)).await;
-                    on_bytes(response.body.to_string().len());
-                    Ok((response, None))
-                }
-                Reaction::Tagged { tag, response } => Ok((response, Some(tag.to_owned()))),
                 Reaction::Fail { after_ms, error } => {
                     clock.sleep(Duration::from_millis(after_ms)).await;
                     Err(error)
@@ -126,7 +100,7 @@ pub const HEALTH: &str = r#"{"status":"UP","features":["idempotency-key","min-in
 
 /// Answers health checks successfully, and everything else with this reaction.
 pub fn healthy_with(reaction: Reaction) -> Script {
-    Rc::new(move |request| if request.url.ends_with("/api/health") { json(200, HEALTH) } else { reaction.clone() })
+    Rc::new(move |request| if request.url().ends_with("/api/health") { json(200, HEALTH) } else { reaction.clone() })
 }
 
 impl<A> Stage<A> {
@@ -134,14 +108,14 @@ impl<A> Stage<A> {
     pub fn create(
         nodes: usize,
         scripted: impl IntoIterator<Item = (usize, Script)>,
-        connect: impl FnOnce(Vec<NodeUrl>, Box<dyn Transport>, Box<dyn Runtime>) -> A,
+        connect: impl FnOnce(Vec<NodeUrl>, ScriptedTransport, VirtualTime) -> A,
     ) -> Self {
         let (clock, log) = (VirtualTime::default(), Rc::new(Log::default()));
         let usual = (0..nodes).map(|node| (node, healthy_with(json(200, r#"{"ok":true}"#))));
         let scripts = Rc::new(RefCell::new(usual.chain(scripted).map(|(node, script)| (base(node), script)).collect()));
         let transport = ScriptedTransport { clock: clock.clone(), scripts: Rc::clone(&scripts), log: Rc::clone(&log) };
         let urls = (0..nodes).map(|node| NodeUrl::from_normalized(base(node))).collect();
-        let mut stage = Self { api: connect(urls, Box::new(transport), Box::new(clock.clone())), clock, log, scripts };
+        let mut stage = Self { api: connect(urls, transport, clock.clone()), clock, log, scripts };
         stage.advance(50);
         stage
     }
@@ -160,7 +134,7 @@ impl<A> Stage<A> {
             .requests
             .borrow()
             .iter()
-            .filter(|request| request.url.starts_with("http") && !request.url.ends_with("/api/health"))
+            .filter(|request| request.url().starts_with("http") && !request.url().ends_with("/api/health"))
             .cloned()
             .collect()
     }

@@ -4,30 +4,26 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use failover_client::internal::transport::{Method, Request, TransportError};
-use failover_client::{Access, ApiError, ApiRequest, Identity, Repeat};
+use failover_client::http::{Request, TransportError};
+use failover_client::{ApiError, Identity};
 
-use crate::Stage;
 use crate::scripted::{HEALTH, Reaction, Script, healthy_with, json};
+use crate::{Stage, ask, submit};
 
 fn sign_in(stage: &Stage, user: &str, token: &str) {
     let identity = Identity { user_id: user.into(), role: "USER".into(), token: Some(token.into()) };
     stage.api.set_identity(Some(identity));
 }
 
-fn booking() -> ApiRequest {
-    ApiRequest::write(Method::Post, "/reservations/", Some("{}".into()), Repeat::NeedsKey)
-}
-
 fn token(request: &Request) -> Option<&str> {
-    request.headers.iter().find(|(name, _)| &**name == "Authorization").map(|(_, value)| &**value)
+    request.header("Authorization")
 }
 
 /// Fails the first requests other than health checks after `after_ms`, and answers later ones with `then`.
 fn failing_first(failures: u32, after_ms: u64, then: Reaction) -> Script {
     let failed = Cell::new(0);
     Rc::new(move |request| {
-        if request.url.ends_with("/api/health") {
+        if request.url().ends_with("/api/health") {
             return json(200, HEALTH);
         }
         failed.set(failed.get() + 1);
@@ -46,7 +42,7 @@ fn a_write_that_is_repeated_in_a_later_session_still_says_who_submitted_it() {
     (0..2).for_each(|node| stage.script(node, Rc::clone(&script)));
     sign_in(&stage, "ana", "of-ana");
     let api = stage.api;
-    let booked = stage.start(async move { api.fetch_with_failover(booking()).await });
+    let booked = stage.start(ask(api.post("/reservations/").json(&1)));
     stage.advance(20);
     sign_in(&stage, "bob", "of-bob");
     stage.advance(5_000);
@@ -61,7 +57,7 @@ fn a_write_that_is_repeated_in_a_later_session_still_says_who_submitted_it() {
 fn a_call_belongs_to_whoever_submitted_it_also_when_it_is_first_waited_for_later() {
     let mut stage = Stage::new(1);
     sign_in(&stage, "ana", "of-ana");
-    let call = stage.api.fetch_with_failover(ApiRequest::read("/x", Access::Authenticated));
+    let call = ask(stage.api.get("/x"));
     sign_in(&stage, "bob", "of-bob");
     assert_eq!(stage.run(call).err(), Some(ApiError::Cancelled));
     assert_eq!(token(&stage.requests()[0]), Some("Bearer of-ana"));
@@ -75,7 +71,7 @@ fn a_late_401_of_an_earlier_session_is_none_of_the_present_one() {
         stage.script(0, healthy_with(json(401, "{}")));
         sign_in(&stage, user, "t");
         let api = stage.api;
-        let asked = stage.start(async move { api.send(ApiRequest::read("/x", Access::Authenticated)).await.map(drop) });
+        let asked = stage.start(submit(api.get("/x")));
         stage.advance(1);
         match next {
             Some(next) => sign_in(&stage, next, "t"),
@@ -84,7 +80,7 @@ fn a_late_401_of_an_earlier_session_is_none_of_the_present_one() {
         stage.advance(100);
         assert_eq!(*asked.borrow(), Some(Err(ApiError::Cancelled)), "then {next:?}");
         if next.is_some() {
-            let own = stage.run(async move { api.send(ApiRequest::read("/x", Access::Authenticated)).await.map(drop) });
+            let own = stage.run(submit(api.get("/x")));
             assert!(matches!(own, Err(ApiError::Unauthorized { .. })), "a 401 of the new session counts");
         }
     }
@@ -95,7 +91,7 @@ fn whoever_signed_in_anew_is_told_what_came_of_an_earlier_call_of_theirs() {
     let mut stage = Stage::new(1);
     sign_in(&stage, "ana", "t1");
     let api = stage.api;
-    let asked = stage.start(async move { api.send(ApiRequest::read("/x", Access::Authenticated)).await.map(drop) });
+    let asked = stage.start(submit(api.get("/x")));
     stage.advance(1);
     sign_in(&stage, "ana", "t2");
     stage.advance(100);
@@ -108,7 +104,7 @@ fn an_unfinished_write_is_there_for_its_person_alone_and_nobody_else_can_send_it
     stage.script(0, healthy_with(Reaction::Fail { after_ms: 1, error: TransportError::Network }));
     sign_in(&stage, "ana", "of-ana");
     let api = stage.api;
-    let ended: Rc<RefCell<Option<_>>> = stage.start(async move { api.send(booking()).await.map(drop) });
+    let ended: Rc<RefCell<Option<_>>> = stage.start(submit(api.post("/reservations/").json(&1)));
     stage.advance(1);
     assert_eq!((api.pending_writes().len(), api.unfinished_writes().len()), (1, 0), "a caller still waits");
     stage.advance(120_000);

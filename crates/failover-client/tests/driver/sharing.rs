@@ -4,19 +4,15 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use failover_client::failover::Target;
-use failover_client::internal::transport::{Cache, Method, Response, TransportError};
-use failover_client::{Access, ApiError, ApiRequest, Identity, PendingWrite, Repeat, WriteStore};
+use failover_client::http::TransportError;
+use failover_client::{ApiError, Identity, PendingWrite, WriteStore};
 
-use crate::Stage;
-use crate::scripted::{HEALTH, Reaction, Script, base, healthy_with, json};
+use crate::scripted::{HEALTH, Reaction, Script, base, healthy_with, json, json_with};
+use crate::{Stage, ask, submit};
 
 fn identify(stage: &Stage) {
     let identity = Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) };
     stage.api.set_identity(Some(identity));
-}
-
-fn private(path: &str) -> ApiRequest {
-    ApiRequest::read(path.to_owned(), Access::Authenticated)
 }
 
 #[test]
@@ -24,13 +20,12 @@ fn identical_reads_at_the_same_time_are_one_request_and_every_caller_gets_the_an
     let mut stage = Stage::new(1);
     identify(&stage);
     let api = stage.api;
-    let calls: Vec<_> =
-        (0..5).map(|_| stage.start(async move { api.fetch_with_failover(private("/x")).await })).collect();
-    let other = stage.start(async move { api.fetch_with_failover(private("/y")).await });
+    let calls: Vec<_> = (0..5).map(|_| stage.start(ask(api.get("/x")))).collect();
+    let other = stage.start(ask(api.get("/y")));
     stage.advance(50);
     assert!(calls.iter().chain([&other]).all(|call| call.borrow().as_ref().is_some_and(Result::is_ok)));
     assert_eq!(stage.requests().len(), 2);
-    let again = stage.start(async move { api.fetch_with_failover(private("/x")).await });
+    let again = stage.start(ask(api.get("/x")));
     stage.advance(50);
     assert!(again.borrow().is_some());
     assert_eq!(stage.requests().len(), 3, "completed responses are not reused");
@@ -40,26 +35,24 @@ fn identical_reads_at_the_same_time_are_one_request_and_every_caller_gets_the_an
 fn a_read_after_a_write_does_not_join_one_from_before_it() {
     let mut stage = Stage::new(1);
     identify(&stage);
-    let slow = json(200, "{}");
-    let Reaction::Answer { response, .. } = slow else { panic!("an answer") };
     stage.script(
         0,
-        Rc::new(move |request| match (request.url.ends_with("/api/health"), request.method) {
+        Rc::new(move |request| match (request.url().ends_with("/api/health"), request.method()) {
             (true, _) => json(200, HEALTH),
-            (_, Method::Get) => Reaction::Answer { after_ms: 100, response: response.clone() },
+            (_, "GET") => Reaction::Answer { after_ms: 100, status: 200, header: None, body: "{}".into() },
             _ => json(201, "{}"),
         }),
     );
     let api = stage.api;
-    let before = stage.start(async move { api.fetch_with_failover(private("/list")).await });
+    let before = stage.start(ask(api.get("/list")));
     stage.run(async move {
-        let write = ApiRequest::write(Method::Post, "/list", Some("{}".into()), Repeat::NeedsKey);
-        assert!(api.fetch_with_failover(write).await.is_ok());
+        let write = api.post("/list").json(&1);
+        assert!(ask(write).await.is_ok());
     });
-    let after = stage.start(async move { api.fetch_with_failover(private("/list")).await });
+    let after = stage.start(ask(api.get("/list")));
     stage.advance(300);
     assert!(before.borrow().is_some() && after.borrow().is_some());
-    let reads = stage.requests().iter().filter(|request| request.method == Method::Get).count();
+    let reads = stage.requests().iter().filter(|request| request.method() == "GET").count();
     assert_eq!(reads, 2);
 }
 
@@ -86,7 +79,7 @@ fn a_shared_read_goes_on_until_the_last_of_its_callers_leaves() {
     let api = stage.api;
     let mut handles = Vec::new();
     for _ in 0..2 {
-        let call = Box::pin(async move { api.fetch_with_failover(private("/x")).await });
+        let call = Box::pin(ask(api.get("/x")));
         let (task, handle) = futures_util::future::abortable(call);
         stage.start(task);
         handles.push(handle);
@@ -108,12 +101,12 @@ fn a_401_of_a_node_that_did_not_issue_the_token_is_confirmed_by_a_second_one() {
     // Node 0 has lost its keys, but the other nodes accept the token.
     stage.script(0, healthy_with(json(401, r#"{"message":"unknown token"}"#)));
     let api = stage.api;
-    let result = stage.run(async move { api.fetch_with_failover(private("/x")).await });
-    assert_eq!(result.map(|delivered| delivered.response.status), Ok(200));
+    let result = stage.run(ask(api.get("/x")));
+    assert_eq!(result.map(|delivered| delivered.status()), Ok(200));
     assert_eq!(stage.requests().len(), 2);
 
     (1..3).for_each(|node| stage.script(node, healthy_with(json(401, r#"{"message":"over"}"#))));
-    let result: Result<(), ApiError> = stage.run(async move { api.send(private("/x")).await.map(drop) });
+    let result: Result<(), ApiError> = stage.run(submit(api.get("/x")));
     assert_eq!(result, Err(ApiError::Unauthorized { message: Some("over".into()) }));
 }
 
@@ -125,9 +118,9 @@ fn a_refusal_from_an_address_that_never_reported_its_health_is_confirmed_by_a_no
         let proxy: Script = Rc::new(move |_| json(status, "<html>"));
         let mut stage = Stage::with_scripts(3, [(0, proxy)]);
         let api = stage.api;
-        let read = ApiRequest::read("/x", Access::Public);
-        let result = stage.run(async move { api.fetch_with_failover(read).await });
-        assert_eq!(result.map(|delivered| delivered.response.status), Ok(200), "{status}");
+        let read = api.get("/x").public();
+        let result = stage.run(ask(read));
+        assert_eq!(result.map(|delivered| delivered.status()), Ok(200), "{status}");
         assert_eq!(stage.requests().len(), 2, "{status}");
     }
 }
@@ -154,8 +147,8 @@ fn a_write_under_way_is_offered_again_after_a_reload_and_goes_out_with_its_own_k
     before.script(0, healthy_with(Reaction::Hang));
     let api = before.api;
     before.start(async move {
-        let write = ApiRequest::write(Method::Post, "/reservations/", Some("{\"seat\":1}".into()), Repeat::NeedsKey);
-        api.fetch_with_failover(write).await
+        let write = api.post("/reservations/").json(&1);
+        ask(write).await
     });
     before.advance(50);
     let sent = before.requests()[0].clone();
@@ -171,11 +164,8 @@ fn a_write_under_way_is_offered_again_after_a_reload_and_goes_out_with_its_own_k
     let write = pending[0].clone();
     assert!(after.run(async move { api.resume_write(&write).await }).is_ok());
     let again = after.requests()[0].clone();
-    let key = |request: &failover_client::internal::transport::Request| {
-        request.headers.iter().find(|(name, _)| &**name == "Idempotency-Key").map(|(_, value)| value.to_string())
-    };
-    assert_eq!((key(&again), &again.body), (key(&sent), &sent.body));
-    assert!(key(&again).is_some());
+    assert_eq!((again.header("Idempotency-Key"), again.body()), (sent.header("Idempotency-Key"), sent.body()));
+    assert!(again.header("Idempotency-Key").is_some());
     assert!(api.pending_writes().is_empty());
     assert_eq!(memory.load().as_deref(), Some("[]"));
 }
@@ -188,8 +178,8 @@ fn a_write_that_was_answered_is_not_kept_whatever_the_answer() {
     stage.api.store_writes_in(Box::new(memory.clone()));
     stage.script(0, healthy_with(json(409, r#"{"error":"taken"}"#)));
     let api = stage.api;
-    let write = ApiRequest::write(Method::Post, "/reservations/", Some("{}".into()), Repeat::NeedsKey);
-    assert!(stage.run(async move { api.fetch_with_failover(write).await }).is_ok());
+    let write = api.post("/reservations/").json(&1);
+    assert!(stage.run(ask(write)).is_ok());
     assert!(api.pending_writes().is_empty());
 }
 
@@ -204,13 +194,13 @@ fn when_every_node_fails_the_pages_own_origin_is_asked_and_decides_whose_fault_i
         stage.script_url(
             "/config.json",
             Rc::new(move |request| {
-                assert!(request.cache == Cache::Bypassed && request.headers.is_empty());
+                assert!(request.headers().count() == 0);
                 count.set(count.get() + 1);
                 if reached { json(404, "") } else { Reaction::Fail { after_ms: 1, error: TransportError::Network } }
             }),
         );
         let api = stage.api;
-        assert!(stage.run(async move { api.fetch_with_failover(private("/x")).await }).is_err());
+        assert!(stage.run(ask(api.get("/x"))).is_err());
         stage.advance(2_000);
         assert!(asked.get() >= 1);
         assert_eq!(api.snapshot().local_fault.is_some(), !reached);
@@ -223,8 +213,8 @@ fn the_loser_of_a_hedge_is_taken_back_after_two_seconds() {
     let mut stage = Stage::new(2);
     stage.script(0, healthy_with(Reaction::Hang));
     let api = stage.api;
-    let read = || ApiRequest::read("/x", Access::Public);
-    assert!(stage.run(async move { api.fetch_with_failover(read()).await }).is_ok());
+    let read = move || api.get("/x").public();
+    assert!(stage.run(ask(read())).is_ok());
     assert_eq!(stage.log.dropped.get(), 0);
     assert_eq!(api.in_flight(), (1, 0), "the losing request continues without a caller");
     stage.advance(2_100);
@@ -249,24 +239,21 @@ fn whoever_waits_for_a_check_of_a_node_that_is_taken_out_is_not_left_waiting() {
 fn a_forwarded_write_is_read_back_with_its_index_also_from_the_node_that_forwarded_it() {
     let mut stage = Stage::new(2);
     identify(&stage);
-    let written = Response { status: 201, body: "{}".into(), raft_index: Some(9), ..Response::default() };
     stage.script(
         0,
-        Rc::new(move |request| match (request.url.ends_with("/api/health"), request.method) {
+        Rc::new(move |request| match (request.url().ends_with("/api/health"), request.method()) {
             (true, _) => json(200, HEALTH),
-            (_, Method::Get) => json(200, "[]"),
-            _ => Reaction::Answer { after_ms: 5, response: written.clone() },
+            (_, "GET") => json(200, "[]"),
+            _ => json_with(201, "{}", "X-Raft-Index", 9),
         }),
     );
     let api = stage.api;
     stage.run(async move {
-        let write = ApiRequest::write(Method::Post, "/list", Some("{}".into()), Repeat::NeedsKey);
-        let _ = api.fetch_with_failover(write).await;
-        let _ = api.fetch_with_failover(private("/list")).await;
+        let write = api.post("/list").json(&1);
+        let _ = ask(write).await;
+        let _ = ask(api.get("/list")).await;
     });
-    let read = &stage.requests()[1];
-    let index = read.headers.iter().find(|(name, _)| &**name == "X-Raft-Min-Index").map(|(_, value)| value.to_string());
-    assert_eq!(index.as_deref(), Some("9"));
+    assert_eq!(stage.requests()[1].header("X-Raft-Min-Index"), Some("9"));
 }
 
 #[test]

@@ -1,11 +1,9 @@
 //! Tests the reads that the driver repeats to find out whether a node serves.
 
-use failover_client::failover::Duration;
-use failover_client::internal::transport::Response;
-use failover_client::{Access, ApiRequest, Identity};
+use failover_client::Identity;
 
-use crate::Stage;
-use crate::scripted::{Reaction, base, healthy_with, json};
+use crate::scripted::{base, healthy_with, json, json_with};
+use crate::{Stage, ask};
 
 fn sign_in(stage: &Stage, user: &str) {
     stage.api.set_identity(Some(Identity { user_id: user.into(), role: "USER".into(), token: Some(user.into()) }));
@@ -18,7 +16,7 @@ fn after_a_failed_read(status: u16) -> Stage {
     stage.script(0, healthy_with(json(status, "{}")));
     sign_in(&stage, "ana");
     let api = stage.api;
-    let read = stage.run(async move { api.fetch_with_failover(ApiRequest::read("/ana", Access::Authenticated)).await });
+    let read = stage.run(ask(api.get("/ana")));
     assert!(read.is_ok());
     stage
 }
@@ -43,7 +41,7 @@ fn a_node_that_fails_calls_returns_only_by_serving_one_although_nobody_asks() {
 fn a_read_of_one_person_is_never_repeated_for_the_next() {
     let mut stage = after_a_failed_read(500);
     let repeated =
-        |stage: &Stage| stage.requests().iter().filter(|sent| sent.url == format!("{}/ana", base(0))).count();
+        |stage: &Stage| stage.requests().iter().filter(|sent| sent.url() == format!("{}/ana", base(0))).count();
     stage.advance(10_000);
     let before = repeated(&stage);
     assert!(before > 1);
@@ -60,10 +58,10 @@ fn reads_leave_a_node_without_a_quorum_and_are_marked_when_no_other_is_left() {
     let mut cut_off_and_read = |node| {
         stage.script(node, std::rc::Rc::new(|_| json(200, r#"{"status":"UP","quorum":false}"#)));
         stage.advance(31_000);
-        let read = stage.run(async move { api.fetch_with_failover(ApiRequest::read("/x", Access::Public)).await });
-        read.map(|read| (api.index_of(read.node), read.stale))
+        let read = stage.run(ask(api.get("/x").public()));
+        read.map(|read| (read.node().to_owned(), read.is_stale()))
     };
-    assert_eq!(cut_off_and_read(0), Ok((Some(1), false)));
+    assert_eq!(cut_off_and_read(0), Ok((base(1), false)));
     assert!(matches!(cut_off_and_read(1), Ok((_, true))));
 }
 
@@ -74,7 +72,7 @@ fn a_read_that_no_node_serves_blames_none_and_is_not_repeated() {
         let mut stage = Stage::new(3);
         (0..3).for_each(|node| stage.script(node, healthy_with(json(status, body))));
         for _ in 0..3 {
-            assert!(stage.run(stage.api.fetch_with_failover(ApiRequest::read("/odd", Access::Public))).is_err());
+            assert!(stage.run(ask(stage.api.get("/odd").public())).is_err());
             assert_eq!(stage.api.snapshot().healthy(), 3, "{status}");
         }
         stage.script(0, healthy_with(json(502, "")));
@@ -90,11 +88,10 @@ fn a_read_that_no_node_serves_blames_none_and_is_not_repeated() {
 #[test]
 fn a_read_that_is_refused_again_and_again_ends_by_its_deadline() {
     for status in [429, 503] {
-        let retry_after = Some(Duration::from_secs(2));
-        let refusal = Response { status, body: r#"{"error":"busy"}"#.into(), retry_after, ..Response::default() };
+        let refusal = json_with(status, r#"{"error":"busy"}"#, "Retry-After", 2);
         let mut stage = Stage::new(3);
-        (0..3).for_each(|node| stage.script(node, healthy_with(Reaction::Followed(refusal.clone()))));
-        let result = stage.start(stage.api.fetch_with_failover(ApiRequest::read("/busy", Access::Public)));
+        (0..3).for_each(|node| stage.script(node, healthy_with(refusal.clone())));
+        let result = stage.start(ask(stage.api.get("/busy").public()));
         stage.advance(10_100);
         assert!(result.borrow().is_some(), "{status}");
     }
