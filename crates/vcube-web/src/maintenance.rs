@@ -21,9 +21,8 @@ pub fn is_marked(headers: &HeaderMap) -> bool {
 }
 
 /// Returns for each node whether it is in maintenance, according to either source.
-pub fn of(nodes: &[Node]) -> Vec<bool> {
-    let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
-    nodes.iter().zip(in_cluster(&healths)).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
+pub fn of(nodes: &[Node], healths: &[Health]) -> Vec<bool> {
+    nodes.iter().zip(in_cluster(healths)).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
 }
 
 fn in_cluster(nodes: &[Health]) -> Vec<bool> {

@@ -117,7 +117,7 @@ impl Observer {
         self.log.follow(status, nodes);
         if let Some(record) = &mut self.record {
             let lost =
-                siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.out_since(siblings)?)));
+                siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.review_outage(siblings)?)));
             record.follow(&Moment { status, attempts, booked_at, lost_gateways: lost.collect(), now, now_ms });
         }
     }
@@ -141,18 +141,17 @@ impl Observer {
 
 fn observe(nodes: &[Node]) -> Vec<Observation> {
     let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
-    let clusters = || healths.iter().filter_map(|health| health.last_report.cluster_id.as_ref());
-    let cluster = clusters().find(|id| clusters().filter(|other| other == id).count() * 2 > clusters().count());
-    let is_foreign = |health: &Health| cluster.zip(health.last_report.cluster_id.as_ref()).is_some_and(|(a, b)| a != b);
+    let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
+    let is_foreign = monitor::of_other_cluster(&clusters);
     let ids: Vec<_> =
-        healths.iter().map(|health| health.last_report.id.as_ref().filter(|_| !is_foreign(health))).collect();
+        (0..nodes.len()).map(|node| healths[node].last_report.id.as_ref().filter(|_| !is_foreign[node])).collect();
 
     let mut observations = Vec::new();
-    for (index, is_in_maintenance) in maintenance::of(nodes).into_iter().enumerate() {
+    for (index, is_in_maintenance) in maintenance::of(nodes, &healths).into_iter().enumerate() {
         let (node, health) = (&nodes[index], &healths[index]);
         node.note_maintenance(is_in_maintenance);
         observations.extend(locked(&node.view).take().map(|view| view.observation(index, &ids)));
-        observations.push(Observation::Node(index, health.facts.among_others(is_in_maintenance, is_foreign(health))));
+        observations.push(Observation::Node(index, health.facts.among_others(is_in_maintenance, is_foreign[index])));
     }
     observations
 }

@@ -15,7 +15,7 @@ pub struct Log {
     /// The condition of each node, by its address.
     nodes: BTreeMap<String, String>,
     /// The problems of no single node.
-    others: Vec<String>,
+    others: BTreeMap<Key, String>,
 }
 
 impl Log {
@@ -35,10 +35,21 @@ impl Log {
             }
         }
 
-        let others: Vec<String> = status.problems.iter().filter_map(|problem| of_cluster(problem.key, nodes)).collect();
-        others.iter().filter(|line| !self.others.contains(line)).for_each(|line| tracing::warn!("{line}"));
-        self.others.iter().filter(|line| !others.contains(line)).for_each(|line| tracing::info!("Resolved: {line}"));
-        self.others = others;
+        for key in status.problems.iter().map(|problem| problem.key) {
+            if let Some(line) = of_cluster(key, nodes)
+                && self.others.insert(key, line.clone()).is_none()
+            {
+                tracing::warn!("{line}");
+            }
+        }
+        // A new monitor has yet to find a problem again.
+        self.others.retain(|key, line| {
+            let is_over = status.rules_out(*key);
+            if is_over {
+                tracing::info!("Resolved: {line}");
+            }
+            !is_over
+        });
     }
 }
 

@@ -68,8 +68,8 @@ impl Sibling {
         locked(&self.known).finding
     }
 
-    /// Returns since when it is lost or reaches no node, unless that is so of `all`.
-    pub fn out_since(&self, all: &[Self]) -> Option<Timestamp> {
+    /// Returns since when it is lost or reaches no node, or forgets that time if that is so of `all`.
+    pub fn review_outage(&self, all: &[Self]) -> Option<Timestamp> {
         let any_is = |state| all.iter().any(|other| other.finding().state == state);
         // A gateway that reaches none, not even itself, may merely be unable to use their public addresses.
         let is_its_fault = any_is(State::Up) || (self.finding().state == State::Lost && any_is(State::NoNode));
