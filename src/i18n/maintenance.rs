@@ -71,8 +71,8 @@ texts! {
             t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First bring the others back, or return them to service.");
         /// Value: the nodes with the article that French requires.
         missing: Counted<1> =
-            Counted { one: t("Il manque {0}."), many: t("Il manque {0}.") },
-            Counted { one: t("{0} is missing."), many: t("{0} are missing.") };
+            Counted { one: t("On ne peut pas compter sur {0}."), many: t("On ne peut pas compter sur {0}.") },
+            Counted { one: t("{0} cannot be counted on."), many: t("{0} cannot be counted on.") };
         unknown_id: Template<1> =
             t("Le {0} n’a pas répondu depuis l’ouverture de cette page, qui ignore donc son identifiant. Les pages l’évitent déjà. Pour taire ses alertes\u{a0}: PUT /api/cluster/maintenance/ID."),
             t("This page does not know the id of {0}, which has not responded since it was opened. Pages avoid the node already. To silence its alerts: PUT /api/cluster/maintenance/ID.");

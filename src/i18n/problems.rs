@@ -24,6 +24,8 @@ texts! {
         answering: Template<2> = t("Nœuds qui répondent\u{a0}: {0}/{1}."), t("{0} of {1} nodes answer.");
         untold = "Ils n’indiquent pas si l’on peut réserver.", "They do not report whether bookings are possible.";
         no_margin = "Ils n’indiquent pas combien peuvent tomber en panne.", "They do not report how many may fail.";
+        /// Value: a number of nodes.
+        others: Template<1> = t("{0} autres"), t("{0} others");
         needed: Template<1> = t("N’arrêtez pas {0}."), t("Do not stop {0}.");
         start: Template<1> = t("Démarrez {0}."), t("Start {0}.");
         gateway_advice =

@@ -1,5 +1,7 @@
 //! Keeps the [`Episodes`] in the browser. Every operator's tab records what it sees change.
 
+use std::collections::BTreeMap;
+
 use leptos::prelude::*;
 
 use super::episodes::{Episodes, Subject};
@@ -23,21 +25,21 @@ impl EpisodeStore {
 
     /// Records what `observe` returns, until the current owner is cleaned up: whether each subject holds, as far as that is known.
     pub fn follow(self, api: ApiService, observe: Box<dyn Fn() -> Vec<(Subject, bool)>>) {
-        Effect::new(move |before: Option<Vec<(Subject, bool)>>| {
+        Effect::new(move |before: Option<BTreeMap<Subject, bool>>| {
+            let before = before.unwrap_or_default();
             let (seen, now_ms) = (observe(), api.wall_clock_ms(api.now()) as u64);
             // A tab that has yet to learn of a change must not undo what another has recorded.
-            let news = seen.iter().filter(|one| !before.as_ref().is_some_and(|before| before.contains(one)));
-            let was_watched = |subject: &Subject| before.iter().flatten().any(|(known, _)| known == subject);
+            let news = seen.iter().filter(|(subject, holds)| before.get(subject) != Some(holds));
             self.change(&|episodes| {
                 for (subject, holds) in news.clone() {
-                    if *holds || was_watched(subject) {
+                    if *holds || before.contains_key(subject) {
                         episodes.see(subject, *holds, now_ms);
                     } else {
                         episodes.find_ended(subject, now_ms);
                     }
                 }
             });
-            seen
+            seen.into_iter().collect()
         });
     }
 

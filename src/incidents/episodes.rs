@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 const KEPT: usize = 200;
 
 /// What an episode is about.
-#[derive(Clone, Debug, Deserialize, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Deserialize, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Subject {
     /// The node with this base URL is out of service.

@@ -31,10 +31,6 @@ impl Present<'_> {
         self.now_ms.saturating_sub(self.now.since(at).as_millis() as u64)
     }
 
-    fn position(&self, url: &str) -> Option<usize> {
-        self.urls.iter().position(|known| **known == *url)
-    }
-
     fn addresses(&self, nodes: Vec<usize>) -> Vec<String> {
         nodes.into_iter().filter_map(|node| Some(self.urls.get(node)?.to_string())).collect()
     }
@@ -57,8 +53,11 @@ impl Record {
     pub fn update(&mut self, all: &mut Vec<Incident>, present: &Present<'_>) -> Vec<u64> {
         let before: Vec<Incident> = all.iter().filter(|one| one.is_open()).cloned().collect();
         let mut recorded = BTreeSet::new();
-        for incident in all.iter_mut().filter(|one| one.is_open()) {
-            recorded.extend(self.review(incident, present));
+        if !before.is_empty() {
+            let positions = present.urls.iter().map(|url| &**url).zip(0..).collect();
+            for incident in all.iter_mut().filter(|one| one.is_open()) {
+                recorded.extend(self.review(incident, &positions, present));
+            }
         }
 
         let status = present.status;
@@ -90,12 +89,13 @@ impl Record {
     }
 
     /// Ends what is over of an open incident. Returns the problems for which it stays open.
-    fn review(&self, incident: &mut Incident, present: &Present<'_>) -> Vec<Key> {
+    fn review(&self, incident: &mut Incident, positions: &BTreeMap<&str, usize>, present: &Present<'_>) -> Vec<Key> {
         let topic = incident.topic();
         let mut lasting = Vec::new();
         let mut last_end = (present.now_ms, None);
         let mut end_of = |urls: &[String]| {
-            let key = topic.key(&urls.iter().filter_map(|url| present.position(url)).collect::<Vec<_>>());
+            let key =
+                topic.key(&urls.iter().filter_map(|url| positions.get(url.as_str()).copied()).collect::<Vec<_>>());
             let Some(end) = self.end_of(key, topic, present) else {
                 lasting.extend(key);
                 return None;

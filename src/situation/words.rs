@@ -3,18 +3,26 @@
 use crate::api_service::failover::NodeState;
 #[doc(hidden)]
 pub use crate::compat::situation::words::{details, figures, headline, health, summary};
+use crate::i18n::problems::problems;
 use crate::i18n::situation::situation as texts;
 use crate::i18n::status::status;
 use crate::i18n::{Lang, lang};
 use crate::store::cluster::Overview;
-use crate::words::{node_label, node_name};
+use crate::words::{count, node_label, node_name};
 
-/// Returns "node 0", "nodes 0 and 3" or "nodes 0, 1 and 2".
+/// Of more nodes than this, a sentence names only the first few.
+const MOST_NAMED: usize = 16;
+
+/// Returns "node 0", "nodes 0 and 3", "nodes 0, 1 and 2" or "nodes 0, 1, 2 and 997 others".
 pub fn names(nodes: &[usize]) -> String {
     let text = texts();
     match nodes {
         [one] => node_name(*one),
         [] => String::new(),
+        [first, second, third, others @ ..] if nodes.len() > MOST_NAMED => {
+            let named = [*first, *second, *third].map(node_label).join(", ");
+            text.nodes.fill([&format!("{named}{}{}", text.and, problems().others.fill([&count(others.len())]))])
+        }
         [before @ .., last] => {
             let before: Vec<String> = before.iter().copied().map(node_label).collect();
             text.nodes.fill([&format!("{}{}{}", before.join(", "), text.and, node_label(*last))])
@@ -68,6 +76,13 @@ pub fn preferred_sentence(overview: &Overview) -> Option<String> {
 mod tests {
     use super::*;
     use crate::i18n::speaking;
+
+    #[test]
+    fn a_sentence_counts_the_nodes_that_are_too_many_to_name() {
+        let named = |nodes| speaking(Lang::En, || names(&Vec::from_iter(0..nodes)));
+        assert!(named(16).ends_with("13, 14 and 15"), "{}", named(16));
+        assert!(named(1_000).ends_with("0, 1, 2 and 997 others"), "{}", named(1_000));
+    }
 
     #[test]
     fn a_preferred_node_that_does_not_serve_is_named_with_the_one_that_does() {

@@ -12,7 +12,7 @@
 //!   produce the same actions, natively and in wasm. For this reason it uses neither `HashMap`, whose
 //!   iteration order varies, nor `exp`, `ln` and `powf`, whose results differ between platforms.
 //! - State that belongs together is a struct with its own methods. No other module assigns its fields.
-//! - Every constant that steers its behaviour is in [`policy`].
+//! - The timeouts, intervals and thresholds are in [`policy`]. The size of a window or a buffer is in the module that keeps it.
 //! - No input can make it panic or overflow: time arithmetic saturates.
 //! - `audit.rs` states what must hold between two events. The property tests check it after every event, and
 //!   `tests/model` checks it in every interleaving of two nodes, two calls and a stream.

@@ -1,4 +1,4 @@
-//! Every constant that steers the failover, with its unit and the reason for its value.
+//! The timeouts, intervals and thresholds of the failover, each with its unit and the reason for its value.
 //!
 //! [`Policy::check`] verifies the relations between them: a policy that contradicts itself is rejected with
 //! the relation that it violates.

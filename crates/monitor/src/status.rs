@@ -1,5 +1,7 @@
 //! The condition of the cluster, and the arithmetic of what can be spared.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use failover::Maintenance;
 
 use crate::{Fault, Key, Pace, Problem, Sight, Subject};
@@ -173,8 +175,16 @@ impl Status {
 
     /// Returns the running nodes that bookings may need.
     pub fn indispensable(&self) -> Vec<usize> {
+        let links = self.problems.iter().filter(|problem| problem.fault == Fault::LinkCut);
+        let at_cut_link: BTreeSet<usize> = links.flat_map(|problem| problem.key.nodes()).collect();
+
+        // The others differ only in being dependable, so one count serves for a thousand of them.
+        let mut known = BTreeMap::new();
         let mut running = self.nodes_where(|node| node.votes);
-        running.retain(|node| self.tolerance(&[*node]).is_none());
+        running.retain(|node| {
+            let kind = (self.nodes[*node].is_dependable, at_cut_link.get(node));
+            *known.entry(kind).or_insert_with(|| self.tolerance(&[*node]).is_none())
+        });
         running
     }
 

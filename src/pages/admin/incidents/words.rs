@@ -1,5 +1,6 @@
 //! The wording of incidents: what happened, and what travellers noticed. Pure functions.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::api_service::failover::Duration;
@@ -21,8 +22,9 @@ pub fn indexes(incident: &Incident, urls: &[Arc<str>]) -> String {
 }
 
 fn positions(incident: &Incident, urls: &[Arc<str>]) -> Vec<usize> {
-    let position = |node: &String| urls.iter().position(|known| **known == **node);
-    incident.nodes.iter().filter_map(position).collect()
+    // Searching the list for each of a thousand nodes would block the page.
+    let positions: BTreeMap<&str, usize> = urls.iter().map(|url| &**url).zip(0..).collect();
+    incident.nodes.iter().filter_map(|node| positions.get(node.as_str()).copied()).collect()
 }
 
 /// Returns the affected nodes. If one has left the list, they are named by their addresses.

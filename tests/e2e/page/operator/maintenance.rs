@@ -79,7 +79,7 @@ async fn a_node_that_the_majority_needs_is_refused_and_is_no_longer_safe_to_stop
     browser.wait_for_text("[data-testid=notice]", "it is still used last").await;
     browser.click(&row(2, " [data-testid=node-maintenance]")).await;
     browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "no majority").await;
-    browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "Node\u{a0}1 is missing.").await;
+    browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "Node\u{a0}1 cannot be counted on.").await;
     assert_eq!(browser.count("dialog[open] [data-testid=confirm-accept]").await, 0);
     browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     world.cluster.kill(2).unwrap();
