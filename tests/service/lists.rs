@@ -62,7 +62,7 @@ fn prefetched_departures_are_used_once_and_only_while_they_are_recent() {
 /// Regression test: on a slow line the list was loaded twice at the same time.
 #[test]
 fn departures_that_are_still_being_prefetched_are_not_requested_again_after_the_login() {
-    let Reaction::Answer { body, .. } = json(200, r#"[{"id":"v","providerId":"p"}]"#) else { panic!("an answer") };
+    let body = r#"[{"id":"v","providerId":"p"}]"#.into();
     let slow = healthy_with(Reaction::Answer { after_ms: 900, status: 200, header: None, body });
     let mut stage = Stage::with_scripts(1, [(0, slow)], |_| {});
     let api = stage.api;

@@ -38,7 +38,11 @@ impl Site {
     /// Returns an error when a tool is missing and cannot be installed, or when the build fails.
     pub fn build(workspace: &Workspace) -> Result<Self, Failure> {
         let tools = Toolbox::new().with_trunk(workspace, true, Vec::new())?.with_browser()?;
-        process::run("building the nodes", &mut cluster_process::build(workspace, &tools).command, ADVICE)?;
+        process::run(
+            "building the nodes",
+            cluster_process::build(workspace, &tools).command.args(["--profile", "test"]),
+            ADVICE,
+        )?;
         let dist = build(workspace, &tools, test::FEATURES, "figures")?;
         Ok(Self { tools, dist })
     }
