@@ -1,4 +1,7 @@
 //! The state of an open event stream, derived from the data received and from the time without any.
+//!
+//! A stream that has shown no rhythm of heartbeats moves after 16 s, then after twice as long each time, up to four
+//! minutes.
 
 use crate::sse::{self, HEARTBEAT, Item, Parser, Silence, SseEvent};
 use failover::{Duration, Timestamp};

@@ -11,6 +11,10 @@
 //!   witness, which was sent later, has overtaken them.
 //!
 //! `calls::transfer` decides about the download itself.
+//!
+//! While all nodes are silent, none is suspected for 3 s, or for the timeout of a request if the page has never heard
+//! from one. If the witnesses are slow, every limit grows to three of their round trips. If the line turns slow between
+//! two reads, one copy of a read is already on its way; it is cancelled with the first packet of the original.
 
 use std::hash::{Hash, Hasher};
 use std::time::Duration;

@@ -1,4 +1,8 @@
 //! The state of the page itself: visible or hidden, online or offline, awake or asleep.
+//!
+//! A page that is busy itself, for example in a background tab or on a slow device, reads responses late. If a timer of
+//! the failover fires more than 50 ms late, the responses that have arrived in the meantime are read first, before a node
+//! is blamed for a timeout.
 
 use std::time::Duration;
 

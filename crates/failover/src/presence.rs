@@ -1,4 +1,7 @@
 //! Evidence from event streams, which often reveal a failure before any request or health check does.
+//!
+//! A stream that breaks or loses its heartbeats makes its node suspect. One that ends properly, as a proxy may end it,
+//! only triggers a check.
 
 use super::Failover;
 use super::ids::NodeId;

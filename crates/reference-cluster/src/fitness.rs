@@ -1,5 +1,8 @@
 //! Finds out which nodes can carry the cluster: those that are in contact with the leader, have applied its log, and
 //! are not about to end. The nodes are asked each time, because the diagnosis needs seconds to notice a failure.
+//!
+//! A node counts as in contact and up to date if it follows the present leader and, within 300 ms, has applied what the
+//! leader's log held when it was asked.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

@@ -1,5 +1,7 @@
 //! What the nodes do about a maintenance by themselves. A node in maintenance serves, votes and replicates like any
 //! other; it only leaves the leadership to the others as long as one of them can have it.
+//!
+//! It starts elections after three times `--election-max-ms` without a leader.
 
 use std::time::{Duration, Instant};
 

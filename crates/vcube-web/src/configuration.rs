@@ -2,6 +2,9 @@
 //!
 //! A page knows the nodes only by their paths on its own origin. Headers that the deployment requires are added here
 //! instead of in browsers, so that keys among them stay private.
+//!
+//! A field that differs from a known one only in case, `_`, `-` or a final `s` is refused. Any other unknown field causes
+//! a warning, which names a similar one.
 
 mod duplicates;
 

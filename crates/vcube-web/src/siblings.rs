@@ -1,4 +1,16 @@
 //! The gateways of the site. This one is among them, because it cannot tell which address is its own.
+//!
+//! What the checks have shown is published as `/gateways.json`:
+//!
+//! ```json
+//! {"gateways": [{"origin": "https://b.booking.example", "state": "up", "nodes": "other_order"}], "own": {}}
+//! ```
+//!
+//! - `state` is `up`, `no_node` (it answers, and reaches no node), `lost` (two checks in a row have failed) or `unknown`.
+//! - `nodes` compares its list with this gateway's: `same`, `other_order`, `other_nodes`, or `unknown`, as for a lost
+//!   gateway or another kind of server.
+//! - `own` and `bookings` are for the other gateways: the order of the private addresses with a digest of 16 bits, the
+//!   age of the last booking, and the failures since.
 
 pub mod builds;
 mod lineup;

@@ -9,6 +9,9 @@
 //! Polls belong to the loss and not to a call, so their number does not grow with the traffic, and they take nothing from the
 //! retry budget; only a policy without retries has none. If every node responds, there is no election to wait for, and an
 //! error is returned at once. If none does, there is nobody to poll.
+//!
+//! A read is stuck after a 5xx from two nodes, or 800 ms of silence. A poll is sent every 200 ms, later after a fifth of
+//! the time since the loss, and once more before a deadline. If most nodes refuse connections, it is an ordinary outage.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,4 +1,8 @@
 //! Login, registration and the caller's own account.
+//!
+//! For a login, a node first asks its leader for the end of the log, and waits up to 300 ms until it has applied that. If
+//! it is still behind, the leader answers in its place. Without a leader that responds within 600 ms, it goes by its own
+//! state: signing in needs no quorum, and a node that is cut off accepts the password that it knows.
 
 use axum::Json;
 use axum::extract::{Path, State};

@@ -1,4 +1,9 @@
 //! A transfer that the leader begins, because it wants to be rid of the leadership.
+//!
+//! After SIGTERM or SIGINT, a leader first hands its leadership to a node that is in contact and up to date, if there is
+//! one. Every node then closes its port, ends its streams, and answers the requests in progress, for at most 2 seconds.
+//! Writes that arrive during a hand-over are held, not refused: among three nodes for one election, in a larger cluster
+//! also for `--election-max-ms`. `POST /api/cluster/elect` hands over in the same way.
 
 use std::time::Duration;
 

@@ -16,6 +16,20 @@
 //! - `successRate`, `conflictRate`: percentages of the completed reservation requests. A test that was cut short has none.
 //! - `hotProducerEfficiency`: the percentage of committed reservations among those requested from hot producers.
 //! - `securityValidations`: the number of tokens verified by the nodes that received the reservations.
+//!
+//! The method and its limits:
+//! - **A follower runs the test**, so it goes on when the leader fails. The test is cut short when its own node is
+//!   restarted, or has been faulty for 3 seconds before a leader with a majority.
+//! - **The load is open**, as in wrk2 and k6. At most 32 bookings are on their way; the others wait, and that wait
+//!   counts. While 2,000 have not ended, further ones fail. A booking is given up 30 seconds after it was due, and the
+//!   test waits for its last ones.
+//! - **A booking fails over as from a page.** It has an idempotency key, and is repeated at the node of the test when its
+//!   entry node fails or is silent for a second. The network and the browser of a traveller are not part of its time.
+//! - The node of the test asks every other one four times a second. One that misses two questions in a row is "down" on
+//!   the time axis, as is one that says it has stood still for over a second.
+//! - Cancellations keep half of the seats free. They load the cluster, but are neither timed nor counted as bookings.
+//! - Percentiles are exact to three digits (HdrHistogram). Bookings that are confirmed within 0.25 s after the end count
+//!   in the last second.
 
 pub mod config;
 pub mod entry;

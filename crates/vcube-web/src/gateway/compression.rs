@@ -1,4 +1,6 @@
 //! Compresses the responses of nodes that do not do so themselves.
+//!
+//! The `ETag` of a compressed response becomes weak (`W/"…"`), and returns to the node in that form in `If-None-Match`.
 
 use std::convert::Infallible;
 use std::future::ready;

@@ -1,4 +1,8 @@
 //! The addresses in the headers of a node's response. A browser knows a node only as `/node/N`, and must not learn where it is.
+//!
+//! An address of a node in `Location`, `Content-Location` or `Link` becomes its path, such as `/node/1/…`. Another
+//! address stays only if it has HTTPS, a public name and no port. `Refresh` is removed, and so is any other header that
+//! contains the address of a node. Bodies are not changed.
 
 use axum::http::header::{CONTENT_LOCATION, LINK, LOCATION, REFRESH};
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
