@@ -91,7 +91,7 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
         return attend(&mut nodes, |_| Ok(()));
     }
 
-    println!("Assembling the page, which takes {} …", if options.release { "minutes" } else { "up to half a minute" });
+    println!("Assembling the page, which takes {} …", if options.release { "minutes" } else { "about half a minute" });
     let config = folder.path().join("config.json");
     let text = config_for(workspace, &ports, &accounts)?;
     fs::write(&config, text).map_err(Failure::file("write", &config))?;
@@ -201,7 +201,7 @@ fn application(workspace: &Workspace, tools: &Toolbox, options: &Options) -> Job
     Job {
         name: "the application".to_owned(),
         command,
-        cost: Cost { crates: 215, seconds: 350, last: "vcube-raft-frontend", last_seconds: 115 },
+        cost: Cost { crates: 215, seconds: 320, last: "vcube-raft-frontend", last_seconds: 125 },
         advice: "read cargo's messages above".to_owned(),
     }
 }

@@ -119,7 +119,7 @@ impl CargoTool {
         // The builds beside it end with a long crate on one core. With a low priority, this one is left for the other cores.
         let mut command = Command::new("nice");
         command
-            .args(["cargo", "install", self.package, "--version", &self.version, "--root"])
+            .args(["-n", "19", "cargo", "install", self.package, "--version", &self.version, "--root"])
             .arg(self.root(workspace));
         if self.locked {
             command.arg("--locked");

@@ -238,8 +238,20 @@ fn wasm_bindgen(version: String) -> CargoTool {
         locked: false,
         bare: true,
         // These read and write the application after every edit.
-        optimised: &["rustc-demangle", "walrus", "wasm-encoder", "wasmparser"],
-        cost: Cost { crates: 150, seconds: 250, last: "wasm-bindgen-cli", last_seconds: 10 },
+        optimised: &[
+            "foldhash",
+            "hashbrown",
+            "id-arena",
+            "indexmap",
+            "leb128",
+            "leb128fmt",
+            "rustc-demangle",
+            "walrus",
+            "wasm-bindgen-cli-support",
+            "wasm-encoder",
+            "wasmparser",
+        ],
+        cost: Cost { crates: 150, seconds: 300, last: "wasm-bindgen-cli", last_seconds: 10 },
     }
 }
 
