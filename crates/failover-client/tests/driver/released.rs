@@ -4,11 +4,11 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
 
-use failover_client::internal::transport::{Body, Cache, Request, Response, Transport, TransportError};
+use failover_client::internal::transport::{Body, Cache, Request, Response, Runtime as _, Transport, TransportError};
 use failover_client::{
     Access, ApiError, ApiRequest, Client, ExtraHeaders, Identity, Method, PendingWrite, Protocol, Repeat, VirtualTime,
 };
-use futures_util::future::{LocalBoxFuture, ready};
+use futures_util::future::{FutureExt as _, LocalBoxFuture};
 use serde_json::Value;
 
 use crate::requests::{Cluster, reply};
@@ -29,7 +29,7 @@ impl Transport for Node {
         let health = Response { status: 200, body: HEALTH.into(), took: Some(CHECK_TAKES), ..Response::default() };
         let response = if request.url.ends_with("/api/health") { health } else { self.response.clone() };
         self.seen.borrow_mut().push(request);
-        Box::pin(ready(Ok(response)))
+        Box::pin(self.time.sleep(Duration::from_millis(5)).map(|()| Ok(response)))
     }
 }
 

@@ -264,7 +264,12 @@ async fn a_thousand_nodes() {
         None,
     );
     (0..COUNT - 1).for_each(|index| crowd.nodes.behave(index, NodeBehaviour::Hanging));
-    let took = number(&browser.run_async(round).await);
+    // Such a round may outlast the driver's limit for one script.
+    browser.run(&format!("window.round = (async () => {{ {round} }})()")).await;
+    for _ in 0..3 {
+        browser.run_async("await Promise.race([window.round, new Promise(done => setTimeout(done, 20000))])").await;
+    }
+    let took = number(&browser.run_async("return await window.round").await);
     print("1,000 nodes: a round over hanging ones (goal: 15 s)", took, "ms", None);
     print("1,000 nodes: longest task of that round (goal: 50 ms)", number(&browser.run(longest).await), "ms", None);
 }
