@@ -201,7 +201,7 @@ fn application(workspace: &Workspace, tools: &Toolbox, options: &Options) -> Job
     Job {
         name: "the application".to_owned(),
         command,
-        cost: Cost { crates: 215, seconds: 320, last: "vcube-raft-frontend", last_seconds: 125 },
+        cost: Cost { crates: 215, seconds: 320, last: "vcube-raft-frontend", last_seconds: 140 },
         advice: "read cargo's messages above".to_owned(),
     }
 }

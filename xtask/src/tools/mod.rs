@@ -251,7 +251,7 @@ fn wasm_bindgen(version: String) -> CargoTool {
             "wasm-encoder",
             "wasmparser",
         ],
-        cost: Cost { crates: 150, seconds: 300, last: "wasm-bindgen-cli", last_seconds: 10 },
+        cost: Cost { crates: 150, seconds: 230, last: "wasm-bindgen-cli", last_seconds: 90 },
     }
 }
 
