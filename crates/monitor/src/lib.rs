@@ -7,6 +7,7 @@
 //!
 //! | module | decides |
 //! |---|---|
+//! | `identity` | which node a report means |
 //! | `evidence` | what is known about one node, and whether that is still valid |
 //! | `diagnosis` | which problems the evidence shows, and whether bookings are possible |
 //! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
@@ -20,6 +21,7 @@
 
 mod diagnosis;
 mod evidence;
+mod identity;
 mod machine;
 mod notifier;
 mod observation;
@@ -30,9 +32,10 @@ mod status;
 mod streak;
 mod tracks;
 
+pub use identity::{identify, of_other_cluster};
 pub use machine::Monitor;
 pub use notifier::{Alert, Notifier};
-pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Reply, Sight, of_other_cluster};
+pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Reply, Sight};
 pub use pace::{Attention, Pace};
 pub use policy::RECONNECTS_WITHIN;
 pub use problem::{Fault, Key, Problem, Subject};

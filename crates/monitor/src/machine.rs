@@ -285,7 +285,8 @@ impl Monitor {
             found.partition(|problem| !is_out || matches!(problem.key, Key::Misconfigured(_)));
 
         // A node that cannot be asked may still vote, but nobody sees its log or its links.
-        let is_sound = contact.answers() && problems.iter().all(|problem| matches!(problem.key, Key::Misconfigured(_)));
+        let is_sound = matches!(contact, Contact::Returning | Contact::Steady)
+            && problems.iter().all(|problem| matches!(problem.key, Key::Misconfigured(_)));
         // Older backends may answer the unknown request for a report with an error.
         let may_fail_calls = evidence.has_erred() && evidence.claim(node).quorum.is_some();
         let speaks_by_checks =

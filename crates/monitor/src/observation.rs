@@ -2,8 +2,8 @@
 
 use failover::{Check, Duration, FailureReason, HealthReport, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
 
+use crate::Failures;
 use crate::policy::CHECKS_IN_A_ROW;
-use crate::{Failures, majority};
 
 #[derive(Clone, Debug)]
 pub enum Observation {
@@ -185,14 +185,6 @@ impl NodeFacts {
         let failure = self.check.and_then(|check| check.result.err());
         !matches!(failure, None | Some(FailureReason::TimedOut | FailureReason::Silent))
     }
-}
-
-/// Returns for each node whether it names another cluster than most of those that name one. A gateway goes by this; in a page,
-/// the failover has decided already, because it must not send the token there.
-pub fn of_other_cluster(cluster_ids: &[Option<&str>]) -> Vec<bool> {
-    let named = || cluster_ids.iter().flatten();
-    let ours = named().find(|id| named().filter(|other| other == id).count() >= majority(named().count()));
-    cluster_ids.iter().map(|id| ours.is_some() && id.is_some() && id.as_ref() != ours).collect()
 }
 
 fn is_avoided_for_calls(node: &NodeSnapshot) -> bool {

@@ -207,8 +207,27 @@ impl Status {
         }
 
         let remaining = || (0..self.nodes.len()).filter(|node| remains(*node));
-        let spare_voters = (remaining().count() + self.unlisted).checked_sub(majority(self.size))?;
+        // One that seems unlisted may be a listed one that has never told its id.
+        let listed = self.nodes.iter().filter(|node| node.is_member).count();
+        let unlisted = self.unlisted.min(self.size.saturating_sub(listed));
+        let spare_voters = (remaining().count() + unlisted).checked_sub(majority(self.size))?;
         let spare_leaders = remaining().filter(|node| !at_cut_link.contains(node)).count().checked_sub(1)?;
         Some(spare_voters.min(spare_leaders))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unlisted_node_is_no_spare_if_it_may_be_a_listed_one_that_is_lost() {
+        let well =
+            NodeStatus { contact: Contact::Steady, is_member: true, is_dependable: true, ..NodeStatus::default() };
+        let lost = NodeStatus { contact: Contact::Lost, is_dependable: false, ..well.clone() };
+        let mut status = Status { nodes: vec![well; 2], size: 3, unlisted: 1, ..Status::default() };
+        assert_eq!(status.may_fail(), Some(1));
+        status.nodes.push(lost);
+        assert_eq!(status.may_fail(), Some(0));
     }
 }

@@ -1,6 +1,6 @@
 //! Finds the node of this page's list that a report means by an id or an address.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::{NodeReport, ObservedNode, PeerState};
 
@@ -30,23 +30,24 @@ impl<'a> Names<'a> {
             }
         }
         let mut names = Self { by_id, by_url };
-        names.add_dead(observed, reports);
+        names.add_silent(observed, reports);
         names
     }
 
-    /// Names the nodes that have been down since the page was loaded, and that the others know by another address, as they
-    /// do behind a proxy. If the others miss equally many nodes, it is those; which is which makes no difference.
-    fn add_dead(&mut self, observed: &[ObservedNode], reports: &[&'a NodeReport]) {
-        let peers = reports.iter().filter_map(|report| report.view.as_ref()).flat_map(|view| &view.peers);
-        let faulty = peers.filter(|peer| PeerState::of(peer.state.as_deref()) == PeerState::Faulty);
-        let missed: BTreeSet<&str> =
-            faulty.filter_map(|peer| peer.node_id.as_deref()).filter(|id| !self.by_id.contains_key(id)).collect();
-        let is_nameless = |place: &usize| observed[*place].id.is_none() && self.id(*place).is_none();
-        let dead: Vec<usize> =
-            (0..observed.len()).filter(|place| observed[*place].state.is_down()).filter(is_nameless).collect();
-        if missed.len() == dead.len() {
-            self.by_id.extend(missed.into_iter().zip(dead));
+    /// Names the nodes that have not answered since the page was loaded, and that the others know by another address.
+    fn add_silent(&mut self, observed: &[ObservedNode], reports: &[&'a NodeReport]) {
+        let ours = observed.iter().zip(reports).filter(|(node, _)| !node.foreign);
+        let mut strangers: BTreeMap<&str, bool> = BTreeMap::new();
+        for peer in ours.filter_map(|(_, report)| report.view.as_ref()).flat_map(|view| &view.peers) {
+            if let Some(id) = peer.node_id.as_deref().filter(|id| !self.by_id.contains_key(id)) {
+                *strangers.entry(id).or_default() |= PeerState::of(peer.state.as_deref()) == PeerState::Faulty;
+            }
         }
+
+        let is_nameless = |place: &usize| observed[*place].id.is_none() && self.id(*place).is_none();
+        let silent: Vec<usize> =
+            (0..observed.len()).filter(|place| observed[*place].state.is_down()).filter(is_nameless).collect();
+        self.by_id.extend(monitor::identify(&Vec::from_iter(strangers), &silent));
     }
 
     /// Returns the id of the node at this position.

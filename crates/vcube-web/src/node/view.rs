@@ -42,14 +42,11 @@ impl View {
         let peers = body["peers"].as_array()?;
         let by_id = |name: &Value| id(name).and_then(|name| ids.iter().position(|known| *known == Some(&name)));
 
-        // A node that has never answered has the id that is left over. Among several in the same state, any will do.
-        let strangers: Vec<&Value> = peers.iter().filter(|peer| by_id(&peer["nodeId"]).is_none()).collect();
+        let strangers = peers.iter().filter(|peer| by_id(&peer["nodeId"]).is_none());
+        let strangers: Vec<_> = strangers.map(|peer| (&peer["nodeId"], peer["state"] == "faulty")).collect();
         let nameless: Vec<usize> = (0..ids.len()).filter(|node| ids[*node].is_none()).collect();
-        let are_alike =
-            strangers.len() == nameless.len() && strangers.iter().all(|peer| peer["state"] == strangers[0]["state"]);
-        let left_over =
-            |name: &Value| nameless.get(strangers.iter().position(|peer| peer["nodeId"] == *name)?).copied();
-        let position = |name: &Value| by_id(name).or_else(|| left_over(name).filter(|_| are_alike));
+        let identified = monitor::identify(&strangers, &nameless);
+        let position = |name: &Value| by_id(name).or_else(|| Some(identified.iter().find(|(id, _)| *id == name)?.1));
 
         let test = |peer: &Value| {
             let passed = match peer["state"].as_str()? {
@@ -70,7 +67,10 @@ impl View {
             leader: position(&body["leaderId"]),
             quorum: body["quorum"].as_bool(),
             size: peers.len() + 1,
-            unlisted: strangers.iter().filter(|peer| !are_alike && peer["state"] == "correct").count(),
+            unlisted: peers
+                .iter()
+                .filter(|peer| position(&peer["nodeId"]).is_none() && peer["state"] == "correct")
+                .count(),
             tests: peers.iter().filter_map(test).collect(),
         })
     }

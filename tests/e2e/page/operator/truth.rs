@@ -90,6 +90,16 @@ async fn every_surface_shows(faults: [(usize, &str); 2]) {
     browser.wait_for_element(&format!(".pill-node[data-problems={problem}]")).await;
 }
 
+/// Regression test: the node was then called down, and one more was said to be spare.
+#[tokio::test]
+async fn a_page_that_opens_while_a_node_behind_a_proxy_is_unreachable_does_not_call_it_down() {
+    let (world, [.., node]) = on_call().await;
+    afflict(&world, node, "unreachable").await;
+    world.browser.reload().await;
+    world.browser.wait_for_element(&row(node, "[data-problems=unreachable]")).await;
+    world.browser.wait_for_element(&format!("{SITUATION}[data-bookings=yes][data-may-fail='0']")).await;
+}
+
 /// Regression test: this caused four incidents "Bookings stopped" and nine notifications in a minute.
 #[tokio::test]
 async fn a_slow_leader_and_a_dead_follower_are_two_incidents_and_two_alerts() {
