@@ -6,8 +6,9 @@
 //! 2. That method, in [`endpoints`], describes the request: `client.get(path).public()`.
 //! 3. `calls` sends it, turns a refusal into an [`ApiError`], and parses the body.
 //! 4. [`failover_client`] adds the token and the idempotency key, and asks the rules in [`failover`] which node to try, when to
-//!    try a second one, and when to give up: by default after 5 s of silence.
-//! 5. Each attempt is one `fetch`, which is aborted once nobody waits for it.
+//!    try a second one, and when to give up: by default after 5 s of silence. They are in `crates/failover/src/calls`:
+//!    `choice.rs` and `attempts.rs`.
+//! 5. Each attempt is one `fetch`, which is aborted once nobody waits for it: `crates/failover-client/src/browser/fetch.rs`.
 //!
 //! ```no_run
 //! use std::time::Duration;

@@ -21,8 +21,8 @@ texts! {
             ["La passerelle refuse le TLS du nœud.", "Vérifiez le nom et la date de son certificat. Le journal de la passerelle donne les détails."],
             ["The gateway refuses the node’s TLS.", "Check the name and the date of its certificate. The gateway’s log has the details."];
         closed: [&'static str; 2] =
-            ["Le nœud ferme la connexion sans répondre.", "Il démarre, s’arrête ou plante. Consultez son journal."],
-            ["The node closes the connection without answering.", "It is starting, ending or crashing. Read its log."];
+            ["Le nœud ferme la connexion sans répondre.", "Il démarre, s’arrête ou plante, ou un pare-feu coupe la connexion. Consultez son journal."],
+            ["The node closes the connection without answering.", "It is starting, ending or crashing, or a firewall cuts the connection. Read its log."];
         protocol: [&'static str; 2] =
             ["Ce qui écoute à l’adresse du nœud ne parle pas HTTP.", "Vérifiez le port, et http ou https, dans --node."],
             ["What listens at the node’s address does not speak HTTP.", "Check the port, and http or https, in --node."];

@@ -30,7 +30,7 @@ texts! {
         needed = "en maintenance\u{a0}: ne pas l’arrêter", "out of service: do not stop";
         returning = "de retour", "returning";
         cut_off = "coupé des autres", "cut off from the others";
-        why_needed = "les autres nœuds ne forment pas une majorité", "the other nodes are no majority";
+        why_needed = "sans lui, la majorité n’est pas assurée", "a majority is not certain without it";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election =
             "si chaque machine a la ligne\u{a0}; s’il est leader, l’arrêter coûte une élection",
@@ -67,8 +67,8 @@ texts! {
 
         refused_title: Template<1> = t("Le cluster a besoin du {0}"), t("The cluster needs {0}");
         refused: Template<1> =
-            t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité. Rétablissez d’abord les autres, ou remettez-les en service."),
-            t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First bring the others back, or return them to service.");
+            t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité. Rétablissez d’abord les autres nœuds et leurs liaisons, ou remettez-les en service."),
+            t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First repair the other nodes and their links, or return them to service.");
         /// Value: the nodes with the article that French requires.
         missing: Counted<1> =
             Counted { one: t("On ne peut pas compter sur {0}."), many: t("On ne peut pas compter sur {0}.") },

@@ -30,7 +30,7 @@ texts! {
         start: Template<1> = t("Démarrez {0}."), t("Start {0}.");
         gateway_advice =
             "Les autres nœuds y ont accès\u{a0}: vérifiez le réseau de la passerelle.",
-            "The fault is not between the nodes: check the gateway’s network.";
+            "Other nodes still have contact: check the gateway’s network.";
         see_logs = "Consultez les journaux des nœuds.", "Look at the logs of the nodes.";
 
         /// What a row says. Value: its figure.

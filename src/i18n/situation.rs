@@ -120,8 +120,8 @@ texts! {
             "Les deux répondent\u{a0}: le problème est entre eux.",
             "Both are running: the fault is between the two.";
         others_hear_it =
-            "Les autres nœuds y ont toujours accès\u{a0}: le problème est entre ce navigateur et lui.",
-            "The other nodes still hear it: the fault is between this browser and the node.";
+            "Les autres nœuds y ont toujours accès\u{a0}: vérifiez le réseau ou la passerelle qui y mène.",
+            "The other nodes still hear it: check the network or the gateway on the way to it.";
         check_network = "Vérifiez le réseau entre les nœuds.", "Check the network between the nodes.";
         not_used = "Il n’est pas utilisé. Vérifiez la liste des nœuds.", "It is not used. Check the list of nodes.";
         counted_once = "Il compte une seule fois. Vérifiez la liste des nœuds.", "It counts once. Check the list of nodes.";

@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use crate::browser::storage::keys;
+use crate::config::DEFAULT_MONITOR_REFRESH_MS;
 use crate::store::settings::SettingsStore;
 
 /// The intervals offered, in seconds.
@@ -30,7 +31,8 @@ pub(crate) fn use_pause_ms() -> Memo<u32> {
     let (kept, ..) = keys::MONITOR_INTERVAL.watch();
     let settings = use_context::<SettingsStore>();
     Memo::new(move |_| {
-        let configured = settings.map_or(CHOICES[1] * 1_000, |settings| settings.config().read().monitor_refresh_ms);
+        let configured =
+            settings.map_or(DEFAULT_MONITOR_REFRESH_MS, |settings| settings.config().read().monitor_refresh_ms);
         Interval::from_stored(&kept.read()).unwrap_or(Interval::from_config(configured)).pause_ms()
     })
 }
