@@ -15,6 +15,8 @@ use crate::process;
 /// each update adds a line.
 const REDRAW: Duration = Duration::from_secs(1);
 const NEW_LINE: Duration = Duration::from_secs(15);
+/// A build that has nothing to do ends within this time, and needs no estimate.
+const QUIET: Duration = Duration::from_secs(3);
 /// The number of output lines displayed for a failed build.
 const SHOWN_LINES: usize = 60;
 
@@ -65,8 +67,10 @@ pub fn run(lanes: Vec<Vec<Job>>) -> Result<(), Failure> {
         let mut line = ProgressLine::new();
         while !running.iter().all(thread::ScopedJoinHandle::is_finished) {
             thread::sleep(Duration::from_millis(100));
-            let text = progress(started.elapsed(), &names, &locked(&states));
-            line.show(&text);
+            if started.elapsed() >= QUIET {
+                let text = progress(started.elapsed(), &names, &locked(&states));
+                line.show(&text);
+            }
         }
         line.end();
     });

@@ -99,7 +99,9 @@ impl Toolbox {
         let is_missing = |tool: &&CargoTool| tool.find(workspace) == Found::Missing;
         tools.iter().filter(is_missing).for_each(|tool| tool.fetch(workspace));
         let missing: Vec<&CargoTool> = tools.iter().filter(is_missing).collect();
-        if missing.is_empty() {
+        // The estimate is that of a build from scratch.
+        let is_first_build = !beside.is_empty() && !workspace.target.join("wasm32-unknown-unknown").exists();
+        if missing.is_empty() && !is_first_build {
             for mut job in beside {
                 process::run(&format!("building {}", job.name), &mut job.command, &job.advice)?;
             }

@@ -116,7 +116,7 @@ async fn execute(cluster: &Cluster, line: &str) -> Result<(), String> {
             cluster.end_maintenance(node).await.map(drop)
         }
         Command::Resume(node) => cluster.resume(node),
-        Command::Restart(node) => cluster.restart(node).await,
+        Command::Restart(node) => cluster.restart(node).await.inspect(|()| eprintln!("node {node} has restarted.")),
         Command::Cut { from, to } => cluster.cut(from, to),
         Command::Heal { from, to } => cluster.heal(from, to),
     };
