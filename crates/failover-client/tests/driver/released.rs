@@ -1,9 +1,10 @@
 //! The interface of earlier releases. Its transport is also the only one that is told how to use the browser's cache.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
+use failover_client::failover::NodeUrl;
 use failover_client::internal::transport::{Body, Cache, Request, Response, Runtime as _, Transport, TransportError};
 use failover_client::{
     Access, ApiError, ApiRequest, Client, ExtraHeaders, Identity, Method, PendingWrite, Protocol, Repeat, VirtualTime,
@@ -21,6 +22,7 @@ const CHECK_TAKES: Duration = Duration::from_millis(2);
 struct Node {
     response: Response,
     time: VirtualTime,
+    is_dead: Rc<Cell<bool>>,
     seen: Rc<RefCell<Vec<Request>>>,
 }
 
@@ -29,7 +31,8 @@ impl Transport for Node {
         let health = Response { status: 200, body: HEALTH.into(), took: Some(CHECK_TAKES), ..Response::default() };
         let response = if request.url.ends_with("/api/health") { health } else { self.response.clone() };
         self.seen.borrow_mut().push(request);
-        Box::pin(self.time.sleep(Duration::from_millis(5)).map(|()| Ok(response)))
+        let result = if self.is_dead.get() { Err(TransportError::Network) } else { Ok(response) };
+        Box::pin(self.time.sleep(Duration::from_millis(5)).map(|()| result))
     }
 }
 
@@ -85,6 +88,19 @@ fn a_request_without_headers_bypasses_the_cache_and_one_with_headers_does_not() 
     let (node, client) = Node::start("[]".into(), headers);
     assert_ne!(node.cache_of_read(&client, Access::Public), Cache::Bypassed);
     assert_ne!(node.seen.borrow()[0].cache, Cache::Bypassed, "the health check");
+}
+
+#[test]
+fn the_check_of_the_pages_own_origin_bypasses_the_cache() {
+    let (node, client) = Node::start("[]".into(), ExtraHeaders::default());
+    client.set_nodes(&["http://a", "http://b", "http://c"].map(NodeUrl::from_normalized));
+    node.time.advance(Duration::from_millis(50));
+    node.is_dead.set(true);
+    assert!(node.time.run(client.get("/x").send()).is_some_and(|read| read.is_err()));
+    node.time.advance(Duration::from_secs(2));
+
+    let check = node.seen.take().into_iter().find(|request| request.url.starts_with('/'));
+    assert_eq!(check.map(|check| check.cache), Some(Cache::Bypassed));
 }
 
 #[test]
