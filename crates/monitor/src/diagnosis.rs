@@ -184,6 +184,22 @@ impl<'a> Diagnosis<'a> {
         links
     }
 
+    /// Returns whether one end of a link gives no report although it is in service, and the other has not reached it either.
+    pub fn hides_link(&self, (one, other): (usize, usize)) -> bool {
+        let reaches = |from: usize, to: usize| {
+            self.nodes[from].tests().iter().any(|test| test.is_own && test.peer == to && test.passed == Some(true))
+        };
+        let is_silent = |node: usize| self.nodes[node].report().is_none() && !self.nodes[node].is_planned();
+        (is_silent(one) && !reaches(other, one)) || (is_silent(other) && !reaches(one, other))
+    }
+
+    /// Returns the peers that report the node as faulty.
+    pub fn missed_by(&self, node: usize) -> impl Iterator<Item = usize> {
+        self.witnesses().filter(move |peer| {
+            self.nodes[*peer].tests().iter().any(|test| test.peer == node && test.passed == Some(false))
+        })
+    }
+
     /// Returns whether bookings have stopped. `serves` says whether a node that answers serves calls.
     pub fn stop(&self, serves: impl Fn(usize) -> bool) -> Finding {
         let members = || (0..self.nodes.len()).filter(|node| self.members[*node]);

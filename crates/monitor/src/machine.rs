@@ -110,8 +110,9 @@ impl Monitor {
         let diagnosis = Diagnosis::new(&self.evidence);
         let is_opening = now.since(self.sighted) < OPENS_WITHIN;
 
-        for (node, (tracks, log)) in self.tracks.nodes.iter_mut().zip(logs).enumerate() {
-            tracks.update(node, &diagnosis, log, now);
+        for (node, log) in logs.into_iter().enumerate() {
+            self.tracks.update_node(node, &diagnosis, log, now);
+            let tracks = &mut self.tracks.nodes[node];
             tracks.absent.backdate(self.evidence[node].fell_silent(now));
             if self.evidence[node].is_planned() {
                 // If it is still absent after its maintenance, the problem begins then.

@@ -231,6 +231,11 @@ impl Track {
         self.found.filter(|_| self.is_active)
     }
 
+    /// Returns the fault that the record has.
+    pub fn recorded(&self) -> Option<Fault> {
+        self.problem().filter(|problem| problem.is_confirmed).map(|problem| problem.recorded_as)
+    }
+
     pub fn is_found(&self) -> bool {
         self.found.is_some()
     }

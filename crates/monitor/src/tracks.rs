@@ -40,21 +40,50 @@ impl Tracks {
         nodes.chain(self.links.values_mut()).chain([&mut self.stopped, &mut self.failing_bookings])
     }
 
+    pub fn update_node(&mut self, node: usize, diagnosis: &Diagnosis<'_>, log: Finding, now: Timestamp) {
+        let absence = match diagnosis.absence(node) {
+            Finding::Present(Fault::Down(_)) if self.has_lost_its_witnesses(node, diagnosis) => Finding::Unknown,
+            finding => finding,
+        };
+        let seen = |finding| diagnosis.if_answering(node, finding);
+
+        let tracks = &mut self.nodes[node];
+        tracks.absent.update(Key::Absent(node), absence, now);
+        tracks.cut_off.update(Key::CutOff(node), seen(diagnosis.isolation(node)), now);
+        tracks.failing_calls.update(Key::FailingCalls(node), seen(diagnosis.failing_calls(node)), now);
+        tracks.lagging.update(Key::Lagging(node), seen(log), now);
+        tracks.unstable.update(Key::Unstable(node), diagnosis.instability(node), now);
+        tracks.slow.update(Key::Slow(node), seen(diagnosis.slowness(node)), now);
+        tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
+    }
+
+    /// Returns whether an unreachable node seems down only because those that reached it have fallen silent. A test over a link
+    /// that is known to be cut says nothing about it.
+    fn has_lost_its_witnesses(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+        matches!(self.nodes[node].absent.recorded(), Some(Fault::Unreachable { .. }))
+            && diagnosis.missed_by(node).all(|peer| self.is_cut((node.min(peer), node.max(peer))))
+    }
+
+    fn is_cut(&self, link: (usize, usize)) -> bool {
+        self.links.get(&link).is_some_and(|track| track.problem().is_some())
+    }
+
     /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.
     pub fn update_links(&mut self, diagnosis: &Diagnosis<'_>, is_opening: bool, now: Timestamp) {
         let mut cut = diagnosis.cut_links();
         // The links of a node that is cut off are part of that problem.
         cut.retain(|(one, other)| !self.nodes[*one].cut_off.is_found() && !self.nodes[*other].cut_off.is_found());
         cut.retain(|link| {
-            let is_known = self.links.get(link).is_some_and(|track| track.problem().is_some());
-            is_known || ![link.0, link.1].into_iter().any(|node| diagnosis.may_have_frozen(node, now))
+            self.is_cut(*link) || ![link.0, link.1].into_iter().any(|node| diagnosis.may_have_frozen(node, now))
         });
         for link in &cut {
             self.links.entry(*link).or_insert(if is_opening { Track::default() } else { Track::SEEN_ABSENT });
         }
 
         for (link, track) in &mut self.links {
-            let otherwise = if is_opening { Finding::Unknown } else { Finding::Absent };
+            let is_explained = [link.0, link.1].into_iter().any(|node| self.nodes[node].explains_failed_tests());
+            let is_unseen = is_opening || (diagnosis.hides_link(*link) && !is_explained);
+            let otherwise = if is_unseen { Finding::Unknown } else { Finding::Absent };
             let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut) } else { otherwise };
             track.update(Key::Link(link.0, link.1), finding, now);
         }
@@ -74,15 +103,8 @@ pub struct NodeTracks {
 }
 
 impl NodeTracks {
-    pub fn update(&mut self, node: usize, diagnosis: &Diagnosis<'_>, log: Finding, now: Timestamp) {
-        let seen = |finding| diagnosis.if_answering(node, finding);
-        self.absent.update(Key::Absent(node), diagnosis.absence(node), now);
-        self.cut_off.update(Key::CutOff(node), seen(diagnosis.isolation(node)), now);
-        self.failing_calls.update(Key::FailingCalls(node), seen(diagnosis.failing_calls(node)), now);
-        self.lagging.update(Key::Lagging(node), seen(log), now);
-        self.unstable.update(Key::Unstable(node), diagnosis.instability(node), now);
-        self.slow.update(Key::Slow(node), seen(diagnosis.slowness(node)), now);
-        self.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
+    fn explains_failed_tests(&self) -> bool {
+        self.cut_off.is_found() || matches!(self.absent.recorded(), Some(Fault::Down(_)))
     }
 
     pub fn keyed(&self, node: usize) -> [(Key, &Track); 7] {

@@ -27,6 +27,10 @@ fn summary(page: &Page) -> (Bookings, Option<usize>, Vec<Key>) {
     (status.bookings, status.may_fail(), status.problems.iter().map(|problem| problem.key).collect())
 }
 
+fn faults(page: &Page) -> Vec<&'static str> {
+    page.status().problems.iter().map(|problem| problem.fault.as_str()).collect()
+}
+
 fn told(page: &Page) -> Vec<Key> {
     page.alerts.iter().flat_map(|alert| &alert.began).map(|problem| problem.key).collect()
 }
@@ -59,6 +63,29 @@ fn only_the_node_that_connects_the_others_is_indispensable() {
 #[test]
 fn an_unreachable_node_is_needed_in_place_of_one_that_is_cut_off() {
     assert_eq!(with(&[(2, Isolated), (1, Hidden)]).status().indispensable(), [0, 1]);
+}
+
+#[test]
+fn an_unreachable_node_is_not_called_down_because_its_witnesses_have_failed() {
+    let page = with(&[(1, Hidden), (1, CutFrom(2)), (0, Killed)]);
+    assert_eq!(faults(&page), ["stopped", "down", "unreachable", "link-cut"]);
+    let page = with(&[(1, Hidden), (0, Erring), (2, Frozen)]);
+    assert_eq!(faults(&page), ["stopped", "unreachable", "down", "failing-calls"]);
+
+    assert_eq!(faults(&with(&[(1, Hidden), (1, CutFrom(2)), (1, Killed)])), ["down"]);
+}
+
+#[test]
+fn a_cut_does_not_end_because_its_ends_no_longer_report() {
+    for defects in [[Hidden, Hidden], [Erring, Erring], [Hidden, Erring]] {
+        let mut page = with(&[(1, CutFrom(2)), (1, defects[0]), (2, defects[1])]);
+        assert!(faults(&page).contains(&"link-cut"), "{defects:?}");
+        assert_eq!(page.incidents.iter().filter(|key| **key == Key::Link(1, 2)).count(), 1, "{defects:?}");
+
+        page.cluster.defects = vec![(1, defects[0])];
+        page.pass(60);
+        assert!(page.status().rules_out(Key::Link(1, 2)), "{defects:?}");
+    }
 }
 
 #[test]
