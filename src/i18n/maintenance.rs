@@ -70,9 +70,7 @@ texts! {
             t("Sans le {0}, les nœuds en service, joignables et à jour ne forment pas une majorité. Rétablissez d’abord les autres nœuds et leurs liaisons, ou remettez-les en service."),
             t("Without {0}, the nodes that are in service, in contact and up to date are no majority. First repair the other nodes and their links, or return them to service.");
         /// Value: the nodes with the article that French requires.
-        missing: Counted<1> =
-            Counted { one: t("On ne peut pas compter sur {0}."), many: t("On ne peut pas compter sur {0}.") },
-            Counted { one: t("{0} cannot be counted on."), many: t("{0} cannot be counted on.") };
+        missing: Template<1> = t("On ne peut pas compter sur {0}."), t("{0} cannot be counted on.");
         unknown_id: Template<1> =
             t("Le {0} n’a pas répondu depuis l’ouverture de cette page, qui ignore donc son identifiant. Les pages l’évitent déjà. Pour taire ses alertes\u{a0}: PUT /api/cluster/maintenance/ID."),
             t("This page does not know the id of {0}, which has not responded since it was opened. Pages avoid the node already. To silence its alerts: PUT /api/cluster/maintenance/ID.");

@@ -112,10 +112,10 @@ impl ServiceControls {
         let (text, mut others) = (maintenance(), self.situation.status.read().missing());
         others.retain(|other| *other != index);
         let rule = text.refused.fill([&node_name(index)]);
-        match others.len() {
-            0 => rule,
-            count => format!("{} {rule}", text.missing.of(count).sentence([&with_article(&others)])),
+        if others.is_empty() {
+            return rule;
         }
+        format!("{} {rule}", text.missing.sentence([&with_article(&others)]))
     }
 
     pub fn is_pending(self, index: usize) -> bool {
