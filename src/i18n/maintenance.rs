@@ -29,7 +29,7 @@ texts! {
         stopped = "en maintenance\u{a0}: arrêté", "out of service: stopped";
         needed = "en maintenance\u{a0}: ne pas l’arrêter", "out of service: do not stop";
         returning = "de retour", "returning";
-        cut_off = "coupé des autres", "cut off from the others";
+        cut_off = "coupé de la majorité", "cut off from the majority";
         why_needed = "sans lui, la majorité n’est pas assurée", "a majority is not certain without it";
         why_waits = "les pages relisent config.json sous une minute", "pages read config.json again within a minute";
         why_election =
@@ -136,7 +136,7 @@ texts! {
 
         /// Value of these two: the node with the article that French requires.
         was_out: Template<1> = t("{0} était en maintenance"), t("{0} was out of service");
-        was_cut_off: Template<1> = t("{0} était coupé des autres"), t("{0} was cut off from the others");
+        was_cut_off: Template<1> = t("{0} était coupé de la majorité"), t("{0} was cut off from the majority");
         /// Value: a duration.
         at_most: Template<1> = t("au plus {0}"), t("at most {0}");
         is_planned = "maintenance", "maintenance";

@@ -21,8 +21,8 @@ texts! {
             Counted { one: t("{0} est injoignable d’ici"), many: t("{0} sont injoignables d’ici") },
             Counted { one: t("{0} cannot be reached from here"), many: t("{0} cannot be reached from here") };
         apart: Counted<1> =
-            Counted { one: t("{0} est coupé des autres"), many: t("{0} sont coupés des autres") },
-            Counted { one: t("{0} is cut off from the others"), many: t("{0} are cut off from the others") };
+            Counted { one: t("{0} est coupé de la majorité"), many: t("{0} sont coupés de la majorité") },
+            Counted { one: t("{0} is cut off from the majority"), many: t("{0} are cut off from the majority") };
         down: Counted<1> =
             Counted { one: t("{0} est en panne"), many: t("{0} sont en panne") },
             Counted { one: t("{0} is down"), many: t("{0} are down") };

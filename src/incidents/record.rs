@@ -61,7 +61,8 @@ impl Record {
         }
 
         let status = present.status;
-        self.seen.retain(|key, _| status.sight == Sight::Clear && !status.rules_out(*key));
+        let is_out_of_sight = |key| matches!(key, Key::Link(..)) && status.problem(key).is_none();
+        self.seen.retain(|key, _| status.sight == Sight::Clear && !status.rules_out(*key) && !is_out_of_sight(*key));
         for problem in
             status.problems.iter().filter(|problem| status.sight == Sight::Clear || problem.key == Key::Offline)
         {

@@ -174,6 +174,12 @@ fn statements(status: &Status) -> Vec<String> {
     ];
 
     let mut sentences = name_problems(&status.problems);
+    for node in 0..status.nodes.len() {
+        let peers = status.cut_off_from(node);
+        if !peers.is_empty() {
+            sentences.push(problems().no_link.sentence([&with_article(&[node]), &with_article(&peers)]));
+        }
+    }
     sentences
         .extend(others.iter().filter(|(_, nodes)| !nodes.is_empty()).map(|(form, nodes)| about(*form, nodes) + "."));
     sentences

@@ -219,6 +219,7 @@ impl Monitor {
             pace,
             size: diagnosis.size,
             unlisted: diagnosis.unlisted,
+            failing_links: diagnosis.cut_links(),
             undecided: undecided(self.tracks.between_nodes()),
             is_complete: now.since(self.sighted) >= OPENS_WITHIN,
         }

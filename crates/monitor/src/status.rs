@@ -104,6 +104,8 @@ pub struct Status {
     /// The number of nodes of the cluster, and how many of them run without being listed.
     pub(crate) size: usize,
     pub(crate) unlisted: usize,
+    /// The links that fail their tests now, including those of nodes that are cut off.
+    pub(crate) failing_links: BTreeSet<(usize, usize)>,
     /// The problems of the cluster and of links that may exist without being active.
     pub(crate) undecided: Vec<Key>,
     /// The observer has had the time to find all that there is since it last was blind.
@@ -121,9 +123,22 @@ impl Status {
         let has_looked = self.sight == Sight::Clear && !self.nodes.is_empty() && (is_plain_to_see || self.is_complete);
         let is_undecided = match key.subject() {
             Subject::Node(node) => self.nodes.get(node).is_none_or(|node| node.undecided.contains(&key)),
-            Subject::Cluster | Subject::Link(..) => self.undecided.contains(&key),
+            Subject::Cluster => self.undecided.contains(&key),
+            // A cut may last behind the graver problem of one of its ends.
+            Subject::Link(one, other) => {
+                let votes = |node: usize| self.nodes.get(node).is_some_and(|node| node.votes);
+                self.undecided.contains(&key) || !votes(one) || !votes(other)
+            }
         };
         has_looked && self.problem(key).is_none() && !is_undecided
+    }
+
+    /// Returns the running peers that a node which is cut off has no link to. It is enough to lose the leader.
+    pub fn cut_off_from(&self, node: usize) -> Vec<usize> {
+        if self.problem(Key::CutOff(node)).is_none() {
+            return Vec::new();
+        }
+        (0..self.nodes.len()).filter(|peer| self.failing_links.contains(&(node.min(*peer), node.max(*peer)))).collect()
     }
 
     /// Returns whether no node can take a booking.

@@ -89,6 +89,21 @@ fn a_cut_does_not_end_because_its_ends_no_longer_report() {
 }
 
 #[test]
+fn a_node_that_is_cut_off_comes_with_the_links_that_it_has_lost() {
+    assert_eq!(with(&[(2, CutFrom(0))]).status().cut_off_from(2), [0]);
+    assert_eq!(with(&[(2, Isolated)]).status().cut_off_from(2), [0, 1]);
+}
+
+#[test]
+fn a_cut_is_not_called_resolved_when_one_of_its_ends_fails_altogether() {
+    for defect in [Killed, Frozen, Isolated] {
+        let mut page = with(&[(1, CutFrom(2)), (2, defect)]);
+        page.pass(60);
+        assert!(page.alerts.iter().all(|alert| alert.ended.is_empty()), "{defect:?}");
+    }
+}
+
+#[test]
 fn bookings_stop_when_every_node_fails_its_calls() {
     assert_eq!(with(&[(0, Erring), (1, Erring), (2, Erring)]).status().bookings, Bookings::No);
 }

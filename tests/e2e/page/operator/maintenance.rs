@@ -214,7 +214,7 @@ async fn a_node_that_is_cut_off_has_one_entry_and_one_alert_whether_or_not_the_p
     links_of(follower).for_each(|(from, to)| world.cluster.cut(from, to).unwrap());
     browser.wait_for("an alert", "return told[0]?.includes('cut off')").await;
     browser.reload().await;
-    browser.wait_for_text(&row(follower, ""), "cut off from the others").await;
+    browser.wait_for_text(&row(follower, ""), "cut off from the majority").await;
     browser.wait_for_element(&format!("{INCIDENT}[data-kind=cut-off][data-nodes='{follower}'][data-open=true]")).await;
     links_of(follower).for_each(|(from, to)| world.cluster.heal(from, to).unwrap());
     browser.wait_for_text(&format!("{INCIDENT}[data-open=false]"), "was cut off").await;
