@@ -29,6 +29,9 @@ texts! {
         others: Template<1> = t("{0} autres"), t("{0} others");
         needed: Template<1> = t("N’arrêtez pas {0}."), t("Do not stop {0}.");
         start: Template<1> = t("Démarrez {0}."), t("Start {0}.");
+        one_still_runs =
+            "Un nœud qui semble en panne répond encore aux autres\u{a0}: vérifiez lequel avant d’en redémarrer un.",
+            "A node that seems down still answers its peers: check which before you restart one.";
         gateway_advice =
             "Les autres nœuds y ont accès\u{a0}: vérifiez le réseau de la passerelle.",
             "Other nodes still have contact: check the gateway’s network.";

@@ -1,11 +1,13 @@
 //! Loads the records of the gateways, and holds the history that follows from them.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::join_all;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Failures, Observation};
+use monitor::{Failures, Observation, Recorded};
 use status_record::{Event, History, Kind, Replica, Storage};
 
 use crate::api_service::browser::{StatusAnswer, gateway_status};
@@ -89,6 +91,27 @@ impl SharedRecord {
         let opened_ms = api.wall_clock_ms(Timestamp::ZERO) as u64 + 1_000;
         let booked_ms = self.sources.read().last_booking_ms.and_then(|at_ms| at_ms.checked_sub(opened_ms));
         Observation::Bookings { failures: self.failures(api), succeeded_at: booked_ms.map(Timestamp::from_millis) }
+    }
+
+    /// Returns what the gateways have on record as lasting, by the positions in `urls`.
+    pub fn lasting(self, urls: &[Arc<str>]) -> Option<Recorded> {
+        let history = self.history.read();
+        let entries = history.as_ref()?.events.iter().map(|event| &event.entry);
+        let of_gateways = topology::behind_gateway();
+        let positions: BTreeMap<&str, usize> = urls.iter().map(|url| &**url).zip(0..).collect();
+        let position = |node: &usize| positions.get(of_gateways.get(*node)?.as_str()).copied();
+
+        let mut recorded = Recorded::default();
+        for entry in entries.filter(|entry| entry.ended.is_none()) {
+            let nodes: Vec<usize> = entry.nodes.iter().filter_map(position).collect();
+            match (entry.kind, &nodes[..]) {
+                (Kind::Down, _) => recorded.down.extend(nodes),
+                (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
+                (Kind::LinkCut, &[one, other]) => recorded.cut_links.extend([(one.min(other), one.max(other))]),
+                _ => {}
+            }
+        }
+        Some(recorded)
     }
 
     fn failures(self, api: ApiService) -> Option<Failures> {

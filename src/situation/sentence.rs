@@ -72,6 +72,7 @@ pub fn explanation(status: &Status) -> String {
             // The advice is about the problem that the title names.
             let advice = status.problems.first().and_then(|problem| advice(problem.fault)).map(str::to_owned);
             sentences = advice.into_iter().chain(sentences.into_iter().skip(1)).collect();
+            sentences.extend(status.has_unidentified_voter().then(|| problems().one_still_runs.to_owned()));
             sentences.extend(margin(status));
         }
     }

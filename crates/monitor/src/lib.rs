@@ -35,7 +35,7 @@ mod tracks;
 pub use identity::{identify, of_other_cluster};
 pub use machine::Monitor;
 pub use notifier::{Alert, Notifier};
-pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Reply, Sight};
+pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Reply, Sight};
 pub use pace::{Attention, Pace};
 pub use policy::RECONNECTS_WITHIN;
 pub use problem::{Fault, Key, Problem, Subject};

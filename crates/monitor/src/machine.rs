@@ -79,6 +79,7 @@ impl Monitor {
     fn observe(&mut self, observation: Observation, now: Timestamp) {
         match observation {
             Observation::Sight(sight) => self.sight = sight,
+            Observation::Recorded(recorded) => self.tracks.by_gateways = recorded,
             Observation::Bookings { failures, succeeded_at } => {
                 self.failures = failures;
                 self.booked_at = succeeded_at;
@@ -302,7 +303,7 @@ impl Monitor {
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             is_member: diagnosis.is_member(node),
-            votes: self.votes(node, diagnosis),
+            votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),
             undecided: undecided(tracks.keyed(node)),
             is_dependable: diagnosis.is_member(node)
                 && is_sound

@@ -1,5 +1,7 @@
 //! What the monitor is told.
 
+use std::collections::BTreeSet;
+
 use failover::{Check, Duration, FailureReason, HealthReport, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
 
 use crate::Failures;
@@ -20,7 +22,18 @@ pub enum Observation {
         failures: Option<Failures>,
         succeeded_at: Option<Timestamp>,
     },
+    /// What the gateways have on record as lasting; `None` without a record. It holds until the next such observation.
+    Recorded(Option<Recorded>),
     Sight(Sight),
+}
+
+/// What can be told apart only by having watched it happen. A page that has opened since goes by the gateways.
+#[derive(Clone, Debug, Default)]
+pub struct Recorded {
+    pub down: BTreeSet<usize>,
+    pub unreachable: BTreeSet<usize>,
+    /// The lower position comes first.
+    pub cut_links: BTreeSet<(usize, usize)>,
 }
 
 /// Whether the observer can see the cluster. While it cannot, the problems of nodes neither begin nor end.

@@ -168,6 +168,14 @@ impl Status {
         self.nodes_where(|node| node.is_member && !node.is_dependable)
     }
 
+    /// Returns whether the peers reach one of the nodes that are called down, without its being known which.
+    pub fn has_unidentified_voter(&self) -> bool {
+        let listed = self.nodes.iter().filter(|node| node.is_member).count();
+        let lost = || self.nodes.iter().filter(|node| node.is_member && node.contact == Contact::Lost);
+        let explained = self.size.saturating_sub(listed) + lost().filter(|node| node.votes).count();
+        self.unlisted > explained && lost().any(|node| !node.votes)
+    }
+
     /// Returns how many more nodes would have to answer for a majority.
     pub fn short_of_majority(&self) -> usize {
         majority(self.size).saturating_sub(self.answering() + self.unlisted)
@@ -242,7 +250,10 @@ mod tests {
         let lost = NodeStatus { contact: Contact::Lost, is_dependable: false, ..well.clone() };
         let mut status = Status { nodes: vec![well; 2], size: 3, unlisted: 1, ..Status::default() };
         assert_eq!(status.may_fail(), Some(1));
+        assert!(!status.has_unidentified_voter());
+
         status.nodes.push(lost);
         assert_eq!(status.may_fail(), Some(0));
+        assert!(status.has_unidentified_voter());
     }
 }

@@ -6,7 +6,7 @@ use failover::Timestamp;
 
 use crate::diagnosis::Diagnosis;
 use crate::problem::{Finding, Track};
-use crate::{Fault, Key};
+use crate::{Fault, Key, Recorded};
 
 #[derive(Debug, Default)]
 pub struct Tracks {
@@ -16,6 +16,7 @@ pub struct Tracks {
     pub nodes: Vec<NodeTracks>,
     /// Only the links that were found to be cut.
     pub links: BTreeMap<(usize, usize), Track>,
+    pub by_gateways: Option<Recorded>,
 }
 
 impl Tracks {
@@ -42,7 +43,9 @@ impl Tracks {
 
     pub fn update_node(&mut self, node: usize, diagnosis: &Diagnosis<'_>, log: Finding, now: Timestamp) {
         let absence = match diagnosis.absence(node) {
-            Finding::Present(Fault::Down(_)) if self.has_lost_its_witnesses(node, diagnosis) => Finding::Unknown,
+            down @ Finding::Present(Fault::Down(_)) => {
+                self.last_known(node).filter(|_| !self.is_missed(node, diagnosis)).unwrap_or(down)
+            }
             finding => finding,
         };
         let seen = |finding| diagnosis.if_answering(node, finding);
@@ -57,11 +60,23 @@ impl Tracks {
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
     }
 
-    /// Returns whether an unreachable node seems down only because those that reached it have fallen silent. A test over a link
-    /// that is known to be cut says nothing about it.
-    fn has_lost_its_witnesses(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
-        matches!(self.nodes[node].absent.recorded(), Some(Fault::Unreachable { .. }))
-            && diagnosis.missed_by(node).all(|peer| self.is_cut((node.min(peer), node.max(peer))))
+    /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.
+    fn is_missed(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+        let is_recorded = |link| self.by_gateways.as_ref().is_some_and(|recorded| recorded.cut_links.contains(&link));
+        let mut links = diagnosis.missed_by(node).map(|peer| (node.min(peer), node.max(peer)));
+        links.any(|link| !self.is_cut(link) && !is_recorded(link))
+    }
+
+    /// Returns the finding for a silent node that was last known to run. It is not down because its witnesses have failed.
+    fn last_known(&self, node: usize) -> Option<Finding> {
+        match &self.by_gateways {
+            Some(recorded) if recorded.down.contains(&node) => None,
+            Some(recorded) if recorded.unreachable.contains(&node) => {
+                Some(Finding::Present(Fault::Unreachable { by_gateway: true }))
+            }
+            _ => matches!(self.nodes[node].absent.recorded(), Some(Fault::Unreachable { .. }))
+                .then_some(Finding::Unknown),
+        }
     }
 
     fn is_cut(&self, link: (usize, usize)) -> bool {
@@ -76,13 +91,18 @@ impl Tracks {
         cut.retain(|link| {
             self.is_cut(*link) || ![link.0, link.1].into_iter().any(|node| diagnosis.may_have_frozen(node, now))
         });
+
+        let is_hidden = |link: &(usize, usize)| {
+            let is_unexplained = |node: usize| self.nodes.get(node).is_some_and(|node| !node.explains_failed_tests());
+            is_unexplained(link.0) && is_unexplained(link.1) && diagnosis.hides_link(*link)
+        };
+        cut.extend(self.by_gateways.iter().flat_map(|recorded| &recorded.cut_links).copied().filter(is_hidden));
         for link in &cut {
             self.links.entry(*link).or_insert(if is_opening { Track::default() } else { Track::SEEN_ABSENT });
         }
 
         for (link, track) in &mut self.links {
-            let is_explained = [link.0, link.1].into_iter().any(|node| self.nodes[node].explains_failed_tests());
-            let is_unseen = is_opening || (diagnosis.hides_link(*link) && !is_explained);
+            let is_unseen = is_opening || (self.by_gateways.is_none() && is_hidden(link));
             let otherwise = if is_unseen { Finding::Unknown } else { Finding::Absent };
             let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut) } else { otherwise };
             track.update(Key::Link(link.0, link.1), finding, now);
@@ -103,6 +123,10 @@ pub struct NodeTracks {
 }
 
 impl NodeTracks {
+    pub fn is_unreachable(&self) -> bool {
+        self.absent.problem().is_some_and(|problem| matches!(problem.fault, Fault::Unreachable { .. }))
+    }
+
     fn explains_failed_tests(&self) -> bool {
         self.cut_off.is_found() || matches!(self.absent.recorded(), Some(Fault::Down(_)))
     }

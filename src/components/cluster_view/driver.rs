@@ -105,6 +105,7 @@ impl Driver {
             });
         });
         Effect::new(move |_| self.handle(vec![self.record.observation(self.watch.api)]));
+        Effect::new(move |_| self.handle(vec![Observation::Recorded(self.record.lasting(&untrack(|| store.urls())))]));
         Effect::watch(move || situation.refreshed.track(), move |(), _, _| self.ask_all(), false);
 
         let tick = move || {

@@ -1,7 +1,7 @@
 //! Situations in which caution alone is not enough. Three nodes, of which node 0 leads.
 
 use failover::{Duration, Timestamp};
-use monitor::{Bookings, Fault, Key, Sight, Streak};
+use monitor::{Bookings, Fault, Key, Recorded, Sight, Streak};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{self, *};
@@ -101,6 +101,21 @@ fn a_cut_is_not_called_resolved_when_one_of_its_ends_fails_altogether() {
         page.pass(60);
         assert!(page.alerts.iter().all(|alert| alert.ended.is_empty()), "{defect:?}");
     }
+}
+
+#[test]
+fn a_page_that_opens_late_takes_from_the_gateways_only_what_it_cannot_see() {
+    let mut page = with(&[(1, Hidden), (1, CutFrom(2)), (0, Killed)]);
+    let recorded = Recorded { down: [0].into(), unreachable: [1].into(), cut_links: [(1, 2)].into() };
+    page.reload();
+    page.hear_of_record(recorded.clone());
+    assert_eq!(faults(&page), ["stopped", "down", "unreachable", "link-cut"]);
+    page.hear_of_record(Recorded { down: [0, 1].into(), ..Recorded::default() });
+    assert_eq!(faults(&page), ["stopped", "down", "down"]);
+
+    let mut page = with(&[(1, Killed)]);
+    page.hear_of_record(recorded);
+    assert_eq!(faults(&page), ["down"]);
 }
 
 #[test]

@@ -1,7 +1,9 @@
 //! An administrator's page in virtual time: the real failover, monitor and notifier, polled as the application does.
 
 use failover::{Action, Answer, Duration, Event, Failover, NodeUrl, Policy, Timestamp};
-use monitor::{Alert, Attention, Failures, Key, Monitor, NodeFacts, Notifier, Observation, Reply, Sight, Status};
+use monitor::{
+    Alert, Attention, Failures, Key, Monitor, NodeFacts, Notifier, Observation, Recorded, Reply, Sight, Status,
+};
 
 use crate::cluster::{Cluster, Defect};
 
@@ -63,6 +65,11 @@ impl Page {
         let failures = Some(Failures { since, attempts: 20 });
         self.monitor.handle([Observation::Bookings { failures, succeeded_at: None }], self.now);
         self.pass(3);
+    }
+
+    pub fn hear_of_record(&mut self, recorded: Recorded) {
+        self.monitor.handle([Observation::Recorded(Some(recorded))], self.now);
+        self.pass(15);
     }
 
     pub fn reload(&mut self) {
