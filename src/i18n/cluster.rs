@@ -186,8 +186,8 @@ texts! {
             "Sans lui, le quorum est conservé, mais le cluster ne supporterait plus aucune autre panne.",
             "Without it, the cluster keeps its quorum but cannot tolerate another failure.";
         stop_leaves_none =
-            "Sans lui, le quorum est perdu et aucune place ne peut être réservée.",
-            "Without it, the quorum is lost and no seat can be booked.";
+            "Sans lui, le quorum peut être perdu, ce qui arrête les réservations.",
+            "Without it, the quorum may be lost, which stops bookings.";
         stop_changes_nothing =
             "Il ne compte pas dans le quorum en ce moment\u{a0}: son arrêt ne change rien.",
             "It does not count towards the quorum right now: stopping it changes nothing.";

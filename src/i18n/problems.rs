@@ -29,6 +29,9 @@ texts! {
         others: Template<1> = t("{0} autres"), t("{0} others");
         needed: Template<1> = t("N’arrêtez pas {0}."), t("Do not stop {0}.");
         start: Template<1> = t("Démarrez {0}."), t("Start {0}.");
+        start_all =
+            "Démarrez ceux qui sont arrêtés\u{a0}: les réservations reprendront avec la majorité, et rien n’est perdu.",
+            "Start those that have stopped: bookings resume with the majority, and nothing is lost.";
         one_still_runs =
             "Un nœud qui semble en panne répond encore aux autres\u{a0}: vérifiez lequel avant d’en redémarrer un.",
             "A node that seems down still answers its peers: check which before you restart one.";

@@ -51,11 +51,7 @@ pub fn tally(status: &Status) -> String {
         return problems().answering.fill([&count(status.answering()), &total]);
     }
 
-    let healthy = texts().healthy.of(status.healthy()).fill([&count(status.healthy()), &total]);
-    match status.nodes_where(|node| node.contact == Contact::Returning && node.problems.is_empty()).len() {
-        0 => healthy,
-        returning => format!("{healthy} {}", texts().also_returning.of(returning).number(returning as u64)),
-    }
+    texts().healthy.of(status.healthy()).fill([&count(status.healthy()), &total])
 }
 
 /// Returns what the title leaves out: the other problems, what to do, and what can be spared.
@@ -236,8 +232,8 @@ fn way_to_resume(status: &Status) -> String {
         // Somebody may be working on the machines that are out of service.
         (missing, _) if (missing..lost).contains(&down.len()) => start(),
         (_, 1) => text.restart_it.to_owned(),
-        (1, _) => text.restart_one.to_owned(),
-        (missing, _) => text.restart_several.number(missing as u64),
+        // Starting just one may not do, because the links of a silent node cannot be seen.
+        _ => problems().start_all.to_owned(),
     }
 }
 
