@@ -65,16 +65,19 @@ pub struct Browser {
     pub engine: Engine,
     look: Look,
     client: Client,
-    driver: Child,
+    driver: Driver,
     _profile: tempfile::TempDir,
 }
 
-impl Drop for Browser {
+/// The process of the driver. It also ends if the browser fails to start.
+struct Driver(Child);
+
+impl Drop for Driver {
     fn drop(&mut self) {
         // The driver leads a separate process group, so the browser ends with it in any case.
-        let group = format!("-{}", self.driver.id());
+        let group = format!("-{}", self.0.id());
         let _ = Command::new("kill").args(["-KILL", "--", &group]).stderr(Stdio::null()).status();
-        let _ = self.driver.wait();
+        let _ = self.0.wait();
     }
 }
 
@@ -90,6 +93,7 @@ impl Browser {
             .stderr(Stdio::null())
             .process_group(0)
             .spawn()
+            .map(Driver)
             .expect("the browser's driver is installed: `cargo xtask test` does that");
         let client = connect(port, &engine.capabilities(look, profile.path())).await;
         let browser = Self { engine, look, client, driver, _profile: profile };
@@ -99,7 +103,7 @@ impl Browser {
 
     /// The process of the driver, from which the browser descends.
     pub fn pid(&self) -> u32 {
-        self.driver.id()
+        self.driver.0.id()
     }
 
     /// Emulates a screen of this size in CSS pixels, which may be narrower than the minimum size of a window.
