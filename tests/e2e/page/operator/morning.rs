@@ -3,6 +3,8 @@
 pub mod night;
 
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
+use reference_cluster::harness::ports::free_port;
+use reference_cluster::harness::proxy::{Fault, Proxy};
 use serde_json::{Value, json};
 
 use super::maintenance::{ALERTS, row};
@@ -58,6 +60,26 @@ async fn failing_bookings_are_the_headline_an_incident_and_an_alert() {
     night.fail_bookings(false);
     browser.wait_for_element(&format!("{SITUATION}[data-bookings=yes]")).await;
     assert_eq!(browser.count("[data-testid=incident]").await, 1);
+}
+
+/// Regression test: the page said "Bookings continue. Nodes 1 and 2 are down."
+#[tokio::test]
+async fn a_fresh_browser_learns_from_the_gateway_which_of_two_silent_nodes_still_runs() {
+    let cluster = Cluster::start(ClusterOptions::default()).await.unwrap();
+    let mut urls = cluster.urls();
+    let port = url::Url::parse(&urls[1]).unwrap().port().unwrap();
+    let proxy = Proxy::start(free_port().unwrap(), port).await.unwrap();
+    urls[1] = format!("http://127.0.0.1:{}", proxy.port());
+    let night = Night::begin(&urls).await;
+    cluster.kill(2).unwrap();
+    night.wait_until("down", 1).await;
+    proxy.set(Fault::Refuse).await;
+    night.wait_until("unreachable", 1).await;
+
+    let browser = administrator(&night.site).await;
+    browser.wait_for_element(&row(1, "[data-problems=unreachable]")).await;
+    browser.wait_for_element(&row(2, "[data-problems=down]")).await;
+    browser.wait_for_text(SITUATION, "Do not stop nodes").await;
 }
 
 #[tokio::test]
