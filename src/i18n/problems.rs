@@ -17,6 +17,9 @@ texts! {
             Counted { one: t("{0} is unstable"), many: t("{0} are unstable") };
         by_gateway: Template<1> = t("La passerelle n’atteint pas {0}"), t("The gateway cannot reach {0}");
         link: Template<1> = t("La liaison entre {0} est coupée"), t("The link between {0} is cut");
+        one_way: Template<1> =
+            t("La liaison entre {0} est coupée dans un sens"),
+            t("The link between {0} is cut in one direction");
         no_link: Template<2> = t("{0} n’a plus de liaison avec {1}."), t("{0} has no link to {1}.");
 
         all_answer = "Tous les nœuds répondent", "All nodes answer";

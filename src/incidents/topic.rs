@@ -54,7 +54,7 @@ impl Topic {
             Fault::Lagging { .. } => Self::Lagging,
             Fault::Unstable { .. } => Self::Unstable,
             Fault::Slow(_) => Self::Slow,
-            Fault::LinkCut => Self::LinkCut,
+            Fault::LinkCut { .. } => Self::LinkCut,
             Fault::OtherCluster | Fault::SameAs(_) => Self::Misconfigured,
         }
     }

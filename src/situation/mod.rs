@@ -46,7 +46,7 @@ impl Kind {
         let problems = status.problems.iter().map(|problem| match problem.fault {
             Fault::Offline { .. } => Self::Checking,
             Fault::OtherCluster | Fault::SameAs(_) => Self::Misconfigured,
-            Fault::Unreachable { .. } | Fault::CutOff | Fault::LinkCut => Self::Cut,
+            Fault::Unreachable { .. } | Fault::CutOff | Fault::LinkCut { .. } => Self::Cut,
             _ => Self::Degraded,
         });
         let nodes = status.nodes.iter().map(|node| match node.contact {

@@ -100,7 +100,7 @@ pub fn fraction(status: &Status) -> String {
 pub fn name_problems(all: &[Problem]) -> Vec<String> {
     let mut groups: Vec<(Fault, Vec<usize>)> = Vec::new();
     for problem in all.iter().filter(|problem| problem.key.subject() != Subject::Cluster) {
-        let is_of_pair = matches!(problem.fault, Fault::LinkCut | Fault::SameAs(_));
+        let is_of_pair = matches!(problem.fault, Fault::LinkCut { .. } | Fault::SameAs(_));
         match groups.iter_mut().find(|(fault, _)| !is_of_pair && discriminant(fault) == discriminant(&problem.fault)) {
             Some((_, nodes)) => nodes.extend(problem.key.nodes()),
             None => groups.push((problem.fault, problem.key.nodes())),
@@ -115,7 +115,7 @@ pub fn advice(fault: Fault) -> Option<&'static str> {
     match fault {
         Fault::Unreachable { by_gateway: true } => Some(problems().gateway_advice),
         Fault::Unreachable { by_gateway: false } => Some(text.others_hear_it),
-        Fault::CutOff | Fault::LinkCut => Some(text.check_network),
+        Fault::CutOff | Fault::LinkCut { .. } => Some(text.check_network),
         Fault::FailingBookings { .. } | Fault::FailingCalls | Fault::Lagging { .. } | Fault::Unstable { .. } => {
             Some(problems().see_logs)
         }
@@ -196,7 +196,8 @@ fn statement(fault: Fault, nodes: &[usize]) -> String {
         Fault::Lagging { .. } => about(problems().lagging, nodes),
         Fault::Unstable { .. } => about(problems().unstable, nodes),
         Fault::Slow(_) => about(text.slow, nodes),
-        Fault::LinkCut => problems().link.fill([&with_article(nodes)]),
+        Fault::LinkCut { is_one_way: true } => problems().one_way.fill([&with_article(nodes)]),
+        Fault::LinkCut { is_one_way: false } => problems().link.fill([&with_article(nodes)]),
         Fault::OtherCluster => about(text.other_cluster, nodes),
         Fault::SameAs(first) => text.duplicate.sentence([&with_article(&[first]), &with_article(nodes)]),
     }

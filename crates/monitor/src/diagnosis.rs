@@ -184,13 +184,14 @@ impl<'a> Diagnosis<'a> {
         links
     }
 
+    pub fn reaches(&self, from: usize, to: usize) -> bool {
+        self.nodes[from].tests().iter().any(|test| test.is_own && test.peer == to && test.passed == Some(true))
+    }
+
     /// Returns whether one end of a link gives no report although it is in service, and the other has not reached it either.
     pub fn hides_link(&self, (one, other): (usize, usize)) -> bool {
-        let reaches = |from: usize, to: usize| {
-            self.nodes[from].tests().iter().any(|test| test.is_own && test.peer == to && test.passed == Some(true))
-        };
         let is_silent = |node: usize| self.nodes[node].report().is_none() && !self.nodes[node].is_planned();
-        (is_silent(one) && !reaches(other, one)) || (is_silent(other) && !reaches(one, other))
+        (is_silent(one) && !self.reaches(other, one)) || (is_silent(other) && !self.reaches(one, other))
     }
 
     /// Returns the peers that report the node as faulty.

@@ -85,7 +85,10 @@ pub enum Fault {
     },
     Slow(Duration),
     /// One of two running nodes does not reach the other. The opposite direction may never be tested.
-    LinkCut,
+    LinkCut {
+        /// The opposite direction is known to work.
+        is_one_way: bool,
+    },
     OtherCluster,
     /// The address leads to the node at this position.
     SameAs(usize),
@@ -105,7 +108,7 @@ impl Fault {
             Self::Lagging { .. } => "lagging",
             Self::Unstable { .. } => "unstable",
             Self::Slow(_) => "slow",
-            Self::LinkCut => "link-cut",
+            Self::LinkCut { .. } => "link-cut",
             Self::OtherCluster | Self::SameAs(_) => "misconfigured",
         }
     }

@@ -133,12 +133,14 @@ impl Status {
         has_looked && self.problem(key).is_none() && !is_undecided
     }
 
-    /// Returns the running peers that a node which is cut off has no link to. It is enough to lose the leader.
+    /// Returns the running peers that a node which is cut off has no link to. Cuts with a problem of their own are left out.
     pub fn cut_off_from(&self, node: usize) -> Vec<usize> {
         if self.problem(Key::CutOff(node)).is_none() {
             return Vec::new();
         }
-        (0..self.nodes.len()).filter(|peer| self.failing_links.contains(&(node.min(*peer), node.max(*peer)))).collect()
+        let is_part_of_it =
+            |one, other| self.failing_links.contains(&(one, other)) && self.problem(Key::Link(one, other)).is_none();
+        (0..self.nodes.len()).filter(|peer| is_part_of_it(node.min(*peer), node.max(*peer))).collect()
     }
 
     /// Returns whether no node can take a booking.
@@ -198,7 +200,7 @@ impl Status {
 
     /// Returns the running nodes that bookings may need.
     pub fn indispensable(&self) -> Vec<usize> {
-        let links = self.problems.iter().filter(|problem| problem.fault == Fault::LinkCut);
+        let links = self.problems.iter().filter(|problem| matches!(problem.key, Key::Link(..)));
         let at_cut_link: BTreeSet<usize> = links.flat_map(|problem| problem.key.nodes()).collect();
 
         // The others differ only in being dependable, so one count serves for a thousand of them.

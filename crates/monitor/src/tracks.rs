@@ -1,6 +1,6 @@
 //! One [`Track`] for every problem that a cluster can have, so that none hides another.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Timestamp;
 
@@ -85,12 +85,19 @@ impl Tracks {
 
     /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.
     pub fn update_links(&mut self, diagnosis: &Diagnosis<'_>, is_opening: bool, now: Timestamp) {
-        let mut cut = diagnosis.cut_links();
-        // The links of a node that is cut off are part of that problem.
-        cut.retain(|(one, other)| !self.nodes[*one].cut_off.is_found() && !self.nodes[*other].cut_off.is_found());
-        cut.retain(|link| {
-            self.is_cut(*link) || ![link.0, link.1].into_iter().any(|node| diagnosis.may_have_frozen(node, now))
-        });
+        let failing = diagnosis.cut_links();
+        let is_own_problem = |link: &(usize, usize)| {
+            let mut ends = [link.0, link.1].into_iter();
+            let is_cut_off = |node: usize| self.nodes[node].cut_off.is_found();
+            // The links of a node that is cut off are part of that problem, unless a known cut is its only cause.
+            if self.is_cut(*link) {
+                let has_several =
+                    |node| failing.iter().filter(|(one, other)| *one == node || *other == node).count() > 1;
+                return !ends.any(|node| is_cut_off(node) && has_several(node));
+            }
+            !ends.any(|node| is_cut_off(node) || diagnosis.may_have_frozen(node, now))
+        };
+        let mut cut: BTreeSet<_> = failing.iter().copied().filter(is_own_problem).collect();
 
         let is_hidden = |link: &(usize, usize)| {
             let is_unexplained = |node: usize| self.nodes.get(node).is_some_and(|node| !node.explains_failed_tests());
@@ -104,7 +111,8 @@ impl Tracks {
         for (link, track) in &mut self.links {
             let is_unseen = is_opening || (self.by_gateways.is_none() && is_hidden(link));
             let otherwise = if is_unseen { Finding::Unknown } else { Finding::Absent };
-            let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut) } else { otherwise };
+            let is_one_way = diagnosis.reaches(link.0, link.1) || diagnosis.reaches(link.1, link.0);
+            let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut { is_one_way }) } else { otherwise };
             track.update(Key::Link(link.0, link.1), finding, now);
         }
         self.links.retain(|_, track| track.is_found());

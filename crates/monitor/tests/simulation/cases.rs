@@ -119,6 +119,15 @@ fn a_page_that_opens_late_takes_from_the_gateways_only_what_it_cannot_see() {
 }
 
 #[test]
+fn a_cut_stays_one_incident_when_it_comes_to_separate_a_follower_from_the_leader() {
+    let mut page = with(&[(1, CutFrom(2))]);
+    page.cluster.elect(1);
+    page.pass(30);
+    assert_eq!(faults(&page), ["cut-off", "link-cut"]);
+    assert_eq!(page.incidents.iter().filter(|key| **key == Key::Link(1, 2)).count(), 1);
+}
+
+#[test]
 fn bookings_stop_when_every_node_fails_its_calls() {
     assert_eq!(with(&[(0, Erring), (1, Erring), (2, Erring)]).status().bookings, Bookings::No);
 }

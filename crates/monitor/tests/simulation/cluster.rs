@@ -45,13 +45,17 @@ impl Cluster {
         self.defects.contains(&(node, defect))
     }
 
+    pub fn elect(&mut self, next: usize) {
+        self.heard[next] = (self.heard[self.leader].0 + 1, next);
+        self.logs[next] = self.logs[self.leader];
+        self.leader = next;
+    }
+
     /// Elects a leader if necessary, and replicates one entry. Returns whether a client could have booked with it.
     pub fn book(&mut self) -> bool {
         if !self.can_lead(self.leader) {
             let Some(next) = self.nodes().find(|node| self.can_lead(*node)) else { return false };
-            self.heard[next] = (self.heard[self.leader].0 + 1, next);
-            self.logs[next] = self.logs[self.leader];
-            self.leader = next;
+            self.elect(next);
         }
 
         self.logs[self.leader] += 1;

@@ -168,7 +168,7 @@ fn each_fault_is_reported_once_with_its_node(page: &Page, story: &Story) -> Verd
 fn shows(problem: &Problem, node: usize, defect: Defect) -> bool {
     match (defect, problem.fault) {
         // A follower whose link to the leader is cut has no majority.
-        (Defect::CutFrom(peer), Fault::LinkCut | Fault::CutOff) => {
+        (Defect::CutFrom(peer), Fault::LinkCut { .. } | Fault::CutOff) => {
             problem.key.nodes().iter().all(|end| [node, peer].contains(end))
         }
         (Defect::Killed | Defect::Frozen, Fault::Down(_))

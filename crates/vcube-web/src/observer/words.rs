@@ -89,7 +89,7 @@ fn of_node(fault: Fault) -> Option<&'static str> {
         Fault::Slow(_) => "is slow",
         Fault::OtherCluster => "belongs to another cluster",
         Fault::SameAs(_) => "is listed twice",
-        Fault::Offline { .. } | Fault::Stopped | Fault::FailingBookings { .. } | Fault::LinkCut => return None,
+        Fault::Offline { .. } | Fault::Stopped | Fault::FailingBookings { .. } | Fault::LinkCut { .. } => return None,
     })
 }
 

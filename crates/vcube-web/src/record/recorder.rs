@@ -169,7 +169,7 @@ fn kind_of(fault: Fault) -> Kind {
         Fault::Lagging { .. } => Kind::Lagging,
         Fault::Unstable { .. } => Kind::Unstable,
         Fault::Slow(_) => Kind::Slow,
-        Fault::LinkCut => Kind::LinkCut,
+        Fault::LinkCut { .. } => Kind::LinkCut,
         Fault::OtherCluster | Fault::SameAs(_) => Kind::Misconfigured,
         Fault::Offline { .. } => Kind::Unknown,
     }

@@ -90,6 +90,17 @@ async fn every_surface_shows(faults: [(usize, &str); 2]) {
     browser.wait_for_element(&format!(".pill-node[data-problems={problem}]")).await;
 }
 
+#[tokio::test]
+async fn a_cut_is_said_to_be_in_one_direction_only_while_the_other_one_works() {
+    let (world, _) = on_call().await;
+    // Of two nodes, neither can be cut off from a majority.
+    world.cluster.kill(2).unwrap();
+    world.cluster.cut(0, 1).unwrap();
+    world.browser.wait_for_text(SITUATION, "is cut in one direction.").await;
+    world.cluster.cut(1, 0).unwrap();
+    world.browser.wait_for_text(SITUATION, "is cut.").await;
+}
+
 /// Regression test: the node was then called down, and one more was said to be spare.
 #[tokio::test]
 async fn a_page_that_opens_while_a_node_behind_a_proxy_is_unreachable_does_not_call_it_down() {
