@@ -34,8 +34,8 @@ texts! {
         untold = "Aucun nœud ne signale l’état des autres.", "No node reports the status of the others.";
         /// Values: the node that sends and the node that it cannot reach.
         cut: Template<2> =
-            t("Coupure à sens unique\u{a0}: {0} n’atteint plus {1}, contrairement aux autres nœuds."),
-            t("One-way link failure: {0} cannot reach {1}, but other nodes can.");
+            t("Coupure à sens unique\u{a0}: {0} n’atteint plus {1}."),
+            t("One-way link failure: {0} cannot reach {1}.");
         cut_both: Template<2> =
             t("Liaison coupée entre {0} et {1}\u{a0}: les autres nœuds atteignent les deux."),
             t("Link failure between {0} and {1}: other nodes can reach both.");

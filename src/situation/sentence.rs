@@ -68,7 +68,7 @@ pub fn explanation(status: &Status) -> String {
             // The advice is about the problem that the title names.
             let advice = status.problems.first().and_then(|problem| advice(problem.fault)).map(str::to_owned);
             sentences = advice.into_iter().chain(sentences.into_iter().skip(1)).collect();
-            sentences.extend(status.has_unidentified_voter().then(|| problems().one_still_runs.to_owned()));
+            sentences.extend(about_those_down(status));
             sentences.extend(margin(status));
         }
     }
@@ -147,6 +147,23 @@ pub fn margin(status: &Status) -> Option<String> {
         (spare, true) => text.may_fail.of(spare).number(spare as u64),
         (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
     })
+}
+
+/// Returns the doubt about the nodes that are called down, or what to do if the title does not lead to them.
+fn about_those_down(status: &Status) -> Option<String> {
+    if status.has_unidentified_voter() {
+        return Some(problems().one_still_runs.to_owned());
+    }
+
+    let down = down(status);
+    if let [node] = down[..]
+        && let Some(tester) = status.nodes[node].sole_tester
+    {
+        return Some(problems().sole_tester.fill([&with_article(&[node]), &with_article(&[tester])]));
+    }
+
+    let are_in_title = matches!(status.problems.first()?.fault, Fault::Down(_));
+    (!down.is_empty() && !are_in_title).then(|| problems().start.fill([&with_article(&down)]))
 }
 
 fn with_needed(sentence: &str, status: &Status) -> String {

@@ -194,6 +194,17 @@ impl<'a> Diagnosis<'a> {
         (is_silent(one) && !self.reaches(other, one)) || (is_silent(other) && !self.reaches(one, other))
     }
 
+    /// Returns the only peer that tests the node, if others merely repeat its word. In VCube, not everybody tests everybody.
+    pub fn sole_tester(&self, node: usize) -> Option<usize> {
+        if self.by_peers[node] != Some(false) {
+            return None;
+        }
+
+        let tests_it = |peer: &usize| self.nodes[*peer].tests().iter().any(|test| test.is_own && test.peer == node);
+        let (testers, others): (Vec<_>, Vec<_>) = self.missed_by(node).partition(tests_it);
+        if testers.len() == 1 && !others.is_empty() { Some(testers[0]) } else { None }
+    }
+
     /// Returns the peers that report the node as faulty.
     pub fn missed_by(&self, node: usize) -> impl Iterator<Item = usize> {
         self.witnesses().filter(move |peer| {

@@ -302,6 +302,7 @@ impl Monitor {
             maintenance,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
+            sole_tester: diagnosis.sole_tester(node),
             is_member: diagnosis.is_member(node),
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),
             undecided: undecided(tracks.keyed(node)),

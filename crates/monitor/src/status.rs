@@ -70,6 +70,8 @@ pub struct NodeStatus {
     pub lacks_majority: bool,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
+    /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.
+    pub sole_tester: Option<usize>,
     pub(crate) is_member: bool,
     /// It runs and is not cut off, so the present majority may rest on it.
     pub(crate) votes: bool,
@@ -205,7 +207,8 @@ impl Status {
 
         // The others differ only in being dependable, so one count serves for a thousand of them.
         let mut known = BTreeMap::new();
-        let mut running = self.nodes_where(|node| node.votes);
+        let may_any_run = self.has_unidentified_voter();
+        let mut running = self.nodes_where(|node| node.votes || (may_any_run && node.contact == Contact::Lost));
         running.retain(|node| {
             let kind = (self.nodes[*node].is_dependable, at_cut_link.get(node));
             *known.entry(kind).or_insert_with(|| self.tolerance(&[*node]).is_none())

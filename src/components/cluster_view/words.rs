@@ -135,10 +135,7 @@ mod tests {
     #[test]
     fn a_cut_names_its_direction_and_one_in_both_is_said_once() {
         let cut = |from, to, back| Finding::Cut { from: Party::Node(from), to, back };
-        assert_eq!(
-            speaking(Lang::En, || plain(&cut(2, 0, true))),
-            "One-way link failure: node 2 cannot reach node 0, but other nodes can."
-        );
+        assert_eq!(speaking(Lang::En, || plain(&cut(2, 0, true))), "One-way link failure: node 2 cannot reach node 0.");
         let findings = vec![cut(0, 1, false), cut(1, 0, false)];
         let verdict = Verdict { findings, may_fail: Some(1), ..Scene::new(3).verdict() };
         assert_eq!(speaking(Lang::En, || others(&verdict, 3)), [""; 0]);

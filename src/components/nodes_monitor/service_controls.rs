@@ -126,9 +126,14 @@ impl ServiceControls {
     pub fn press(self, index: usize, takes_out: bool) {
         let Some(node) = self.cluster.node(index) else { return };
         let asked = Asked { index, takes_out, is_by_file: self.is_by_file(&node.url) };
-        // Without its id, there is nothing to confirm.
+        // Without its id, there is nothing to confirm, but a node that is needed is still refused.
         let is_named = untrack(|| self.store.id_of(index, self.situation)).is_some();
-        if takes_out && is_named || asked.is_by_file { self.asked.set(Some(asked)) } else { self.send(asked) }
+        let is_needed = self.situation.status.read_untracked().indispensable().contains(&index);
+        if takes_out && (is_named || is_needed) || asked.is_by_file {
+            self.asked.set(Some(asked))
+        } else {
+            self.send(asked)
+        }
     }
 
     fn send(self, Asked { index, takes_out, .. }: Asked) {

@@ -80,6 +80,8 @@ async fn a_fresh_browser_learns_from_the_gateway_which_of_two_silent_nodes_still
     browser.wait_for_element(&row(1, "[data-problems=unreachable]")).await;
     browser.wait_for_element(&row(2, "[data-problems=down]")).await;
     browser.wait_for_text(SITUATION, "Do not stop nodes").await;
+    browser.click(&row(1, " [data-testid=node-maintenance]")).await;
+    browser.wait_for_text("dialog[open]", "The cluster needs").await;
 }
 
 #[tokio::test]

@@ -101,6 +101,15 @@ async fn a_cut_is_said_to_be_in_one_direction_only_while_the_other_one_works() {
     world.browser.wait_for_text(SITUATION, "is cut.").await;
 }
 
+#[tokio::test]
+async fn a_node_that_only_one_peer_tests_is_called_down_with_a_doubt_about_their_link() {
+    let (world, _) = on_call().await;
+    afflict(&world, 2, "unreachable").await;
+    world.cluster.cut(0, 2).unwrap();
+    world.cluster.cut(2, 0).unwrap();
+    world.browser.wait_for_text(SITUATION, "which alone tests it").await;
+}
+
 /// Regression test: the node was then called down, and one more was said to be spare.
 #[tokio::test]
 async fn a_page_that_opens_while_a_node_behind_a_proxy_is_unreachable_does_not_call_it_down() {
