@@ -36,8 +36,8 @@ texts! {
             "Démarrez ceux qui sont arrêtés\u{a0}: les réservations reprendront avec la majorité, et rien n’est perdu.",
             "Start those that have stopped: bookings resume with the majority, and nothing is lost.";
         sole_tester: Template<2> =
-            t("Si {0} tourne, vérifiez sa liaison avec {1}, le seul à le tester."),
-            t("If {0} is running, check its link to {1}, which alone tests it.");
+            t("Démarrez {0}. S’il tourne déjà, vérifiez sa liaison avec {1}, le seul à le tester."),
+            t("Start {0}. If it is running, check its link to {1}, which alone tests it.");
         one_still_runs =
             "Un nœud qui semble en panne répond encore aux autres\u{a0}: vérifiez lequel avant d’en redémarrer un.",
             "A node that seems down still answers its peers: check which before you restart one.";

@@ -2,7 +2,7 @@
 
 use std::mem::discriminant;
 
-use monitor::{Bookings, Contact, Fault, Key, Problem, Sight, Status, Subject};
+use monitor::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Sight, Status, Subject};
 
 use super::Kind;
 use super::words::{names, with_article};
@@ -68,8 +68,8 @@ pub fn explanation(status: &Status) -> String {
             // The advice is about the problem that the title names.
             let advice = status.problems.first().and_then(|problem| advice(problem.fault)).map(str::to_owned);
             sentences = advice.into_iter().chain(sentences.into_iter().skip(1)).collect();
-            sentences.extend(about_those_down(status));
             sentences.extend(margin(status));
+            sentences.extend(about_those_down(status));
         }
     }
     sentences.join(" ")
@@ -125,6 +125,13 @@ pub fn advice(fault: Fault) -> Option<&'static str> {
     }
 }
 
+/// Returns what to do about a node that is down on the word of one peer.
+pub fn advice_on_sole_tester(index: usize, node: &NodeStatus) -> Option<String> {
+    let is_down = node.problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_)));
+    let tester = node.sole_tester.filter(|_| is_down)?;
+    Some(problems().sole_tester.fill([&with_article(&[index]), &with_article(&[tester])]))
+}
+
 /// Returns how many nodes may fail or, if none may, which ones are needed.
 pub fn margin(status: &Status) -> Option<String> {
     let text = texts();
@@ -141,7 +148,7 @@ pub fn margin(status: &Status) -> Option<String> {
     let are_all_down = are_all_gone && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_)));
     Some(match (status.may_fail()?, missing.is_empty()) {
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
-        (0, false) if are_all_down => text.next_stops.to_owned(),
+        (0, false) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
         (0, _) => with_needed(evidence().next_may_stop, status),
         (1, true) => text.one_may_fail.to_owned(),
         (spare, true) => text.may_fail.of(spare).number(spare as u64),
@@ -157,9 +164,9 @@ fn about_those_down(status: &Status) -> Option<String> {
 
     let down = down(status);
     if let [node] = down[..]
-        && let Some(tester) = status.nodes[node].sole_tester
+        && let Some(advice) = advice_on_sole_tester(node, &status.nodes[node])
     {
-        return Some(problems().sole_tester.fill([&with_article(&[node]), &with_article(&[tester])]));
+        return Some(advice);
     }
 
     let are_in_title = matches!(status.problems.first()?.fault, Fault::Down(_));

@@ -99,7 +99,7 @@ pub fn without(status: &Status, index: usize) -> Option<Remainder> {
     }
 
     Some(match status.without(index) {
-        Some(_) if status.missing().contains(&index) => Remainder::Unchanged,
+        _ if status.missing().contains(&index) && !status.indispensable().contains(&index) => Remainder::Unchanged,
         Some(left) => Remainder::Majority(left),
         None => Remainder::NoMajority,
     })

@@ -23,7 +23,7 @@ use crate::i18n::problems::problems;
 use crate::incidents::clock::ProblemClock;
 use crate::incidents::maintenance::MaintenanceStore;
 use crate::situation::condition::{appearance, problem_names};
-use crate::situation::sentence::advice;
+use crate::situation::sentence::{advice, advice_on_sole_tester};
 use crate::situation::store::SituationStore;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
@@ -146,7 +146,11 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
         Some(problem) => clock.since(problem).0 as f64,
         None => subject.api.wall_clock_ms(in_state_since.get()),
     });
-    let next_step = move || status.read().problems.iter().find_map(|problem| advice(problem.fault));
+    let next_step = move || {
+        let status = status.read();
+        let of_fault = status.problems.iter().find_map(|problem| advice(problem.fault));
+        advice_on_sole_tester(index.get(), &status).or(of_fault.map(str::to_owned))
+    };
     let since_words = Signal::derive(move || {
         let since_ms = since_ms.get();
         let passed = Duration::from_millis((subject.api.wall_clock_ms(subject.now.get()) - since_ms) as u64);
