@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use futures_util::future::join;
 use gloo_timers::future::sleep;
-use monitor::Status;
+use monitor::{Key, Status};
 
 use crate::api_service::endpoints::cluster::{Elected, NodeAnswer};
 use crate::api_service::failover::{Duration, Timestamp};
@@ -99,8 +99,10 @@ pub fn without(status: &Status, index: usize) -> Option<Remainder> {
     }
 
     Some(match status.without(index) {
-        _ if status.missing().contains(&index) && !status.indispensable().contains(&index) => Remainder::Unchanged,
+        Some(_) if status.missing().contains(&index) => Remainder::Unchanged,
         Some(left) => Remainder::Majority(left),
+        // A node that is merely silent may still vote.
+        None if status.problem(Key::CutOff(index)).is_some() => Remainder::Unchanged,
         None => Remainder::NoMajority,
     })
 }
