@@ -21,3 +21,11 @@ pub(crate) mod shared;
 pub mod store;
 pub(crate) mod topic;
 pub(crate) mod words;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Returns the position of each address in `urls`. Searching the list for each of a thousand nodes would block the page.
+pub(crate) fn positions_by_url(urls: &[Arc<str>]) -> BTreeMap<&str, usize> {
+    urls.iter().map(|url| &**url).zip(0..).collect()
+}

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use monitor::{Contact, Fault, Key, Problem, Sight, Status};
 
 use super::log::{AffectedPeriod, Incident, IncidentEnd};
+use super::positions_by_url;
 use super::topic::Topic;
 use crate::api_service::export::reason_word;
 use crate::api_service::failover::{Entry, JournalEvent, Timestamp};
@@ -54,7 +55,7 @@ impl Record {
         let before: Vec<Incident> = all.iter().filter(|one| one.is_open()).cloned().collect();
         let mut recorded = BTreeSet::new();
         if !before.is_empty() {
-            let positions = present.urls.iter().map(|url| &**url).zip(0..).collect();
+            let positions = positions_by_url(present.urls);
             for incident in all.iter_mut().filter(|one| one.is_open()) {
                 recorded.extend(self.review(incident, &positions, present));
             }

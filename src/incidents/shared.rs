@@ -1,6 +1,5 @@
 //! Loads the records of the gateways, and holds the history that follows from them.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,6 +9,7 @@ use leptos::task::spawn_local;
 use monitor::{Failures, Observation, Recorded};
 use status_record::{Event, History, Kind, Replica, Storage};
 
+use super::positions_by_url;
 use crate::api_service::browser::{StatusAnswer, gateway_status};
 use crate::api_service::{ApiService, Timestamp};
 use crate::config::topology;
@@ -98,7 +98,7 @@ impl SharedRecord {
         let history = self.history.read();
         let entries = history.as_ref()?.events.iter().map(|event| &event.entry);
         let of_gateways = topology::behind_gateway();
-        let positions: BTreeMap<&str, usize> = urls.iter().map(|url| &**url).zip(0..).collect();
+        let positions = positions_by_url(urls);
         let position = |node: &usize| positions.get(of_gateways.get(*node)?.as_str()).copied();
 
         let mut recorded = Recorded::default();

@@ -127,8 +127,7 @@ pub fn advice(fault: Fault) -> Option<&'static str> {
 
 /// Returns what to do about a node that is down on the word of one peer.
 pub fn advice_on_sole_tester(index: usize, node: &NodeStatus) -> Option<String> {
-    let is_down = node.problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_)));
-    let tester = node.sole_tester.filter(|_| is_down)?;
+    let tester = node.sole_tester.filter(|_| is_down(node))?;
     Some(problems().sole_tester.fill([&with_article(&[index]), &with_article(&[tester])]))
 }
 
@@ -263,7 +262,11 @@ fn way_to_resume(status: &Status) -> String {
 }
 
 fn down(status: &Status) -> Vec<usize> {
-    status.nodes_where(|node| node.problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_))))
+    status.nodes_where(is_down)
+}
+
+fn is_down(node: &NodeStatus) -> bool {
+    node.problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_)))
 }
 
 fn is_device_offline(status: &Status) -> bool {

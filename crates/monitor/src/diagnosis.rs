@@ -20,6 +20,8 @@ pub struct Diagnosis<'a> {
     fastest: Duration,
     /// When a node that answers last said that it follows a working leader.
     quorum_seen: Option<Timestamp>,
+    /// The pairs of running nodes of which one has failed to reach the other.
+    pub failing_links: BTreeSet<(usize, usize)>,
     pub size: usize,
     pub unlisted: usize,
 }
@@ -36,12 +38,14 @@ impl<'a> Diagnosis<'a> {
             members,
             fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
             quorum_seen: None,
+            failing_links: BTreeSet::new(),
             size: reports().map(|report| report.size).max().filter(|size| *size > 1).unwrap_or(listed),
             unlisted: reports().map(|report| report.unlisted).min().unwrap_or(0),
         };
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
         let quorum_seen = in_quorum.map(|node| diagnosis.claims[node].at).max();
         diagnosis.quorum_seen = quorum_seen;
+        diagnosis.failing_links = diagnosis.find_failing_links();
         diagnosis
     }
 
@@ -168,8 +172,7 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    /// Returns the pairs of running nodes of which one has failed to reach the other.
-    pub fn cut_links(&self) -> BTreeSet<(usize, usize)> {
+    fn find_failing_links(&self) -> BTreeSet<(usize, usize)> {
         let mut links = BTreeSet::new();
         for from in self.witnesses().filter(|node| self.members[*node]) {
             for test in self.nodes[from].tests().iter().filter(|test| test.is_own && test.passed == Some(false)) {

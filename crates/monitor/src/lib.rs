@@ -39,5 +39,5 @@ pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Re
 pub use pace::{Attention, Pace};
 pub use policy::RECONNECTS_WITHIN;
 pub use problem::{Fault, Key, Problem, Subject};
-pub use status::{Bookings, Contact, Leader, NodeStatus, Status, majority};
+pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};
 pub use streak::{Failures, Streak};

@@ -220,7 +220,7 @@ impl Monitor {
             pace,
             size: diagnosis.size,
             unlisted: diagnosis.unlisted,
-            failing_links: diagnosis.cut_links(),
+            failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),
             is_complete: now.since(self.sighted) >= OPENS_WITHIN,
         }

@@ -88,6 +88,16 @@ impl NodeStatus {
     }
 }
 
+/// What remains of the majority after a node is stopped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Remainder {
+    /// The majority remains, and this many further nodes may fail.
+    Majority(usize),
+    NoMajority,
+    /// The node does not count towards the majority now, so stopping it has no effect.
+    Unchanged,
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Status {
     pub nodes: Vec<NodeStatus>,
@@ -198,6 +208,21 @@ impl Status {
         };
         let addresses: Vec<usize> = (0..self.nodes.len()).filter(|other| machine(*other) == machine(node)).collect();
         self.tolerance(&addresses)
+    }
+
+    /// Returns what remains after `node` is stopped; `None` while this is unknown, or bookings have stopped anyway.
+    pub fn remainder(&self, node: usize) -> Option<Remainder> {
+        if !self.is_checked() || self.is_stopped() {
+            return None;
+        }
+
+        Some(match self.without(node) {
+            Some(_) if self.missing().contains(&node) => Remainder::Unchanged,
+            Some(left) => Remainder::Majority(left),
+            // A node that is merely silent may still vote.
+            None if self.problem(Key::CutOff(node)).is_some() => Remainder::Unchanged,
+            None => Remainder::NoMajority,
+        })
     }
 
     /// Returns the running nodes that bookings may need.

@@ -85,7 +85,7 @@ impl Tracks {
 
     /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.
     pub fn update_links(&mut self, diagnosis: &Diagnosis<'_>, is_opening: bool, now: Timestamp) {
-        let failing = diagnosis.cut_links();
+        let failing = &diagnosis.failing_links;
         let is_own_problem = |link: &(usize, usize)| {
             let mut ends = [link.0, link.1].into_iter();
             let is_cut_off = |node: usize| self.nodes[node].cut_off.is_found();

@@ -104,8 +104,10 @@ impl Driver {
                 self.ask_if_due(Duration::ZERO);
             });
         });
-        Effect::new(move |_| self.handle(vec![self.record.observation(self.watch.api)]));
-        Effect::new(move |_| self.handle(vec![Observation::Recorded(self.record.lasting(&untrack(|| store.urls())))]));
+        Effect::new(move |_| {
+            let lasting = self.record.lasting(&untrack(|| store.urls()));
+            self.handle(vec![self.record.observation(self.watch.api), Observation::Recorded(lasting)]);
+        });
         Effect::watch(move || situation.refreshed.track(), move |(), _, _| self.ask_all(), false);
 
         let tick = move || {

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use futures_util::future::join;
 use gloo_timers::future::sleep;
-use monitor::{Key, Status};
 
 use crate::api_service::endpoints::cluster::{Elected, NodeAnswer};
 use crate::api_service::failover::{Duration, Timestamp};
@@ -78,32 +77,6 @@ pub fn successor(
         let mut reasons = others().filter_map(refused);
         let first = reasons.next().unwrap_or(Refusal::Silent);
         std::iter::once(first).chain(reasons).find(|reason| *reason == Refusal::AtRisk).unwrap_or(first)
-    })
-}
-
-/// What remains of the majority after a node is stopped.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Remainder {
-    /// The majority remains, and this many further nodes may fail.
-    Majority(usize),
-    NoMajority,
-    /// The node does not count towards the majority now, so stopping it has no effect.
-    Unchanged,
-}
-
-/// Returns what remains after the node at `index` is stopped; `None` while this is unknown.
-pub fn without(status: &Status, index: usize) -> Option<Remainder> {
-    // Once bookings have stopped, stopping another node changes nothing about it.
-    if !status.is_checked() || status.is_stopped() {
-        return None;
-    }
-
-    Some(match status.without(index) {
-        Some(_) if status.missing().contains(&index) => Remainder::Unchanged,
-        Some(left) => Remainder::Majority(left),
-        // A node that is merely silent may still vote.
-        None if status.problem(Key::CutOff(index)).is_some() => Remainder::Unchanged,
-        None => Remainder::NoMajority,
     })
 }
 

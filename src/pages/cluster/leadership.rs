@@ -2,8 +2,9 @@
 //! are displayed before the change, and its duration afterwards.
 
 use leptos::prelude::*;
+use monitor::Remainder;
 
-use super::elect::{Change, Refusal, Remainder, elect, refusal, successor, without};
+use super::elect::{Change, Refusal, elect, refusal, successor};
 use crate::api_service::endpoints::cluster::NodeAnswer;
 use crate::api_service::failover::Duration;
 use crate::api_service::{ApiError, ApiService};
@@ -169,7 +170,7 @@ fn row(control: LeadershipControl, index: usize) -> impl IntoView {
     let leads = Memo::new(move |_| watch.matrix().with(OpinionMatrix::leader) == Some(index));
     let is_busy = move || transfers.is_pending(&index.to_string());
     let why = move || refused.get().filter(|_| !is_busy()).map(|refusal| reason(cluster(), refusal));
-    let left = Memo::new(move |_| without(&watch.situation.status.read(), index));
+    let left = Memo::new(move |_| watch.situation.status.read().remainder(index));
     let reason_id = format!("elect-refusal-{index}");
     view! {
         <li class="lever">
@@ -285,7 +286,7 @@ fn question(control: LeadershipControl) -> impl IntoView {
         }
     };
     let relieved = move |index: usize| {
-        let left = without(&watch.situation.status.read(), index);
+        let left = watch.situation.status.read().remainder(index);
         left.map(remainder).into_iter().chain([cluster().relieved_by.sentence([&target()])])
     };
     let cost = move || {

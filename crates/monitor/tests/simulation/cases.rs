@@ -1,7 +1,7 @@
 //! Situations in which caution alone is not enough. Three nodes, of which node 0 leads.
 
 use failover::{Duration, Timestamp};
-use monitor::{Bookings, Fault, Key, Recorded, Sight, Streak};
+use monitor::{Bookings, Fault, Key, Recorded, Remainder, Sight, Streak};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{self, *};
@@ -62,7 +62,10 @@ fn only_the_node_that_connects_the_others_is_indispensable() {
 
 #[test]
 fn an_unreachable_node_is_needed_in_place_of_one_that_is_cut_off() {
-    assert_eq!(with(&[(2, Isolated), (1, Hidden)]).status().indispensable(), [0, 1]);
+    let page = with(&[(2, Isolated), (1, Hidden)]);
+    assert_eq!(page.status().indispensable(), [0, 1]);
+    assert_eq!(page.status().remainder(1), Some(Remainder::NoMajority));
+    assert_eq!(page.status().remainder(2), Some(Remainder::Unchanged));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! What holds for any three faults, once the monitor has had time to settle.
 
 use failover::Timestamp;
-use monitor::{Bookings, Fault, Key, Problem, Sight};
+use monitor::{Bookings, Fault, Key, Problem, Remainder, Sight};
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 
@@ -127,6 +127,11 @@ fn what_is_called_spare_can_be_stopped(page: &Page, story: &Story) -> Verdict {
         if count <= may_fail || stopped().any(|node| without[node] >= Some(count - 1)) {
             prop_assert!(page.cluster.books_without(stopped().chain(out.clone())), "2: {set:b} {:?}", status.problems);
         }
+    }
+
+    for node in page.cluster.nodes().filter(|node| status.remainder(*node) == Some(Remainder::Unchanged)) {
+        let is_needed = page.cluster.books_without([]) && !page.cluster.books_without([node]);
+        prop_assert!(!is_needed, "2: {node} is needed {:?}", status.problems);
     }
     Ok(())
 }

@@ -1,6 +1,5 @@
 //! The wording of incidents: what happened, and what travellers noticed. Pure functions.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::api_service::failover::Duration;
@@ -11,6 +10,7 @@ use crate::i18n::problems::problems;
 use crate::i18n::record::record;
 use crate::incidents::list::{Impact, Listed};
 use crate::incidents::log::{Incident, IncidentEnd, IncidentKind};
+use crate::incidents::positions_by_url;
 use crate::incidents::topic::Topic;
 use crate::incidents::words::{lasted, matter};
 use crate::situation::words::{hosts, with_article};
@@ -22,8 +22,7 @@ pub fn indexes(incident: &Incident, urls: &[Arc<str>]) -> String {
 }
 
 fn positions(incident: &Incident, urls: &[Arc<str>]) -> Vec<usize> {
-    // Searching the list for each of a thousand nodes would block the page.
-    let positions: BTreeMap<&str, usize> = urls.iter().map(|url| &**url).zip(0..).collect();
+    let positions = positions_by_url(urls);
     incident.nodes.iter().filter_map(|node| positions.get(node.as_str()).copied()).collect()
 }
 
