@@ -77,17 +77,19 @@ async fn requests_generated_from_the_contract_are_answered_as_it_says() {
     for name in ["schemathesis.toml", "hooks.py"] {
         std::fs::copy(root.join("tests/openapi").join(name), folder.path().join(name)).unwrap();
     }
-    // Performance tests come last, because they load the node. Each run includes operations with links, which
-    // Schemathesis requires for its sequences of requests.
-    for (account, tags) in [
-        ("user", &["accounts", "reservations"][..]),
-        ("provider", &["vehicles", "reservations"]),
-        ("admin", &["reservations", "cluster", "measurements", "administration", "performance tests"]),
+    // Sequences of requests ("stateful") need operations with links. Performance tests have a run of their own at the end,
+    // because under their load other writes time out.
+    let (all, single) = ("examples,coverage,fuzzing,stateful", "examples,coverage,fuzzing");
+    for (account, tags, phases) in [
+        ("user", &["accounts", "reservations"][..], all),
+        ("provider", &["vehicles", "reservations"], all),
+        ("admin", &["reservations", "cluster", "measurements", "administration"], all),
+        ("admin", &["performance tests"], single),
     ] {
         let token = login(&cluster, 0, account).await.token.unwrap();
         let mut command = Command::new("schemathesis");
         command.arg("run").arg(root.join("docs/openapi.yaml")).args(["--url", &cluster.url(0)]);
-        command.args(tags.iter().flat_map(|tag| ["--include-tag", tag]));
+        command.args(tags.iter().flat_map(|tag| ["--include-tag", tag])).args(["--phases", phases]);
         let status = command.env("VCUBE_TOKEN", token).current_dir(&folder).status().expect("schemathesis is on PATH");
         assert!(status.success(), "as {account}: see the report above");
     }

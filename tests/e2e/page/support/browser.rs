@@ -13,6 +13,8 @@ use crate::support::engine::Engine;
 /// Maximum time to wait for a condition. This is far more than necessary, because two cores run a browser, three
 /// nodes and the test.
 const TIMEOUT: Duration = Duration::from_secs(20);
+/// Firefox builds a profile when it starts, and several may do so at once.
+const START_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The interval between two checks of a condition.
 const PAUSE: Duration = Duration::from_millis(50);
@@ -378,16 +380,16 @@ fn truthy(value: &Value) -> bool {
 
 /// Connects to the driver, which needs a moment before it listens.
 async fn connect(port: u16, capabilities: &serde_json::Map<String, Value>) -> Client {
-    let deadline = Instant::now() + TIMEOUT;
+    let deadline = Instant::now() + START_TIMEOUT;
     let address = format!("http://127.0.0.1:{port}");
     loop {
         let mut builder = ClientBuilder::new(HttpConnector::new());
         // WebKitWebDriver never answers if the browser exits immediately.
-        match tokio::time::timeout(TIMEOUT, builder.capabilities(capabilities.clone()).connect(&address)).await {
+        match tokio::time::timeout(START_TIMEOUT, builder.capabilities(capabilities.clone()).connect(&address)).await {
             Ok(Ok(client)) => return client,
-            Ok(Err(error)) if Instant::now() > deadline => panic!("no browser within {TIMEOUT:?}: {error}"),
+            Ok(Err(error)) if Instant::now() > deadline => panic!("no browser within {START_TIMEOUT:?}: {error}"),
             Ok(Err(_)) => tokio::time::sleep(PAUSE).await,
-            Err(_) => panic!("the browser did not start within {TIMEOUT:?}"),
+            Err(_) => panic!("the browser did not start within {START_TIMEOUT:?}"),
         }
     }
 }
