@@ -223,7 +223,7 @@ fn trunk() -> CargoTool {
         // The default features provide TLS and a check for new versions, which are not needed with `--offline`.
         bare: true,
         optimised: &[],
-        cost: Cost { crates: 368, seconds: 600, last: "trunk", last_seconds: 30 },
+        cost: Cost { crates: 368, seconds: 530, last: "trunk", last_seconds: 30 },
     }
 }
 
