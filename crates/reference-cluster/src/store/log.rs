@@ -67,10 +67,13 @@ fn remove(database: &Database, range: (Bound<u64>, Bound<u64>), purged: Option<&
     let mut removed = 0;
     {
         let mut table = write.open_table(LOG)?;
-        table.retain_in::<u64, _>(range, |_, _| {
+        // `retain_in` would copy pages for every entry, which multiplies the size of the file while all writes wait.
+        let indexes: Result<Vec<u64>, _> =
+            table.range::<u64>(range)?.map(|row| row.map(|(index, _)| index.value())).collect();
+        for index in indexes? {
+            table.remove(index)?;
             removed += 1;
-            false
-        })?;
+        }
         if let Some(json) = purged {
             write.open_table(META)?.insert(PURGED, json)?;
         }
@@ -174,5 +177,26 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             self.meters.compacted(removed);
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn removing_half_of_the_log_keeps_the_rest_and_does_not_multiply_the_size_of_the_file() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let size = || file.as_file().metadata().unwrap().len();
+        let database = Database::create(file.path()).unwrap();
+        let rows: Vec<_> = (0..5_000).map(|index| (index, vec![1; 500])).collect();
+        insert(&database, &rows).unwrap();
+        let before = size();
+
+        assert_eq!(remove(&database, (Bound::Unbounded, Bound::Included(2_499)), None).unwrap(), 2_500);
+
+        let table = database.begin_read().unwrap().open_table(LOG).unwrap();
+        assert!(table.iter().unwrap().map(|row| row.unwrap().0.value()).eq(2_500..5_000));
+        assert!(size() <= 2 * before, "from {before} to {} bytes", size());
     }
 }
