@@ -63,6 +63,8 @@ impl Backend {
         let log = Path::new(env!("CARGO_TARGET_TMPDIR")).join("spring.log");
         let mut process = Command::new("java")
             .args(SHORT_LIVED)
+            // Java ignores TMPDIR, the folder that is removed after each test.
+            .arg(format!("-Djava.io.tmpdir={}", std::env::temp_dir().display()))
             // Spring 4 defines classes in a way that newer versions of Java allow only on request.
             .args(["-Xmx192m", "--add-opens", "java.base/java.lang=ALL-UNNAMED", "-cp"])
             .arg(format!("{}:{}", classes().display(), libraries()))
