@@ -401,7 +401,7 @@ impl Runner<'_> {
         } else if suite == Suite::Demo {
             command.env(demo::NODE_VARIABLE, cluster_process::program(self.workspace));
         }
-        let is_alone = suite.is_of_pages() && ALONE.iter().any(|tests| name.starts_with(tests));
+        let is_alone = ALONE.iter().any(|tests| name.starts_with(tests));
         let limit = if self.options.long || suite == Suite::Demo { LONG_LIMIT } else { LIMIT };
         Test { suite, name: format!("{} {} {name}", program.package, program.name), command, is_alone, limit }
     }

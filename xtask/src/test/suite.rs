@@ -50,9 +50,10 @@ pub const OF_RELEASES: [&str; 4] = [
 /// The page tests that need other servers, by the beginnings of their names, and their suites.
 pub const OF_SERVERS: [(&str, Suite); 2] =
     [("backends::spring::", Suite::Spring), ("deployment::proxies::", Suite::Proxies)];
-/// The page tests that run alone, by the beginnings of their names: those with a thousand nodes or with constant load,
+/// The tests that run alone, by the beginnings of their names: those with a thousand nodes or with constant load,
 /// and those in which a busy machine would hide which node is slow.
-pub const ALONE: [&str; 6] = [
+pub const ALONE: [&str; 7] = [
+    "openapi::performance_tests_generated",
     "research::observer::when_the_majority",
     "failover::scale::",
     "failover::endurance::",

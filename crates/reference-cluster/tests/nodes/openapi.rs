@@ -8,7 +8,7 @@ use std::process::Command;
 
 use reference_cluster::performance::config::{WantedSubscriptions, WantedTest};
 use reference_cluster::wire::{AccountChange, VehicleDraft};
-use reference_cluster::{EventStream, ROUTES};
+use reference_cluster::{Cluster, EventStream, ROUTES};
 use reqwest::Method;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
@@ -67,30 +67,41 @@ fn what_the_contract_does_not_require_may_be_missing_or_null_in_requests() {
     assert_optional::<WantedTest>(&schemas["TestConfiguration"]);
 }
 
-#[tokio::test]
-#[ignore = "takes minutes and needs Schemathesis: `cargo xtask test --long` runs it"]
-async fn requests_generated_from_the_contract_are_answered_as_it_says() {
+/// Runs Schemathesis as `account` on the operations that have one of the `tags`.
+async fn assert_conforms(cluster: &Cluster, account: &str, tags: &[&str], phases: &str) {
     let root = std::path::Path::new("../..").canonicalize().unwrap();
-    let cluster = steady_cluster(1).await;
     // Schemathesis reads its configuration from the working folder, and writes there.
     let folder = tempfile::tempdir().unwrap();
     for name in ["schemathesis.toml", "hooks.py"] {
         std::fs::copy(root.join("tests/openapi").join(name), folder.path().join(name)).unwrap();
     }
-    // Sequences of requests ("stateful") need operations with links. Performance tests have a run of their own at the end,
-    // because under their load other writes time out.
-    let (all, single) = ("examples,coverage,fuzzing,stateful", "examples,coverage,fuzzing");
-    for (account, tags, phases) in [
-        ("user", &["accounts", "reservations"][..], all),
-        ("provider", &["vehicles", "reservations"], all),
-        ("admin", &["reservations", "cluster", "measurements", "administration"], all),
-        ("admin", &["performance tests"], single),
+
+    let token = login(cluster, 0, account).await.token.unwrap();
+    let mut command = Command::new("schemathesis");
+    command.arg("run").arg(root.join("docs/openapi.yaml")).args(["--url", &cluster.url(0)]);
+    command.args(tags.iter().flat_map(|tag| ["--include-tag", tag])).args(["--phases", phases]);
+    let status = command.env("VCUBE_TOKEN", token).current_dir(&folder).status().expect("schemathesis is on PATH");
+    assert!(status.success(), "as {account}: see the report above");
+}
+
+#[tokio::test]
+#[ignore = "takes minutes and needs Schemathesis: `cargo xtask test --long` runs it"]
+async fn requests_generated_from_the_contract_are_answered_as_it_says() {
+    let cluster = steady_cluster(1).await;
+    for (account, tags) in [
+        ("user", &["accounts", "reservations"][..]),
+        ("provider", &["vehicles", "reservations"]),
+        ("admin", &["reservations", "cluster", "measurements", "administration"]),
     ] {
-        let token = login(&cluster, 0, account).await.token.unwrap();
-        let mut command = Command::new("schemathesis");
-        command.arg("run").arg(root.join("docs/openapi.yaml")).args(["--url", &cluster.url(0)]);
-        command.args(tags.iter().flat_map(|tag| ["--include-tag", tag])).args(["--phases", phases]);
-        let status = command.env("VCUBE_TOKEN", token).current_dir(&folder).status().expect("schemathesis is on PATH");
-        assert!(status.success(), "as {account}: see the report above");
+        assert_conforms(&cluster, account, tags, "examples,coverage,fuzzing,stateful").await;
     }
+}
+
+/// This one runs alone: it starts the highest load, under which a node on a busy machine answers writes with 504.
+#[tokio::test]
+#[ignore = "takes a minute and needs Schemathesis: `cargo xtask test --long` runs it"]
+async fn performance_tests_generated_from_the_contract_are_answered_as_it_says() {
+    let cluster = steady_cluster(1).await;
+    // Sequences of requests ("stateful") need operations with links, and these have none.
+    assert_conforms(&cluster, "admin", &["performance tests"], "examples,coverage,fuzzing").await;
 }
