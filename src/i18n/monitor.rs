@@ -40,7 +40,7 @@ texts! {
         being_checked = "contrôle en cours", "checking";
         /// A healthy node without enough others to take bookings.
         alone = "sain, isolé", "healthy, alone";
-        unreachable = "injoignable", "cannot be reached";
+        unreachable = "aucune connexion", "no connection";
 
         healthy = "sain", "healthy";
         suspect = "suspect", "suspect";

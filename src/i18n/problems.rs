@@ -26,6 +26,10 @@ texts! {
         unconfirmed = "Rien ne confirme que l’on peut réserver.", "Bookings cannot be confirmed.";
         /// Values: how many nodes answer, and how many there are.
         answering: Template<2> = t("Nœuds qui répondent\u{a0}: {0}/{1}."), t("{0} of {1} nodes answer.");
+        /// Values: how many nodes are healthy or coming back, and how many there are.
+        working: Counted<2> =
+            Counted { one: t("Nœuds en état de marche\u{a0}: {0}/{1}."), many: t("Nœuds en état de marche\u{a0}: {0}/{1}.") },
+            Counted { one: t("{0} of {1} nodes is working."), many: t("{0} of {1} nodes are working.") };
         untold = "Ils n’indiquent pas si l’on peut réserver.", "They do not report whether bookings are possible.";
         no_margin = "Ils n’indiquent pas combien peuvent tomber en panne.", "They do not report how many may fail.";
         /// Value: a number of nodes.
@@ -35,6 +39,9 @@ texts! {
         start_all =
             "Démarrez ceux qui sont arrêtés\u{a0}: les réservations reprendront avec la majorité, et rien n’est perdu.",
             "Start those that have stopped: bookings resume with the majority, and nothing is lost.";
+        awaits_election =
+            "Une majorité est revenue\u{a0}: attendez qu’elle élise un leader. Rien n’est perdu.",
+            "A majority is back: wait for it to elect a leader. Nothing is lost.";
         sole_tester: Template<2> =
             t("Démarrez {0}. S’il tourne déjà, vérifiez sa liaison avec {1}, le seul à le tester."),
             t("Start {0}. If it is running, check its link to {1}, which alone tests it.");
@@ -59,6 +66,7 @@ texts! {
         row_by_gateway = "injoignable par la passerelle", "unreachable for the gateway";
         row_twice = "listé deux fois", "listed twice";
         why_leaving = "attend que les autres prennent le relais", "waiting for the others to take over";
+        why_unconfirmed = "attend que les réservations soient confirmées", "waiting until bookings can be confirmed";
 
         /// Incidents and alerts that have ended.
         was_lagging: Template<1> = t("{0} était en retard"), t("{0} was lagging behind");

@@ -216,9 +216,10 @@ fn judge_impact(all: &mut [Listed]) {
     let offline = times(&[Topic::Network]);
 
     for one in all {
-        let has_gap = one.incident.end == Some(IncidentEnd::FoundWell)
-            || unwatched.overlaps(one.span())
-            || (!one.is_shared() && offline.overlaps(one.span()));
+        // The end of a cut may be hidden behind a dead node while everything else is watched.
+        let has_ended_in_gap = one.incident.end == Some(IncidentEnd::FoundWell) && one.topic != Topic::LinkCut;
+        let has_gap =
+            has_ended_in_gap || unwatched.overlaps(one.span()) || (!one.is_shared() && offline.overlaps(one.span()));
         one.impact = match one.topic {
             Topic::Network | Topic::Unwatched => Impact::Unsaid,
             _ if has_gap => Impact::PartlyWatched,

@@ -11,6 +11,7 @@ use super::episodes::Subject;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::maintenance::{Absence, Absences, Progress};
 use crate::api_service::failover::NodeState;
+use crate::config::topology;
 use crate::situation::store::SituationStore;
 use crate::store::cluster::ClusterStore;
 
@@ -80,7 +81,30 @@ impl MaintenanceStore {
     }
 
     /// Takes over what the cluster has said.
-    pub fn take(self, said: Absences) {
+    pub fn take(self, api: ApiService, mut said: Absences) {
+        if self.said.is_disposed() {
+            return;
+        }
+
+        // The client learns of a return only with its next check. Until then, the node must not seem to be leaving.
+        let is_by_file = |index: &usize| {
+            self.cluster.node(*index).is_some_and(|node| topology::in_maintenance(api).contains(&node.url))
+        };
+        let still_out = || self.cluster.out_of_service().into_iter().filter(|index| !is_by_file(index));
+        for before in untrack(|| still_out().filter_map(|index| self.absence_of(index)).collect::<Vec<_>>()) {
+            if said.nodes.iter().all(|absence| absence.node_id != before.node_id) {
+                said.nodes.push(Absence::returning(before.node_id));
+            }
+        }
+        self.set(said);
+    }
+
+    /// Forgets what the cluster has said, because it cannot be asked.
+    pub fn forget(self) {
+        self.set(Absences::default());
+    }
+
+    fn set(self, said: Absences) {
         if self.said.try_with_untracked(|known| *known != said) == Some(true) {
             self.said.set(said);
         }
@@ -94,7 +118,7 @@ impl MaintenanceStore {
     /// Keeps the record until the current owner is cleaned up.
     pub fn record(self, api: ApiService) {
         let Self { cluster, .. } = self;
-        on_cleanup(move || self.take(Absences::default()));
+        on_cleanup(move || self.forget());
         let episodes = expect_context::<EpisodeStore>();
         let subjects = move || cluster.urls().into_iter().map(|url| Subject::Maintenance(url.to_string())).enumerate();
         let observe = move || {

@@ -5,7 +5,6 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 
 use crate::api_service::ApiService;
-use crate::api_service::endpoints::maintenance::Absences;
 use crate::components::cluster_view::{LostGateways, use_watch};
 use crate::config::load::problems_on_host;
 use crate::data::{Freshness, Query};
@@ -65,8 +64,8 @@ fn follow_maintenance(api: ApiService) {
             let said = untrack(|| Query::new(|api| api.absences()).every(ASK_EVERY).start());
             Effect::new(move |_| match said.request().freshness().get() {
                 Freshness::Loading => {}
-                Freshness::Ready => store.take(said.value().get().unwrap_or_default()),
-                Freshness::Stale | Freshness::Error => store.take(Absences::default()),
+                Freshness::Ready => store.take(api, said.value().get().unwrap_or_default()),
+                Freshness::Stale | Freshness::Error => store.forget(),
             });
         }
     });

@@ -54,7 +54,7 @@ impl Kind {
             Contact::Lost | Contact::Doubtful | Contact::Irregular => Self::Degraded,
             Contact::Returning => Self::Recovering,
             Contact::Unchecked => Self::Checking,
-            Contact::Steady if status.reports_quorum && status.bookings == Bookings::Unknown => Self::Checking,
+            Contact::Steady if status.are_bookings_in_doubt() => Self::Checking,
             Contact::Steady => Self::Ok,
         });
         let is_in_doubt = status.missing().iter().any(|node| status.nodes[*node].maintenance.is_none());

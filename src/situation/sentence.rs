@@ -50,6 +50,10 @@ pub fn tally(status: &Status) -> String {
     if !status.reports_quorum {
         return problems().answering.fill([&count(status.answering()), &total]);
     }
+    // What is said next about failures counts the nodes that are coming back too.
+    if status.working() > status.healthy() {
+        return problems().working.of(status.working()).fill([&count(status.working()), &total]);
+    }
 
     texts().healthy.of(status.healthy()).fill([&count(status.healthy()), &total])
 }
@@ -244,6 +248,9 @@ fn way_to_resume(status: &Status) -> String {
     }
     if status.problem(Key::Stopped).is_some_and(|stop| stop.clearing_since.is_some()) {
         return text.resuming.to_owned();
+    }
+    if status.awaits_election {
+        return problems().awaits_election.to_owned();
     }
 
     let lost = status.nodes_where(|node| node.contact == Contact::Lost).len();

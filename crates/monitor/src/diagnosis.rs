@@ -215,11 +215,16 @@ impl<'a> Diagnosis<'a> {
         })
     }
 
+    /// Returns whether a majority of the nodes runs, whatever the state of their links.
+    pub fn has_majority(&self) -> bool {
+        let running = (0..self.nodes.len()).filter(|node| self.members[*node] && self.is_running(*node)).count();
+        running + self.unlisted >= majority(self.size)
+    }
+
     /// Returns whether bookings have stopped. `serves` says whether a node that answers serves calls.
     pub fn stop(&self, serves: impl Fn(usize) -> bool) -> Finding {
         let members = || (0..self.nodes.len()).filter(|node| self.members[*node]);
-        let running = members().filter(|node| self.is_running(*node)).count() + self.unlisted;
-        let has_majority = running >= majority(self.size);
+        let has_majority = self.has_majority();
         let is_silent_about_quorum = |node: usize| self.claims[node].quorum.is_none();
         let entrances = || self.witnesses().filter(|node| serves(*node));
 

@@ -101,12 +101,16 @@ impl Evidence {
         let Some(facts) = &self.facts else { return Contact::Unchecked };
         let is_outdated = facts.check.map_or(Timestamp::ZERO, |check| check.at) < self.valid_from;
         let answers_late = !facts.is_refused() && self.served.is_some_and(|(_, took)| took >= SLOW_FROM);
+        let has_failed_since = facts.check.is_some_and(|check| check.result.is_err() && check.at > self.contact_since);
+        let has_woken = self.contact == Contact::Irregular && self.served.is_some() && !has_failed_since;
         match facts.state {
             _ if is_outdated => Contact::Unchecked,
             NodeState::Unknown => Contact::Unchecked,
             NodeState::Healthy => Contact::Steady,
             NodeState::Recovering => Contact::Returning,
             _ if facts.is_avoided_for_calls || answers_late => Contact::Irregular,
+            // A frozen node answers what has waited before it passes its checks. It is not lost a second time in between.
+            _ if has_woken => Contact::Irregular,
             NodeState::Suspect if self.served.is_some_and(|(at, _)| at > facts.since) => Contact::Irregular,
             // "Reset" makes a failed node suspect, which does not bring it back.
             _ if self.contact == Contact::Lost => Contact::Lost,
@@ -236,5 +240,35 @@ impl Evidence {
             Some((since, count)) if count >= FAILED_REQUESTS && facts.reported_at > Some(since) => Some(true),
             Some(_) => None,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use failover::FailureReason;
+
+    use super::*;
+
+    #[test]
+    fn a_frozen_node_that_wakes_is_lost_again_only_if_a_further_check_fails() {
+        let second = |second: u64| Timestamp::from_millis(second * 1_000);
+        let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
+        let mut time_out = |evidence: &mut Evidence, at| {
+            facts.record_check(Err(FailureReason::TimedOut), second(at - 3), second(at));
+            evidence.learn(facts);
+            evidence.review_contact(second(at));
+        };
+        time_out(&mut evidence, 4);
+        time_out(&mut evidence, 7);
+        assert_eq!(evidence.contact(), Contact::Lost);
+
+        for (at, took_ms) in [(8, 900), (9, 5)] {
+            evidence.hear(Reply::Unsupported, Duration::from_millis(took_ms), true, second(at));
+            evidence.review_contact(second(at));
+        }
+        assert_eq!((evidence.contact(), evidence.outages()), (Contact::Irregular, 1));
+
+        time_out(&mut evidence, 13);
+        assert_eq!((evidence.contact(), evidence.outages()), (Contact::Lost, 2));
     }
 }

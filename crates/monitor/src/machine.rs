@@ -5,8 +5,8 @@ use failover::{Maintenance, Timestamp};
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::policy::{
-    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, FIRST_LOOK, OPENS_WITHIN,
-    PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
+    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FIRST_LOOK,
+    OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
 };
 use crate::problem::{Finding, Track};
 use crate::status::majority;
@@ -28,6 +28,8 @@ pub struct Monitor {
     /// The highest commit index so far, and when it was last seen to grow.
     committed: Option<u64>,
     progressed: Option<Timestamp>,
+    /// When too many nodes were last seen to be lost for a majority.
+    lacked_majority: Option<Timestamp>,
     status: Status,
 }
 
@@ -44,6 +46,7 @@ impl Monitor {
             handled: now,
             committed: None,
             progressed: None,
+            lacked_majority: None,
             status: Status::default(),
         }
     }
@@ -127,6 +130,7 @@ impl Monitor {
             self.tracks.stopped.update(Key::Stopped, stop, now);
         }
         if matches!(stop, Finding::Certain(_)) {
+            self.lacked_majority = Some(now);
             self.tracks.stopped.backdate(self.evidence.iter().filter_map(|node| node.fell_silent(now)).max());
         }
 
@@ -207,6 +211,7 @@ impl Monitor {
             Finding::Present(_) | Finding::Certain(_) => false,
         };
 
+        let has_just_returned = self.lacked_majority.is_some_and(|at| now.since(at) < ELECTS_WITHIN);
         let repeated = self.evidence.iter().filter_map(|node| node.facts()?.same_as).count();
         Status {
             total: nodes.len() - repeated,
@@ -214,6 +219,7 @@ impl Monitor {
             problems,
             bookings,
             can_serve,
+            awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
             leader: diagnosis.leader().map(|leader| Leader { leads: leader.leads && !is_stopped, ..leader }),
             sight: self.sight,
@@ -304,6 +310,7 @@ impl Monitor {
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
             is_member: diagnosis.is_member(node),
+            runs: diagnosis.is_running(node) || tracks.is_unreachable(),
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),
             undecided: undecided(tracks.keyed(node)),
             is_dependable: diagnosis.is_member(node)

@@ -46,6 +46,8 @@ pub const ASLEEP_AFTER: Duration = secs(90);
 pub const SILENT_FOR: Duration = secs(2);
 /// What follows from a node's silence is dated from its beginning, if it is found within this time.
 pub const SILENCE_SHOWS_WITHIN: Duration = secs(10);
+/// A majority that has returned needs this time to reconnect and to elect a leader.
+pub const ELECTS_WITHIN: Duration = secs(5);
 /// A peer's test says something about a change only if it ended this much later.
 pub const TEST_TAKES: Duration = secs(1);
 /// What a peer has heard from others lags behind until they have failed three tests.

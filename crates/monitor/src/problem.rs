@@ -231,7 +231,12 @@ impl Track {
     }
 
     pub fn problem(&self) -> Option<Problem> {
-        self.found.filter(|_| self.is_active)
+        let mut problem = self.found.filter(|_| self.is_active)?;
+        // The peers of a node that returns reach it a moment before the observer does, which is no fault of the network.
+        if matches!(problem.recorded_as, Fault::Down(_)) {
+            problem.fault = problem.recorded_as;
+        }
+        Some(problem)
     }
 
     /// Returns the fault that the record has.

@@ -73,6 +73,8 @@ pub struct NodeStatus {
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.
     pub sole_tester: Option<usize>,
     pub(crate) is_member: bool,
+    /// It answers the observer or its peers.
+    pub(crate) runs: bool,
     /// It runs and is not cut off, so the present majority may rest on it.
     pub(crate) votes: bool,
     /// A majority can count on it, now and after a further failure.
@@ -83,8 +85,14 @@ pub struct NodeStatus {
 
 impl NodeStatus {
     pub fn is_healthy(&self) -> bool {
+        self.works() && self.contact == Contact::Steady
+    }
+
+    /// Returns whether it is healthy, or will be once it has been observed for a while.
+    fn works(&self) -> bool {
         let is_about_address = |problem: &Problem| matches!(problem.key, Key::Misconfigured(_));
-        self.votes && self.contact == Contact::Steady && self.problems.iter().all(is_about_address)
+        let answers_well = matches!(self.contact, Contact::Returning | Contact::Steady);
+        self.votes && answers_well && self.problems.iter().all(is_about_address)
     }
 }
 
@@ -106,6 +114,8 @@ pub struct Status {
     pub bookings: Bookings,
     /// The checks show no reason against a booking at this moment. No hold time applies, and no client can change it.
     pub can_serve: bool,
+    /// Bookings have stopped, but a majority has just returned and has not had the time to elect a leader.
+    pub awaits_election: bool,
     /// The nodes say whether they have a majority. Otherwise it is only known that they answer.
     pub reports_quorum: bool,
     pub leader: Option<Leader>,
@@ -138,8 +148,11 @@ impl Status {
             Subject::Cluster => self.undecided.contains(&key),
             // A cut may last behind the graver problem of one of its ends.
             Subject::Link(one, other) => {
-                let votes = |node: usize| self.nodes.get(node).is_some_and(|node| node.votes);
-                self.undecided.contains(&key) || !votes(one) || !votes(other)
+                let runs = |node: usize| self.nodes.get(node).is_some_and(|node| node.runs);
+                self.undecided.contains(&key)
+                    || self.failing_links.contains(&(one, other))
+                    || !runs(one)
+                    || !runs(other)
             }
         };
         has_looked && self.problem(key).is_none() && !is_undecided
@@ -160,6 +173,11 @@ impl Status {
         self.bookings == Bookings::No && self.problem(Key::Stopped).is_some()
     }
 
+    /// Returns whether bookings cannot be confirmed although the nodes report their majority.
+    pub fn are_bookings_in_doubt(&self) -> bool {
+        self.bookings == Bookings::Unknown && self.reports_quorum
+    }
+
     /// Returns whether every node has been checked.
     pub fn is_checked(&self) -> bool {
         !self.nodes.is_empty() && self.nodes.iter().all(|node| node.contact != Contact::Unchecked)
@@ -167,6 +185,11 @@ impl Status {
 
     pub fn healthy(&self) -> usize {
         self.nodes.iter().filter(|node| node.is_healthy()).count()
+    }
+
+    /// Returns how many nodes are healthy or coming back. A majority can count on both.
+    pub fn working(&self) -> usize {
+        self.nodes.iter().filter(|node| node.works()).count()
     }
 
     pub fn answering(&self) -> usize {

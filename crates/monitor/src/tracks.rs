@@ -85,19 +85,11 @@ impl Tracks {
 
     /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.
     pub fn update_links(&mut self, diagnosis: &Diagnosis<'_>, is_opening: bool, now: Timestamp) {
-        let failing = &diagnosis.failing_links;
-        let is_own_problem = |link: &(usize, usize)| {
-            let mut ends = [link.0, link.1].into_iter();
-            let is_cut_off = |node: usize| self.nodes[node].cut_off.is_found();
-            // The links of a node that is cut off are part of that problem, unless a known cut is its only cause.
-            if self.is_cut(*link) {
-                let has_several =
-                    |node| failing.iter().filter(|(one, other)| *one == node || *other == node).count() > 1;
-                return !ends.any(|node| is_cut_off(node) && has_several(node));
-            }
-            !ends.any(|node| is_cut_off(node) || diagnosis.may_have_frozen(node, now))
-        };
-        let mut cut: BTreeSet<_> = failing.iter().copied().filter(is_own_problem).collect();
+        // The links that a node loses when it is cut off are part of that problem. A cut that was known before stays.
+        let is_explained = |node: usize| self.nodes[node].cut_off.is_found() || diagnosis.may_have_frozen(node, now);
+        let is_own_problem =
+            |link: &(usize, usize)| self.is_cut(*link) || !(is_explained(link.0) || is_explained(link.1));
+        let mut cut: BTreeSet<_> = diagnosis.failing_links.iter().copied().filter(is_own_problem).collect();
 
         let is_hidden = |link: &(usize, usize)| {
             let is_unexplained = |node: usize| self.nodes.get(node).is_some_and(|node| !node.explains_failed_tests());

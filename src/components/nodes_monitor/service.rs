@@ -22,6 +22,8 @@ pub(super) struct Evidence {
     /// The maintenance has lasted for [`FORGOTTEN_AFTER`].
     pub may_be_forgotten: bool,
     pub can_be_spared: bool,
+    /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
+    pub are_bookings_in_doubt: bool,
     pub answers: bool,
 }
 
@@ -51,6 +53,9 @@ impl Evidence {
         match (can_be_spared, has_left, self.answers) {
             (false, _, true) => status(Progress::Leaving, text.needed, text.why_needed),
             (false, _, false) => status(Progress::Leaving, text.stopped, text.why_needed),
+            (true, true, true) if self.are_bookings_in_doubt => {
+                status(Progress::Leaving, text.leaving, problems().why_unconfirmed)
+            }
             (true, true, answers) if self.may_be_forgotten => {
                 status(Progress::Ready, if answers { text.ready } else { text.stopped }, text.why_forgotten)
             }
@@ -79,8 +84,13 @@ mod tests {
         let by_file = Evidence { said: None, is_by_file: true, ..ready };
         let progress = |evidence: Evidence| evidence.status().map(|status| status.progress);
         assert_eq!([ready, Evidence { is_known_to_all: true, ..by_file }].map(progress), [said; 2]);
-        let doubts = [Evidence { can_be_spared: false, ..ready }, Evidence { said: None, ..ready }, by_file];
-        assert_eq!(doubts.map(progress), [Some(Progress::Leaving); 3]);
+        let doubts = [
+            Evidence { can_be_spared: false, ..ready },
+            Evidence { are_bookings_in_doubt: true, ..ready },
+            Evidence { said: None, ..ready },
+            by_file,
+        ];
+        assert_eq!(doubts.map(progress), [Some(Progress::Leaving); 4]);
         let why = |evidence: Evidence| evidence.status().map(|status| status.why.is_empty());
         assert_eq!([ready, Evidence { may_be_forgotten: true, ..ready }].map(why), [Some(true), Some(false)]);
         let dead = Evidence { own: None, said: Some(Progress::Returning), answers: false, ..ready };

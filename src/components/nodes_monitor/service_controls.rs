@@ -90,6 +90,7 @@ impl ServiceControls {
             is_known_to_all: self.api.client().announces_maintenance(index) || lasted >= READ_EVERY,
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
+            are_bookings_in_doubt: self.situation.status.read().are_bookings_in_doubt(),
             answers: contact != Contact::Lost,
         };
         evidence.status()
@@ -164,7 +165,7 @@ impl ServiceControls {
                     self.notices.info(text.reason_not_kept);
                 }
                 self.reason.try_set(String::new());
-                self.store.take(absences);
+                self.store.take(api, absences);
                 let words = if takes_out { text.taken_out.fill([&name]) } else { text.given_back.sentence([&name]) };
                 let is_down = |node: NodeHandle| node.with_untracked(|node| node.state.is_down());
                 if !takes_out && untrack(|| self.cluster.node(index)).is_some_and(is_down) {

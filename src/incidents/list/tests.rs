@@ -58,3 +58,11 @@ fn bookings_have_continued_only_if_one_succeeded_and_there_was_neither_a_stop_no
     let impacts: Vec<_> = all.iter().filter(|one| one.topic == Topic::Down).map(|one| one.impact).collect();
     assert_eq!(impacts, [Impact::PartlyWatched, Impact::Unsaid, Impact::Continued, Impact::NoStopSeen]);
 }
+
+#[test]
+fn a_cut_whose_end_was_hidden_is_partly_not_watched_only_if_there_was_a_gap() {
+    let cut = interval(Topic::LinkCut, vec!["a".into(), "b".into()], 10_000, Some(50_000), true);
+    let impact = |all: &[Incident]| combine(all, &Episodes::default(), None, &[]).last().map(|cut| cut.impact);
+    assert_eq!(impact(std::slice::from_ref(&cut)), Some(Impact::NoStopSeen));
+    assert_eq!(impact(&[own(Topic::Unwatched, 20, 40, ""), cut]), Some(Impact::PartlyWatched));
+}

@@ -287,3 +287,53 @@ fn failing_bookings_are_told_although_the_first_of_them_preceded_the_page() {
     page.hear_of_failures(Timestamp::ZERO);
     assert_eq!(told(&page), [Key::FailingBookings]);
 }
+
+#[test]
+fn nodes_that_are_coming_back_are_working_although_none_is_healthy_yet() {
+    let mut page = with(&[(0, Killed), (1, Killed), (2, Killed)]);
+    page.cluster.defects.clear();
+    page.pass_until(|status| status.may_fail() == Some(1));
+    assert_eq!((page.status().healthy(), page.status().working()), (0, 3));
+}
+
+#[test]
+fn a_known_cut_lasts_while_its_node_is_cut_off_and_its_end_is_seen() {
+    for first in [(1, CutFrom(2)), (0, CutFrom(2))] {
+        let mut page = watching(Cluster::new(3));
+        page.cluster.elect(1 - first.0);
+        for defect in [first, (2, Isolated)] {
+            page.cluster.defects.push(defect);
+            page.pass(30);
+        }
+        let cut = Key::Link(first.0, 2);
+        assert_eq!(summary(&page).2, [Key::CutOff(2), cut]);
+
+        page.cluster.defects.clear();
+        page.pass_until(|status| status.problem(cut).is_none());
+        assert!(page.status().rules_out(cut));
+    }
+}
+
+#[test]
+fn a_node_that_returns_is_not_called_unreachable_because_its_peers_hear_it_first() {
+    for defect in [Killed, Frozen] {
+        let mut page = with(&[(2, defect)]);
+        page.cluster.defects = vec![(2, Hidden)];
+        page.pass(2);
+        assert_eq!(faults(&page), ["down"], "{defect:?}");
+        page.pass(10);
+        assert_eq!(faults(&page), ["unreachable"], "{defect:?}");
+    }
+}
+
+#[test]
+fn a_majority_that_returns_gets_time_for_an_election_before_its_network_is_blamed() {
+    let mut page = with(&[(1, Killed), (2, Killed)]);
+    assert!(!page.status().awaits_election);
+
+    page.cluster.defects = vec![(1, Isolated), (2, Isolated)];
+    page.pass_until(|status| status.short_of_majority() == 0);
+    assert!(page.status().awaits_election);
+    page.pass(10);
+    assert!(page.status().is_stopped() && !page.status().awaits_election);
+}

@@ -94,6 +94,14 @@ impl Page {
         }
     }
 
+    pub fn pass_until(&mut self, holds: impl Fn(&Status) -> bool) {
+        let deadline = self.now + 120 * SECOND;
+        while !holds(self.status()) {
+            assert!(self.now < deadline, "{:?}", self.status());
+            self.pass(1);
+        }
+    }
+
     fn poll(&mut self) {
         let is_round = self.now.since(self.opened).as_secs().is_multiple_of(10);
         if is_round {

@@ -365,7 +365,7 @@ async fn an_operator_without_a_mouse_signs_in_switches_undoes_resets_and_signs_o
     tab_to(&world.browser, "[data-testid=nodes-refresh]").await;
     world.browser.press(ENTER).await;
     world.wait_for_state(2, "failed").await;
-    world.browser.wait_for_text("[data-node-index='2'] .node-reason", "injoignable").await;
+    world.browser.wait_for_text("[data-node-index='2'] .node-reason", "aucune connexion").await;
     let switch = "[data-node-index='1'] [data-testid=node-switch]";
     tab_to(&world.browser, switch).await;
     world.browser.press(ENTER).await;
