@@ -67,7 +67,7 @@ const BOOK: &[Topic] = &[
             Block::Steps(&[
                 "Choose a departure from the list. You need an account only to book, and keep your seats while you sign in or register.",
                 "Choose a free seat on the plan. Taken seats and your own are marked.",
-                "Select “Book”, and then “See my ticket”. Under “My trips” you can add it to your calendar or print it. “Book the way back” shows the departures in the other direction.",
+                "Select “Book”, and then “See my ticket”. Under “My trips” you can add it to your calendar or print it. “Book the return trip” shows the departures in the other direction.",
             ]),
             Block::Text("You are never booked twice, even if you click twice or a node fails."),
             Block::Text("If the price, the time or a place has changed since you chose, the page asks you again."),
@@ -162,20 +162,36 @@ const OPERATE: &[Topic] = &[
     Topic {
         id: "operate-states",
         title: "Node states",
-        blocks: &[Block::Terms(&[
-            ("Unknown", "The node has not been checked yet. It may receive requests."),
-            ("Healthy", "The node responds."),
-            (
-                "Suspect",
-                "The node failed once, or has been silent for much longer than usual. A health check follows within a quarter of a second.",
+        blocks: &[
+            Block::Text("The row of a node names every problem that it has."),
+            Block::Terms(&[
+                ("Healthy", "The node answers, and has no problem."),
+                (
+                    "Not responding normally",
+                    "It has just failed to answer, or answers only some requests. It is being checked.",
+                ),
+                ("Down", "It refuses connections or stays silent. Start it, or restart it if it hangs."),
+                (
+                    "Unreachable",
+                    "It runs, and the other nodes reach it. Check the network on the way to it; do not restart it.",
+                ),
+                (
+                    "Cut off from the majority",
+                    "It answers, but has lost the other nodes. Check the network between them.",
+                ),
+                (
+                    "Entries behind, fails requests, slow, unstable",
+                    "It runs, but cannot be counted on. Read its log, and check its disk and its load.",
+                ),
+                (
+                    "Coming back",
+                    "It works again, and is observed for 5 to 30 seconds, or longer after relapses, before requests return to it.",
+                ),
+            ]),
+            Block::Text(
+                "The event log shows how this browser treats a node: “suspect” after one failure, “failed” when a health check has confirmed it, “probing” until two checks have succeeded, and “recovering” while it is observed.",
             ),
-            ("Failed", "The health check failed too. The node receives requests only if no other node is left."),
-            ("Probing", "The node had failed and is being checked again. It needs two successful checks."),
-            (
-                "Recovering",
-                "The node responds again and is available, but stays under observation for 5 to 30 seconds before requests return to it.",
-            ),
-        ])],
+        ],
     },
     Topic {
         id: "operate-vcube",

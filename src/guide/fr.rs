@@ -167,23 +167,36 @@ const OPERATE: &[Topic] = &[
     Topic {
         id: "operate-states",
         title: "Les états d’un nœud",
-        blocks: &[Block::Terms(&[
-            ("Inconnu", "Le nœud n’a pas encore été contrôlé. Il peut recevoir des requêtes."),
-            ("Sain", "Le nœud répond."),
-            (
-                "Suspect",
-                "Le nœud a échoué une fois, ou reste silencieux bien plus longtemps que d’habitude. Un contrôle de santé suit dans le quart de seconde.",
+        blocks: &[
+            Block::Text("La ligne d’un nœud nomme chacun de ses problèmes."),
+            Block::Terms(&[
+                ("Sain", "Le nœud répond et n’a aucun problème."),
+                (
+                    "Ne répond pas normalement",
+                    "Il vient de manquer une réponse, ou ne répond qu’à certaines requêtes. Un contrôle est en cours.",
+                ),
+                (
+                    "En panne",
+                    "Il refuse les connexions ou reste silencieux. Démarrez-le, ou redémarrez-le s’il est bloqué.",
+                ),
+                (
+                    "Injoignable",
+                    "Il tourne, et les autres nœuds y ont accès. Vérifiez le réseau qui y mène, sans le redémarrer.",
+                ),
+                ("Coupé de la majorité", "Il répond, mais il a perdu les autres nœuds. Vérifiez le réseau entre eux."),
+                (
+                    "Entrées de retard, ses requêtes échouent, lent, instable",
+                    "Il tourne, mais on ne peut pas compter sur lui. Lisez son journal, et vérifiez son disque et sa charge.",
+                ),
+                (
+                    "En reprise",
+                    "Il fonctionne de nouveau, et reste sous surveillance de 5 à 30 secondes, ou davantage après des rechutes, avant que les requêtes lui reviennent.",
+                ),
+            ]),
+            Block::Text(
+                "Le journal des événements montre comment ce navigateur traite un nœud. Il est «\u{a0}suspect\u{a0}» après un échec, «\u{a0}en panne\u{a0}» quand un contrôle l’a confirmé, «\u{a0}en test\u{a0}» jusqu’à deux contrôles réussis, puis «\u{a0}en reprise\u{a0}» tant qu’il est surveillé.",
             ),
-            (
-                "En panne",
-                "Le contrôle de santé a échoué aussi. Le nœud ne reçoit des requêtes que s’il ne reste aucun autre nœud.",
-            ),
-            ("En test", "Le nœud était en panne et il est de nouveau contrôlé. Deux contrôles doivent réussir."),
-            (
-                "En reprise",
-                "Le nœud répond de nouveau et il est disponible, mais il reste sous surveillance de 5 à 30 secondes avant que les requêtes lui reviennent.",
-            ),
-        ])],
+        ],
     },
     Topic {
         id: "operate-vcube",

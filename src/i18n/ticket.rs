@@ -126,7 +126,7 @@ texts! {
             "Seul un compte de voyageur peut réserver. Déconnectez-vous, puis connectez-vous avec un tel compte.",
             "Only a traveller’s account can book. Sign out, and sign in with one.";
         swap = "Inverser départ et arrivée", "Swap from and to";
-        book_return = "Réserver le retour", "Book the way back";
+        book_return = "Réserver le retour", "Book the return trip";
         as_booked_again =
             "Le départ est de nouveau tel que vous l’avez réservé.",
             "The departure is again as you booked it.";
