@@ -72,6 +72,8 @@ pub enum Classification {
 /// What a cluster expects of its clients beyond HTTP. By default nothing.
 pub(crate) trait Conventions {
     /// Makes a call, and any others that are needed to interpret its response.
+    ///
+    /// Each goes to `Driver::send`, which applies the timeout and chooses the nodes. VCube-Raft's version is `vcube::session::send`.
     fn send<'a>(
         &self,
         client: &'a Client,

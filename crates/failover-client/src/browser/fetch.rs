@@ -16,7 +16,8 @@ use web_sys::{
 };
 
 use super::runtime::performance;
-use crate::http::{Cache, Incoming, REDIRECTED, Request, Transport, TransportError};
+use crate::http::response::REDIRECTED;
+use crate::http::{Cache, Incoming, Request, Transport, TransportError};
 use failover::{Duration, Unsendable};
 
 #[wasm_bindgen]

@@ -13,7 +13,7 @@ pub use response::Response;
 pub use transport::{Incoming, Runtime, Transport, TransportError};
 
 pub(crate) use request::{Conditional, Resend};
-pub(crate) use response::{Payload, REDIRECTED};
+pub(crate) use response::Payload;
 pub(crate) use transport::Parts;
 
 #[doc(hidden)]

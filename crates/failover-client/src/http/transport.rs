@@ -19,6 +19,8 @@ type Finisher = Box<dyn FnOnce(&mut Response)>;
 pub trait Transport {
     /// Sends `request`, and resolves when the headers of the response have arrived. Dropping the future or the response
     /// cancels the request.
+    ///
+    /// In a page, the implementation that calls `fetch` is in `src/browser/fetch.rs` of this crate.
     fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>>;
 }
 
