@@ -118,8 +118,19 @@ fn a_page_whose_server_crashes_is_served_again_typed_failures_happen_and_ctrl_c_
     assert_ne!(next, trunk);
     assert!(demo.page().is_some_and(|page| page.contains(" 200 ")));
 
+    for (command, reply) in [
+        ("stop 2", "node 2 is frozen"),
+        ("resume 2", "node 2 continues"),
+        ("cut 1 2", "To undo: heal 1 2"),
+        ("heal 1 2", "is open"),
+    ] {
+        demo.type_line(command);
+        demo.wait_for(reply, END, |line| line.contains(reply).then_some(()));
+    }
     demo.type_line("kill 1");
-    demo.wait_for("how the node ended", END, |line| line.contains("ended by SIGKILL").then_some(()));
+    demo.wait_for("how the node ended", END, |line| {
+        line.contains("ended by SIGKILL. Still running: 2 of 3.").then_some(())
+    });
     assert!(!demo.node_listens(1));
     demo.type_line("break 1");
     demo.wait_for("the commands", END, |line| line.contains("`break 1` is not a command").then_some(()));

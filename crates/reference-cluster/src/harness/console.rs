@@ -107,18 +107,28 @@ async fn execute(cluster: &Cluster, line: &str) -> Result<(), String> {
     let done = match line.parse()? {
         // `Cluster::kill` would not leave the node to be reported like any other crash.
         Command::Kill(node) => cluster.signal(node, Signal::KILL, false),
-        Command::Stop(node) => cluster.pause(node),
+        Command::Stop(node) => reply(cluster.pause(node), format!("node {node} is frozen. To undo: resume {node}")),
         Command::Drain(node) => {
             check_drainable(cluster).await?;
-            cluster.begin_maintenance(node).await.map(drop)
+            let done = cluster.begin_maintenance(node).await;
+            reply(done, format!("node {node} is out of service. To undo: resume {node}"))
         }
-        Command::Resume(node) if !cluster.is_paused(node) && is_drained(cluster, node).await => {
-            cluster.end_maintenance(node).await.map(drop)
+        Command::Resume(node) if cluster.is_paused(node) => {
+            reply(cluster.resume(node), format!("node {node} continues."))
         }
-        Command::Resume(node) => cluster.resume(node),
-        Command::Restart(node) => cluster.restart(node).await.inspect(|()| eprintln!("node {node} has restarted.")),
-        Command::Cut { from, to } => cluster.cut(from, to),
-        Command::Heal { from, to } => cluster.heal(from, to),
+        Command::Resume(node) if is_drained(cluster, node).await => {
+            reply(cluster.end_maintenance(node).await, format!("node {node} is returned to service."))
+        }
+        Command::Resume(node) => {
+            reply(cluster.pid(node), format!("node {node} is not frozen, and no leader lists it as out of service."))
+        }
+        Command::Restart(node) => reply(cluster.restart(node).await, format!("node {node} has restarted.")),
+        Command::Cut { from, to } => {
+            reply(cluster.cut(from, to), format!("node {from} no longer reaches node {to}. To undo: heal {from} {to}"))
+        }
+        Command::Heal { from, to } => {
+            reply(cluster.heal(from, to), format!("the link from node {from} to node {to} is open."))
+        }
     };
     let numbers = format!("the nodes are numbered from 0 to {}", cluster.len() - 1);
     done.map_err(|error| match error {
@@ -131,6 +141,11 @@ async fn execute(cluster: &Cluster, line: &str) -> Result<(), String> {
         }
         _ => error.to_string(),
     })
+}
+
+/// Tells the user the `effect` of a command that has succeeded.
+fn reply<T>(done: Result<T, ClusterError>, effect: String) -> Result<(), ClusterError> {
+    done.map(|_| eprintln!("{effect}"))
 }
 
 /// Says at once what the console would otherwise wait for in vain.
@@ -149,11 +164,16 @@ async fn health_of_leader(cluster: &Cluster) -> Option<Health> {
 }
 
 fn report_ended_nodes(cluster: &Cluster) {
-    for i in 0..cluster.len() {
-        let Some((status, log)) = cluster.take_ended(i) else { continue };
+    let ended: Vec<_> = (0..cluster.len()).filter_map(|i| Some((i, cluster.take_ended(i)?))).collect();
+    for (i, (status, log)) in ended {
         let killed = status.signal() == Some(Signal::KILL.as_raw());
         let how = if killed { "by SIGKILL".to_owned() } else { format!("with {status}") };
-        eprintln!("\nnode {i} ({}) ended {how}. The other nodes keep running.", public_url(cluster, i));
+        let running = (0..cluster.len()).filter(|node| cluster.pid(*node).is_ok()).count();
+        eprintln!(
+            "\nnode {i} ({}) ended {how}. Still running: {running} of {}.",
+            public_url(cluster, i),
+            cluster.len()
+        );
         eprintln!("  log:  {}\n  To start it again, type: restart {i}", log.display());
     }
 }
