@@ -19,7 +19,7 @@ const REBUILD: &str = "rebuild it: cargo build --package reference-cluster";
 /// Returns the job that builds the node program.
 pub fn build(workspace: &Workspace, tools: &Toolbox) -> Job {
     let mut command = tools.command(workspace, "cargo");
-    command.args(["build", "--package", "reference-cluster", "--bin", "vcube-node"]);
+    command.args(["build", "--package", "reference-cluster", "--bin", "vcube-node", "--no-default-features"]);
     // Nobody edits the nodes while the demo runs, and their first build is quicker without.
     command.env("CARGO_INCREMENTAL", "0");
     Job {
