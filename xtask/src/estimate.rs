@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
-/// Until this fraction of the work is done, the estimate assumes two cores; from then on, it uses the pace so far.
+/// Until this fraction of the work is done, the estimate assumes cores as slow as those of a [`Cost`].
 const KNOWN_FROM: f64 = 0.1;
 /// Nothing shows how far a single crate is, so this share of the last one is always left.
 const ALWAYS_LEFT: f64 = 0.1;
+/// Crates wait for each other, so further cores are mostly idle.
+const BUSY_CORES: usize = 4;
 
-/// What a build from scratch takes, in seconds of one core.
+/// What a build from scratch takes, in seconds of one slow core.
 #[derive(Clone, Copy, Debug)]
 pub struct Cost {
     /// The number of libraries, which are compiled on all cores, and their time.
@@ -46,10 +48,6 @@ impl Progress {
         }
     }
 
-    pub fn percent(&self, now: Duration) -> u32 {
-        (100.0 * (1.0 - (self.libraries_left() + self.last_left(now)) / self.total())) as u32
-    }
-
     fn total(&self) -> f64 {
         f64::from(self.cost.seconds + self.cost.last_seconds)
     }
@@ -63,8 +61,9 @@ impl Progress {
         f64::from(self.cost.seconds) * share
     }
 
-    fn last_left(&self, now: Duration) -> f64 {
-        let whole = f64::from(self.cost.last_seconds);
+    /// Returns seconds of a machine with this `slowness`.
+    fn last_left(&self, now: Duration, slowness: f64) -> f64 {
+        let whole = f64::from(self.cost.last_seconds) * slowness;
         match self.stage {
             Stage::Waiting | Stage::Libraries { .. } => whole,
             Stage::Last { since } => (whole - now.saturating_sub(since).as_secs_f64()).max(whole * ALWAYS_LEFT),
@@ -72,29 +71,69 @@ impl Progress {
         }
     }
 
-    fn is_overdue(&self, now: Duration) -> bool {
-        matches!(self.stage, Stage::Last { since } if now > since + Duration::from_secs(u64::from(self.cost.last_seconds) + 30))
+    fn is_overdue(&self, now: Duration, slowness: f64) -> bool {
+        let Stage::Last { since } = self.stage else { return false };
+        now.saturating_sub(since).as_secs_f64() > f64::from(self.cost.last_seconds) * slowness + 30.0
     }
 }
 
-/// Returns the remaining time in words. The `lanes` share the cores, and the builds of each run one after another.
-pub fn in_words(lanes: &[Vec<Progress>], now: Duration) -> String {
-    match seconds_left(lanes, now) as u64 {
-        0..45 if lanes.iter().flatten().any(|build| build.is_overdue(now)) => "taking longer than usual".to_owned(),
-        0..45 => "less than a minute left".to_owned(),
-        seconds => format!("about {} min left", (seconds + 30) / 60),
-    }
+/// All that the user waits for.
+pub struct Estimate {
+    /// The lanes share the cores, and the builds of each run one after another.
+    pub lanes: Vec<Vec<Progress>>,
+    /// The seconds of one slow core for what follows the builds.
+    afterwards: u32,
+    busy_cores: f64,
+    /// The time that a core of this machine needs for one second of a [`Cost`].
+    slowness: f64,
 }
 
-fn seconds_left(lanes: &[Vec<Progress>], now: Duration) -> f64 {
-    let total: f64 = lanes.iter().flatten().map(Progress::total).sum();
-    let left: f64 = lanes.iter().flatten().map(|build| build.libraries_left() + build.last_left(now)).sum();
-    let pace = if total - left > total * KNOWN_FROM { now.as_secs_f64() / (total - left) } else { 0.5 };
+impl Estimate {
+    pub fn new(lanes: Vec<Vec<Progress>>, afterwards: u32, cores: usize) -> Self {
+        Self { lanes, afterwards, busy_cores: cores.min(BUSY_CORES) as f64, slowness: 1.0 }
+    }
 
-    // More cores do not shorten a last crate.
-    let of_lane =
-        |lane: &Vec<Progress>| lane.iter().map(|build| build.libraries_left() * pace + build.last_left(now)).sum();
-    lanes.iter().map(of_lane).fold(left * pace, f64::max)
+    /// Returns the remaining time in words.
+    pub fn in_words(&self, now: Duration) -> String {
+        let is_overdue = self.builds().any(|build| build.is_overdue(now, self.slowness));
+        match self.seconds_left(now) as u64 {
+            0..90 if is_overdue => "taking longer than usual".to_owned(),
+            0..45 => "less than a minute left".to_owned(),
+            seconds => format!("about {} min left", (seconds + 30) / 60),
+        }
+    }
+
+    pub fn builds(&self) -> impl Iterator<Item = &Progress> {
+        self.lanes.iter().flatten()
+    }
+
+    pub fn percent(&self, build: &Progress, now: Duration) -> u32 {
+        (100.0 * (1.0 - self.cost_left(build, now) / build.total())) as u32
+    }
+
+    fn cost_left(&self, build: &Progress, now: Duration) -> f64 {
+        build.libraries_left() + build.last_left(now, self.slowness) / self.slowness
+    }
+
+    /// Measures this machine while libraries keep its cores busy. The progress of a last crate cannot be seen.
+    pub fn measure(&mut self, now: Duration) {
+        let total: f64 = self.builds().map(Progress::total).sum();
+        let left: f64 = self.builds().map(|build| self.cost_left(build, now)).sum();
+        let is_busy = self.builds().any(|build| matches!(build.stage, Stage::Libraries { .. }));
+        if is_busy && total - left > total * KNOWN_FROM {
+            self.slowness = now.as_secs_f64() * self.busy_cores / (total - left);
+        }
+    }
+
+    fn seconds_left(&self, now: Duration) -> f64 {
+        let pace = self.slowness / self.busy_cores;
+        let together: f64 = self.builds().map(|build| self.cost_left(build, now) * pace).sum();
+
+        // More cores do not shorten a last crate.
+        let alone = |build: &Progress| build.libraries_left() * pace + build.last_left(now, self.slowness);
+        let builds = self.lanes.iter().map(|lane| lane.iter().map(alone).sum()).fold(together, f64::max);
+        builds + f64::from(self.afterwards) * self.slowness
+    }
 }
 
 #[cfg(test)]
@@ -103,9 +142,23 @@ mod tests {
 
     const COST: Cost = Cost { crates: 100, seconds: 600, last: "app", last_seconds: 120 };
 
+    fn estimate(stages: &[Stage], afterwards: u32) -> Estimate {
+        Estimate::new(stages.iter().map(|stage| vec![Progress { cost: COST, stage: *stage }]).collect(), afterwards, 2)
+    }
+
     fn said(stages: &[Stage], seconds: u64) -> String {
-        let lanes: Vec<_> = stages.iter().map(|stage| vec![Progress { cost: COST, stage: *stage }]).collect();
-        in_words(&lanes, Duration::from_secs(seconds))
+        let mut estimate = estimate(stages, 0);
+        estimate.measure(Duration::from_secs(seconds));
+        estimate.in_words(Duration::from_secs(seconds))
+    }
+
+    #[test]
+    fn the_last_crate_and_what_follows_it_take_longer_on_a_slower_machine() {
+        let mut estimate = estimate(&[Stage::Libraries { begun: 100 }], 30);
+        let now = Duration::from_secs(600);
+        estimate.measure(now);
+        estimate.lanes[0][0].stage = Stage::Last { since: now };
+        assert_eq!(estimate.in_words(now), "about 5 min left");
     }
 
     #[test]

@@ -7,7 +7,7 @@ use std::sync::Mutex;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::estimate::{self, Cost, Progress, Stage};
+use crate::estimate::{Cost, Estimate, Progress, Stage};
 use crate::failure::Failure;
 use crate::process;
 
@@ -15,8 +15,6 @@ use crate::process;
 /// each update adds a line.
 const REDRAW: Duration = Duration::from_secs(1);
 const NEW_LINE: Duration = Duration::from_secs(15);
-/// A build that has nothing to do ends within this time, and needs no estimate.
-const QUIET: Duration = Duration::from_secs(3);
 /// The number of output lines displayed for a failed build.
 const SHOWN_LINES: usize = 60;
 
@@ -33,15 +31,17 @@ pub struct Job {
 /// Applies a change to the progress of one job, which is shared with the progress line.
 type ChangeState<'a> = dyn Fn(&dyn Fn(&mut Progress)) + Sync + 'a;
 
-/// Runs the `lanes` in parallel, and the jobs of each lane sequentially. The first failure ends all of them.
+/// Runs the `lanes` in parallel, and the jobs of each lane sequentially. The first failure ends all of them. The
+/// estimate is that of builds from scratch, and includes the seconds of one slow core that the user waits `afterwards`.
 ///
 /// # Errors
 /// Returns an error when a job cannot be started, fails, or is interrupted.
-pub fn run(lanes: Vec<Vec<Job>>) -> Result<(), Failure> {
+pub fn run(lanes: Vec<Vec<Job>>, afterwards: u32) -> Result<(), Failure> {
     let names: Vec<String> = lanes.iter().flatten().map(|job| job.name.clone()).collect();
     let waiting = |job: &Job| Progress { cost: job.cost, stage: Stage::Waiting };
-    let states: Mutex<Vec<Vec<Progress>>> =
-        Mutex::new(lanes.iter().map(|jobs| jobs.iter().map(waiting).collect()).collect());
+    let builds = lanes.iter().map(|jobs| jobs.iter().map(waiting).collect()).collect();
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    let states = Mutex::new(Estimate::new(builds, afterwards, cores));
     let failure: Mutex<Option<Failure>> = Mutex::new(None);
     let started = Instant::now();
     thread::scope(|scope| {
@@ -55,7 +55,7 @@ pub fn run(lanes: Vec<Vec<Job>>) -> Result<(), Failure> {
                         if locked(failure).is_some() {
                             return;
                         }
-                        let change = |change: &dyn Fn(&mut Progress)| change(&mut locked(states)[lane][at]);
+                        let change = |change: &dyn Fn(&mut Progress)| change(&mut locked(states).lanes[lane][at]);
                         if let Err(problem) = run_job(job, started, &change, failure) {
                             locked(failure).get_or_insert(problem);
                             return;
@@ -67,10 +67,8 @@ pub fn run(lanes: Vec<Vec<Job>>) -> Result<(), Failure> {
         let mut line = ProgressLine::new();
         while !running.iter().all(thread::ScopedJoinHandle::is_finished) {
             thread::sleep(Duration::from_millis(100));
-            if started.elapsed() >= QUIET {
-                let text = progress(started.elapsed(), &names, &locked(&states));
-                line.show(&text);
-            }
+            let text = progress(started.elapsed(), &names, &mut locked(&states));
+            line.show(&text);
         }
         line.end();
     });
@@ -153,11 +151,13 @@ impl ProgressLine {
 }
 
 /// Returns the running jobs and the estimated remaining time.
-fn progress(elapsed: Duration, names: &[String], lanes: &[Vec<Progress>]) -> String {
-    let builds = names.iter().zip(lanes.iter().flatten());
+fn progress(elapsed: Duration, names: &[String], estimate: &mut Estimate) -> String {
+    estimate.measure(elapsed);
+    let builds = names.iter().zip(estimate.builds());
     let running = builds.filter(|(_, build)| !matches!(build.stage, Stage::Waiting | Stage::Done));
-    let mut parts: Vec<String> = running.map(|(name, build)| format!("{name} {} %", build.percent(elapsed))).collect();
-    parts.push(estimate::in_words(lanes, elapsed));
+    let mut parts: Vec<String> =
+        running.map(|(name, build)| format!("{name} {} %", estimate.percent(build, elapsed))).collect();
+    parts.push(estimate.in_words(elapsed));
     let seconds = elapsed.as_secs();
     format!("  {}:{:02}  {}", seconds / 60, seconds % 60, parts.join(" · "))
 }
@@ -171,7 +171,11 @@ mod tests {
     #[test]
     fn progress_names_what_is_under_way_and_how_long_it_will_take() {
         let lanes = [Stage::Libraries { begun: 50 }, Stage::Done].map(|stage| vec![Progress { cost: COST, stage }]);
-        let line = progress(Duration::from_secs(375), &["trunk".into(), "nodes".into()], &lanes);
+        let line = progress(
+            Duration::from_secs(375),
+            &["trunk".into(), "nodes".into()],
+            &mut Estimate::new(lanes.into(), 0, 2),
+        );
         assert_eq!(line, "  6:15  trunk 50 % · about 2 min left");
     }
 
@@ -183,9 +187,9 @@ mod tests {
             Job { name: script.to_owned(), command, cost: COST, advice: String::new() }
         };
         let started = Instant::now();
-        let failed = run(vec![vec![job("sleep 60")], vec![job("exit 3"), job("sleep 50")]]);
+        let failed = run(vec![vec![job("sleep 60")], vec![job("exit 3"), job("sleep 50")]], 0);
         assert!(matches!(failed, Err(Failure::Command { ref ended, .. }) if ended.contains('3')), "{failed:?}");
         assert!(started.elapsed() < Duration::from_secs(20));
-        assert!(run(vec![vec![job("true"), job("true")], vec![job("true")]]).is_ok());
+        assert!(run(vec![vec![job("true"), job("true")], vec![job("true")]], 0).is_ok());
     }
 }

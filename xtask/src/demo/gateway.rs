@@ -1,14 +1,31 @@
 //! `--gateway`: `vcube-web` in place of trunk.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use crate::estimate::Cost;
 use crate::failure::Failure;
+use crate::jobs::Job;
 use crate::process::Running;
+use crate::tools::Toolbox;
+use crate::workspace::Workspace;
 
-/// About how many crates it adds to the build of the nodes, and seconds of one core.
-pub const CRATES: u32 = 45;
-pub const SECONDS: u32 = 90;
+/// Returns the job that builds it after the nodes, with which it shares many libraries.
+pub fn build(workspace: &Workspace, tools: &Toolbox) -> Job {
+    let mut command = tools.command(workspace, "cargo");
+    command.args(["build", "--package", "vcube-web", "--bin", "vcube-web"]);
+    Job {
+        name: "the gateway".to_owned(),
+        command,
+        cost: Cost { crates: 80, seconds: 150, last: "vcube-web", last_seconds: 30 },
+        advice: "read cargo's messages above".to_owned(),
+    }
+}
+
+/// Returns the path of the program, which is beside that of the nodes.
+pub fn program(node: &Path) -> PathBuf {
+    node.with_file_name("vcube-web")
+}
 
 /// Returns the addresses of the nodes behind it, so that it sees the bookings of the simulated travellers.
 pub fn node_urls(port: u16, nodes: usize) -> Vec<String> {

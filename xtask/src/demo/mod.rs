@@ -19,7 +19,7 @@ use crate::cluster_process::{self, DemoAccount, Description, Nodes};
 use crate::estimate::Cost;
 use crate::failure::Failure;
 use crate::jobs::{self, Job};
-use crate::process::{Running, ended, pause};
+use crate::process::{self, Running, ended, pause};
 use crate::tools::Toolbox;
 use crate::workspace::Workspace;
 use crate::{http, ports, trunk};
@@ -101,7 +101,7 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
     }
     let start = || {
         if options.gateway {
-            return gateway::start(&program.with_file_name("vcube-web"), options.app_port, &config, &dist);
+            return gateway::start(&gateway::program(&program), options.app_port, &config, &dist);
         }
         start_page(workspace, &tools, options, &config, &dist)
     };
@@ -124,19 +124,34 @@ pub fn run(workspace: &Workspace, options: &Options) -> Result<(), Failure> {
 /// Builds and installs what the options need, and no more.
 fn build(workspace: &Workspace, options: &Options, needs_servers: bool) -> Result<Toolbox, Failure> {
     let tools = Toolbox::new();
-    let mut servers = cluster_process::build(workspace, &tools);
-    if options.gateway {
-        servers.command.args(["--package", "vcube-web", "--bin", "vcube-web"]);
-        servers.cost.crates += gateway::CRATES;
-        servers.cost.seconds += gateway::SECONDS;
+    let node = cluster_process::program(workspace);
+    let mut builds = Vec::new();
+    if needs_servers {
+        builds.push((cluster_process::build(workspace, &tools), node.exists()));
+    }
+    if needs_servers && options.gateway {
+        builds.push((gateway::build(workspace, &tools), gateway::program(&node).exists()));
+    }
+    if !options.only_nodes {
+        builds.push(application(workspace, &tools, options));
     }
 
-    let mut builds = Vec::from_iter(needs_servers.then_some(servers));
-    if options.only_nodes {
-        return jobs::run(vec![builds]).map(|()| tools);
+    // Only the time of a first build can be estimated. Otherwise cargo shows what has changed.
+    let mut first = Vec::new();
+    for (mut job, was_built) in builds {
+        if was_built {
+            process::run(&format!("building {}", job.name), &mut job.command, &job.advice)?;
+        } else {
+            first.push(job);
+        }
     }
-    builds.push(application(workspace, &tools, options));
-    tools.with_trunk(workspace, options.release, builds)
+    if !options.only_nodes {
+        return tools.with_trunk(workspace, options.release, first);
+    }
+    if !first.is_empty() {
+        jobs::run(vec![first], 0)?;
+    }
+    Ok(tools)
 }
 
 /// Passes typed commands to the nodes, and calls `check` in between, until Ctrl-C or a failure.
@@ -183,8 +198,9 @@ impl ServedPage {
     }
 }
 
-/// Compiles the application exactly as trunk will do, so that trunk finds the result in the target folder.
-fn application(workspace: &Workspace, tools: &Toolbox, options: &Options) -> Job {
+/// Compiles the application exactly as trunk will do, so that trunk finds the result in the target folder. Also returns
+/// whether it was built before.
+fn application(workspace: &Workspace, tools: &Toolbox, options: &Options) -> (Job, bool) {
     let mut command = tools.command(workspace, "cargo");
     command.args([
         "build",
@@ -195,15 +211,14 @@ fn application(workspace: &Workspace, tools: &Toolbox, options: &Options) -> Job
         "--bin",
         "lab_worker",
     ]);
-    if options.release {
-        command.arg("--release");
-    }
-    Job {
-        name: "the application".to_owned(),
-        command,
-        cost: Cost { crates: 215, seconds: 320, last: "vcube-raft-frontend", last_seconds: 140 },
-        advice: "read cargo's messages above".to_owned(),
-    }
+    command.args(options.release.then_some("--release"));
+
+    let (profile, seconds, last_seconds) = if options.release { ("release", 420, 400) } else { ("debug", 320, 140) };
+    let cost = Cost { crates: 215, seconds, last: "vcube-raft-frontend", last_seconds };
+    let wasm = workspace.target.join("wasm32-unknown-unknown").join(profile).join("vcube-raft-frontend.wasm");
+    let job =
+        Job { name: "the application".to_owned(), command, cost, advice: "read cargo's messages above".to_owned() };
+    (job, wasm.exists())
 }
 
 fn ensure_free(nodes: &[u16], options: &Options) -> Result<(), Failure> {

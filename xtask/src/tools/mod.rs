@@ -32,6 +32,8 @@ use crate::workspace::Workspace;
 
 /// Version 0.22 requires a newer Rust version than this project.
 const TRUNK_VERSION: &str = "0.21.14";
+/// The seconds of one slow core that trunk needs to make a page of what was built beside it.
+const ASSEMBLING_SECONDS: u32 = 30;
 
 /// The available tools. Programs started with [`Toolbox::command`] find them first on their PATH.
 pub struct Toolbox {
@@ -99,21 +101,15 @@ impl Toolbox {
         let is_missing = |tool: &&CargoTool| tool.find(workspace) == Found::Missing;
         tools.iter().filter(is_missing).for_each(|tool| tool.fetch(workspace));
         let missing: Vec<&CargoTool> = tools.iter().filter(is_missing).collect();
-        // The estimate is that of a build from scratch.
-        let is_first_build = !beside.is_empty() && !workspace.target.join("wasm32-unknown-unknown").exists();
-        if missing.is_empty() && !is_first_build {
-            for mut job in beside {
-                process::run(&format!("building {}", job.name), &mut job.command, &job.advice)?;
-            }
-        } else {
+        if !missing.is_empty() || !beside.is_empty() {
             let builds: Vec<Job> = missing.iter().map(|tool| tool.build(workspace)).collect();
             let names: Vec<&str> = builds.iter().chain(&beside).map(|job| job.name.as_str()).collect();
-            println!(
-                "Building {} (tools are built once and kept in {})",
-                names.join(", "),
-                workspace.cache.join("tools").display()
-            );
-            jobs::run(vec![builds, beside])?;
+            println!("Building {}", names.join(", "));
+            if !builds.is_empty() {
+                println!("Tools are built once, and kept in {}", workspace.cache.join("tools").display());
+            }
+            let afterwards = if beside.is_empty() { 0 } else { ASSEMBLING_SECONDS };
+            jobs::run(vec![builds, beside], afterwards)?;
         }
         for tool in tools {
             match tool.find(workspace) {
