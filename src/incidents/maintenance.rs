@@ -11,7 +11,6 @@ use super::episodes::Subject;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::maintenance::{Absence, Absences, Progress};
 use crate::api_service::failover::NodeState;
-use crate::config::topology;
 use crate::situation::store::SituationStore;
 use crate::store::cluster::ClusterStore;
 
@@ -81,20 +80,11 @@ impl MaintenanceStore {
     }
 
     /// Takes over what the cluster has said.
-    pub fn take(self, api: ApiService, mut said: Absences) {
-        if self.said.is_disposed() {
-            return;
-        }
-
-        // The client learns of a return only with its next check. Until then, the node must not seem to be leaving.
-        let is_by_file = |index: &usize| {
-            self.cluster.node(*index).is_some_and(|node| topology::in_maintenance(api).contains(&node.url))
-        };
-        let still_out = || self.cluster.out_of_service().into_iter().filter(|index| !is_by_file(index));
-        for before in untrack(|| still_out().filter_map(|index| self.absence_of(index)).collect::<Vec<_>>()) {
-            if said.nodes.iter().all(|absence| absence.node_id != before.node_id) {
-                said.nodes.push(Absence::returning(before.node_id));
-            }
+    pub fn take(self, api: ApiService, said: Absences) {
+        // Otherwise the client would learn of a return only with its next check, and the node would seem to be leaving.
+        let is_gone = |known: &Absence| said.nodes.iter().all(|absence| absence.node_id != known.node_id);
+        if self.said.try_with_untracked(|known| known.nodes.iter().any(is_gone)) == Some(true) {
+            spawn_local(async move { api.client().perform_health_check().await });
         }
         self.set(said);
     }

@@ -48,10 +48,6 @@ pub struct Absence {
 }
 
 impl Absence {
-    pub(crate) fn returning(node_id: String) -> Self {
-        Self { node_id, state: Progress::Returning.as_str().to_owned(), ..Self::default() }
-    }
-
     /// Returns what the administrator wrote for the others, within the contract's limit.
     pub(crate) fn reason(&self) -> Option<String> {
         let reason = self.reason.as_deref()?.trim();
