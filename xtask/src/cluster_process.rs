@@ -25,7 +25,7 @@ pub fn build(workspace: &Workspace, tools: &Toolbox) -> Job {
     Job {
         name: "the reference cluster".to_owned(),
         command,
-        cost: Cost { crates: 165, seconds: 270, last: "reference-cluster", last_seconds: 65 },
+        cost: Cost { crates: 152, seconds: 220, last: "reference-cluster", last_seconds: 60 },
         advice: "read cargo's messages above".to_owned(),
     }
 }

@@ -249,7 +249,7 @@ fn wasm_bindgen(version: String) -> CargoTool {
             "wasm-encoder",
             "wasmparser",
         ],
-        cost: Cost { crates: 150, seconds: 230, last: "wasm-bindgen-cli", last_seconds: 90 },
+        cost: Cost { crates: 150, seconds: 270, last: "wasm-bindgen-cli", last_seconds: 70 },
     }
 }
 
