@@ -102,6 +102,16 @@ async fn a_script_that_stops_the_node_at_once_causes_no_incident_and_a_node_that
     browser.wait_for_text(&row(2, ":not([data-maintenance])"), "down for").await;
 }
 
+#[tokio::test]
+async fn a_node_that_a_script_returns_to_service_does_not_stay_leaving_until_the_next_round() {
+    let world = operator_of(ClusterOptions::default()).await;
+    let browser = &world.browser;
+    browser.click("[data-testid=nodes-auto-refresh]").await;
+    take_out(browser, 2).await;
+    world.cluster.end_maintenance(2).await.unwrap();
+    browser.wait_for_element(&row(2, ":not([data-maintenance])")).await;
+}
+
 /// Regression test: the reload ended both entries, and the maintenance was then listed twice.
 #[tokio::test]
 async fn a_reload_without_a_majority_ends_neither_the_maintenance_nor_the_stop_of_bookings() {
