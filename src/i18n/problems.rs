@@ -37,14 +37,14 @@ texts! {
         needed: Template<1> = t("N’arrêtez pas {0}."), t("Do not stop {0}.");
         start: Template<1> = t("Démarrez {0}."), t("Start {0}.");
         start_all =
-            "Démarrez ceux qui sont arrêtés\u{a0}: les réservations reprendront avec la majorité, et rien n’est perdu.",
-            "Start those that have stopped: bookings resume with the majority, and nothing is lost.";
+            "Redémarrez ceux qui sont arrêtés ou bloqués\u{a0}: les réservations reprendront avec la majorité, et rien n’est perdu.",
+            "Restart those that have stopped or hang: bookings resume with the majority, and nothing is lost.";
         awaits_election =
             "Une majorité est revenue\u{a0}: attendez qu’elle élise un leader. Rien n’est perdu.",
             "A majority is back: wait for it to elect a leader. Nothing is lost.";
         sole_tester: Template<2> =
-            t("Démarrez {0}. S’il tourne déjà, vérifiez sa liaison avec {1}, le seul à le tester."),
-            t("Start {0}. If it is running, check its link to {1}, which alone tests it.");
+            t("Démarrez {0}, ou redémarrez-le s’il est bloqué. S’il fonctionne, vérifiez sa liaison avec {1}, le seul à le tester."),
+            t("Start {0}, or restart it if it hangs. If it works, check its link to {1}, which alone tests it.");
         one_still_runs =
             "Un nœud qui semble en panne répond encore aux autres\u{a0}: vérifiez lequel avant d’en redémarrer un.",
             "A node that seems down still answers its peers: check which before you restart one.";

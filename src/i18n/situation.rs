@@ -123,7 +123,9 @@ texts! {
             "Les autres nœuds y ont toujours accès\u{a0}: vérifiez le réseau ou la passerelle qui y mène.",
             "The other nodes still hear it: check the network or the gateway on the way to it.";
         check_network = "Vérifiez le réseau entre les nœuds.", "Check the network between the nodes.";
-        not_used = "Il n’est pas utilisé. Vérifiez la liste des nœuds.", "It is not used. Check the list of nodes.";
+        not_used =
+            "Un autre cluster n’est pas utilisé. Vérifiez la liste des nœuds.",
+            "Another cluster is not used. Check the list of nodes.";
         counted_once = "Il compte une seule fois. Vérifiez la liste des nœuds.", "It counts once. Check the list of nodes.";
         faster_ones = "Les requêtes vont à un nœud plus rapide.", "Requests go to a faster node.";
 

@@ -141,6 +141,8 @@ pub fn margin(status: &Status) -> Option<String> {
     match status.bookings {
         Bookings::No => return None,
         Bookings::Unknown if status.reports_quorum => return Some(with_needed(problems().unconfirmed, status)),
+        // The nodes that would report it may not have answered yet.
+        Bookings::Unknown if !status.is_checked() => return None,
         Bookings::Unknown => return Some(with_needed(problems().untold, status)),
         Bookings::Yes if !status.reports_quorum => return Some(with_needed(problems().no_margin, status)),
         Bookings::Yes => {}
