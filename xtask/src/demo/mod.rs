@@ -213,7 +213,7 @@ fn application(workspace: &Workspace, tools: &Toolbox, options: &Options) -> (Jo
     ]);
     command.args(options.release.then_some("--release"));
 
-    let (profile, seconds, last_seconds) = if options.release { ("release", 520, 400) } else { ("debug", 420, 170) };
+    let (profile, seconds, last_seconds) = if options.release { ("release", 520, 480) } else { ("debug", 420, 170) };
     let cost = Cost { crates: 215, seconds, last: "vcube-raft-frontend", last_seconds };
     let wasm = workspace.target.join("wasm32-unknown-unknown").join(profile).join("vcube-raft-frontend.wasm");
     let job =
