@@ -19,13 +19,13 @@ const REBUILD: &str = "rebuild it: cargo build --package reference-cluster";
 /// Returns the job that builds the node program.
 pub fn build(workspace: &Workspace, tools: &Toolbox) -> Job {
     let mut command = tools.command(workspace, "cargo");
-    command.args(["build", "--package", "reference-cluster", "--bin", "vcube-node", "--no-default-features"]);
+    command.args(["build", "--package", "reference-cluster", "--bin", "vcube-node"]);
     // Nobody edits the nodes while the demo runs, and their first build is quicker without.
     command.env("CARGO_INCREMENTAL", "0");
     Job {
         name: "the reference cluster".to_owned(),
         command,
-        cost: Cost { crates: 152, seconds: 220, last: "reference-cluster", last_seconds: 60 },
+        cost: Cost { crates: 165, seconds: 270, last: "reference-cluster", last_seconds: 65 },
         advice: "read cargo's messages above".to_owned(),
     }
 }

@@ -26,7 +26,6 @@ pub mod diagnosis;
 mod fitness;
 pub mod handover;
 pub mod harness;
-mod http_client;
 mod log_format;
 mod maintenance;
 pub mod meters;

@@ -133,9 +133,6 @@ fn numbered_url(text: &str) -> Result<(u64, String), String> {
     if !["http://", "https://"].iter().any(|scheme| url.starts_with(scheme)) {
         return Err(format!("`{url}` does not start with http:// or https://"));
     }
-    if url.starts_with("https:") && !cfg!(feature = "tls") {
-        return Err(format!("`{url}` needs TLS, which this build lacks: cargo build --package reference-cluster"));
-    }
     Ok((id, url.trim_end_matches('/').to_owned()))
 }
 

@@ -11,7 +11,6 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::http_client;
 use crate::older::{X_USER_ID, X_USER_ROLE};
 use crate::seed::demo_account;
 use crate::wire::{LoginAnswer, NewReservation, Reservation, Role, Seat, Vehicle};
@@ -96,17 +95,18 @@ impl Client {
 
     /// Creates a client. `timeout` applies to a complete response including its body.
     pub fn with_timeout(base: impl Into<String>, timeout: Duration) -> Result<Self, ClientError> {
-        Self::over(http_client::plain().timeout(timeout), base)
+        Self::over(reqwest::Client::builder().no_proxy().timeout(timeout), base)
     }
 
     /// Creates a client that opens a connection for every request, so that the restart of a node cannot affect the next
     /// one.
     pub fn without_reuse(base: impl Into<String>, timeout: Duration) -> Result<Self, ClientError> {
-        Self::over(http_client::plain().timeout(timeout).pool_max_idle_per_host(0), base)
+        Self::over(reqwest::Client::builder().no_proxy().timeout(timeout).pool_max_idle_per_host(0), base)
     }
 
     fn over(http: reqwest::ClientBuilder, base: impl Into<String>) -> Result<Self, ClientError> {
-        let http = http.build()?;
+        // Reading the certificates of the system takes tens of milliseconds, and nodes on this machine need none.
+        let http = http.tls_built_in_root_certs(false).build()?;
         Ok(Self { http, base: base.into(), token: None, user_id: String::new(), role: None, seen: Arc::default() })
     }
 

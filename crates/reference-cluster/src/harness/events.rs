@@ -6,7 +6,6 @@ use reqwest::header::HeaderMap;
 use serde::de::DeserializeOwned;
 
 use super::client::{Client, ClientError};
-use crate::http_client;
 
 /// The maximum time without data. Heartbeats are more frequent, so a longer silence means that the stream is broken.
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -55,7 +54,8 @@ impl EventStream {
     /// # Errors
     /// Returns an error when the node does not answer with status 200.
     pub async fn open(client: &Client, path: &str, last_id: Option<u64>) -> Result<Self, StreamError> {
-        let http = http_client::plain().read_timeout(TIMEOUT).build()?;
+        let http =
+            reqwest::Client::builder().no_proxy().tls_built_in_root_certs(false).read_timeout(TIMEOUT).build()?;
         let mut request = client.identify(http.get(format!("{}{path}", client.base())));
         if let Some(id) = last_id {
             request = request.header("Last-Event-ID", id);

@@ -20,8 +20,6 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet};
 
-use crate::http_client;
-
 /// How a proxy treats the requests that pass through it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Fault {
@@ -158,7 +156,9 @@ pub(super) struct Relay {
 impl Relay {
     pub(super) fn to(node: String, fault: watch::Receiver<Fault>) -> std::io::Result<Self> {
         // Each request uses a new connection, because a pooled one to a restarted node would fail.
-        let client = http_client::plain()
+        let client = reqwest::Client::builder()
+            .no_proxy()
+            .tls_built_in_root_certs(false)
             .pool_max_idle_per_host(0)
             .redirect(reqwest::redirect::Policy::none())
             .build()

@@ -21,7 +21,6 @@ use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-use crate::http_client;
 use crate::store::NodeId;
 use private_port::{NONCE, PORT_PATH, PROOF, PrivatePort};
 use secret::{Request, Secret};
@@ -126,8 +125,13 @@ impl Peers {
     pub fn new(me: NodeId, addresses: Addresses, secret: Secret) -> Result<Self, reqwest::Error> {
         let urls = addresses.public.values().chain(addresses.private.values());
         let encrypted = urls.into_iter().any(|url| url.starts_with("https:"));
-        let builder = if encrypted { http_client::encrypted() } else { http_client::plain() };
-        let client = builder.redirect(reqwest::redirect::Policy::none()).connect_timeout(CONNECT_LIMIT).build()?;
+        let client = reqwest::Client::builder()
+            // Reading the certificates of the system takes longer than the rest of a node's start.
+            .tls_built_in_root_certs(encrypted)
+            .no_proxy()
+            .redirect(reqwest::redirect::Policy::none())
+            .connect_timeout(CONNECT_LIMIT)
+            .build()?;
         let link = |(id, public): (NodeId, String)| {
             let known = addresses.private.get(&id).cloned();
             let log_format = watch::Sender::new(None);
