@@ -18,8 +18,8 @@ const START_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The interval between two checks of a condition.
 const PAUSE: Duration = Duration::from_millis(50);
-/// A long wait checks less often, because each check takes milliseconds of processor time from the tests beside it.
-const LONGEST_PAUSE: Duration = Duration::from_millis(200);
+/// A page checks a condition this often before it reports that it is still false.
+const CHECKS_PER_COMMAND: u32 = 20;
 
 /// The appearance of the browser.
 #[derive(Clone, Copy, Debug)]
@@ -130,16 +130,30 @@ impl Browser {
 
     /// Waits until `script` (the body of a function) returns a truthy value, and returns it.
     pub async fn wait_for(&self, what: &str, script: &str) -> Value {
+        // The page repeats the check by itself, because each command through the driver takes 5 ms of processor time.
+        let repeated = format!(
+            "const check = async () => {{ {script}\n }};
+             return (async () => {{
+                 for (let left = {CHECKS_PER_COMMAND}; ; left -= 1) {{
+                     const found = await check();
+                     if (found || left === 1) return found;
+                     await new Promise(resume => setTimeout(resume, {}));
+                 }}
+             }})()",
+            PAUSE.as_millis()
+        );
+
         let began = Instant::now();
         loop {
-            let found = self.client.execute(script, vec![]).await;
+            // The command fails if the script throws, or if the browser goes to another page meanwhile.
+            let found = self.client.execute(&repeated, vec![]).await;
             match found {
                 Ok(value) if truthy(&value) => return value,
                 _ if began.elapsed() > TIMEOUT => {
                     let text = self.text_of_page().await;
                     panic!("waited {TIMEOUT:?} for: {what}\nlast: {found:?}\nthe page says:\n{text}");
                 }
-                _ => tokio::time::sleep((began.elapsed() / 8).clamp(PAUSE, LONGEST_PAUSE)).await,
+                _ => tokio::time::sleep(PAUSE).await,
             }
         }
     }

@@ -13,6 +13,9 @@ use tokio::sync::watch;
 
 use crate::support::browser::{Browser, Look, js};
 
+/// The application's own login page. The identical form of the first frame may be about to disappear.
+const LOGIN_PAGE: &str = "main[data-page=login]";
+
 pub struct World {
     pub browser: Browser,
     pub site: StaticSite,
@@ -51,20 +54,26 @@ pub async fn serve_with_held_wasm(config: &str) -> (StaticSite, watch::Sender<bo
     StaticSite::start_holding_wasm(&dist(), config.to_owned()).await.expect("the site can be served")
 }
 
-/// Signs in to `site` with the form as a demo account, and waits for the start page of its role.
+/// Signs in to `site` as a demo account, and waits for the start page of its role.
+///
+/// The form is filled in at once, as by a password manager, because the browser draws a frame for every key. A test of the
+/// form itself types, with [`World::fill_in_login`].
 pub async fn log_in(browser: &Browser, site: &str, account: &str) {
-    browser.goto(&format!("{site}/login")).await;
-    fill_in_login(browser, account).await;
-    browser.click("[data-testid=login-submit]").await;
-    browser.wait_for("a page after login", "return document.querySelector('main:not([data-page=login])')").await;
-}
-
-/// Fills in the application's own form. The identical one of the first frame may be about to disappear.
-async fn fill_in_login(browser: &Browser, account: &str) {
     let account = demo_account(account).expect("a demo account");
-    browser.wait_for_element("main[data-page=login]").await;
-    browser.type_into("[data-testid=login-email]", account.email).await;
-    browser.type_into("[data-testid=login-password]", account.password).await;
+    browser.goto(&format!("{site}/login")).await;
+    browser.wait_for_element(LOGIN_PAGE).await;
+
+    let fill_in = format!(
+        "for (const [id, value] of Object.entries({})) {{
+             const field = document.getElementById(id);
+             field.value = value;
+             field.dispatchEvent(new Event('input', {{bubbles: true}}));
+         }}",
+        json!({ "login-email": account.email, "login-password": account.password })
+    );
+    browser.run(&fill_in).await;
+    browser.click("[data-testid=login-submit]").await;
+    browser.wait_for_element("main:not([data-page=login])").await;
 }
 
 impl World {
@@ -97,8 +106,12 @@ impl World {
         log_in(&self.browser, &self.site.url(), account).await;
     }
 
+    /// Types the address and the password of a demo account, key by key.
     pub async fn fill_in_login(&self, account: &str) {
-        fill_in_login(&self.browser, account).await;
+        let account = demo_account(account).expect("a demo account");
+        self.browser.wait_for_element(LOGIN_PAGE).await;
+        self.browser.type_into("[data-testid=login-email]", account.email).await;
+        self.browser.type_into("[data-testid=login-password]", account.password).await;
     }
 
     /// Waits until the monitor displays node `index` in `state`.
