@@ -79,3 +79,16 @@ async fn another_node_is_another_page() {
     world.browser.wait_for("the heading has the focus", &format!("{focused} === 'H1/nodes/1'")).await;
     assert_eq!(world.browser.count("[data-testid=node-detail]").await, 1);
 }
+
+#[tokio::test]
+async fn a_link_to_a_topic_of_the_guide_opens_it_without_an_account() {
+    let world = World::start().await;
+    world.open("/guide").await;
+    let link = ".guide-chapter:last-child .guide-topics a";
+    world.browser.wait_for_element(link).await;
+    let topic = world.browser.attribute(link, "href").await.expect("the address of a topic");
+
+    world.open("/login").await;
+    world.open(&format!("/guide{topic}")).await;
+    world.browser.wait_for_element(&format!("h3{topic}:focus")).await;
+}

@@ -1,5 +1,5 @@
-//! Tests that a poll does not affect the rows of unchanged nodes, and causes no unnecessary announcements by screen
-//! readers.
+//! Tests that the monitor polls at its interval, and that a poll does not affect the rows of unchanged nodes and causes no
+//! unnecessary announcements by screen readers.
 
 use std::time::Duration;
 
@@ -99,6 +99,34 @@ async fn assert_nothing_was_made_anew(world: &World) {
     let same = "const list = document.querySelector('.node-list'); const now = [list, ...list.querySelectorAll('*')]; \
                 return now.length === elements.length && now.every((element, at) => element === elements[at])";
     assert_eq!(world.browser.run(same).await, true);
+}
+
+#[tokio::test]
+async fn the_monitor_checks_every_node_every_ten_seconds() {
+    let world = World::start().await;
+    world.browser.before_every_page(COUNT_REQUESTS).await;
+    world.log_in("admin").await;
+    world.wait_until_all_healthy().await;
+
+    // The interval counts from the last round.
+    world.browser.click("[data-testid=nodes-refresh]").await;
+    world.browser.wait_for_element("[data-testid=nodes-refresh]:not([aria-busy])").await;
+    world.browser.run("window.begin = performance.now()").await;
+
+    for url in world.cluster.urls() {
+        let script = format!(
+            "const checks = sent.filter(request => request.url.startsWith('{url}/api/health') && request.at > begin); \
+             const seconds = checks.map(check => (check.at - begin) / 1000); \
+             return seconds.at(-1) > 7 && seconds"
+        );
+        let seconds = world.browser.wait_for("the next round", &script).await;
+        let seconds: Vec<f64> = serde_json::from_value(seconds).expect("a list of times");
+        // On a busy machine, a late response may cause a check of its own.
+        assert!(
+            seconds.len() <= 3 && seconds.iter().all(|after| *after < 13.0),
+            "{url} was checked after {seconds:?} s"
+        );
+    }
 }
 
 #[tokio::test]
