@@ -24,6 +24,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 pub use error::Error;
+// Only for `cargo xtask test`.
+#[cfg(feature = "release")]
+#[doc(hidden)]
+pub use release::build_quickly;
 #[cfg(feature = "release")]
 pub use release::{Bindings, Chunks, Effort, Kind, Release, START_PAGES, TARGET, Tools, build, remove_service_worker};
 

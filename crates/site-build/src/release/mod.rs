@@ -16,6 +16,7 @@
 //!
 //! `cargo xtask` provides the [`Tools`] and runs this build for every kind of release.
 
+mod quick;
 mod site;
 mod worker;
 
@@ -29,6 +30,8 @@ use wasm_split_cli_support as splitter;
 
 use crate::error::Error;
 use crate::files::{copy_all, empty, files_below, hash_of, replace};
+pub use quick::build_quickly;
+use site::Source;
 pub use worker::remove as remove_service_worker;
 
 const BINARY: &str = "vcube-raft-frontend";
@@ -59,8 +62,7 @@ pub struct Release<'a> {
 pub enum Effort {
     /// For users.
     Full,
-    /// For tests: without `wasm-opt`, which would take longer than it saves. The release profile does pay, because the browser
-    /// translates the code again in every test.
+    /// For tests: without `wasm-opt`, which would take longer than it saves.
     Light,
 }
 
@@ -131,7 +133,7 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
     let first = work.join("app.wasm");
     let chunks = cut_into_chunks(&whole, &first, &application)?;
     tools.bind(&first, Bindings { name: "app", kind: Kind::Page }, &application)?;
-    let source = site::Source::read(release.root)?;
+    let source = Source::read(release.root)?;
     source.copy_scripts(&application)?;
     for name in source.workers() {
         let worker = compile(release, tools, name, features, &[])?;
@@ -144,8 +146,7 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
         tools.optimise_all(&options, files)?;
     }
 
-    let folder = format!("app-{}", hash_of(&files_below(&application)?)?);
-    copy_all(&application, &staging.join(&folder))?;
+    let folder = copy_application(&application, &staging)?;
     let paths = |names: Vec<String>| names.into_iter().map(|name| format!("{folder}/{name}.wasm")).collect();
     let chunks: Chunks = chunks.into_iter().map(|(chunk, names)| (chunk, paths(names))).collect();
     source.lay_out(&folder, &chunks, &staging, &worker::mark())?;
@@ -159,6 +160,13 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
     worker::write(release.root, &staging, &optional)?;
     replace(&staging, dist)?;
     Ok(chunks)
+}
+
+/// Copies the files of the application into a folder of `site` that is named after their content, and returns that name.
+fn copy_application(application: &Path, site: &Path) -> Result<String, Error> {
+    let folder = format!("app-{}", hash_of(&files_below(application)?)?);
+    copy_all(application, &site.join(&folder))?;
+    Ok(folder)
 }
 
 /// Formats the addresses of each chunk's files as a JavaScript object. The build generates these names, so they need no

@@ -132,10 +132,14 @@ impl Source {
 
 /// Returns the HTML that loads and starts the application. `preload` is the text of [`PRELOAD`].
 fn start_of(folder: &str, chunks: &Chunks, preload: &str) -> String {
+    let mut modules = format!(r#"<link rel="modulepreload" href="/{folder}/app.js">"#);
+    if !chunks.is_empty() {
+        modules += &format!("\n    <link rel=\"modulepreload\" href=\"/{folder}/__wasm_split.js\">");
+    }
+
     let chunks = as_javascript(chunks);
     format!(
-        r#"<link rel="modulepreload" href="/{folder}/app.js">
-    <link rel="modulepreload" href="/{folder}/__wasm_split.js">
+        r#"{modules}
     <script>vcube.build = {{ firstChunk: "/{folder}/app_bg.wasm", chunks: {chunks} }};</script>
     <script>{preload}</script>
     <script type="module">
@@ -173,6 +177,13 @@ mod tests {
         let made: Vec<_> =
             page.links().filter_map(|tag| page.in_place_of(tag, "<script>", Path::new("/nowhere")).ok()).collect();
         assert!(made.len() == 2 && made[0].is_empty() && made[1].contains("<script"), "{made:?}");
+    }
+
+    #[test]
+    fn only_a_page_with_chunks_asks_for_their_loader() {
+        let chunks = Chunks::from([("travel".to_owned(), vec!["app-1/split_travel.wasm".to_owned()])]);
+        assert!(start_of("app-1", &chunks, "").contains("/app-1/__wasm_split.js"));
+        assert!(!start_of("app-1", &Chunks::new(), "").contains("__wasm_split.js"));
     }
 
     #[test]
