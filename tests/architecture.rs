@@ -288,3 +288,15 @@ fn the_tests_of_accessibility_know_every_page() {
         assert!(tests.contains(&format!("\"{path}")), "accessibility.rs does not open {path}");
     }
 }
+
+#[path = "../xtask/src/test/journeys.rs"]
+#[allow(dead_code, reason = "xtask uses the rest")]
+mod journeys;
+
+#[test]
+fn the_short_run_has_a_journey_for_every_page() {
+    for page in vcube_raft_frontend::routes::ROUTES.iter().filter(|page| page.path != "/gallery") {
+        let has_journey = journeys::OF_PAGES.iter().any(|(path, names)| *path == page.path && !names.is_empty());
+        assert!(has_journey, "add a page test of {} to xtask/src/test/journeys.rs", page.path);
+    }
+}

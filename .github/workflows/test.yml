@@ -1,4 +1,4 @@
-# Runs both commands of the README on a fresh machine, and checks the dependencies.
+# Runs both commands of the README and the rest of the tests on a fresh machine, and checks the dependencies.
 name: test
 
 on:
@@ -15,12 +15,13 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
+      - run: cargo xtask test
       - name: The servers of the suites spring and proxies
         run: |
           sudo apt-get update
           sudo apt-get install --yes --no-install-recommends default-jdk-headless libspring-web-servlet-java \
             libjackson2-databind-java libtomcat9-java nginx-light caddy
-      - run: cargo xtask test --lint
+      - run: cargo xtask test --rest
 
   dependencies:
     runs-on: ubuntu-24.04

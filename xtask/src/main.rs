@@ -4,7 +4,11 @@
 //! main ── demo ──┬── cluster_process   runs `vcube-node cluster`
 //!      │         ├── ports             checks ports before anything is started
 //!      │         └── http              a minimal client to see when the page is served
-//!      ├─ test ──┬── programs          compiles the native tests and lists them
+//!      ├─ test ──┬── selection         what the options select: the short run, the rest, a suite or a test
+//!      │         ├── journeys          the page tests of the short run
+//!      │         ├── forecast, setup   says what will be installed and how long it takes, then installs it
+//!      │         ├── sites             the quick build and the release builds that page tests serve
+//!      │         ├── programs          compiles the native tests and lists them
 //!      │         ├── runner            runs each test in a process, several at a time
 //!      │         ├── summary           counts results
 //!      │         └── core_tests        the page tests that run in every browser engine
@@ -69,7 +73,7 @@ struct Cli {
 enum Task {
     /// Starts a real cluster on this machine and serves the application, until Ctrl-C.
     Demo(demo::Options),
-    /// Runs all tests: native tests, the reference cluster, browser tests, and the whole page.
+    /// Makes the short run: formatting, clippy, the native and cluster tests, and journeys with real nodes in Chromium.
     #[cfg(feature = "release")]
     Test(test::Options),
     /// Builds the static site in dist/ and prints the size of what a browser loads.

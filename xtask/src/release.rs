@@ -40,6 +40,14 @@ pub fn build_with(
     site_build::build(release, &Installed { workspace, tools }, dist)
 }
 
+/// Builds a site without optimisation, chunks or a service worker, which takes seconds after an edit.
+///
+/// # Errors
+/// Returns an error when a step fails or is interrupted.
+pub fn build_quickly(workspace: &Workspace, tools: &Toolbox, features: &str, dist: &Path) -> Result<(), Failure> {
+    site_build::build_quickly(&workspace.root, &workspace.target, features, &Installed { workspace, tools }, dist)
+}
+
 /// The programs that xtask finds or installs.
 struct Installed<'a> {
     workspace: &'a Workspace,

@@ -25,7 +25,7 @@ const ROUNDS_QUICK: &str = "3";
 pub fn run(workspace: &Workspace, quick: bool) -> Result<(), Failure> {
     // This comes first, because it fails immediately if something is missing.
     let clients = tools::clients(workspace)?;
-    tools::ensure_etcd()?;
+    tools::ETCD.ensure()?;
     let sources = workspace.root.join("xtask").join("clients");
     let folder = workspace.target.join("page-tests").join("clients");
     fs::create_dir_all(&folder).map_err(Failure::file("create", &folder))?;

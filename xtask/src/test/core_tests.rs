@@ -49,22 +49,3 @@ pub const WITH_SAVED_PASSWORD: [&str; 1] = ["sessions::saved_password::a_saved_p
 pub fn all() -> Vec<&'static str> {
     FIRST.into_iter().chain(SECOND).chain(REST).chain(WITH_SAVED_PASSWORD).collect()
 }
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-    use std::path::Path;
-
-    /// The test runner ignores names that no test has.
-    #[test]
-    fn every_name_of_the_core_is_that_of_a_page_test_and_stands_there_once() {
-        let tests = Path::new("../tests/e2e/page");
-        for name in super::all() {
-            let (module, function) = name.rsplit_once("::").unwrap_or_default();
-            let file = if module.contains("::") { module.replace("::", "/") } else { format!("{module}/mod") };
-            let source = std::fs::read_to_string(tests.join(format!("{file}.rs"))).unwrap_or_default();
-            assert!(source.contains(&format!("#[tokio::test]\nasync fn {function}() {{")), "{name}");
-        }
-        assert_eq!(super::all().iter().collect::<BTreeSet<_>>().len(), super::all().len());
-    }
-}

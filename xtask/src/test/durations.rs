@@ -14,10 +14,15 @@ pub struct Durations {
     known: BTreeMap<String, u64>,
 }
 
+/// Returns the folder of the files. It exists once tests have run.
+pub fn folder(target: &Path) -> PathBuf {
+    target.join("test-durations")
+}
+
 impl Durations {
     /// Reads the durations of the tests of `suite`.
     pub fn load(target: &Path, suite: &str) -> Self {
-        let file = target.join("test-durations").join(format!("{suite}.json"));
+        let file = folder(target).join(format!("{suite}.json"));
         let known = fs::read(&file).ok().and_then(|text| serde_json::from_slice(&text).ok()).unwrap_or_default();
         Self { file, known }
     }

@@ -1,10 +1,11 @@
 //! Compiles test programs and lists their tests.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 
 use serde::Deserialize;
 
+use super::suite::Suite;
 use crate::failure::Failure;
 use crate::process;
 use crate::tools::Toolbox;
@@ -19,6 +20,15 @@ pub struct Program {
     pub path: PathBuf,
     /// The folder of the package, in which cargo runs tests.
     pub folder: PathBuf,
+    pub tests: Vec<Listed>,
+}
+
+/// A test of a program.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Listed {
+    pub name: String,
+    /// Whether it is marked `#[ignore]`.
+    pub is_ignored: bool,
 }
 
 /// A message of cargo about something that it has compiled.
@@ -42,22 +52,33 @@ struct Profile {
     test: bool,
 }
 
-/// Compiles every native test of the workspace.
+/// Compiles the native test programs that these suites need.
 ///
 /// # Errors
 /// Returns an error when the compilation fails or is interrupted.
-pub fn compile(workspace: &Workspace, tools: &Toolbox) -> Result<Vec<Program>, Failure> {
+pub fn compile(workspace: &Workspace, tools: &Toolbox, suites: &[Suite]) -> Result<Vec<Program>, Failure> {
     let mut command = tools.command(workspace, "cargo");
+    // With fewer packages, cargo would choose other features of the libraries, and compile them again.
     command.args(["test", "--no-run", "--workspace", "--message-format=json-render-diagnostics"]);
-    let mut programs = Vec::new();
+    if suites.iter().all(|suite| suite.is_of_pages()) {
+        // This leaves out the application's own native build. The page tests start `vcube-node` and `vcube-web`, which cargo
+        // builds for the tests `nodes` and `server`.
+        command.args(["--test", "page", "--test", "nodes", "--test", "server"]);
+    }
+
+    let mut programs: Vec<Program> = Vec::new();
     let status = process::follow("compiling the tests", &mut command, "install Rust from https://rustup.rs", |line| {
         programs.extend(test_program(line));
     })?;
-    if status.success() {
-        return Ok(programs);
+    if !status.success() {
+        let advice = "read the messages above, starting with the first error";
+        return Err(Failure::command("compiling the tests", &command, process::ended(status), advice));
     }
-    let advice = "read the messages above, starting with the first error";
-    Err(Failure::command("compiling the tests", &command, process::ended(status), advice))
+
+    for program in &mut programs {
+        program.tests = program.list(workspace, tools)?;
+    }
+    Ok(programs)
 }
 
 /// Returns the test program that a line of cargo's output is about.
@@ -67,7 +88,7 @@ fn test_program(line: &str) -> Option<Program> {
     let folder = artifact.manifest_path.parent()?.to_owned();
     let (place, version) = artifact.package_id.rsplit_once('#')?;
     let package = version.split_once('@').map_or_else(|| place.rsplit('/').next(), |(name, _)| Some(name))?.to_owned();
-    Some(Program { package, name: artifact.target.name, path, folder })
+    Some(Program { package, name: artifact.target.name, path, folder, tests: Vec::new() })
 }
 
 impl Program {
@@ -78,26 +99,16 @@ impl Program {
         command
     }
 
-    /// Returns the names of the tests, either those that always run or those marked `#[ignore]`.
-    ///
-    /// # Errors
-    /// Returns an error when the program does not list its tests.
-    pub fn tests(&self, workspace: &Workspace, tools: &Toolbox, ignored: bool) -> Result<Vec<String>, Failure> {
+    /// Asks the program for its tests.
+    fn list(&self, workspace: &Workspace, tools: &Toolbox) -> Result<Vec<Listed>, Failure> {
         let list = |more: &[&str]| {
             let mut command = self.command(workspace, tools);
             let text = process::capture(command.args(["--list", "--format", "terse"]).args(more));
             text.ok_or_else(|| Failure::unexpected(&self.path, "it does not list its tests"))
         };
-        let marked = names(&list(&["--ignored"])?);
-        if ignored {
-            return Ok(marked);
-        }
-        Ok(names(&list(&[])?).into_iter().filter(|name| !marked.contains(name)).collect())
-    }
-
-    /// Returns whether the package is in `folder` of the repository.
-    pub fn is_in(&self, workspace: &Workspace, folder: &str) -> bool {
-        self.folder == workspace.root.join(Path::new(folder))
+        let ignored = names(&list(&["--ignored"])?);
+        let all = names(&list(&[])?);
+        Ok(all.into_iter().map(|name| Listed { is_ignored: ignored.contains(&name), name }).collect())
     }
 }
 

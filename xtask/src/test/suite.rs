@@ -10,7 +10,9 @@ pub enum Suite {
     Cluster,
     /// The application's code in Chromium: fetch, timers, components.
     Browser,
-    /// The whole application in Chromium with real nodes.
+    /// The page tests of the short run: at least one for every page and every kind of fault.
+    Journeys,
+    /// The whole application in Chromium with real nodes, including the journeys.
     Page,
     /// The core page tests in Firefox.
     Firefox,
@@ -27,7 +29,7 @@ pub enum Suite {
 }
 
 /// Every suite, in the order in which they start. Many short tests come after a few long ones, so that all end together.
-pub const ALL: [Suite; 10] = [
+pub const ALL: [Suite; 11] = [
     Suite::Demo,
     Suite::Native,
     Suite::Browser,
@@ -37,6 +39,7 @@ pub const ALL: [Suite; 10] = [
     Suite::Spring,
     Suite::Firefox,
     Suite::Webkit,
+    Suite::Journeys,
     Suite::Page,
 ];
 
@@ -68,6 +71,7 @@ impl Suite {
             Self::Native => "native",
             Self::Cluster => "cluster",
             Self::Browser => "browser",
+            Self::Journeys => "journeys",
             Self::Page => "page",
             Self::Firefox => "firefox",
             Self::Webkit => "webkit",
@@ -76,6 +80,11 @@ impl Suite {
             Self::Demo => "demo",
             Self::Release => "release",
         }
+    }
+
+    /// Returns whether the suite belongs to the short run.
+    pub fn is_short(self) -> bool {
+        matches!(self, Self::Native | Self::Cluster | Self::Journeys)
     }
 
     /// Returns whether the suite runs page tests in a browser other than Chromium.
@@ -88,9 +97,14 @@ impl Suite {
         OF_SERVERS.iter().any(|(_, suite)| *suite == self)
     }
 
+    /// Returns whether the suite shows how a release works with a browser or a server.
+    pub fn needs_release(self) -> bool {
+        self.is_other_browser() || self.is_of_servers() || self == Self::Release
+    }
+
     /// Returns whether the suite consists of tests of the whole page.
     pub fn is_of_pages(self) -> bool {
-        self.is_other_browser() || self.is_of_servers() || matches!(self, Self::Page | Self::Release)
+        self.needs_release() || matches!(self, Self::Journeys | Self::Page)
     }
 
     /// Returns whether the suite has time limits that it may miss beside a compiler.

@@ -75,6 +75,12 @@ impl CargoTool {
         if self.is_complete(&bin, Accepts::Exactly) { Found::Cached(bin) } else { Found::Missing }
     }
 
+    /// Describes the tool if it has to be installed.
+    pub fn to_install(&self, workspace: &Workspace) -> Option<String> {
+        let is_missing = self.find(workspace) == Found::Missing;
+        is_missing.then(|| format!("{} {}: into {}", self.package, self.version, self.root(workspace).display()))
+    }
+
     /// Returns the folder of the cache into which the tool is installed.
     pub fn root(&self, workspace: &Workspace) -> PathBuf {
         folder(workspace, self.folder, &self.version)

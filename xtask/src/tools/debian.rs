@@ -20,26 +20,37 @@ pub struct DebianPackages {
     pub megabytes: u32,
     /// What to install on other systems.
     pub elsewhere: &'static str,
+    /// Looks for the programs or files, which may also come from another source.
+    pub is_installed: fn() -> bool,
 }
 
 impl DebianPackages {
-    /// Installs the packages unless `is_installed` returns true.
+    /// Describes what [`DebianPackages::ensure`] would install; `None` if that is not needed or not possible.
+    pub fn to_install(&self) -> Option<String> {
+        if (self.is_installed)() || obstacle().is_some() {
+            return None;
+        }
+        Some(format!("{}: with apt-get, about {} MB", self.what, self.megabytes))
+    }
+
+    /// Installs the packages unless they are installed.
     ///
     /// # Errors
-    /// Returns the errors of [`DebianPackages::install`].
-    pub fn ensure(&self, is_installed: impl Fn() -> bool) -> Result<(), Failure> {
-        if is_installed() {
+    /// Returns an error when they are missing and this is not Debian, the user is not root, or apt-get fails.
+    pub fn ensure(&self) -> Result<(), Failure> {
+        if (self.is_installed)() {
             return Ok(());
         }
+
         self.install()?;
-        if is_installed() { Ok(()) } else { Err(self.missing("apt-get installed it, but it was not found afterwards")) }
+        if !(self.is_installed)() {
+            return Err(self.missing("apt-get installed it, but it was not found afterwards"));
+        }
+        Ok(())
     }
 
     /// Installs the packages with apt-get. A server among them is for tests, and does not stay enabled as a service.
-    ///
-    /// # Errors
-    /// Returns an error when this is not Debian, when the user is not root, or when apt-get fails.
-    pub fn install(&self) -> Result<(), Failure> {
+    fn install(&self) -> Result<(), Failure> {
         if let Some(obstacle) = obstacle() {
             return Err(self.missing(obstacle));
         }
@@ -53,7 +64,7 @@ impl DebianPackages {
     }
 
     /// Returns the error that states what is missing, why, and how to install it.
-    pub fn missing(&self, why: &str) -> Failure {
+    fn missing(&self, why: &str) -> Failure {
         let names = self.names.join(" ");
         Failure::Missing {
             what: self.what.into(),

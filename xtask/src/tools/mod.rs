@@ -7,6 +7,7 @@
 mod cargo_tool;
 mod chromium;
 mod debian;
+mod need;
 mod npm;
 mod other_browsers;
 mod schemathesis;
@@ -20,9 +21,10 @@ use std::process::Command;
 
 use cargo_tool::{Accepts, CargoTool, Found};
 pub use debian::obstacle;
+pub use need::Need;
 use npm::Packages;
 pub use npm::clients;
-pub use servers::{ensure_etcd, ensure_load_tools, ensure_prometheus, ensure_proxies, ensure_spring};
+pub use servers::{ETCD, LOAD_TOOLS, PROXIES};
 
 use crate::estimate::Cost;
 use crate::failure::Failure;
@@ -60,7 +62,7 @@ impl Toolbox {
     /// # Errors
     /// Returns an error when a tool can neither be found nor installed, or when one of the builds fails.
     pub fn with_trunk(mut self, workspace: &Workspace, optimised: bool, beside: Vec<Job>) -> Result<Self, Failure> {
-        let tools = [trunk(), wasm_bindgen(workspace.locked_version("wasm-bindgen")?)];
+        let tools = [trunk(), wasm_bindgen(workspace)?];
         self.install(workspace, &tools, beside)?;
         if optimised {
             self.take(&npm::ensure(workspace)?);
@@ -91,8 +93,7 @@ impl Toolbox {
     /// # Errors
     /// Returns an error when they can neither be found nor installed.
     pub fn with_bindgen(mut self, workspace: &Workspace) -> Result<Self, Failure> {
-        let version = workspace.locked_version("wasm-bindgen")?;
-        self.install(workspace, &[wasm_bindgen(version)], Vec::new())?;
+        self.provide(workspace, Need::Bindgen)?;
         Ok(self)
     }
 
@@ -127,50 +128,6 @@ impl Toolbox {
     /// Returns an error when they can neither be found nor installed.
     pub fn with_browser(mut self) -> Result<Self, Failure> {
         self.chromedriver = Some(chromium::ensure()?);
-        Ok(self)
-    }
-
-    /// Adds a browser without a user interface, if there is one for the driver.
-    pub fn with_headless_shell(mut self) -> Self {
-        self.headless_shell = self.chromedriver.as_deref().and_then(chromium::headless_shell);
-        self
-    }
-
-    /// Adds Firefox and its driver.
-    ///
-    /// # Errors
-    /// Returns an error when they can neither be found nor installed.
-    pub fn add_firefox(&mut self, workspace: &Workspace) -> Result<(), Failure> {
-        other_browsers::ensure_firefox()?;
-        self.install(workspace, &[other_browsers::geckodriver()], Vec::new())
-    }
-
-    /// Adds WebKitGTK and its driver.
-    ///
-    /// # Errors
-    /// Returns an error when they can neither be found nor installed.
-    pub fn add_webkit(&mut self) -> Result<(), Failure> {
-        other_browsers::ensure_webkit()
-    }
-
-    /// Adds the packages from npm for tests of the page: `wasm-opt`, and axe-core,
-    /// which checks the accessibility.
-    ///
-    /// # Errors
-    /// Returns an error when they can neither be found nor installed.
-    pub fn with_packages_of_tests(mut self, workspace: &Workspace) -> Result<Self, Failure> {
-        let packages = npm::ensure(workspace)?;
-        self.axe = Some(packages.axe_script());
-        self.take(&packages);
-        Ok(self)
-    }
-
-    /// Adds Schemathesis.
-    ///
-    /// # Errors
-    /// Returns an error when it can neither be found nor installed.
-    pub fn with_schemathesis(mut self, workspace: &Workspace) -> Result<Self, Failure> {
-        self.add(Some(schemathesis::ensure(workspace)?));
         Ok(self)
     }
 
@@ -223,12 +180,12 @@ fn trunk() -> CargoTool {
     }
 }
 
-fn wasm_bindgen(version: String) -> CargoTool {
-    CargoTool {
+fn wasm_bindgen(workspace: &Workspace) -> Result<CargoTool, Failure> {
+    Ok(CargoTool {
         package: "wasm-bindgen-cli",
         folder: "wasm-bindgen",
         programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
-        version,
+        version: workspace.locked_version("wasm-bindgen")?,
         // The output of the crate can only be processed by the tool of the same version.
         accepts: Accepts::Exactly,
         on_conda_forge: false,
@@ -250,7 +207,7 @@ fn wasm_bindgen(version: String) -> CargoTool {
             "wasmparser",
         ],
         cost: Cost { crates: 150, seconds: 270, last: "wasm-bindgen-cli", last_seconds: 70 },
-    }
+    })
 }
 
 fn unusable(workspace: &Workspace, tool: &CargoTool) -> Failure {
@@ -270,6 +227,10 @@ fn folder(workspace: &Workspace, tool: &str, version: &str) -> PathBuf {
 /// Returns the path of `program` on PATH.
 pub fn on_path(program: &str) -> Option<PathBuf> {
     env::split_paths(&env::var_os("PATH")?).map(|folder| folder.join(program)).find(|path| is_executable(path))
+}
+
+fn are_on_path(programs: &[&str]) -> bool {
+    programs.iter().all(|program| on_path(program).is_some())
 }
 
 fn is_executable(path: &Path) -> bool {

@@ -24,6 +24,7 @@ const NODE: DebianPackages = DebianPackages {
     names: &["nodejs", "npm"],
     megabytes: 60,
     elsewhere: "Node with npm (https://nodejs.org)",
+    is_installed: || on_path("npm").is_some(),
 };
 
 /// The oldest major version of Node that all clients support.
@@ -33,14 +34,26 @@ const OLDEST_NODE: u32 = 20;
 struct Set {
     /// The name of the folder in `xtask`.
     folder: &'static str,
-    /// The description displayed during the installation, with the download size.
-    shown: &'static str,
+    /// The description for the user.
+    what: &'static str,
+    /// The approximate download size in megabytes.
+    megabytes: u32,
 }
 
-const TOOLS: Set = Set { folder: "npm", shown: "wasm-opt and axe-core: installing with npm, about 30 MB" };
+const TOOLS: Set = Set { folder: "npm", what: "wasm-opt and axe-core", megabytes: 30 };
+const CLIENTS: Set = Set { folder: "clients", what: "the clients for the comparison", megabytes: 30 };
 
-const CLIENTS: Set =
-    Set { folder: "clients", shown: "the clients for the comparison: installing with npm, about 30 MB" };
+impl Set {
+    /// Returns the folder of the repository with the list of the packages.
+    fn source(&self, workspace: &Workspace) -> PathBuf {
+        workspace.root.join("xtask").join(self.folder)
+    }
+
+    /// Returns the folder of the cache into which the packages are installed.
+    fn root(&self, workspace: &Workspace) -> Result<PathBuf, Failure> {
+        Ok(super::folder(workspace, self.folder, &hash_of_lock(&self.source(workspace))?))
+    }
+}
 
 /// The folder with the packages installed by npm.
 pub struct Packages(PathBuf);
@@ -95,6 +108,15 @@ pub fn ensure(workspace: &Workspace) -> Result<Packages, Failure> {
     Ok(Packages(install(workspace, &TOOLS)?))
 }
 
+/// Describes what [`ensure`] would install.
+pub fn to_install(workspace: &Workspace) -> Vec<String> {
+    if TOOLS.root(workspace).is_ok_and(|root| root.join(MARK).is_file()) {
+        return Vec::new();
+    }
+    let packages = format!("{}: with npm, about {} MB", TOOLS.what, TOOLS.megabytes);
+    NODE.to_install().into_iter().chain([packages]).collect()
+}
+
 /// Installs the packages that a release uses. Returns `None` if Node is not on PATH, or if npm is not and the packages
 /// are not installed yet. A release can be built without them.
 ///
@@ -132,17 +154,15 @@ pub fn clients(workspace: &Workspace) -> Result<Clients, Failure> {
 }
 
 fn install(workspace: &Workspace, set: &Set) -> Result<PathBuf, Failure> {
-    let source = workspace.root.join("xtask").join(set.folder);
-    let root = super::folder(workspace, set.folder, &hash_of_lock(&source)?);
+    let source = set.source(workspace);
+    let root = set.root(workspace)?;
     let packages = root.join("node_modules");
     let mark = root.join(MARK);
     if mark.is_file() {
         return Ok(packages);
     }
-    if on_path("npm").is_none() {
-        NODE.install()?;
-    }
-    println!("{}", set.shown);
+    NODE.ensure()?;
+    println!("{}: installing with npm, about {} MB", set.what, set.megabytes);
     fs::create_dir_all(&root).map_err(Failure::file("create", &root))?;
     for name in FILES {
         let file = source.join(name);

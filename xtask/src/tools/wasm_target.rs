@@ -10,6 +10,11 @@ use crate::workspace::Workspace;
 
 pub const TARGET: &str = "wasm32-unknown-unknown";
 
+/// Describes what [`ensure`] would install.
+pub fn to_install(workspace: &Workspace) -> Option<String> {
+    (!is_installed(workspace)).then(|| format!("Rust's standard library for {TARGET}: with rustup"))
+}
+
 /// Installs the target for this repository's toolchain if it is missing.
 ///
 /// # Errors

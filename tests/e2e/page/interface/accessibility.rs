@@ -10,9 +10,9 @@ use crate::support::browser::{Browser, Look};
 use crate::support::engine::Engine;
 use crate::support::world::World;
 
-/// Returns the source of axe-core, which `cargo xtask test` installs.
+/// Returns the source of axe-core, which `cargo xtask test --only page` installs.
 pub fn axe() -> String {
-    let path = std::env::var_os("VCUBE_AXE").expect("VCUBE_AXE names axe.min.js: run `cargo xtask test`");
+    let path = std::env::var_os("VCUBE_AXE").expect("VCUBE_AXE names axe.min.js: run `cargo xtask test --only page`");
     std::fs::read_to_string(path).expect("axe can be read")
 }
 

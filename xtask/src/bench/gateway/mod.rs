@@ -22,8 +22,8 @@ use servers::Bench;
 /// # Errors
 /// Returns an error when a tool is missing and cannot be installed, when a build fails, or when a request fails.
 pub fn run(workspace: &Workspace, quick: bool) -> Result<(), Failure> {
-    tools::ensure_proxies()?;
-    tools::ensure_load_tools()?;
+    tools::PROXIES.ensure()?;
+    tools::LOAD_TOOLS.ensure()?;
     let (site, program) = build(workspace)?;
     let bench = Bench::new(&workspace.root, site, program).map_err(failed)?;
     load::print(&bench, if quick { 1 } else { 7 }).map_err(failed)?;

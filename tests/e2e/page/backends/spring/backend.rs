@@ -154,7 +154,8 @@ fn classes() -> PathBuf {
         let options = SHORT_LIVED.map(|option| format!("-J{option}"));
         let mut command = Command::new("javac");
         command.args(options).args(["-proc:none", "-parameters", "-cp", &libraries(), "-d"]).arg(made.path());
-        let status = command.args(&sources).status().expect("javac is installed: `cargo xtask test` does that");
+        let status =
+            command.args(&sources).status().expect("javac is installed: `cargo xtask test --only spring` does that");
         assert!(status.success(), "tests/spring cannot be compiled");
         // This fails if the other test was faster.
         let _ = std::fs::rename(made.keep(), &folder);
