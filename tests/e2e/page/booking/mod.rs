@@ -133,7 +133,7 @@ async fn a_withdrawn_departure_says_so() {
         .expect("an answer")
         .success()
         .expect("a change");
-    world.log_in("user").await;
+    world.give_session("user").await;
     world.open("/user?vehicle=v-mtl-qc").await;
     world.browser.wait_for_text("[data-testid=seats-summary]", "Ce départ n’est plus proposé").await;
 }

@@ -193,7 +193,7 @@ async fn the_seats_hold_still_when_a_node_lists_them_in_another_order() {
     let world = World::start().await;
     let shuffle = "if (method !== 'GET' || !path.endsWith('/seats')) return; return {json: (await real()).reverse()};";
     answer_with(&world.browser, shuffle).await;
-    world.log_in("user").await;
+    world.give_session("user").await;
     world.open(&format!("/user?vehicle={VEHICLE}")).await;
     let places = "const seats = [...document.querySelectorAll('[data-testid=seat]')]; \
                   return seats.slice(0, 5).map(seat => seat.dataset.seatId.split('-').pop()).join(' ')";

@@ -329,7 +329,7 @@ async fn a_past_trip_can_be_opened() {
     let world = one_node(false).await;
     book_elsewhere(&world, "v-mtl-qc", "2A").await;
     change(&world, json!({ "departureTime": "2020-05-04T10:20:00Z", "arrivalTime": null })).await;
-    world.log_in("user").await;
+    world.give_session("user").await;
     world.open("/trips").await;
     world.browser.click("[data-testid=earlier-trip] summary").await;
     world.browser.wait_for_text("[data-testid=earlier-trip] [data-testid=trip]", "Référence").await;

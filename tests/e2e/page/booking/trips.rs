@@ -56,7 +56,7 @@ async fn a_change_by_the_provider_is_said_until_it_is_seen() {
     let world = World::start().await;
     change(&world, |vehicle| vehicle.departure_time = Some("2030-05-04T10:20:00Z".to_owned())).await;
     book(&world, &["2A"]).await;
-    world.log_in("user").await;
+    world.give_session("user").await;
     world.open("/trips").await;
     world.browser.wait_for_element("[data-testid=trip-time]").await;
     change(&world, |vehicle| vehicle.departure_time = Some("2030-05-05T11:00:00Z".to_owned())).await;

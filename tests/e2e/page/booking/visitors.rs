@@ -208,7 +208,7 @@ async fn temporary_passwords_that_arrive_late_are_all_shown() {
             /temporary-password/.test(request.url) ? released.then(() => send(request, ...more)) : send(request, ...more)";
     let world = one_node(false).await;
     let browser = &world.browser;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/bookings").await;
     browser.click("[data-testid=accounts-toggle] summary").await;
     browser.run(HOLD_RESPONSES).await;
@@ -236,7 +236,7 @@ async fn temporary_passwords_that_arrive_late_are_all_shown() {
 #[tokio::test]
 async fn an_older_backend_offers_no_temporary_password() {
     let world = one_node(true).await;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/bookings").await;
     world.browser.click("[data-testid=accounts-toggle] summary").await;
     world.browser.wait_for_element("[data-testid=accounts][data-state=ready] tbody tr").await;

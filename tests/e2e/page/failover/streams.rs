@@ -238,7 +238,7 @@ fn live(section: &str, more: &str) -> String {
 async fn the_live_page_goes_on(how: How) {
     let world = World::start().await;
     let mut booker = Booker::new(&world).await;
-    world.log_in("user").await;
+    world.give_session("user").await;
     world.open_and_settle("/live").await;
     world.browser.run(FOLLOW).await;
     let all = |more: &str| SECTIONS.map(|section| live(section, more)).join(" && ");

@@ -178,7 +178,7 @@ async fn the_guide_and_the_page_of_a_node_have_no_violation() {
     world.browser.wait_for_element("[data-testid=lab][data-time-ms='11000']").await;
     world.browser.click("[data-testid=lab-setup]").await;
     check_in_both_languages(&world.browser, &axe, "the lab").await;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/bookings").await;
     world.browser.click("[data-testid=accounts-toggle] summary").await;
     world.browser.wait_for_element("main [data-testid=account]").await;

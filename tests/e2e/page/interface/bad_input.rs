@@ -121,7 +121,7 @@ async fn an_expired_token_leads_to_the_login_and_back_with_the_seat_still_chosen
 #[tokio::test]
 async fn a_page_of_another_role_says_so_and_leads_back() {
     let world = World::start().await;
-    world.log_in("user").await;
+    world.give_session("user").await;
     world.open("/admin").await;
     world.browser.wait_for_element("main[data-page=forbidden]").await;
     world.browser.click("main a.btn").await;

@@ -64,7 +64,7 @@ async fn who_logs_out_is_not_led_back() {
 #[tokio::test]
 async fn another_node_is_another_page() {
     let world = World::start().await;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open_and_settle("/nodes/0").await;
     world.browser.wait_for_element("[data-testid=node-detail][data-node-index='0']").await;
     world

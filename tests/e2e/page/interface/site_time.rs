@@ -28,7 +28,7 @@ async fn enter(world: &World, time: &str) {
 #[tokio::test]
 async fn a_departure_is_entered_and_read_on_the_clocks_of_the_site() {
     let world = far_away().await;
-    world.log_in("provider").await;
+    world.give_session("provider").await;
     world.open("/provider?edit=v-mtl-qc").await;
     world.browser.wait_for("the time", "return document.getElementById('vehicle-time')?.value").await;
     // The clocks skip this hour in Paris, but not in Toronto.

@@ -72,7 +72,7 @@ async fn a_provider_reads_how_much_is_missing_of_vehicles_seats_and_reservations
 async fn an_administrator_reads_which_list_of_a_section_misses_what() {
     let world = in_english(ClusterOptions::default()).await;
     let browser = &world.browser;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/bookings").await;
     all_say_so(browser, &["charts", "top-providers"]).await;
     for list in ["reservations-per-second", "processing-time", "reservations-by-hour"] {
@@ -93,7 +93,7 @@ async fn an_administrator_reads_which_list_of_a_section_misses_what() {
 #[tokio::test]
 async fn who_measures_reads_how_much_is_missing_of_the_charts() {
     let world = in_english(ClusterOptions::default()).await;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/research").await;
     all_say_so(&world.browser, &["measurements"]).await;
     world.browser.wait_for_text(&note("measurements"), "/api/metrics/throughput/history[").await;

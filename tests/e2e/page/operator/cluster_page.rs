@@ -32,7 +32,7 @@ async fn watched(nodes: usize, account: &str) -> World {
     let options =
         ClusterOptions { nodes, with_links: true, election_ms: Some((900, 1_800)), ..ClusterOptions::default() };
     let world = World::with(options, Look { height: 1_400, ..Look::default() }).await;
-    world.log_in(account).await;
+    world.give_session(account).await;
     world.open("/cluster").await;
     world.browser.wait_for_element("main[data-page=cluster]").await;
     world.browser.wait_for_element(&sentence("agree")).await;
@@ -340,7 +340,7 @@ async fn an_administrator_lets_a_node_lead_by_keyboard_knows_the_cost_and_sees_w
 async fn backends_without_a_view_are_said_not_to_tell_and_nothing_is_an_error() {
     let options = ClusterOptions { older: true, ..ClusterOptions::default() };
     let world = World::with(options, Look::default()).await;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/cluster").await;
     world.browser.wait_for_element(&format!("{}[data-may-fail='1']", sentence("waiting"))).await;
     world.says("Aucun nœud ne signale").await;

@@ -180,7 +180,7 @@ async fn auto_refresh_can_be_turned_off_and_stays_off_over_a_reload() {
 #[tokio::test]
 async fn how_long_a_failure_lasts_before_it_is_told_and_quiet_hours_stay_over_a_reload() {
     let world = World::start().await;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/settings").await;
     world.browser.wait_for_element("[data-testid=alert-rules]").await;
     let choose = "for (const [id, value] of [['alert-grace', '30'], ['alert-quiet-from', '22:00'], ['alert-quiet-to', '07:00']]) { \
@@ -249,7 +249,7 @@ async fn one_button_refreshes_a_whole_page_and_says_when() {
 #[tokio::test]
 async fn a_legend_on_the_page_of_a_node_names_every_shape_and_tag_in_both_languages() {
     let world = World::start().await;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/nodes/0").await;
     for words in [["en panne", "préféré", "pas encore contrôlé"], ["failed", "preferred", "not checked yet"]] {
         for word in words {

@@ -117,7 +117,7 @@ async fn a_node_that_forbids_the_page_is_told_from_a_dead_one() {
     nodes.extend([stranger.url().to_string(), gateway().await]);
     let site = serve(&json!({ "nodes": nodes }).to_string()).await;
     let world = World { browser: Browser::start(Look::default()).await, site, cluster };
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/nodes/3").await;
     world.browser.wait_for_element("[data-testid=finding][data-finding=cors]").await;
     world.open("/nodes/4").await;

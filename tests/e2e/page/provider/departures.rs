@@ -231,7 +231,7 @@ async fn repeating_skips_and_names_the_days_that_exist_also_after_an_interruptio
     let (browser, provider) = (&world.browser, client(&world, "provider").await);
     answer_with(browser, FAILS_AFTER_THE_SECOND).await;
     let first = create(&provider, "Amos", "2090-05-01T12:00:00Z").await;
-    world.log_in("provider").await;
+    world.give_session("provider").await;
     world.open(&format!("/provider?repeat={first}")).await;
     browser.wait_for_text("[data-testid=repeat-save]", "Créer 4 départs").await;
     turn(browser, "fails").await;

@@ -102,7 +102,7 @@ async fn a_vehicle_is_made_once_when_the_leader_is_killed_under_it_and_then_publ
 #[tokio::test]
 async fn what_was_typed_of_a_vehicle_outlives_a_refusal_and_a_reload() {
     let world = World::start().await;
-    world.log_in("provider").await;
+    world.give_session("provider").await;
     world.open("/provider?edit=new").await;
     world.browser.wait_for_element("#vehicle-name").await;
     fill_in(&world, &BUS).await;
@@ -123,7 +123,7 @@ async fn what_was_typed_of_a_vehicle_outlives_a_refusal_and_a_reload() {
 #[tokio::test]
 async fn an_incomplete_time_is_refused() {
     let world = World::start().await;
-    world.log_in("provider").await;
+    world.give_session("provider").await;
     world.open("/provider?edit=new").await;
     world.browser.wait_for_element("#vehicle-name").await;
     fill_in(&world, &BUS).await;
@@ -137,7 +137,7 @@ async fn an_incomplete_time_is_refused() {
 async fn a_price_that_is_typed_back_leaves_no_draft() {
     const BACKSPACE: &str = "\u{e003}";
     let world = World::start().await;
-    world.log_in("provider").await;
+    world.give_session("provider").await;
     world.open("/provider?edit=v-mtl-qc").await;
     let price = "return document.getElementById('vehicle-price')?.value";
     let before = world.browser.wait_for("the price", price).await;
@@ -152,7 +152,7 @@ async fn a_price_that_is_typed_back_leaves_no_draft() {
 #[tokio::test]
 async fn a_restored_draft_keeps_what_was_changed_elsewhere_meanwhile() {
     let world = World::start().await;
-    world.log_in("provider").await;
+    world.give_session("provider").await;
     world.open("/provider?edit=v-mtl-qc").await;
     let value = |id: &str| format!("return document.getElementById('{id}')?.value");
     world.browser.wait_for("the form", &value("vehicle-name")).await;
@@ -172,7 +172,7 @@ async fn a_restored_draft_keeps_what_was_changed_elsewhere_meanwhile() {
 #[tokio::test]
 async fn a_typed_setting_survives_a_change_of_another_one_until_a_reset() {
     let world = World::start().await;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/settings").await;
     let value = "return document.getElementById('settings-timeout')?.value";
     let before = world.browser.wait_for("the setting", value).await;
@@ -247,7 +247,7 @@ async fn a_taken_address_is_said_beside_its_field_and_nothing_is_lost() {
 #[tokio::test]
 async fn nodes_are_reordered_removed_and_brought_back_and_the_list_outlives_a_reload() {
     let world = World::start().await;
-    world.log_in("admin").await;
+    world.give_session("admin").await;
     world.open("/settings").await;
     let urls = world.cluster.urls();
     let shown = "return [...document.querySelectorAll('[data-testid=settings-node]')].map(row => row.dataset.nodeUrl).join(' ')";

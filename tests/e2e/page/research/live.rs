@@ -23,7 +23,7 @@ async fn without_streams_the_live_page_shows_the_history_and_goes_on_showing_wha
         client.book_any("v-mtl-qc").await.unwrap();
     }
     world.browser.before_every_page(WITHOUT_STREAMS).await;
-    world.log_in("user").await;
+    world.give_session("user").await;
     world.open("/live").await;
     for section in ["latency", "tolerance", "producers"] {
         let css = format!("[data-testid={section}] [data-testid=stream][data-stream=unsupported]");
@@ -48,7 +48,7 @@ async fn without_streams_the_live_page_shows_the_history_and_goes_on_showing_wha
 async fn a_chart_without_data_says_in_a_line_what_will_fill_it_in_both_languages() {
     let world = World::start().await;
     world.browser.before_every_page(SILENT_STREAM).await;
-    world.log_in("user").await;
+    world.give_session("user").await;
     world.open("/live").await;
     world.browser.wait_for_element("[data-testid=latency][data-state=ready]").await;
     for words in ["Chaque réservation en diffuse un", "Every reservation broadcasts one"] {
@@ -63,7 +63,7 @@ async fn a_chart_without_data_says_in_a_line_what_will_fill_it_in_both_languages
 #[tokio::test]
 async fn a_researcher_begins_a_quick_test_on_the_live_page() {
     let world = World::start().await;
-    world.log_in("researcher").await;
+    world.give_session("researcher").await;
     world.open("/live").await;
     world.browser.wait_for_element("[data-testid=quick-test][data-state=ready]").await;
     world.browser.click("[data-testid=live-quick-test]").await;

@@ -98,7 +98,7 @@ async fn the_second_after_the_end_of_the_load_is_explained() {
 async fn a_researcher_is_told_of_an_outage_that_an_older_backend_does_not_report() {
     let world = World::with(ClusterOptions { older: true, ..ClusterOptions::default() }, Look::default()).await;
     let browser = &world.browser;
-    world.log_in("researcher").await;
+    world.give_session("researcher").await;
     world.open_and_settle("/performance").await;
     browser.wait_for_element("#test-minutes").await;
     browser.run("document.getElementById('test-minutes').value = ''").await;

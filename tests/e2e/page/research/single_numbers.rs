@@ -42,7 +42,7 @@ async fn follow_a_run(running: Value, ended: Value) {
     let world = World::start().await;
     let browser = &world.browser;
     answer_with(browser, SINGLE_NUMBERS).await;
-    world.log_in("researcher").await;
+    world.give_session("researcher").await;
     world.open("/performance").await;
     wait_until_asked(browser, &format!("GET {RESULTS}"), 2).await;
     browser.wait_for_element("[data-testid=test-status][data-running=false] [data-testid=test-stop][hidden]").await;
@@ -92,7 +92,7 @@ async fn a_phone_displays_results_without_empty_tiles_and_a_comparison_without_s
     let browser = &world.browser;
     answer_with(browser, SINGLE_NUMBERS).await;
     browser.resize(360, 740).await;
-    world.log_in("researcher").await;
+    world.give_session("researcher").await;
     world.open("/performance").await;
     for runs in 1..=2 {
         turn(browser, r#"{"isRunning":true}"#).await;

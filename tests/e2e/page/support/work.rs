@@ -44,7 +44,7 @@ impl Work {
     /// Signs in to `world`, opens `path`, and waits until each of the sections displays data.
     pub async fn begin_in(world: World, account: &str, path: &'static str, sections: &'static [&'static str]) -> Self {
         world.browser.before_every_page(WATCH).await;
-        world.log_in(account).await;
+        world.give_session(account).await;
         let work = Self { world, page: path, sections };
         work.world.open_and_settle(path).await;
         work.wait_until_ready().await;

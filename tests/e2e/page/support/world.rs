@@ -106,6 +106,21 @@ impl World {
         log_in(&self.browser, &self.site.url(), account).await;
     }
 
+    /// Gives the tab a session of a demo account, without starting the application. For a test that opens another page than the
+    /// start page first, this saves the login page and the start page.
+    pub async fn give_session(&self, account: &str) {
+        let account = demo_account(account).expect("a demo account");
+        let leader = self.cluster.wait_for_leader().await.expect("a leader");
+        let mut client = Client::new(self.cluster.node_url(leader)).expect("a client");
+        let login = client.login(account.email, account.password).await.expect("the account signs in");
+        let session =
+            json!({ "role": login.role, "user": login.user_id, "name": login.user_name, "token": login.token });
+
+        // Any file of the site has its origin.
+        self.open("/icon-192.png").await;
+        self.browser.run(&format!("sessionStorage.setItem('vcube.session', {})", js(&session.to_string()))).await;
+    }
+
     /// Types the address and the password of a demo account, key by key.
     pub async fn fill_in_login(&self, account: &str) {
         let account = demo_account(account).expect("a demo account");
