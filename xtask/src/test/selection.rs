@@ -87,9 +87,11 @@ impl Options {
         }
     }
 
-    /// Returns whether the run is sure to build a release. With a filter, that depends on the tests that match.
+    /// Returns whether the run is sure to build a release. The journeys, and the few tests of a filter, end sooner on the quick
+    /// build. For hundreds of tests a release pays, and the long ones measure it.
     pub fn builds_release(&self) -> bool {
-        self.filter.is_none() && self.suites().into_iter().any(Suite::needs_release)
+        let has_page_tests = self.suites().into_iter().any(|suite| suite.is_of_pages() && suite != Suite::Journeys);
+        has_page_tests && (self.filter.is_none() || self.long)
     }
 
     /// Returns whether the tests of releases need the site exactly as it is released, which takes minutes more to build.

@@ -101,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn page_tests_wait_for_a_release_only_if_other_suites_of_the_run_need_one() {
+    fn the_short_run_and_a_single_page_test_wait_for_no_release() {
         let one_test = Options { filter: Some("a_seat".into()), ..Options::default() };
         assert_eq!(Site::of(Suite::Page, &one_test), Some(Site::Quick));
         assert_eq!(Site::of(Suite::Release, &one_test), Some(Site::Release));
@@ -109,6 +109,7 @@ mod tests {
 
         let full = Options { full: true, ..Options::default() };
         assert_eq!(Site::of(Suite::Journeys, &full), Some(Site::WithoutWorker));
+        assert_eq!(Site::of(Suite::Page, &full), Some(Site::WithoutWorker));
         assert_eq!(Site::of(Suite::Native, &full), None);
     }
 }

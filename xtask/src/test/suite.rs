@@ -97,14 +97,9 @@ impl Suite {
         OF_SERVERS.iter().any(|(_, suite)| *suite == self)
     }
 
-    /// Returns whether the suite shows how a release works with a browser or a server.
-    pub fn needs_release(self) -> bool {
-        self.is_other_browser() || self.is_of_servers() || self == Self::Release
-    }
-
     /// Returns whether the suite consists of tests of the whole page.
     pub fn is_of_pages(self) -> bool {
-        self.needs_release() || matches!(self, Self::Journeys | Self::Page)
+        self.is_other_browser() || self.is_of_servers() || matches!(self, Self::Journeys | Self::Page | Self::Release)
     }
 
     /// Returns whether the suite has time limits that it may miss beside a compiler.
