@@ -302,6 +302,12 @@ fn only_a_traveller_who_asks_for_it_outlasts_the_tab() {
 }
 
 #[test]
+fn a_change_of_the_account_is_there_at_the_next_visit_of_a_traveller_who_stays_signed_in() {
+    let tab = in_one_tab(&[ANA_KEPT, Step::Rename, NEW_TAB]);
+    assert_eq!(tab.machine.account().map(Account::display_name), Some("N"));
+}
+
+#[test]
 fn what_somebody_was_doing_is_there_again_after_an_expired_session() {
     let tab = in_one_tab(&[ANA, Step::Work, Step::Reject, ANA]);
     let expected = ["vcube.person", "vcube.trips-seen", "vcube.draft.vehicle", "vcube.orders.ana", "vcube.session"];

@@ -66,3 +66,40 @@ impl Drop for Attempt<'_> {
         };
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Counts one call for each of these statuses.
+    fn counted(method: &Method, call: &str, statuses: &[u16]) -> Attempts {
+        let counts = Mutex::default();
+        for status in statuses {
+            if let Some(attempt) = Attempt::begin(method, call, &counts) {
+                attempt.end(StatusCode::from_u16(*status).unwrap());
+            }
+        }
+        counts.into_inner().unwrap()
+    }
+
+    #[test]
+    fn a_taken_seat_or_a_redirect_is_refused_and_only_an_error_of_the_server_has_failed() {
+        let attempts = counted(&Method::POST, "/reservations/?x=1", &[201, 307, 401, 409, 429, 500, 503]);
+        assert_eq!(attempts, Attempts { succeeded: 1, refused: 4, failed: 2 });
+    }
+
+    #[test]
+    fn other_calls_are_no_attempts_to_book() {
+        assert_eq!(counted(&Method::GET, "/reservations/", &[500]), Attempts::default());
+        assert_eq!(counted(&Method::POST, "/api/auth/login", &[500]), Attempts::default());
+    }
+
+    #[test]
+    fn an_attempt_without_an_answer_has_failed_only_if_its_client_has_waited() {
+        for (waited, failed) in [(Duration::ZERO, 0), (GIVEN_UP_AFTER, 1)] {
+            let counts = Mutex::default();
+            drop(Attempt { counts: &counts, began: Instant::now() - waited, status: None });
+            assert_eq!(counts.into_inner().unwrap(), Attempts { failed, ..Attempts::default() });
+        }
+    }
+}

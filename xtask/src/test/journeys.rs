@@ -70,6 +70,7 @@ pub const OF_PAGES: Journeys = &[
             "provider::a_vehicle_is_made_once_when_the_leader_is_killed_under_it_and_then_published_and_deleted",
             "provider::a_departure_is_repeated_every_week",
             "provider::the_passenger_list_names_those_on_board_by_seat",
+            "provider::day::a_passenger_is_found_and_the_list_is_printed_with_boxes_to_tick",
             "provider::departures::a_departure_is_called_off_although_the_leader_is_killed_under_it",
             "provider::departures::departures_come_a_page_at_a_time_and_a_search_and_a_link_find_any_of_them",
         ],

@@ -201,6 +201,24 @@ fn an_alert_waits_for_the_delay_and_the_end_of_quiet_hours_and_survives_a_reload
 }
 
 #[test]
+fn an_all_clear_waits_for_the_end_of_quiet_hours() {
+    let ended = |page: &Page| -> Vec<Key> {
+        page.alerts.iter().flat_map(|alert| &alert.ended).map(|problem| problem.key).collect()
+    };
+    let mut page = with(&[(1, Killed)]);
+    assert_eq!(told(&page), [Key::Absent(1)]);
+
+    page.is_quiet = true;
+    page.cluster.defects.clear();
+    page.pass(120);
+    assert_eq!(ended(&page), []);
+
+    page.is_quiet = false;
+    page.pass(2);
+    assert_eq!(ended(&page), [Key::Absent(1)]);
+}
+
+#[test]
 fn a_device_without_a_network_blames_no_node_and_sends_no_alert() {
     let mut page = with(&[]);
     page.sight = Sight::Offline { has_network: false };

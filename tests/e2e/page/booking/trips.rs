@@ -44,6 +44,9 @@ async fn a_trip_is_one_ticket_that_goes_into_the_calendar_and_loses_one_seat_or_
     world.browser.click("[data-testid=reservation]:first-child [data-testid=cancel]").await;
     world.browser.click("dialog[open] [data-testid=confirm-accept]").await;
     world.browser.wait_for_text("[data-testid=trip-price]", "69,00").await;
+    world.browser.click("[data-testid=trip-calendar]").await;
+    let file = world.browser.run_async("return await window.file.text()").await;
+    assert!(file.as_str().is_some_and(|file| file.contains("(places 2B\\, 3C)")), "{file}");
     assert_eq!(world.browser.count("[data-testid=trip-news]").await, 0, "the traveller did this");
     world.browser.click("[data-testid=cancel-all]").await;
     world.browser.wait_for_text("dialog[open]", "2B, 3C").await;

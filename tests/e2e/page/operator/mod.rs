@@ -55,6 +55,8 @@ async fn a_switch_by_hand_takes_two_clicks_holds_over_a_reload_and_can_be_undone
     world.wait_for_current(2).await;
     world.browser.click("[data-testid=back-to-automatic]").await;
     world.wait_for_current(0).await;
+    world.browser.click("[data-testid=undo]").await;
+    world.browser.wait_for_element("[data-testid=node][data-node-index='2'][data-preferred=true]").await;
 }
 
 #[tokio::test]
@@ -204,12 +206,20 @@ async fn an_administrator_filters_the_reservations_by_status_and_a_link_keeps_th
             client.put(&format!("/reservations/{}/cancel", booked.id), &()).await.unwrap().success().unwrap();
         }
     }
-    world.log_in("admin").await;
+    // More than the table displays at first.
+    for _ in 0..22 {
+        client.book_any("v-mtl-qc").await.unwrap();
+    }
+    world.give_session("admin").await;
     let listed = "return [...document.querySelectorAll('[data-testid=all-reservations] [data-testid=reservation]')]\
                   .map(row => row.dataset.status).join()";
-    for status in ["COMMITTED", "CANCELLED"] {
+    let more = "const button = document.querySelector('[data-testid=all-reservations] [data-testid=show-more]'); \
+                return button.checkVisibility() ? Number(button.textContent.match(/\\d+/)) : 0";
+    for (status, rows, left) in [("COMMITTED", 20, 3), ("CANCELLED", 1, 0)] {
         world.open(&format!("/admin?status={status}")).await;
-        world.browser.wait_for("only these reservations", &format!("{listed} === '{status}'")).await;
+        let only_these = format!("{listed} === '{}'", vec![status; rows].join(","));
+        world.browser.wait_for("only these reservations", &only_these).await;
+        assert_eq!(world.browser.run(more).await, left, "what the button for more rows promises");
         let chosen = "return document.querySelector('[data-testid=reservations-status]').value";
         assert_eq!(world.browser.run(chosen).await, serde_json::Value::from(status));
     }

@@ -121,6 +121,7 @@ async fn a_passenger_is_found(older: bool) {
         browser.click(".on-board [data-testid=cancel]").await;
         browser.click(ACCEPT).await;
         browser.wait_for_text(".found-passengers", "· 1B").await;
+        browser.wait_for_text(&format!("{ROW}[data-chosen=true] [data-testid=passenger-count]"), "1 passager").await;
     }
 
     let printed = "return [document.querySelector('[data-testid=printed-at]').checkVisibility(), \
