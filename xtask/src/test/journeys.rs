@@ -79,6 +79,7 @@ pub const OF_PAGES: Journeys = &[
         "/admin",
         &[
             "operator::rehearsal::whatever_happens_to_the_nodes_the_page_says_one_thing",
+            "operator::maintenance::quiet_hours_follow_the_clock_of_the_operator",
             "operator::maintenance::the_leader_is_restarted_without_an_alert_and_with_one_entry_that_says_who_did_it",
             "operator::maintenance::a_node_that_the_majority_needs_is_refused_and_is_no_longer_safe_to_stop",
             "interface::header::on_a_phone_the_header_is_one_row_with_the_page_the_node_in_use_and_a_menu_with_the_rest",
@@ -147,7 +148,13 @@ const OF_FAULTS: Journeys = &[
         "the links between nodes are cut",
         &["operator::cluster_page::a_split_is_named_with_its_sides_within_five_seconds_and_no_old_opinion_stays_green"],
     ),
-    ("every node is down", &["operator::with_every_node_down_the_page_says_so_and_goes_on_when_one_is_back"]),
+    (
+        "every node is down",
+        &[
+            "operator::with_every_node_down_the_page_says_so_and_goes_on_when_one_is_back",
+            "booking::a_booking_that_waits_in_an_outage_is_sent_while_the_nodes_are_still_recovering",
+        ],
+    ),
     (
         "a node dies behind a gateway",
         &["deployment::one_origin::a_seat_is_booked_through_vcube_web_although_a_node_dies"],

@@ -16,7 +16,7 @@ use reference_cluster::harness::proxy::Fault;
 use serde_json::json;
 
 use crate::booking::tickets::CONFIRMATION;
-use crate::support::answers::answer_with;
+use crate::support::answers::{answer_with, turn};
 use crate::support::browser::Look;
 use crate::support::world::World;
 
@@ -337,13 +337,37 @@ async fn a_booking_made_offline_waits_and_is_made_once_when_the_network_is_back(
     network(true).await;
     world.browser.run("document.querySelector('[data-testid=reserve]').click()").await;
     world.browser.wait_for_text("[data-testid=reserve-waits]:not([hidden])", "Vous êtes hors ligne").await;
-    // The booking goes on while another page is displayed.
+    world.browser.wait_for_element(".banner").await;
+    // The booking goes on while another page is displayed, which has a line of its own in place of the banner.
     world.browser.click("[data-testid=to-reservations]").await;
-    world.browser.wait_for_element("main[data-page=trips]").await;
+    world.browser.wait_for_element("main[data-page=trips] [data-testid=connection-lost]").await;
+    assert_eq!(world.browser.count(".banner").await, 0);
     network(false).await;
     world.browser.wait_for_text("[data-testid=notice][class*=ok]", "est réservée").await;
     world.browser.wait_for_element("[data-testid=trip] [data-testid=reservation][data-status=COMMITTED]").await;
     assert_eq!(times_held(&world, 1, "user", &seat).await, 1);
+}
+
+/// A node that has failed counts as healthy only after it has been stable for seconds.
+#[tokio::test]
+async fn a_booking_that_waits_in_an_outage_is_sent_while_the_nodes_are_still_recovering() {
+    const NOTES_THE_STATES: &str = "
+        if (method !== 'POST' || path !== '/reservations/' || turn !== 'back') return;
+        window.states ??= (await apiService.nodesHealthStatus()).nodes.map(node => node.state);";
+    let world = World::with(ClusterOptions { nodes: 1, ..ClusterOptions::default() }, Look::default()).await;
+    answer_with(&world.browser, NOTES_THE_STATES).await;
+    world.log_in("user").await;
+    let seat = choose_seat(&world).await;
+
+    world.cluster.kill(0).unwrap();
+    world.browser.run("document.querySelector('[data-testid=reserve]').click()").await;
+    world.browser.wait_for_element("[data-testid=reserve-waits]:not([hidden])").await;
+    world.browser.wait_for_element("[data-testid=connection-lost]").await;
+
+    turn(&world.browser, "back").await;
+    world.cluster.restart(0).await.unwrap();
+    wait_until_mine(&world, &seat).await;
+    assert_eq!(world.browser.run("return window.states").await, json!(["recovering"]));
 }
 
 /// Books a seat that one node never hears of, and kills the two others.

@@ -79,11 +79,13 @@ async fn three_seats_are_booked_by_a_call_each_and_leave_the_url() {
     for seat in &seats {
         world.browser.wait_for_text(RESERVE, label(seat)).await;
     }
+    world.browser.wait_for_text("[data-testid=total]", "103,50").await;
     world.browser.click(RESERVE).await;
     for seat in &seats {
         wait_until_mine(&world, seat).await;
         world.browser.wait_for_text(CONFIRMATION, label(seat)).await;
     }
+    world.browser.wait_for_text(CONFIRMATION, "103,50").await;
     assert_eq!(times_held(&world, 2, "user", &seats).await, [1, 1, 1]);
     let keys: Vec<String> = serde_json::from_value(world.browser.run("return [...new Set(keys)]").await).expect("keys");
     assert_eq!((keys.len(), keys.iter().all(|key| key.len() == 32)), (3, true), "{keys:?}");

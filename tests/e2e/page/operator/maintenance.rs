@@ -42,6 +42,29 @@ async fn kinds(browser: &Browser) -> serde_json::Value {
 }
 
 #[tokio::test]
+async fn quiet_hours_follow_the_clock_of_the_operator() {
+    const QUIET_NOW_IN_UTC: &str = "{
+        const time = hours => new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 16);
+        localStorage['vcube.alerts.rules'] = `0 ${time(-1)}-${time(1)}`;
+    }";
+    let world = World::start().await;
+    let browser = &world.browser;
+    let move_to =
+        async |zone: &str| browser.devtools("Emulation.setTimezoneOverride", json!({ "timezoneId": zone })).await;
+    move_to("UTC").await;
+    browser.before_every_page(&format!("{ALERTS}; {QUIET_NOW_IN_UTC}")).await;
+    world.log_in("admin").await;
+    world.wait_until_all_healthy().await;
+
+    world.cluster.kill(2).unwrap();
+    browser.wait_for("an alert that waits", "return localStorage['vcube.alerts.pending']").await;
+    assert_eq!(browser.run("return told").await, json!([]));
+
+    move_to("Asia/Tokyo").await;
+    browser.wait_for("the alert", "return told.length === 1").await;
+}
+
+#[tokio::test]
 async fn the_leader_is_restarted_without_an_alert_and_with_one_entry_that_says_who_did_it() {
     let world = operator_of(ClusterOptions::default()).await;
     let (browser, leader) = (&world.browser, world.cluster.wait_for_leader().await.unwrap());

@@ -143,6 +143,7 @@ async fn a_departure_is_called_off_although_the_leader_is_killed_under_it() {
     world.cluster.kill(leader).unwrap();
     world.browser.click(ACCEPT).await;
     world.browser.wait_for_element(&format!("{ROW}[data-called-off=true] [data-testid=show-seats]:focus")).await;
+    world.browser.wait_for_text("[data-testid=notice][class*=ok]", "en lisent le motif sur leur billet").await;
     let seats = world.reservations_at((leader + 1) % 3, "user").await;
     assert_eq!(seats.iter().map(|seat| seat.status).collect::<Vec<_>>(), [ReservationStatus::Cancelled; 2]);
 }
