@@ -24,10 +24,11 @@ struct Compilation {
 }
 
 const NATIVE_TESTS: Compilation = Compilation { first: 400, after_edit: 50 };
-const CLIPPY: Compilation = Compilation { first: 190, after_edit: 25 };
+const CLIPPY: Compilation = Compilation { first: 190, after_edit: 35 };
 const RUSTDOC: Compilation = Compilation { first: 80, after_edit: 10 };
 const QUICK_SITE: Compilation = Compilation { first: 170, after_edit: 30 };
-const RELEASE_SITE: Compilation = Compilation { first: 330, after_edit: 180 };
+/// The application is compiled on one core, for twice as long, while other steps use the second.
+const RELEASE_SITE: Compilation = Compilation { first: 330, after_edit: 160 };
 
 /// What earlier runs have left in the target folder.
 #[derive(Clone, Copy)]
@@ -96,15 +97,16 @@ fn testing_seconds(options: &Options) -> u32 {
             // These two arms are for the core tests.
             Suite::Firefox | Suite::Webkit if options.is_narrowed() => 200,
             Suite::Journeys | Suite::Page if options.engines => 50,
-            Suite::Native => 90,
-            Suite::Cluster => 70,
+            Suite::Native => 100,
+            Suite::Cluster => 85,
             Suite::Browser => 10,
-            Suite::Journeys => 150,
-            Suite::Page => 500,
+            Suite::Journeys if options.builds_release() => 120,
+            Suite::Journeys => 210,
+            Suite::Page => 550,
             Suite::Firefox | Suite::Webkit | Suite::Proxies => 15,
             Suite::Spring => 35,
             Suite::Release if options.all => ALL_S,
-            Suite::Release => 80,
+            Suite::Release => 90,
             Suite::Demo => 180,
         };
     }
