@@ -24,9 +24,9 @@ struct Compilation {
 }
 
 const NATIVE_TESTS: Compilation = Compilation { first: 400, after_edit: 50 };
-const CLIPPY: Compilation = Compilation { first: 190, after_edit: 35 };
+const CLIPPY: Compilation = Compilation { first: 260, after_edit: 35 };
 const RUSTDOC: Compilation = Compilation { first: 80, after_edit: 10 };
-const QUICK_SITE: Compilation = Compilation { first: 170, after_edit: 30 };
+const QUICK_SITE: Compilation = Compilation { first: 210, after_edit: 30 };
 /// The application is compiled on one core, for twice as long, while other steps use the second.
 const RELEASE_SITE: Compilation = Compilation { first: 330, after_edit: 160 };
 
