@@ -6,7 +6,8 @@
 //! ([`diagnosis`]), broadcast reservations in causal order ([`vcube`]), transfer the leadership on request
 //! and before they end ([`handover`], to a node that `fitness` names) and run performance tests ([`performance`]).
 //! `maintenance` keeps the leadership away from a node that an administrator has taken out of service, and
-//! `log_format` keeps entries out of the log that a node of an earlier version cannot read.
+//! `log_format` keeps entries out of the log that a node of an earlier version cannot read. `membership` creates the
+//! cluster, and lets a node return with an empty disk or at another address.
 //!
 //! [`older`] makes a node behave like a backend without the extensions of the contract.
 //!
@@ -28,6 +29,7 @@ pub mod handover;
 pub mod harness;
 mod log_format;
 mod maintenance;
+mod membership;
 pub mod meters;
 pub mod node;
 pub mod older;

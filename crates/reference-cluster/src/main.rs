@@ -42,9 +42,14 @@ struct Arguments {
     /// The URLs at which clients reach the nodes, if they differ from --peers.
     #[arg(long, value_delimiter = ',', value_parser = numbered_url)]
     public_urls: Vec<(u64, String)>,
-    /// The folder for the Raft log, the vote and the snapshots.
+    /// The folder for the Raft log, the vote and the snapshots. With an empty one, the node replaces the former node
+    /// with its --id, also at another address.
     #[arg(long, required = true)]
     data: Option<PathBuf>,
+    /// Create a new cluster as soon as a majority of the nodes runs, instead of all. Only for the very first start: if
+    /// an absent node has data, this begins a second cluster beside it.
+    #[arg(long)]
+    new_cluster: bool,
     /// How a follower handles a write.
     #[arg(long, value_enum, default_value_t)]
     writes: Writes,
@@ -191,7 +196,7 @@ fn main() -> ExitCode {
         snapshot_every: arguments.snapshot_every,
         exit_with_parent: arguments.exit_with_parent,
     };
-    in_runtime(node::run(options))
+    if arguments.new_cluster { in_runtime(node::run_new_cluster(options)) } else { in_runtime(node::run(options)) }
 }
 
 /// Runs `vcube-node links`.

@@ -19,6 +19,7 @@ use crate::auth::{self, AuthError};
 use crate::connection_limits::ConnectionLimits;
 use crate::diagnosis::{self, Diagnosis};
 use crate::handover::{self, Handover};
+use crate::membership::{self, Founders, Member, Membership, joining};
 use crate::meters::Meters;
 use crate::passwords::Passwords;
 use crate::peers::private_port;
@@ -103,6 +104,11 @@ pub enum NodeError {
          is TLS too"
     )]
     NoPrivateUrl(NodeId),
+    #[error(
+        "node {0} has been replaced, and these data are those of the former one. To use this machine again, stop the \
+         present node {0} and start this one with an empty --data"
+    )]
+    Replaced(NodeId),
     #[error("--admin-email: `{0}` is not an email address")]
     AdminEmail(String),
     #[error(transparent)]
@@ -145,6 +151,16 @@ enum SeedError {
 /// Runs a node until SIGTERM, SIGINT or, if requested, the end of standard input. It then hands its leadership over,
 /// closes its port and answers the requests in progress.
 pub async fn run(options: NodeOptions) -> Result<(), NodeError> {
+    run_with(options, Founders::All).await
+}
+
+/// Runs a node like [`run`], except that a majority of empty nodes creates a cluster without waiting for the others.
+#[doc(hidden)]
+pub async fn run_new_cluster(options: NodeOptions) -> Result<(), NodeError> {
+    run_with(options, Founders::Majority).await
+}
+
+async fn run_with(options: NodeOptions, founders: Founders) -> Result<(), NodeError> {
     check(&options)?;
     let secret = match &options.secret_file {
         Some(file) => Secret::read(file)?,
@@ -183,12 +199,13 @@ pub async fn run(options: NodeOptions) -> Result<(), NodeError> {
     };
     let failure = tokio::select! {
         () = end => None,
-        fatal = raft_failed(&app) => Some(fatal),
+        fatal = raft_failed(&app) => Some(fatal.into()),
+        Err(error) = joining::run(&app, founders) => Some(error),
     };
     clients.abort();
     peers.abort();
-    if let Some(fatal) = failure {
-        return Err(fatal.into());
+    if let Some(error) = failure {
+        return Err(error);
     }
     drop(tasks);
     if let Err(error) = app.raft.shutdown().await {
@@ -228,24 +245,31 @@ async fn listen(address: SocketAddr) -> Result<(TcpListener, u16), NodeError> {
 /// Starts the background tasks of a node, which end when the returned value is dropped.
 fn background(app: &App, members: BTreeMap<NodeId, BasicNode>, first: First, disk: Disk) -> JoinSet<()> {
     let mut tasks = JoinSet::new();
-    tasks.spawn(make_cluster(app.clone(), members));
+    tasks.spawn(membership::follow(app.clone()));
+    tasks.spawn(as_member(app.clone(), make_cluster(app.clone(), members)));
     tasks.spawn(watch(app.clone(), Arc::new(first)));
     tasks.spawn(sample(app.clone()));
-    tasks.spawn(vcube::run(app.clone()));
+    tasks.spawn(as_member(app.clone(), vcube::run(app.clone())));
     tasks.spawn(diagnosis::run(app.clone()));
     tasks.spawn(diagnosis::keep_counter(app.clone(), disk));
     tasks.spawn(maintenance::yield_elections(app.clone()));
     tasks.spawn(maintenance::shed_leadership(app.clone()));
     tasks.spawn(maintenance::welcome_back(app.clone()));
     tasks.spawn(performance::pulse::beat_forever());
-    tasks.spawn(performance::run::look_after(app.clone()));
-    tasks.spawn(performance::subscribers::look_after(app.clone()));
+    tasks.spawn(as_member(app.clone(), performance::run::look_after(app.clone())));
+    tasks.spawn(as_member(app.clone(), performance::subscribers::look_after(app.clone())));
     for peer in app.peers.others() {
         let peers = app.peers.clone();
         tasks.spawn(async move { peers.keep_known(peer).await });
         tasks.spawn(log_format::watch(app.clone(), peer));
     }
     tasks
+}
+
+/// Runs `task` once this node is a member. Until then its state is incomplete, and its id may belong to another process.
+async fn as_member(app: App, task: impl Future<Output = ()>) {
+    app.membership.joined().await;
+    task.await;
 }
 
 /// Resolves when Raft stops because of a fatal error, such as a failure of its disk. A node that cannot keep its
@@ -268,6 +292,7 @@ async fn start(
     ending: watch::Receiver<bool>,
     disk: Disk,
 ) -> Result<App, NodeError> {
+    let identity = disk.identity().await?;
     let config = Config {
         cluster_name: "vcube".into(),
         heartbeat_interval: options.heartbeat_ms,
@@ -277,6 +302,7 @@ async fn start(
         snapshot_max_chunk_size: 256 << 10,
         snapshot_policy: SnapshotPolicy::LogsSinceLast(options.snapshot_every),
         max_in_snapshot_log_to_keep: options.snapshot_every / 2,
+        enable_elect: identity.founders.is_some(),
         ..Config::default()
     };
     let config = config.validate()?;
@@ -284,7 +310,7 @@ async fn start(
     let counters = disk.count_start().await?;
     let log = LogStore::new(disk.clone(), meters.clone()).await?;
     let commit_index = log.commit_index();
-    let machine = Machine::new(disk, meters.clone()).await?;
+    let machine = Machine::new(disk.clone(), meters.clone()).await?;
     let state = machine.shared();
     let addresses = Addresses { public: options.peers.clone(), private: options.private_urls.clone() };
     let peers = Arc::new(Peers::new(options.id, addresses, secret)?);
@@ -293,11 +319,19 @@ async fn start(
     let mut public_urls = options.peers.clone();
     public_urls.extend(options.public_urls.clone());
     let diagnosis = Arc::new(Diagnosis::new(options.id, peers.ids(), counters.test));
-    Ok(Arc::new(Node {
+    let own_addresses = Member {
+        disk: None,
+        url: options.peers.get(&options.id).cloned().unwrap_or_default(),
+        public_url: public_urls.get(&options.id).cloned().unwrap_or_default(),
+        private_url: options.private_urls.get(&options.id).cloned(),
+    };
+
+    let app = Arc::new(Node {
         id: options.id,
         vcube: Vcube::new(options.id, counters.start, diagnosis.clone()),
         diagnosis,
         handover: Handover::new(Duration::from_millis(options.election_ms.1)),
+        membership: Membership::new(disk, identity, own_addresses),
         peers,
         public_urls,
         writes: if options.older { Writes::Legacy } else { options.writes },
@@ -314,7 +348,9 @@ async fn start(
         trusted_proxies: options.trusted_proxies.clone(),
         ending,
         keys_in_progress: Mutex::new(HashMap::new()),
-    }))
+    });
+    app.recognize_promotion();
+    Ok(app)
 }
 
 /// Creates the cluster at its first start. The first node of the list does this, or another one if it does not
@@ -329,6 +365,7 @@ async fn make_cluster(app: App, members: BTreeMap<NodeId, BasicNode>) {
     }
     match app.raft.is_initialized().await {
         Ok(false) => {
+            joining::announce_founders(&app).await;
             if let Err(error) = app.raft.initialize(members).await {
                 tracing::info!(%error, "the cluster was created by another node");
             }

@@ -18,6 +18,7 @@ use openraft::{BasicNode, Raft as OpenRaft};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
+use crate::membership::{self, Member};
 use crate::meters::{Meters, Timings};
 use crate::peers::{PeerError, Peers};
 use crate::store::{NodeId, TypeConfig};
@@ -29,8 +30,7 @@ type Answer<T, E> = Result<T, RPCError<NodeId, BasicNode, RaftError<NodeId, E>>>
 
 /// Creates a connection for each peer.
 pub struct Network {
-    /// The peers know the present addresses of the nodes. The membership in the log contains only those from the
-    /// creation of the cluster.
+    /// The peers know the present addresses of the nodes.
     pub peers: Arc<Peers>,
     pub meters: Arc<Meters>,
 }
@@ -38,11 +38,12 @@ pub struct Network {
 impl RaftNetworkFactory<TypeConfig> for Network {
     type Network = PeerLink;
 
-    async fn new_client(&mut self, target: NodeId, _: &BasicNode) -> PeerLink {
+    async fn new_client(&mut self, target: NodeId, entry: &BasicNode) -> PeerLink {
         PeerLink {
             peers: self.peers.clone(),
             meters: self.meters.clone(),
             target,
+            query: membership::query_for(Member::disk_of(entry).as_deref()),
             failing: false,
             unanswered_entries: 0,
         }
@@ -54,6 +55,8 @@ pub struct PeerLink {
     peers: Arc<Peers>,
     meters: Arc<Meters>,
     target: NodeId,
+    /// Names the disk that Raft means, so that no other one answers in its place.
+    query: String,
     /// Whether the last request got no answer.
     failing: bool,
     /// The number of entries in the last request to append, unless it was answered.
@@ -67,7 +70,8 @@ impl PeerLink {
         Resp: DeserializeOwned,
         E: std::error::Error + DeserializeOwned,
     {
-        let answered = self.peers.post(self.target, path, request, option.hard_ttl()).await;
+        let path = format!("{path}?{}", self.query);
+        let answered = self.peers.post(self.target, &path, request, option.hard_ttl()).await;
         let failed_before = std::mem::replace(&mut self.failing, answered.is_err());
         let result: Result<Resp, RaftError<NodeId, E>> = answered.map_err(|error| match error {
             // The peer may only have closed an idle connection. openraft repeats the request at once.

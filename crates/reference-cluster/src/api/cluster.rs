@@ -56,6 +56,7 @@ impl Node {
             ServerState::Leader => metrics.millis_since_quorum_ack.map(Duration::from_millis),
             _ => metrics.current_leader.and_then(|_| self.meters.since_leader_contact()),
         };
+        let is_in_contact = alone || silence.is_some_and(|silence| silence < QUORUM_SILENCE);
         let last_applied = self.state.applied_index();
         RaftPosition {
             role,
@@ -63,32 +64,42 @@ impl Node {
             leader: metrics.current_leader,
             commit_index: self.commit_index.load(Ordering::Relaxed).max(last_applied),
             last_applied,
-            quorum: alone || silence.is_some_and(|silence| silence < QUORUM_SILENCE),
+            quorum: is_in_contact && self.membership.is_member(),
         }
+    }
+
+    pub(super) fn health(&self) -> Health {
+        let raft_position = self.raft_position();
+        Health {
+            status: "UP".into(),
+            features: FEATURES.map(str::to_owned).into(),
+            node_id: self.id,
+            cluster_id: self.state.read(|state| state.identity.as_ref().map(|identity| identity.cluster_id.clone())),
+            version: env!("CARGO_PKG_VERSION").into(),
+            role: raft_position.role.into(),
+            term: raft_position.term,
+            leader_id: raft_position.leader,
+            commit_index: raft_position.commit_index,
+            last_applied: raft_position.last_applied,
+            quorum: raft_position.quorum,
+            maintenance: self.state.read(|state| state.roster.in_maintenance().collect()),
+        }
+    }
+
+    /// Returns the present address of a node for clients.
+    pub(super) fn public_url(&self, node: u64) -> Option<String> {
+        let moved = self.peers.moved_public_url(node).filter(|_| node != self.id);
+        moved.or_else(|| self.public_urls.get(&node).cloned())
     }
 }
 
 async fn health(State(app): State<App>) -> Json<Health> {
-    let raft_position = app.raft_position();
-    Json(Health {
-        status: "UP".into(),
-        features: FEATURES.map(str::to_owned).into(),
-        node_id: app.id,
-        cluster_id: app.state.read(|state| state.identity.as_ref().map(|identity| identity.cluster_id.clone())),
-        version: env!("CARGO_PKG_VERSION").into(),
-        role: raft_position.role.into(),
-        term: raft_position.term,
-        leader_id: raft_position.leader,
-        commit_index: raft_position.commit_index,
-        last_applied: raft_position.last_applied,
-        quorum: raft_position.quorum,
-        maintenance: app.state.read(|state| state.roster.in_maintenance().collect()),
-    })
+    Json(app.health())
 }
 
 async fn status(State(app): State<App>) -> Json<RaftStatus> {
     let raft_position = app.raft_position();
-    let others = app.public_urls.iter().filter(|(id, _)| **id != app.id);
+    let others = app.public_urls.keys().filter(|id| **id != app.id);
     Json(RaftStatus {
         node_id: app.id,
         state: raft_position.role.to_uppercase(),
@@ -96,7 +107,7 @@ async fn status(State(app): State<App>) -> Json<RaftStatus> {
         current_leader: raft_position.leader,
         commit_index: raft_position.commit_index,
         last_applied: raft_position.last_applied,
-        peers: others.map(|(id, url)| Peer { node_id: *id, url: url.clone() }).collect(),
+        peers: others.filter_map(|id| Some(Peer { node_id: *id, url: app.public_url(*id)? })).collect(),
     })
 }
 
@@ -121,7 +132,7 @@ impl Node {
         let raft_position = self.raft_position();
         let peer = |(id, watched): (u64, diagnosis::Watched)| PeerView {
             node_id: id,
-            url: self.public_urls.get(&id).cloned().unwrap_or_default(),
+            url: self.public_url(id).unwrap_or_default(),
             state: watched.state,
             since: clock::iso(watched.since_ms),
             counter: watched.counter,

@@ -7,6 +7,7 @@ pub(crate) mod error;
 pub(crate) mod extract;
 mod fleet;
 mod identity;
+mod joining;
 mod maintenance;
 mod metrics;
 mod offers;
@@ -35,6 +36,7 @@ use tower_http::cors::{Any, CorsLayer};
 use crate::connection_limits::ConnectionLimits;
 use crate::diagnosis::Diagnosis;
 use crate::handover::Handover;
+use crate::membership::Membership;
 use crate::meters::Meters;
 use crate::older::{self, X_USER_ID, X_USER_ROLE};
 use crate::passwords::Passwords;
@@ -73,7 +75,7 @@ pub struct Node {
     pub id: NodeId,
     /// The connections to the other nodes.
     pub peers: Arc<Peers>,
-    /// The addresses of the nodes for clients.
+    /// The addresses of the nodes for clients, as configured at the start.
     pub public_urls: BTreeMap<NodeId, String>,
     pub writes: Writes,
     /// Whether to behave like a backend without the extensions.
@@ -87,6 +89,7 @@ pub struct Node {
     pub vcube: Vcube,
     pub diagnosis: Arc<Diagnosis>,
     pub handover: Handover,
+    pub(crate) membership: Membership,
     pub subscribers: Arc<Subscribers>,
     pub passwords: Passwords,
     /// The open streams.
@@ -124,7 +127,8 @@ pub fn routes(app: App) -> Router {
         .fallback(no_such_path)
         .method_not_allowed_fallback(no_such_method)
         .layer(from_fn_with_state(app.clone(), write::to_the_leader))
-        .layer(from_fn_with_state(app.clone(), freshness));
+        .layer(from_fn_with_state(app.clone(), freshness))
+        .layer(from_fn_with_state(app.clone(), joining::members_only));
     let routes = match app.older {
         true => older::translated(routes, app.clone()),
         false => routes

@@ -97,7 +97,7 @@ impl Node {
 
     pub(super) fn leader_for_clients(&self) -> Option<(NodeId, String)> {
         let id = self.leader()?;
-        Some((id, self.public_urls.get(&id)?.clone()))
+        Some((id, self.public_url(id)?))
     }
 }
 
@@ -335,7 +335,7 @@ fn relay(answer: PeerAnswer) -> Try {
 }
 
 /// Returns the response of a follower to a write. Other nodes always receive the address of the leader.
-fn refusal(app: &Node, to_a_node: bool) -> Response {
+pub(super) fn refusal(app: &Node, to_a_node: bool) -> Response {
     if app.writes == Writes::Legacy && !to_a_node {
         return ApiError::NotLeaderLegacy.into_response();
     }

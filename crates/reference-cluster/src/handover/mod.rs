@@ -237,7 +237,12 @@ impl Node {
     /// Lets this node start elections unless it has a reason not to. The lock orders the changes.
     fn switch_elections(&self, aside: &MutexGuard<'_, Option<TransferId>>) {
         let abstains = self.handover.is_retiring() || self.handover.yielding.load(Ordering::Relaxed);
-        self.raft.runtime_config().elect(aside.is_none() && !abstains);
+        self.raft.runtime_config().elect(aside.is_none() && !abstains && self.may_campaign());
+    }
+
+    /// Applies a change of [`Node::may_campaign`].
+    pub(crate) fn recheck_elections(&self) {
+        self.switch_elections(&self.handover.aside());
     }
 
     /// Sets whether this node leaves elections to the others. It votes in any case.

@@ -7,7 +7,7 @@ use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
-use std::sync::{Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
@@ -22,6 +22,7 @@ use super::proxy::{Fault, Proxy};
 use crate::auth;
 use crate::peers::secret::Secret;
 use crate::peers::{Addresses, Peers};
+use crate::store::DATA_FILE;
 use crate::wire::{Health, Role};
 
 /// How long the cluster may take to start, to elect a leader or to catch up before a wait fails, and the additional
@@ -54,11 +55,11 @@ struct OlderStatus {
 /// A running cluster. Dropping it ends its processes.
 pub struct Cluster {
     slots: Vec<Slot>,
-    /// One per node, or empty.
-    proxies: Vec<Proxy>,
     /// The connections between all nodes, or empty.
     links: Links,
     older: bool,
+    /// The name of the loopback interface in the addresses that the nodes give to clients.
+    public_host: String,
     secret: PathBuf,
     /// Asks nodes for their health.
     observer: Client,
@@ -68,11 +69,24 @@ pub struct Cluster {
 
 /// One member of the cluster, whose process may be running or not.
 struct Slot {
-    port: u16,
+    data: PathBuf,
     log: PathBuf,
     binary: PathBuf,
+    /// The arguments that do not depend on the address.
     arguments: Vec<String>,
+    address: Mutex<Address>,
     process: Mutex<Process>,
+}
+
+/// Where a node listens, and where it is told that the nodes are.
+#[derive(Clone)]
+struct Address {
+    port: u16,
+    proxy: Option<Arc<Proxy>>,
+    /// The value of `--peers`.
+    peers: String,
+    /// The value of `--public-urls`.
+    public_urls: String,
 }
 
 #[derive(Default)]
@@ -122,7 +136,7 @@ impl Cluster {
         if options.with_proxies {
             for (port, &public) in node_ports.iter_mut().zip(&public_ports) {
                 *port = free_port()?;
-                proxies.push(Proxy::start(public, *port).await?);
+                proxies.push(Arc::new(Proxy::start(public, *port).await?));
             }
         }
         let private_ports = match options.with_links {
@@ -139,9 +153,6 @@ impl Cluster {
             std::fs::create_dir_all(&dir)?;
             let mut arguments: Vec<String> = [
                 ("--id", i.to_string()),
-                ("--listen", format!("127.0.0.1:{port}")),
-                ("--peers", peers.clone()),
-                ("--public-urls", public.clone()),
                 ("--secret-file", secret.display().to_string()),
                 ("--data", dir.display().to_string()),
                 ("--writes", value_of(options.writes)),
@@ -172,10 +183,14 @@ impl Cluster {
             }
             arguments.extend(["--demo", "--exit-with-parent"].map(str::to_owned));
             let log = dir.join("node.log");
-            slots.push(Slot { port, log, binary: binary.clone(), arguments, process: Mutex::default() });
+            let address =
+                Address { port, proxy: proxies.get(i).cloned(), peers: peers.clone(), public_urls: public.clone() };
+            let address = Mutex::new(address);
+            slots.push(Slot { data: dir, log, binary: binary.clone(), arguments, address, process: Mutex::default() });
         }
         let observer = Client::without_reuse("", LOOK_LIMIT)?;
-        Ok(Self { slots, proxies, links, older: options.older, secret, observer, _temporary: temporary })
+        let public_host = public_host.to_owned();
+        Ok(Self { slots, links, older: options.older, public_host, secret, observer, _temporary: temporary })
     }
 
     /// Returns the number of nodes, running or not.
@@ -194,12 +209,12 @@ impl Cluster {
 
     /// Returns the address of node `i` for clients.
     pub fn url(&self, i: usize) -> String {
-        self.proxies.get(i).map_or_else(|| self.node_url(i), |proxy| url(proxy.port()))
+        self.slots.get(i).map(|slot| url(slot.address().public_port())).unwrap_or_default()
     }
 
     /// Returns the address of node `i` itself, bypassing its proxy.
     pub fn node_url(&self, i: usize) -> String {
-        self.slots.get(i).map(|slot| url(slot.port)).unwrap_or_default()
+        self.slots.get(i).map(|slot| url(slot.address().port)).unwrap_or_default()
     }
 
     /// Returns a simple client of node `i`.
@@ -256,8 +271,8 @@ impl Cluster {
 
     /// Injects a fault into the connection from clients to node `i`. The nodes reach each other without the proxies.
     pub async fn fault(&self, i: usize, fault: Fault) -> Result<(), ClusterError> {
-        self.slot(i)?;
-        self.proxies.get(i).ok_or(ClusterError::NoProxy(i))?.set(fault).await;
+        let proxy = self.slot(i)?.address().proxy.clone();
+        proxy.ok_or(ClusterError::NoProxy(i))?.set(fault).await;
         Ok(())
     }
 
@@ -288,16 +303,41 @@ impl Cluster {
 
     /// Restarts node `i` with its port and data. A running one is killed first. Returns when the node answers.
     pub async fn restart(&self, i: usize) -> Result<(), ClusterError> {
-        match self.kill(i) {
-            Ok(()) | Err(ClusterError::NotRunning(_)) => {}
-            Err(error) => return Err(error),
-        }
+        self.kill_if_running(i)?;
         self.spawn(i)?;
         self.until(&format!("node {i} to answer"), || async move {
             self.check_running(i)?;
             Ok(self.health(i).await)
         })
         .await?;
+        Ok(())
+    }
+
+    /// Kills node `i` if it runs, and deletes its data. After [`Cluster::restart`] it has an empty disk.
+    pub fn erase(&self, i: usize) -> Result<(), ClusterError> {
+        self.kill_if_running(i)?;
+        match std::fs::remove_file(self.slot(i)?.data.join(DATA_FILE)) {
+            Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error.into()),
+            _ => Ok(()),
+        }
+    }
+
+    /// Kills node `i` if it runs, and gives it new ports for its next start. No other node is told about them.
+    pub async fn relocate(&self, i: usize) -> Result<(), ClusterError> {
+        self.kill_if_running(i)?;
+        let port = free_port()?;
+        let has_proxy = self.slot(i)?.address().proxy.is_some();
+        let proxy = if has_proxy { Some(Arc::new(Proxy::start(free_port()?, port).await?)) } else { None };
+
+        let mut all: Vec<Address> = self.slots.iter().map(|slot| slot.address().clone()).collect();
+        all[i].port = port;
+        all[i].proxy = proxy.clone();
+        let ports: Vec<u16> = all.iter().map(|address| address.port).collect();
+        let public_ports: Vec<u16> = all.iter().map(Address::public_port).collect();
+
+        let peers = numbered_urls(LOOPBACK, &ports);
+        let public_urls = numbered_urls(&self.public_host, &public_ports);
+        *self.slot(i)?.address() = Address { port, proxy, peers, public_urls };
         Ok(())
     }
 
@@ -314,10 +354,7 @@ impl Cluster {
             while Instant::now() < deadline && slot.running()? {
                 tokio::time::sleep(LOOK_AGAIN).await;
             }
-            match self.kill(i) {
-                Ok(()) | Err(ClusterError::NotRunning(_)) => {}
-                Err(error) => return Err(error),
-            }
+            self.kill_if_running(i)?;
         }
         Ok(())
     }
@@ -384,14 +421,15 @@ impl Cluster {
         (agreeing * 2 > self.len()).then_some(leader)
     }
 
-    /// Waits until node `i` answers, knows a leader and has applied everything that is committed.
+    /// Waits until node `i` is a member, knows a leader and has applied everything that is committed.
     pub async fn wait_until_serving(&self, i: usize) -> Result<Health, ClusterError> {
         let leader = self.wait_for_leader().await?;
         let goal = self.health(leader).await.map_or(0, |health| health.commit_index);
         self.until(&format!("node {i} to serve"), || async move {
             self.check_running(i)?;
             let ready = |health: &Health| {
-                health.cluster_id.is_some() && health.leader_id.is_some() && health.last_applied >= goal
+                let is_member = health.status == "UP" && health.cluster_id.is_some();
+                is_member && health.leader_id.is_some() && health.last_applied >= goal
             };
             Ok(self.health(i).await.filter(ready))
         })
@@ -420,6 +458,13 @@ impl Cluster {
         }
         let logs = self.slots.iter().enumerate().map(|(i, slot)| format!("node {i}:\n{}\n", end_of(&slot.log)));
         Err(ClusterError::TooLong { what: what.to_owned(), waited: started.elapsed(), logs: logs.collect() })
+    }
+
+    fn kill_if_running(&self, i: usize) -> Result<(), ClusterError> {
+        match self.kill(i) {
+            Err(ClusterError::NotRunning(_)) => Ok(()),
+            result => result,
+        }
     }
 
     fn spawn(&self, i: usize) -> Result<(), ClusterError> {
@@ -475,16 +520,30 @@ impl Drop for Cluster {
     }
 }
 
+impl Address {
+    /// Returns the port for clients.
+    fn public_port(&self) -> u16 {
+        self.proxy.as_ref().map_or(self.port, |proxy| proxy.port())
+    }
+}
+
 impl Slot {
+    fn address(&self) -> MutexGuard<'_, Address> {
+        self.address.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
+    }
+
     fn process(&self) -> MutexGuard<'_, Process> {
         self.process.lock().unwrap_or_else(|poisoned| poisoned.into_inner())
     }
 
     fn spawn(&self, log: File) -> std::io::Result<Child> {
+        let Address { port, peers, public_urls, .. } = self.address().clone();
+
         // Nothing is written to this pipe. The node ends when the pipe closes, which happens however this process
         // ends.
         Command::new(&self.binary)
             .args(&self.arguments)
+            .args(["--listen", &format!("{LOOPBACK}:{port}"), "--peers", &peers, "--public-urls", &public_urls])
             .stdin(Stdio::piped())
             .stdout(log.try_clone()?)
             .stderr(log)

@@ -26,6 +26,7 @@ const HELP: &str = "  \
   drain 1     take it out of service: it still serves, and asks to be left
   resume 1    let it continue if it is frozen, or else return it to service
   restart 1   start it again with its data
+  replace 1   start it again with an empty disk: it gets its data from the others
   cut 0 2     drop everything that node 0 sends to node 2
   heal 0 2    undo this";
 
@@ -37,6 +38,7 @@ enum Command {
     Drain(usize),
     Resume(usize),
     Restart(usize),
+    Replace(usize),
     Cut { from: usize, to: usize },
     Heal { from: usize, to: usize },
 }
@@ -54,6 +56,7 @@ impl FromStr for Command {
             ("drain", Ok(&[node])) => Ok(Self::Drain(node)),
             ("resume", Ok(&[node])) => Ok(Self::Resume(node)),
             ("restart", Ok(&[node])) => Ok(Self::Restart(node)),
+            ("replace", Ok(&[node])) => Ok(Self::Replace(node)),
             ("cut", Ok(&[from, to])) if from != to => Ok(Self::Cut { from, to }),
             ("heal", Ok(&[from, to])) if from != to => Ok(Self::Heal { from, to }),
             _ => Err(format!("`{}` is not a command. Type one of:\n{HELP}", line.trim())),
@@ -123,6 +126,11 @@ async fn execute(cluster: &Cluster, line: &str) -> Result<(), String> {
             reply(cluster.pid(node), format!("node {node} is not frozen, and no leader lists it as out of service."))
         }
         Command::Restart(node) => reply(cluster.restart(node).await, format!("node {node} has restarted.")),
+        Command::Replace(node) => {
+            check_replaceable(cluster, node).await?;
+            let done = cluster.replace_disk(node).await;
+            reply(done, format!("node {node} has started with an empty disk, has caught up, and votes again."))
+        }
         Command::Cut { from, to } => {
             reply(cluster.cut(from, to), format!("node {from} no longer reaches node {to}. To undo: heal {from} {to}"))
         }
@@ -153,6 +161,19 @@ async fn check_drainable(cluster: &Cluster) -> Result<(), &'static str> {
     let health = health_of_leader(cluster).await.ok_or("the cluster has no leader at the moment")?;
     let knows_it = health.features.iter().any(|feature| feature == "maintenance");
     if knows_it { Ok(()) } else { Err("an older backend cannot take a node out of service") }
+}
+
+/// Refuses to delete data that the other nodes could not restore now.
+async fn check_replaceable(cluster: &Cluster, node: usize) -> Result<(), String> {
+    let mut serving = 0;
+    for other in (0..cluster.len()).filter(|other| *other != node && !cluster.is_paused(*other)) {
+        serving += usize::from(cluster.health(other).await.is_some_and(|health| health.quorum));
+    }
+
+    if serving * 2 > cluster.len() {
+        return Ok(());
+    }
+    Err(format!("node {node} keeps its data: without it, the nodes that are in contact are no majority"))
 }
 
 async fn is_drained(cluster: &Cluster, node: usize) -> bool {
@@ -189,6 +210,7 @@ mod tests {
         assert_eq!("drain 2".parse(), Ok(Command::Drain(2)));
         assert_eq!("resume 0".parse(), Ok(Command::Resume(0)));
         assert_eq!("restart 0".parse(), Ok(Command::Restart(0)));
+        assert_eq!("replace 1".parse(), Ok(Command::Replace(1)));
         assert_eq!("cut 0 2".parse(), Ok(Command::Cut { from: 0, to: 2 }));
         assert_eq!("heal 2 0".parse(), Ok(Command::Heal { from: 2, to: 0 }));
         for wrong in ["help", "kill", "kill 1 2", "kill x", "cut 1", "cut 1 1", "cut 0 2 3", "-1"] {

@@ -11,5 +11,6 @@ pub mod many;
 mod options;
 pub mod ports;
 pub mod proxy;
+mod replacement;
 pub mod static_site;
 mod upkeep;

@@ -6,6 +6,7 @@
 //! protects against strangers who find the port, and against programs that reuse the port of a dead node. Nothing is
 //! encrypted: if others can read the network, the private port needs TLS or a tunnel.
 
+mod lookup;
 pub mod private_port;
 pub mod secret;
 
@@ -15,14 +16,15 @@ use std::time::{Duration, Instant};
 use axum::body::Bytes;
 use axum::http::header::CONTENT_TYPE;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
-use reqwest::Url;
+use openraft::LogId;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
+use crate::membership::Member;
 use crate::store::NodeId;
-use private_port::{NONCE, PORT_PATH, PROOF, PrivatePort};
+use private_port::{NONCE, PROOF};
 use secret::{Request, Secret};
 
 /// The timeout for establishing a connection.
@@ -107,14 +109,17 @@ pub struct Peers {
     client: reqwest::Client,
     secret: Secret,
     links: BTreeMap<NodeId, Link>,
+    /// The log entry of the latest membership whose addresses were taken over.
+    learned_at: watch::Sender<Option<LogId<NodeId>>>,
 }
 
 struct Link {
     public: String,
     /// The address of the private port, if known.
     private: watch::Sender<Option<String>>,
-    /// Whether the address was configured, so that the peer need not be asked for it.
-    fixed: bool,
+    configured_private: Option<String>,
+    /// The peer's entry in Raft's membership, if its addresses are not the configured ones.
+    moved: watch::Sender<Option<Member>>,
     /// The newest format of log entries that the peer reads, as of its last answer.
     log_format: watch::Sender<Option<u32>>,
 }
@@ -133,12 +138,13 @@ impl Peers {
             .connect_timeout(CONNECT_LIMIT)
             .build()?;
         let link = |(id, public): (NodeId, String)| {
-            let known = addresses.private.get(&id).cloned();
-            let log_format = watch::Sender::new(None);
-            (id, Link { public, fixed: known.is_some(), private: watch::Sender::new(known), log_format })
+            let configured_private = addresses.private.get(&id).cloned();
+            let private = watch::Sender::new(configured_private.clone());
+            let moved = watch::Sender::new(None);
+            (id, Link { public, private, configured_private, moved, log_format: watch::Sender::new(None) })
         };
         let links = addresses.public.clone().into_iter().map(link).collect();
-        Ok(Self { me, client, secret, links })
+        Ok(Self { me, client, secret, links, learned_at: watch::Sender::new(None) })
     }
 
     /// Returns all nodes of the cluster including this one, in ascending order.
@@ -216,7 +222,7 @@ impl Peers {
         let answer = self.ask_at(peer, &base, ask, left).await;
         // The peer may have been restarted with another port. Silence does not indicate this, because the peer may be
         // stopped or busy.
-        if matches!(answer, Err(PeerError::NotReached(_) | PeerError::Stranger(_))) && !link.fixed {
+        if matches!(answer, Err(PeerError::NotReached(_) | PeerError::Stranger(_))) && link.fixed_private().is_none() {
             link.private.send_if_modified(|now| now.take_if(|now| *now == base).is_some());
         }
         answer
@@ -246,39 +252,5 @@ impl Peers {
             return Err(PeerError::Stranger(status));
         }
         Ok(PeerAnswer { status, headers, body })
-    }
-
-    /// Keeps the address of `peer`'s private port up to date, forever.
-    pub async fn keep_known(&self, peer: NodeId) {
-        let Some(link) = self.links.get(&peer).filter(|link| !link.fixed) else { return };
-        let mut private = link.private.subscribe();
-        loop {
-            if private.wait_for(Option::is_none).await.is_err() {
-                return;
-            }
-            match self.find(peer).await {
-                Ok(url) => drop(link.private.send_replace(Some(url))),
-                Err(error) => {
-                    tracing::debug!(%error, peer, "a peer did not report its private port");
-                    sleep(PORT_AGAIN).await;
-                }
-            }
-        }
-    }
-
-    /// Asks a peer for the base URL of its private port.
-    ///
-    /// # Errors
-    /// Returns an error when the peer does not answer or cannot prove the secret.
-    pub async fn find(&self, peer: NodeId) -> Result<String, PeerError> {
-        let link = self.links.get(&peer).ok_or_else(|| PeerError::NotReached(format!("there is no node {peer}")))?;
-        let public = link.public.as_str();
-        let answer = self.ask_at(peer, public, Ask::get(PORT_PATH), PORT_LIMIT).await?;
-        let PrivatePort { port } = answer.json()?;
-        let mut url = Url::parse(public).map_err(|error| PeerError::NotReached(error.to_string()))?;
-        if url.set_port(Some(port)).is_err() {
-            return Err(PeerError::NotReached(format!("{public} cannot have a port")));
-        }
-        Ok(url.as_str().trim_end_matches('/').to_owned())
     }
 }

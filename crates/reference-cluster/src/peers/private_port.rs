@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::secret::{self, Secret};
 use crate::api::App;
 use crate::store::NodeId;
-use crate::{anywhere, api, diagnosis, fitness, handover, log_format, performance, raft_net, vcube};
+use crate::{anywhere, api, diagnosis, fitness, handover, log_format, membership, performance, raft_net, vcube};
 
 /// A random value, which is covered by [`PROOF`].
 pub const NONCE: HeaderName = HeaderName::from_static("x-cluster-nonce");
@@ -49,6 +49,9 @@ struct PeerAuthentication {
 pub fn private_routes(app: &App, secret: Secret) -> Router {
     let passed_on = api::routes(app.clone()).layer(from_fn(writes_only));
     let authentication = PeerAuthentication { me: app.id, secret, body_limit: BODY_LIMIT_BYTES };
+    let raft = raft_net::routes(app.raft.clone(), app.meters.clone())
+        .route_layer(from_fn_with_state(app.clone(), membership::own_disk_only));
+
     Router::new()
         .merge(diagnosis::routes())
         .merge(vcube::routes())
@@ -60,8 +63,10 @@ pub fn private_routes(app: &App, secret: Secret) -> Router {
         .merge(performance::runner::routes())
         .merge(performance::pulse::routes())
         .merge(performance::subscribers::routes())
+        .route_layer(from_fn_with_state(app.clone(), membership::absent_while_joining))
+        .merge(membership::routes())
         .with_state(app.clone())
-        .merge(raft_net::routes(app.raft.clone(), app.meters.clone()))
+        .merge(raft)
         .fallback_service(passed_on)
         .layer(DefaultBodyLimit::max(BODY_LIMIT_BYTES))
         .layer(from_fn_with_state(authentication, admit))

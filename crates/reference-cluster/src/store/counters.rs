@@ -38,6 +38,11 @@ impl Disk {
         .await
     }
 
+    /// Stores `start` as the number of this start.
+    pub(crate) async fn keep_start(&self, start: u64) -> Result<(), StoreError> {
+        self.run(move |database| keep(database, START, &start)).await
+    }
+
     /// Stores the node's own counter in the diagnosis.
     ///
     /// # Errors

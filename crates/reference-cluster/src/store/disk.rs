@@ -9,7 +9,7 @@ use std::sync::mpsc::{Sender, channel};
 use redb::Database;
 use tokio::sync::oneshot;
 
-use super::{LOG, META, StoreError, read_meta};
+use super::{DATA_FILE, LOG, META, StoreError, read_meta};
 
 /// Only the node's own user may access its data, which include password hashes and the key that signs tokens.
 const FOLDER_MODE: u32 = 0o700;
@@ -29,7 +29,7 @@ impl Disk {
         DirBuilder::new().recursive(true).mode(FOLDER_MODE).create(folder)?;
         // The folder may have existed before with other permissions.
         std::fs::set_permissions(folder, Permissions::from_mode(FOLDER_MODE))?;
-        let database = Database::create(folder.join("raft.redb"))?;
+        let database = Database::create(folder.join(DATA_FILE))?;
         let write = database.begin_write()?;
         write.open_table(LOG)?;
         write.open_table(META)?;

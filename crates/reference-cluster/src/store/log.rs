@@ -13,7 +13,7 @@ use redb::{Database, Durability, ReadableTable};
 use super::{Disk, LOG, META, NodeId, StoreError, TypeConfig, read_meta, write_meta};
 use crate::meters::Meters;
 
-const VOTE: &str = "vote";
+pub(super) const VOTE: &str = "vote";
 const COMMITTED: &str = "committed";
 const PURGED: &str = "purged";
 

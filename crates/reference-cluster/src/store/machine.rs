@@ -82,6 +82,11 @@ impl SharedState {
         read(&image.state, &image.changes, image.index())
     }
 
+    /// Returns the members of the cluster as of the last applied entry.
+    pub(crate) fn members(&self) -> Membership {
+        self.image().membership.clone()
+    }
+
     /// Returns the highest log index applied at this node.
     pub fn applied_index(&self) -> u64 {
         *self.applied.borrow()

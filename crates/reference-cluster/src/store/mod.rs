@@ -6,6 +6,7 @@ pub mod checks;
 mod counters;
 mod disk;
 pub mod entry;
+pub(crate) mod identity;
 mod keys;
 mod log;
 mod machine;
@@ -37,9 +38,12 @@ openraft::declare_raft_types!(
 pub type NodeId = u64;
 pub type Raft = openraft::Raft<TypeConfig>;
 
+/// The one file of a node in its data folder.
+pub(crate) const DATA_FILE: &str = "raft.redb";
+
 /// Log entries by index, as JSON.
 const LOG: TableDefinition<u64, &[u8]> = TableDefinition::new("log");
-/// Vote, committed and purged log ids, and the latest snapshot, as JSON.
+/// Vote, committed and purged log ids, the latest snapshot, the counters and the identity of the disk, as JSON.
 const META: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");
 
 /// The errors of the store. Each of them stops the node, because its promises depend on this file.

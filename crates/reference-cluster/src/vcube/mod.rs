@@ -14,6 +14,7 @@ pub mod mark;
 pub mod order;
 pub mod tree;
 
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
@@ -61,7 +62,7 @@ struct News {
 /// This node's part of the broadcast.
 pub struct Vcube {
     me: NodeId,
-    start: u64,
+    start: AtomicU64,
     diagnosis: Arc<Diagnosis>,
     inner: Mutex<Inner>,
     /// Changes whenever there is something new to send.
@@ -99,7 +100,7 @@ impl Vcube {
         let branches = Branches::new(me, start, diagnosis.ids().to_vec());
         let inner = Inner { branches, last_sent: Instant::now(), figures: Figures::default() };
         let (sent, deliveries) = (watch::Sender::new(0), broadcast::Sender::new(DELIVERIES_WAITING));
-        Self { me, start, diagnosis, inner: Mutex::new(inner), sent, deliveries }
+        Self { me, start: AtomicU64::new(start), diagnosis, inner: Mutex::new(inner), sent, deliveries }
     }
 
     // A poisoned lock means that a request panicked. The state remains consistent, because each change is made in a
@@ -110,7 +111,13 @@ impl Vcube {
 
     /// Returns the number of this node's start.
     pub fn start(&self) -> u64 {
-        self.start
+        self.start.load(Ordering::Relaxed)
+    }
+
+    /// Begins anew, as the node's `start`th start.
+    pub(crate) fn restart(&self, start: u64) {
+        self.inner().branches = Branches::new(self.me, start, self.diagnosis.ids().to_vec());
+        self.start.store(start, Ordering::Relaxed);
     }
 
     /// Broadcasts `content` to all other nodes.

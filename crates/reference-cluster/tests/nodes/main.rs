@@ -18,6 +18,7 @@ mod older;
 mod openapi;
 mod performance;
 mod private;
+mod replacement;
 mod restarts;
 mod sign_in;
 mod streams;

@@ -95,3 +95,21 @@ async fn a_dead_node_of_the_same_version_prevents_nothing() {
 
     reset_password(&admin).await.success().unwrap();
 }
+
+#[tokio::test]
+async fn a_node_with_an_empty_disk_waits_until_an_earlier_version_is_upgraded() {
+    let (cluster, _, outdated) = start().await;
+    let stand_in = downgrade(&cluster, outdated, &[]).await;
+    let node = (outdated + 1) % 3;
+
+    cluster.erase(node).unwrap();
+    cluster.restart(node).await.unwrap();
+    let client = cluster.client(node).unwrap();
+    let reason = format!("node {outdated} to be upgraded");
+    until(&reason, async || client.get("/api/health").await.unwrap().text.contains(&reason)).await;
+
+    stand_in.abort();
+    stand_in.await.unwrap_err();
+    cluster.restart(outdated).await.unwrap();
+    cluster.wait_until_serving(node).await.unwrap();
+}
