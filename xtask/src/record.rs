@@ -36,7 +36,7 @@ pub fn run(workspace: &Workspace, subject: &Subject) -> Result<(), Failure> {
         Subject::Picture => ("picture", "docs/admin.png".to_owned(), None),
         Subject::Stored { name, site } => ("stored", format!("tests/fixtures/stored/{name}"), site.as_ref()),
     };
-    let tools = Toolbox::new().with_bindgen(workspace)?.with_browser()?;
+    let tools = Toolbox::new().with_bindgen(workspace)?.with_browser(workspace)?;
     let site = match site {
         Some(site) => site.canonicalize().map_err(Failure::file("read", site))?,
         None => {

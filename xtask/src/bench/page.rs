@@ -37,7 +37,7 @@ impl Site {
     /// # Errors
     /// Returns an error when a tool is missing and cannot be installed, or when the build fails.
     pub fn build(workspace: &Workspace) -> Result<Self, Failure> {
-        let tools = Toolbox::new().with_trunk(workspace, true, Vec::new())?.with_browser()?;
+        let tools = Toolbox::new().with_trunk(workspace, true, Vec::new())?.with_browser(workspace)?;
         process::run(
             "building the nodes",
             cluster_process::build(workspace, &tools).command.args(["--profile", "test"]),

@@ -174,6 +174,7 @@ impl Runner<'_> {
     fn tests_of(&self, suite: Suite) -> Result<(Vec<Test>, u32), Failure> {
         let mut tests = Vec::new();
         let mut skipped = 0;
+        let site = Site::of(suite, self.options);
         for program in self.programs()? {
             for listed in program.tests.iter().filter(|listed| self.options.selects(suite, program, &listed.name)) {
                 // The only test of the demo is ignored elsewhere, because it needs the tools that are installed here.
@@ -181,8 +182,9 @@ impl Runner<'_> {
                     skipped += 1;
                     continue;
                 }
-                let site = Site::of(suite, self.options).map(|site| self.sites.get(site)).transpose()?;
-                tests.push(self.test(suite, program, &listed.name, site.as_deref()));
+                // The site is built only if a test needs it.
+                let folder = site.map(|site| self.sites.get(site)).transpose()?;
+                tests.push(self.test(suite, program, &listed.name, folder.as_deref()));
             }
         }
 
@@ -217,9 +219,9 @@ impl Runner<'_> {
             command.env(ENGINE_VARIABLE, suite.name());
         }
         // The other suites, and the site exactly as it is released, use the browser that people have.
-        let is_quick = matches!(suite, Suite::Journeys | Suite::Page)
+        let needs_no_interface = matches!(suite, Suite::Journeys | Suite::Page)
             || (suite == Suite::Release && !self.options.builds_exact_release());
-        if let Some(shell) = self.tools.headless_shell.as_ref().filter(|_| is_quick) {
+        if let Some(shell) = self.tools.headless_shell.as_ref().filter(|_| needs_no_interface) {
             command.env(SHELL_VARIABLE, shell);
         }
         if let Some(axe) = &self.tools.axe {

@@ -167,6 +167,14 @@ mod tests {
     const JOURNEY: &str = "booking::a_seat_is_booked_shown_and_cancelled";
     const OTHER: &str = "booking::a_withdrawn_departure_says_so";
 
+    #[test]
+    fn no_list_names_a_test_twice() {
+        for mut names in [journeys::all().collect(), core_tests::all()] {
+            names.sort_unstable();
+            assert_eq!(names.windows(2).find(|pair| pair[0] == pair[1]), None);
+        }
+    }
+
     /// Returns the suites in which a page test runs.
     fn suites_of(options: &Options, name: &str) -> Vec<Suite> {
         options.suites().into_iter().filter(|suite| options.is_page_test_of(*suite, name)).collect()

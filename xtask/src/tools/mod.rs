@@ -126,8 +126,8 @@ impl Toolbox {
     ///
     /// # Errors
     /// Returns an error when they can neither be found nor installed.
-    pub fn with_browser(mut self) -> Result<Self, Failure> {
-        self.chromedriver = Some(chromium::ensure()?);
+    pub fn with_browser(mut self, workspace: &Workspace) -> Result<Self, Failure> {
+        self.provide(workspace, Need::Chromium)?;
         Ok(self)
     }
 

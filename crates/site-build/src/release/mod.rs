@@ -132,13 +132,8 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
     let whole = compile(release, tools, BINARY, features, &["--", "-C", "link-args=--emit-relocs"])?;
     let first = work.join("app.wasm");
     let chunks = cut_into_chunks(&whole, &first, &application)?;
-    tools.bind(&first, Bindings { name: "app", kind: Kind::Page }, &application)?;
     let source = Source::read(release.root)?;
-    source.copy_scripts(&application)?;
-    for name in source.workers() {
-        let worker = compile(release, tools, name, features, &[])?;
-        tools.bind(&worker, Bindings { name, kind: Kind::Worker }, &application)?;
-    }
+    bind_programs(tools, &source, &first, |worker| compile(release, tools, worker, features, &[]), &application)?;
     if release.effort == Effort::Full {
         let options: Vec<String> = source.wasm_opt_options()?.collect();
         let mut files = files_below(&application)?;
@@ -160,6 +155,23 @@ pub fn build<T: Tools>(release: Release<'_>, tools: &T, dist: &Path) -> Result<C
     worker::write(release.root, &staging, &optional)?;
     replace(&staging, dist)?;
     Ok(chunks)
+}
+
+/// Writes the `page`, the workers and their scripts into the folder `application`. `wasm_of` returns the file of a worker.
+fn bind_programs<T: Tools>(
+    tools: &T,
+    source: &Source,
+    page: &Path,
+    wasm_of: impl Fn(&str) -> Result<PathBuf, T::Error>,
+    application: &Path,
+) -> Result<(), T::Error> {
+    tools.bind(page, Bindings { name: "app", kind: Kind::Page }, application)?;
+    source.copy_scripts(application)?;
+
+    for name in source.workers() {
+        tools.bind(&wasm_of(name)?, Bindings { name, kind: Kind::Worker }, application)?;
+    }
+    Ok(())
 }
 
 /// Copies the files of the application into a folder of `site` that is named after their content, and returns that name.

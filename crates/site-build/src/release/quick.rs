@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::site::Source;
-use super::{BINARY, Bindings, Chunks, Kind, TARGET, Tools, copy_application};
+use super::{BINARY, Chunks, TARGET, Tools, bind_programs, copy_application};
 use crate::files::empty;
 
 /// Builds the site of the repository at `root` with these cargo `features` in the folder `dist`. `target` is cargo's target
@@ -25,12 +25,8 @@ pub fn build_quickly<T: Tools>(
     let application = target.join("quick-site");
     empty(&application)?;
     let wasm_of = |program: &str| target.join(TARGET).join("debug").join(format!("{program}.wasm"));
-    tools.bind(&wasm_of(BINARY), Bindings { name: "app", kind: Kind::Page }, &application)?;
     let source = Source::read(root)?;
-    source.copy_scripts(&application)?;
-    for name in source.workers() {
-        tools.bind(&wasm_of(name), Bindings { name, kind: Kind::Worker }, &application)?;
-    }
+    bind_programs(tools, &source, &wasm_of(BINARY), |worker| Ok(wasm_of(worker)), &application)?;
 
     empty(dist)?;
     let folder = copy_application(&application, dist)?;
