@@ -9,6 +9,7 @@ use crate::address::{self, UrlProblem};
 use crate::client::{Client, SessionCheck};
 use crate::driver::{Driver, HeaderRules, Identity};
 use crate::extra_headers::{ExtraHeaders, HeaderProblem};
+use crate::gateways::Route;
 use crate::http::{Response, Runtime, Transport};
 use crate::{Classification, Health, Protocol};
 
@@ -213,7 +214,7 @@ impl Builder {
     pub fn build_idle(self, transport: Rc<dyn Transport>, runtime: Rc<dyn Runtime>, seed: u64) -> Client {
         let core = Failover::new(&self.nodes, self.policy, seed, runtime.now());
         let driver = Driver::create(core, transport, runtime, self.rules, self.protocol, self.origin_check_path);
-        driver.gateways().configure(&self.gateways, &self.nodes);
+        driver.gateways().configure(&self.gateways, self.nodes.iter().map(Route::from).collect());
         Client::new(driver, self.idempotency_keys, self.event_ids, self.session_check)
     }
 }

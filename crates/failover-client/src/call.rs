@@ -64,6 +64,11 @@ pub(crate) struct CallRequest {
 }
 
 impl CallRequest {
+    /// Returns whether the request may carry a token or a password, which holds for all but a public read.
+    pub fn may_be_secret(&self) -> bool {
+        !self.is_read || self.access != Access::Public
+    }
+
     /// Creates a read if the method is safe, and otherwise a write for the leader.
     pub fn new(method: &str, path: &str, protocol: Protocol) -> Self {
         let is_read = matches!(method, "GET" | "HEAD" | "OPTIONS" | "QUERY");

@@ -8,6 +8,7 @@ use failover::{ClusterSnapshot, Duration, Entry, Event, Failover, NodeId, NodeUr
 use futures_util::future::LocalBoxFuture;
 
 use crate::driver::{Caller, Driver, Identity, Subscription, is_for};
+use crate::gateways::{Route, Sighting};
 use crate::pending::PendingWrites;
 
 /// Returns a path that this user may always read.
@@ -142,7 +143,26 @@ impl Client {
     /// Names the gateways after the client was built, by normalised origins, and the nodes in the order of the site.
     #[doc(hidden)]
     pub fn use_gateways(&self, origins: &[String], nodes: &[NodeUrl]) {
-        self.0.driver.gateways().configure(origins, nodes);
+        self.use_routes(origins, nodes.iter().map(Route::from).collect());
+    }
+
+    /// Names the gateways, and the way to each node. Both may change while requests are in flight.
+    #[doc(hidden)]
+    pub fn use_routes(&self, origins: &[String], routes: Vec<Route>) {
+        self.0.driver.gateways().configure(origins, routes);
+    }
+
+    /// Calls `listener`, in place of an earlier one, for every response in which a gateway says which list of nodes it has.
+    #[doc(hidden)]
+    pub fn on_sighting(&self, listener: impl Fn(Sighting<'_>) + 'static) {
+        self.0.driver.gateways().on_sighting(Rc::new(listener));
+    }
+
+    /// Begins or ends a time in which the list of nodes may be outdated. Meanwhile only health checks and public reads are
+    /// sent. Other calls and streams wait, and their deadlines begin afterwards.
+    #[doc(hidden)]
+    pub fn hold_secrets(&self, holds: bool) {
+        self.0.driver.hold_secrets(holds);
     }
 
     /// Reports that the page became visible or hidden.

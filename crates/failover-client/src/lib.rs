@@ -8,7 +8,7 @@
 //! which `vcube` is one.
 //!
 //! `lines` reads a response as a stream. `sse` parses event streams, `listening` monitors them, and `stream_route` selects
-//! their node. `compat` keeps the interface of earlier releases. Only `browser` and, for the browser's `URL`, `address` use
+//! their node. `members` follows a cluster's own list of nodes. `compat` keeps the interface of earlier releases. Only `browser` and, for the browser's `URL`, `address` use
 //! browser APIs.
 
 #![warn(missing_docs)]
@@ -34,6 +34,7 @@ pub mod http;
 pub mod internal;
 mod lines;
 mod listening;
+mod members;
 mod operator;
 mod pending;
 mod protocol;
@@ -72,5 +73,7 @@ pub use testing::VirtualTime;
 
 #[doc(hidden)]
 pub use compat::{Access, ApiRequest, Body, Delivered, Expected, Method, Repeat, Response};
+#[doc(hidden)]
+pub use gateways::{Route, Sighting};
 #[doc(hidden)]
 pub use {extra_headers::ExtraHeaders, vcube::Call, vcube::error::ApiError};

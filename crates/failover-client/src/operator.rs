@@ -6,8 +6,8 @@ use crate::Client;
 use crate::drill::{Drill, DrillError, DrillImpact, DrillKind};
 use crate::sse::HEARTBEAT;
 use failover::{
-    Candidate, Changes, Check, Duration, Failover, Features, Maintenance, NodeId, NodeSnapshot, NodeState, NodeUrl,
-    Policy, SwitchError, Target, Timestamp, TooSoon,
+    Candidate, Changes, Check, Duration, Failover, Features, ListEntry, Maintenance, NodeId, NodeSnapshot, NodeState,
+    NodeUrl, Policy, SwitchError, Target, Timestamp, TooSoon,
 };
 
 impl Client {
@@ -33,10 +33,9 @@ impl Client {
     }
 
     /// Replaces the list of nodes. Nodes that remain keep their state, new ones are checked, and requests in flight
-    /// to removed ones are allowed to finish.
+    /// to removed ones are allowed to finish. A node that is added beside known ones receives no call before its check.
     pub fn set_nodes(&self, nodes: &[NodeUrl]) {
-        self.0.requires_identity.set(false);
-        self.0.driver.command(|core, now| core.set_nodes(nodes, now));
+        self.set_list(&nodes.iter().map(ListEntry::from).collect::<Vec<_>>());
     }
 
     /// Replaces the policy, which takes effect with the next request and the next health check.
@@ -159,8 +158,17 @@ impl Client {
 /// What the operator's pages of the VCube-Raft frontend need besides. Each method is that of [`Failover`] with the same name.
 #[doc(hidden)]
 impl Client {
+    pub fn set_list(&self, entries: &[ListEntry]) {
+        self.0.requires_identity.set(false);
+        self.0.driver.command(|core, now| core.set_list(entries, now));
+    }
+
     pub fn changes_since(&self, revision: u64) -> Changes {
         self.0.driver.read(|core, now| core.changes_since(revision, now))
+    }
+
+    pub fn has_list_changed_since(&self, revision: u64) -> bool {
+        self.0.driver.read(|core, _| core.has_list_changed_since(revision))
     }
 
     pub fn recorded(&self) -> u64 {

@@ -58,6 +58,15 @@ impl Choices {
         self.preferred.take().is_some()
     }
 
+    /// Applies what was chosen for the node `former` to its `successor`.
+    pub fn transfer(&mut self, former: NodeId, successor: NodeId) {
+        for chosen in self.preferred.iter_mut().chain(self.required.iter_mut().map(|(id, _)| id)) {
+            if *chosen == former {
+                *chosen = successor;
+            }
+        }
+    }
+
     /// Returns the required node, even if the requirement has expired.
     pub fn required_node(&self) -> Option<NodeId> {
         self.required.map(|(id, _)| id)

@@ -103,7 +103,7 @@ impl Failover {
             counters: Counters::default(),
             revision: Revision::default(),
         };
-        core.replace_nodes(nodes, now);
+        core.replace_nodes(&nodes.iter().map(crate::ListEntry::from).collect::<Vec<_>>(), now);
         core.settle(now);
         core.page.wakeup_requested(core.timers.first_at());
         core

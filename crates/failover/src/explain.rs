@@ -104,7 +104,7 @@ impl Failover {
 /// Returns why a request would not go to a node.
 fn refusal(fitness: Fitness, node: &Node) -> CandidateStatus {
     match (fitness, node.state()) {
-        (Fitness::Good | Fitness::LeftWriteOpen, _) => CandidateStatus::Spare,
+        (Fitness::Good | Fitness::LeftWriteOpen | Fitness::Unconfirmed, _) => CandidateStatus::Spare,
         (Fitness::Slow, _) => CandidateStatus::Slow,
         (Fitness::LeftAsSlow, _) => CandidateStatus::LeftAsSlow,
         (Fitness::Stale, _) => CandidateStatus::Stale,

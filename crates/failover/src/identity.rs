@@ -14,7 +14,7 @@ use super::controls::SwitchError;
 use super::event::Action;
 use super::ids::NodeId;
 use super::journal::JournalEvent;
-use super::node::Node;
+use super::node::{Node, NodeState};
 use super::policy::IdentityPolicy;
 use super::time::Timestamp;
 
@@ -49,6 +49,8 @@ pub(crate) struct Identity {
     repeats: u32,
     /// The address has reported several ids recently, so it stands for several nodes.
     balancer: bool,
+    /// The node was added beside others, whose cluster it has to share.
+    added_later: bool,
 }
 
 impl Identity {
@@ -62,6 +64,11 @@ impl Identity {
 
     pub fn is_balancer(&self) -> bool {
         self.balancer
+    }
+
+    /// Records that the node was added to a list that was in use.
+    pub fn mark_added_later(&mut self) {
+        self.added_later = true;
     }
 
     /// Records the node id reported by a health check.
@@ -79,6 +86,11 @@ impl Identity {
 }
 
 impl Node {
+    /// Returns whether the node was added to a list in use, and has not been checked yet.
+    pub(crate) fn is_unconfirmed(&self) -> bool {
+        self.identity.added_later && self.state() == NodeState::Unknown
+    }
+
     /// Returns the cluster that the node reports.
     fn cluster(&self) -> Option<&Arc<str>> {
         self.reported.health.as_ref()?.cluster_id.as_ref()
@@ -104,6 +116,13 @@ impl Failover {
     /// Returns whether this node reports another cluster than the page's.
     pub fn is_foreign(&self, node: NodeId) -> bool {
         self.nodes.index_of(node).is_some_and(|index| self.nodes[index].identity.foreign)
+    }
+
+    /// Returns whether this node was added to a list in use, and its first health check has yet to show its cluster. Calls
+    /// go there only if no other node is left. A driver then waits for that check before it sends a token.
+    #[doc(hidden)]
+    pub fn is_unconfirmed(&self, node: NodeId) -> bool {
+        self.nodes.index_of(node).is_some_and(|index| self.nodes[index].is_unconfirmed())
     }
 
     /// Restores the cluster that the page belonged to before a reload, so that nodes are compared with it from the

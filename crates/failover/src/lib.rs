@@ -39,7 +39,7 @@
 //! Independently of its state, a node may be *held* (it asked for no requests for a while), *stale* (behind
 //! the read index), *slow* (a request has been waiting for it longer than the hedging delay), *left as slow*
 //! (another node is much faster), *passed over* (too many of its requests fail), *foreign* (it belongs to
-//! another cluster), *flapping* (clients had to leave it repeatedly, and do not return to it yet) or *in maintenance* (it
+//! another cluster), *unconfirmed* (it was added to the list, and has not been checked yet), *flapping* (clients had to leave it repeatedly, and do not return to it yet) or *in maintenance* (it
 //! asks to be left, and is used last).
 //!
 //! # What an answer means
@@ -198,6 +198,8 @@ pub use event::{Action, Event};
 pub use explain::{Candidate, CandidateStatus};
 pub use ids::{AttemptId, CallId, NodeId};
 pub use journal::{Entry, JournalEvent};
+#[doc(hidden)]
+pub use list::ListEntry;
 pub use maintenance::Maintenance;
 pub use node::NodeState;
 pub use node_url::NodeUrl;

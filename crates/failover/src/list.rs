@@ -55,39 +55,78 @@ impl NodeList {
         }
     }
 
-    /// Replaces the list by `urls`, in that order. Nodes that remain keep their state; the others are created by
-    /// `new_node`. A duplicate URL counts once, at its first position. Returns the indexes of the new nodes.
-    fn replace(&mut self, urls: &[NodeUrl], mut new_node: impl FnMut(NodeId, &NodeUrl) -> Node) -> Vec<usize> {
-        let mut before: BTreeMap<_, _> =
-            std::mem::take(&mut self.nodes).into_iter().map(|node| (Arc::clone(&node.url), node)).collect();
+    /// Replaces the list by `entries`, in that order. The nodes for which `stays` holds keep their state; the others are
+    /// created by `new_node`. A duplicate URL counts once, at its first position. Returns the indexes of the new nodes.
+    fn replace(
+        &mut self,
+        entries: &[ListEntry],
+        stays: impl Fn(&Node) -> bool,
+        mut new_node: impl FnMut(NodeId, &ListEntry) -> Node,
+    ) -> Vec<usize> {
+        let staying = std::mem::take(&mut self.nodes).into_iter().filter(stays);
+        let mut before: BTreeMap<_, _> = staying.map(|node| (Arc::clone(&node.url), node)).collect();
+
         let mut named = BTreeSet::new();
         let mut added = Vec::new();
-        for url in urls.iter().filter(|url| named.insert(url.as_str())) {
-            let node = before.remove(url.as_str()).unwrap_or_else(|| {
+        for entry in entries.iter().filter(|entry| named.insert(entry.url.as_str())) {
+            let mut node = before.remove(entry.url.as_str()).unwrap_or_else(|| {
                 added.push(self.nodes.len());
                 let id = NodeId(self.next_id);
                 self.next_id += 1;
-                new_node(id, url)
+                new_node(id, entry)
             });
+            node.address = entry.address.clone();
             self.nodes.push(node);
         }
+
         self.own_order = (0..self.nodes.len()).collect();
         crate::sort::by_key(&mut self.own_order, |index| self.nodes[*index].rank);
         added
     }
 }
 
+/// A node of a list in which machines keep their URL when they move.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ListEntry {
+    /// What snapshots, actions and the journal call the node.
+    pub url: NodeUrl,
+    /// Where the driver sends its requests at present.
+    pub address: NodeUrl,
+}
+
+impl From<&NodeUrl> for ListEntry {
+    fn from(url: &NodeUrl) -> Self {
+        Self { url: url.clone(), address: url.clone() }
+    }
+}
+
 impl Failover {
     /// Replaces the list of nodes. Nodes that remain keep their state, new ones are checked, and attempts on removed
     /// ones are allowed to finish. A duplicate URL counts once, at its first position.
+    ///
+    /// A node that is added beside known ones may belong to another cluster, so calls avoid it until it has been checked.
     pub fn set_nodes(&mut self, urls: &[NodeUrl], now: Timestamp) {
-        self.replace_nodes(urls, now);
+        self.set_list(&urls.iter().map(ListEntry::from).collect::<Vec<_>>(), now);
+    }
+
+    /// Replaces the list like [`Failover::set_nodes`]. A node that has moved to another origin is checked like a new one, and
+    /// stays the operator's choice if it was.
+    #[doc(hidden)]
+    pub fn set_list(&mut self, entries: &[ListEntry], now: Timestamp) {
+        self.replace_nodes(entries, now);
         self.finish(now);
     }
 
     /// Returns the position of `node` in the list; `None` when it was removed.
     pub fn index_of(&self, node: NodeId) -> Option<usize> {
         self.nodes.index_of(node)
+    }
+
+    /// Returns whether the list was replaced after this revision.
+    #[doc(hidden)]
+    pub fn has_list_changed_since(&self, revision: u64) -> bool {
+        self.nodes.changed_at > revision
     }
 
     /// Returns the id of the node at `index`.
@@ -108,21 +147,37 @@ impl Failover {
         Some((index, node.shown_state(), node.health.since))
     }
 
-    pub(crate) fn replace_nodes(&mut self, urls: &[NodeUrl], now: Timestamp) {
-        let kept: BTreeSet<&str> = urls.iter().map(NodeUrl::as_str).collect();
+    pub(crate) fn replace_nodes(&mut self, entries: &[ListEntry], now: Timestamp) {
+        let origins: BTreeMap<&str, &str> =
+            entries.iter().map(|entry| (entry.url.as_str(), entry.address.origin())).collect();
+        let stays = |node: &Node| origins.get(&*node.url) == Some(&node.address.origin());
+
+        let mut left = Vec::new();
         for index in (0..self.nodes.len()).rev() {
-            if !kept.contains(&*self.nodes[index].url) {
+            if !stays(&self.nodes[index]) {
                 self.drop_checks_of(index);
+                left.push((self.nodes[index].id, Arc::clone(&self.nodes[index].url)));
             }
         }
-        let all_new = !self.nodes.iter().any(|node| kept.contains(&*node.url));
-        let (origins, random) = (&mut self.origins, &mut self.random);
-        let added = self.nodes.replace(urls, |id, url| {
-            Node::new(id, Arc::from(url.as_str()), origins.id_of(url), random.next_u64(), now)
+
+        let all_new = left.len() == self.nodes.len();
+        let added = self.nodes.replace(entries, stays, |id, entry| {
+            let origin = self.origins.id_of(&entry.address);
+            Node::new(id, Arc::from(entry.url.as_str()), origin, self.random.next_u64(), now)
         });
         for index in added {
+            if !all_new {
+                self.nodes[index].identity.mark_added_later();
+            }
             self.plan_first_probe(index, now);
         }
+
+        for (former, url) in left {
+            if let Some(moved) = self.nodes.iter().find(|node| node.url == url) {
+                self.choices.transfer(former, moved.id);
+            }
+        }
+
         self.origins.listed(self.nodes.iter().map(|node| node.origin));
         self.identities_are_listed_anew(all_new);
         self.forget_choices_that_left(now);

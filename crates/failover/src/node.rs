@@ -13,6 +13,7 @@ use super::health::{Context, Health};
 use super::identity::Identity;
 use super::ids::{NodeId, OriginId};
 use super::maintenance::Requests;
+use super::node_url::NodeUrl;
 use super::outcome::Outcome;
 use super::policy::{LINES_AN_EPISODE, Policy};
 use super::probe_schedule::{NextProbe, Probe, ProbeSchedule};
@@ -47,6 +48,8 @@ pub(crate) struct Node {
     pub id: NodeId,
     /// The normalised base URL, without a trailing slash.
     pub url: Arc<str>,
+    /// Where its requests go. This differs from `url` for a machine that has moved.
+    pub address: NodeUrl,
     pub origin: OriginId,
     /// The node's position in this client's own random order.
     pub rank: u64,
@@ -97,6 +100,7 @@ impl Hash for Node {
         let Self {
             id,
             url: _,
+            address: _,
             origin,
             rank: _,
             health,
@@ -126,6 +130,7 @@ impl Node {
     pub fn new(id: NodeId, url: Arc<str>, origin: OriginId, rank: u64, now: Timestamp) -> Self {
         Self {
             id,
+            address: NodeUrl::from_normalized(&*url),
             url,
             origin,
             rank,

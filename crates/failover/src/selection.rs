@@ -24,6 +24,8 @@ pub(crate) enum Fitness {
     LeftWriteOpen,
     /// It works, but asks to be left.
     OutOfService,
+    /// It was added to the list, and its first health check has yet to show its cluster.
+    Unconfirmed,
     /// It works, but too many of its requests fail, or its health checks do.
     Flawed,
     /// It works, but reported that it has no quorum: it cannot write, and what it reads may be old.
@@ -166,6 +168,7 @@ impl Failover {
             _ if node.held(now) => Fitness::Held,
             _ if node.reported.lacks_quorum() => Fitness::NoQuorum,
             _ if node.flaw().is_some() => Fitness::Flawed,
+            _ if node.is_unconfirmed() => Fitness::Unconfirmed,
             _ if node.maintenance.is_out_of_service() => Fitness::OutOfService,
             NodeState::Recovering => Fitness::Watched,
             _ if flapping() => Fitness::Watched,

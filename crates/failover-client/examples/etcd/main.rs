@@ -1,5 +1,5 @@
-//! A page that writes, reads and watches one key of etcd, and goes on when a member is killed or frozen. The README says how
-//! to run it.
+//! A page that writes, reads and watches one key of etcd, and goes on when a member is killed, frozen or replaced. The README
+//! says how to run it.
 
 use std::time::Duration;
 
@@ -30,7 +30,17 @@ fn main() {
 fn connect(members: &str) -> Result<Client, BuildError> {
     // A member without a leader answers 503, and still serves serializable reads.
     let health = |response: &Response| if response.status() == 503 { Health::ReadsOnly } else { Health::ByStatus };
-    Ok(Client::builder(members.split(','))?.health_check("/health", health).build())
+    let client = Client::builder(members.split(','))?.health_check("/health", health).build();
+
+    client.follow_members(|client| client.post("/v3/cluster/member/list").json(&json!({})), addresses_of_members);
+    Ok(client)
+}
+
+/// Reads the list of members. One that was added has no address until it has started, and a learner serves no clients.
+fn addresses_of_members(response: &Response) -> Vec<String> {
+    let list: Value = response.json().unwrap_or_default();
+    let voters = list["members"].as_array().into_iter().flatten().filter(|member| member["isLearner"] != true);
+    voters.filter_map(|member| Some(member["clientURLs"][0].as_str()?.to_owned())).collect()
 }
 
 /// Reads the key five times a second, and shows the members.

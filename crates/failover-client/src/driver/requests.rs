@@ -38,7 +38,12 @@ impl Driver {
             0 => driver.event(Event::HeadersCame { attempt }),
             _ => driver.command(|core, now| core.body_arrived(attempt, bytes, now)),
         }));
-        self.spawn_attempt(attempt, self.transmit(request, asked.is_streamed), move |driver, result| {
+        let receiving = if self.0.core.borrow().is_unconfirmed(node) {
+            Box::pin(self.clone().transmit_after_check(Arc::clone(&url), request, asked.is_streamed))
+        } else {
+            self.transmit(request, asked.is_streamed)
+        };
+        self.spawn_attempt(attempt, receiving, move |driver, result| {
             let mark = driver.mark_of(&result);
             let reply = result.map_or_else(reply_of, |mut response| {
                 (response.source.node, response.source.node_url) = (Some(node), Some(url));
@@ -73,6 +78,10 @@ impl Driver {
         asked: &CallRequest,
         caller: &Caller,
     ) -> Result<Response, Error> {
+        if !self.until_trusted(&url, asked.may_be_secret()).await {
+            return Err(Error::unsendable(Unsendable::Request, "the node has left the list"));
+        }
+
         // Another cluster learns nothing about the user or the deployment.
         let headers = match (self.is_foreign(&url), asked.access) {
             (true, Access::Authenticated) => {
@@ -111,6 +120,20 @@ impl Driver {
     fn transmit(&self, request: Request, is_streamed: bool) -> Receiving {
         let driver = self.clone();
         cut_off::once_more(request, move |request| driver.transmit_once(request, is_streamed))
+    }
+
+    /// Sends a request to a new node, unless its first health check shows that it belongs to another cluster.
+    async fn transmit_after_check(
+        self,
+        base: Arc<str>,
+        request: Request,
+        is_streamed: bool,
+    ) -> Result<Response, TransportError> {
+        if !self.until_trusted(&base, false).await || self.is_foreign(&base) {
+            return Err(TransportError::Network);
+        }
+
+        self.transmit(request, is_streamed).await
     }
 
     fn transmit_once(&self, mut request: Request, is_streamed: bool) -> Receiving {

@@ -2,9 +2,7 @@
 
 use std::rc::Rc;
 
-use failover::{Duration, NodeUrl, Timestamp};
-
-use crate::address;
+use failover::{Duration, Timestamp};
 
 /// The least time that a gateway may be silent before it is checked, and that its check may take before the others are
 /// checked too. Both waits together stay below the 400 ms after which the failover core suspects a silent node.
@@ -41,43 +39,57 @@ struct Gateway {
     is_checking: bool,
 }
 
-/// The configured gateways, followed by the page's own origin as the last resort. Empty without gateways.
+/// The page's own origin, which is the last resort.
+const OWN: usize = 0;
+
+/// The gateways. Each has a number that stays when the list changes, because requests in flight refer to it.
 #[derive(Debug, Default)]
 pub(super) struct GatewayList {
+    /// The page's own origin, and every gateway that was ever listed. Empty until one is.
     gateways: Vec<Gateway>,
-    /// What the URLs of each node begin with, in the order of the site.
-    nodes: Vec<String>,
+    /// The numbers of those that are listed now, in the order of the site.
+    listed: Vec<usize>,
 }
 
 impl GatewayList {
-    pub fn new(origins: &[String], nodes: &[NodeUrl], now: Timestamp) -> Self {
-        let gateway = |origin: &str| Gateway {
+    /// Replaces the list. A gateway that was listed before keeps its state.
+    pub fn set(&mut self, origins: &[String], now: Timestamp) {
+        if !origins.is_empty() {
+            self.number_of("", now);
+        }
+        self.listed = origins.iter().map(|origin| self.number_of(origin, now)).collect();
+    }
+
+    fn number_of(&mut self, origin: &str, now: Timestamp) -> usize {
+        if let Some(known) = self.gateways.iter().position(|gateway| *gateway.origin == *origin) {
+            return known;
+        }
+
+        self.gateways.push(Gateway {
             origin: origin.into(),
             state: State::Up,
             heard: None,
             checked: now,
             check_took: None,
             is_checking: false,
-        };
-        let own = (!origins.is_empty()).then_some("");
-        Self {
-            gateways: origins.iter().map(String::as_str).chain(own).map(gateway).collect(),
-            nodes: nodes.iter().map(|node| address::at(node.as_str(), "/")).collect(),
-        }
+        });
+        self.gateways.len() - 1
     }
 
-    /// Returns the number of configured gateways.
-    pub fn len(&self) -> usize {
-        self.gateways.len().saturating_sub(1)
+    pub fn is_empty(&self) -> bool {
+        self.listed.is_empty()
     }
 
-    /// Returns every gateway in the order in which a request to the path `url` tries them. Node N begins at gateway N modulo
-    /// their number, so that one gateway that hangs delays no more than one node that hangs.
-    pub fn order_for(&self, url: &str) -> Vec<usize> {
-        let count = self.len();
-        let below = self.nodes.iter().enumerate().filter(|(_, base)| url.starts_with(base.as_str()));
-        let node = below.max_by_key(|(_, base)| base.len()).map_or(0, |(index, _)| index);
-        (0..count).map(|step| (node + step) % count).chain([count]).collect()
+    /// Returns whether the site lists this gateway now. The page's own origin is none of those.
+    pub fn is_listed(&self, gateway: usize) -> bool {
+        self.listed.contains(&gateway)
+    }
+
+    /// Returns every gateway in the order in which a request to the node at `position` tries them. Node N begins at gateway N
+    /// modulo their number, so that one gateway that hangs delays no more than one node that hangs.
+    pub fn order_for(&self, position: usize) -> Vec<usize> {
+        let count = self.listed.len();
+        (0..count).map(|step| self.listed[(position + step) % count]).chain([OWN]).collect()
     }
 
     /// Returns the first of `gateways` that is up.
@@ -87,7 +99,7 @@ impl GatewayList {
 
     /// Returns whether any gateway is up.
     pub fn has_route(&self) -> bool {
-        self.gateways.iter().any(|gateway| gateway.state == State::Up)
+        self.first_up(&self.order_for(0)).is_some()
     }
 
     pub fn origin(&self, gateway: usize) -> Rc<str> {
@@ -125,13 +137,13 @@ impl GatewayList {
             age >= if matches!(gateway.state, State::Down | State::Busy) { RECHECK_DOWN } else { RECHECK_IDLE }
         };
         // The page's own origin matters only while no gateway is up.
-        let needs_own = (0..self.len()).all(|gateway| self.state(gateway) != State::Up);
-        (0..if needs_own { self.gateways.len() } else { self.len() }).filter(is_due).collect()
+        let own = (!self.is_empty() && self.first_up(&self.listed).is_none()).then_some(OWN);
+        self.listed.iter().copied().chain(own).filter(is_due).collect()
     }
 
-    /// Returns the configured gateways that are down.
+    /// Returns the listed gateways that are down.
     pub fn down(&self) -> impl Iterator<Item = usize> {
-        (0..self.len()).filter(|gateway| self.state(*gateway) == State::Down)
+        self.listed.iter().copied().filter(|gateway| self.state(*gateway) == State::Down)
     }
 
     /// Returns whether the gateway is down and its last check is the one that ended at `ended`.

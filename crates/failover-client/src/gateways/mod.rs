@@ -3,22 +3,26 @@
 //! A node whose address is a path is reached through one of several origins. When a request fails or waits, its gateway is
 //! asked for a sign of life. If there is one, the node is the cause and the core is told. If there is none, the request
 //! goes through another gateway, and the core learns nothing, so that it blames no node.
+//!
+//! Before that, `routes` gives a request the present address of its node.
 
 mod list;
+mod routes;
 mod transport;
 
 use std::cell::RefCell;
 use std::pin::pin;
 use std::rc::Rc;
 
-use failover::{Duration, NodeUrl, Timestamp};
+use failover::{Duration, Timestamp};
 use futures_channel::oneshot;
 use futures_util::future::{Either, select};
 
 use crate::address;
 use crate::http::{Request, Runtime, Transport};
 use list::{GatewayList, State};
-
+use routes::Routes;
+pub use routes::{Route, Sighting};
 use transport::OwnAnswer;
 
 /// What is requested to check a gateway. Any status is a sign of life, unless the gateway says that it is full.
@@ -29,6 +33,8 @@ const CHECK_TIMEOUT: Duration = Duration::from_millis(2_500);
 /// How often a gateway that is down is checked while no requests are sent.
 const RECHECK: Duration = Duration::from_secs(10);
 
+type SightingListener = Rc<dyn Fn(Sighting<'_>)>;
+
 /// A handle to the gateways. Clones refer to the same ones.
 #[derive(Clone)]
 pub(crate) struct Gateways(Rc<Shared>);
@@ -37,6 +43,8 @@ struct Shared {
     transport: Rc<dyn Transport>,
     runtime: Rc<dyn Runtime>,
     list: RefCell<GatewayList>,
+    routes: RefCell<Routes>,
+    on_sighting: RefCell<Option<SightingListener>>,
     /// The tasks that wait for the next change of the list.
     waiting: RefCell<Vec<oneshot::Sender<()>>>,
     /// Called when a gateway is found to be down, and when it is back.
@@ -45,19 +53,30 @@ struct Shared {
 
 impl Gateways {
     pub fn new(transport: Rc<dyn Transport>, runtime: Rc<dyn Runtime>, on_change: Box<dyn Fn()>) -> Self {
-        Self(Rc::new(Shared { transport, runtime, list: RefCell::default(), waiting: RefCell::default(), on_change }))
+        Self(Rc::new(Shared {
+            transport,
+            runtime,
+            list: RefCell::default(),
+            routes: RefCell::default(),
+            on_sighting: RefCell::default(),
+            waiting: RefCell::default(),
+            on_change,
+        }))
     }
 
-    /// Names the gateways, and the nodes in the order of the site. Only the first list counts, because requests in flight
-    /// refer to it.
-    pub fn configure(&self, origins: &[String], nodes: &[NodeUrl]) {
-        if !self.are_configured() {
-            self.0.list.replace(GatewayList::new(origins, nodes, self.now()));
-        }
+    /// Names the gateways, and the nodes in the order of the site. Requests in flight end as they have begun.
+    pub fn configure(&self, origins: &[String], routes: Vec<Route>) {
+        self.0.routes.borrow_mut().set(routes);
+        self.update(|list| list.set(origins, self.now()));
+    }
+
+    /// Calls `listener` for every response in which a gateway says which list of nodes it has.
+    pub fn on_sighting(&self, listener: SightingListener) {
+        self.0.on_sighting.replace(Some(listener));
     }
 
     pub fn are_configured(&self) -> bool {
-        self.read(|list| list.len() > 0)
+        self.read(|list| !list.is_empty())
     }
 
     /// Returns the origins of the gateways that are down.
@@ -114,7 +133,7 @@ impl Gateways {
         };
         let ended = self.now();
         self.update(|list| list.end_check(gateway, began, state, ended));
-        if state == State::Down && !origin.is_empty() {
+        if state == State::Down && self.read(|list| list.is_listed(gateway)) {
             self.0.runtime.sleep(RECHECK).await;
             if self.read(|list| list.is_down_since_check_at(gateway, ended)) {
                 self.check(gateway, false);
@@ -127,7 +146,7 @@ impl Gateways {
         self.0.runtime.sleep(self.read(GatewayList::patience)).await;
         let late = self.now();
         if compare {
-            self.read(|list| list.order_for("")).into_iter().for_each(|other| self.check(other, false));
+            self.read(|list| list.order_for(0)).into_iter().for_each(|other| self.check(other, false));
         }
         self.until(|list| list.another_was_heard_after(gateway, late)).await;
         self.update(|list| list.bypass(gateway, began));

@@ -5,15 +5,21 @@ use std::pin::pin;
 use futures_util::future::{Either, LocalBoxFuture, select};
 use serde_json::Value;
 
-use super::Gateways;
 use super::list::{GatewayList, State};
+use super::routes::Destination;
+use super::{Gateways, Sighting};
 use crate::http::{Incoming, Request, Resend, Response, Transport, TransportError};
+
+/// The header with the edition of a gateway's list of nodes.
+const EDITION_HEADER: &str = "X-Node-List";
 
 /// What a gateway may answer in place of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OwnAnswer {
     /// It is full, and has not passed the request on.
     Busy,
+    /// Its list lacks the node, so it has not passed the request on.
+    NotListed,
     /// Its connection to the node has failed, which may be the fault of either.
     NodeUnreachable,
 }
@@ -23,6 +29,7 @@ impl OwnAnswer {
         let says = |code: &str| serde_json::from_str::<Value>(&response.text()).is_ok_and(|body| body["error"] == code);
         match response.status {
             503 if says("gateway_busy") => Some(Self::Busy),
+            503 if says("node_not_listed") => Some(Self::NotListed),
             502 if says("node_unreachable") => Some(Self::NodeUnreachable),
             _ => None,
         }
@@ -30,23 +37,29 @@ impl OwnAnswer {
 }
 
 impl Gateways {
-    /// Returns whether a request to `url` goes through a gateway.
-    fn carry(&self, url: &str) -> bool {
-        url.starts_with('/') && self.are_configured()
+    /// Returns where a request goes; `None` if its machine can no longer be reached.
+    fn destination_of(&self, request: &Request) -> Option<Destination> {
+        self.0.routes.borrow().resolve(&request.url)
     }
 
-    /// Sends a request through the first gateway that responds and is not full. If that one cannot reach the node, a second
-    /// one is asked. Also returns the gateway that was tried last; `None` for a request that needs none.
+    /// Returns whether a request goes through one of several gateways.
+    fn carry(&self, destination: &Destination) -> bool {
+        destination.url.starts_with('/') && self.are_configured()
+    }
+
+    /// Sends a request through the first gateway that responds, is not full and lists the node. If that one cannot reach the
+    /// node, a second one is asked. Also returns the gateway that was tried last; `None` for a request that needs none.
     pub async fn route(
         &self,
         request: Request,
         transport: &dyn Transport,
     ) -> (Result<Incoming, TransportError>, Option<usize>) {
-        if !self.carry(&request.url) {
-            return (transport.send(request).await, None);
+        let Some(destination) = self.destination_of(&request) else { return (Err(TransportError::Network), None) };
+        if !self.carry(&destination) {
+            return (self.send_directly(request, destination, transport).await, None);
         }
         self.check_due();
-        let mut untried = self.read(|list| list.order_for(&request.url));
+        let mut untried = self.read(|list| list.order_for(destination.position));
         let may_move = request.resend != Resend::Never;
         let (mut result, mut last, mut own_answer) = (Err(TransportError::Network), None, None);
         // `was_resent` says whether an earlier copy may have reached the node.
@@ -57,7 +70,7 @@ impl Gateways {
             if !may_move && !self.responds(gateway).await && !untried.is_empty() {
                 continue;
             }
-            let sending = pin!(self.send_through(gateway, &request, transport));
+            let sending = pin!(self.send_through(gateway, &request, &destination, transport));
             let should_move =
                 |list: &GatewayList| may_move && list.state(gateway) != State::Up && list.first_up(&untried).is_some();
             let ended = match select(sending, pin!(self.until(should_move))).await {
@@ -66,10 +79,11 @@ impl Gateways {
             };
             own_answer = ended.as_ref().and_then(|result| OwnAnswer::of(&result.as_ref().ok()?.head));
             let goes_on = match (&ended, own_answer) {
-                (_, Some(OwnAnswer::Busy)) => true,
+                (_, Some(OwnAnswer::Busy | OwnAnswer::NotListed)) => true,
                 (_, Some(OwnAnswer::NodeUnreachable)) => {
                     // The page's own origin, which comes last, may be this very gateway.
-                    let has_another = self.read(|list| list.first_up(&untried).is_some_and(|next| next < list.len()));
+                    let has_another =
+                        self.read(|list| list.first_up(&untried).is_some_and(|next| list.is_listed(next)));
                     std::mem::take(&mut wants_second_opinion) && has_another
                 }
                 (Some(Ok(_) | Err(TransportError::Unsendable(_))), None) => false,
@@ -80,7 +94,7 @@ impl Gateways {
             if !goes_on {
                 break;
             }
-            was_resent |= own_answer != Some(OwnAnswer::Busy);
+            was_resent |= !matches!(own_answer, Some(OwnAnswer::Busy | OwnAnswer::NotListed));
         }
         // A refusal says nothing about the first copy, so the core has to apply its rules for a lost write.
         let is_refused = result.as_ref().is_ok_and(|incoming| incoming.head.status >= 300);
@@ -91,15 +105,37 @@ impl Gateways {
         (result, last)
     }
 
+    /// Sends the request to the address of its node, now and not when the future is first polled.
+    fn send_directly(
+        &self,
+        request: Request,
+        destination: Destination,
+        transport: &dyn Transport,
+    ) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
+        let gateways = self.clone();
+        let max_body_bytes = request.max_body_bytes;
+        let sending = transport.send(Request { url: destination.url.clone(), ..request });
+
+        Box::pin(async move {
+            let mut incoming = sending.await?;
+            if incoming.head.status == 503 && incoming.head.header(EDITION_HEADER).is_some() {
+                incoming = incoming.read(max_body_bytes, None).await?.into();
+            }
+            gateways.report_sighting(&incoming.head, &destination);
+            Ok(incoming)
+        })
+    }
+
     /// Sends the request through one gateway. A response that may be the gateway's own is read to its end.
     async fn send_through(
         &self,
         gateway: usize,
         request: &Request,
+        destination: &Destination,
         transport: &dyn Transport,
     ) -> Result<Incoming, TransportError> {
         self.expect_response(gateway);
-        let url = format!("{}{}", self.read(|list| list.origin(gateway)), request.url);
+        let url = format!("{}{}", self.read(|list| list.origin(gateway)), destination.url);
         let mut incoming = transport.send(Request { url, ..request.clone() }).await?;
         if matches!(incoming.head.status, 502 | 503) {
             incoming = incoming.read(request.max_body_bytes, None).await?.into();
@@ -108,16 +144,27 @@ impl Gateways {
             Some(OwnAnswer::Busy) => self.update(|list| list.found_busy(gateway, self.now())),
             _ => self.heard(gateway),
         }
+        self.report_sighting(&incoming.head, destination);
         Ok(incoming)
+    }
+
+    fn report_sighting(&self, response: &Response, destination: &Destination) {
+        let Some(edition) = response.header(EDITION_HEADER) else { return };
+        let Some(listener) = self.0.on_sighting.borrow().clone() else { return };
+
+        let is_missing = OwnAnswer::of(response) == Some(OwnAnswer::NotListed);
+        let missing = destination.node.as_ref().filter(|_| is_missing).map(|node| node.as_str());
+        listener(Sighting { edition, missing });
     }
 }
 
 /// Sends requests to paths through the gateways, and all others directly.
 impl Transport for Gateways {
     fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
-        if !self.carry(&request.url) {
-            return self.0.transport.send(request);
+        if let Some(destination) = self.destination_of(&request).filter(|destination| !self.carry(destination)) {
+            return self.send_directly(request, destination, &*self.0.transport);
         }
+
         let gateways = self.clone();
         Box::pin(async move { gateways.route(request, &*gateways.0.transport).await.0 })
     }

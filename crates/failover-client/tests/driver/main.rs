@@ -6,6 +6,7 @@ mod credentials;
 mod drill;
 mod gateways;
 mod lines;
+mod moving;
 mod released;
 mod requests;
 mod scripted;

@@ -136,7 +136,8 @@ impl Failover {
     /// Returns the node that the answer names as the leader, if it is in the list.
     fn hinted_leader(&self, outcome: &Outcome) -> Option<usize> {
         let Outcome::NotLeader { leader_url, leader_id } = outcome else { return None };
-        let by_url = leader_url.as_ref().and_then(|url| self.nodes.iter().position(|node| node.url == *url));
+        let by_url =
+            leader_url.as_ref().and_then(|url| self.nodes.iter().position(|node| *node.address.as_str() == **url));
         let by_id = || {
             let id = leader_id.as_ref()?;
             let says_so = |health: &crate::report::HealthReport| health.node_id.as_ref() == Some(id);

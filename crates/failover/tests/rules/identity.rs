@@ -269,3 +269,17 @@ fn a_call_is_not_sent_to_a_node_that_turns_out_to_be_foreign_at_the_same_moment(
     assert!(!world.path(read).contains(&2), "{:?}", world.path(read));
     assert!(answered(&world.done[&read]));
 }
+
+#[test]
+fn a_node_that_is_added_in_front_gets_no_call_until_its_check_has_shown_its_cluster() {
+    for cluster in ["ours", "theirs"] {
+        let mut world = named(&[(1, "ours"), (2, "ours")]);
+        let all = urls(3);
+        world.reports = vec![of_cluster(3, cluster), of_cluster(1, "ours"), of_cluster(2, "ours")];
+        world.command(|core, now| core.set_nodes(&[all[2].clone(), all[0].clone(), all[1].clone()], now));
+        assert_ne!(world.current(), 0, "{cluster}");
+
+        world.advance(100);
+        assert_eq!(world.current() == 0, cluster == "ours");
+    }
+}

@@ -69,7 +69,8 @@ impl Connection {
         last_id: Option<String>,
         keeps_waiting: &dyn Fn(Duration) -> bool,
     ) -> Result<Self, Disconnection> {
-        if client.0.driver.is_foreign(base) {
+        let is_listed = client.0.driver.until_trusted(base, true).await;
+        if !is_listed || client.0.driver.is_foreign(base) {
             // The request may carry the user's identity, which another cluster must not receive.
             return Err(Disconnection::Refused);
         }
