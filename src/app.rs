@@ -46,20 +46,27 @@ use crate::shell::unfinished::offer_unfinished_writes;
 use crate::situation::store::SituationStore;
 use crate::store::barrier::BarrierStore;
 use crate::store::cluster::ClusterStore;
-use crate::store::configured_maintenance;
 use crate::store::drills::DrillStore;
 use crate::store::membership::keep_cluster;
 use crate::store::notice::NoticeStore;
 use crate::store::preference::keep_preference;
 use crate::store::settings::{Loaded, SettingsStore};
 use crate::store::site_copy::{SiteCopy, reload_when_newer};
+use crate::store::site_list::{self, HostAnswer, SiteList};
 use crate::store::theme::ThemeChoice;
 
 /// Mounts the application in the page's body. `handed` is the account taken over from another tab, for a new tab.
 pub fn mount(loaded: Loaded, api: ApiService, handed: Option<Account>) {
+    mount_before(None, loaded, api, handed);
+}
+
+/// Mounts the application like [`mount`]. If the `host` has yet to answer, no password or token is sent until it has.
+#[doc(hidden)]
+pub fn mount_before(host: Option<HostAnswer>, loaded: Loaded, api: ApiService, handed: Option<Account>) {
+    api.client().hold_secrets(host.is_some());
     let typed = EarlyInput::take_over();
     let caret = typed.caret();
-    leptos::mount::mount_to_body(move || view! { <App loaded=loaded api=api typed=typed handed=handed /> });
+    leptos::mount::mount_to_body(move || view! { <App loaded=loaded api=api typed=typed handed=handed host=host /> });
     if let Some(caret) = caret {
         caret.restore();
     }
@@ -96,6 +103,8 @@ fn App(
     typed: EarlyInput,
     /// The account taken over from another tab.
     handed: Option<Account>,
+    /// The answer of the host, if the page has started with the stored configuration.
+    host: Option<HostAnswer>,
 ) -> impl IntoView {
     keep_cluster(api);
     keep_preference(api);
@@ -118,7 +127,7 @@ fn App(
     provide_context(typed);
     provide_context(session);
     provide_context(UnreadPasswords::new(session));
-    crate::config::topology::set_site_list(loaded.file.nodes.iter().map(|node| node.as_str()));
+    site_list::adopt_unless_connected(&loaded.file.nodes);
     let cluster = ClusterStore::follow(api);
     provide_context(cluster);
     provide_context(Orders::new(api, session, notices, cluster));
@@ -138,7 +147,11 @@ fn App(
         api.client().set_visible(false);
     }
     Effect::watch(move || visible.get(), move |visible, _, _| api.client().set_visible(*visible), false);
-    configured_maintenance::follow(api, visible);
+    let site_list = SiteList::follow(api, settings_store, cluster, visible);
+    provide_context(site_list);
+    if let Some(answer) = host {
+        site_list.confirm(answer);
+    }
     press_buttons_once();
     if !loaded.refused.is_empty() {
         tell_refused(&loaded.refused);

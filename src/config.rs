@@ -2,8 +2,14 @@
 //! value is reported with its reason: an invalid value in the file prevents the application from starting, whereas an
 //! invalid stored change is replaced by the value of the file. The values and their reader are those of [`site_config`];
 //! [`load`] describes how the file is loaded and when it may be missing.
+//!
+//! The list of nodes may change while the page is open. `rollout` decides when to read it again and whether to take it,
+//! `roster` which machine is which, and `directory` holds the result, which the page reads through [`topology`].
 
+pub(crate) mod directory;
 pub mod load;
+pub(crate) mod rollout;
+pub(crate) mod roster;
 pub mod topology;
 
 use std::sync::Arc;

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | [`time`] | moments, local times and days, and the time zone of the site |
 //! | [`api_service`] | calls to the cluster: the client (`crates/failover-client`) and the typed HTTP contract |
-//! | [`config`] | loads `/config.json` once (`crates/site-config` reads it), with a reason for each rejected value or a missing file |
+//! | [`config`] | loads `/config.json` (`crates/site-config` reads it), and holds the list of nodes: which machine is which, and where it is |
 //! | [`browser`] | storage, with the list of what is stored and whose it is; locks and messages between tabs; the first frame |
 //! | [`i18n`] | every text in French and English, numbers and dates by locale |
 //! | [`spreadsheet`] | tables as CSV |

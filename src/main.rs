@@ -3,16 +3,14 @@ use std::time::Duration;
 
 use futures_util::future::join;
 use leptos::prelude::{request_animation_frame, set_timeout, window};
-use vcube_raft_frontend::api_service::browser;
 use vcube_raft_frontend::browser::first_frame;
-use vcube_raft_frontend::config::load::{self, LoadError, SiteFile};
-use vcube_raft_frontend::config::topology;
+use vcube_raft_frontend::config::load::LoadError;
 use vcube_raft_frontend::hooks::value_in;
 use vcube_raft_frontend::pages::chunks;
 use vcube_raft_frontend::routes::{AppRoute, route_at};
 use vcube_raft_frontend::session::handover::ask_other_tabs;
 use vcube_raft_frontend::session::{Account, Session};
-use vcube_raft_frontend::store::settings::Loaded;
+use vcube_raft_frontend::store::site_list;
 use vcube_raft_frontend::time::zone;
 use vcube_raft_frontend::{app, console};
 use web_sys::{CustomEvent, CustomEventInit};
@@ -26,26 +24,23 @@ fn main() {
 
     prefetch_first_page();
     wasm_bindgen_futures::spawn_local(async {
-        match join(load::load_site(), handed_session()).await {
-            (Ok(SiteFile { config: file, topology, omitted, .. }), handed) => {
-                for problem in omitted {
+        match join(site_list::first_file(), handed_session()).await {
+            (Ok((file, host)), handed) => {
+                for problem in &file.omitted {
                     web_sys::console::warn_1(&format!("config.json: {problem}").into());
                 }
-                zone::set_site(file.time_zone.clone());
-                let loaded = Loaded::over(file);
-                let api = browser::connect(|seed| loaded.config.options(seed));
-                api.client().use_gateways(topology.gateways(), &loaded.file.nodes);
-                topology::set(topology);
+                zone::set_site(file.config.time_zone.clone());
+                let (loaded, api) = site_list::connect(file);
                 console::follow(api);
                 #[cfg(feature = "test-hooks")]
                 vcube_raft_frontend::test_hooks::install(api);
                 if is_login_page() {
-                    app::mount(loaded, api, handed);
+                    app::mount_before(host, loaded, api, handed);
                     // The form needs no node until it is submitted, so it is displayed first.
                     request_animation_frame(move || set_timeout(move || api.client().start_checks(), Duration::ZERO));
                 } else {
                     api.client().start_checks();
-                    app::mount(loaded, api, handed);
+                    app::mount_before(host, loaded, api, handed);
                 }
             }
             (Err(LoadError::Refused(problems)), _) => app::mount_refusal(problems),

@@ -1,7 +1,9 @@
 //! The route table. For every page of the application it defines the path, the roles that may open it, the role whose
 //! start page it is, its name and place in the menu, and older paths that redirect to it.
 
+use crate::api_service::address::path_segment;
 use crate::api_service::endpoints::auth::UserRole::{self, Admin, Provider, Researcher, User};
+use crate::config::topology;
 use crate::i18n::common::CommonText;
 
 /// A page of the application.
@@ -257,6 +259,17 @@ fn own_origin() -> Option<String> {
 fn resolved(address: &str) -> Option<(String, String)> {
     let url = url::Url::parse(&own_origin()?).ok()?.join(address).ok()?;
     Some((url.origin().ascii_serialization(), url[url::Position::BeforePath..].to_owned()))
+}
+
+/// The parameter of a node's page that names its machine.
+pub(crate) const NODE_KEY: &str = "key";
+
+/// Returns the address of the page of the node at `index`, whose id is `url`. Where the machine has a key of its own, the
+/// address leads to it after a change of the list too.
+pub(crate) fn node_page(index: usize, url: &str) -> String {
+    let path = format!("{}/{index}", AppRoute::Node.path());
+    let key = topology::key_of(url);
+    if key == topology::address_of(url) { path } else { format!("{path}?{NODE_KEY}={}", path_segment(&key)) }
 }
 
 #[cfg(test)]

@@ -14,6 +14,7 @@ use web_sys::{AbortSignal, Headers};
 use crate::api_service::browser::stream::{self, StreamEvent};
 use crate::api_service::failover::{AttemptReason, Duration, TraceStep, Unsendable};
 use crate::api_service::{ApiError, ApiService, DrillKind, export, sse};
+use crate::config::topology;
 use crate::pages::chunks;
 
 /// Defines `window.apiService`. If the browser does not allow it, the page works without it.
@@ -101,7 +102,7 @@ fn drill(api: ApiService, index: &JsValue, kind: &JsValue, seconds: &JsValue) ->
     let drill = api.client().begin_drill(index, kind, Duration::from_secs(seconds as u64));
     let drill = drill.map_err(|error| refused(&error.to_string()))?;
     Ok(object(&[
-        ("url", JsValue::from_str(&drill.url)),
+        ("url", JsValue::from_str(&topology::address_of(&drill.url))),
         ("kind", JsValue::from_str(drill.kind.as_str())),
         ("seconds", JsValue::from_f64(seconds as f64)),
     ]))
@@ -301,7 +302,7 @@ fn health_status(api: ApiService) -> JsValue {
         .map(|node| {
             object(&[
                 ("index", JsValue::from_f64(node.index as f64)),
-                ("url", JsValue::from_str(&node.url)),
+                ("url", JsValue::from_str(&topology::address_of(&node.url))),
                 ("state", JsValue::from_str(node.state.as_str())),
                 ("responseTimeMs", number(node.latency.map(|latency| latency.as_secs_f64() * 1_000.0))),
                 ("lastChecked", number(node.last_checked.map(|at| api.wall_clock_ms(at)))),

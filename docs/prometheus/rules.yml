@@ -67,6 +67,13 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} ({{ $labels.address }}) is down."
 
+      - alert: VCubeUnlistedMemberDown
+        expr: min(vcube_unlisted_members_down) > 0
+        for: 5s
+        labels: { severity: warning }
+        annotations:
+          summary: "Members of the cluster that no gateway lists are down: {{ $value }}. The log of a gateway has their ids."
+
       - alert: VCubeNodeUnstable
         expr: vcube:node_unstable
         labels: { severity: warning }

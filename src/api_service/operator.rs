@@ -1,7 +1,7 @@
 //! The operator's controls, and the failover core's assessment of the nodes.
 
 use super::ApiService;
-use super::failover::{Duration, NodeUrl};
+use super::failover::{Duration, ListEntry, NodeUrl};
 
 impl ApiService {
     /// Replaces the list of nodes. Nodes that remain keep their state, new ones are checked, and requests in flight
@@ -10,6 +10,13 @@ impl ApiService {
         let service = self.service();
         service.prefetched.set(None);
         service.client.set_nodes(nodes);
+    }
+
+    /// Replaces the list of nodes like [`ApiService::set_nodes`], by machines that may have moved.
+    pub(crate) fn set_list(self, nodes: &[ListEntry]) {
+        let service = self.service();
+        service.prefetched.set(None);
+        service.client.set_list(nodes);
     }
 
     /// Returns the position in the list of the node that calls itself `id`, as text. Nodes use their own ids for each

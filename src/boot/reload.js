@@ -16,3 +16,18 @@ window.reloadPage = async () => {
   }
   location.reload();
 };
+
+// Resolves to whether a service worker has another build than this page (src/store/site_copy.rs). Behind a balancer, a worker
+// that is new to the browser may have the page's own. That is the build of the first worker that has the page's files.
+window.isOtherBuild = (() => {
+  let own = null;
+  return async (worker) => {
+    const links = document.querySelectorAll("link[rel=modulepreload], link[rel=stylesheet]");
+    const paths = Array.from(links, (link) => link.getAttribute("href"));
+    const { port1, port2 } = new MessageChannel();
+    worker.postMessage({ type: "NAME_BUILD", paths }, [port2]);
+    const { data: build } = await new Promise((resolve) => (port1.onmessage = resolve));
+    own ??= build;
+    return build === null || build !== own;
+  };
+})();

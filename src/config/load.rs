@@ -9,7 +9,7 @@ use site_config::{Problem, Topology};
 use web_sys::RequestCache;
 
 use super::{Config, ConfigProblem, parse, text};
-use crate::api_service::browser::{own_file, pause};
+use crate::api_service::browser::{own_file, own_json, pause, stored_file};
 #[doc(hidden)]
 pub use crate::compat::load::*;
 
@@ -18,6 +18,8 @@ const PATH: &str = "/config.json";
 const LAST_VALID: &str = "/config.json?last-valid";
 /// The window property in which `src/boot/config.js` stores the promise of the first response.
 const ASKED_EARLY: &str = "configAnswer";
+/// The one in which it stores the promise of the service worker's copy.
+const STORED: &str = "configStored";
 /// Timeout of one request, including the body. Equal to that of an attempt at a node (`requestTimeoutMs`).
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 /// The pauses before the second and later requests, in milliseconds. A server that is being restarted is back within
@@ -60,18 +62,37 @@ pub enum Unavailable {
 /// # Errors
 /// Returns why the application cannot start.
 pub async fn load_site() -> Result<SiteFile, LoadError> {
-    let host = web_sys::window().and_then(|window| window.location().hostname().ok()).unwrap_or_default();
     let mut early = Some(ASKED_EARLY);
     let ask = || own_file(PATH, early.take(), RequestCache::NoCache, ANSWER_WITHIN);
-    let on_loopback = is_loopback(&host);
-    match load_by(ask, pause, on_loopback).await {
-        Err(refused @ LoadError::Refused(_)) => {
-            // Only a file will do: the defaults must not take the place of one that is refused.
-            let stored = own_file(LAST_VALID, None, RequestCache::NoCache, ANSWER_WITHIN).await;
-            judge(stored, false).map_err(|_| refused)
-        }
+    match load_by(ask, pause, is_on_loopback()).await {
+        Err(refused @ LoadError::Refused(_)) => restore_last_valid().await.ok_or(refused),
         settled => settled,
     }
+}
+
+/// Returns the file that the service worker has stored, if there is a valid one.
+pub(crate) async fn stored() -> Option<SiteFile> {
+    judge(stored_file(STORED).await, false).ok()
+}
+
+/// Reads the file that the host has now, once. The service worker stores it, but does not answer in its place.
+///
+/// # Errors
+/// Returns why the file cannot be used. The defaults do not take the place of one that has disappeared.
+pub(crate) async fn read_again() -> Result<SiteFile, LoadError> {
+    let answer = own_json(PATH, ANSWER_WITHIN).await;
+    let result = judge(answer.clone(), is_on_loopback());
+    if result.is_ok() && judge(answer, false) == Err(LoadError::Unavailable(Unavailable::Missing)) {
+        return Err(LoadError::Unavailable(Unavailable::Missing));
+    }
+
+    result
+}
+
+/// Has the service worker return to the file before the one that it has just stored, because that one is refused.
+pub(crate) async fn restore_last_valid() -> Option<SiteFile> {
+    // Only a file will do: the defaults must not take the place of one that is refused.
+    judge(own_file(LAST_VALID, None, RequestCache::NoCache, ANSWER_WITHIN).await, false).ok()
 }
 
 /// Returns what is wrong with the file on the host. The application runs with the last valid one meanwhile, which the
@@ -83,9 +104,8 @@ pub async fn problems_on_host() -> Vec<ConfigProblem> {
     }
 }
 
-/// Returns what the file on the host says about the nodes now; `None` if it cannot be loaded or is invalid.
-pub(crate) async fn topology_on_host() -> Option<Topology> {
-    judge(own_file(PATH, None, RequestCache::NoCache, ANSWER_WITHIN).await, false).ok().map(|file| file.topology)
+fn is_on_loopback() -> bool {
+    is_loopback(&web_sys::window().and_then(|window| window.location().hostname().ok()).unwrap_or_default())
 }
 
 async fn load_by<Asked, Paused>(

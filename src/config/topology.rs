@@ -1,108 +1,152 @@
-//! The names of the nodes for the whole page. Like the language and the time zone, they are not handed from function to
-//! function.
+//! The list of nodes for the whole page. Like the language and the time zone, it is not handed from function to function, and
+//! a reactive closure that reads it runs again when it changes.
+//!
+//! The page holds one `Directory` here, and `store::site_list` is its writer. The URL of a node in snapshots, in the journal
+//! and in storage is the id of its machine (`config::roster`). What a person reads or types is its address.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use leptos::prelude::*;
+use leptos::reactive::graph::{Observer, Source as _, ToAnySource as _};
+use serde_json::Value;
 use site_config::Topology;
 
-use crate::api_service::ApiService;
+use super::directory::Directory;
+use super::roster::Machine;
 
 thread_local! {
-    static SITE: RefCell<Topology> = RefCell::default();
-    /// The file as it was read again.
-    static NEWER: RefCell<Option<Topology>> = const { RefCell::new(None) };
-    /// The position of each address in the list of the site.
-    static POSITIONS: RefCell<BTreeMap<String, usize>> = RefCell::default();
-    /// The number of each node of the present list.
-    static NUMBERS: RefCell<Vec<usize>> = const { RefCell::new(Vec::new()) };
-    /// The name of each node of the present list, which the user may have changed.
-    static LISTED: RefCell<Vec<Option<Arc<str>>>> = const { RefCell::new(Vec::new()) };
+    static DIRECTORY: (RefCell<Directory>, ArcTrigger) = Default::default();
 }
 
 /// Sets what the site says about its nodes, before the application is mounted.
 pub fn set(topology: Topology) {
-    SITE.set(topology);
+    change(|directory| directory.set_topology(topology));
 }
 
-/// Takes over which nodes a newer file takes out of service. Its names and gateways count from the next page load.
-pub(crate) fn set_maintenance(newer: Topology) {
-    NEWER.set(Some(newer));
+/// Changes the directory, and notifies those who have read it.
+pub(crate) fn change<T>(change: impl FnOnce(&mut Directory) -> T) -> T {
+    DIRECTORY.with(|(directory, changed)| {
+        let result = change(&mut directory.borrow_mut());
+        changed.notify();
+        result
+    })
 }
 
-/// Returns the listed nodes that the file takes out of service.
-pub(crate) fn in_maintenance(api: ApiService) -> Vec<Arc<str>> {
-    let is_out = |url: &Arc<str>| {
-        let newer = NEWER.with_borrow(|newer| newer.as_ref().map(|newer| newer.is_in_maintenance(url)));
-        newer.unwrap_or_else(|| SITE.with_borrow(|site| site.is_in_maintenance(url)))
-    };
-    api.client().snapshot().nodes.into_iter().map(|node| node.url).filter(is_out).collect()
+/// Reads the directory, and tracks it.
+pub(crate) fn with<T>(read: impl FnOnce(&Directory) -> T) -> T {
+    DIRECTORY.with(|(directory, changed)| {
+        track(changed);
+        read(&directory.borrow())
+    })
+}
+
+fn track(changed: &ArcTrigger) {
+    let Some(observer) = Observer::get() else { return };
+    changed.track();
+    // A signal that rarely changes would keep an entry for every view that has ever read it: see `i18n::lang`.
+    let source = changed.to_any_source();
+    on_cleanup(move || source.remove_subscriber(&observer));
+}
+
+/// Returns the ids of the nodes that the file takes out of service.
+pub(crate) fn in_maintenance() -> Vec<Arc<str>> {
+    with(|directory| directory.in_maintenance().map(Arc::from).collect())
 }
 
 /// Returns the origins of the gateways.
 pub(crate) fn gateways() -> Vec<String> {
-    SITE.with_borrow(|site| site.gateways().to_vec())
+    with(Directory::gateways)
 }
 
-/// Records the addresses of the present list of nodes.
-pub(crate) fn set_list<'a>(urls: impl Iterator<Item = &'a str>) {
-    let urls: Vec<&str> = urls.collect();
-    LISTED.set(urls.iter().copied().map(name_of).collect());
-    NUMBERS.set(POSITIONS.with_borrow(|positions| numbers(&urls, positions)));
-}
-
-/// Records the addresses in `config.json`.
-pub(crate) fn set_site_list<'a>(urls: impl Iterator<Item = &'a str>) {
-    POSITIONS.set(urls.map(str::to_owned).zip(0..).collect());
-}
-
-/// Returns the addresses in `config.json`, in its order, if they are those that `vcube-web` gives its nodes.
+/// Returns the ids of the nodes in `config.json`, in its order, if they have the addresses that `vcube-web` gives its nodes.
 pub(crate) fn behind_gateway() -> Vec<String> {
-    POSITIONS.with_borrow(|positions| {
-        let mut urls = vec![String::new(); positions.len()];
-        for (url, position) in positions {
-            match urls.get_mut(*position) {
-                Some(place) if url.ends_with(&format!("/node/{position}")) => place.clone_from(url),
-                _ => return Vec::new(),
-            }
-        }
-        urls
-    })
+    let id = |(position, machine): (usize, &Machine)| {
+        machine.entry.address.ends_with(&format!("/node/{position}")).then(|| machine.id.clone())
+    };
+    with(|directory| directory.site().iter().enumerate().map(id).collect::<Option<_>>()).unwrap_or_default()
 }
 
-/// A machine has the same number in every browser: its position in the list of the site. Those that a user has added are
-/// numbered after them, unless they replace the whole list.
-fn numbers(urls: &[&str], of_site: &BTreeMap<String, usize>) -> Vec<usize> {
-    let is_same_cluster = urls.iter().any(|url| of_site.contains_key(*url));
-    let mut unused = if is_same_cluster { of_site.len().. } else { 0.. };
-    urls.iter().filter_map(|url| of_site.get(*url).copied().or_else(|| unused.next())).collect()
+/// Returns what the gateways call the nodes in `config.json`; nothing if they do not say so.
+pub(crate) fn gateway_keys() -> Vec<String> {
+    with(|directory| directory.topology().listing().map(|listing| listing.keys.clone())).unwrap_or_default()
 }
 
 /// Returns the number of the node at this position in the list.
 pub(crate) fn number_at(index: usize) -> usize {
-    NUMBERS.with_borrow(|numbers| numbers.get(index).copied().unwrap_or(index))
-}
-
-/// Returns the name of the node at `url`, if the site gives it one.
-pub(crate) fn name_of(url: &str) -> Option<Arc<str>> {
-    SITE.with_borrow(|site| site.name_of(url).cloned())
+    with(|directory| directory.number_at(index))
 }
 
 /// Returns the name of the node at this position in the list, if the site gives it one.
 pub(crate) fn name_at(index: usize) -> Option<Arc<str>> {
-    LISTED.with_borrow(|names| names.get(index).cloned().flatten())
+    with(|directory| directory.name_at(index).map(Arc::from))
+}
+
+/// Returns the name that the machine with this id has, or had when it left the list.
+pub(crate) fn name_of(id: &str) -> Option<String> {
+    with(|directory| directory.machine(id)).entry.name
+}
+
+/// Returns the address of the machine with this id.
+pub(crate) fn address_of(id: &str) -> String {
+    with(|directory| directory.machine(id)).entry.address
+}
+
+/// Returns the key of the machine with this id, which is the same in every browser.
+pub(crate) fn key_of(id: &str) -> String {
+    with(|directory| directory.machine(id)).entry.key().to_owned()
+}
+
+/// Returns the address of the machine with this id. If it has left the list, that address may be another one's by now, so its
+/// key is added.
+pub(crate) fn describe(id: &str) -> String {
+    let Machine { entry, is_listed, .. } = with(|directory| directory.machine(id));
+    if is_listed || entry.key() == entry.address {
+        return entry.address;
+    }
+
+    format!("{} ({})", entry.address, entry.key())
+}
+
+/// Replaces the id of each machine in an export by its [description](describe), because others do not know this browser's ids.
+pub(crate) fn describe_machines_in(json: String) -> String {
+    let Ok(mut export) = serde_json::from_str::<Value>(&json) else { return json };
+    let original = export.clone();
+    describe_in(&mut export);
+    if export == original { json } else { serde_json::to_string_pretty(&export).unwrap_or(json) }
+}
+
+fn describe_in(value: &mut Value) {
+    match value {
+        Value::String(text) if text.contains('/') => *text = describe(text),
+        Value::Array(values) => values.iter_mut().for_each(describe_in),
+        Value::Object(fields) => fields.values_mut().for_each(describe_in),
+        _ => {}
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use failover::NodeUrl;
+
     use super::*;
 
+    fn adopt(names: &[&str]) {
+        let nodes: Vec<String> = (0..names.len()).map(|position| format!("/node/{position}")).collect();
+        let names: Value = nodes.iter().cloned().zip(names.iter().copied()).collect();
+        let file = serde_json::json!({ "nodes": nodes, "nodeNames": names }).to_string();
+        let nodes: Vec<NodeUrl> = nodes.iter().map(NodeUrl::from_normalized).collect();
+        change(|directory| directory.adopt(&nodes, Topology::read(&file).0));
+    }
+
     #[test]
-    fn a_node_keeps_its_number_when_a_user_reorders_shortens_or_extends_the_list() {
-        let site = ["a", "b", "c"].map(str::to_owned).into_iter().zip(0..).collect();
-        assert_eq!(numbers(&["a", "c", "b"], &site), [0, 2, 1]);
-        assert_eq!(numbers(&["x", "c"], &site), [3, 2]);
-        assert_eq!(numbers(&["x", "y"], &site), [0, 1]);
+    fn an_export_has_the_present_address_of_each_machine_and_names_one_that_has_left() {
+        adopt(&["Paris", "Lyon"]);
+        let export = r#"{"nodes": ["/node/0", "/node/1"], "note": "a/b"}"#;
+        assert_eq!(describe_machines_in(export.to_owned()), export);
+
+        adopt(&["Lyon"]);
+        let described: Value = serde_json::from_str(&describe_machines_in(export.to_owned())).unwrap();
+        assert_eq!(described, serde_json::json!({ "nodes": ["/node/0 (Paris)", "/node/0"], "note": "a/b" }));
     }
 }

@@ -31,6 +31,15 @@ texts! {
         broken_on_host: Template<1> =
             t("Le fichier config.json de ce site contient des erreurs, sa dernière version valide reste utilisée\u{a0}: {0}"),
             t("The config.json file of this site contains errors, and its last valid version is still used: {0}");
+        list_not_followed =
+            "Cette page garde sa liste de nœuds, et ne verra pas ses changements d’ici là.",
+            "This page keeps its list of nodes, and will not see changes to it meanwhile.";
+        site_list_changed =
+            "Les nœuds de ce site ont changé. Ce navigateur garde la liste choisie dans ses réglages.",
+            "The nodes of this site have changed. This browser keeps the list that was chosen in its settings.";
+        new_node_blocked =
+            "Ce site a un nouveau serveur, que cette page ne pourra joindre qu’une fois rechargée.",
+            "This site has a new server, which this page can reach only after a reload.";
 
         /// The reasons for which the file could not be loaded.
         no_answer =

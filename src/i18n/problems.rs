@@ -22,6 +22,25 @@ texts! {
             t("The link between {0} is cut in one direction");
         no_link: Template<2> = t("{0} n’a plus de liaison avec {1}."), t("{0} has no link to {1}.");
 
+        /// The members of the cluster that are not in the list. Value: their number.
+        unlisted_down: Counted<1> =
+            Counted { one: t("{0} membre absent de la liste est en panne"), many: t("{0} membres absents de la liste sont en panne") },
+            Counted { one: t("{0} member that is not in the list is down"), many: t("{0} members that are not in the list are down") };
+        unlisted_advice =
+            "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
+            "Start the missing members, or remove from the cluster those that will not return.";
+        unlisted_are_down = "Panne de membres absents de la liste", "Members that are not in the list are down";
+        unlisted_were_down = "Des membres absents de la liste étaient en panne", "Members that are not in the list were down";
+        unlisted_title = "Membres absents de la liste", "Members that are not in the list";
+        unlisted_why =
+            "Ils comptent pour la majorité. Leur état est celui que rapportent les autres nœuds.",
+            "They count towards the majority. Their condition is what the other nodes report.";
+        /// Value: the id that the nodes use for it.
+        member: Template<1> = t("Membre {0}"), t("Member {0}");
+        unlisted_is_up = "répond", "answers";
+        unlisted_is_down = "en panne", "down";
+        row_in_doubt = "absent de la liste d’une passerelle", "a gateway does not list it";
+
         all_answer = "Tous les nœuds répondent", "All nodes answer";
         unconfirmed = "Rien ne confirme que l’on peut réserver.", "Bookings cannot be confirmed.";
         /// Values: how many nodes answer, and how many there are.

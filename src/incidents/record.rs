@@ -90,6 +90,11 @@ impl Record {
         all.iter().filter(has_changed).map(|one| one.began_ms).collect()
     }
 
+    /// Forgets the problems that were seen, because the nodes have other positions now.
+    pub fn forget_positions(&mut self) {
+        self.seen.clear();
+    }
+
     /// Ends what is over of an open incident. Returns the problems for which it stays open.
     fn review(&self, incident: &mut Incident, positions: &BTreeMap<&str, usize>, present: &Present<'_>) -> Vec<Key> {
         let topic = incident.topic();

@@ -205,10 +205,13 @@ impl Loader {
             return;
         }
 
-        // The positions in their records mean other nodes.
+        // What they have watched is not this cluster, or the positions in their records mean other nodes.
         let dissenting = self.situation.gateways.get_untracked().with_other_nodes;
         let agreeing = gateways.iter().filter(|gateway| !dissenting.contains(&gateway.origin));
-        let replicas: Vec<&Replica> = agreeing.filter_map(|gateway| gateway.replica.as_ref()).collect();
+        let keys = topology::gateway_keys();
+        let reordered: Vec<_> =
+            agreeing.filter_map(|gateway| Some(gateway.replica.as_ref()?.in_order_of(&keys))).collect();
+        let replicas: Vec<&Replica> = reordered.iter().map(AsRef::as_ref).collect();
         let history = (!replicas.is_empty()).then(|| History::of(&replicas));
         if *self.record.history.read_untracked() != history {
             self.record.history.set(history);

@@ -12,6 +12,7 @@ pub(crate) enum Topic {
     Stopped,
     FailingBookings,
     Down,
+    UnlistedDown,
     Slow,
     CutOff,
     Unreachable,
@@ -27,7 +28,8 @@ pub(crate) enum Topic {
 }
 
 /// The topics that are stored as a cause, with their names in `data-kind` and in exports.
-const CAUSES: [(Topic, &str); 11] = [
+const CAUSES: [(Topic, &str); 12] = [
+    (Topic::UnlistedDown, "unlisted-down"),
     (Topic::FailingBookings, "failing-bookings"),
     (Topic::CutOff, "cut-off"),
     (Topic::Maintenance, "maintenance"),
@@ -48,6 +50,7 @@ impl Topic {
             Fault::Stopped => Self::Stopped,
             Fault::FailingBookings { .. } => Self::FailingBookings,
             Fault::Down(_) => Self::Down,
+            Fault::UnlistedDown { .. } => Self::UnlistedDown,
             Fault::Unreachable { .. } => Self::Unreachable,
             Fault::CutOff => Self::CutOff,
             Fault::FailingCalls => Self::FailingCalls,
@@ -64,6 +67,7 @@ impl Topic {
             Kind::Stopped => Self::Stopped,
             Kind::FailingBookings => Self::FailingBookings,
             Kind::Down => Self::Down,
+            Kind::UnlistedDown => Self::UnlistedDown,
             Kind::Unreachable => Self::Unreachable,
             Kind::CutOff => Self::CutOff,
             Kind::FailingCalls => Self::FailingCalls,
@@ -96,6 +100,7 @@ impl Topic {
         Some(match (self, nodes) {
             (Self::Network, _) => Key::Offline,
             (Self::Stopped, _) => Key::Stopped,
+            (Self::UnlistedDown, _) => Key::UnlistedDown,
             (Self::FailingBookings, _) => Key::FailingBookings,
             (Self::Down | Self::Unreachable, &[node]) => Key::Absent(node),
             (Self::Slow, &[node]) => Key::Slow(node),

@@ -36,6 +36,9 @@ pub(crate) fn matter(topic: Topic, is_open: bool, nodes: &str, count: usize) -> 
         Topic::Network => return incidents().network.to_owned(),
         Topic::Stopped => return incidents().stopped.to_owned(),
         Topic::FailingBookings => return (if is_open { record().failing } else { record().were_failing }).to_owned(),
+        Topic::UnlistedDown => {
+            return (if is_open { text.unlisted_are_down } else { text.unlisted_were_down }).to_owned();
+        }
         Topic::Maintenance => (planned().is_out.of(count), maintenance().was_out),
         Topic::Gateway => (maintenance().gateway_is_out, maintenance().gateway_was_out),
         Topic::Unwatched => return text.unwatched.to_owned(),

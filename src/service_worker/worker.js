@@ -63,6 +63,11 @@ self.addEventListener("message", (event) => {
   const { data } = event;
   // The user switches to the new build (src/boot/reload.js).
   if (data?.type === "SKIP_WAITING") self.skipWaiting();
+  // A page with files that this build lacks is of another one (src/boot/reload.js).
+  if (data?.type === "NAME_BUILD") {
+    const hasAll = data.paths.every((path) => !NAMED_BY_CONTENT.test(path) || OWN_PATHS.has(path));
+    event.ports[0].postMessage(hasAll ? BUILD : null);
+  }
   // After a failure, the page asks again within a minute.
   if (data?.type === "STORE_CHUNKS") event.waitUntil(addChunks(data.chunks).catch(() => {}));
 });
@@ -92,7 +97,12 @@ function answer(event) {
   }
   // A request that bypasses all caches checks whether the host is reachable, which a stored response cannot show.
   if (pathname !== CONFIG || request.cache === "no-store") return null;
-  return searchParams.has("last-valid") ? restoreConfiguration(request) : configuration(event);
+  if (searchParams.has("last-valid")) return restoreConfiguration(request);
+  // An open page has a configuration already, and wants to know what the host says (src/store/site_list).
+  if (request.headers.get("Accept") === "application/json") {
+    return refreshConfiguration(request).then(({ response }) => response, Response.error);
+  }
+  return configuration(event);
 }
 
 /** Returns an entry of a cache, or of any cache if none is named. If there is none, sends the request. */

@@ -8,6 +8,7 @@ use crate::components::cluster_view::LostGateways;
 use crate::components::disclosure::Disclosure;
 use crate::components::glyph::Glyph;
 use crate::components::nodes_monitor::{NodeControls, SwitchConfirmation};
+use crate::config::topology;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
 use crate::incidents::clock::ProblemClock;
@@ -96,7 +97,7 @@ fn entry(store: ClusterStore, controls: NodeControls, clock: ProblemClock, node:
         words.extend((preferred.get() == Some(index.get())).then(|| text.preferred.to_owned()));
         words.join(" · ")
     });
-    let url = node.url.to_string();
+    let id = node.url.clone();
     view! {
         <li
             class="pill-node"
@@ -107,7 +108,7 @@ fn entry(store: ClusterStore, controls: NodeControls, clock: ProblemClock, node:
             <span class="pill-node-text">
                 <span class="node-name">{move || capitalised(&name.get())}</span>
                 <span class="muted">{role}</span>
-                <span class="node-url">{url}</span>
+                <span class="node-url">{move || topology::address_of(&id)}</span>
             </span>
             <button
                 type="button"

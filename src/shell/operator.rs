@@ -2,14 +2,13 @@
 //! the cluster, and a notice about a broken configuration. The code is loaded together with the pages for operators.
 
 use leptos::prelude::*;
-use leptos::task::spawn_local;
 
 use crate::api_service::ApiService;
 use crate::components::cluster_view::{LostGateways, use_watch};
-use crate::config::load::problems_on_host;
 use crate::data::{Freshness, Query};
 use crate::hooks::use_visibility;
-use crate::i18n::config::{config_text, problem_text};
+use crate::i18n::config::{config_text, language, unavailable_text};
+use crate::i18n::template::isolated;
 use crate::incidents::alerts::Alerts;
 use crate::incidents::clock::ProblemClock;
 use crate::incidents::cut_off;
@@ -21,6 +20,7 @@ use crate::situation::sentence::{brief, tally, title};
 use crate::situation::store::{OperatorWords, SituationStore};
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
+use crate::store::site_list::{SiteList, Trouble};
 
 /// Runs the monitor and what follows from it: incidents, alerts, the title, and announcements for screen readers.
 /// Ends with the current owner.
@@ -34,7 +34,7 @@ pub fn report_to_operator() {
     expect_context::<IncidentStore>().keep_record(api, situation, use_visibility());
     LostGateways::follow(api, situation).watch(api);
 
-    tell_broken_configuration(notices);
+    tell_trouble_with_file(expect_context(), notices);
     follow_maintenance(api);
     let (cluster, episodes) = (expect_context::<ClusterStore>(), expect_context::<EpisodeStore>());
     episodes.follow_lists(api, cluster);
@@ -87,13 +87,19 @@ fn announce_changes(situation: SituationStore, words: Memo<OperatorWords>, notic
     });
 }
 
-/// Displays what is wrong with `config.json`, if it was broken after this browser had stored a valid one.
-fn tell_broken_configuration(notices: NoticeStore) {
-    spawn_local(async move {
-        let problems = problems_on_host().await;
-        if !problems.is_empty() {
-            let reasons: Vec<String> = problems.iter().map(problem_text).collect();
-            notices.error(config_text().broken_on_host.fill([&reasons.join(" ")]));
-        }
+/// Displays why the page cannot follow `config.json`. It may have started with the last valid one, so the file is read at once.
+fn tell_trouble_with_file(list: SiteList, notices: NoticeStore) {
+    list.read_now();
+    Effect::new(move |_| {
+        let Some(trouble) = list.trouble() else { return };
+        let words = untrack(|| match trouble {
+            Trouble::Mistakes(problems) => {
+                let reasons: Vec<String> =
+                    problems.iter().map(|problem| problem.message(language()).text(isolated)).collect();
+                config_text().broken_on_host.fill([&reasons.join(" ")])
+            }
+            Trouble::Unavailable(why) => format!("{} {}", unavailable_text(why), config_text().list_not_followed),
+        });
+        notices.error(words);
     });
 }

@@ -63,6 +63,10 @@ fn describe(problem: &Problem, lasted: &dyn Fn(&Problem) -> String) -> String {
         Fault::OtherCluster => monitor().other_cluster.to_owned(),
         Fault::SameAs(_) => text.row_twice.to_owned(),
         // These belong to no single node.
-        Fault::Offline { .. } | Fault::Stopped | Fault::FailingBookings { .. } | Fault::LinkCut { .. } => String::new(),
+        Fault::Offline { .. }
+        | Fault::Stopped
+        | Fault::FailingBookings { .. }
+        | Fault::LinkCut { .. }
+        | Fault::UnlistedDown { .. } => String::new(),
     }
 }

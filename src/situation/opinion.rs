@@ -371,6 +371,7 @@ impl OpinionMatrix {
             quorum,
             size: member.knows,
             unlisted: self.unlisted,
+            strangers: Vec::new(),
             tests,
         }
     }
@@ -383,6 +384,28 @@ impl OpinionMatrix {
         let speaks = |member: &&Member| member.reached && member.alone_since.is_none() && member.term == newest;
         reporting().find(speaks)?.leader
     }
+}
+
+/// Returns the peers in a node's `view` that are none of the `observed` nodes, as far as the `reports` of these tell.
+pub(crate) fn strangers(
+    view: &ClusterView,
+    observed: &[ObservedNode],
+    reports: &BTreeMap<Arc<str>, NodeReport>,
+) -> Vec<monitor::Member> {
+    let nothing = NodeReport::default();
+    let reports: Vec<&NodeReport> = observed.iter().map(|node| reports.get(&node.url).unwrap_or(&nothing)).collect();
+    let names = Names::of(observed, &reports);
+
+    let unplaced = view.peers.iter().filter(|peer| names.place(peer.node_id.as_deref(), peer.url.as_deref()).is_none());
+    let member = |peer: &PeerView| {
+        let is_up = match PeerState::of(peer.state.as_deref()) {
+            PeerState::Correct => Some(true),
+            PeerState::Faulty => Some(false),
+            PeerState::Suspect | PeerState::Unknown => None,
+        };
+        Some(monitor::Member { id: peer.node_id.clone()?, is_up })
+    };
+    unplaced.filter_map(member).collect()
 }
 
 /// Returns the age above which information is disregarded. In a large hypercube it takes longer to spread.

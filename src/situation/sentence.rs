@@ -103,7 +103,9 @@ pub fn fraction(status: &Status) -> String {
 /// Returns a sentence for each kind of problem of nodes and links.
 pub fn name_problems(all: &[Problem]) -> Vec<String> {
     let mut groups: Vec<(Fault, Vec<usize>)> = Vec::new();
-    for problem in all.iter().filter(|problem| problem.key.subject() != Subject::Cluster) {
+    for problem in
+        all.iter().filter(|problem| problem.key.subject() != Subject::Cluster || problem.key == Key::UnlistedDown)
+    {
         let is_of_pair = matches!(problem.fault, Fault::LinkCut { .. } | Fault::SameAs(_));
         match groups.iter_mut().find(|(fault, _)| !is_of_pair && discriminant(fault) == discriminant(&problem.fault)) {
             Some((_, nodes)) => nodes.extend(problem.key.nodes()),
@@ -123,6 +125,7 @@ pub fn advice(fault: Fault) -> Option<&'static str> {
         Fault::FailingBookings { .. } | Fault::FailingCalls | Fault::Lagging { .. } | Fault::Unstable { .. } => {
             Some(problems().see_logs)
         }
+        Fault::UnlistedDown { .. } => Some(problems().unlisted_advice),
         Fault::OtherCluster => Some(text.not_used),
         Fault::SameAs(_) => Some(text.counted_once),
         Fault::Down(_) | Fault::Slow(_) | Fault::Offline { .. } | Fault::Stopped => None,
@@ -218,6 +221,7 @@ fn statement(fault: Fault, nodes: &[usize]) -> String {
         Fault::Stopped => text.short_stopped.to_owned(),
         Fault::FailingBookings { .. } => record().failing.to_owned(),
         Fault::Down(_) => about(text.down, nodes),
+        Fault::UnlistedDown { count } => problems().unlisted_down.of(count).number(count as u64),
         Fault::Unreachable { by_gateway: true } => problems().by_gateway.fill([&with_article(nodes)]),
         Fault::Unreachable { by_gateway: false } => about(text.from_here, nodes),
         Fault::CutOff => about(text.apart, nodes),
@@ -259,6 +263,7 @@ fn way_to_resume(status: &Status) -> String {
     let fails_calls = status.problems.iter().any(|problem| problem.fault == Fault::FailingCalls);
     match (status.short_of_majority(), lost) {
         (0, _) if fails_calls => problems().see_logs.to_owned(),
+        (1.., 0) if status.problem(Key::UnlistedDown).is_some() => problems().unlisted_advice.to_owned(),
         (_, 0) => text.no_agreement.to_owned(),
         (0, _) if down.is_empty() => evidence().no_majority.to_owned(),
         (0, _) => format!("{} {}", start(), evidence().no_majority),

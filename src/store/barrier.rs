@@ -11,6 +11,7 @@ use crate::api_service::browser::{self, Reach};
 use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Duration, FailureReason};
 use crate::api_service::transport::REDIRECTED;
+use crate::config::topology;
 
 /// Why nodes that are alive cannot be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,7 +94,7 @@ async fn search(api: ApiService) -> Option<Barrier> {
         return Some(Barrier::SignIn);
     }
     for node in nodes {
-        match permission_for(&node.url).await {
+        match permission_for(&topology::address_of(&node.url)).await {
             Some(Permission::Asked) => return Some(Barrier::PermissionAsked),
             Some(Permission::Denied) => return Some(Barrier::PermissionDenied),
             Some(Permission::Granted) | None => {}
@@ -110,7 +111,7 @@ async fn forbids_this_origin(api: ApiService, node: &NodeSnapshot) -> bool {
     // A node that has answered before allows this address. What responds now is the error page of its proxy.
     let is_refused = node.last_seen.is_none() && node.last_check_failure() == Some(FailureReason::Network);
     is_refused
-        && browser::reach(&node.url, REACH_LIMIT).await == Reach::Answers
+        && browser::reach(&topology::address_of(&node.url), REACH_LIMIT).await == Reach::Answers
         // The node may have been started since its last check.
         && matches!(api.client().probe_node(node.index).await, Ok(Some(check)) if check.result.is_err())
 }

@@ -3,13 +3,14 @@
 
 pub mod barrier;
 pub mod cluster;
-pub(crate) mod configured_maintenance;
 pub mod drills;
 pub mod membership;
 pub mod notice;
 pub mod preference;
 pub mod settings;
 pub mod site_copy;
+#[doc(hidden)]
+pub mod site_list;
 pub mod theme;
 
 #[doc(hidden)]

@@ -1,5 +1,5 @@
-//! Stores the operator's preferred node for all tabs of the browser and across reloads. It is stored by URL, because
-//! an index refers to another node after the list was edited.
+//! Stores the operator's preferred node for all tabs of the browser and across reloads. It is stored by the id of
+//! its machine, because an index refers to another node after the list has changed.
 
 use leptos::prelude::*;
 

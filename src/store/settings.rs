@@ -6,8 +6,8 @@ use leptos_use_event_listener::use_event_listener;
 use crate::api_service::ApiService;
 use crate::api_service::failover::NodeUrl;
 use crate::browser::storage::keys;
-use crate::config::{Changes, Config, ConfigProblem};
-use crate::store::membership::remember_cluster;
+use crate::config::{Changes, Config, ConfigProblem, topology};
+use crate::store::site_list;
 
 /// The configuration with which the application starts.
 #[derive(Clone, Debug, PartialEq)]
@@ -27,16 +27,22 @@ impl Loaded {
     }
 
     fn merge(file: Config, saved: Option<&str>) -> Self {
-        let (changes, refused) = saved.map(Changes::read).unwrap_or_default();
+        let (mut changes, refused) = saved.map(Changes::read).unwrap_or_default();
+        changes.nodes = changes.nodes.and_then(|ids| addresses_of(&ids));
         Self { config: file.with(changes), file, refused }
     }
+}
+
+/// Returns where the machines of a user's own list are now; `None` if none of them is left.
+fn addresses_of(ids: &[NodeUrl]) -> Option<Vec<NodeUrl>> {
+    Some(topology::with(|directory| directory.addresses_of(ids))).filter(|addresses| !addresses.is_empty())
 }
 
 /// A handle to the configuration. It is `Copy` and available through `expect_context`.
 #[derive(Clone, Copy)]
 pub struct SettingsStore {
     api: ApiService,
-    file: StoredValue<Config>,
+    file: RwSignal<Config>,
     /// The configuration with which the service was created. It determines the headers of requests until the next
     /// reload.
     started: StoredValue<Config>,
@@ -49,7 +55,7 @@ impl SettingsStore {
         let config = RwSignal::new(loaded.config.clone());
         Self {
             api,
-            file: StoredValue::new(loaded.file.clone()),
+            file: RwSignal::new(loaded.file.clone()),
             started: StoredValue::new(loaded.config.clone()),
             config,
             wanted: config.into(),
@@ -61,16 +67,30 @@ impl SettingsStore {
         // The browser sends this event only to the other tabs, and not to the one that wrote.
         let _until_the_owner_ends = use_event_listener(window(), leptos::ev::storage, move |event| {
             if event.key().as_deref() == Some(keys::SETTINGS.name) {
-                let loaded = Loaded::merge(self.file.get_value(), event.new_value().as_deref());
+                site_list::catch_up();
+                let loaded = Loaded::merge(self.file(), event.new_value().as_deref());
                 self.apply(loaded.config);
             }
         });
     }
 
+    /// Returns the ids of the machines in the user's own list; `None` while this browser uses that of the site.
+    pub(super) fn own_machines(self) -> Option<Vec<NodeUrl>> {
+        untrack(|| self.changes()).nodes.map(|addresses| site_list::ids_of(&addresses))
+    }
+
+    /// Takes the new addresses of the site. `own` is what [`SettingsStore::own_machines`] returned before the change.
+    pub(super) fn follow_site(self, nodes: Vec<NodeUrl>, own: Option<Vec<NodeUrl>>) {
+        let in_use = own.and_then(|ids| addresses_of(&ids)).unwrap_or_else(|| nodes.clone());
+        site_list::use_nodes(self.api, &in_use);
+
+        self.file.write().nodes = nodes;
+        self.config.write().nodes = in_use;
+    }
+
     fn apply(self, config: Config) {
         if self.config.with_untracked(|known| known.nodes != config.nodes) {
-            self.api.set_nodes(&config.nodes);
-            remember_cluster(self.api);
+            site_list::use_nodes(self.api, &config.nodes);
         }
         let figures = |config: &Config| (config.request_timeout_ms, config.health_check_interval_ms, config.order);
         if self.config.with_untracked(figures) != figures(&config) {
@@ -91,12 +111,12 @@ impl SettingsStore {
 
     /// Returns the configuration from the file.
     pub fn file(self) -> Config {
-        self.file.get_value()
+        self.file.get_untracked()
     }
 
     /// Returns the differences from the file.
     pub fn changes(self) -> Changes {
-        self.config.with(|config| self.file.with_value(|file| Changes::between(file, config)))
+        self.config.with(|config| self.file.with(|file| Changes::between(file, config)))
     }
 
     /// Returns the nodes of `config` as text if this browser uses others than those of the file; otherwise an empty text.
@@ -104,7 +124,7 @@ impl SettingsStore {
     pub fn own_nodes(self, config: &Config) -> String {
         let is_part = |part: &[NodeUrl], all: &[NodeUrl]| part.iter().all(|node| all.contains(node));
         let is_same = |one: &[NodeUrl], other: &[NodeUrl]| one == other || is_part(one, other) && is_part(other, one);
-        if self.file.with_value(|file| is_same(&file.nodes, &config.nodes)) {
+        if self.file.with_untracked(|file| is_same(&file.nodes, &config.nodes)) {
             return String::new();
         }
         config.nodes.iter().map(|node| node.as_str()).collect::<Vec<_>>().join(", ")
@@ -126,7 +146,7 @@ impl SettingsStore {
     /// file.
     pub fn is_trusted(self, url: &NodeUrl) -> bool {
         let listed = |config: &Config| config.nodes.contains(url);
-        self.config.with_untracked(listed) || self.file.with_value(listed)
+        self.config.with_untracked(listed) || self.file.with_untracked(listed)
     }
 
     /// Applies `config` and stores its differences from the file. Returns whether the browser has stored them.
@@ -137,7 +157,7 @@ impl SettingsStore {
 
     /// Stores exactly the differences from the file. Returns whether the browser has stored them.
     pub fn keep(self) -> bool {
-        let changes = untrack(|| self.changes());
+        let changes = Changes { nodes: self.own_machines(), ..untrack(|| self.changes()) };
         if changes == Changes::default() {
             keys::SETTINGS.remove();
             return true;

@@ -129,11 +129,17 @@ impl SiteCopy {
         if self.worker.with_value(Option::is_none) {
             self.worker.set_value(Some(active.clone()));
         }
-        // Another tab may have activated the newer build.
-        let taken = self.worker.with_value(|worker| worker.as_ref() != Some(&active));
-        if taken || part(&registration, "waiting").is_some() {
-            self.newer.set(true);
+
+        // Another tab may have activated a newer build. Workers of earlier builds do not say which they have.
+        let was_replaced = self.worker.with_value(|worker| worker.as_ref() != Some(&active));
+        let mut is_other = is_other_build(&active).await.unwrap_or(was_replaced);
+        if let Some(waiting) = part(&registration, "waiting") {
+            is_other = is_other_build(&waiting).await.unwrap_or(true);
         }
+        if self.newer.try_get_untracked() == Some(!is_other) {
+            self.newer.set(is_other);
+        }
+
         // If the host does not answer, there is no newer build.
         ask(&registration, "update", &JsValue::UNDEFINED).await;
     }
@@ -182,6 +188,12 @@ pub async fn reload_when_newer() {
     if part(&registration, "waiting").is_some() {
         reload_page();
     }
+}
+
+/// Returns whether the worker has another build than this page; `None` if it does not answer.
+async fn is_other_build(worker: &JsValue) -> Option<bool> {
+    // Defined by `src/boot/reload.js`.
+    ask(&window(), "isOtherBuild", worker).await?.as_bool()
 }
 
 /// Asks the worker in use, and that of a newer build, to store these chunks. Those that they have already cost nothing.

@@ -34,11 +34,12 @@ pub(crate) fn node_label(index: usize) -> String {
     topology::name_at(index).map_or_else(|| topology::number_at(index).to_string(), |name| name.to_string())
 }
 
-/// Returns the name of the node at `url` as [`node_name`] does, or its address if it has left `urls`.
+/// Returns the name of the node at `url` as [`node_name`] does, also if it has left `urls`. One without a name is
+/// then called by its address.
 pub fn node_name_of(urls: &[Arc<str>], url: &str) -> String {
     match urls.iter().position(|known| &**known == url) {
         Some(index) => node_name(index),
-        None => url.to_owned(),
+        None => topology::name_of(url).map_or_else(|| topology::describe(url), |name| status().node.fill([&name])),
     }
 }
 

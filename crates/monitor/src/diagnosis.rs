@@ -8,6 +8,7 @@ use crate::evidence::{Claim, Evidence};
 use crate::policy::{HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES, UNSTABLE_OUTAGES};
 use crate::problem::Finding;
 use crate::status::majority;
+use crate::unlisted::Unlisted;
 use crate::{Contact, Fault, Leader};
 
 pub struct Diagnosis<'a> {
@@ -23,7 +24,9 @@ pub struct Diagnosis<'a> {
     /// The pairs of running nodes of which one has failed to reach the other.
     pub failing_links: BTreeSet<(usize, usize)>,
     pub size: usize,
+    /// How many members run without being listed.
     pub unlisted: usize,
+    pub unlisted_members: Unlisted,
 }
 
 impl<'a> Diagnosis<'a> {
@@ -41,6 +44,7 @@ impl<'a> Diagnosis<'a> {
             failing_links: BTreeSet::new(),
             size: reports().map(|report| report.size).max().filter(|size| *size > 1).unwrap_or(listed),
             unlisted: reports().map(|report| report.unlisted).min().unwrap_or(0),
+            unlisted_members: Unlisted::new(reports(), listed),
         };
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
         let quorum_seen = in_quorum.map(|node| diagnosis.claims[node].at).max();

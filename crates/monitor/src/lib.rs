@@ -10,6 +10,7 @@
 //! | `identity` | which node a report means |
 //! | `evidence` | what is known about one node, and whether that is still valid |
 //! | `diagnosis` | which problems the evidence shows, and whether bookings are possible |
+//! | `unlisted` | what is known about members that are not in the list |
 //! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
 //! | `status` | what can be spared |
 //! | `streak` | when failed booking attempts are a problem |
@@ -31,6 +32,7 @@ mod problem;
 mod status;
 mod streak;
 mod tracks;
+mod unlisted;
 
 pub use identity::{identify, of_other_cluster};
 pub use machine::Monitor;
@@ -41,3 +43,4 @@ pub use policy::RECONNECTS_WITHIN;
 pub use problem::{Fault, Key, Problem, Subject};
 pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};
 pub use streak::{Failures, Streak};
+pub use unlisted::Member;

@@ -124,6 +124,7 @@ impl Monitor {
             }
         }
         self.tracks.update_links(&diagnosis, is_opening, now);
+        self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
 
         let stop = if self.proof(&diagnosis).is_some() { Finding::Absent } else { self.stop(&diagnosis) };
         if stop != Finding::Absent || now.since(self.sighted) >= FIRST_LOOK || self.tracks.stopped.is_found() {
@@ -225,6 +226,7 @@ impl Monitor {
             sight: self.sight,
             pace,
             size: diagnosis.size,
+            unlisted_members: diagnosis.unlisted_members.members(),
             unlisted: diagnosis.unlisted,
             failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),

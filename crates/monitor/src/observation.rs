@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use failover::{Check, Duration, FailureReason, HealthReport, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
 
-use crate::Failures;
 use crate::policy::CHECKS_IN_A_ROW;
+use crate::{Failures, Member};
 
 #[derive(Clone, Debug)]
 pub enum Observation {
@@ -68,6 +68,8 @@ pub struct PeerReport {
     pub size: usize,
     /// How many nodes are alive that are not in the list.
     pub unlisted: usize,
+    /// The peers that are not known to be in the list.
+    pub strangers: Vec<Member>,
     pub tests: Vec<PeerTest>,
 }
 

@@ -14,6 +14,8 @@ pub enum Key {
     FailingBookings,
     /// The node is down or unreachable, which looks the same until its peers have spoken.
     Absent(usize),
+    /// Members that are not in the list are down.
+    UnlistedDown,
     CutOff(usize),
     FailingCalls(usize),
     Lagging(usize),
@@ -35,7 +37,7 @@ pub enum Subject {
 impl Key {
     pub const fn subject(self) -> Subject {
         match self {
-            Self::Offline | Self::Stopped | Self::FailingBookings => Subject::Cluster,
+            Self::Offline | Self::Stopped | Self::FailingBookings | Self::UnlistedDown => Subject::Cluster,
             Self::Link(one, other) => Subject::Link(one, other),
             Self::Absent(node)
             | Self::CutOff(node)
@@ -70,6 +72,10 @@ pub enum Fault {
         attempts: u32,
     },
     Down(Option<FailureReason>),
+    /// This many members that are not in the list are missed by their peers.
+    UnlistedDown {
+        count: usize,
+    },
     /// Its peers reach the node, but the observer or its gateway does not.
     Unreachable {
         by_gateway: bool,
@@ -102,6 +108,7 @@ impl Fault {
             Self::Stopped => "stopped",
             Self::FailingBookings { .. } => "failing-bookings",
             Self::Down(_) => "down",
+            Self::UnlistedDown { .. } => "unlisted-down",
             Self::Unreachable { .. } => "unreachable",
             Self::CutOff => "cut-off",
             Self::FailingCalls => "failing-calls",

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Maintenance;
 
-use crate::{Fault, Key, Pace, Problem, Sight, Subject};
+use crate::{Fault, Key, Member, Pace, Problem, Sight, Subject};
 
 pub const fn majority(size: usize) -> usize {
     size / 2 + 1
@@ -123,6 +123,8 @@ pub struct Status {
     pub pace: Pace,
     /// The number of listed nodes. Several addresses of one count once.
     pub total: usize,
+    /// The members that the nodes name and the list lacks, as far as they can be told from the listed ones.
+    pub unlisted_members: Vec<Member>,
     /// The number of nodes of the cluster, and how many of them run without being listed.
     pub(crate) size: usize,
     pub(crate) unlisted: usize,

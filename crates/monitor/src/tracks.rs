@@ -13,6 +13,7 @@ pub struct Tracks {
     pub offline: Track,
     pub stopped: Track,
     pub failing_bookings: Track,
+    pub unlisted_down: Track,
     pub nodes: Vec<NodeTracks>,
     /// Only the links that were found to be cut.
     pub links: BTreeMap<(usize, usize), Track>,
@@ -27,9 +28,14 @@ impl Tracks {
     /// Returns those that belong to no single node.
     pub fn between_nodes(&self) -> impl Iterator<Item = (Key, &Track)> {
         let links = self.links.iter().map(|((one, other), track)| (Key::Link(*one, *other), track));
-        [(Key::Offline, &self.offline), (Key::Stopped, &self.stopped), (Key::FailingBookings, &self.failing_bookings)]
-            .into_iter()
-            .chain(links)
+        [
+            (Key::Offline, &self.offline),
+            (Key::Stopped, &self.stopped),
+            (Key::FailingBookings, &self.failing_bookings),
+            (Key::UnlistedDown, &self.unlisted_down),
+        ]
+        .into_iter()
+        .chain(links)
     }
 
     /// Returns all but that of the observer itself.
@@ -38,7 +44,11 @@ impl Tracks {
             let NodeTracks { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured } = tracks;
             [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
         });
-        nodes.chain(self.links.values_mut()).chain([&mut self.stopped, &mut self.failing_bookings])
+        nodes.chain(self.links.values_mut()).chain([
+            &mut self.stopped,
+            &mut self.failing_bookings,
+            &mut self.unlisted_down,
+        ])
     }
 
     pub fn update_node(&mut self, node: usize, diagnosis: &Diagnosis<'_>, log: Finding, now: Timestamp) {

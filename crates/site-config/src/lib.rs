@@ -14,6 +14,7 @@
 mod changes;
 mod config;
 mod fields;
+mod listing;
 mod messages;
 mod problem;
 mod read;
@@ -28,6 +29,8 @@ pub use config::{
 };
 pub use failover_client::{UrlProblem, node_url};
 pub use fields::{FIELDS, UnknownField, unknown_fields};
+#[doc(hidden)]
+pub use listing::Listing;
 pub use messages::{Language, Message, url_reason};
 pub use problem::{ConfigProblem, Problem};
 pub use read::parse;

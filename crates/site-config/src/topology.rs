@@ -5,9 +5,10 @@ use std::sync::Arc;
 use failover::NodeUrl;
 use failover_client::internal::address::is_origin;
 use failover_client::{UrlProblem, node_url};
+use serde::Deserialize as _;
 use serde_json::Value;
 
-use crate::Problem;
+use crate::{Listing, Problem};
 
 /// Maximum length of a node's name in characters, so that it fits into a sentence and a row.
 pub(crate) const MAX_NAME_CHARS: usize = 40;
@@ -18,6 +19,7 @@ pub struct Topology {
     gateways: Vec<String>,
     names: Vec<(NodeUrl, Arc<str>)>,
     maintenance: Vec<NodeUrl>,
+    listing: Option<Listing>,
 }
 
 /// Why a text is not the address of a gateway.
@@ -73,7 +75,23 @@ impl Topology {
             }
             _ => problems.push(Problem::MaintenanceNotAList),
         }
+
+        // In a copy of a gateway's file, the nodes may have been edited since.
+        let fits = |listing: &Listing| Some(listing.keys.len()) == file["nodes"].as_array().map(Vec::len);
+        topology.listing = Listing::deserialize(&file[Listing::FIELD]).ok().filter(fits);
         (topology, problems)
+    }
+
+    /// Returns a copy in which no node is out of service.
+    #[doc(hidden)]
+    pub fn without_maintenance(&self) -> Self {
+        Self { maintenance: Vec::new(), ..self.clone() }
+    }
+
+    /// Returns what the gateway that has published the file says about its list.
+    #[doc(hidden)]
+    pub fn listing(&self) -> Option<&Listing> {
+        self.listing.as_ref()
     }
 
     /// Returns the origins of the gateways, in the order of the file.

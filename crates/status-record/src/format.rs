@@ -19,6 +19,9 @@ pub struct Page {
     pub format: u32,
     /// Pages with different values do not belong together: the gateway was restarted, or has other nodes.
     pub edition: u64,
+    /// The key of the node at each position, as in `config.json`. Earlier versions have none.
+    #[serde(default)]
+    pub keys: Vec<String>,
     pub storage: Storage,
     /// `yes`, `no` or `unknown`.
     pub bookings: String,
@@ -85,6 +88,8 @@ pub enum Kind {
     Stopped,
     FailingBookings,
     Down,
+    /// Members of the cluster that the gateway does not list were down.
+    UnlistedDown,
     Unreachable,
     CutOff,
     FailingCalls,

@@ -1,5 +1,6 @@
 //! What a browser has loaded of one gateway's record.
 
+use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
 use crate::{Entry, Page};
@@ -61,6 +62,27 @@ impl Replica {
         &self.page
     }
 
+    /// Returns this record with the positions that its nodes have among `keys`. Those that are not among them are left out.
+    pub fn in_order_of(&self, keys: &[String]) -> Cow<'_, Self> {
+        let own = &self.page.keys;
+        if own.is_empty() || keys.is_empty() || own == keys {
+            return Cow::Borrowed(self);
+        }
+
+        // Two gateways that reach a machine at different addresses have different keys for it, at the same position.
+        let is_unclaimed = |node: &usize| own.len() == keys.len() && !own.contains(&keys[*node]);
+        let position = |node: usize| keys.iter().position(|key| *key == own[node]).or(Some(node).filter(is_unclaimed));
+        let positions: Vec<Option<usize>> = (0..own.len()).map(position).collect();
+
+        let mut reordered = self.clone();
+        let Page { open, ended, notable, .. } = &mut reordered.page;
+        for entry in open.iter_mut().chain(ended).chain(notable) {
+            entry.nodes = entry.nodes.iter().filter_map(|node| *positions.get(*node)?).collect();
+            entry.nodes.sort_unstable();
+        }
+        Cow::Owned(reordered)
+    }
+
     /// Returns the entries as far as they are known to have lasted, with `shift_ms` added to their times.
     pub(crate) fn entries(&self, shift_ms: i64) -> Vec<Entry> {
         let shifted = |entry: &Entry| Entry {
@@ -74,5 +96,25 @@ impl Replica {
     /// Returns the time from which no entry is missing.
     pub(crate) fn complete_from(&self) -> Option<u64> {
         self.page.ended.first().filter(|_| self.page.has_earlier)?.ended
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_entry_stays_with_its_machine_in_a_list_with_another_order_or_fewer_nodes() {
+        let keys = |keys: &str| keys.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
+        let open = (0..3).map(|node| Entry { nodes: vec![node], ..Entry::default() }).collect();
+        let replica = Replica { page: Page { keys: keys("a b c"), open, ..Page::default() }, ..Replica::default() };
+        let nodes_for = |listed: &str| -> Vec<_> {
+            replica.in_order_of(&keys(listed)).page.open.iter().map(|entry| entry.nodes.first().copied()).collect()
+        };
+
+        assert_eq!(nodes_for("c a b"), [Some(1), Some(2), Some(0)]);
+        assert_eq!(nodes_for("a c"), [Some(0), None, Some(1)]);
+        assert_eq!(nodes_for("x b c"), [Some(0), Some(1), Some(2)]);
+        assert_eq!(nodes_for(""), [Some(0), Some(1), Some(2)]);
     }
 }

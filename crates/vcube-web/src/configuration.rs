@@ -16,11 +16,12 @@ use std::time::Duration;
 
 use axum::http::uri::{Authority, Scheme};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri};
-use serde_json::{Map, Value};
-use site_config::{Environment, FIELDS, GatewayProblem, Site, UnknownField};
+use serde_json::{Map, Value, json};
+use site_config::{Environment, FIELDS, GatewayProblem, Listing, Site, UnknownField};
 
 use crate::gateway::PREFIX;
 use crate::headers::Rules;
+use crate::listing;
 use duplicates::duplicate_keys;
 
 /// The address of a node.
@@ -47,6 +48,8 @@ pub struct Configuration {
     pub(crate) rules: Rules,
     /// The timeout of the pages whose users have not chosen another.
     pub(crate) request_timeout: Duration,
+    /// The key of each node, and the edition of the list.
+    pub(crate) listing: Listing,
     /// The text of `/config.json`.
     pub(crate) text: String,
     /// What is probably a mistake, but keeps nobody from using the site.
@@ -114,8 +117,16 @@ impl Configuration {
         })?;
         warnings.extend(about_fields);
         settings.retain(|name, _| name != "headers" && FIELDS.contains(&name.as_str()));
+
+        let names: Vec<_> =
+            (0..nodes.len()).map(|index| topology.name_of(&path_of(index)).map(ToString::to_string)).collect();
+        let addresses: Vec<_> = nodes.iter().map(ToString::to_string).collect();
+        let listing = listing::of(&addresses, &names, topology.gateways());
+        settings.insert(Listing::FIELD.to_owned(), json!(listing));
+
         Ok(Self {
-            names: (0..nodes.len()).map(|index| topology.name_of(&path_of(index)).map(ToString::to_string)).collect(),
+            names,
+            listing,
             maintenance: (0..nodes.len()).map(|index| topology.is_in_maintenance(&path_of(index))).collect(),
             nodes,
             gateways: topology.gateways().to_vec(),
@@ -292,9 +303,12 @@ mod tests {
             "headers":{"X-Api-Key":"secret"},"requestTimeoutMs":800}"#;
         let made = with_file(&[], file).unwrap();
         let shown: Value = serde_json::from_str(&made.text).unwrap();
-        let expected =
-            serde_json::json!({ "nodes": ["/node/0", "/node/1"], "currency": "EUR", "requestTimeoutMs": 800 });
-        assert_eq!(shown, expected);
+        let nodes = ["/node/0", "/node/1"];
+        assert_eq!(
+            shown,
+            json!({ "nodes": nodes, "currency": "EUR", "requestTimeoutMs": 800, "listing": made.listing })
+        );
+        assert!(!made.text.contains("10.0.0.1") && !made.text.contains("b.example"), "{}", made.text);
         assert_eq!(made.rules.added["x-api-key"], "secret");
         assert_eq!(made.request_timeout, Duration::from_millis(800));
         let addresses: Vec<String> = made.nodes().map(|(_, url)| url).collect();
@@ -350,7 +364,7 @@ mod tests {
     #[test]
     fn a_field_that_no_page_reads_is_not_published() {
         let made = with_file(&["http://a"], r#"{"apiKey":"secret"}"#).unwrap();
-        assert_eq!(made.text, r#"{"nodes":["/node/0"]}"#);
+        assert_eq!(made.text, json!({ "nodes": ["/node/0"], "listing": made.listing }).to_string());
         assert!(matches!(&made.warnings[..], [only] if only.contains("apiKey") && !only.contains("secret")));
     }
 

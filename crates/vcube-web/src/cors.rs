@@ -19,7 +19,7 @@ use strangers::Strangers;
 
 const METHODS: &str = "GET, POST, PUT, DELETE";
 /// A page reads the same headers through every gateway.
-const EXPOSED: &str = "X-Raft-Index, Retry-After, ETag, X-Node-Maintenance, *";
+const EXPOSED: &str = "X-Raft-Index, Retry-After, ETag, X-Node-Maintenance, X-Node-List, *";
 /// How long a browser may cache a preflight, in seconds: the most that Chromium allows.
 const MAX_AGE: &str = "7200";
 const TIMING_ALLOW_ORIGIN: HeaderName = HeaderName::from_static("timing-allow-origin");

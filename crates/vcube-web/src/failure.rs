@@ -33,6 +33,8 @@ pub enum Failure {
     TooSlow,
     #[error("The gateway has too many connections. Try again in a moment.")]
     Busy,
+    #[error("This gateway does not list the node. Read /config.json again.")]
+    NotListed,
     /// `detail` is for the log.
     #[error("The node cannot be reached: {}.", .cause.words())]
     Unreachable { cause: Cause, detail: String },
@@ -54,6 +56,7 @@ impl Failure {
             Self::TooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "too_large"),
             Self::TooSlow => (StatusCode::REQUEST_TIMEOUT, "too_slow"),
             Self::Busy => (StatusCode::SERVICE_UNAVAILABLE, BUSY),
+            Self::NotListed => (StatusCode::SERVICE_UNAVAILABLE, "node_not_listed"),
             Self::Unreachable { .. } => (StatusCode::BAD_GATEWAY, "node_unreachable"),
             Self::Silent | Self::TimedOut(_) => (StatusCode::GATEWAY_TIMEOUT, "node_silent"),
         };

@@ -16,7 +16,7 @@ use axum::extract::{ConnectInfo, Request, State};
 use axum::http::header::CONTENT_LENGTH;
 use axum::http::request::Parts;
 use axum::http::uri::PathAndQuery;
-use axum::http::{HeaderValue, Method, StatusCode};
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri};
 use axum::response::Response;
 use axum::routing::any;
 use http_body_util::Full;
@@ -32,8 +32,9 @@ use crate::failure::Failure;
 use crate::node::Node;
 use crate::proxies::Caller;
 use crate::server::places::{Place, Places};
+use crate::siblings::{self, Sibling};
 use crate::upstream::{Connector, UpstreamBody};
-use crate::{headers, maintenance, request};
+use crate::{headers, listing, maintenance, request};
 use references::{Call, References};
 use relayed::Relayed;
 
@@ -46,6 +47,9 @@ const CALL_TIMEOUT: Duration = Duration::from_millis(site_config::REQUEST_TIMEOU
 
 pub(crate) struct Gateway {
     pub nodes: Vec<Node>,
+    /// The other gateways, whose keys are valid here too if they have the same nodes.
+    pub siblings: Vec<Sibling>,
+    edition: HeaderValue,
     rules: headers::Rules,
     references: References,
     /// How long the response to a health check is awaited. A monitor may have no timeout of its own.
@@ -62,7 +66,7 @@ pub fn routes<S: Clone + Send + Sync + 'static>(
     configuration: &Configuration,
     ending: watch::Receiver<bool>,
 ) -> io::Result<Router<S>> {
-    let gateway = Arc::new(Gateway::new(configuration, &[], ending)?);
+    let gateway = Arc::new(Gateway::new(configuration, None, ending)?);
     Ok(Router::new().route("/node/{*call}", any(handle)).with_state(gateway))
 }
 
@@ -73,26 +77,33 @@ async fn handle(
 ) -> Response {
     let caller = Caller { address: client.ip().to_canonical(), is_secure: false, is_forwarded: false };
     let (head, body) = request.into_parts();
-    let is_marked = gateway.marks(head.uri.path());
+    let uri = head.uri.clone();
     let mut response = match request::read_body(body).await {
         Ok(body) => gateway.answer(head, body, caller, None).await,
         Err(failure) => failure.response(),
     };
-    if is_marked {
-        maintenance::mark(response.headers_mut());
-    }
+    gateway.mark(&uri, response.headers_mut());
     response
 }
 
 impl Gateway {
-    /// Creates a gateway. It takes over what is known about those of its nodes that are among `known`.
-    pub fn new(configuration: &Configuration, known: &[Node], closing: watch::Receiver<bool>) -> io::Result<Self> {
+    /// Creates a gateway. It takes over what the `previous` one knows about its nodes and siblings.
+    pub fn new(
+        configuration: &Configuration,
+        previous: Option<&Self>,
+        closing: watch::Receiver<bool>,
+    ) -> io::Result<Self> {
         let connector = Connector::new(&configuration.nodes)?;
-        let nodes = configuration.nodes.iter().zip(configuration.labels()).zip(&configuration.maintenance);
+        let known = previous.map_or(&[][..], |previous| &previous.nodes);
+        let node = |(index, label): (usize, String)| {
+            let key = configuration.listing.keys[index].clone();
+            Node::new(label, key, configuration.maintenance[index], &configuration.nodes[index], &connector, known)
+        };
+
         Ok(Self {
-            nodes: nodes
-                .map(|((address, label), is_out)| Node::new(label, *is_out, address, &connector, known))
-                .collect(),
+            nodes: configuration.labels().enumerate().map(node).collect(),
+            siblings: siblings::of(configuration, previous.map_or(&[], |previous| &previous.siblings))?,
+            edition: HeaderValue::try_from(&configuration.listing.edition).map_err(io::Error::other)?,
             rules: configuration.rules.clone(),
             references: References::new(&configuration.nodes),
             health_timeout: configuration.request_timeout.max(CHECK_TIMEOUT),
@@ -102,13 +113,17 @@ impl Gateway {
 
     /// Creates the gateway that follows this one after a change of the configuration.
     pub fn reconfigured(&self, configuration: &Configuration) -> io::Result<Self> {
-        Self::new(configuration, &self.nodes, self.closing.clone())
+        Self::new(configuration, Some(self), self.closing.clone())
     }
 
     /// Answers a call. Its connection to the node takes one of `places`, if there is a limit.
     pub async fn answer(&self, head: Parts, body: Bytes, caller: Caller, places: Option<&Arc<Places>>) -> Response {
         let target = head.uri.path_and_query().cloned().unwrap_or(PathAndQuery::from_static("/"));
-        let Some((index, node, call)) = self.node_of(target.as_str()) else { return Failure::NoSuchCall.response() };
+        let (index, call) = match self.node_of(target.as_str()) {
+            Ok(found) => found,
+            Err(failure) => return failure.response(),
+        };
+        let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
         let attempt = Attempt::begin(&head.method, call, &node.attempts);
         let response = self.pass_on(node, call, Request::from_parts(head, body), caller, places).await;
@@ -122,10 +137,14 @@ impl Gateway {
         response
     }
 
-    /// Returns whether `path` is below a node that the configuration has taken out of service. Every response to it has to
-    /// say so, whoever writes it.
-    pub fn marks(&self, path: &str) -> bool {
-        self.node_of(path).is_some_and(|(_, node, _)| node.is_taken_out)
+    /// Adds what every response to a request below `/node/` has to say, whoever writes it: the edition of the list, and
+    /// whether the configuration has taken the node out of service.
+    pub fn mark(&self, uri: &Uri, headers: &mut HeaderMap) {
+        let Some(target) = uri.path_and_query().filter(|target| target.path().starts_with(PREFIX)) else { return };
+        headers.insert(listing::EDITION_HEADER, self.edition.clone());
+        if self.node_of(target.as_str()).is_ok_and(|(index, _)| self.nodes[index].is_taken_out) {
+            maintenance::mark(headers);
+        }
     }
 
     /// Checks the nodes whose last check is older than `max_age`.
@@ -144,13 +163,27 @@ impl Gateway {
         node.clone().ask_for_view(self.rules.added.clone())
     }
 
-    /// Returns the node that a target such as `/node/1/api/health` names, with its index and the rest of the target.
-    fn node_of<'a>(&self, target: &'a str) -> Option<(usize, &Node, &'a str)> {
-        let target = target.strip_prefix(PREFIX)?;
-        let (index, call) = target.split_at(target.find('/')?);
-        let is_canonical = index == "0" || !index.starts_with(['0', '+']);
-        let index = index.parse::<usize>().ok().filter(|_| is_canonical)?;
-        Some((index, self.nodes.get(index)?, call))
+    /// Returns the index of the node that a target such as `/node/1/api/health` names, and what that node receives of it. A key
+    /// takes precedence over the position.
+    fn node_of<'a>(&self, target: &'a str) -> Result<(usize, &'a str), Failure> {
+        let (target, key) = listing::split_key(target);
+        let (position, call) = split_position(target).ok_or(Failure::NoSuchCall)?;
+
+        match key {
+            Some(key) => Ok((self.index_of(&key).ok_or(Failure::NotListed)?, call)),
+            None if position < self.nodes.len() => Ok((position, call)),
+            None => Err(Failure::NoSuchCall),
+        }
+    }
+
+    fn index_of(&self, key: &str) -> Option<usize> {
+        if let Some(index) = self.nodes.iter().position(|node| node.key == key) {
+            return Some(index);
+        }
+
+        // Another gateway may reach the same machine at another address, from which it has made another key.
+        let address = self.siblings.iter().find_map(|sibling| sibling.address_of(key))?;
+        self.nodes.iter().position(|node| node.upstream.address == address)
     }
 
     async fn pass_on(
@@ -213,4 +246,12 @@ impl Gateway {
         (*response.status_mut(), *response.headers_mut()) = (head.status, head.headers);
         Ok(response)
     }
+}
+
+/// Splits a target such as `/node/1/api/health` into the position and the rest.
+fn split_position(target: &str) -> Option<(usize, &str)> {
+    let target = target.strip_prefix(PREFIX)?;
+    let (position, call) = target.split_at(target.find('/')?);
+    let is_canonical = position == "0" || !position.starts_with(['0', '+']);
+    Some((position.parse().ok().filter(|_| is_canonical)?, call))
 }

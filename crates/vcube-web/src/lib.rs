@@ -13,6 +13,7 @@
 //! |---|---|
 //! | [`program`] | options, signals, the log, systemd |
 //! | [`configuration`] | the nodes, the gateways and `/config.json`, from options and a file |
+//! | `listing` | the keys by which pages name the machine that they mean |
 //! | [`tls`] | loads a certificate |
 //! | [`server`] | accepts connections, limits them, and ends them in an orderly way |
 //! | `request`, `proxies` | reads a request, and finds out who has sent it |
@@ -41,6 +42,7 @@ mod failure;
 pub mod files;
 pub mod gateway;
 mod headers;
+mod listing;
 mod maintenance;
 mod metrics;
 mod node;

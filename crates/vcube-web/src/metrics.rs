@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::atomic::AtomicU64;
 
 use failover::Role;
-use monitor::{Key, Status};
+use monitor::{Fault, Key, Status};
 use prometheus_client::encoding::text::encode;
 use prometheus_client::metrics::counter::{ConstCounter, Counter};
 use prometheus_client::metrics::family::Family;
@@ -29,7 +29,7 @@ pub fn text(shared: &Shared, certificate_end: Option<i64>) -> Result<String, fmt
     register_nodes(&mut registry, &responder.gateway.nodes, observer.status());
     register_cluster(&mut registry, &observer);
     drop(observer);
-    register_siblings(&mut registry, &responder.siblings);
+    register_siblings(&mut registry, &responder.gateway.siblings);
     let count = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
     let gauges = [
         ("gateway_ready", "Whether /readyz answers 200", responder.is_ready(shared).into()),
@@ -67,6 +67,11 @@ fn register_cluster(registry: &mut Registry, observer: &Observer) {
     }
     let are_failing = status.problem(Key::FailingBookings).is_some();
     gauge("bookings_failing", "Whether many attempts in a row have failed at working nodes", are_failing.into());
+    let unlisted_down = match status.problem(Key::UnlistedDown).map(|problem| problem.fault) {
+        Some(Fault::UnlistedDown { count }) => count as i64,
+        _ => 0,
+    };
+    gauge("unlisted_members_down", "How many members that this gateway does not list are down", unlisted_down);
     if let Some(storage) =
         observer.record.as_ref().map(|record| record.storage()).filter(|kept| *kept != Storage::Memory)
     {
@@ -128,7 +133,7 @@ fn register_nodes(registry: &mut Registry, nodes: &[Node], status: &Status) {
 fn register_siblings(registry: &mut Registry, siblings: &[Sibling]) {
     let [up, no_node, same_nodes]: [Family<Labels, Gauge>; 3] = Default::default();
     for sibling in siblings {
-        let (labels, Finding { state, nodes }) = (vec![("gateway", sibling.origin.clone())], sibling.finding());
+        let (labels, Finding { state, nodes, .. }) = (vec![("gateway", sibling.origin.clone())], sibling.finding());
         if state != State::Unknown {
             up.get_or_create(&labels).set((state != State::Lost).into());
             no_node.get_or_create(&labels).set((state == State::NoNode).into());
@@ -139,5 +144,9 @@ fn register_siblings(registry: &mut Registry, siblings: &[Sibling]) {
     }
     registry.register("sibling_up", "Whether the gateway answers at its public address", up);
     registry.register("sibling_without_nodes", "Whether the gateway says that it reaches no node", no_node);
-    registry.register("sibling_same_nodes", "Whether the gateway lists the same nodes in the same order", same_nodes);
+    registry.register(
+        "sibling_same_nodes",
+        "Whether the gateway lists the same nodes, and those without names in the same order",
+        same_nodes,
+    );
 }

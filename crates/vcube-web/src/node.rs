@@ -26,6 +26,8 @@ pub const HEALTH_PATH: &str = "/api/health";
 pub struct Node {
     /// The name of the node, or else its index.
     pub label: String,
+    /// What pages call it.
+    pub key: String,
     /// Whether `config.json` says that it is in maintenance.
     pub is_taken_out: bool,
     pub upstream: Arc<Upstream>,
@@ -85,6 +87,7 @@ impl Node {
     /// Creates a node. If one of `known` has this address, its state is continued.
     pub fn new(
         label: String,
+        key: String,
         is_taken_out: bool,
         address: &NodeAddress,
         connector: &Connector,
@@ -92,9 +95,10 @@ impl Node {
     ) -> Self {
         let (upstream, probe) = (Upstream::new(address, connector), Upstream::new(address, connector));
         match known.iter().find(|node| node.upstream.address == *address) {
-            Some(node) => Self { label, is_taken_out, upstream, probe, ..node.clone() },
+            Some(node) => Self { label, key, is_taken_out, upstream, probe, ..node.clone() },
             None => Self {
                 label,
+                key,
                 is_taken_out,
                 upstream,
                 probe,
@@ -106,6 +110,11 @@ impl Node {
                 checking: Arc::default(),
             },
         }
+    }
+
+    /// Returns whether the site gives it a name, which is then its key.
+    pub fn is_named(&self) -> bool {
+        self.label == self.key
     }
 
     pub fn health(&self) -> Health {
@@ -281,7 +290,7 @@ mod tests {
         for (crashes, interruptions) in [(true, 1), (false, 0)] {
             let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
             let address = NodeAddress::parse(&format!("http://{}", listener.local_addr().unwrap())).unwrap();
-            let node = Node::new("0".into(), false, &address, &Connector::new([&address]).unwrap(), &[]);
+            let node = Node::new("0".into(), "a".into(), false, &address, &Connector::new([&address]).unwrap(), &[]);
             let watch = tokio::spawn(node.clone().watch(HeaderMap::new()));
             let (mut connection, _) = listener.accept().await.unwrap();
             let _ = connection.read(&mut [0; 1_024]).await.unwrap();

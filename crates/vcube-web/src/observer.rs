@@ -32,7 +32,8 @@ pub struct Observer {
 
 /// A time in which the same nodes are watched without a break.
 struct Run {
-    addresses: Vec<NodeAddress>,
+    /// The key and the address of each node.
+    nodes: Vec<(String, NodeAddress)>,
     monitor: Monitor,
     streak: Streak,
     reviewed_ms: u64,
@@ -41,7 +42,7 @@ struct Run {
 impl Run {
     fn new(nodes: &[Node]) -> Self {
         Self {
-            addresses: nodes.iter().map(|node| node.upstream.address.clone()).collect(),
+            nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
             monitor: Monitor::new(nodes.len(), clock::now()),
             streak: Streak::default(),
             reviewed_ms: clock::now_ms(),
@@ -49,8 +50,8 @@ impl Run {
     }
 
     fn goes_on(&self, nodes: &[Node], now_ms: u64) -> bool {
-        now_ms.abs_diff(self.reviewed_ms) <= LONGEST_STEP_MS
-            && nodes.iter().map(|node| &node.upstream.address).eq(&self.addresses)
+        let listed = nodes.iter().map(|node| (&node.key, &node.upstream.address));
+        now_ms.abs_diff(self.reviewed_ms) <= LONGEST_STEP_MS && listed.eq(self.nodes.iter().map(|(key, at)| (key, at)))
     }
 }
 

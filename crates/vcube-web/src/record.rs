@@ -45,7 +45,10 @@ impl Record {
             name: Some(node.label.clone()).filter(|label| *label != index.to_string()),
             address: node.upstream.address.to_string(),
         };
-        let began_ms = locked(&self.content).begin_run(nodes.iter().enumerate().map(machine).collect(), now_ms);
+
+        let mut content = locked(&self.content);
+        content.keys = nodes.iter().map(|node| node.key.clone()).collect();
+        let began_ms = content.begin_run(nodes.iter().enumerate().map(machine).collect(), now_ms);
         self.recorder = Recorder::new(began_ms);
     }
 

@@ -19,7 +19,7 @@ use crate::gateway::{self, Gateway};
 use crate::proxies::Caller;
 use crate::record::publish;
 use crate::server::Shared;
-use crate::siblings::{self, Sibling, builds};
+use crate::siblings::{self, builds};
 use crate::{Configuration, Files, locked};
 
 /// The page may be part of no other, and connects only to this server and to the gateways that follow.
@@ -37,7 +37,6 @@ pub struct Responder {
     pub gateway: Gateway,
     /// The certificate should cover one of these.
     pub secure_hosts: Vec<String>,
-    pub siblings: Vec<Sibling>,
     files: Files,
     cors: Option<Cors>,
     page_policy: HeaderValue,
@@ -52,32 +51,20 @@ impl Responder {
         is_secure: bool,
         closing: watch::Receiver<bool>,
     ) -> io::Result<Self> {
-        Self::with(Gateway::new(configuration, &[], closing)?, &[], files, configuration, is_secure)
+        Self::with(Gateway::new(configuration, None, closing)?, files, configuration, is_secure)
     }
 
     pub fn reconfigured(&self, configuration: &Configuration) -> io::Result<Self> {
-        Self::with(
-            self.gateway.reconfigured(configuration)?,
-            &self.siblings,
-            self.files.clone(),
-            configuration,
-            self.is_secure,
-        )
+        Self::with(self.gateway.reconfigured(configuration)?, self.files.clone(), configuration, self.is_secure)
     }
 
-    fn with(
-        gateway: Gateway,
-        known: &[Sibling],
-        mut files: Files,
-        configuration: &Configuration,
-        is_secure: bool,
-    ) -> io::Result<Self> {
+    fn with(gateway: Gateway, mut files: Files, configuration: &Configuration, is_secure: bool) -> io::Result<Self> {
         files.insert("config.json", configuration.text.clone());
         let policy =
             configuration.gateways.iter().fold(PAGE_POLICY.to_owned(), |policy, next| format!("{policy} {next}"));
         let page_policy = HeaderValue::try_from(policy).map_err(io::Error::other)?;
-        let (siblings, cors) = (siblings::of(configuration, known)?, Cors::of(configuration));
-        Ok(Self { gateway, secure_hosts: configuration.secure_hosts(), files, siblings, cors, page_policy, is_secure })
+        let cors = Cors::of(configuration);
+        Ok(Self { gateway, secure_hosts: configuration.secure_hosts(), files, cors, page_policy, is_secure })
     }
 
     /// Answers a request that has come from `peer`.
@@ -105,7 +92,7 @@ impl Responder {
                 let latest_bookings = locked(&shared.observer).latest_bookings();
                 (
                     [(CACHE_CONTROL, "no-store")],
-                    Json(siblings::report(&self.siblings, &self.gateway.nodes, latest_bookings)),
+                    Json(siblings::report(&self.gateway.siblings, &self.gateway.nodes, latest_bookings)),
                 )
                     .into_response()
             }
@@ -156,7 +143,9 @@ impl Responder {
     async fn file(&self, head: &Parts, caller: Caller, shared: &Shared) -> Response {
         let response = self.files.response(head.uri.path(), &head.headers);
         if response.status() == StatusCode::NOT_FOUND && is_named_by_content(head.uri.path().trim_start_matches('/')) {
-            return Box::pin(builds::fetch(&self.siblings, head, caller, &shared.places)).await.unwrap_or(response);
+            return Box::pin(builds::fetch(&self.gateway.siblings, head, caller, &shared.places))
+                .await
+                .unwrap_or(response);
         }
         response
     }

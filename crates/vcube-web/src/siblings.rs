@@ -3,13 +3,15 @@
 //! What the checks have shown is published as `/gateways.json`:
 //!
 //! ```json
-//! {"gateways": [{"origin": "https://b.booking.example", "state": "up", "nodes": "other_order"}], "own": {}}
+//! {"gateways": [{"origin": "https://b.booking.example", "state": "up", "nodes": "other_order", "machines": "same"}],
+//!  "own": {}}
 //! ```
 //!
 //! - `state` is `up`, `no_node` (it answers, and reaches no node), `lost` (two checks in a row have failed) or `unknown`.
-//! - `nodes` compares its list with this gateway's: `same`, `other_order`, `other_nodes`, or `unknown`, as for a lost
+//! - `nodes` compares its list with this gateway's, position by position: `same`, `other_order`, `other_nodes`, or `unknown`, as for a lost
 //!   gateway or another kind of server.
-//! - `own` and `bookings` are for the other gateways: the order of the private addresses with a digest of 16 bits, the
+//! - `machines` has the same values, but ignores the order of nodes that all have names.
+//! - `own` and `bookings` are for the other gateways: the keys of the nodes, the order of the private addresses with a digest of 16 bits, the
 //!   age of the last booking, and the failures since.
 
 pub mod builds;
@@ -43,8 +45,8 @@ pub fn of(configuration: &Configuration, known: &[Sibling]) -> io::Result<Vec<Si
 /// Returns what this gateway has found out about each, for pages, and its `own` nodes and latest `bookings`, for the others.
 pub fn report(siblings: &[Sibling], nodes: &[Node], bookings: Option<Latest>) -> Value {
     let entry = |sibling: &Sibling| {
-        let Finding { state, nodes } = sibling.finding();
-        json!({ "origin": sibling.origin, "state": state, "nodes": nodes })
+        let Finding { state, nodes, positions } = sibling.finding();
+        json!({ "origin": sibling.origin, "state": state, "nodes": positions, "machines": nodes })
     };
     let mut report = json!({ "gateways": siblings.iter().map(entry).collect::<Value>(), "own": Lineup::of(nodes) });
     if let Some(bookings) = bookings {

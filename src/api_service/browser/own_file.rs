@@ -4,7 +4,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use futures_util::future::{Either, select};
-use gloo_net::http::RequestBuilder;
+use gloo_net::http::{RequestBuilder, Response};
 use js_sys::Promise;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -23,14 +23,31 @@ pub async fn own_file(
     cache: RequestCache,
     timeout: Duration,
 ) -> Option<(u16, Vec<u8>)> {
+    fetch(RequestBuilder::new(path).cache(cache), early, timeout).await
+}
+
+/// Fetches a JSON file like [`own_file`], with a conditional request if the browser has a copy. By its `Accept`, the service
+/// worker knows that only the answer of the host will do.
+pub(crate) async fn own_json(path: &str, timeout: Duration) -> Option<(u16, Vec<u8>)> {
+    fetch(RequestBuilder::new(path).cache(RequestCache::NoCache).header("Accept", "application/json"), None, timeout)
+        .await
+}
+
+/// Returns the status and the content of a response whose promise the page's inline script has stored in the window property
+/// `name`; `None` if there is none.
+pub(crate) async fn stored_file(name: &str) -> Option<(u16, Vec<u8>)> {
+    let answer: Response = JsFuture::from(asked_early(name)?).await.ok()?.dyn_into::<web_sys::Response>().ok()?.into();
+    Some((answer.status(), whole_body(&answer).await?))
+}
+
+async fn fetch(request: RequestBuilder, early: Option<&str>, timeout: Duration) -> Option<(u16, Vec<u8>)> {
     let guard = AbortOnDrop(AbortController::new().ok());
     let asked = async {
         let answer = match early.and_then(asked_early) {
             Some(promise) => JsFuture::from(promise).await.ok()?.dyn_into::<web_sys::Response>().ok()?.into(),
             None => {
                 let signal = guard.0.as_ref().map(AbortController::signal);
-                let request = RequestBuilder::new(path).cache(cache).abort_signal(signal.as_ref());
-                fetched(request.build().ok()?).await.ok()?
+                fetched(request.abort_signal(signal.as_ref()).build().ok()?).await.ok()?
             }
         };
         if answer.redirected() && !is_of_own_origin(&answer.url()) {

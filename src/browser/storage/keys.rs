@@ -66,6 +66,8 @@ keys! {
     LEFT = Tab, Device, "vcube.left";
     /// When `src/boot` last reloaded the page by itself, in milliseconds since 1970.
     RELOADED = Tab, Device, "vcube.reloaded";
+    /// Present while the page is loaded again because the stored `config.json` was outdated.
+    WAITS_FOR_HOST = Tab, Device, "vcube.waits-for-host";
     /// The random number with which a tab owns its unfinished writes.
     WRITES_OWNER = Tab, Device, "vcube.writes-owner";
     /// The id of the cluster that this tab talks to, and its nodes.
@@ -77,9 +79,11 @@ keys! {
     LANGUAGE = Local, Device, "vcube.lang";
     /// The chosen theme. `src/boot` reads it too.
     THEME = Local, Device, "vcube.theme";
-    /// The changes made on `/settings`, in the format of a partial `config.json`.
+    /// The machines that this browser has met, with the ids by which the other values refer to them.
+    MACHINES = Local, Device, "vcube.machines";
+    /// The changes made on `/settings`, in the format of a partial `config.json` whose nodes are ids of machines.
     SETTINGS = Local, Device, "vcube.settings";
-    /// The address of the preferred node.
+    /// The id of the preferred machine.
     PREFERRED_NODE = Local, Device, "vcube.preferred";
     /// The interval of health checks that was chosen in the monitor.
     MONITOR_INTERVAL = Local, Device, "vcube.monitor.interval";

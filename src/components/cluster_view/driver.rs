@@ -10,6 +10,7 @@ use super::watch::{WATCHED, Watch, use_watch};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::components::nodes_monitor::use_pause_ms;
+use crate::config::topology;
 use crate::hooks::{use_timer, use_visibility};
 use crate::incidents::shared::SharedRecord;
 use crate::incidents::store::IncidentStore;
@@ -48,7 +49,12 @@ impl Watch {
         let role = expect_context::<Session>().role().get_untracked();
         if matches!(role, Some(UserRole::Admin | UserRole::Researcher)) {
             let interval = Signal::derive(move || self.situation.status.read().interval(attention.get()));
-            record.follow(self.api, self.situation, interval);
+            // A record names nodes by their positions in the list of the site, so each list has a history of its own.
+            let sources = Memo::new(|_| (topology::behind_gateway(), topology::gateway_keys(), topology::gateways()));
+            Effect::new(move |_| {
+                sources.track();
+                untrack(|| record.follow(self.api, self.situation, interval));
+            });
         }
 
         // What is created in an effect ends when it runs again, so each list of nodes has a monitor of its own.

@@ -60,10 +60,17 @@ impl LostGateways {
 
     /// Asks for the report, and records the losses among the incidents, until the current owner is cleaned up.
     pub fn watch(self, api: ApiService) {
-        let origins = topology::gateways();
-        if origins.is_empty() {
-            return;
-        }
+        let origins = Memo::new(|_| topology::gateways());
+        // What is created in an effect ends when it runs again.
+        Effect::new(move |_| {
+            let origins = origins.get();
+            if !origins.is_empty() {
+                untrack(|| self.watch_these(api, origins));
+            }
+        });
+    }
+
+    fn watch_these(self, api: ApiService, origins: Vec<String>) {
         let is_asked = RwSignal::new(false);
         use_polling(use_pause_ms(), move || async move {
             let answer = own_file(REPORT, None, RequestCache::NoStore, ANSWER_WITHIN).await;
@@ -135,13 +142,15 @@ impl LostGateways {
 
 /// Reads a report. Another kind of server sends none, which says nothing.
 fn read(report: &Value) -> GatewayReport {
-    let with = |field: &str, values: &[&str]| {
-        let gateways = report["gateways"].as_array().into_iter().flatten();
-        let found = gateways.filter(|gateway| values.iter().any(|value| gateway[field] == *value));
+    let with = |holds: fn(&Value) -> bool| {
+        let found = report["gateways"].as_array().into_iter().flatten().filter(|gateway| holds(gateway));
         found.filter_map(|gateway| Some(gateway["origin"].as_str()?.to_owned())).collect()
     };
-    GatewayReport {
-        without_nodes: with("state", &["no_node"]),
-        with_other_nodes: with("nodes", &["other_order", "other_nodes"]),
-    }
+    GatewayReport { without_nodes: with(|gateway| gateway["state"] == "no_node"), with_other_nodes: with(disagrees) }
+}
+
+fn disagrees(gateway: &Value) -> bool {
+    // Gateways of earlier versions compare only positions.
+    let agreement = gateway["machines"].as_str().or(gateway["nodes"].as_str());
+    matches!(agreement, Some("other_order" | "other_nodes"))
 }

@@ -15,7 +15,7 @@ use crate::i18n::situation::situation as texts;
 use crate::incidents::clock::ProblemClock;
 use crate::incidents::shared::SharedRecord;
 use crate::incidents::store::IncidentStore;
-use crate::routes::AppRoute;
+use crate::routes::{AppRoute, node_page};
 use crate::situation::Kind;
 use crate::situation::finding::{Finding, Party};
 use crate::situation::opinion::OpinionMatrix;
@@ -61,7 +61,7 @@ pub fn SituationBox(
     // Its line is there before the first answer, so that nothing moves.
     let is_expected = move || !shared.sources.read().are_asked && !topology::behind_gateway().is_empty();
     let has_record = Memo::new(move |_| shared.history.read().is_some() || is_expected());
-    let way = situation.select(move |now| way_out(now, expert));
+    let way = situation.select(move |now| way_out(now, store, expert));
     view! {
         // A browser's translation feature replaces text nodes, which then would no longer be updated.
         <section
@@ -184,7 +184,7 @@ impl Remedy {
 }
 
 /// Returns the address and the words of the link.
-fn way_out(now: &Status, expert: bool) -> Option<(String, Remedy)> {
+fn way_out(now: &Status, store: ClusterStore, expert: bool) -> Option<(String, Remedy)> {
     let cause = now.problems.iter().find(|problem| problem.key != Key::Stopped).or(now.problems.first())?;
     match cause.key {
         Key::Misconfigured(_) => Some((AppRoute::Settings.path().to_owned(), Remedy::CheckList)),
@@ -192,7 +192,10 @@ fn way_out(now: &Status, expert: bool) -> Option<(String, Remedy)> {
         Key::Stopped | Key::CutOff(_) | Key::Link(..) => {
             Some((AppRoute::Cluster.path().to_owned(), Remedy::SeeConnections))
         }
-        key => Some((format!("{}/{}", AppRoute::Node.path(), key.nodes().first()?), Remedy::FindCause)),
+        key => {
+            let index = *key.nodes().first()?;
+            Some((node_page(index, &store.node(index)?.url), Remedy::FindCause))
+        }
     }
 }
 

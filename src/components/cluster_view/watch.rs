@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use monitor::Reply;
+use monitor::{PeerReport, Reply};
 
 use crate::api_service::endpoints::cluster::{ClusterView, NodeAnswer};
 use crate::api_service::failover::{NodeState, Timestamp};
 use crate::api_service::{ApiError, ApiService};
-use crate::situation::opinion::{NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
+use crate::situation::opinion::{self, NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
 use crate::situation::store::SituationStore;
 use crate::situation::verdict::Verdict;
 use crate::store::cluster::ClusterStore;
@@ -98,9 +98,18 @@ impl Watch {
 
     /// Combines the latest reports.
     pub(super) fn combine(self) -> OpinionMatrix {
+        OpinionMatrix::of(&self.observed(), &self.situation.reports().read_untracked(), self.api.now())
+    }
+
+    fn observed(self) -> Vec<ObservedNode> {
         let nodes = self.watched().into_iter().filter_map(|index| self.store.node(index));
-        let observed: Vec<_> = nodes.map(|node| node.with_untracked(|node| ObservedNode::from(node))).collect();
-        OpinionMatrix::of(&observed, &self.situation.reports().read_untracked(), self.api.now())
+        nodes.map(|node| node.with_untracked(|node| ObservedNode::from(node))).collect()
+    }
+
+    /// Returns the view of the node at `index` as the monitor takes it.
+    fn report_of(self, index: usize, view: &ClusterView) -> PeerReport {
+        let strangers = opinion::strangers(view, &self.observed(), &self.situation.reports().read_untracked());
+        PeerReport { strangers, ..self.combine().report_of(index, view.quorum) }
     }
 
     /// Asks the node at `url` once and returns the kind of its answer.
@@ -125,7 +134,7 @@ impl Watch {
         }
 
         match answer {
-            Ok(NodeAnswer::Yes(view)) => tell(Reply::Report(self.combine().report_of(index, view.quorum))),
+            Ok(NodeAnswer::Yes(view)) => tell(Reply::Report(self.report_of(index, &view))),
             Ok(NodeAnswer::Silent) => tell(Reply::Silent),
             Err(ApiError::Server { .. } | ApiError::Decode { .. }) => tell(Reply::Failed),
             Err(ApiError::Cancelled) => {}

@@ -71,19 +71,27 @@ impl NodeControls {
         if node.state.usable() {
             return self.commit(index);
         }
-        self.probe(index, move |check| self.asked.set(self.evidence(index, check)));
+        self.probe(index, move |index, check| self.asked.set(self.evidence(index, check)));
     }
 
-    /// Checks the node at `index`, unless another check is in progress, and passes the result to `report` while the page is open.
-    fn probe(self, index: usize, report: impl FnOnce(Option<Check>) + 'static) {
+    /// Checks the node at `index`, unless another check is in progress. While the page is open, `report` gets the result and the
+    /// position that the node has by then.
+    fn probe(self, index: usize, report: impl FnOnce(usize, Option<Check>) + 'static) {
         if self.busy.get_untracked().is_some() {
             return;
         }
+        let Some(node) = self.cluster.node(index) else { return self.notices.error(monitor().no_such_node) };
+
         self.busy.set(Some(index));
         spawn_local(async move {
             let check = self.api.client().probe_node(index).await;
-            if self.busy.try_set(None).is_none() {
-                check.map_or_else(|_| self.notices.error(monitor().no_such_node), report);
+            if self.busy.try_set(None).is_some() {
+                return;
+            }
+
+            match (self.api.client().find(&node.url), check) {
+                (Some((index, ..)), Ok(check)) => report(index, check),
+                _ => self.notices.error(monitor().no_such_node),
             }
         });
     }
@@ -179,7 +187,7 @@ impl NodeControls {
 
     /// Checks one node and reports the result.
     pub fn test(self, index: usize) {
-        self.probe(index, move |check| match check {
+        self.probe(index, move |index, check| match check {
             Some(check) => self.notices.info(monitor().tested.sentence([&node_name(index), &check_result(&check)])),
             None => self.notices.error(monitor().no_such_node),
         });

@@ -14,6 +14,7 @@ mod refresh;
 mod service;
 mod service_controls;
 mod toolbar;
+mod unlisted;
 mod view_order;
 
 use leptos::prelude::*;
@@ -28,6 +29,7 @@ pub use toolbar::alerts_switch;
 use crate::api_service::ApiService;
 use crate::api_service::failover::Duration;
 use crate::components::download::{self, FileKind};
+use crate::config::topology;
 use crate::hooks::{use_now, use_presence};
 use crate::i18n::common::common;
 use crate::i18n::monitor::monitor;
@@ -74,6 +76,7 @@ pub fn NodesMonitor(
     };
     let row = RowContext {
         service,
+        site: expect_context(),
         clock: ProblemClock::new(),
         store,
         situation,
@@ -106,6 +109,7 @@ pub fn NodesMonitor(
                 />
             </div>
             <NodeList row=row />
+            {unlisted::members(situation)}
             {preference(store, controls)}
             <SwitchConfirmation controls=controls />
             <FollowConfirmation controls=controls />
@@ -125,7 +129,7 @@ fn expected_interval(picked: Signal<Interval>, background_ms: Signal<u32>) -> Me
 
 /// Offers the journal and the state of the nodes as a file.
 fn save_journal(api: ApiService, notices: NoticeStore) {
-    let (text, at) = (api.export_journal(), api.wall_clock_ms(api.now()));
+    let (text, at) = (topology::describe_machines_in(api.export_journal()), api.wall_clock_ms(api.now()));
     if download::save(&text, FileKind::Json, "vcube-journal", at).is_err() {
         notices.error(common().export_failed);
     }

@@ -123,12 +123,12 @@ impl ListState {
     fn order(self) -> Memo<Vec<NodeHandle>> {
         let states = self.states;
         // The filter at the time of the last sorting. Held rows keep their positions until it changes.
-        let made_for = StoredValue::new((StateFilter::All, String::new(), 0_usize));
+        let made_for = StoredValue::new((StateFilter::All, String::new(), Vec::new()));
         Memo::new(move |before: Option<&Vec<NodeHandle>>| {
             let nodes = self.store.nodes().get();
             // The filter of a link applies only where it is displayed.
             let filter = if nodes.len() >= MANY { self.filter.get() } else { StateFilter::All };
-            let asked = (filter, self.text.get().trim().to_lowercase(), nodes.len());
+            let asked = (filter, self.text.get().trim().to_lowercase(), nodes.clone());
             let same_question = made_for.with_value(|made| *made == asked);
             let held = self.held.get();
             if let (Some(before), true, true) = (before, held, same_question) {
@@ -138,7 +138,7 @@ impl ListState {
             let (filter, text, _) = asked;
             let matches = |index: usize| {
                 text.is_empty()
-                    || nodes[index].url.to_lowercase().contains(&text)
+                    || topology::address_of(&nodes[index].url).to_lowercase().contains(&text)
                     || node_name(index).to_lowercase().replace('\u{a0}', " ") == text
                     || topology::name_at(index).is_some_and(|name| name.to_lowercase().contains(&text))
                     || index.to_string() == text

@@ -12,22 +12,27 @@ use super::view_order::MANY;
 use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Duration, FailureReason, Timestamp};
 use crate::components::check_bar::{CheckMarks, bars};
+use crate::config::topology;
 use crate::hooks::is_repeated_click;
 use crate::i18n::connection::connection;
 use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
+use crate::i18n::problems::problems;
 use crate::i18n::template::capitalised;
 use crate::incidents::clock::ProblemClock;
+use crate::routes::node_page;
 use crate::situation::condition::{excused, problem_names};
 use crate::situation::store::SituationStore;
 use crate::store::cluster::{ClusterStore, NodeHandle};
+use crate::store::site_list::SiteList;
 use crate::words::{age, checks_summary, duration, identity_words, is_stale, node_name, reason, slower_than};
 
 /// The context shared by all rows.
 #[derive(Clone, Copy)]
 pub struct RowContext {
     pub(super) service: ServiceControls,
+    pub(super) site: SiteList,
     pub(super) clock: ProblemClock,
     pub store: ClusterStore,
     pub situation: SituationStore,
@@ -62,6 +67,19 @@ impl Cells {
         Signal::derive(move || if nodes.with(|nodes| nodes.len() >= MANY) { String::new() } else { text() })
     }
 
+    /// Returns what the list says about the machine, such as its address.
+    fn listed(&self, read: fn(&str) -> String) -> impl Fn() -> String + use<> {
+        let id = Arc::clone(&self.node.url);
+        move || read(&id)
+    }
+
+    /// Returns whether the gateways disagree about the machine. No action is offered on it then.
+    fn is_in_doubt(&self) -> Signal<bool> {
+        let site = self.row.site;
+        let id = Arc::clone(&self.node.url);
+        Signal::derive(move || site.is_in_doubt(&id))
+    }
+
     fn is(&self, read: fn(&NodeSnapshot) -> bool) -> Signal<bool> {
         let node = self.node.clone();
         Signal::derive(move || node.with(read))
@@ -81,8 +99,6 @@ pub fn NodeRow(
     #[prop(into)]
     total: Signal<usize>,
 ) -> impl IntoView {
-    let url = node.url.to_string();
-    let url_shown = url.clone();
     let place = node.url.clone();
     let index = node.part(|node| node.index);
     let state = node.part(|node| node.state);
@@ -113,7 +129,8 @@ pub fn NodeRow(
             aria-posinset=move || position.run(Arc::clone(&place)).to_string()
             data-testid="node"
             data-node-index=move || index.get().to_string()
-            data-node-url=url
+            data-node-key=cells.listed(topology::key_of)
+            data-node-url=cells.listed(topology::address_of)
             data-node-state=move || state.get().as_str()
             data-problems=move || status.with(problem_names)
             data-current=move || is_current.get().to_string()
@@ -124,7 +141,7 @@ pub fn NodeRow(
             data-same-as=same_as
             data-maintenance=move || service.get().map(|status| status.progress.as_str())
         >
-            {identity(&cells, url_shown, index, is_current, is_preferred)}
+            {identity(&cells, index, is_current, is_preferred)}
             {condition(&cells, index, status, stale, service)}
             {response(&cells)}
             {checks(&cells, index)}
@@ -136,11 +153,11 @@ pub fn NodeRow(
 
 fn identity(
     cells: &Cells,
-    url: String,
     index: Memo<usize>,
     is_current: Memo<bool>,
     is_preferred: Memo<bool>,
 ) -> impl IntoView + use<> {
+    let id = Arc::clone(&cells.node.url);
     let leader = cells.row.situation.select(|status| status.leader);
     let leads = move |leads: bool| {
         Signal::derive(move || leader.get().is_some_and(|leader| leader.node == index.get() && leader.leads == leads))
@@ -155,14 +172,14 @@ fn identity(
     };
     view! {
         <div class="node-id">
-            <A attr:class="node-name" attr:data-testid="node-link" href=move || format!("/nodes/{}", index.get())>
+            <A attr:class="node-name" attr:data-testid="node-link" href=move || node_page(index.get(), &id)>
                 {move || capitalised(&node_name(index.get()))}
             </A>
             <span class="node-tags">
                 {tag(is_current.into(), || monitor().in_use)} {tag(is_preferred.into(), || monitor().preferred)}
                 {tag(leads(true), || monitor().leader)} {tag(leads(false), || monitor().last_leader)}
             </span>
-            <span class="node-url">{url}</span>
+            <span class="node-url">{cells.listed(topology::address_of)}</span>
         </div>
     }
 }
@@ -185,7 +202,11 @@ fn condition(
 ) -> impl IntoView + use<> {
     let RowContext { clock, on_reset, service: controls, .. } = cells.row;
     let node = cells.node.clone();
+    let is_in_doubt = cells.is_in_doubt();
     let detail = move || {
+        if is_in_doubt.get() {
+            return problems().row_in_doubt.to_owned();
+        }
         if stale.get() && !node.with(|node| node.foreign) {
             return monitor().old_data.to_owned();
         }
@@ -287,6 +308,7 @@ fn actions(
     foreign: Signal<bool>,
 ) -> impl IntoView + use<> {
     let row = cells.row;
+    let is_in_doubt = cells.is_in_doubt();
     let busy = Memo::new(move |_| row.busy.get() == Some(index.get()));
     let name = move || node_name(index.get());
     let is_out = Memo::new(move |_| row.store.is_out_of_service(index.get()));
@@ -310,6 +332,7 @@ fn actions(
                 type="button"
                 class="btn btn-quiet"
                 data-testid="node-switch"
+                disabled=is_in_doubt
                 aria-label=move || maintenance().use_here.fill([&name()])
                 aria-disabled=move || is_preferred.get().then_some("true")
                 title=move || is_preferred.get().then(|| monitor().already_preferred)
@@ -324,6 +347,7 @@ fn actions(
                 type="button"
                 class="btn btn-quiet node-service"
                 hidden=foreign
+                disabled=is_in_doubt
                 data-testid=move || if is_out.get() { "node-maintenance-end" } else { "node-maintenance" }
                 aria-label=move || format!("{} – {}", service(), name())
                 aria-busy=move || row.service.is_pending(index.get()).then_some("true")

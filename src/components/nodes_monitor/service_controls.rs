@@ -13,6 +13,7 @@ use crate::api_service::failover::{Duration, Timestamp};
 use crate::api_service::{ApiError, ApiService, needs_upgrade};
 use crate::components::dialog::{Dialog, notice_dialog};
 use crate::components::field::{Field, FieldKind};
+use crate::config::rollout::READ_EVERY;
 use crate::config::topology;
 use crate::data::{Failure, Mutation};
 use crate::hooks::use_polling;
@@ -23,9 +24,9 @@ use crate::incidents::episodes::Subject;
 use crate::incidents::maintenance::MaintenanceStore;
 use crate::situation::store::SituationStore;
 use crate::situation::words::with_article;
-use crate::store::cluster::{ClusterStore, NodeHandle};
-use crate::store::configured_maintenance::{READ_EVERY, read_again};
+use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
+use crate::store::site_list::SiteList;
 use crate::words::node_name;
 
 /// How often the file is read while its line is displayed.
@@ -101,7 +102,7 @@ impl ServiceControls {
     }
 
     fn is_by_file(self, url: &Arc<str>) -> bool {
-        !self.api.offers_maintenance() || topology::in_maintenance(self.api).contains(url)
+        !self.api.offers_maintenance() || topology::in_maintenance().contains(url)
     }
 
     fn spare_without(self, index: usize) -> Option<usize> {
@@ -120,7 +121,7 @@ impl ServiceControls {
     }
 
     pub fn is_pending(self, index: usize) -> bool {
-        self.writes.is_pending(&index.to_string())
+        self.cluster.node(index).is_some_and(|node| self.writes.is_pending(&node.url))
     }
 
     /// Handles the button of a row. Returning a node needs no confirmation.
@@ -139,6 +140,7 @@ impl ServiceControls {
 
     fn send(self, Asked { index, takes_out, .. }: Asked) {
         let (api, text, name) = (self.api, maintenance(), node_name(index));
+        let Some(node) = self.cluster.node(index) else { return };
         let Some(id) = untrack(|| self.store.id_of(index, self.situation)) else {
             return self.notices.error(text.unknown_id.fill([&name]));
         };
@@ -159,7 +161,7 @@ impl ServiceControls {
             spawn_local(async move { api.client().perform_health_check().await });
             result
         };
-        self.writes.run(&index.to_string(), call, move |result| match result {
+        self.writes.run(&Arc::clone(&node.url), call, move |result| match result {
             Ok(absences) => {
                 if reason.is_some() && !absences.nodes.iter().any(|absence| absence.reason() == reason) {
                     self.notices.info(text.reason_not_kept);
@@ -167,15 +169,16 @@ impl ServiceControls {
                 self.reason.try_set(String::new());
                 self.store.take(api, absences);
                 let words = if takes_out { text.taken_out.fill([&name]) } else { text.given_back.sentence([&name]) };
-                let is_down = |node: NodeHandle| node.with_untracked(|node| node.state.is_down());
-                if !takes_out && untrack(|| self.cluster.node(index)).is_some_and(is_down) {
+                if !takes_out && node.with_untracked(|node| node.state.is_down()) {
                     self.notices.info(format!("{words} {}", text.not_running));
                 } else {
                     self.notices.announce(words);
                 }
             }
             Err(Failure::Rejected(error @ ApiError::Refused { status: 409, .. })) if !needs_upgrade(&error) => {
-                self.notices.error(untrack(|| self.refusal(index)))
+                // The list may have changed meanwhile.
+                let refusal = untrack(|| Some(self.refusal(self.cluster.index_of(&node.url)?)));
+                self.notices.error(refusal.unwrap_or_else(|| text.refused.fill([&name])));
             }
             Err(Failure::Unknown(_)) => self.notices.error(text.unknown.fill([&name])),
             Err(failure) => self.notices.error(error_text(failure.error())),
@@ -187,8 +190,12 @@ impl ServiceControls {
         let is_out =
             |index: usize| if index == asked.index { asked.takes_out } else { self.cluster.is_out_of_service(index) };
         let urls = self.cluster.urls();
-        let out: Vec<&str> =
-            urls.iter().enumerate().filter(|(index, _)| is_out(*index)).map(|(_, url)| &**url).collect();
+        let out: Vec<String> = urls
+            .iter()
+            .enumerate()
+            .filter(|(index, _)| is_out(*index))
+            .map(|(_, url)| topology::address_of(url))
+            .collect();
         format!("\"maintenance\": {}", serde_json::to_string(&out).unwrap_or_default())
     }
 
@@ -265,15 +272,15 @@ impl ServiceControls {
 
     /// Reads the file often while its line is displayed or it names a node, and closes the dialog when the line has been written.
     fn wait_for_file(self, is_shown: Signal<bool>) {
-        let names_a_node =
-            move || !self.cluster.out_of_service().is_empty() && !topology::in_maintenance(self.api).is_empty();
+        let names_a_node = move || !self.cluster.out_of_service().is_empty() && !topology::in_maintenance().is_empty();
         let is_open = Memo::new(move |_| is_shown.get() || names_a_node());
         let pause = Signal::derive(move || if is_open.get() { READ_WHILE_WAITING_MS } else { 0 });
         let was_open = StoredValue::new(false);
+        let site = expect_context::<SiteList>();
         use_polling(pause, move || async move {
             // Once more after the dialog has closed.
             if was_open.try_update_value(|was| std::mem::replace(was, is_open.get_untracked()) || *was) == Some(true) {
-                read_again(self.api).await;
+                site.read_now();
             }
         });
         Effect::new(move |_| {

@@ -138,6 +138,9 @@ impl IncidentStore {
         let is_loaded = RwSignal::new(false);
         Effect::new(move |_| if visible.get() && is_loaded.get() { self.claim() } else { self.stop() });
         use_timer(RECORD_EVERY, move || self.look());
+        situation.cluster.on_list_change(move || {
+            self.update(|following| following.recorder.as_mut().map(Record::forget_positions));
+        });
         on_cleanup(move || {
             // The signals may already have been disposed with the page.
             self.following.try_set_value(None);

@@ -14,6 +14,7 @@ use crate::components::glyph::Glyph;
 use crate::components::nodes_monitor::{JournalView, NodeControls, SwitchConfirmation, use_interval};
 use crate::components::section::section;
 use crate::components::table::{Column, Table, plain_row};
+use crate::config::topology;
 use crate::hooks::{use_now, use_polling};
 use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
@@ -61,6 +62,11 @@ impl Subject {
 
     pub(super) fn url(self) -> Arc<str> {
         self.handle.with_value(|handle| Arc::clone(&handle.url))
+    }
+
+    /// Returns the present address of the node.
+    pub(super) fn address(self) -> String {
+        untrack(|| topology::address_of(&self.url()))
     }
 
     pub(super) fn time(self, at: Timestamp) -> String {
@@ -167,7 +173,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
             data-testid="node-detail"
             translate="no"
             data-node-index=move || index.get().to_string()
-            data-node-url=subject.url().to_string()
+            data-node-url=subject.address()
             data-node-state=move || state.get().as_str()
             data-problems=move || status.with(problem_names)
             data-current=move || is_current.get().to_string()
@@ -185,7 +191,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
             </p>
             <p class="node-why" data-testid="node-reason">{why}</p>
             {move || next_step().map(|words| view! { <p data-testid="node-advice">{words}</p> })}
-            <p class="node-url">{subject.url().to_string()}</p>
+            <p class="node-url">{subject.address()}</p>
             {last_known(subject)}
             {buttons(subject, controls, is_preferred)}
         </section>

@@ -94,9 +94,9 @@ pub(super) fn diagnosis(subject: Subject) -> impl IntoView {
 fn checklist(subject: Subject) -> impl IntoView {
     let Subject { api, index, .. } = subject;
     let notices = expect_context::<NoticeStore>();
-    let url = StoredValue::new(subject.url());
+    let url = StoredValue::new(subject.address());
     let location = window().location();
-    let mixed = is_mixed(&location.protocol().unwrap_or_default(), &subject.url());
+    let mixed = is_mixed(&location.protocol().unwrap_or_default(), &subject.address());
     let origin = location.origin().unwrap_or_default();
     let found = RwSignal::new(None::<Diagnosis>);
     let running = Mutation::new();
@@ -133,14 +133,14 @@ fn checklist(subject: Subject) -> impl IntoView {
             (false, None) => text.found_nothing_yet.to_owned(),
         }
     });
-    let secure = subject.url().starts_with("https:");
+    let secure = subject.address().starts_with("https:");
     let mixed_words = subject.text(if mixed { |text| text.item_mixed_yes } else { |text| text.item_mixed_no });
     let tls_words = subject.text(if secure { |text| text.item_tls_text } else { |text| text.item_tls_no });
     let base =
-        if subject.url().starts_with('/') { format!("{origin}{}", subject.url()) } else { subject.url().to_string() };
+        if subject.address().starts_with('/') { format!("{origin}{}", subject.address()) } else { subject.address() };
     let cors_words = Signal::derive(move || node().item_cors_text.fill([&origin]));
     let refused_words = Signal::derive(move || node().item_refused_text.fill([&base]));
-    let address = address::at(&subject.url(), "/api/health");
+    let address = address::at(&subject.address(), "/api/health");
     let content = view! {
         <p class="muted">{subject.text(|text| text.why_text)}</p>
         <p

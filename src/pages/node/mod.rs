@@ -1,4 +1,4 @@
-//! The page of one node: `/nodes/0` is the first of the list.
+//! The page of one node: `/nodes/0` is the first of the list, and `/nodes/0?key=Paris` is Paris wherever it is listed.
 
 mod cause;
 mod detail;
@@ -10,43 +10,67 @@ mod opinions;
 mod own_report;
 mod why;
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 use leptos_router::components::A;
 use leptos_router::hooks::use_params_map;
 
+use crate::config::topology;
+use crate::hooks::use_query_value;
 use crate::i18n::node::node;
+use crate::i18n::status::status;
 use crate::i18n::template::capitalised;
-use crate::routes::AppRoute;
+use crate::routes::{AppRoute, NODE_KEY};
 use crate::shell::page::Page;
 use crate::store::cluster::ClusterStore;
 use crate::store::settings::SettingsStore;
-use crate::words::node_name;
+use crate::words::node_name_of;
 use detail::node_detail;
 
 #[component]
 pub fn NodePage() -> impl IntoView {
     let params = use_params_map();
-    let asked = Memo::new(move |_| params.with(|params| params.get("index").unwrap_or_default()));
+    let key = use_query_value(NODE_KEY);
+    let asked = Memo::new(move |_| (params.with(|params| params.get("index").unwrap_or_default()), key.get()));
     // The router keeps its view when only a parameter changes, so the content is rendered anew explicitly.
-    move || view! { <NodeAt asked=asked.get() /> }
+    move || {
+        let (position, key) = asked.get();
+        view! { <NodeAt position=position key=key /> }
+    }
 }
 
 #[component]
 fn NodeAt(
     /// The index of the node as it appears in the URL.
-    asked: String,
+    position: String,
+    /// The key of its machine, which takes precedence.
+    key: Option<String>,
 ) -> impl IntoView {
     let store = expect_context::<ClusterStore>();
     let refresh_ms = expect_context::<SettingsStore>().now().monitor_refresh_ms;
-    let index = asked.parse::<usize>().ok();
-    let handle = Memo::new(move |_| store.nodes().with(|nodes| nodes.get(index?).cloned()));
+
+    // Once the machine is found, the page stays with it when the list changes.
+    let asked = key.clone().unwrap_or_else(|| position.clone());
+    let id = Memo::new(move |found: Option<&Option<Arc<str>>>| {
+        found.cloned().flatten().or_else(|| match &key {
+            Some(key) => store.urls().into_iter().find(|url| topology::key_of(url) == *key),
+            None => store.urls().get(position.parse::<usize>().ok()?).cloned(),
+        })
+    });
+    let handle = Memo::new(move |_| {
+        let handle = store.node(store.index_of(&id.get()?)?)?;
+        // What is displayed about an address is rendered anew when the machine moves.
+        Some((topology::address_of(&handle.url), handle))
+    });
+
     let title_of = asked.clone();
-    let title = Signal::derive(move || match index {
-        Some(index) => capitalised(&node_name(index)),
-        None => title_of.clone(),
+    let title = Signal::derive(move || match id.get() {
+        Some(id) => capitalised(&node_name_of(&store.urls(), &id)),
+        None => capitalised(&status().node.fill([&title_of])),
     });
     let content = move || match handle.get() {
-        Some(handle) => node_detail(handle, refresh_ms).into_any(),
+        Some((_, handle)) => node_detail(handle, refresh_ms).into_any(),
         None => {
             let asked = asked.clone();
             let words = Signal::derive(move || {

@@ -221,7 +221,7 @@ fn positions(subject: Subject, peers: &[PeerView]) -> Vec<Option<usize>> {
     let position = |peer: &PeerView| {
         let url = peer.url.as_deref().map(|url| url.trim_end_matches('/'));
         let by_id = || subject.api.position_of_id(peer.node_id.as_deref()?).parse().ok();
-        urls.iter().position(|known| Some(&**known) == url).or_else(by_id).filter(|index| *index < urls.len())
+        url.and_then(|url| subject.store.index_at(url)).or_else(by_id).filter(|index| *index < urls.len())
     };
     // The id of a node becomes known together with its state.
     let is_down = subject.store.states().with(|states| states.iter().map(|state| state.is_down()).collect::<Vec<_>>());

@@ -88,8 +88,8 @@ impl NodeList {
 
     fn state_of(self, url: String) -> Memo<NodeState> {
         Memo::new(move |_| {
-            let nodes = self.cluster.nodes().get();
-            nodes.iter().find(|node| *node.url == *url).map_or(NodeState::Unknown, |node| node.with(|node| node.state))
+            let node = self.cluster.index_at(&url).and_then(|index| self.cluster.node(index));
+            node.map_or(NodeState::Unknown, |node| node.with(|node| node.state))
         })
     }
 
@@ -126,7 +126,7 @@ impl NodeList {
 
     /// Checks a listed node. Like every health check, this updates the node's state.
     fn test(self, url: String) {
-        let index = self.cluster.nodes().with_untracked(|nodes| nodes.iter().position(|node| *node.url == *url));
+        let index = untrack(|| self.cluster.index_at(&url));
         let Some(index) = index else { return };
         self.testing.track(&url.clone(), async move {
             let check = self.api.client().probe_node(index).await;
@@ -191,7 +191,7 @@ fn state(list: NodeList, url: String) -> impl IntoView {
     let listed = url.clone();
     // The monitor runs for administrators. Others see how this browser routes its requests.
     let status = situation.select(move |status| {
-        let index = situation.cluster.nodes().read().iter().position(|node| *node.url == *listed)?;
+        let index = situation.cluster.index_at(&listed)?;
         status.nodes.get(index).cloned()
     });
     let badge = move || status.read().as_ref().map_or(routing.get(), appearance).badge();

@@ -3,18 +3,19 @@
 use std::collections::BTreeMap;
 
 use super::{NodeReport, ObservedNode, PeerState};
+use crate::config::topology;
 
 /// Maps the names of the nodes to their positions.
 pub struct Names<'a> {
     by_id: BTreeMap<&'a str, usize>,
-    by_url: BTreeMap<&'a str, usize>,
+    by_url: BTreeMap<String, usize>,
 }
 
 impl<'a> Names<'a> {
     pub fn of(observed: &'a [ObservedNode], reports: &[&'a NodeReport]) -> Self {
         let (mut by_id, mut by_url) = (BTreeMap::new(), BTreeMap::new());
         for (place, (node, report)) in observed.iter().zip(reports).enumerate() {
-            by_url.entry(&*node.url).or_insert(place);
+            by_url.entry(topology::address_of(&node.url)).or_insert(place);
             if let (Some(id), false) = (id_of(node, report), node.foreign || node.same_as.is_some()) {
                 by_id.entry(id).or_insert(place);
             }

@@ -33,7 +33,7 @@ const COALESCE: Duration = Duration::from_millis(16);
 const MANY: usize = 64;
 const COALESCE_MANY: Duration = Duration::from_millis(64);
 
-/// The signal of one node. It is identified by URL and therefore remains valid when the node's index changes.
+/// The signal of one node. Its `url` is the id of the machine, and stays when the node's index or address changes.
 #[derive(Clone, Debug)]
 pub struct NodeHandle {
     pub url: Arc<str>,
@@ -129,6 +129,10 @@ impl ClusterStore {
         store.refresh(api);
         let scheduled = Rc::new(Cell::new(false));
         let subscription = api.client().on_change(move || {
+            // Views name nodes by their position, so no click may come between a new list and its display.
+            if store.seen.try_get_value().is_some_and(|(revision, _)| api.client().has_list_changed_since(revision)) {
+                return store.refresh(api);
+            }
             if scheduled.replace(true) {
                 return;
             }
@@ -167,7 +171,8 @@ impl ClusterStore {
         let changed = std::mem::take(&mut changes.snapshot.nodes);
         let known = self.nodes.get_untracked();
         if changes.list_changed || known.is_empty() {
-            topology::set_list(changed.iter().map(|node| &*node.url));
+            let ids: Vec<&str> = changed.iter().map(|node| &*node.url).collect();
+            topology::change(|directory| directory.display(&ids));
             let handles: Vec<NodeHandle> = changed.into_iter().map(|node| self.write_node(&known, node)).collect();
             if handles != known {
                 self.nodes.set(handles);
@@ -300,6 +305,16 @@ impl ClusterStore {
     pub(crate) fn out_of_service(self) -> Vec<usize> {
         let is_out = |(index, _, state): &(usize, _, _)| (*state == Maintenance::OutOfService).then_some(*index);
         self.maintenance.with(|all| all.iter().filter_map(is_out).collect())
+    }
+
+    /// Returns the position of the node with the id `url`, and tracks the list.
+    pub(crate) fn index_of(self, url: &str) -> Option<usize> {
+        self.nodes.with(|nodes| nodes.iter().position(|node| *node.url == *url))
+    }
+
+    /// Returns the position of the node at `address`, and tracks the list.
+    pub(crate) fn index_at(self, address: &str) -> Option<usize> {
+        self.nodes.with(|nodes| nodes.iter().position(|node| topology::address_of(&node.url) == address))
     }
 
     /// Returns the node at `index`.

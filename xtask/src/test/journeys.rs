@@ -123,6 +123,13 @@ pub const OF_PAGES: Journeys = &[
 
 const OF_FAULTS: Journeys = &[
     ("the leader crashes", &["booking::a_booking_goes_on_when_the_leader_is_killed_under_it"]),
+    (
+        "the list of nodes changes",
+        &[
+            "deployment::changing_list::in_another_order_the_preference_the_link_and_the_incident_stay_with_their_machines",
+            "deployment::changing_list::a_file_with_a_mistake_changes_nothing_and_the_administrator_is_told",
+        ],
+    ),
     ("the leader hangs", &["booking::a_booking_goes_on_when_the_leader_hangs"]),
     (
         "a node refuses, fails, throttles or garbles",

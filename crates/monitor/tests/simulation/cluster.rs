@@ -100,6 +100,7 @@ impl Cluster {
             quorum: Some(self.claims_quorum(node)),
             size: self.logs.len(),
             unlisted: 0,
+            strangers: Vec::new(),
             tests: self.nodes().filter(|peer| *peer != node).map(test).collect(),
         }
     }

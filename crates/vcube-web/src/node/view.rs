@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::http::Response;
 use failover::Timestamp;
-use monitor::{Observation, PeerReport, PeerTest, Reply};
+use monitor::{Member, Observation, PeerReport, PeerTest, Reply};
 use serde_json::Value;
 
 use super::id;
@@ -62,15 +62,20 @@ impl View {
                 at: self.answered.saturating_sub(Duration::from_millis(peer["ageMs"].as_u64()?)),
             })
         };
+        let stranger = |peer: &Value| {
+            let is_up = [("correct", true), ("faulty", false)].into_iter().find(|(state, _)| peer["state"] == *state);
+            Some(Member { id: id(&peer["nodeId"])?, is_up: is_up.map(|(_, is_up)| is_up) })
+        };
+        let strangers: Vec<Member> =
+            peers.iter().filter(|peer| position(&peer["nodeId"]).is_none()).filter_map(stranger).collect();
+
         Some(PeerReport {
             term: body["term"].as_u64(),
             leader: position(&body["leaderId"]),
             quorum: body["quorum"].as_bool(),
             size: peers.len() + 1,
-            unlisted: peers
-                .iter()
-                .filter(|peer| position(&peer["nodeId"]).is_none() && peer["state"] == "correct")
-                .count(),
+            unlisted: strangers.iter().filter(|member| member.is_up == Some(true)).count(),
+            strangers,
             tests: peers.iter().filter_map(test).collect(),
         })
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use monitor::{Contact, Fault, Key, NodeStatus, Status};
+use monitor::{Contact, Fault, Key, NodeStatus, Problem, Status};
 
 use crate::node::{HEALTH_PATH, Node};
 
@@ -35,9 +35,9 @@ impl Log {
             }
         }
 
-        for key in status.problems.iter().map(|problem| problem.key) {
-            if let Some(line) = of_cluster(key, nodes)
-                && self.others.insert(key, line.clone()).is_none()
+        for problem in &status.problems {
+            if let Some(line) = of_cluster(problem, status, nodes)
+                && self.others.insert(problem.key, line.clone()).as_ref() != Some(&line)
             {
                 tracing::warn!("{line}");
             }
@@ -89,17 +89,38 @@ fn of_node(fault: Fault) -> Option<&'static str> {
         Fault::Slow(_) => "is slow",
         Fault::OtherCluster => "belongs to another cluster",
         Fault::SameAs(_) => "is listed twice",
-        Fault::Offline { .. } | Fault::Stopped | Fault::FailingBookings { .. } | Fault::LinkCut { .. } => return None,
+        Fault::Offline { .. }
+        | Fault::Stopped
+        | Fault::FailingBookings { .. }
+        | Fault::LinkCut { .. }
+        | Fault::UnlistedDown { .. } => return None,
     })
 }
 
-fn of_cluster(key: Key, nodes: &[Node]) -> Option<String> {
-    match key {
+fn of_cluster(problem: &Problem, status: &Status, nodes: &[Node]) -> Option<String> {
+    if let Fault::UnlistedDown { count } = problem.fault {
+        return Some(of_unlisted(count, status));
+    }
+
+    match problem.key {
         Key::Stopped => Some("Bookings have stopped.".into()),
         Key::FailingBookings => Some("Bookings are failing, although the nodes pass their checks.".into()),
         Key::Link(one, other) => {
             Some(format!("The link between the nodes {} and {} is cut.", nodes[one].label, nodes[other].label))
         }
         _ => None,
+    }
+}
+
+fn of_unlisted(count: usize, status: &Status) -> String {
+    let down = status.unlisted_members.iter().filter(|member| member.is_up == Some(false));
+    // An id comes from a node, and must not begin a line of its own.
+    let ids: Vec<String> = down.map(|member| format!("id {}", member.id.escape_debug())).collect();
+    let which = if ids.len() == count { format!(" ({})", ids.join(", ")) } else { String::new() };
+
+    if count == 1 {
+        format!("A member that this gateway does not list is down{which}.")
+    } else {
+        format!("{count} members that this gateway does not list are down{which}.")
     }
 }

@@ -18,7 +18,6 @@ use super::system::{self, Signal, Signals};
 use crate::check::CHECK_EVERY;
 use crate::observer::REVIEW_EVERY;
 use crate::server::Shared;
-use crate::siblings::Lineup;
 use crate::tls::Certificate;
 use crate::{locked, metrics};
 
@@ -110,9 +109,8 @@ impl Supervisor {
             for node in gateway.nodes.iter().filter(|node| !node.is_being_checked()) {
                 tokio::spawn(gateway.watch(node));
             }
-            let own = Lineup::of(&gateway.nodes);
-            for sibling in &responder.siblings {
-                tokio::spawn(sibling.clone().check(own.clone()));
+            for sibling in &gateway.siblings {
+                tokio::spawn(sibling.clone().check(gateway.nodes.clone()));
             }
             let problem = locked(&self.certificate).as_ref().and_then(Certificate::problem);
             if let Some(new) = problem.as_ref().filter(|_| problem != logged) {

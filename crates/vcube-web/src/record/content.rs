@@ -30,6 +30,8 @@ pub struct Content {
     pub storage: Storage,
     /// The machine of each listed node.
     listed: Vec<usize>,
+    /// The key of each listed node.
+    pub keys: Vec<String>,
     edition: u64,
 }
 
@@ -134,6 +136,7 @@ impl Content {
         Page {
             format: FORMAT,
             edition: self.edition,
+            keys: self.keys.clone(),
             storage: self.storage,
             last_booking: self.head.last_booking,
             open: open.map(|entry| Entry { ended: None, ..self.published(entry) }).collect(),

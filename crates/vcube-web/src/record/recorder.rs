@@ -163,6 +163,7 @@ fn kind_of(fault: Fault) -> Kind {
         Fault::Stopped => Kind::Stopped,
         Fault::FailingBookings { .. } => Kind::FailingBookings,
         Fault::Down(_) => Kind::Down,
+        Fault::UnlistedDown { .. } => Kind::UnlistedDown,
         Fault::Unreachable { .. } => Kind::Unreachable,
         Fault::CutOff => Kind::CutOff,
         Fault::FailingCalls => Kind::FailingCalls,

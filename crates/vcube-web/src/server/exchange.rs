@@ -11,7 +11,7 @@ use hyper::body::{Body as _, Frame, Incoming, SizeHint};
 use super::Shared;
 use super::visitor::Exchange;
 use crate::failure::Failure;
-use crate::{cors, maintenance, request};
+use crate::{cors, request};
 
 /// The body of a response. Its exchange lasts until it has been sent.
 pub struct ResponseBody {
@@ -24,7 +24,7 @@ pub async fn answer(shared: &Shared, exchange: Exchange, request: Request<Incomi
     let responder = shared.responder();
     let (head, body) = request.into_parts();
     let (version, origin) = (head.version, responder.allowed_origin(&head.headers));
-    let is_marked = responder.gateway.marks(head.uri.path());
+    let uri = head.uri.clone();
     // A browser reports a refused preflight like a dead node, and would never see the 503 that sends it to another gateway.
     let is_served = exchange.is_admitted || (origin.is_some() && cors::is_preflight(&head) && body.is_end_stream());
     let body = if is_served { request::read(&head, body).await } else { Err(Failure::Busy) };
@@ -33,9 +33,7 @@ pub async fn answer(shared: &Shared, exchange: Exchange, request: Request<Incomi
         Ok(body) => responder.respond(shared, exchange.address(), head, body).await,
         Err(failure) => failure.response(),
     };
-    if is_marked {
-        maintenance::mark(response.headers_mut());
-    }
+    responder.gateway.mark(&uri, response.headers_mut());
     responder.complete(response.headers_mut(), origin);
     if is_last && version < Version::HTTP_2 {
         response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));

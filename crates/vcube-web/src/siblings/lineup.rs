@@ -1,17 +1,15 @@
 //! The nodes of a gateway, in a form that it can publish and that another can compare with its own.
 //!
-//! A page knows a node only by its position, so all gateways have to list the same nodes in the same order. The ids that the
-//! nodes report decide, because two gateways may reach a node at different addresses. Where ids are missing, the addresses do.
+//! All gateways have to list the same nodes, and those without names in the same order, because their position is what people
+//! call them. The ids that the nodes report decide, because two gateways may reach a node at different addresses. Where ids are missing, the addresses do.
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
-use sha2::{Digest as _, Sha256};
 
+use crate::listing::{ADDRESS_DIGEST_BYTES, digest};
 use crate::node::{Health, Node};
 
-/// So short that many private addresses have the same digest.
-const ADDRESS_DIGEST_BYTES: usize = 2;
 const ID_DIGEST_BYTES: usize = 8;
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -25,6 +23,12 @@ pub struct Lineup {
     ranks: Vec<usize>,
     /// For each node, a digest of the ids of its cluster and of itself, as it has last reported them.
     ids: Vec<Option<String>>,
+    /// The key of each node. Earlier versions have none.
+    #[serde(default)]
+    pub keys: Vec<String>,
+    /// Whether every node has a name.
+    #[serde(default)]
+    are_named: bool,
 }
 
 /// How the nodes of two gateways compare.
@@ -41,7 +45,11 @@ pub enum Agreement {
 impl Lineup {
     pub fn of(nodes: &[Node]) -> Self {
         let addresses: Vec<String> = nodes.iter().map(|node| node.upstream.address.to_string()).collect();
-        Self::new(&addresses, &nodes.iter().map(Node::health).collect::<Vec<_>>())
+        Self {
+            keys: nodes.iter().map(|node| node.key.clone()).collect(),
+            are_named: nodes.iter().all(Node::is_named),
+            ..Self::new(&addresses, &nodes.iter().map(Node::health).collect::<Vec<_>>())
+        }
     }
 
     fn new(addresses: &[String], healths: &[Health]) -> Self {
@@ -56,9 +64,33 @@ impl Lineup {
             addresses: digest(sorted.iter().copied(), ADDRESS_DIGEST_BYTES),
             ranks: addresses.iter().map(|address| sorted.iter().filter(|other| **other < address).count()).collect(),
             ids: healths.iter().map(id).collect(),
+            keys: Vec::new(),
+            are_named: false,
         }
     }
 
+    /// Compares the nodes as pages of this version find them: by their names if both have the same, otherwise by position.
+    pub fn compare_machines(&self, other: &Self) -> Agreement {
+        self.compare(other.in_order_of(self).as_ref().unwrap_or(other))
+    }
+
+    /// Returns these nodes in the order of the `other` ones, if all have the same names.
+    fn in_order_of(&self, other: &Self) -> Option<Self> {
+        if !self.are_named || !other.are_named || self.ranks.len() != other.keys.len() {
+            return None;
+        }
+
+        let position = |key: &String| self.keys.iter().position(|own| own == key);
+        let positions: Vec<usize> = other.keys.iter().map(position).collect::<Option<_>>()?;
+        Some(Self {
+            ranks: positions.iter().map(|position| self.ranks.get(*position).copied()).collect::<Option<_>>()?,
+            ids: positions.iter().map(|position| self.ids.get(*position).cloned()).collect::<Option<_>>()?,
+            keys: other.keys.clone(),
+            ..self.clone()
+        })
+    }
+
+    /// Compares the nodes position by position.
     pub fn compare(&self, other: &Self) -> Agreement {
         let count = self.ranks.len();
         let (own_ids, other_ids) = (self.known_ids(), other.known_ids());
@@ -91,11 +123,6 @@ impl Lineup {
         let distinct: BTreeSet<_> = known.iter().map(|(_, id)| id).collect();
         if distinct.len() == known.len() { known } else { Vec::new() }
     }
-}
-
-fn digest<'a>(texts: impl Iterator<Item = &'a String>, bytes: usize) -> String {
-    let digest = texts.fold(Sha256::new(), |digest, text| digest.chain_update(text).chain_update("\n")).finalize();
-    digest.iter().take(bytes).map(|byte| format!("{byte:02x}")).collect()
 }
 
 #[cfg(test)]
@@ -141,6 +168,27 @@ mod tests {
         for (one, other, expected) in cases {
             assert_eq!(lineup(one).compare(&lineup(other)), expected, "{one} and {other}");
             assert_eq!(lineup(other).compare(&lineup(one)), expected, "{other} and {one}");
+        }
+    }
+
+    #[test]
+    fn nodes_with_the_same_names_need_no_common_order_but_each_name_has_to_mean_one_machine() {
+        let named = |names: &str, nodes: &str| Lineup {
+            keys: names.split(' ').map(str::to_owned).collect(),
+            are_named: true,
+            ..lineup(nodes)
+        };
+        let own = named("Paris Lyon", "a=1 b=2");
+        let cases = [
+            (named("Lyon Paris", "b=2 a=1"), Same),
+            (named("Lyon Paris", "b a"), Same),
+            (named("Lyon Paris", "own=2 a=1"), Same),
+            (named("Lyon Paris", "a=1 b=2"), OtherOrder),
+            (named("Lyon Nice", "b=2 c=3"), OtherNodes),
+            (lineup("b=2 a=1"), OtherOrder),
+        ];
+        for (index, (other, expected)) in cases.into_iter().enumerate() {
+            assert_eq!(own.compare_machines(&other), expected, "case {index}");
         }
     }
 

@@ -12,7 +12,9 @@ use super::REPORT_PATH;
 use super::lineup::{Agreement, Lineup};
 use crate::attempts::Latest;
 use crate::check::{self, Fault};
+use crate::configuration::NodeAddress;
 use crate::failure::BUSY;
+use crate::node::Node;
 use crate::upstream::Upstream;
 use crate::{clock, locked};
 
@@ -34,13 +36,18 @@ struct Known {
     out_since: Option<Timestamp>,
     booked_at: Option<Timestamp>,
     failed_in_a_row: u32,
+    /// Its keys, each with the address at which this gateway reaches that machine. They outlast its loss, as its pages do.
+    keys: Vec<(String, NodeAddress)>,
 }
 
 /// What the checks of a gateway have shown.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Finding {
     pub state: State,
+    /// How its list compares for pages of this version, which name a machine by its key.
     pub nodes: Agreement,
+    /// How it compares for those of earlier versions, which know only positions.
+    pub positions: Agreement,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
@@ -88,21 +95,31 @@ impl Sibling {
         locked(&self.known).failed_in_a_row
     }
 
+    /// Returns this gateway's address of the machine that the other one calls `key`, if both have the same nodes.
+    pub fn address_of(&self, key: &str) -> Option<NodeAddress> {
+        locked(&self.known).keys.iter().find(|(known, _)| known == key).map(|(_, address)| address.clone())
+    }
+
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, and logs what has changed.
-    pub async fn check(self, own: Lineup) {
+    pub async fn check(self, own: Vec<Node>) {
         let Ok(_checking) = self.checking.try_lock() else { return };
         let began = clock::now();
         let Some(answer) = check::ask(&self.upstream, REPORT_PATH, HeaderMap::new()).await else { return };
+
         let before = self.finding();
-        let bookings = answer.as_ref().ok().and_then(|answer| Latest::deserialize(&answer.body()["bookings"]).ok());
-        let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
+        let body = answer.as_ref().map_or(&Value::Null, Response::body);
+        let bookings = Latest::deserialize(&body["bookings"]).ok();
+        let keys = Vec::<String>::deserialize(&body["own"]["keys"]).unwrap_or_default();
+        let result = answer.and_then(|answer| Finding::read(&answer, &Lineup::of(&own), before));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
+
         locked(&self.known).record(result.ok(), bookings, began);
+        locked(&self.known).take_keys(keys, &own);
         self.log(before, self.finding(), &reason.unwrap_or_default());
     }
 
     fn log(&self, before: Finding, now: Finding, reason: &str) {
-        const ADVICE: &str = "Pages take one node for another: give all gateways the same --node options.";
+        const ADVICE: &str = "Give all gateways the same --node options.";
         let origin = &self.origin;
         match now.state {
             state if state == before.state => {}
@@ -126,7 +143,7 @@ impl Known {
     fn record(&mut self, finding: Option<Finding>, bookings: Option<Latest>, began: Timestamp) {
         let Some(finding) = finding else {
             if self.failing_since.is_some() || self.finding.state == State::Unknown {
-                self.finding = Finding { state: State::Lost, nodes: Agreement::Unknown };
+                self.finding = Finding { state: State::Lost, ..Finding::default() };
                 self.out_since.get_or_insert(self.failing_since.unwrap_or(began));
             }
             self.failing_since.get_or_insert(began);
@@ -138,7 +155,19 @@ impl Known {
             bookings.filter(|_| finding.nodes != Agreement::OtherNodes).unwrap_or_default();
         let booked_at = succeeded_ms_ago.map(|ms| began.saturating_sub(Duration::from_millis(ms)));
         let out_since = (finding.state != State::Up).then(|| self.out_since.unwrap_or(began));
-        *self = Self { finding, failing_since: None, out_since, booked_at, failed_in_a_row };
+        let keys = std::mem::take(&mut self.keys);
+        *self = Self { finding, failing_since: None, out_since, booked_at, failed_in_a_row, keys };
+    }
+
+    /// Takes the `keys` that the last check has brought, if it has shown that they are those of the `own` nodes.
+    fn take_keys(&mut self, keys: Vec<String>, own: &[Node]) {
+        match self.finding.positions {
+            Agreement::Same if !keys.is_empty() => {
+                self.keys = keys.into_iter().zip(own.iter().map(|node| node.upstream.address.clone())).collect();
+            }
+            Agreement::OtherOrder | Agreement::OtherNodes => self.keys.clear(),
+            Agreement::Same | Agreement::Unknown => {}
+        }
     }
 }
 
@@ -157,6 +186,6 @@ impl Finding {
             return Ok(Self { state: State::Up, ..Self::default() });
         };
         let state = if other.reaches_node == Some(false) { State::NoNode } else { State::Up };
-        Ok(Self { state, nodes: own.compare(&other) })
+        Ok(Self { state, nodes: own.compare_machines(&other), positions: own.compare(&other) })
     }
 }

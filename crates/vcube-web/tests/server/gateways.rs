@@ -6,7 +6,7 @@ use axum::Router;
 use rustix::process::Signal;
 
 use crate::running::{Running, free_address};
-use crate::world::{SCRIPT, dead, echo, listen, node, site};
+use crate::world::{SCRIPT, dead, echo, listen, node, site, without_listing};
 
 /// Starts a gateway with these `nodes`, and returns it with the origins of two others. It checks them, so they are local.
 async fn of_site(nodes: &str) -> (Running, String, String) {
@@ -19,7 +19,7 @@ async fn of_site(nodes: &str) -> (Running, String, String) {
 async fn the_page_learns_the_gateways_and_may_connect_to_nothing_else() {
     let (gateway, a, b) = of_site(&format!("--node Paris=http://{}", dead().await)).await;
     let expected = format!(r#"{{"gateways":["{a}","{b}"],"nodeNames":{{"/node/0":"Paris"}},"nodes":["/node/0"]}}"#);
-    assert_eq!(gateway.ask("GET /config.json", &[]).await.text, expected);
+    assert_eq!(without_listing(&gateway.ask("GET /config.json", &[]).await.text), expected);
     let policy = format!("frame-ancestors 'none'; connect-src 'self' {a} {b}");
     assert_eq!(gateway.ask("GET /login", &[]).await.header("content-security-policy"), policy);
 }

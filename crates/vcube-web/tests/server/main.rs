@@ -16,6 +16,8 @@ mod gateways;
 #[cfg(unix)]
 mod intermediary;
 #[cfg(unix)]
+mod keys;
+#[cfg(unix)]
 mod maintenance;
 #[cfg(unix)]
 mod manual;

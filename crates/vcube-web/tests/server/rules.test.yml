@@ -18,6 +18,20 @@ tests:
             exp_annotations: { summary: Node 0 (u0) is down. }
       - { eval_time: 50s, alertname: VCubeBookingsStopped }
 
+  - name: a dead member that no gateway lists is reported, and one that some gateway lists is not
+    interval: 5s
+    input_series:
+      - { series: 'vcube_unlisted_members_down{instance="a"}', values: 2x10 }
+      - { series: 'vcube_unlisted_members_down{instance="b"}', values: 0 0 0 0 0 2x5 }
+    alert_rule_test:
+      - { eval_time: 20s, alertname: VCubeUnlistedMemberDown }
+      - eval_time: 35s
+        alertname: VCubeUnlistedMemberDown
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: "Members of the cluster that no gateway lists are down: 2. The log of a gateway has their ids."
+
   - name: bookings have stopped when no node has a quorum, but not during an election
     interval: 5s
     input_series:

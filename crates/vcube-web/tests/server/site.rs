@@ -5,7 +5,7 @@ use std::fs;
 use axum::http::{HeaderMap, HeaderValue};
 use vcube_web::Files;
 
-use crate::world::{SCRIPT, World, dead, site};
+use crate::world::{SCRIPT, World, dead, site, without_listing};
 
 #[tokio::test]
 async fn every_path_of_the_application_shows_the_page_and_a_missing_file_does_not() {
@@ -73,7 +73,7 @@ async fn a_browser_receives_the_smallest_copy_that_it_understands_and_only_once(
 async fn the_page_is_told_paths_of_this_origin_as_its_nodes() {
     let world = World::start_with(&[dead().await, dead().await], r#"{"currency":"EUR"}"#, None).await;
     let text = world.ask("GET /config.json", &[]).await.text;
-    assert_eq!(text, r#"{"currency":"EUR","nodes":["/node/0","/node/1"]}"#);
+    assert_eq!(without_listing(&text), r#"{"currency":"EUR","nodes":["/node/0","/node/1"]}"#);
 }
 
 #[tokio::test]

@@ -132,6 +132,13 @@ pub async fn echo() -> SocketAddr {
     node(Router::new().fallback(describe)).await
 }
 
+/// Returns the text of `config.json` without the field that depends on the ports of the nodes.
+pub fn without_listing(config: &str) -> String {
+    let mut fields: serde_json::Map<_, _> = serde_json::from_str(config).unwrap();
+    fields.remove("listing").expect("the keys of the nodes");
+    serde_json::Value::Object(fields).to_string()
+}
+
 /// Returns the address of a node that was there and is gone.
 pub async fn dead() -> SocketAddr {
     listen().await.1

@@ -13,6 +13,7 @@ use leptos::prelude::*;
 use crate::api_service::ApiService;
 use crate::components::download::{self, FileKind};
 use crate::components::section::section;
+use crate::config::topology;
 use crate::hooks::{focus_in_place, keep_focus, use_now};
 use crate::i18n::common::common;
 use crate::i18n::incidents::{IncidentText, incidents};
@@ -121,7 +122,7 @@ fn export(
     let shared = expect_context::<IncidentStore>().shared;
     let save = move |_| {
         let text = all.with_untracked(|all| match kind {
-            FileKind::Json => list::to_json(all),
+            FileKind::Json => topology::describe_machines_in(list::to_json(all)),
             FileKind::Csv => table::csv(all, |ms| spreadsheet::time(ms as f64)),
         });
         if download::save(&text, kind, "vcube-incidents", api.wall_clock_ms(api.now())).is_err() {

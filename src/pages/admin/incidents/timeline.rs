@@ -168,7 +168,7 @@ fn lane(all: Memo<Vec<Listed>>, shared: SharedRecord, window: Memo<Range<u64>>, 
     let store = expect_context::<ClusterStore>();
     let node = url.clone();
     let name = scoped(move || match &node {
-        Some(url) if store.urls().iter().any(|known| **known == **url) => {
+        Some(url) if store.index_of(url).is_some() || topology::name_of(url).is_some() => {
             capitalised(&node_name_of(&store.urls(), url))
         }
         Some(url) => node_name_of(&store.urls(), url),

@@ -12,6 +12,7 @@ use crate::api_service::browser::{self, Reach};
 use crate::api_service::endpoints::cluster::{ClockReading, NodeAnswer, RaftPart};
 use crate::api_service::failover::Duration;
 use crate::api_service::{ApiError, ApiService};
+use crate::config::topology;
 use crate::hooks::open_streams;
 
 /// The minimum and maximum number of different addresses requested from a node. Other load only makes answers slower,
@@ -85,7 +86,7 @@ async fn measure_node(api: ApiService, index: usize, url: &str, signed: bool) ->
     let nothing = NodeMeasurement { streams: open_streams(url).await, ..NodeMeasurement::default() };
     let (first, is_zone_guessed) = match ask_with_zone(api, index, 0, false).await {
         Ok(first) => first,
-        Err(NoReading::Silence) if browser::reach(url, REACH_LIMIT).await == Reach::Answers => {
+        Err(NoReading::Silence) if browser::reach(&topology::address_of(url), REACH_LIMIT).await == Reach::Answers => {
             return NodeMeasurement { access: Access::Closed, ..nothing };
         }
         Err(_) => return nothing,

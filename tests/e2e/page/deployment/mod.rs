@@ -1,5 +1,6 @@
 //! Tests the settings in `config.json` that affect every call.
 
+pub mod changing_list;
 pub mod chunks;
 pub mod gateways;
 pub mod offline;

@@ -274,6 +274,70 @@ async fn a_new_build_is_offered_and_leaves_a_form_that_is_being_filled_in_alone(
     assert_eq!(browser.count("[data-testid=new-version]").await, 0);
 }
 
+/// Makes later pages get the host's `config.json` only after `answerNow()`, and record where requests with a token go.
+const SLOW_HOST: &str = "
+    window.sentTokensTo = [];
+    const answered = new Promise(resolve => window.answerNow = resolve), send = window.fetch;
+    window.fetch = async (request, options) => {
+        if (request.headers?.has('Authorization')) sentTokensTo.push(new URL(request.url).origin);
+        if (new URL(request.url ?? request, location).pathname === '/config.json') await answered;
+        return send(request, options);
+    }";
+
+#[tokio::test]
+async fn a_later_visit_checks_the_stored_nodes_at_once_and_sends_its_token_only_to_those_that_the_host_names() {
+    let (world, host) = start().await;
+    let browser = &world.browser;
+    sign_in(&world, &host, "user").await;
+    browser.goto("about:blank").await;
+    host.configure(&json!({ "nodes": [world.cluster.url(2)] }));
+    browser.before_every_page(SLOW_HOST).await;
+
+    open(&world, &host, "/trips").await;
+    browser.wait_for("the service", "return !!window.apiService").await;
+    world.wait_until_all_healthy().await;
+    assert_eq!(browser.evaluate("sentTokensTo").await, json!([]));
+
+    browser.run("answerNow()").await;
+    browser.wait_for("a call with the token", "return sentTokensTo.length > 0").await;
+    assert_eq!(browser.evaluate("[...new Set(sentTokensTo)]").await, json!([world.cluster.url(2)]));
+}
+
+#[tokio::test]
+async fn a_later_visit_starts_anew_if_more_than_the_nodes_has_changed_on_the_host() {
+    let (world, host) = start().await;
+    let browser = &world.browser;
+    browser.goto("about:blank").await;
+    host.configure(&json!({ "nodes": world.cluster.urls(), "contact": "Ask at the counter." }));
+    browser
+        .before_every_page(&format!("if (!sessionStorage.wasSlow) {{ sessionStorage.wasSlow = true; {SLOW_HOST} }}"))
+        .await;
+
+    open(&world, &host, "/login").await;
+    browser.wait_for_element("main[data-page=login]").await;
+    browser.run("answerNow()").await;
+    browser.wait_for("the new text", "return document.body?.textContent.includes('Ask at the counter.')").await;
+}
+
+/// Regression test: behind a balancer with two builds, four of ten offers led to the build that was running.
+#[tokio::test]
+async fn the_build_of_the_page_is_not_offered_as_a_new_one() {
+    let (world, host) = start().await;
+    let browser = &world.browser;
+    host.deploy(1);
+    look_for_a_newer_build(browser).await;
+    take_the_newer_build(browser, 1).await;
+    host.deploy(2);
+    look_for_a_newer_build(browser).await;
+    browser.wait_for_element("[data-testid=new-version]").await;
+
+    host.deploy(1);
+    let worker = File::options().write(true).open(host.folder.path().join(service_worker::SCRIPT)).expect("the worker");
+    worker.set_modified(SystemTime::now() + Duration::from_secs(60)).expect("the time of modification is set");
+    look_for_a_newer_build(browser).await;
+    browser.wait_for("no offer", "return !document.querySelector('[data-testid=new-version]')").await;
+}
+
 #[tokio::test]
 async fn the_offer_of_a_new_build_leaves_the_bar_at_the_bottom_of_a_phone_free() {
     let (world, host) = start().await;

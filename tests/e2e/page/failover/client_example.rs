@@ -52,6 +52,25 @@ async fn the_example_for_etcd_goes_on_reading_writing_and_watching_when_the_lead
 
 #[tokio::test]
 #[ignore = "needs etcd"]
+async fn the_example_for_etcd_goes_on_reading_while_all_members_are_replaced() {
+    let (site, _folder) = serve(&build_example("etcd"), Some("etcd")).await;
+    let (mut store, browser) = tokio::join!(Store::start(Product::Etcd), Browser::start(Look::default()));
+    browser.goto(&format!("{}/#{}", site.url(), [0, 1, 2].map(|member| store.url(member)).join(","))).await;
+    browser.wait_for_text("#reads", "answered").await;
+
+    for member in 0..3 {
+        let former = store.url(member);
+        store.replace(member).await;
+        browser.wait_for_text("#nodes", &format!("{} is healthy", store.url(member))).await;
+        browser.wait_for("the former member leaves", &format!("return !nodes.textContent.includes('{former} ')")).await;
+    }
+
+    browser.wait_for_text("#reads", "answered, 0 failed").await;
+    println!("{}", browser.evaluate("['reads', 'writes', 'watch'].map(id => window[id].textContent)").await);
+}
+
+#[tokio::test]
+#[ignore = "needs etcd"]
 async fn etcd_stores_what_was_sent_in_a_form_or_in_a_query() {
     let (site, _folder) = serve(&build_example("scriptable"), None).await;
     let (store, browser) = tokio::join!(Store::start(Product::Etcd), Browser::start(Look::default()));

@@ -1,6 +1,7 @@
 //! Clusters that are not ours: three members of etcd or of Consul on the loopback interface.
 
 use std::fs;
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -43,7 +44,7 @@ pub struct Store {
     peer_ports: [u16; 3],
     members: Vec<Child>,
     http: reqwest::Client,
-    _folder: tempfile::TempDir,
+    folder: tempfile::TempDir,
 }
 
 impl Drop for Store {
@@ -61,13 +62,7 @@ impl Store {
         let start = |member: usize| {
             let (mut command, data) = (Command::new(product.program()), folder.path().join(member.to_string()));
             if product == Product::Etcd {
-                let peers = (0..3).map(|peer| format!("m{peer}={}", url_of(peer_ports[peer]))).collect::<Vec<_>>();
-                let (own, peer) = (url_of(ports[member]), url_of(peer_ports[member]));
-                command.args(["--name", &format!("m{member}"), "--enable-v2", "--initial-cluster", &peers.join(",")]);
-                command.args(["--listen-client-urls", &own, "--advertise-client-urls", &own]);
-                command
-                    .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer, "--data-dir"])
-                    .arg(data);
+                command = etcd(member, ports[member], peer_ports, &data);
             } else {
                 let configuration = json!({
                     "server": true, "bootstrap_expect": 3, "node_name": format!("m{member}"), "data_dir": data,
@@ -88,7 +83,7 @@ impl Store {
             command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it is installed")
         };
         let members = (0..3).map(start).collect();
-        let store = Self { product, ports, peer_ports, members, http: reqwest::Client::new(), _folder: folder };
+        let store = Self { product, ports, peer_ports, members, http: reqwest::Client::new(), folder };
         for member in 0..3 {
             store.wait_until_writable(member).await;
         }
@@ -122,6 +117,39 @@ impl Store {
         self.members[member].kill().expect("the member runs");
     }
 
+    /// Replaces a member of etcd by one with an empty disk at new addresses, as the manual of etcd says.
+    pub async fn replace(&mut self, member: usize) {
+        let via = (member + 1) % 3;
+        let list = self.ask_until_done(via, "list", json!({})).await;
+        let mut members = list["members"].as_array().into_iter().flatten();
+        let id = members.find(|known| known["name"] == format!("m{member}")).expect("the member")["ID"].clone();
+        self.kill(member);
+        self.members[member].wait().expect("the member ends");
+        self.ask_until_done(via, "remove", json!({ "ID": id })).await;
+
+        self.ports[member] = free_port().expect("a free port");
+        self.peer_ports[member] = free_port().expect("a free port");
+        self.ask_until_done(via, "add", json!({ "peerURLs": [url_of(self.peer_ports[member])] })).await;
+        let data = self.folder.path().join(format!("{member}-{}", self.ports[member]));
+        let mut command = etcd(member, self.ports[member], self.peer_ports, &data);
+        command.args(["--initial-cluster-state", "existing"]).stdout(Stdio::null()).stderr(Stdio::null());
+        self.members[member] = command.spawn().expect("it is installed");
+        self.wait_until_writable(member).await;
+    }
+
+    /// Repeats a request about the members until etcd accepts it, which it does only while the others have been stable.
+    async fn ask_until_done(&self, member: usize, action: &str, body: Value) -> Value {
+        let began = Instant::now();
+        loop {
+            let request = self.http.post(format!("{}/v3/cluster/member/{action}", self.url(member))).json(&body);
+            match request.timeout(Duration::from_secs(8)).send().await.and_then(reqwest::Response::error_for_status) {
+                Ok(response) => return response.json().await.expect("JSON"),
+                Err(error) => assert!(began.elapsed() < ELECTED_WITHIN, "{action}: {error}"),
+            }
+            tokio::time::sleep(Duration::from_millis(200)).await;
+        }
+    }
+
     pub fn freeze(&self, member: usize) {
         let sent = Command::new("sh").args(["-c", &format!("kill -STOP {}", self.members[member].id())]).status();
         assert!(sent.expect("a shell").success());
@@ -152,6 +180,18 @@ impl Store {
             Err(_) => Value::Null,
         }
     }
+}
+
+fn etcd(member: usize, port: u16, peer_ports: [u16; 3], data: &Path) -> Command {
+    let peers: Vec<String> = (0..3).map(|peer| format!("m{peer}={}", url_of(peer_ports[peer]))).collect();
+    let own = url_of(port);
+    let peer = url_of(peer_ports[member]);
+
+    let mut command = Command::new(Product::Etcd.program());
+    command.args(["--name", &format!("m{member}"), "--enable-v2", "--initial-cluster", &peers.join(",")]);
+    command.args(["--listen-client-urls", &own, "--advertise-client-urls", &own]);
+    command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer, "--data-dir"]).arg(data);
+    command
 }
 
 fn url_of(port: u16) -> String {

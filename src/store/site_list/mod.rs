@@ -1,0 +1,90 @@
+//! Gives the client the list of nodes, and keeps it equal to that of the site while the page is open. This is the only writer
+//! of [`topology`]. `early_start` decides with which file the page begins, and `follower` reads it again.
+
+mod early_start;
+mod follower;
+
+use failover::NodeUrl;
+
+use crate::api_service::{ApiService, browser};
+use crate::browser::storage::{Json, Key, keys};
+use crate::config::directory::Directory;
+use crate::config::load::SiteFile;
+use crate::config::roster::Roster;
+use crate::config::{Config, topology};
+use crate::store::membership::remember_cluster;
+use crate::store::settings::Loaded;
+pub use early_start::{HostAnswer, first_file};
+pub(crate) use follower::{SiteList, Trouble};
+
+const MACHINES: Key<Roster> = keys::MACHINES.typed();
+
+impl Json for Roster {}
+
+/// Creates the service of a page with this file and the settings of this browser. Its health checks have not started, unless a
+/// machine has moved since this browser first met it.
+pub fn connect(file: SiteFile) -> (Loaded, ApiService) {
+    change(|directory| directory.adopt(&file.config.nodes, file.topology));
+    let loaded = Loaded::over(file.config);
+
+    let setup = change(|directory| directory.setup(&loaded.config.nodes));
+    let nodes = setup.nodes.iter().map(|node| node.url.clone()).collect();
+    let api = browser::connect(|seed| Config { nodes, ..loaded.config.clone() }.options(seed));
+
+    setup.apply_routes(&api.client());
+    if setup.nodes.iter().any(|node| node.url != node.address) {
+        api.set_list(&setup.nodes);
+    }
+    (loaded, api)
+}
+
+/// Takes the list of the site for a program that has created its service without [`connect`].
+pub(crate) fn adopt_unless_connected(nodes: &[NodeUrl]) {
+    if topology::with(|directory| directory.site().is_empty()) {
+        topology::change(|directory| directory.adopt(nodes, directory.topology().clone()));
+    }
+}
+
+/// Has the client use the nodes at these addresses.
+pub(super) fn use_nodes(api: ApiService, addresses: &[NodeUrl]) {
+    let setup = change(|directory| directory.setup(addresses));
+    setup.apply_routes(&api.client());
+    api.set_list(&setup.nodes);
+
+    apply_maintenance(api);
+    remember_cluster(api);
+}
+
+/// Returns the ids under which the nodes at these addresses are stored.
+pub(super) fn ids_of(addresses: &[NodeUrl]) -> Vec<NodeUrl> {
+    let machines = change(|directory| directory.machines_at(addresses));
+    machines.into_iter().map(|machine| NodeUrl::from_normalized(machine.id)).collect()
+}
+
+/// Learns the ids that other tabs have given.
+pub(super) fn catch_up() {
+    change(|_| ());
+}
+
+/// Tells the client which nodes the file takes out of service.
+fn apply_maintenance(api: ApiService) {
+    let ids = topology::in_maintenance();
+    api.client().maintenance_configured(&ids.iter().map(|id| &**id).collect::<Vec<_>>());
+}
+
+/// Changes the directory. Its roster is shared with the other tabs, so that a machine has the same id in all of them.
+fn change<T>(change: impl FnOnce(&mut Directory) -> T) -> T {
+    topology::change(|directory| {
+        let stored = MACHINES.read();
+        if let Some(stored) = &stored {
+            directory.remember(stored.clone());
+        }
+
+        let result = change(directory);
+        let roster = directory.roster();
+        if stored.map_or_else(|| roster.is_worth_storing(), |stored| stored != *roster) {
+            MACHINES.write(roster);
+        }
+        result
+    })
+}
