@@ -62,7 +62,7 @@ async fn relay(mut browser: TcpStream, gateway: SocketAddr, cost: Arc<Mutex<Cost
             let text = String::from_utf8_lossy(&buffer[..length]);
             if let [_, path, "HTTP/1.1"] = text.lines().next().unwrap_or_default().split(' ').collect::<Vec<_>>()[..] {
                 is_call.store(path.starts_with("/node/"), Ordering::Relaxed);
-                let call = is_call.load(Ordering::Relaxed).then(|| path.to_owned());
+                let call = is_call.load(Ordering::Relaxed).then(|| without_key(path).to_owned());
                 cost.lock().expect("no relay panics").paths.extend(call);
             }
             to_gateway.write_all(&buffer[..length]).await?;
@@ -80,4 +80,9 @@ async fn relay(mut browser: TcpStream, gateway: SocketAddr, cost: Arc<Mutex<Cost
         Ok(())
     };
     tokio::select! { ended = requests => ended, ended = responses => ended }
+}
+
+/// Returns a path as its node receives it.
+fn without_key(path: &str) -> &str {
+    path.split("node-key=").next().unwrap_or(path).trim_end_matches(['?', '&'])
 }
