@@ -98,7 +98,7 @@ impl Content {
             _ if attempts == Attempts::default() => {}
             _ => self.minutes.push_back((minute, attempts)),
         }
-        self.forget_before(now_ms.saturating_sub(KEPT_MS));
+        self.forget_before(self.oldest_kept(now_ms));
     }
 
     pub fn was_just_open(&self, kind: Kind, now_ms: u64) -> bool {
@@ -107,6 +107,25 @@ impl Content {
 
     pub fn confirm_saved(&mut self, below: u64) {
         self.saved = self.saved.max(below);
+    }
+
+    /// Returns the time after which the gateway has run for [`KEPT_MS`]. The clock alone makes nothing old, because it may be
+    /// wrong. A step of the clock ends a run, so the length of each run is time that has really passed.
+    fn oldest_kept(&self, now_ms: u64) -> u64 {
+        let newest_first = self.head.open.iter().chain(self.ended.iter().rev());
+        let mut missing_ms = KEPT_MS;
+        let mut oldest_ms = now_ms;
+        for run in newest_first.filter(|entry| entry.kind == Kind::Watched) {
+            let ended = run.ended.unwrap_or(now_ms);
+            let lasted_ms = ended.saturating_sub(run.began);
+            if lasted_ms >= missing_ms {
+                return oldest_ms.min(ended - missing_ms);
+            }
+
+            missing_ms -= lasted_ms;
+            oldest_ms = oldest_ms.min(run.began);
+        }
+        0
     }
 
     fn forget_before(&mut self, oldest_ms: u64) {
@@ -192,6 +211,25 @@ mod tests {
         content.begin_run(list("Lyon=c d Paris=e"), 10);
         let nodes: Vec<_> = content.page(u64::MAX, 9).ended.into_iter().map(|entry| entry.nodes).collect();
         assert_eq!(nodes, [vec![], vec![2], vec![0]]);
+    }
+
+    /// Regression test: a clock that was a year ahead for three seconds deleted the whole record.
+    #[test]
+    fn only_the_time_in_which_the_gateway_has_run_makes_an_entry_old() {
+        const DAY_MS: u64 = 24 * 60 * MINUTE_MS;
+        let mut content = Content::default();
+        let mut run = |from_day: u64, lasts_ms: u64, ended: Vec<Entry>| {
+            let began = content.begin_run(list("a"), from_day * DAY_MS);
+            let open = vec![Entry { kind: Kind::Watched, began, ..Entry::default() }];
+            content.update(open, ended, Attempts { failed: 1, ..Attempts::default() }, began + lasts_ms);
+            (content.ended.iter().any(|entry| entry.kind == Kind::Down), content.minutes[0].0 == 101 * DAY_MS)
+        };
+
+        assert_eq!(run(100, DAY_MS, vec![down(0, 100 * DAY_MS + 5)]), (true, true));
+        assert_eq!(run(466, 3_000, Vec::new()), (true, true), "a year ahead");
+        assert_eq!(run(0, 3_000, Vec::new()), (true, true), "in 1970");
+        assert_eq!(run(102, 88 * DAY_MS, Vec::new()), (true, true));
+        assert_eq!(run(190, 4 * DAY_MS, Vec::new()), (false, false));
     }
 
     #[test]
