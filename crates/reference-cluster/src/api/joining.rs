@@ -32,6 +32,13 @@ pub(super) async fn members_only(State(app): State<App>, request: Request, next:
 
     let message = format!("This node is not a member of the cluster yet. It waits for {waiting}.");
     let health = (request.uri().path() == "/api/health").then(|| Health { status: "JOINING".into(), ..app.health() });
-    let headers = [(RETRY_AFTER, "1"), (CACHE_CONTROL, "no-store")];
-    (StatusCode::SERVICE_UNAVAILABLE, headers, Json(Refusal { error: "starting", message, health })).into_response()
+    // In a health check, `Retry-After` would mean that the node is well and merely busy.
+    let retry_after = health.is_none().then_some([(RETRY_AFTER, "1")]);
+    (
+        StatusCode::SERVICE_UNAVAILABLE,
+        retry_after,
+        [(CACHE_CONTROL, "no-store")],
+        Json(Refusal { error: "starting", message, health }),
+    )
+        .into_response()
 }
