@@ -32,7 +32,6 @@ pub(crate) struct Entry {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 pub(crate) struct Machine {
     pub id: String,
-    #[serde(flatten)]
     pub entry: Entry,
     /// Whether it was in the latest list.
     pub is_listed: bool,

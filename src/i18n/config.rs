@@ -37,7 +37,7 @@ texts! {
         site_list_changed =
             "Les nœuds de ce site ont changé. Ce navigateur garde la liste choisie dans ses réglages.",
             "The nodes of this site have changed. This browser keeps the list that was chosen in its settings.";
-        new_node_blocked =
+        new_server_blocked =
             "Ce site a un nouveau serveur, que cette page ne pourra joindre qu’une fois rechargée.",
             "This site has a new server, which this page can reach only after a reload.";
 

@@ -8,6 +8,7 @@ texts! {
     pub fn node() -> NodeText {
         back = "Tous les nœuds", "All nodes";
         /// Values: the requested index, and the number of nodes.
+        not_listed = "Ce nœud n’est plus dans la liste.", "This node is no longer in the list.";
         no_such_node: fn(&str, usize) -> String =
             |asked, count| match count {
                 0 => "La liste des nœuds est vide. Ajoutez un nœud dans les réglages.".to_owned(),

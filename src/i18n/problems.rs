@@ -36,7 +36,7 @@ texts! {
             "Ils comptent pour la majorité. Leur état est celui que rapportent les autres nœuds.",
             "They count towards the majority. Their condition is what the other nodes report.";
         /// Value: the id that the nodes use for it.
-        member: Template<1> = t("Membre {0}"), t("Member {0}");
+        member: Template<1> = t("Membre d’identifiant {0}"), t("Member with id {0}");
         unlisted_is_up = "répond", "answers";
         unlisted_is_down = "en panne", "down";
         row_in_doubt = "absent de la liste d’une passerelle", "a gateway does not list it";

@@ -100,9 +100,12 @@ impl Listed {
         self.failed_attempts.is_some()
     }
 
-    fn is_same_as(&self, own: &Self) -> bool {
+    /// `urls` are the nodes of the gateways. Their entries do not name one that has left the list.
+    fn is_same_as(&self, own: &Self, urls: &[String]) -> bool {
         let (one, other) = (self.span(), own.span());
-        let has_its_nodes = || own.incident.nodes.iter().all(|node| self.incident.nodes.contains(node));
+        let is_former = |node: &String| self.incident.nodes.is_empty() && !urls.contains(node);
+        let has_its_nodes =
+            || own.incident.nodes.iter().all(|node| self.incident.nodes.contains(node) || is_former(node));
         self.topic == own.topic
             && one.start.saturating_sub(TOLERANCE_MS) <= other.end
             && other.start.saturating_sub(TOLERANCE_MS) <= one.end
@@ -112,6 +115,9 @@ impl Listed {
 
     /// Adds what only this browser knows.
     fn absorb(&mut self, own: Self) {
+        if self.incident.nodes.is_empty() && self.topic != Topic::Stopped {
+            self.incident.nodes = own.incident.nodes;
+        }
         if self.incident.note.is_empty() {
             self.incident.note = own.incident.note;
             self.stored_as = own.stored_as;
@@ -190,7 +196,7 @@ fn with_history(own: Vec<Listed>, history: &History, urls: &[String]) -> Vec<Lis
     for mut own in own {
         own.shift(history.ahead_ms);
         let began_ms = own.incident.began_ms;
-        let same = all.iter_mut().filter(|one| one.is_shared() && one.is_same_as(&own));
+        let same = all.iter_mut().filter(|one| one.is_shared() && one.is_same_as(&own, urls));
         if let Some(shared) = same.min_by_key(|one| one.incident.began_ms.abs_diff(began_ms)) {
             if Some(shared.incident.began_ms) == record_began {
                 shared.incident.began_ms = shared.incident.began_ms.min(began_ms);

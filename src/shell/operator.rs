@@ -20,6 +20,7 @@ use crate::situation::sentence::{brief, tally, title};
 use crate::situation::store::{OperatorWords, SituationStore};
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
+use crate::store::site_copy::reload_page;
 use crate::store::site_list::{SiteList, Trouble};
 
 /// Runs the monitor and what follows from it: incidents, alerts, the title, and announcements for screen readers.
@@ -100,6 +101,13 @@ fn tell_trouble_with_file(list: SiteList, notices: NoticeStore) {
             }
             Trouble::Unavailable(why) => format!("{} {}", unavailable_text(why), config_text().list_not_followed),
         });
-        notices.error(words);
+        notices.error(words.clone());
+        on_cleanup(move || notices.withdraw(&words));
+    });
+
+    Effect::new(move |_| {
+        if list.has_blocked_gateway() {
+            untrack(|| notices.error_with_action(config_text().new_server_blocked, config_text().reload, reload_page));
+        }
     });
 }

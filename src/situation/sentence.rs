@@ -153,10 +153,11 @@ pub fn margin(status: &Status) -> Option<String> {
 
     let missing = status.missing();
     let are_all_gone = missing.iter().all(|node| status.nodes[*node].contact == Contact::Lost);
-    let are_all_down = are_all_gone && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_)));
+    let are_all_down = are_all_gone
+        && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     Some(match (status.may_fail()?, missing.is_empty()) {
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
-        (0, false) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
+        (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
         (0, _) => with_needed(evidence().next_may_stop, status),
         (1, true) => text.one_may_fail.to_owned(),
         (spare, true) => text.may_fail.of(spare).number(spare as u64),
@@ -269,7 +270,7 @@ fn way_to_resume(status: &Status) -> String {
         (0, _) => format!("{} {}", start(), evidence().no_majority),
         // Somebody may be working on the machines that are out of service.
         (missing, _) if (missing..lost).contains(&down.len()) => start(),
-        (_, 1) => text.restart_it.to_owned(),
+        (_, 1) if status.problem(Key::UnlistedDown).is_none() => text.restart_it.to_owned(),
         // Starting just one may not do, because the links of a silent node cannot be seen.
         _ => problems().start_all.to_owned(),
     }

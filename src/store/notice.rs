@@ -216,6 +216,15 @@ impl NoticeStore {
         }
     }
 
+    /// Removes the notices with this text, because what they say is no longer so.
+    pub(crate) fn withdraw(self, text: &str) {
+        let ids =
+            |shown: &Vec<Notice>| shown.iter().filter(|notice| notice.text == text).map(|notice| notice.id).collect();
+        for id in self.shown.try_with_untracked(ids).unwrap_or_else(Vec::new) {
+            self.remove(id);
+        }
+    }
+
     /// Runs the action of a notice once, and removes the notice.
     pub fn act(self, id: u64) {
         if let Some(action) = self.remove(id) {

@@ -22,8 +22,7 @@ pub const fn holds(key: Key) -> Holds {
     let (begin, end, all_clear) = match key {
         Key::Offline | Key::FailingBookings => (0, 0, 0),
         Key::Stopped => (3, 2, 0),
-        Key::Absent(_) | Key::Unstable(_) | Key::Misconfigured(_) => (0, 0, 3),
-        Key::UnlistedDown => (3, 0, 3),
+        Key::Absent(_) | Key::UnlistedDown | Key::Unstable(_) | Key::Misconfigured(_) => (0, 0, 3),
         Key::Lagging(_) => (0, 3, 10),
         Key::FailingCalls(_) => (2, 3, 10),
         Key::Slow(_) => (5, 5, 10),

@@ -52,20 +52,28 @@ impl Watch {
             // A record names nodes by their positions in the list of the site, so each list has a history of its own.
             let sources = Memo::new(|_| (topology::behind_gateway(), topology::gateway_keys(), topology::gateways()));
             Effect::new(move |_| {
-                sources.track();
+                // A memo that is tracked without being read never runs.
+                sources.with(|_| ());
                 untrack(|| record.follow(self.api, self.situation, interval));
             });
         }
 
         // What is created in an effect ends when it runs again, so each list of nodes has a monitor of its own.
-        Effect::new(move |_| {
+        Effect::new(move |before: Option<()>| {
             let nodes = self.store.nodes().with(Vec::len);
             let state = State {
                 monitor: Monitor::new(nodes, self.api.now()),
                 last_round: None,
                 requests: vec![Request::Idle; nodes],
             };
-            Driver { watch: self, state: StoredValue::new(state), attention, watches_while_hidden, record }.start();
+            let driver =
+                Driver { watch: self, state: StoredValue::new(state), attention, watches_while_hidden, record };
+            driver.start();
+
+            // The new monitor has to learn what the last one knew, also while the refresh is off.
+            if before.is_some() && attention.get_untracked() == Attention::Off {
+                untrack(|| driver.ask_all());
+            }
         });
         on_cleanup(move || {
             self.situation.status.try_set(Status::default());

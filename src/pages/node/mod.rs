@@ -13,15 +13,16 @@ mod why;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use leptos_router::NavigateOptions;
 use leptos_router::components::A;
-use leptos_router::hooks::use_params_map;
+use leptos_router::hooks::{use_navigate, use_params_map};
 
 use crate::config::topology;
 use crate::hooks::use_query_value;
 use crate::i18n::node::node;
 use crate::i18n::status::status;
 use crate::i18n::template::capitalised;
-use crate::routes::{AppRoute, NODE_KEY};
+use crate::routes::{AppRoute, NODE_KEY, node_page};
 use crate::shell::page::Page;
 use crate::store::cluster::ClusterStore;
 use crate::store::settings::SettingsStore;
@@ -51,17 +52,27 @@ fn NodeAt(
     let refresh_ms = expect_context::<SettingsStore>().now().monitor_refresh_ms;
 
     // Once the machine is found, the page stays with it when the list changes.
+    let has_key = key.is_some();
     let asked = key.clone().unwrap_or_else(|| position.clone());
-    let id = Memo::new(move |found: Option<&Option<Arc<str>>>| {
-        found.cloned().flatten().or_else(|| match &key {
-            Some(key) => store.urls().into_iter().find(|url| topology::key_of(url) == *key),
-            None => store.urls().get(position.parse::<usize>().ok()?).cloned(),
-        })
+    let addressed = Memo::new(move |_| match &key {
+        Some(key) => store.urls().into_iter().find(|url| topology::key_of(url) == *key),
+        None => store.urls().get(position.parse::<usize>().ok()?).cloned(),
     });
+    let id = Memo::new(move |found: Option<&Option<Arc<str>>>| found.cloned().flatten().or_else(|| addressed.get()));
     let handle = Memo::new(move |_| {
         let handle = store.node(store.index_of(&id.get()?)?)?;
         // What is displayed about an address is rendered anew when the machine moves.
         Some((topology::address_of(&handle.url), handle))
+    });
+
+    let navigate = use_navigate();
+    Effect::new(move |_| {
+        let Some((index, id)) = id.get().and_then(|id| Some((store.index_of(&id)?, id))) else { return };
+        // A reload has to lead to the same machine.
+        if addressed.get().as_ref() != Some(&id) {
+            let options = NavigateOptions { replace: true, scroll: false, ..NavigateOptions::default() };
+            navigate(&node_page(index, &id), options);
+        }
     });
 
     let title_of = asked.clone();
@@ -74,6 +85,9 @@ fn NodeAt(
         None => {
             let asked = asked.clone();
             let words = Signal::derive(move || {
+                if has_key || id.read().is_some() {
+                    return node().not_listed.to_owned();
+                }
                 let count = store.nodes().with(Vec::len);
                 (node().no_such_node)(&asked, count)
             });

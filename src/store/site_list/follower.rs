@@ -50,6 +50,7 @@ pub(crate) struct SiteList {
     notices: NoticeStore,
     state: StoredValue<State>,
     trouble: RwSignal<Option<Trouble>>,
+    has_blocked_gateway: RwSignal<bool>,
     /// The id of each machine that a gateway does not list, and when it last said so.
     in_doubt: RwSignal<BTreeMap<Arc<str>, Timestamp>>,
 }
@@ -83,6 +84,7 @@ impl SiteList {
             notices: expect_context(),
             state: StoredValue::new(state),
             trouble: RwSignal::default(),
+            has_blocked_gateway: RwSignal::default(),
             in_doubt: RwSignal::default(),
         };
 
@@ -116,6 +118,11 @@ impl SiteList {
 
     pub fn trouble(self) -> Option<Trouble> {
         self.trouble.get()
+    }
+
+    /// Returns whether the site has a gateway that this page may use only after a reload.
+    pub fn has_blocked_gateway(self) -> bool {
+        self.has_blocked_gateway.get()
     }
 
     /// Returns whether the gateways disagree about the machine with this id, and tracks that.
@@ -281,9 +288,10 @@ impl SiteList {
             }
 
             if is_node {
-                self.notices.error_with_action(config_text().new_node_blocked, config_text().reload, reload_page);
+                self.notices.error_with_action(config_text().new_server_blocked, config_text().reload, reload_page);
             } else {
                 super::use_nodes(self.api, &self.settings.now().nodes);
+                self.has_blocked_gateway.set(true);
             }
         });
         on_cleanup(move || listener.remove());

@@ -1,6 +1,7 @@
 //! Sends a request through the gateways.
 
 use std::pin::pin;
+use std::rc::Rc;
 
 use futures_util::future::{Either, LocalBoxFuture, select};
 use serde_json::Value;
@@ -12,6 +13,9 @@ use crate::http::{Incoming, Request, Resend, Response, Transport, TransportError
 
 /// The header with the edition of a gateway's list of nodes.
 const EDITION_HEADER: &str = "X-Node-List";
+
+/// How often a request is sent again to one address at which a gateway does not list its node.
+const MOST_REPEATS: u32 = 4;
 
 /// What a gateway may answer in place of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,7 +56,7 @@ impl Gateways {
     pub async fn route(
         &self,
         request: Request,
-        transport: &dyn Transport,
+        transport: Rc<dyn Transport>,
     ) -> (Result<Incoming, TransportError>, Option<usize>) {
         let Some(destination) = self.destination_of(&request) else { return (Err(TransportError::Network), None) };
         if !self.carry(&destination) {
@@ -70,7 +74,7 @@ impl Gateways {
             if !may_move && !self.responds(gateway).await && !untried.is_empty() {
                 continue;
             }
-            let sending = pin!(self.send_through(gateway, &request, &destination, transport));
+            let sending = pin!(self.send_through(gateway, &request, &destination, &*transport));
             let should_move =
                 |list: &GatewayList| may_move && list.state(gateway) != State::Up && list.first_up(&untried).is_some();
             let ended = match select(sending, pin!(self.until(should_move))).await {
@@ -105,24 +109,33 @@ impl Gateways {
         (result, last)
     }
 
-    /// Sends the request to the address of its node, now and not when the future is first polled.
+    /// Sends the request to the address of its node, now and not when the future is first polled. Behind a load balancer, that
+    /// is several gateways, so a request that one does not pass on is sent again.
     fn send_directly(
         &self,
         request: Request,
         destination: Destination,
-        transport: &dyn Transport,
+        transport: Rc<dyn Transport>,
     ) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
         let gateways = self.clone();
-        let max_body_bytes = request.max_body_bytes;
-        let sending = transport.send(Request { url: destination.url.clone(), ..request });
+        let request = Request { url: destination.url.clone(), ..request };
+        let mut sending = transport.send(request.clone());
 
         Box::pin(async move {
-            let mut incoming = sending.await?;
-            if incoming.head.status == 503 && incoming.head.header(EDITION_HEADER).is_some() {
-                incoming = incoming.read(max_body_bytes, None).await?.into();
+            let mut repeats = 0;
+            loop {
+                let mut incoming = sending.await?;
+                if incoming.head.status == 503 && incoming.head.header(EDITION_HEADER).is_some() {
+                    incoming = incoming.read(request.max_body_bytes, None).await?.into();
+                }
+                gateways.report_sighting(&incoming.head, &destination);
+
+                if OwnAnswer::of(&incoming.head) != Some(OwnAnswer::NotListed) || repeats == MOST_REPEATS {
+                    return Ok(incoming);
+                }
+                repeats += 1;
+                sending = transport.send(request.clone());
             }
-            gateways.report_sighting(&incoming.head, &destination);
-            Ok(incoming)
         })
     }
 
@@ -162,10 +175,10 @@ impl Gateways {
 impl Transport for Gateways {
     fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
         if let Some(destination) = self.destination_of(&request).filter(|destination| !self.carry(destination)) {
-            return self.send_directly(request, destination, &*self.0.transport);
+            return self.send_directly(request, destination, Rc::clone(&self.0.transport));
         }
 
         let gateways = self.clone();
-        Box::pin(async move { gateways.route(request, &*gateways.0.transport).await.0 })
+        Box::pin(async move { gateways.route(request, Rc::clone(&gateways.0.transport)).await.0 })
     }
 }

@@ -1,6 +1,6 @@
 //! Nodes that come, go and move while the client is in use.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use failover_client::failover::{ListEntry, NodeState, NodeUrl};
@@ -105,6 +105,24 @@ fn a_gateway_that_does_not_list_the_node_passes_even_a_write_without_a_key_on_to
     assert_eq!(stage.run(submit(api.post("/x").once())), Ok(()));
     let writes: Vec<_> = stage.requests().into_iter().filter(|request| request.method() == "POST").collect();
     assert_eq!(writes.last().map(Request::url), Some("http://b.test/node/0/x?node-key=Nice"));
+}
+
+/// Regression test: behind a balancer, a healthy node was called down and unstable.
+#[test]
+fn a_node_that_only_every_third_gateway_behind_one_address_lists_stays_healthy() {
+    let mut stage = Stage::new(0);
+    let turn = Cell::new(0);
+    let balancer = move |_: &Request| match turn.replace(turn.get() + 1) % 3 {
+        2 => json_with(200, HEALTH, "X-Node-List", "new"),
+        _ => json_with(503, r#"{"error":"node_not_listed"}"#, "X-Node-List", "old"),
+    };
+    stage.script_url("/node/0", Rc::new(balancer));
+
+    list(&stage, &[], &[("/node/0", "/node/0", Some("Caen"))]);
+    stage.advance(120_000);
+    let states: Vec<_> = stage.api.journal_since(0).iter().filter_map(|entry| entry.event.new_state()).collect();
+    assert!(states.iter().all(|state| *state == NodeState::Healthy), "{states:?}");
+    assert_eq!(stage.api.snapshot().healthy(), 1);
 }
 
 #[test]

@@ -17,7 +17,7 @@ use crate::{Configuration, Files, proxies};
 #[command(version, after_help = "Example: vcube-web --node http://10.0.0.1:8080 --node http://10.0.0.2:8080")]
 pub struct Arguments {
     /// The address of a node, optionally with a name for operators. Repeat it for each node; the first is preferred. With
-    /// --gateway, the order must be the same on all gateways.
+    /// --gateway, nodes without names need the same order on all gateways.
     #[arg(long = "node", value_name = "[NAME=]URL", required_unless_present = "config")]
     nodes: Vec<String>,
     /// The public address of a gateway. Repeat it for each one, including this one, in the same order on all.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use crate::api_service::failover::Duration;
+use crate::config::topology;
 use crate::i18n::chart::chart;
 use crate::i18n::incidents::incidents;
 use crate::i18n::maintenance::maintenance;
@@ -30,7 +31,12 @@ fn positions(incident: &Incident, urls: &[Arc<str>]) -> Vec<usize> {
 fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
     let mut known = positions(incident, urls);
     known.sort();
-    if known.len() == incident.nodes.len() { with_article(&known) } else { incident.nodes.join(", ") }
+    if known.len() == incident.nodes.len() {
+        return with_article(&known);
+    }
+
+    let name = |id: &String| topology::name_of(id).unwrap_or_else(|| topology::describe(id));
+    incident.nodes.iter().map(name).collect::<Vec<_>>().join(", ")
 }
 
 /// Returns what is or was the matter.

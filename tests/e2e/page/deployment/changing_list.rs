@@ -76,7 +76,7 @@ async fn after_a_dead_node_has_left_the_list_the_machine_that_is_named_is_taken_
 
     host.reload(0, &listing(&cluster, &[0, 2, 3, 4])).await;
     wait_for_keys(&browser, &["Paris", "Nice", "Metz", "Pau"]).await;
-    browser.wait_for_text("[data-testid=unlisted-node][data-problems=down]", "Member 1").await;
+    browser.wait_for_text("[data-testid=unlisted-node][data-problems=down]", "id 1").await;
     browser.wait_for_text("#situation-title", "Bookings continue. 1 member that is not in the list is down.").await;
     browser.wait_for_element(&format!("{SITUATION}[data-kind=degraded][data-may-fail='1']")).await;
 
@@ -113,13 +113,71 @@ async fn in_another_order_the_preference_the_link_and_the_incident_stay_with_the
     browser.wait_for_text("main h1", "Nice").await;
 }
 
+/// Regression test: the dead member was not shown, and its incident was that of the node which had moved up.
+#[tokio::test]
+async fn with_the_refresh_off_a_dead_node_that_leaves_the_list_stays_a_problem_and_keeps_its_incident() {
+    let (cluster, browser) = start(3).await;
+    let host = Host::of_gateways(&[listing(&cluster, &[0, 1, 2])]).await;
+    open_admin(&browser, &host).await;
+    cluster.kill(1).expect("the node runs");
+    browser.wait_for_text("[data-testid=incident][data-open=true]", "Lyon is down").await;
+    browser.click("[data-testid=nodes-auto-refresh]").await;
+
+    host.reload(0, &listing(&cluster, &[0, 2])).await;
+    come_back(&browser).await;
+    browser.wait_for_element("[data-testid=unlisted-node][data-problems=down]").await;
+    let outages =
+        "[...document.querySelectorAll('[data-testid=incident][data-kind=node-failed]')].map(one => one.innerText)";
+    browser
+        .wait_for(
+            "one outage, of Lyon",
+            &format!("const all = {outages}; return all.length === 1 && all[0].includes('Lyon')"),
+        )
+        .await;
+}
+
+#[tokio::test]
+async fn the_page_of_a_node_without_a_name_stays_with_its_machine_over_a_change_and_a_reload() {
+    let (cluster, browser) = start(3).await;
+    let host = Host::of_files(&json!({ "nodes": cluster.urls() })).await;
+    open_admin(&browser, &host).await;
+    browser.click("[data-node-index='2'] [data-testid=node-link]").await;
+    browser.wait_for_text("main .node-url", &cluster.url(2)).await;
+
+    host.write(&json!({ "nodes": [cluster.url(2), cluster.url(0)] }).to_string());
+    come_back(&browser).await;
+    browser.wait_for("its new address", "return location.pathname === '/nodes/0'").await;
+    browser.reload().await;
+    browser.wait_for_text("main .node-url", &cluster.url(2)).await;
+
+    host.write(&json!({ "nodes": [cluster.url(0)] }).to_string());
+    come_back(&browser).await;
+    browser.wait_for_text("[data-testid=no-such-node]", "no longer in the list").await;
+}
+
+#[tokio::test]
+async fn a_gateway_that_the_policy_of_the_page_forbids_is_not_called_lost_and_a_reload_is_offered() {
+    let (cluster, browser) = start(3).await;
+    let mut file = listing(&cluster, &[0, 1, 2]);
+    let files = [file.clone()];
+    let (host, added) = tokio::join!(Host::of_gateways(&files), Host::of_gateways(&files));
+    open_admin(&browser, &host).await;
+
+    file["gateways"] = json!([host.url(), added.url()]);
+    host.reload(0, &file).await;
+    come_back(&browser).await;
+    browser.click("[data-testid=nodes-refresh]").await;
+    browser.wait_for_text("[data-testid=notice]", "This site has a new server").await;
+    browser.wait_for_element(&format!("{SITUATION}[data-kind=ok]")).await;
+}
+
 #[tokio::test]
 async fn a_machine_that_only_some_gateways_list_is_used_through_those_and_offers_no_action() {
     let (cluster, browser) = start(3).await;
     let two = listing(&cluster, &[0, 1]);
     let host = Host::of_gateways(&[two.clone(), two]).await;
     open_admin(&browser, &host).await;
-    browser.wait_for_text("[data-testid=unlisted-node][data-problems='']", "Member 2").await;
+    browser.wait_for_text("[data-testid=unlisted-node][data-problems='']", "id 2").await;
 
     host.reload(0, &listing(&cluster, &[0, 2, 1])).await;
     come_back(&browser).await;
@@ -149,6 +207,7 @@ async fn a_file_with_a_mistake_changes_nothing_and_the_administrator_is_told() {
     host.write(&named(&[("Lille", cluster.url(0)), ("Lyon", cluster.url(1))]).to_string());
     come_back(&browser).await;
     browser.wait_for_text(&row("Lille", "[data-node-index='0'] .node-name"), "Lille").await;
+    browser.wait_for("no notice", "return !document.querySelector('[data-testid=notice]')").await;
 }
 
 #[tokio::test]

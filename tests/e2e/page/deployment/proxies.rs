@@ -75,7 +75,7 @@ async fn serves_as_documented(kind: Kind) {
     let gone = get("/vcube-0123456789abcdef.js").await;
     assert_eq!((gone.status(), header(&gone, CACHE_CONTROL)), (StatusCode::NOT_FOUND, String::new()));
 
-    for (path, status) in [("/node/1/api/health", 200), ("/node/1/private", 404), ("/node/3/api/health", 404)] {
+    for (path, status) in [("/node/1/api/health", 200), ("/node/1/private", 404), ("/node/3/api/health", 503)] {
         assert_eq!(get(path).await.status().as_u16(), status, "{path}");
     }
     let health = get("/node/1/api/health").await;

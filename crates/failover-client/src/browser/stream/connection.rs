@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::future::poll_fn;
 use std::pin::pin;
+use std::rc::Rc;
 
 use futures_util::future::{Either, select};
 use futures_util::stream::StreamExt as _;
@@ -139,7 +140,7 @@ async fn send_with_auth_fallback(
     let has_token = driver.caller().is_some_and(|caller| caller.token.is_some());
     let send = async |with_token| {
         let request = request(url.clone(), last_id.clone(), driver.standing_headers(with_token));
-        match driver.gateways().route(request, &Fetch).await {
+        match driver.gateways().route(request, Rc::new(Fetch)).await {
             (Ok(incoming), gateway) if incoming.head.status != REDIRECTED => Ok((incoming, gateway)),
             _ => Err(Disconnection::Unreachable),
         }
