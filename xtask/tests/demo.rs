@@ -119,6 +119,7 @@ fn a_page_whose_server_crashes_is_served_again_typed_failures_happen_and_ctrl_c_
     assert!(demo.page().is_some_and(|page| page.contains(" 200 ")));
 
     for (command, reply) in [
+        ("replace 1", "has caught up, and votes again"),
         ("stop 2", "node 2 is frozen"),
         ("resume 2", "node 2 continues"),
         ("cut 1 2", "To undo: heal 1 2"),

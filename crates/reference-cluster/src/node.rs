@@ -104,11 +104,6 @@ pub enum NodeError {
          is TLS too"
     )]
     NoPrivateUrl(NodeId),
-    #[error(
-        "node {0} has been replaced, and these data are those of the former one. To use this machine again, stop the \
-         present node {0} and start this one with an empty --data"
-    )]
-    Replaced(NodeId),
     #[error("--admin-email: `{0}` is not an email address")]
     AdminEmail(String),
     #[error(transparent)]
@@ -268,7 +263,7 @@ fn background(app: &App, members: BTreeMap<NodeId, BasicNode>, first: First, dis
 
 /// Runs `task` once this node is a member. Until then its state is incomplete, and its id may belong to another process.
 async fn as_member(app: App, task: impl Future<Output = ()>) {
-    app.membership.joined().await;
+    app.peers.membership.joined().await;
     task.await;
 }
 
@@ -313,25 +308,28 @@ async fn start(
     let machine = Machine::new(disk.clone(), meters.clone()).await?;
     let state = machine.shared();
     let addresses = Addresses { public: options.peers.clone(), private: options.private_urls.clone() };
-    let peers = Arc::new(Peers::new(options.id, addresses, secret)?);
-    let network = Network { peers: peers.clone(), meters: meters.clone() };
-    let raft = Raft::new(options.id, Arc::new(config), network, log, machine).await?;
+
     let mut public_urls = options.peers.clone();
     public_urls.extend(options.public_urls.clone());
-    let diagnosis = Arc::new(Diagnosis::new(options.id, peers.ids(), counters.test));
     let own_addresses = Member {
         disk: None,
         url: options.peers.get(&options.id).cloned().unwrap_or_default(),
         public_url: public_urls.get(&options.id).cloned().unwrap_or_default(),
         private_url: options.private_urls.get(&options.id).cloned(),
     };
+    let mut peers = Peers::new(options.id, addresses, secret)?;
+    peers.membership = Membership::new(Some(disk), identity, own_addresses);
+    let peers = Arc::new(peers);
+
+    let network = Network { peers: peers.clone(), meters: meters.clone() };
+    let raft = Raft::new(options.id, Arc::new(config), network, log, machine).await?;
+    let diagnosis = Arc::new(Diagnosis::new(options.id, peers.ids(), counters.test));
 
     let app = Arc::new(Node {
         id: options.id,
         vcube: Vcube::new(options.id, counters.start, diagnosis.clone()),
         diagnosis,
         handover: Handover::new(Duration::from_millis(options.election_ms.1)),
-        membership: Membership::new(disk, identity, own_addresses),
         peers,
         public_urls,
         writes: if options.older { Writes::Legacy } else { options.writes },

@@ -64,7 +64,7 @@ impl Node {
             leader: metrics.current_leader,
             commit_index: self.commit_index.load(Ordering::Relaxed).max(last_applied),
             last_applied,
-            quorum: is_in_contact && self.membership.is_member(),
+            quorum: is_in_contact && self.peers.membership.is_member(),
         }
     }
 

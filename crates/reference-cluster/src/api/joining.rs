@@ -23,7 +23,7 @@ struct Refusal {
 /// Middleware that refuses every request of a node whose data are missing or incomplete. That includes the health check,
 /// because any 2xx there means that the node can be used.
 pub(super) async fn members_only(State(app): State<App>, request: Request, next: Next) -> Response {
-    let Some(waiting) = app.membership.waiting() else { return next.run(request).await };
+    let Some(waiting) = app.peers.membership.waiting() else { return next.run(request).await };
 
     // This tells the sender that the write was not applied, and may go to another node.
     if !request.method().is_safe() {

@@ -36,7 +36,6 @@ use tower_http::cors::{Any, CorsLayer};
 use crate::connection_limits::ConnectionLimits;
 use crate::diagnosis::Diagnosis;
 use crate::handover::Handover;
-use crate::membership::Membership;
 use crate::meters::Meters;
 use crate::older::{self, X_USER_ID, X_USER_ROLE};
 use crate::passwords::Passwords;
@@ -89,7 +88,6 @@ pub struct Node {
     pub vcube: Vcube,
     pub diagnosis: Arc<Diagnosis>,
     pub handover: Handover,
-    pub(crate) membership: Membership,
     pub subscribers: Arc<Subscribers>,
     pub passwords: Passwords,
     /// The open streams.

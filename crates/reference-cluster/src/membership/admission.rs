@@ -70,7 +70,7 @@ pub(super) async fn admit(app: App, request: JoinRequest) -> Option<Admission> {
 }
 
 async fn take_steps(app: &Node, request: &JoinRequest) -> Result<Admission, Box<StepError>> {
-    let _one_at_a_time = app.membership.changing.lock().await;
+    let _one_at_a_time = app.peers.membership.changing.lock().await;
     loop {
         if let Some(admission) = take_step(app, request).await? {
             return Ok(admission);

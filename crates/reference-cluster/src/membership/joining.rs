@@ -1,5 +1,6 @@
 //! A node's own part: it founds the cluster or asks to be admitted, and reports a new address.
 
+use std::io;
 use std::time::Duration;
 
 use futures_util::StreamExt as _;
@@ -13,7 +14,7 @@ use super::{ASK_LIMIT, FOUNDERS_PATH, JOIN_PATH, Phase, Waiting};
 use crate::api::{App, Node};
 use crate::clock;
 use crate::node::NodeError;
-use crate::store::StoreError;
+use crate::store::{NodeId, StoreError};
 
 /// The pause before a node that is not a member tries again.
 const JOIN_AGAIN: Duration = Duration::from_millis(100);
@@ -22,9 +23,9 @@ const CHECK_EVERY: Duration = Duration::from_millis(500);
 
 /// Makes this node a member and keeps its entry right. Returns only when the node has to end.
 pub(crate) async fn run(app: &App, founders: Founders) -> Result<std::convert::Infallible, NodeError> {
-    while !app.membership.is_member() {
+    while !app.peers.membership.is_member() {
         try_to_join(app, founders).await?;
-        let _ = timeout(JOIN_AGAIN, app.membership.joined()).await;
+        let _ = timeout(JOIN_AGAIN, app.peers.membership.joined()).await;
     }
 
     loop {
@@ -33,14 +34,22 @@ pub(crate) async fn run(app: &App, founders: Founders) -> Result<std::convert::I
         // A node that has been replaced hears from no leader.
         let is_settled = app.peers.len() == 1 || (is_listed(app) && app.raft_position().quorum);
         if !is_settled && let Some(Admission::Replaced) = ask_leader(app).await {
-            return Err(NodeError::Replaced(app.id));
+            return Err(replaced(app.id).into());
         }
     }
 }
 
+/// Returns the error with which the former disk of a node ends.
+fn replaced(node: NodeId) -> StoreError {
+    StoreError::Io(io::Error::other(format!(
+        "node {node} has been replaced, and these data are those of the former one. To use this machine again, stop the \
+         present node {node} and start this one with an empty --data"
+    )))
+}
+
 /// Tells the other founders that they are founders, so that they answer the first request for their votes.
 pub(crate) async fn announce_founders(app: &Node) {
-    let Some(founders) = app.membership.identity().founders else { return };
+    let Some(founders) = app.peers.membership.identity().founders else { return };
     join_all(app.peers.others().map(|peer| app.peers.post::<bool>(peer, FOUNDERS_PATH, &founders, ASK_LIMIT))).await;
 }
 
@@ -51,10 +60,10 @@ async fn try_to_join(app: &App, founders: Founders) -> Result<(), NodeError> {
             Founders::All => app.peers.len(),
             Founders::Majority => app.peers.majority(),
         };
-        match founding::decide(&app.membership.identity().id, &answers, needed) {
+        match founding::decide(&app.peers.membership.identity().id, &answers, needed) {
             Decision::Found(disks) => return Ok(app.become_founder(disks).await?),
             Decision::Wait(waiting) => {
-                app.membership.wait_for(Phase::Undecided(waiting));
+                app.peers.membership.wait_for(Phase::Undecided(waiting));
                 return Ok(());
             }
             Decision::Join => begin_as_replacement(app).await?,
@@ -63,33 +72,36 @@ async fn try_to_join(app: &App, founders: Founders) -> Result<(), NodeError> {
 
     let outdated = answers.iter().find(|(_, answer)| matches!(answer, Answer::EarlierBuild));
     let waiting = match ask_leader(app).await {
-        Some(Admission::Replaced) => return Err(NodeError::Replaced(app.id)),
+        Some(Admission::Replaced) => return Err(replaced(app.id).into()),
         // The node is a member as soon as it has applied its promotion.
         Some(Admission::Voter) => return Ok(()),
         Some(Admission::Wait(waiting)) => waiting,
         None => outdated.map_or(Waiting::Leader, |(peer, _)| Waiting::Upgrade(*peer)),
     };
-    app.membership.wait_for(Phase::Joining(waiting));
+    app.peers.membership.wait_for(Phase::Joining(waiting));
     Ok(())
 }
 
 /// The others ignore broadcasts from an earlier start than one that they know, and the count of starts was lost with the
 /// former disk. The time in milliseconds exceeds it.
 async fn begin_as_replacement(app: &Node) -> Result<(), StoreError> {
-    if app.membership.is_joining() {
+    if app.peers.membership.is_joining() {
         return Ok(());
     }
 
-    app.membership.wait_for(Phase::Joining(Waiting::Admission));
+    app.peers.membership.wait_for(Phase::Joining(Waiting::Admission));
     let start = clock::now_ms();
-    app.membership.disk.keep_start(start).await?;
+    if let Some(disk) = &app.peers.membership.disk {
+        disk.keep_start(start).await?;
+    }
     app.vcube.restart(start);
     Ok(())
 }
 
 /// Returns the leader's answer. All nodes are asked, because one that the leader does not reach does not know who leads.
 async fn ask_leader(app: &App) -> Option<Admission> {
-    let request = &JoinRequest { id: app.id, member: app.membership.member(), is_empty: app.has_empty_disk().await };
+    let request =
+        &JoinRequest { id: app.id, member: app.peers.membership.member(), is_empty: app.has_empty_disk().await };
     let ask = |node| async move {
         if node == app.id {
             return admission::admit(app.clone(), request.clone()).await;
@@ -112,5 +124,6 @@ async fn ask_leader(app: &App) -> Option<Admission> {
 fn is_listed(app: &Node) -> bool {
     let members = app.latest_members();
     let entry = members.membership().get_node(&app.id);
-    members.voter_ids().any(|id| id == app.id) && entry.is_some_and(|entry| app.membership.member().matches(entry))
+    members.voter_ids().any(|id| id == app.id)
+        && entry.is_some_and(|entry| app.peers.membership.member().matches(entry))
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 ///
 /// It is stored as JSON in the address of a [`BasicNode`], which earlier builds replicate without reading it. The entry of
 /// a founder that has not moved is just its URL.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Member {
     /// The id of its disk; `None` for a founder.

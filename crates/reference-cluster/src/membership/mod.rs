@@ -83,7 +83,8 @@ impl Phase {
 
 /// This node's standing in the cluster.
 pub(crate) struct Membership {
-    disk: Disk,
+    /// Where the identity is kept; `None` for a node that a program has assembled itself.
+    disk: Option<Disk>,
     identity: watch::Sender<DiskIdentity>,
     /// This node's addresses. The disk follows from `identity`.
     addresses: Member,
@@ -92,8 +93,15 @@ pub(crate) struct Membership {
     changing: Mutex<()>,
 }
 
+/// A founder that keeps no record of its disk.
+impl Default for Membership {
+    fn default() -> Self {
+        Self::new(None, DiskIdentity { id: String::new(), founders: Some(BTreeSet::new()) }, Member::default())
+    }
+}
+
 impl Membership {
-    pub(crate) fn new(disk: Disk, identity: DiskIdentity, addresses: Member) -> Self {
+    pub(crate) fn new(disk: Option<Disk>, identity: DiskIdentity, addresses: Member) -> Self {
         let phase = if identity.founders.is_some() { Phase::Member } else { Phase::Undecided(Waiting::Survey) };
         let identity = watch::Sender::new(identity);
         Self { disk, identity, addresses, phase: watch::Sender::new(phase), changing: Mutex::default() }
@@ -149,16 +157,16 @@ impl Membership {
 impl Node {
     /// Returns whether this node may start elections. While it catches up, old entries list its former self as a voter.
     pub(crate) fn may_campaign(&self) -> bool {
-        self.membership.listed_as().is_none() || self.is_own_disk_in(&self.latest_members())
+        self.peers.membership.listed_as().is_none() || self.is_own_disk_in(&self.latest_members())
     }
 
     /// Makes this node a member if it has applied its promotion.
     pub(crate) fn recognize_promotion(&self) {
         let members = self.state.members();
         let votes = members.membership().get_joint_config().iter().all(|voters| voters.contains(&self.id));
-        if votes && self.is_own_disk_in(&members) && !self.membership.is_member() {
+        if votes && self.is_own_disk_in(&members) && !self.peers.membership.is_member() {
             tracing::info!("this node is a voter");
-            self.membership.phase.send_replace(Phase::Member);
+            self.peers.membership.phase.send_replace(Phase::Member);
         }
     }
 
@@ -169,12 +177,12 @@ impl Node {
 
     fn is_own_disk_in(&self, members: &Listing) -> bool {
         let entry = members.membership().get_node(&self.id);
-        entry.is_some_and(|entry| Member::disk_of(entry) == self.membership.listed_as())
+        entry.is_some_and(|entry| Member::disk_of(entry) == self.peers.membership.listed_as())
     }
 
     /// Returns whether this node is no founder and has received nothing from a leader.
     async fn has_empty_disk(&self) -> bool {
-        matches!(self.raft.is_initialized().await, Ok(false)) && self.membership.listed_as().is_some()
+        matches!(self.raft.is_initialized().await, Ok(false)) && self.peers.membership.listed_as().is_some()
     }
 
     async fn become_founder(&self, founders: BTreeSet<String>) -> Result<(), StoreError> {
@@ -182,10 +190,12 @@ impl Node {
             return Ok(());
         }
 
-        let identity = DiskIdentity { founders: Some(founders), ..self.membership.identity() };
-        self.membership.disk.keep_identity(&identity).await?;
-        self.membership.identity.send_replace(identity);
-        self.membership.phase.send_replace(Phase::Member);
+        let identity = DiskIdentity { founders: Some(founders), ..self.peers.membership.identity() };
+        if let Some(disk) = &self.peers.membership.disk {
+            disk.keep_identity(&identity).await?;
+        }
+        self.peers.membership.identity.send_replace(identity);
+        self.peers.membership.phase.send_replace(Phase::Member);
         self.recheck_elections();
         Ok(())
     }
@@ -205,9 +215,9 @@ pub(crate) fn query_for(disk: Option<&str>) -> String {
 /// Middleware that refuses the requests of Raft that are meant for another disk of this node id.
 pub(crate) async fn own_disk_only(State(app): State<App>, request: Request, next: Next) -> Response {
     let is_meant = match request.uri().query() {
-        Some(query) => query == query_for(app.membership.listed_as().as_deref()),
+        Some(query) => query == query_for(app.peers.membership.listed_as().as_deref()),
         // Earlier builds name no disk.
-        None => app.membership.is_member(),
+        None => app.peers.membership.is_member(),
     };
 
     if is_meant { next.run(request).await } else { StatusCode::CONFLICT.into_response() }
@@ -215,7 +225,7 @@ pub(crate) async fn own_disk_only(State(app): State<App>, request: Request, next
 
 /// Middleware that makes a joining node look absent to the diagnosis, the broadcast and those who forward writes.
 pub(crate) async fn absent_while_joining(State(app): State<App>, request: Request, next: Next) -> Response {
-    if app.membership.is_joining() {
+    if app.peers.membership.is_joining() {
         return ApiError::NotLeader { leader: None }.into_response();
     }
 
@@ -233,7 +243,7 @@ pub(crate) async fn follow(app: App) {
 
         let changed = tokio::select! {
             changed = metrics.changed() => changed,
-            changed = applied.changed(), if !app.membership.is_member() => changed,
+            changed = applied.changed(), if !app.peers.membership.is_member() => changed,
         };
         if changed.is_err() {
             return;
@@ -244,12 +254,12 @@ pub(crate) async fn follow(app: App) {
 async fn report(State(app): State<App>) -> Json<DiskReport> {
     // In this order, a node that becomes a founder meanwhile never reports data without the list of founders.
     let is_empty = app.has_empty_disk().await;
-    Json(DiskReport { identity: app.membership.identity(), is_empty, members: app.state.members() })
+    Json(DiskReport { identity: app.peers.membership.identity(), is_empty, members: app.state.members() })
 }
 
 /// Answers whether this node's disk is one of these founders.
 async fn founded(State(app): State<App>, Json(founders): Json<BTreeSet<String>>) -> Result<Json<bool>, ApiError> {
-    let is_founder = founders.contains(&app.membership.identity().id);
+    let is_founder = founders.contains(&app.peers.membership.identity().id);
     if is_founder {
         app.become_founder(founders).await.map_err(|error| ApiError::Internal(error.to_string()))?;
     }

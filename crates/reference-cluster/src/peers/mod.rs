@@ -22,7 +22,7 @@ use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-use crate::membership::Member;
+use crate::membership::{Member, Membership};
 use crate::store::NodeId;
 use private_port::{NONCE, PROOF};
 use secret::{Request, Secret};
@@ -106,6 +106,8 @@ impl<'a> Ask<'a> {
 /// The connections from this node to all others.
 pub struct Peers {
     me: NodeId,
+    /// This node's own standing among them.
+    pub(crate) membership: Membership,
     client: reqwest::Client,
     secret: Secret,
     links: BTreeMap<NodeId, Link>,
@@ -144,7 +146,7 @@ impl Peers {
             (id, Link { public, private, configured_private, moved, log_format: watch::Sender::new(None) })
         };
         let links = addresses.public.clone().into_iter().map(link).collect();
-        Ok(Self { me, client, secret, links, learned_at: watch::Sender::new(None) })
+        Ok(Self { me, membership: Membership::default(), client, secret, links, learned_at: watch::Sender::new(None) })
     }
 
     /// Returns all nodes of the cluster including this one, in ascending order.
