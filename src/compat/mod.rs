@@ -123,8 +123,16 @@ pub mod trips {
 }
 
 pub mod load {
-    use crate::config::Config;
-    use crate::config::load::{LoadError, load_site};
+    use crate::config::load::{LoadError, load_site, read_again};
+    use crate::config::{Config, ConfigProblem};
+
+    /// Returns what is wrong with the file on the host.
+    pub async fn problems_on_host() -> Vec<ConfigProblem> {
+        match read_again().await {
+            Err(LoadError::Refused(problems)) => problems,
+            Err(LoadError::Unavailable(_)) | Ok(_) => Vec::new(),
+        }
+    }
 
     pub async fn load() -> Result<Config, LoadError> {
         load_site().await.map(|file| file.config)

@@ -21,6 +21,8 @@ pub(crate) struct Directory {
     blocked: Vec<String>,
     /// The number and the name of each node that is displayed.
     labels: Vec<(usize, Option<String>)>,
+    /// The address of each of them.
+    displayed: Vec<String>,
 }
 
 impl Directory {
@@ -125,10 +127,13 @@ impl Directory {
         }
     }
 
-    /// Records the ids of the nodes that are displayed, in their order.
-    pub fn display(&mut self, ids: &[&str]) {
+    /// Records the ids of the nodes that are displayed, in their order. Returns whether any position has another address now.
+    pub fn display(&mut self, ids: &[&str]) -> bool {
         let names = ids.iter().map(|id| self.positions.get(*id).and_then(|at| self.site[*at].entry.name.clone()));
         self.labels = numbers(ids, &self.positions).into_iter().zip(names).collect();
+
+        let addresses: Vec<String> = ids.iter().map(|id| self.machine(id).entry.address).collect();
+        std::mem::replace(&mut self.displayed, addresses) != self.displayed
     }
 
     /// Returns the number of the displayed node at `index`.

@@ -95,15 +95,6 @@ pub(crate) async fn restore_last_valid() -> Option<SiteFile> {
     judge(own_file(LAST_VALID, None, RequestCache::NoCache, ANSWER_WITHIN).await, false).ok()
 }
 
-/// Returns what is wrong with the file on the host. The application runs with the last valid one meanwhile, which the
-/// service worker has stored.
-pub async fn problems_on_host() -> Vec<ConfigProblem> {
-    match judge(own_file(PATH, None, RequestCache::NoStore, ANSWER_WITHIN).await, true) {
-        Err(LoadError::Refused(problems)) => problems,
-        Err(LoadError::Unavailable(_)) | Ok(_) => Vec::new(),
-    }
-}
-
 fn is_on_loopback() -> bool {
     is_loopback(&web_sys::window().and_then(|window| window.location().hostname().ok()).unwrap_or_default())
 }

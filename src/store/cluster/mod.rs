@@ -172,9 +172,9 @@ impl ClusterStore {
         let known = self.nodes.get_untracked();
         if changes.list_changed || known.is_empty() {
             let ids: Vec<&str> = changed.iter().map(|node| &*node.url).collect();
-            topology::change(|directory| directory.display(&ids));
+            let has_moved = topology::change(|directory| directory.display(&ids));
             let handles: Vec<NodeHandle> = changed.into_iter().map(|node| self.write_node(&known, node)).collect();
-            if handles != known {
+            if handles != known || has_moved {
                 self.nodes.set(handles);
             }
         } else {
