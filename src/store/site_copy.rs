@@ -97,13 +97,16 @@ impl SiteCopy {
         self.chunks.get()
     }
 
-    /// Reloads the page if there is a newer build, in this browser or on the host.
+    /// Reloads the page if there is a newer build, in this browser or on the host, or as soon as one is found later.
     pub(crate) async fn switch_to_newer(self) {
-        if self.newer.get_untracked() {
-            reload_page();
-        } else {
+        if !self.newer.get_untracked() {
             reload_when_newer().await;
         }
+
+        while !self.newer.get_untracked() {
+            sleep(LOOK_EVERY).await;
+        }
+        reload_page();
     }
 
     /// Makes the browser store or delete the site according to the choice, and asks the host for a newer build.

@@ -11,7 +11,9 @@ use crate::policy::{
 use crate::problem::{Finding, Track};
 use crate::status::majority;
 use crate::tracks::{NodeTracks, Tracks};
-use crate::{Bookings, Contact, Failures, Fault, Key, Leader, NodeStatus, Observation, Pace, Sight, Status};
+use crate::{
+    Bookings, Contact, Failures, Fault, Key, Leader, NodeStatus, Observation, Pace, PeerReport, Sight, Status,
+};
 
 #[derive(Debug)]
 pub struct Monitor {
@@ -274,8 +276,12 @@ impl Monitor {
 
         let has_problem =
             self.tracks.all().any(|(key, track)| track.is_found() && !matches!(key, Key::Misconfigured(_)));
-        let has_symptom =
-            |node: &Evidence| node.has_failed_request() || node.tests().iter().any(|test| test.passed != Some(true));
+        let doubts_stranger = |report: &PeerReport| report.strangers.iter().any(|member| member.is_up != Some(true));
+        let has_symptom = |node: &Evidence| {
+            node.has_failed_request()
+                || node.tests().iter().any(|test| test.passed != Some(true))
+                || node.report().is_some_and(doubts_stranger)
+        };
         let are_all_checked = self.evidence.iter().all(|node| node.contact() != Contact::Unchecked);
         if has_problem || (are_bookings_in_doubt && are_all_checked) || self.evidence.iter().any(has_symptom) {
             return Pace::Troubled;

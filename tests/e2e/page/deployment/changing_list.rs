@@ -120,7 +120,10 @@ async fn with_the_refresh_off_a_dead_node_that_leaves_the_list_stays_a_problem_a
     let host = Host::of_gateways(&[listing(&cluster, &[0, 1, 2])]).await;
     open_admin(&browser, &host).await;
     cluster.kill(1).expect("the node runs");
-    browser.wait_for_text("[data-testid=incident][data-open=true]", "Lyon is down").await;
+    // The record of the gateway does not name a node that has left the list, but that of this browser does.
+    browser.click("[data-testid=nodes-refresh]").await;
+    let is_recorded = "return apiService.incidents().then(all => all.some(one => one.kind === 'node-failed'))";
+    browser.wait_for("the incident", is_recorded).await;
     browser.click("[data-testid=nodes-auto-refresh]").await;
 
     host.reload(0, &listing(&cluster, &[0, 2])).await;
