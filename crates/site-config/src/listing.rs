@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 pub struct Listing {
     /// The responses of the nodes carry it too. It changes with the keys, their order, and the gateways.
     pub edition: String,
-    /// What each node is called in requests: its name, or else a short digest of its private address.
+    /// What each node is called in requests: its name, or else a digest of its private address and of the gateways' secret, if any.
     pub keys: Vec<String>,
     /// A short digest of all private addresses in their order. While it stays, so does the machine at each position.
     pub addresses: String,

@@ -21,7 +21,7 @@ use site_config::{Environment, FIELDS, GatewayProblem, Listing, Site, UnknownFie
 
 use crate::gateway::PREFIX;
 use crate::headers::Rules;
-use crate::listing;
+use crate::listing::{self, Secret};
 use duplicates::duplicate_keys;
 
 /// The address of a node.
@@ -37,6 +37,8 @@ pub struct NodeAddress {
 #[derive(Clone, Debug)]
 pub struct Configuration {
     pub(crate) nodes: Vec<NodeAddress>,
+    /// What stands for each of these addresses in the digests that are published.
+    pub(crate) aliases: Vec<String>,
     /// The name of each node that has one.
     names: Vec<Option<String>>,
     /// Whether the file takes each node out of service.
@@ -65,6 +67,7 @@ pub(crate) struct Sources<'a> {
     /// They have been checked with [`origin`].
     pub origins: &'a [String],
     pub file: Option<&'a Path>,
+    pub secret_file: Option<&'a Path>,
 }
 
 /// Why a configuration cannot be used.
@@ -121,10 +124,13 @@ impl Configuration {
         let names: Vec<_> =
             (0..nodes.len()).map(|index| topology.name_of(&path_of(index)).map(ToString::to_string)).collect();
         let addresses: Vec<_> = nodes.iter().map(ToString::to_string).collect();
-        let listing = listing::of(&addresses, &names, topology.gateways());
+        let secret = sources.secret_file.map(read_secret).transpose()?;
+        let aliases = listing::aliases(&addresses, secret.as_ref());
+        let listing = listing::of(&aliases, &names, topology.gateways(), secret.is_some());
         settings.insert(Listing::FIELD.to_owned(), json!(listing));
 
         Ok(Self {
+            aliases,
             names,
             listing,
             maintenance: (0..nodes.len()).map(|index| topology.is_in_maintenance(&path_of(index))).collect(),
@@ -150,6 +156,10 @@ impl Configuration {
             .filter(|address| address.scheme == Scheme::HTTPS)
             .map(|address| address.authority.host().to_owned())
             .collect()
+    }
+
+    pub(crate) fn has_unnamed_node(&self) -> bool {
+        self.names.contains(&None)
     }
 
     /// Returns what the log and the metrics call each node: its name, or else its index.
@@ -204,6 +214,10 @@ fn read(path: &Path) -> Result<(Map<String, Value>, Vec<String>), ConfigurationE
     let warnings =
         duplicates.iter().map(|key| format!("“{key}” is given more than once. Only its last value is used."));
     Ok((settings, warnings.collect()))
+}
+
+fn read_secret(path: &Path) -> Result<Secret, ConfigurationError> {
+    Secret::read(path).map_err(|source| ConfigurationError::File { path: path.to_owned(), source })
 }
 
 /// Reads the settings as the page will. Returns them with warnings, or the reasons for which they are refused. Another

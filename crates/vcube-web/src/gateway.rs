@@ -19,6 +19,7 @@ use axum::http::uri::PathAndQuery;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri};
 use axum::response::Response;
 use axum::routing::any;
+use futures_util::FutureExt as _;
 use http_body_util::Full;
 use tokio::sync::watch;
 use tokio::time::timeout;
@@ -26,13 +27,13 @@ use tokio::time::timeout;
 use crate::attempts::Attempt;
 use crate::cause::Cause;
 use crate::check::CHECK_TIMEOUT;
-use crate::configuration::Configuration;
+use crate::configuration::{Configuration, NodeAddress};
 use crate::contract::{self, Route};
 use crate::failure::Failure;
 use crate::node::Node;
 use crate::proxies::Caller;
 use crate::server::places::{Place, Places};
-use crate::siblings::{self, Sibling};
+use crate::siblings::{self, Lineup, Sibling};
 use crate::upstream::{Connector, UpstreamBody};
 use crate::{headers, listing, maintenance, request};
 use references::{Call, References};
@@ -49,6 +50,8 @@ pub(crate) struct Gateway {
     pub nodes: Vec<Node>,
     /// The other gateways, whose keys are valid here too if they have the same nodes.
     pub siblings: Vec<Sibling>,
+    /// What stands for the address of each node in the lineup.
+    aliases: Vec<String>,
     edition: HeaderValue,
     rules: headers::Rules,
     references: References,
@@ -103,6 +106,7 @@ impl Gateway {
         Ok(Self {
             nodes: configuration.labels().enumerate().map(node).collect(),
             siblings: siblings::of(configuration, previous.map_or(&[], |previous| &previous.siblings))?,
+            aliases: configuration.aliases.clone(),
             edition: HeaderValue::try_from(&configuration.listing.edition).map_err(io::Error::other)?,
             rules: configuration.rules.clone(),
             references: References::new(&configuration.nodes),
@@ -151,6 +155,20 @@ impl Gateway {
     pub async fn check_nodes(&self, max_age: Duration) {
         let checks = self.nodes.iter().map(|node| node.clone().check(self.rules.added.clone(), max_age));
         futures_util::future::join_all(checks).await;
+    }
+
+    /// Returns the nodes as other gateways compare them with their own.
+    pub fn lineup(&self) -> Lineup {
+        Lineup::of(&self.nodes, &self.aliases)
+    }
+
+    /// Checks all gateways side by side, except those whose last check has not ended.
+    pub fn check_siblings(&self) -> impl Future<Output = ()> + use<> {
+        let own = Arc::new(self.lineup());
+        let addresses: Arc<[NodeAddress]> = self.nodes.iter().map(|node| node.upstream.address.clone()).collect();
+
+        let checks = self.siblings.iter().map(|sibling| sibling.clone().check(own.clone(), addresses.clone()));
+        futures_util::future::join_all(checks).map(drop)
     }
 
     /// See [`Node::watch`].

@@ -3,8 +3,13 @@
 //!
 //! A page learns the keys from `config.json`, and sends one with each call: `/node/1/api/health?node-key=Paris`. A server that
 //! knows nothing of keys goes by the position, so both kinds can serve one site.
+//!
+//! The key of a node without a name has to be the same at every gateway and after every restart, so it is a digest of its
+//! address. Only a [`Secret`] that the gateways share can keep a visitor from checking a guessed address against it.
 
 use std::collections::BTreeMap;
+use std::path::Path;
+use std::{fs, io};
 
 use axum::http::HeaderName;
 use percent_encoding::percent_decode_str;
@@ -20,17 +25,46 @@ const UNNAMED: char = '~';
 
 /// So short that many private addresses have the same digest.
 pub const ADDRESS_DIGEST_BYTES: usize = 2;
-/// For nodes whose short digests are equal.
+/// For nodes whose short digests are equal, and for all where there is a secret.
 const LONG_DIGEST_BYTES: usize = 6;
 const EDITION_BYTES: usize = 4;
+/// Half of the hash, so that an alias cannot be extended into another one.
+const ALIAS_BYTES: usize = 16;
+/// As many hexadecimal digits have 128 bits.
+const SHORTEST_SECRET: usize = 32;
 
-/// Returns the listing of the nodes with these `addresses` and `names`.
-pub fn of(addresses: &[String], names: &[Option<String>], gateways: &[String]) -> Listing {
-    let unnamed = |address: &String, bytes| format!("{UNNAMED}{}", digest([address], bytes));
-    let short = |(address, name): (&String, &Option<String>)| {
-        name.clone().unwrap_or_else(|| unnamed(address, ADDRESS_DIGEST_BYTES))
-    };
-    let mut keys: Vec<String> = addresses.iter().zip(names).map(short).collect();
+/// What the gateways of a site know, and its visitors do not.
+pub struct Secret(String);
+
+impl Secret {
+    /// Reads a text file. White space around the secret does not count.
+    pub fn read(path: &Path) -> io::Result<Self> {
+        let secret = fs::read_to_string(path)?.trim().to_owned();
+        if secret.chars().count() < SHORTEST_SECRET {
+            let advice =
+                format!("a secret needs {SHORTEST_SECRET} characters or more: openssl rand -hex 32 prints one");
+            return Err(io::Error::new(io::ErrorKind::InvalidData, advice));
+        }
+
+        Ok(Self(secret))
+    }
+}
+
+/// Returns what stands for each private address in all that a gateway derives from it and publishes. Without a secret, that is
+/// the address itself.
+pub fn aliases(addresses: &[String], secret: Option<&Secret>) -> Vec<String> {
+    match secret {
+        Some(Secret(secret)) => addresses.iter().map(|address| digest([secret, address], ALIAS_BYTES)).collect(),
+        None => addresses.to_vec(),
+    }
+}
+
+/// Returns the listing of the nodes with these [`aliases`] and `names`. `has_secret` says whether the aliases are made with one.
+pub fn of(aliases: &[String], names: &[Option<String>], gateways: &[String], has_secret: bool) -> Listing {
+    let bytes = if has_secret { LONG_DIGEST_BYTES } else { ADDRESS_DIGEST_BYTES };
+    let unnamed = |alias: &String, bytes| format!("{UNNAMED}{}", digest([alias], bytes));
+    let key = |(alias, name): (&String, &Option<String>)| name.clone().unwrap_or_else(|| unnamed(alias, bytes));
+    let mut keys: Vec<String> = aliases.iter().zip(names).map(key).collect();
 
     let mut uses = BTreeMap::<String, usize>::new();
     for key in &keys {
@@ -38,12 +72,12 @@ pub fn of(addresses: &[String], names: &[Option<String>], gateways: &[String]) -
     }
     for (index, key) in keys.iter_mut().enumerate() {
         if names[index].is_none() && uses[key] > 1 {
-            *key = unnamed(&addresses[index], LONG_DIGEST_BYTES);
+            *key = unnamed(&aliases[index], LONG_DIGEST_BYTES);
         }
     }
 
     let edition = digest(keys.iter().chain(gateways), EDITION_BYTES);
-    Listing { edition, keys, addresses: digest(addresses, ADDRESS_DIGEST_BYTES) }
+    Listing { edition, keys, addresses: digest(aliases, bytes) }
 }
 
 /// Splits the target of a request into what its node receives, and the key that it names.
@@ -80,9 +114,15 @@ mod tests {
     }
 
     #[test]
+    fn without_a_secret_the_keys_are_those_that_browsers_have_stored() {
+        let listing = of(&aliases(&["http://10.0.0.1:8080".to_owned()], None), &[None], &[], false);
+        assert_eq!([&listing.keys[0], &listing.addresses], ["~af43", "af43"]);
+    }
+
+    #[test]
     fn a_thousand_nodes_without_names_have_different_keys() {
         let addresses: Vec<String> = (0..1_000).map(|port| format!("http://10.0.0.1:{port}")).collect();
-        let keys = of(&addresses, &vec![None; 1_000], &[]).keys;
+        let keys = of(&addresses, &vec![None; 1_000], &[], false).keys;
         assert_eq!(keys.iter().collect::<BTreeSet<_>>().len(), 1_000);
         assert!(keys.iter().any(|key| key.len() > 5), "some short digests are equal");
     }

@@ -92,7 +92,7 @@ impl Responder {
                 let latest_bookings = locked(&shared.observer).latest_bookings();
                 (
                     [(CACHE_CONTROL, "no-store")],
-                    Json(siblings::report(&self.gateway.siblings, &self.gateway.nodes, latest_bookings)),
+                    Json(siblings::report(&self.gateway.siblings, &self.gateway.lineup(), latest_bookings)),
                 )
                     .into_response()
             }

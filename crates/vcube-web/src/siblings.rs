@@ -11,8 +11,8 @@
 //! - `nodes` compares its list with this gateway's, position by position: `same`, `other_order`, `other_nodes`, or `unknown`, as for a lost
 //!   gateway or another kind of server.
 //! - `machines` has the same values, but ignores the order of nodes that all have names.
-//! - `own` and `bookings` are for the other gateways: the keys of the nodes, the order of the private addresses with a digest of 16 bits, the
-//!   age of the last booking, and the failures since.
+//! - `own` and `bookings` are for the other gateways: the keys of the nodes, the order of the private addresses with a digest of 16 bits (of
+//!   their aliases, where there is a secret), the age of the last booking, and the failures since.
 
 pub mod builds;
 mod lineup;
@@ -24,7 +24,6 @@ use serde_json::{Value, json};
 
 use crate::attempts::Latest;
 use crate::configuration::{Configuration, NodeAddress};
-use crate::node::Node;
 use crate::upstream::{Connector, Upstream};
 pub use lineup::{Agreement, Lineup};
 pub use sibling::{Finding, Sibling, State};
@@ -43,12 +42,12 @@ pub fn of(configuration: &Configuration, known: &[Sibling]) -> io::Result<Vec<Si
 }
 
 /// Returns what this gateway has found out about each, for pages, and its `own` nodes and latest `bookings`, for the others.
-pub fn report(siblings: &[Sibling], nodes: &[Node], bookings: Option<Latest>) -> Value {
+pub fn report(siblings: &[Sibling], own: &Lineup, bookings: Option<Latest>) -> Value {
     let entry = |sibling: &Sibling| {
         let Finding { state, nodes, positions } = sibling.finding();
         json!({ "origin": sibling.origin, "state": state, "nodes": positions, "machines": nodes })
     };
-    let mut report = json!({ "gateways": siblings.iter().map(entry).collect::<Value>(), "own": Lineup::of(nodes) });
+    let mut report = json!({ "gateways": siblings.iter().map(entry).collect::<Value>(), "own": own });
     if let Some(bookings) = bookings {
         report["bookings"] = json!(bookings);
     }

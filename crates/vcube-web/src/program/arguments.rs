@@ -29,6 +29,10 @@ pub struct Arguments {
     /// A config.json with further settings, and with the nodes unless they are given as options. SIGHUP reads it again.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
+    /// A file with a secret of 32 characters or more, the same on all gateways. With it, nothing that is published lets a
+    /// visitor check a guessed address of a node. SIGHUP reads it again.
+    #[arg(long, value_name = "FILE")]
+    secret_file: Option<PathBuf>,
     /// The address to listen on. By default only this machine can connect.
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:8000")]
     pub listen: SocketAddr,
@@ -72,9 +76,18 @@ impl Arguments {
     }
 
     pub fn configuration(&self) -> Result<Configuration, ConfigurationError> {
-        let Self { nodes, gateways, origins, config, .. } = self;
-        let mut configuration =
-            Configuration::from_sources(&Sources { nodes, gateways, origins, file: config.as_deref() })?;
+        let Self { nodes, gateways, origins, config, secret_file, .. } = self;
+        let sources =
+            Sources { nodes, gateways, origins, file: config.as_deref(), secret_file: secret_file.as_deref() };
+        let mut configuration = Configuration::from_sources(&sources)?;
+
+        let has_visitors = !self.listen.ip().is_loopback() || !self.trusted_proxies.is_empty();
+        if has_visitors && secret_file.is_none() && configuration.has_unnamed_node() {
+            let warning = "A visitor can check a guessed address of a node without a name. Give every gateway the same \
+                           --secret-file.";
+            configuration.warnings.push(warning.to_owned());
+        }
+
         let has_https = self.tls_cert.is_some()
             || configuration.gateways.iter().chain(origins).any(|origin| origin.starts_with("https:"));
         for gateway in configuration.gateways.iter().filter(|gateway| has_https && gateway.starts_with("http:")) {

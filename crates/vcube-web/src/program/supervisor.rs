@@ -109,9 +109,7 @@ impl Supervisor {
             for node in gateway.nodes.iter().filter(|node| !node.is_being_checked()) {
                 tokio::spawn(gateway.watch(node));
             }
-            for sibling in &gateway.siblings {
-                tokio::spawn(sibling.clone().check(gateway.nodes.clone()));
-            }
+            tokio::spawn(gateway.check_siblings());
             let problem = locked(&self.certificate).as_ref().and_then(Certificate::problem);
             if let Some(new) = problem.as_ref().filter(|_| problem != logged) {
                 tracing::error!("{new}");

@@ -17,9 +17,9 @@ const ID_DIGEST_BYTES: usize = 8;
 pub struct Lineup {
     /// `None` until the checks have shown it.
     pub reaches_node: Option<bool>,
-    /// A digest of all addresses together, whatever their order.
+    /// A digest of the aliases of all addresses together, whatever their order.
     addresses: String,
-    /// For each node, the position of its address among the sorted ones.
+    /// For each node, the position of its alias among the sorted ones.
     ranks: Vec<usize>,
     /// For each node, a digest of the ids of its cluster and of itself, as it has last reported them.
     ids: Vec<Option<String>>,
@@ -43,12 +43,12 @@ pub enum Agreement {
 }
 
 impl Lineup {
-    pub fn of(nodes: &[Node]) -> Self {
-        let addresses: Vec<String> = nodes.iter().map(|node| node.upstream.address.to_string()).collect();
+    /// `aliases` stand for the addresses of the nodes: see [`crate::listing::aliases`].
+    pub fn of(nodes: &[Node], aliases: &[String]) -> Self {
         Self {
             keys: nodes.iter().map(|node| node.key.clone()).collect(),
             are_named: nodes.iter().all(Node::is_named),
-            ..Self::new(&addresses, &nodes.iter().map(Node::health).collect::<Vec<_>>())
+            ..Self::new(aliases, &nodes.iter().map(Node::health).collect::<Vec<_>>())
         }
     }
 

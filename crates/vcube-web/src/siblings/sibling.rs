@@ -14,7 +14,6 @@ use crate::attempts::Latest;
 use crate::check::{self, Fault};
 use crate::configuration::NodeAddress;
 use crate::failure::BUSY;
-use crate::node::Node;
 use crate::upstream::Upstream;
 use crate::{clock, locked};
 
@@ -100,8 +99,9 @@ impl Sibling {
         locked(&self.known).keys.iter().find(|(known, _)| known == key).map(|(_, address)| address.clone())
     }
 
-    /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, and logs what has changed.
-    pub async fn check(self, own: Vec<Node>) {
+    /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, which have these `addresses`, and
+    /// logs what has changed.
+    pub async fn check(self, own: Arc<Lineup>, addresses: Arc<[NodeAddress]>) {
         let Ok(_checking) = self.checking.try_lock() else { return };
         let began = clock::now();
         let Some(answer) = check::ask(&self.upstream, REPORT_PATH, HeaderMap::new()).await else { return };
@@ -110,16 +110,16 @@ impl Sibling {
         let body = answer.as_ref().map_or(&Value::Null, Response::body);
         let bookings = Latest::deserialize(&body["bookings"]).ok();
         let keys = Vec::<String>::deserialize(&body["own"]["keys"]).unwrap_or_default();
-        let result = answer.and_then(|answer| Finding::read(&answer, &Lineup::of(&own), before));
+        let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
 
         locked(&self.known).record(result.ok(), bookings, began);
-        locked(&self.known).take_keys(keys, &own);
+        locked(&self.known).take_keys(keys, &addresses);
         self.log(before, self.finding(), &reason.unwrap_or_default());
     }
 
     fn log(&self, before: Finding, now: Finding, reason: &str) {
-        const ADVICE: &str = "Give all gateways the same --node options.";
+        const ADVICE: &str = "Give all gateways the same --node options, and the same secret if any.";
         let origin = &self.origin;
         match now.state {
             state if state == before.state => {}
@@ -159,11 +159,11 @@ impl Known {
         *self = Self { finding, failing_since: None, out_since, booked_at, failed_in_a_row, keys };
     }
 
-    /// Takes the `keys` that the last check has brought, if it has shown that they are those of the `own` nodes.
-    fn take_keys(&mut self, keys: Vec<String>, own: &[Node]) {
+    /// Takes the `keys` that the last check has brought, if it has shown that they are those of the nodes at these `addresses`.
+    fn take_keys(&mut self, keys: Vec<String>, addresses: &[NodeAddress]) {
         match self.finding.positions {
             Agreement::Same if !keys.is_empty() => {
-                self.keys = keys.into_iter().zip(own.iter().map(|node| node.upstream.address.clone())).collect();
+                self.keys = keys.into_iter().zip(addresses.iter().cloned()).collect();
             }
             Agreement::OtherOrder | Agreement::OtherNodes => self.keys.clear(),
             Agreement::Same | Agreement::Unknown => {}

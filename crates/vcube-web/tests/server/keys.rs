@@ -7,8 +7,10 @@ use axum::{Json, Router};
 use rustix::process::Signal;
 use serde_json::{Value, json};
 
-use crate::running::{Running, eventually, free_address};
-use crate::world::{echo, node, site};
+use crate::running::{Running, eventually, free_address, program};
+use crate::world::{dead, echo, node, site};
+
+const SECRET: &str = "0123456789abcdef0123456789abcdef";
 
 /// Starts a node that answers every request with its id.
 async fn with_id(id: u8) -> SocketAddr {
@@ -21,6 +23,12 @@ async fn json_at(gateway: &Running, target: &str) -> Value {
 
 async fn health_by_key(gateway: &Running, position: usize, key: &Value) -> Value {
     json_at(gateway, &format!("/node/{position}/api/health?node-key={}", key.as_str().unwrap())).await
+}
+
+fn start_with_secret(options: &str, secret: &str) -> Running {
+    let folder = site();
+    fs::write(folder.path().join("secret"), secret).unwrap();
+    Running::start_with(&format!("{options} --secret-file secret"), folder, |_| ())
 }
 
 /// Regression test: after the dead b had left the list, a call for c reached d.
@@ -87,6 +95,77 @@ async fn the_key_of_a_gateway_that_reaches_a_node_at_another_address_stays_valid
     let is_lost = async || (json_at(&first, "/gateways.json").await["gateways"][1]["state"] == "lost").then_some(());
     eventually("the loss", is_lost).await;
     assert_eq!(health_by_key(&first, 0, &key).await["nodeId"], 7);
+}
+
+/// Regression test: whoever started a gateway with guessed addresses could compare its digests with those of a site.
+#[tokio::test]
+async fn without_the_secret_the_right_addresses_give_neither_the_keys_nor_the_digests_of_a_gateway() {
+    let mut nodes = String::new();
+    for id in 0..12 {
+        nodes += &format!(" --node http://{}", with_id(id).await);
+    }
+    let published = async |gateway: &Running| {
+        let listing = json_at(gateway, "/config.json").await["listing"].clone();
+        let own = json_at(gateway, "/gateways.json").await["own"].clone();
+        let [keys, edition, addresses] = ["keys", "edition", "addresses"].map(|field| listing[field].clone());
+        [keys[0].clone(), edition, addresses, own["keys"][0].clone(), json!([own["addresses"], own["ranks"]])]
+    };
+    let gateway = start_with_secret(&nodes, SECRET);
+    let of_site = published(&gateway).await;
+
+    for guess in [Running::start(&nodes), start_with_secret(&nodes, &SECRET.to_uppercase())] {
+        let guessed = published(&guess).await;
+        assert!(guessed.iter().zip(&of_site).all(|(guessed, real)| guessed != real), "{guessed:?} {of_site:?}");
+        assert_eq!(health_by_key(&gateway, 0, &guessed[0]).await["error"], "node_not_listed");
+    }
+}
+
+#[tokio::test]
+async fn gateways_with_one_secret_have_the_same_keys_and_agree_about_nodes_that_report_no_id() {
+    let [a, b] = [free_address(), free_address()];
+    let nodes = format!("--node http://{} --node http://{}", dead().await, echo().await);
+    let common = format!("--gateway http://{a} --gateway http://{b} {nodes}");
+    let first = start_with_secret(&format!("{common} --listen {a}"), SECRET);
+    let second = start_with_secret(&format!("{common} --listen {b}"), &format!("{SECRET}\r\n"));
+
+    assert_eq!(json_at(&first, "/config.json").await, json_at(&second, "/config.json").await);
+    first.wait_for_log(&format!("The gateway http://{b} lists the same nodes")).await;
+}
+
+#[tokio::test]
+async fn while_only_one_gateway_has_the_secret_each_takes_the_keys_of_the_other() {
+    let [a, b] = [free_address(), free_address()];
+    let common = format!("--gateway http://{a} --gateway http://{b} --node http://{}", with_id(7).await);
+    let with = start_with_secret(&format!("{common} --listen {a}"), SECRET);
+    let without = Running::start(&format!("{common} --listen {b}"));
+
+    for (one, other) in [(&with, &without), (&without, &with)] {
+        let key = json_at(one, "/config.json").await["listing"]["keys"][0].clone();
+        eventually("the node", async || (health_by_key(other, 0, &key).await["nodeId"] == 7).then_some(())).await;
+    }
+}
+
+#[tokio::test]
+async fn check_refuses_a_short_secret_and_asks_for_one_where_visitors_see_the_key_of_an_unnamed_node() {
+    let folder = site();
+    fs::write(folder.path().join("secret"), SECRET).unwrap();
+    fs::write(folder.path().join("short"), &SECRET[1..]).unwrap();
+    let node = format!("http://{}", dead().await);
+    let check = |options: String| {
+        let options = format!("--check --site . --trusted-proxies 127.0.0.1 {options}");
+        let output = program().args(options.split_whitespace()).current_dir(&folder).output().unwrap();
+        (output.status.success(), String::from_utf8(output.stderr).unwrap())
+    };
+
+    let (passes, said) = check(format!("--node {node}"));
+    assert!(passes && said.contains("--secret-file"), "{said}");
+    assert_eq!(check(format!("--node {node} --secret-file secret")), (true, String::new()));
+    assert_eq!(check(format!("--node Paris={node}")), (true, String::new()));
+
+    for (file, reason) in [("short", "short: a secret needs 32"), ("missing", "missing: ")] {
+        let (passes, said) = check(format!("--node {node} --secret-file {file}"));
+        assert!(!passes && said.contains(reason) && !said.contains(&SECRET[1..]), "{said}");
+    }
 }
 
 /// Regression test: two of five members were dead, and nothing said so.

@@ -54,6 +54,7 @@ async fn three_machines_are_set_up_and_renewed_as_the_manual_says() {
         let (machine, address) = (tempfile::tempdir().unwrap(), free_address());
         let folder = machine.path();
         fs::copy("vcube-web.service", folder.join("vcube-web.service")).unwrap();
+        fs::write(folder.join("gateway-secret"), "0123456789abcdef".repeat(4)).unwrap();
         let archive = tempfile::tempdir().unwrap();
         symlink(env!("CARGO_BIN_EXE_vcube-web"), archive.path().join("vcube-web")).unwrap();
         let certificate = certify(archive.path(), 2100);
