@@ -15,10 +15,11 @@ use tokio::net::{TcpListener, TcpSocket};
 use tokio::sync::watch;
 use tracing_appender::non_blocking::{NonBlockingBuilder, WorkerGuard};
 
+use crate::observer::REVIEW_EVERY;
 use crate::proxies::TrustedProxies;
-use crate::record::Record;
+use crate::record::{self, Record};
 use crate::server::places::MAX_REFUSALS;
-use crate::server::{MAX_CONNECTIONS, Options};
+use crate::server::{MAX_CONNECTIONS, Options, Shared};
 use crate::{Configuration, Server, upstream};
 use arguments::Arguments;
 use supervisor::Supervisor;
@@ -74,6 +75,9 @@ fn check(arguments: &Arguments, site: Site) -> Vec<Error> {
         }
         Ok(None) => {}
         Err(error) => problems.push(error),
+    }
+    if let Some(folder) = arguments.state.as_deref().filter(|_| !arguments.no_record) {
+        warnings.extend(record::warning(folder));
     }
     for warning in &warnings {
         let _ = writeln!(io::stderr(), "vcube-web: warning: {warning}");
@@ -131,10 +135,23 @@ async fn run(arguments: Arguments, site: Site) -> Result<(), Error> {
         tokio::spawn(axum::serve(metrics, supervisor.clone().metrics()).into_future());
     }
     system::notify(system::State::Ready);
-    tokio::select! {
-        served = tokio::spawn(server.serve(listener)) => Ok(served?),
+
+    let served = tokio::select! {
+        served = tokio::spawn(server.serve(listener)) => served,
         () = supervisor.run(signals, end) => Ok(()),
+    };
+    if supervisor.arguments.state.is_some() {
+        close_record(&supervisor.server).await;
     }
+    Ok(served?)
+}
+
+/// Records the last calls, and waits until the record is saved.
+async fn close_record(server: &Shared) {
+    // Only a review counts attempts, and the next one is due after this time.
+    tokio::time::sleep(REVIEW_EVERY).await;
+    let record = server.observed().0.record.take();
+    drop(record);
 }
 
 /// Returns the limit of connections. It has to leave room for the open files that it does not count.

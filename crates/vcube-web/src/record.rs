@@ -17,9 +17,11 @@ use crate::locked;
 use crate::node::Node;
 use content::{Content, Machine};
 use disk::Writer;
+pub use disk::warning;
 pub use recorder::Moment;
 use recorder::Recorder;
 
+/// Dropping it waits until it is saved and its file is closed.
 pub struct Record {
     content: Arc<Mutex<Content>>,
     recorder: Recorder,
@@ -27,10 +29,10 @@ pub struct Record {
 }
 
 impl Record {
-    /// Continues the record in `folder`, if there is one. A folder that cannot be used is logged and published.
+    /// Continues the record in `folder`, if there is one. A folder that cannot be used is logged, published and tried again.
     pub fn open(folder: Option<&Path>) -> Self {
         let content = Arc::default();
-        let writer = folder.and_then(|folder| Writer::start(folder, &content));
+        let writer = folder.map(|folder| Writer::start(folder, &content));
         Self { content, recorder: Recorder::new(0), writer }
     }
 

@@ -1,11 +1,14 @@
 //! The record in memory, bounded in age and size.
 
+mod join;
+
 use std::collections::VecDeque;
 
 use serde::{Deserialize, Serialize};
 use status_record::{Entry, FORMAT, Kind, Page, Storage};
 
 use crate::attempts::Attempts;
+pub use join::Unsaved;
 
 pub const MINUTE_MS: u64 = 60_000;
 const KEPT_MS: u64 = 90 * 24 * 60 * MINUTE_MS;
@@ -179,7 +182,7 @@ mod tests {
     use super::*;
 
     /// Reads a list such as `a Paris=b`.
-    fn list(nodes: &str) -> Vec<Machine> {
+    pub fn list(nodes: &str) -> Vec<Machine> {
         let machine = |node: &str| match node.split_once('=') {
             Some((name, address)) => Machine { name: Some(name.into()), address: address.into() },
             None => Machine { name: None, address: node.into() },

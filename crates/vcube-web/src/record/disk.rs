@@ -1,251 +1,273 @@
-//! Keeps the record in an SQLite file. One that cannot be read is left exactly as it is.
+//! Saves the record whenever that is possible, and says when it is not.
+//!
+//! The memory holds the whole record, so the file may be busy, unreadable, removed or replaced at any time. While no file is
+//! open, the one in the folder is tried every second. Once it can be read, the memory joins it, and what it is missing is saved
+//! in one transaction. The start of the program is only the first such attempt.
 
-use std::path::{Path, PathBuf};
+mod error;
+mod file;
+mod folder;
+
+use std::path::Path;
 use std::sync::mpsc::{self, Receiver, RecvTimeoutError, SyncSender};
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
-use std::{fs, io};
 
-use rusqlite::config::DbConfig;
-use rusqlite::{Connection, ErrorCode, OptionalExtension as _};
 use status_record::Storage;
 
 use super::content::Content;
-use crate::attempts::Attempts;
 use crate::locked;
+use error::Error;
+use file::File;
+use folder::{Folder, Stamps};
 
-const FILE: &str = "record.sqlite";
-/// The `user_version` of the file.
-const VERSION: u32 = 1;
 /// The end of the process is known to within this time.
 const SAVE_EVERY: Duration = Duration::from_secs(1);
+/// A disk that hangs delays the end of the program by no more than this.
+const CLOSE_WITHIN: Duration = Duration::from_secs(5);
 
-const SCHEMA: &str = "
-    CREATE TABLE IF NOT EXISTS head (id INTEGER PRIMARY KEY, json TEXT NOT NULL);
-    CREATE TABLE IF NOT EXISTS entries (number INTEGER PRIMARY KEY, json TEXT NOT NULL);
-    CREATE TABLE IF NOT EXISTS minutes (at INTEGER PRIMARY KEY, succeeded INTEGER, refused INTEGER, failed INTEGER);";
-
-#[derive(Debug, thiserror::Error)]
-enum Error {
-    #[error("{0}")]
-    Folder(#[from] io::Error),
-    #[error("{0}")]
-    Database(#[from] rusqlite::Error),
-    #[error("{0}")]
-    Json(#[from] serde_json::Error),
-    #[error("{0}")]
-    Damaged(String),
-    #[error("it has format {0}, and this program reads format {VERSION}")]
-    LaterVersion(u32),
+/// A handle to the thread that saves. Dropping it saves once more, and closes the file.
+pub struct Writer {
+    wake: Option<SyncSender<()>>,
+    closed: Receiver<()>,
 }
-
-impl Error {
-    fn storage(&self) -> Storage {
-        match self {
-            Self::Folder(error) if error.kind() == io::ErrorKind::StorageFull => Storage::Full,
-            Self::Folder(_) => Storage::Unwritable,
-            Self::Json(_) | Self::Damaged(_) => Storage::Damaged,
-            Self::LaterVersion(_) => Storage::LaterVersion,
-            Self::Database(error) => match error.sqlite_error_code() {
-                Some(ErrorCode::DiskFull) => Storage::Full,
-                Some(ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase | ErrorCode::Unknown) | None => {
-                    Storage::Damaged
-                }
-                Some(_) => Storage::Unwritable,
-            },
-        }
-    }
-}
-
-/// A handle to the thread that saves.
-pub struct Writer(SyncSender<()>);
 
 impl Writer {
-    /// Fills `content` from the folder, and saves it there from now on. Returns `None` if it cannot be read.
-    pub fn start(folder: &Path, content: &Arc<Mutex<Content>>) -> Option<Self> {
-        let (mut file, stored) = match File::open(folder) {
-            Ok(opened) => opened,
-            Err(error) => {
-                report(&folder.join(FILE), Err(error), content, "restart the gateway");
-                return None;
-            }
-        };
+    /// Fills `content` from the folder if it can be read, and saves it there from now on.
+    pub fn start(folder: &Path, content: &Arc<Mutex<Content>>) -> Self {
+        let mut disk = Disk::new(folder, content);
+        disk.open_and_save();
 
-        *locked(content) = stored;
-        file.save_and_report(content);
         let (wake, woken) = mpsc::sync_channel(1);
-        let content = Arc::clone(content);
-        thread::spawn(move || file.save_regularly(&content, &woken));
-        Some(Self(wake))
+        let (confirm_closed, closed) = mpsc::channel();
+        thread::spawn(move || {
+            while woken.recv_timeout(SAVE_EVERY) != Err(RecvTimeoutError::Disconnected) {
+                disk.save_if_possible();
+            }
+            disk.close();
+            // If this fails, the program has given up waiting.
+            let _ = confirm_closed.send(());
+        });
+        Self { wake: Some(wake), closed }
     }
 
     pub fn save_now(&self) {
-        // If this fails, the thread has been woken already.
-        let _ = self.0.try_send(());
+        if let Some(wake) = &self.wake {
+            // If this fails, the thread has been woken already.
+            let _ = wake.try_send(());
+        }
     }
 }
 
-/// Publishes where the record is kept, and logs a change. `then` says what follows a repair.
-fn report(path: &Path, result: Result<(), Error>, content: &Mutex<Content>, then: &str) {
-    let storage = result.as_ref().map_or_else(Error::storage, |()| Storage::Disk);
-    if std::mem::replace(&mut locked(content).storage, storage) == storage {
-        return;
+impl Drop for Writer {
+    fn drop(&mut self) {
+        self.wake = None;
+        if self.closed.recv_timeout(CLOSE_WITHIN).is_err() {
+            tracing::error!("The record could not be closed in time, and its end may be lost. Check the disk.");
+        }
     }
-
-    let path = path.display();
-    let Err(error) = result else { return tracing::info!("The record is kept in {path}.") };
-    let (what, remedy) = match storage {
-        Storage::Full => ("is on a full disk", "Free some space"),
-        Storage::Damaged => ("is damaged", "Restore its folder from a backup or empty it"),
-        Storage::LaterVersion => ("was written by a later version", "Install that version or use another --state"),
-        _ => ("cannot be written", "Check the disk and the permissions, and that no other gateway uses it"),
-    };
-    tracing::error!(
-        "The record {path} {what}: {error}. It stays as it is, and what happens now is kept in memory. {remedy}, then {then}."
-    );
 }
 
-struct File {
-    path: PathBuf,
-    connection: Connection,
-    /// The number of the first entry that has not been saved.
-    next: u64,
-    /// The last minute that was saved, whose counts may have grown.
-    minute: u64,
-    is_prepared: bool,
+/// Returns why the record could not be saved in `folder`, as far as that shows without disturbing a gateway that uses it.
+pub fn warning(folder: &Path) -> Option<String> {
+    let folder = Folder::new(folder);
+    let error = folder.check_writable().and_then(|()| folder.check_files()).err()?;
+    Some(error.explain(&folder.file()))
 }
 
-impl File {
-    fn open(folder: &Path) -> Result<(Self, Content), Error> {
-        fs::create_dir_all(folder)?;
-        let path = folder.join(FILE);
-        let connection = Connection::open(&path)?;
-        // Closing would otherwise write to a file that turns out to be damaged.
-        connection.set_db_config(DbConfig::SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, true)?;
-        connection.busy_timeout(SAVE_EVERY)?;
-        connection.pragma_update(None, "locking_mode", "exclusive")?;
+struct Disk {
+    folder: Folder,
+    content: Arc<Mutex<Content>>,
+    file: Option<File>,
+    /// The files as they were when one was last given up.
+    abandoned: Option<Stamps>,
+    /// The files at the last look while none was open.
+    seen: Stamps,
+    /// Files that could not be understood. They are read again when they have changed.
+    unreadable: Option<Stamps>,
+    logged: String,
+}
 
-        let content = read(&connection)?;
-        let next = content.first + content.ended.len() as u64;
-        let minute = content.minutes.back().map_or(0, |(at, _)| *at);
-        Ok((Self { path, connection, next, minute, is_prepared: false }, content))
-    }
-
-    fn save_regularly(mut self, content: &Mutex<Content>, woken: &Receiver<()>) {
-        while woken.recv_timeout(SAVE_EVERY) != Err(RecvTimeoutError::Disconnected) {
-            self.save_and_report(content);
+impl Disk {
+    fn new(folder: &Path, content: &Arc<Mutex<Content>>) -> Self {
+        let folder = Folder::new(folder);
+        Self {
+            seen: folder.stamps(),
+            folder,
+            content: Arc::clone(content),
+            file: None,
+            abandoned: None,
+            unreadable: None,
+            logged: String::new(),
         }
     }
 
-    fn save_and_report(&mut self, content: &Mutex<Content>) {
-        let result = self.save(content);
-        locked(content).confirm_saved(self.next);
-        report(&self.path, result, content, "saving is tried again by itself");
+    fn save_if_possible(&mut self) {
+        if self.file.is_some() {
+            return self.open_and_save();
+        }
+
+        // Files that are still changing are being copied, or belong to another gateway.
+        let stamps = self.folder.stamps();
+        let previous = std::mem::replace(&mut self.seen, stamps);
+        if stamps == previous && Some(stamps) != self.unreadable {
+            self.open_and_save();
+        }
     }
 
-    /// Saves all that has changed since the last success, or nothing.
-    fn save(&mut self, content: &Mutex<Content>) -> Result<(), Error> {
-        let content = locked(content);
-        let (head, first, next) = (content.head.clone(), content.first, self.next.max(content.first));
-        let entries: Vec<_> = content.ended.range((next - first) as usize..).cloned().collect();
-        let minutes: Vec<_> = content.minutes.iter().rev().take_while(|(at, _)| *at >= self.minute).copied().collect();
-        let first_minute = content.minutes.front().map_or(self.minute + 1, |(at, _)| *at);
-        drop(content);
+    fn open_and_save(&mut self) {
+        let result = self.try_to_save().map_err(|error| self.folder.cause_of(error));
+        self.report(result);
+    }
 
-        if !self.is_prepared {
-            self.prepare()?;
-        }
-        // An ended entry outlasts a power cut too. The rest is not worth waiting for the disk every second.
-        self.connection.pragma_update(None, "synchronous", if entries.is_empty() { "normal" } else { "full" })?;
-        let transaction = self.connection.transaction()?;
-        transaction.execute("REPLACE INTO head VALUES (0, ?)", [serde_json::to_string(&head)?])?;
-        for (number, entry) in (next..).zip(&entries) {
-            transaction.execute("REPLACE INTO entries VALUES (?, ?)", (number, serde_json::to_string(entry)?))?;
-        }
-        for (at, Attempts { succeeded, refused, failed }) in &minutes {
-            transaction.execute("REPLACE INTO minutes VALUES (?, ?, ?, ?)", (at, succeeded, refused, failed))?;
-        }
-        transaction.execute("DELETE FROM entries WHERE number < ?", [first])?;
-        transaction.execute("DELETE FROM minutes WHERE at < ?", [first_minute])?;
-        transaction.commit()?;
+    fn try_to_save(&mut self) -> Result<(), Error> {
+        let mut file = match self.file.take() {
+            Some(file) => file,
+            None => self.open()?,
+        };
 
-        self.next = next + entries.len() as u64;
-        self.minute = minutes.first().map_or(self.minute, |(at, _)| *at);
+        let result = file.save(&self.content);
+        if result.as_ref().is_err_and(Error::needs_reopening) {
+            self.abandoned = Some(file.stamps());
+            drop(file);
+            self.remove_stale_log()?;
+            self.seen = self.folder.stamps();
+        } else {
+            self.file = Some(file);
+        }
+        result
+    }
+
+    fn open(&mut self) -> Result<File, Error> {
+        self.remove_stale_log()?;
+
+        let stamps = self.folder.stamps();
+        let result = File::open(&self.folder, &self.content);
+        self.unreadable = result.as_ref().is_err_and(Error::is_unreadable).then_some(stamps);
+        if result.is_ok() {
+            self.abandoned = None;
+        }
+        result
+    }
+
+    /// Removes this gateway's own write-ahead log from beside another file, to which SQLite would apply it.
+    fn remove_stale_log(&self) -> Result<(), Error> {
+        let Some(abandoned) = self.abandoned else { return Ok(()) };
+        let stamps = self.folder.stamps();
+        if stamps.log.is_some() && stamps.log == abandoned.log && stamps.file != abandoned.file {
+            self.folder.remove_log()?;
+        }
         Ok(())
     }
 
-    fn prepare(&mut self) -> Result<(), Error> {
-        let transaction = self.connection.transaction()?;
-        transaction.execute_batch(SCHEMA)?;
-        transaction.pragma_update(None, "user_version", VERSION)?;
-        transaction.commit()?;
+    /// Publishes where the record is kept, and logs a change.
+    fn report(&mut self, result: Result<(), Error>) {
+        locked(&self.content).storage = result.as_ref().map_or_else(Error::storage, |()| Storage::Disk);
 
-        self.connection.pragma_update(None, "journal_mode", "wal")?;
-        // The log is then written into the file every few minutes.
-        self.connection.pragma_update(None, "wal_autocheckpoint", 256)?;
-        self.is_prepared = true;
-        Ok(())
-    }
-}
+        let path = self.folder.file();
+        let line = match &result {
+            Ok(()) => format!("The record is kept in {}.", path.display()),
+            Err(error) => error.explain(&path),
+        };
+        if line == self.logged {
+            return;
+        }
 
-fn read(connection: &Connection) -> Result<Content, Error> {
-    let mut content = Content::default();
-    let version: u32 = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
-    let tables: u32 = connection.query_row("SELECT count(*) FROM sqlite_schema", [], |row| row.get(0))?;
-    if version > VERSION {
-        return Err(Error::LaterVersion(version));
-    }
-    if tables == 0 {
-        return Ok(content);
+        match result {
+            Ok(()) => tracing::info!("{line}"),
+            Err(_) => tracing::error!("{line} What happens now is kept in memory, and saved as soon as possible."),
+        }
+        self.logged = line;
     }
 
-    let verdict: String = connection.pragma_query_value(None, "quick_check", |row| row.get(0))?;
-    if verdict != "ok" {
-        return Err(Error::Damaged(verdict.lines().last().unwrap_or_default().to_owned()));
-    }
+    fn close(mut self) {
+        let mut result = self.try_to_save();
+        if matches!(result, Err(Error::Replaced)) {
+            result = self.try_to_save();
+        }
 
-    if let Some(json) = connection.query_row("SELECT json FROM head", [], |row| row.get::<_, String>(0)).optional()? {
-        content.head = serde_json::from_str(&json)?;
+        let path = self.folder.file();
+        if let Err(error) = result {
+            let explanation = self.folder.cause_of(error).explain(&path);
+            tracing::error!("{explanation} The gateway ends, and what it has not saved is lost.");
+        } else if let Some(Err(error)) = self.file.map(File::close) {
+            let path = path.display();
+            tracing::warn!("A part of the record stays in {path}-wal: {error}. Keep that file with {path}.");
+        }
     }
-
-    let mut entries = connection.prepare("SELECT number, json FROM entries ORDER BY number")?;
-    for row in entries.query_map([], |row| <(u64, String)>::try_from(row))? {
-        let (number, json) = row?;
-        content.first = number.saturating_sub(content.ended.len() as u64);
-        content.ended.push_back(serde_json::from_str(&json)?);
-    }
-
-    let mut minutes = connection.prepare("SELECT at, succeeded, refused, failed FROM minutes ORDER BY at")?;
-    for row in minutes.query_map([], |row| row.try_into())? {
-        let (at, succeeded, refused, failed) = row?;
-        content.minutes.push_back((at, Attempts { succeeded, refused, failed }));
-    }
-    Ok(content)
 }
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use status_record::Entry;
 
+    use super::super::content::Machine;
     use super::*;
+    use crate::attempts::Attempts;
+
+    const ATTEMPTS: Attempts = Attempts { succeeded: 1, refused: 2, failed: 3 };
+
+    /// Starts to save in `folder`, and records 500 entries.
+    fn with_unsaved_entries(folder: &Path) -> Disk {
+        let mut disk = Disk::new(folder, &Arc::default());
+        disk.open_and_save();
+
+        let mut content = locked(&disk.content);
+        content.begin_run(vec![Machine { name: None, address: "a".into() }], 0);
+        content.update(Vec::new(), vec![Entry::default(); 500], ATTEMPTS, 61_000);
+        drop(content);
+        disk
+    }
+
+    fn assert_all_is_saved(folder: &Path) {
+        let stored = Mutex::default();
+        File::open(&Folder::new(folder), &stored).unwrap();
+        let stored = locked(&stored);
+        assert_eq!(stored.ended.len(), 500);
+        assert_eq!(stored.minutes, [(60_000, ATTEMPTS)]);
+    }
 
     #[test]
     fn what_does_not_fit_on_the_disk_is_saved_when_there_is_room_again() {
         let folder = tempfile::tempdir().unwrap();
-        let (mut file, content) = File::open(folder.path()).unwrap();
-        let content = Mutex::new(content);
-        file.save_and_report(&content);
-        let attempts = Attempts { succeeded: 1, refused: 2, failed: 3 };
-        locked(&content).update(Vec::new(), vec![Entry::default(); 500], attempts, 61_000);
+        let mut disk = with_unsaved_entries(folder.path());
 
         for (pages, storage) in [(1, Storage::Full), (1_000, Storage::Disk)] {
-            file.connection.pragma_update(None, "max_page_count", pages).unwrap();
-            file.save_and_report(&content);
-            assert_eq!(locked(&content).storage, storage);
+            disk.file.as_ref().unwrap().limit_pages(pages);
+            disk.save_if_possible();
+            assert_eq!(locked(&disk.content).storage, storage);
         }
-        drop(file);
-        let (_, stored) = File::open(folder.path()).unwrap();
-        assert_eq!((stored.ended.len(), stored.minutes), (500, [(60_000, attempts)].into()));
+        drop(disk);
+        assert_all_is_saved(folder.path());
+    }
+
+    #[cfg(unix)]
+    #[test]
+    fn a_file_or_a_log_that_is_removed_just_before_the_end_is_written_again() {
+        for name in ["record.sqlite", "record.sqlite-wal"] {
+            let folder = tempfile::tempdir().unwrap();
+            let mut disk = with_unsaved_entries(folder.path());
+            disk.save_if_possible();
+
+            fs::remove_file(folder.path().join(name)).unwrap();
+            disk.close();
+            assert_all_is_saved(folder.path());
+        }
+    }
+
+    #[test]
+    fn the_log_stays_small_and_writing_it_into_the_file_is_not_taken_for_a_replacement() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut disk = with_unsaved_entries(folder.path());
+
+        for second in 62..700 {
+            locked(&disk.content).update(Vec::new(), Vec::new(), Attempts::default(), second * 1_000);
+            disk.save_if_possible();
+            assert_eq!(locked(&disk.content).storage, Storage::Disk);
+        }
+        assert!(fs::metadata(folder.path().join("record.sqlite-wal")).unwrap().len() < 1_200_000);
     }
 }

@@ -31,6 +31,8 @@ mod record;
 #[cfg(unix)]
 mod running;
 #[cfg(unix)]
+mod saving;
+#[cfg(unix)]
 mod siblings;
 mod site;
 mod tls;
