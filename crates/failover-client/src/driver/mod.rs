@@ -257,47 +257,6 @@ impl Driver {
         result
     }
 
-    /// Returns whether the node at `base` reports another cluster, which must not receive anything about the user.
-    pub fn is_foreign(&self, base: &str) -> bool {
-        let core = self.0.core.borrow();
-        let node = core.find(base).and_then(|(index, ..)| core.node_at(index));
-        node.is_some_and(|node| core.is_foreign(node))
-    }
-
-    /// Begins or ends a time in which only health checks and public reads are sent.
-    pub(crate) fn hold_secrets(&self, holds: bool) {
-        let mut hold = self.0.hold.borrow_mut();
-        if holds { hold.begin() } else { hold.end() }
-    }
-
-    /// Resolves when secrets are no longer held back. Returns whether they were.
-    async fn until_released(&self) -> bool {
-        let Some(ended) = self.0.hold.borrow_mut().wait() else { return false };
-        // An error is the signal.
-        let _ = ended.await;
-        true
-    }
-
-    /// Resolves when a request that `may_be_secret` can go to the node at `base`, and [`Driver::is_foreign`] is known. Returns
-    /// `false` if the node has left the list meanwhile.
-    pub(crate) async fn until_trusted(&self, base: &str, may_be_secret: bool) -> bool {
-        let mut has_waited = may_be_secret && self.until_released().await;
-        if let Some((index, node)) = self.unconfirmed(base) {
-            self.command(|core, now| core.ask_for_probe_of(index, now));
-            self.checks_of([node]).await;
-            has_waited = true;
-        }
-
-        !has_waited || self.0.core.borrow().find(base).is_some()
-    }
-
-    /// Returns the position and the id of the node at `base`, if its first check has yet to show its cluster.
-    fn unconfirmed(&self, base: &str) -> Option<(usize, NodeId)> {
-        let core = self.0.core.borrow();
-        let (index, ..) = core.find(base)?;
-        Some((index, core.node_at(index).filter(|node| core.is_unconfirmed(*node))?))
-    }
-
     /// Runs a task for as long as the page is open.
     pub(crate) fn spawn(&self, task: impl Future<Output = ()> + 'static) {
         self.0.runtime.spawn(Box::pin(task));

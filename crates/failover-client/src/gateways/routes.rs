@@ -45,6 +45,8 @@ pub(super) struct Destination {
     pub position: usize,
     /// What the core calls that node.
     pub node: Option<NodeUrl>,
+    /// Whether `url` has the key of that node, which a gateway may refuse.
+    pub has_key: bool,
 }
 
 /// Every node that ever had a route, by what its URLs begin with.
@@ -76,7 +78,7 @@ impl Routes {
         // One base may begin with another, so the longest one counts.
         let known = url.rmatch_indices('/').find_map(|(end, _)| Some((self.0.get(&url[..end])?, &url[end..])));
         let Some((Known { route, position, is_superseded }, call)) = known else {
-            return Some(Destination { url: url.to_owned(), position: 0, node: None });
+            return Some(Destination { url: url.to_owned(), position: 0, node: None, has_key: false });
         };
         if *is_superseded {
             return None;
@@ -87,7 +89,7 @@ impl Routes {
             let separator = if call.contains('?') { '&' } else { '?' };
             url = format!("{url}{separator}{KEY_PARAMETER}={}", address::encoded(key));
         }
-        Some(Destination { url, position: *position, node: Some(route.url.clone()) })
+        Some(Destination { url, position: *position, node: Some(route.url.clone()), has_key: route.key.is_some() })
     }
 }
 

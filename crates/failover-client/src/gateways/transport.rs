@@ -30,11 +30,15 @@ pub(super) enum OwnAnswer {
 
 impl OwnAnswer {
     pub fn of(response: &Response) -> Option<Self> {
-        let says = |code: &str| serde_json::from_str::<Value>(&response.text()).is_ok_and(|body| body["error"] == code);
-        match response.status {
-            503 if says("gateway_busy") => Some(Self::Busy),
-            503 if says("node_not_listed") => Some(Self::NotListed),
-            502 if says("node_unreachable") => Some(Self::NodeUnreachable),
+        if !matches!(response.status, 502 | 503) {
+            return None;
+        }
+
+        let body: Value = serde_json::from_str(&response.text()).ok()?;
+        match (response.status, body["error"].as_str()?) {
+            (503, "gateway_busy") => Some(Self::Busy),
+            (503, "node_not_listed") => Some(Self::NotListed),
+            (502, "node_unreachable") => Some(Self::NodeUnreachable),
             _ => None,
         }
     }
@@ -81,7 +85,8 @@ impl Gateways {
                 Either::Left((result, _)) => Some(result),
                 Either::Right(_) => None,
             };
-            own_answer = ended.as_ref().and_then(|result| OwnAnswer::of(&result.as_ref().ok()?.head));
+            own_answer = ended.as_ref().and_then(|result| result.as_ref().ok()?.1);
+            let ended = ended.map(|result| result.map(|(incoming, _)| incoming));
             let goes_on = match (&ended, own_answer) {
                 (_, Some(OwnAnswer::Busy | OwnAnswer::NotListed)) => true,
                 (_, Some(OwnAnswer::NodeUnreachable)) => {
@@ -119,53 +124,60 @@ impl Gateways {
     ) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
         let gateways = self.clone();
         let request = Request { url: destination.url.clone(), ..request };
-        let mut sending = transport.send(request.clone());
+        let max_body_bytes = request.max_body_bytes;
+        // Only a request with a key can be refused.
+        let copy = destination.has_key.then(|| request.clone());
+        let mut sending = transport.send(request);
 
         Box::pin(async move {
             let mut repeats = 0;
             loop {
                 let mut incoming = sending.await?;
+                let mut own_answer = None;
                 if incoming.head.status == 503 && incoming.head.header(EDITION_HEADER).is_some() {
-                    incoming = incoming.read(request.max_body_bytes, None).await?.into();
+                    incoming = incoming.read(max_body_bytes, None).await?.into();
+                    own_answer = OwnAnswer::of(&incoming.head);
                 }
-                gateways.report_sighting(&incoming.head, &destination);
+                gateways.report_sighting(&incoming.head, own_answer, &destination);
 
-                if OwnAnswer::of(&incoming.head) != Some(OwnAnswer::NotListed) || repeats == MOST_REPEATS {
-                    return Ok(incoming);
-                }
+                let is_repeated = own_answer == Some(OwnAnswer::NotListed) && repeats < MOST_REPEATS;
+                let Some(request) = copy.as_ref().filter(|_| is_repeated) else { return Ok(incoming) };
                 repeats += 1;
                 sending = transport.send(request.clone());
             }
         })
     }
 
-    /// Sends the request through one gateway. A response that may be the gateway's own is read to its end.
+    /// Sends the request through one gateway. A response that may be the gateway's own is read to its end, and returned with
+    /// what it says.
     async fn send_through(
         &self,
         gateway: usize,
         request: &Request,
         destination: &Destination,
         transport: &dyn Transport,
-    ) -> Result<Incoming, TransportError> {
+    ) -> Result<(Incoming, Option<OwnAnswer>), TransportError> {
         self.expect_response(gateway);
         let url = format!("{}{}", self.read(|list| list.origin(gateway)), destination.url);
         let mut incoming = transport.send(Request { url, ..request.clone() }).await?;
         if matches!(incoming.head.status, 502 | 503) {
             incoming = incoming.read(request.max_body_bytes, None).await?.into();
         }
-        match OwnAnswer::of(&incoming.head) {
+
+        let own_answer = OwnAnswer::of(&incoming.head);
+        match own_answer {
             Some(OwnAnswer::Busy) => self.update(|list| list.found_busy(gateway, self.now())),
             _ => self.heard(gateway),
         }
-        self.report_sighting(&incoming.head, destination);
-        Ok(incoming)
+        self.report_sighting(&incoming.head, own_answer, destination);
+        Ok((incoming, own_answer))
     }
 
-    fn report_sighting(&self, response: &Response, destination: &Destination) {
+    fn report_sighting(&self, response: &Response, own_answer: Option<OwnAnswer>, destination: &Destination) {
         let Some(edition) = response.header(EDITION_HEADER) else { return };
         let Some(listener) = self.0.on_sighting.borrow().clone() else { return };
 
-        let is_missing = OwnAnswer::of(response) == Some(OwnAnswer::NotListed);
+        let is_missing = own_answer == Some(OwnAnswer::NotListed);
         let missing = destination.node.as_ref().filter(|_| is_missing).map(|node| node.as_str());
         listener(Sighting { edition, missing });
     }

@@ -251,8 +251,8 @@ fn when_the_list_is_reordered_the_first_address_is_still_the_one_that_counts() {
     assert_eq!(same, [None, None, Some(1)]);
 }
 
-/// Regression test: the last health check of the first round timed out. Its node's calls moved to another node, which
-/// the same event then found to belong to another cluster: it received a request with the user's token.
+/// Regression test: a node of another cluster received a request with the user's token. One event did two things: the last health
+/// check of the first round timed out, which moved a call to that node, and the round ended, which showed the node to be foreign.
 #[test]
 fn a_call_is_not_sent_to_a_node_that_turns_out_to_be_foreign_at_the_same_moment() {
     let reports = vec![of_cluster(1, "ours"), None, of_cluster(3, "theirs")];
