@@ -6,6 +6,7 @@
 //! | module | contents |
 //! |---|---|
 //! | [`time`] | moments, local times and days, and the time zone of the site |
+//! | `reactive` | small tools for signals and tasks: waking a task, ending a subscription |
 //! | [`api_service`] | calls to the cluster: the client (`crates/failover-client`) and the typed HTTP contract |
 //! | [`config`] | loads `/config.json` (`crates/site-config` reads it), and holds the list of nodes: which machine is which, and where it is |
 //! | [`browser`] | storage, with the list of what is stored and whose it is; locks and messages between tabs; the first frame |
@@ -63,6 +64,7 @@ pub mod hooks;
 pub mod i18n;
 mod incidents;
 pub mod pages;
+mod reactive;
 pub mod routes;
 pub mod session;
 pub mod shell;

@@ -21,8 +21,8 @@ pub(crate) struct Directory {
     blocked: Vec<String>,
     /// The number and the name of each node that is displayed.
     labels: Vec<(usize, Option<String>)>,
-    /// The address of each of them.
-    displayed: Vec<String>,
+    /// The position of each of them, by its address.
+    displayed: BTreeMap<String, usize>,
 }
 
 impl Directory {
@@ -73,13 +73,18 @@ impl Directory {
 
     /// Returns the machines at these addresses: those of the site, or ones that the user has added.
     pub fn machines_at(&mut self, addresses: &[NodeUrl]) -> Vec<Machine> {
+        let known = self.known_at(addresses);
+        let machine =
+            |(known, address): (Option<Machine>, &NodeUrl)| known.unwrap_or_else(|| self.roster.add(address.as_str()));
+        known.into_iter().zip(addresses).map(machine).collect()
+    }
+
+    /// Returns the machine at each address, or `None` for one that [`Directory::machines_at`] has yet to give an id.
+    pub fn known_at(&self, addresses: &[NodeUrl]) -> Vec<Option<Machine>> {
         let of_site: BTreeMap<&str, &Machine> =
             self.site.iter().map(|machine| (machine.entry.address.as_str(), machine)).collect();
-        let machine = |address: &NodeUrl| match of_site.get(address.as_str()) {
-            Some(machine) => (*machine).clone(),
-            None => self.roster.add(address.as_str()),
-        };
-        addresses.iter().map(machine).collect()
+        let machine = |address: &str| of_site.get(address).copied().or_else(|| self.roster.unlisted_at(address));
+        addresses.iter().map(|address| machine(address.as_str()).cloned()).collect()
     }
 
     /// Returns the present addresses of these machines. One whose address is another machine's by now is left out.
@@ -132,8 +137,13 @@ impl Directory {
         let names = ids.iter().map(|id| self.positions.get(*id).and_then(|at| self.site[*at].entry.name.clone()));
         self.labels = numbers(ids, &self.positions).into_iter().zip(names).collect();
 
-        let addresses: Vec<String> = ids.iter().map(|id| self.machine(id).entry.address).collect();
-        std::mem::replace(&mut self.displayed, addresses) != self.displayed
+        let displayed = ids.iter().map(|id| self.machine(id).entry.address).zip(0..).collect();
+        std::mem::replace(&mut self.displayed, displayed) != self.displayed
+    }
+
+    /// Returns the position of the displayed node at `address`.
+    pub fn index_at(&self, address: &str) -> Option<usize> {
+        self.displayed.get(address).copied()
     }
 
     /// Returns the number of the displayed node at `index`.

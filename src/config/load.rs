@@ -80,13 +80,7 @@ pub(crate) async fn stored() -> Option<SiteFile> {
 /// # Errors
 /// Returns why the file cannot be used. The defaults do not take the place of one that has disappeared.
 pub(crate) async fn read_again() -> Result<SiteFile, LoadError> {
-    let answer = own_json(PATH, ANSWER_WITHIN).await;
-    let result = judge(answer.clone(), is_on_loopback());
-    if result.is_ok() && judge(answer, false) == Err(LoadError::Unavailable(Unavailable::Missing)) {
-        return Err(LoadError::Unavailable(Unavailable::Missing));
-    }
-
-    result
+    read_file(own_json(PATH, ANSWER_WITHIN).await, is_on_loopback())
 }
 
 /// Has the service worker return to the file before the one that it has just stored, because that one is refused.
@@ -117,17 +111,24 @@ where
     judge(ask().await, on_loopback)
 }
 
-/// Evaluates the status and the content of a response; `None` means that there was none.
+/// Evaluates a response for a page that starts. On the user's own machine, the defaults take the place of a missing file.
 fn judge(answer: Option<(u16, Vec<u8>)>, on_loopback: bool) -> Result<SiteFile, LoadError> {
+    match read_file(answer, on_loopback) {
+        Err(LoadError::Unavailable(Unavailable::Missing)) if on_loopback => Ok(SiteFile::default()),
+        result => result,
+    }
+}
+
+/// Evaluates the status and the content of a response; `None` means that there was none.
+fn read_file(answer: Option<(u16, Vec<u8>)>, on_loopback: bool) -> Result<SiteFile, LoadError> {
     let unavailable = |why| Err(LoadError::Unavailable(why));
-    let missing = || if on_loopback { Ok(SiteFile::default()) } else { unavailable(Unavailable::Missing) };
     match answer {
         None => unavailable(Unavailable::NoAnswer),
         Some((200..=299, content)) => {
             let text = text::decode(&content);
             // Hosts of single-page applications answer with the page itself for every file that they do not have.
             if text.trim_start().starts_with('<') && text.contains(ASKED_EARLY) {
-                return missing();
+                return unavailable(Unavailable::Missing);
             }
             if text.trim().is_empty() || text.trim_start().starts_with('<') {
                 return unavailable(Unavailable::WebPage);
@@ -136,7 +137,7 @@ fn judge(answer: Option<(u16, Vec<u8>)>, on_loopback: bool) -> Result<SiteFile, 
             let (topology, omitted) = Topology::read(&text);
             Ok(SiteFile { config, topology, omitted })
         }
-        Some((404, _)) => missing(),
+        Some((404, _)) => unavailable(Unavailable::Missing),
         Some((status, _)) => unavailable(Unavailable::Status(status)),
     }
 }

@@ -72,6 +72,10 @@ impl Rollout {
         }
     }
 
+    pub fn present(&self) -> &List {
+        &self.present
+    }
+
     pub fn read(&mut self, list: List, now: Timestamp) -> Decision {
         let is_known = self.earlier.contains(&list);
         self.is_holding = is_known && now.since(self.served_at) < GONE_AFTER;

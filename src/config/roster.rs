@@ -96,13 +96,18 @@ impl Roster {
 
     /// Returns the machine at an address that a user has added to the list.
     pub fn add(&mut self, address: &str) -> Machine {
-        if let Some(known) = self.0.iter().find(|machine| !machine.is_listed && machine.entry.address == address) {
+        if let Some(known) = self.unlisted_at(address) {
             return known.clone();
         }
 
         let machine = Machine { id: unused_id(address, &mut self.ids()), ..Machine::at(address) };
         self.0.push(machine.clone());
         machine
+    }
+
+    /// Returns the machine at this address that the site does not list: one that has left, or that a user has added.
+    pub fn unlisted_at(&self, address: &str) -> Option<&Machine> {
+        self.0.iter().find(|machine| !machine.is_listed && machine.entry.address == address)
     }
 
     pub fn get(&self, id: &str) -> Option<&Machine> {

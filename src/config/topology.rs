@@ -8,12 +8,13 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use leptos::reactive::graph::{Observer, Source as _, ToAnySource as _};
+use leptos::reactive::graph::ToAnySource as _;
 use serde_json::Value;
 use site_config::Topology;
 
 use super::directory::Directory;
 use super::roster::Machine;
+use crate::reactive::unsubscribe_on_cleanup;
 
 thread_local! {
     static DIRECTORY: (RefCell<Directory>, ArcTrigger) = Default::default();
@@ -36,17 +37,10 @@ pub(crate) fn change<T>(change: impl FnOnce(&mut Directory) -> T) -> T {
 /// Reads the directory, and tracks it.
 pub(crate) fn with<T>(read: impl FnOnce(&Directory) -> T) -> T {
     DIRECTORY.with(|(directory, changed)| {
-        track(changed);
+        changed.track();
+        unsubscribe_on_cleanup(|| changed.to_any_source());
         read(&directory.borrow())
     })
-}
-
-fn track(changed: &ArcTrigger) {
-    let Some(observer) = Observer::get() else { return };
-    changed.track();
-    // A signal that rarely changes would keep an entry for every view that has ever read it: see `i18n::lang`.
-    let source = changed.to_any_source();
-    on_cleanup(move || source.remove_subscriber(&observer));
 }
 
 /// Returns the ids of the nodes that the file takes out of service.
@@ -75,6 +69,11 @@ pub(crate) fn gateway_keys() -> Vec<String> {
 /// Returns the number of the node at this position in the list.
 pub(crate) fn number_at(index: usize) -> usize {
     with(|directory| directory.number_at(index))
+}
+
+/// Returns the position in the list of the node at this address.
+pub(crate) fn index_at(address: &str) -> Option<usize> {
+    with(|directory| directory.index_at(address))
 }
 
 /// Returns the name of the node at this position in the list, if the site gives it one.

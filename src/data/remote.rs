@@ -11,7 +11,8 @@ use super::Query;
 use crate::api_service::endpoints::listed::{Partial, Unreadable};
 use crate::api_service::lag::Displayed;
 use crate::api_service::{ApiError, ApiService, Call};
-use crate::hooks::{Notify, Polling, use_polling_paced};
+use crate::hooks::{Polling, use_polling_paced};
+use crate::reactive::Notify;
 use crate::session::Session;
 use crate::store::cluster::ClusterStore;
 

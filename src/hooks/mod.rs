@@ -16,7 +16,6 @@ mod stream;
 mod timer;
 mod url_query;
 mod visibility;
-mod wake;
 
 #[doc(hidden)]
 pub use crate::compat::hooks::*;
@@ -36,4 +35,3 @@ pub use stream::{StreamNotice, StreamState, use_stream};
 pub(crate) use timer::use_timer;
 pub use url_query::{use_query_value, use_query_values, use_set_query_value, value_in};
 pub use visibility::{provide_visibility, use_visibility};
-pub(crate) use wake::Notify;

@@ -8,8 +8,8 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local_scoped_with_cancellation;
 
-use super::wake::Notify;
 use super::{PageRefresh, use_visibility};
+use crate::reactive::Notify;
 
 /// A handle to a repeated task. It is `Copy`.
 #[derive(Clone, Copy)]

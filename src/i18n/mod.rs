@@ -83,9 +83,10 @@ use std::cell::Cell;
 
 use leptos::prelude::*;
 use leptos::reactive::computed::ArcMemo;
-use leptos::reactive::graph::{Observer, Source, ToAnySource};
+use leptos::reactive::graph::{Observer, ToAnySource};
 
 use crate::browser::storage::keys;
+use crate::reactive::unsubscribe_on_cleanup;
 
 /// The storage key of the chosen language. The page's inline script reads it too.
 pub const STORAGE_KEY: &str = keys::LANGUAGE.name;
@@ -157,13 +158,12 @@ thread_local! {
 /// the language changes.
 pub fn lang() -> Lang {
     let Some(current) = CURRENT.get() else { return Lang::default() };
-    let Some(observer) = Observer::get() else { return current.try_get_untracked().unwrap_or_default() };
+    if Observer::get().is_none() {
+        return current.try_get_untracked().unwrap_or_default();
+    }
+
     let Some(lang) = current.try_get() else { return Lang::default() };
-    // In Leptos 0.8, a signal keeps an entry for each effect that has read it until it changes, even if the effect's view
-    // was removed long ago. The language never changes, so a list whose rows are replaced all day would use more and
-    // more memory.
-    let source = ArcMemo::from(current).to_any_source();
-    on_cleanup(move || source.remove_subscriber(&observer));
+    unsubscribe_on_cleanup(|| ArcMemo::from(current).to_any_source());
     lang
 }
 

@@ -32,6 +32,30 @@ fn a_users_own_list_stays_with_its_machines_and_loses_one_whose_address_is_taken
     assert_eq!(directory.addresses_of(&ids), ["/node/1", "http://own"].map(NodeUrl::from_normalized));
 }
 
+#[test]
+fn an_address_that_a_user_adds_is_known_once_it_has_an_id() {
+    let mut directory = Directory::default();
+    Site::new(Host::Gateway, true).publish_to(&mut directory);
+    let addresses = ["/node/1", "http://own"].map(NodeUrl::from_normalized);
+    assert!(matches!(directory.known_at(&addresses)[..], [Some(_), None]));
+
+    let machines = directory.machines_at(&addresses);
+    assert_eq!(directory.known_at(&addresses), machines.into_iter().map(Some).collect::<Vec<_>>());
+}
+
+#[test]
+fn a_displayed_node_is_found_at_its_present_address() {
+    let mut site = Site::new(Host::Gateway, true);
+    let mut directory = Directory::default();
+    site.publish_to(&mut directory);
+    directory.display(&["/node/2", "/node/0"]);
+
+    site.change(Change::Remove(1));
+    site.publish_to(&mut directory);
+    assert!(directory.display(&["/node/2", "/node/0"]), "the first has moved");
+    assert_eq!(["/node/0", "/node/1", "/node/2"].map(|address| directory.index_at(address)), [Some(1), Some(0), None]);
+}
+
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Host {
     Static,

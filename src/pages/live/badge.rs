@@ -52,8 +52,7 @@ pub(super) fn stream_badge(name: fn(&LiveText) -> &'static str, state: Signal<St
             StreamState::Connecting => text.stream_connecting.to_owned(),
             // With a regular space, because scripts search for the text. The badge never wraps.
             StreamState::Live { node } => {
-                let index = store.nodes().with(|nodes| nodes.iter().position(|known| known.url == node));
-                let name = index.map_or_else(|| node.to_string(), node_name);
+                let name = store.index_of(&node).map_or_else(|| node.to_string(), node_name);
                 text.stream_live.fill([&name.replace(NBSP, " ")])
             }
             StreamState::Lost => text.stream_lost.to_owned(),

@@ -314,7 +314,8 @@ impl ClusterStore {
 
     /// Returns the position of the node at `address`, and tracks the list.
     pub(crate) fn index_at(self, address: &str) -> Option<usize> {
-        self.nodes.with(|nodes| nodes.iter().position(|node| topology::address_of(&node.url) == address))
+        self.nodes.track();
+        topology::index_at(address)
     }
 
     /// Returns the node at `index`.

@@ -5,17 +5,15 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use failover::{NodeUrl, Timestamp};
+use failover::Timestamp;
 use failover_client::Sighting;
-use futures_channel::oneshot;
-use futures_util::future::select;
+use futures_util::future::{Either, select};
 use gloo_timers::future::sleep;
-use js_sys::Reflect;
 use leptos::prelude::*;
 use leptos::task::spawn_local_scoped_with_cancellation;
 use site_config::Problem;
 
-use super::{HostAnswer, apply_maintenance, change};
+use super::{HostAnswer, apply_maintenance, blocked_origins, change};
 use crate::api_service::ApiService;
 use crate::config::load::{self, LoadError, SiteFile, Unavailable};
 use crate::config::rollout::{Decision, List, Rollout};
@@ -23,10 +21,10 @@ use crate::config::roster::Machine;
 use crate::config::{Config, topology};
 use crate::i18n::config::config_text;
 use crate::i18n::login::login;
+use crate::reactive::Notify;
 use crate::store::cluster::{ClusterStore, Overview};
 use crate::store::notice::NoticeStore;
 use crate::store::settings::SettingsStore;
-use crate::store::site_copy::reload_page;
 
 /// The least time between two reads, however many reasons there are.
 const SHORTEST_PAUSE: Duration = Duration::from_secs(1);
@@ -49,18 +47,16 @@ pub(crate) struct SiteList {
     settings: SettingsStore,
     notices: NoticeStore,
     state: StoredValue<State>,
+    /// Asks for a read.
+    wake: StoredValue<Notify, LocalStorage>,
     trouble: RwSignal<Option<Trouble>>,
-    has_blocked_gateway: RwSignal<bool>,
+    has_blocked_gateway: ReadSignal<bool>,
     /// The id of each machine that a gateway does not list, and when it last said so.
     in_doubt: RwSignal<BTreeMap<Arc<str>, Timestamp>>,
 }
 
 struct State {
     rollout: Rollout,
-    /// Whether a read was asked for since the last one began.
-    is_read_wanted: bool,
-    /// Dropping it ends the present pause.
-    pause: Option<oneshot::Sender<()>>,
     unavailable_since: Option<Timestamp>,
     /// Whether the site had a file when the page was opened, or has had one since.
     has_file: bool,
@@ -73,18 +69,18 @@ impl SiteList {
         let present = topology::with(|directory| List::new(&file.nodes, directory.topology()));
         let state = State {
             rollout: Rollout::new(present, api.now()),
-            is_read_wanted: false,
-            pause: None,
             unavailable_since: None,
             has_file: file != Config::default(),
         };
+        let notices = expect_context();
         let list = Self {
             api,
             settings,
-            notices: expect_context(),
+            notices,
             state: StoredValue::new(state),
+            wake: StoredValue::new_local(Notify::default()),
             trouble: RwSignal::default(),
-            has_blocked_gateway: RwSignal::default(),
+            has_blocked_gateway: blocked_origins::watch(api, settings, notices),
             in_doubt: RwSignal::default(),
         };
 
@@ -93,7 +89,6 @@ impl SiteList {
             apply_maintenance(api);
         }
         list.watch_for_signs(cluster, visible);
-        list.watch_for_blocked_origins(file.nodes, topology::gateways());
         spawn_local_scoped_with_cancellation(list.run(cluster, visible));
         list
     }
@@ -110,10 +105,7 @@ impl SiteList {
 
     /// Has the file read now, or after the read that is under way.
     pub fn read_now(self) {
-        self.state.try_update_value(|state| {
-            state.is_read_wanted = true;
-            state.pause = None;
-        });
+        self.wake.try_with_value(Notify::notify);
     }
 
     pub fn trouble(self) -> Option<Trouble> {
@@ -147,13 +139,12 @@ impl SiteList {
 
     /// Waits for this time, or until a read is asked for. Returns whether one was.
     async fn pause(self, time: Duration) -> bool {
-        if !self.state.read_value().is_read_wanted {
-            let (sender, ended) = oneshot::channel();
-            self.state.write_value().pause = Some(sender);
-            select(pin!(sleep(time)), ended).await;
-        }
+        let wake = self.wake.get_value();
+        let is_wanted = matches!(select(pin!(wake.notified()), pin!(sleep(time))).await, Either::Left(_));
 
-        std::mem::take(&mut self.state.write_value().is_read_wanted)
+        // The read that follows serves all who have asked until now.
+        wake.clear();
+        is_wanted
     }
 
     async fn read(self, has_network: bool) {
@@ -177,8 +168,8 @@ impl SiteList {
     /// Returns whether the file has invalid names or gateways, which a page that starts would omit. Without its name, a machine
     /// that has moved would be taken for another.
     fn has_new_mistakes(self, file: &SiteFile) -> bool {
-        let present = topology::with(|directory| List::new(&self.settings.file().nodes, directory.topology()));
-        !file.omitted.is_empty() && List::new(&file.config.nodes, &file.topology) != present
+        !file.omitted.is_empty()
+            && List::new(&file.config.nodes, &file.topology) != *self.state.read_value().rollout.present()
     }
 
     fn note_unavailable(self, why: Unavailable, has_network: bool) {
@@ -266,35 +257,6 @@ impl SiteList {
             }
         };
         set_timeout(end_doubt, IN_DOUBT_FOR);
-    }
-
-    /// A host may send the page with a Content-Security-Policy that names the nodes and gateways of that time. The browser then
-    /// refuses those that are added later. Such a gateway is left out, and for such a node the page offers a reload.
-    fn watch_for_blocked_origins(self, first_nodes: Vec<NodeUrl>, first_gateways: Vec<String>) {
-        let listener = window_event_listener_untyped("securitypolicyviolation", move |event| {
-            let field = |name: &str| Reflect::get(&event, &name.into()).ok().and_then(|value| value.as_string());
-            let Some(url) = field("blockedURI").filter(|_| field("disposition").as_deref() == Some("enforce")) else {
-                return;
-            };
-
-            let url = NodeUrl::from_normalized(url);
-            let origin = url.origin();
-            let is_among = |nodes: &[NodeUrl]| nodes.iter().any(|node| node.origin() == origin);
-            let is_node = is_among(&self.settings.file().nodes);
-            let is_listed = is_node || topology::gateways().iter().any(|gateway| gateway == origin);
-            let was_listed = is_among(&first_nodes) || first_gateways.iter().any(|gateway| gateway == origin);
-            if origin.is_empty() || !is_listed || was_listed || !change(|directory| directory.block(origin)) {
-                return;
-            }
-
-            if is_node {
-                self.notices.error_with_action(config_text().new_server_blocked, config_text().reload, reload_page);
-            } else {
-                super::use_nodes(self.api, &self.settings.now().nodes);
-                self.has_blocked_gateway.set(true);
-            }
-        });
-        on_cleanup(move || listener.remove());
     }
 }
 

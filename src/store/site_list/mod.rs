@@ -1,25 +1,25 @@
 //! Gives the client the list of nodes, and keeps it equal to that of the site while the page is open. This is the only writer
 //! of [`topology`]. `early_start` decides with which file the page begins, and `follower` reads it again.
+//! `shared_roster` shares the ids of the machines with other tabs, and `blocked_origins` deals with servers that the page may not call.
 
+mod blocked_origins;
 mod early_start;
 mod follower;
+mod shared_roster;
 
 use failover::NodeUrl;
+use leptos::prelude::untrack;
 
 use crate::api_service::{ApiService, browser};
-use crate::browser::storage::{Json, Key, keys};
 use crate::config::directory::Directory;
 use crate::config::load::SiteFile;
-use crate::config::roster::Roster;
+use crate::config::roster::Machine;
 use crate::config::{Config, topology};
 use crate::store::membership::remember_cluster;
 use crate::store::settings::Loaded;
 pub use early_start::{HostAnswer, first_file};
 pub(crate) use follower::{SiteList, Trouble};
-
-const MACHINES: Key<Roster> = keys::MACHINES.typed();
-
-impl Json for Roster {}
+pub(super) use shared_roster::catch_up;
 
 /// Creates the service of a page with this file and the settings of this browser. Its health checks have not started, unless a
 /// machine has moved since this browser first met it.
@@ -57,13 +57,13 @@ pub(super) fn use_nodes(api: ApiService, addresses: &[NodeUrl]) {
 
 /// Returns the ids under which the nodes at these addresses are stored.
 pub(super) fn ids_of(addresses: &[NodeUrl]) -> Vec<NodeUrl> {
-    let machines = change(|directory| directory.machines_at(addresses));
-    machines.into_iter().map(|machine| NodeUrl::from_normalized(machine.id)).collect()
-}
+    catch_up();
+    let known = untrack(|| topology::with(|directory| directory.known_at(addresses)));
+    let known: Option<Vec<Machine>> = known.into_iter().collect();
+    let machines = known.unwrap_or_else(|| topology::change(|directory| directory.machines_at(addresses)));
+    shared_roster::store();
 
-/// Learns the ids that other tabs have given.
-pub(super) fn catch_up() {
-    change(|_| ());
+    machines.into_iter().map(|machine| NodeUrl::from_normalized(machine.id)).collect()
 }
 
 /// Tells the client which nodes the file takes out of service.
@@ -74,17 +74,8 @@ fn apply_maintenance(api: ApiService) {
 
 /// Changes the directory. Its roster is shared with the other tabs, so that a machine has the same id in all of them.
 fn change<T>(change: impl FnOnce(&mut Directory) -> T) -> T {
-    topology::change(|directory| {
-        let stored = MACHINES.read();
-        if let Some(stored) = &stored {
-            directory.remember(stored.clone());
-        }
-
-        let result = change(directory);
-        let roster = directory.roster();
-        if stored.map_or_else(|| roster.is_worth_storing(), |stored| stored != *roster) {
-            MACHINES.write(roster);
-        }
-        result
-    })
+    catch_up();
+    let result = topology::change(change);
+    shared_roster::store();
+    result
 }

@@ -1,0 +1,76 @@
+//! A host may send the page with a Content-Security-Policy that names the nodes and gateways of that time. No script can widen
+//! it, so the browser refuses those that are added later. Such a gateway is left out, and for such a node the page offers a reload.
+
+use failover::NodeUrl;
+use js_sys::Reflect;
+use leptos::prelude::*;
+use web_sys::Event;
+
+use super::{change, use_nodes};
+use crate::api_service::ApiService;
+use crate::config::topology;
+use crate::i18n::config::config_text;
+use crate::store::notice::NoticeStore;
+use crate::store::settings::SettingsStore;
+use crate::store::site_copy::reload_page;
+
+/// The servers that the site lists at one moment.
+struct Servers {
+    nodes: Vec<NodeUrl>,
+    gateways: Vec<String>,
+}
+
+/// Watches for refusals until the current owner is cleaned up. Returns whether a gateway has been left out.
+pub(super) fn watch(api: ApiService, settings: SettingsStore, notices: NoticeStore) -> ReadSignal<bool> {
+    let (has_blocked_gateway, set_has_blocked_gateway) = signal(false);
+    let at_start = Servers::of(settings);
+
+    let listener = window_event_listener_untyped("securitypolicyviolation", move |event| {
+        let Some(origin) = refused_origin(&event) else { return };
+        let present = Servers::of(settings);
+        // A reload would not help with a server that was listed when the page was loaded.
+        if !present.has(&origin) || at_start.has(&origin) {
+            return;
+        }
+
+        let is_new = change(|directory| directory.block(&origin));
+        if !is_new {
+            return;
+        }
+
+        if present.has_node(&origin) {
+            notices.error_with_action(config_text().new_server_blocked, config_text().reload, reload_page);
+        } else {
+            use_nodes(api, &settings.now().nodes);
+            set_has_blocked_gateway.set(true);
+        }
+    });
+    on_cleanup(move || listener.remove());
+
+    has_blocked_gateway
+}
+
+/// Returns the origin that a violation names, unless the policy only reports it.
+fn refused_origin(violation: &Event) -> Option<String> {
+    let field = |name: &str| Reflect::get(violation, &name.into()).ok()?.as_string();
+    if field("disposition")? != "enforce" {
+        return None;
+    }
+
+    let url = NodeUrl::from_normalized(field("blockedURI")?);
+    Some(url.origin().to_owned()).filter(|origin| !origin.is_empty())
+}
+
+impl Servers {
+    fn of(settings: SettingsStore) -> Self {
+        Self { nodes: settings.file().nodes, gateways: topology::gateways() }
+    }
+
+    fn has(&self, origin: &str) -> bool {
+        self.has_node(origin) || self.gateways.iter().any(|gateway| gateway == origin)
+    }
+
+    fn has_node(&self, origin: &str) -> bool {
+        self.nodes.iter().any(|node| node.origin() == origin)
+    }
+}
