@@ -45,6 +45,8 @@ pub struct Configuration {
     pub(crate) maintenance: Vec<bool>,
     /// The public origins of all gateways.
     pub(crate) gateways: Vec<String>,
+    /// The origins of gateways that may be added later. Pages may connect to them, and nothing else follows.
+    pub(crate) future_gateways: Vec<String>,
     /// Further origins at which people open the site.
     pub(crate) origins: Vec<String>,
     pub(crate) rules: Rules,
@@ -136,6 +138,7 @@ impl Configuration {
             maintenance: (0..nodes.len()).map(|index| topology.is_in_maintenance(&path_of(index))).collect(),
             nodes,
             gateways: topology.gateways().to_vec(),
+            future_gateways: Vec::new(),
             origins: sources.origins.to_vec(),
             rules: Rules { added, passes_identity: config.legacy_identity_headers != Some(false) },
             request_timeout: Duration::from_millis(config.request_timeout_ms.into()),

@@ -15,7 +15,6 @@ use axum::body::{Body, Bytes};
 use axum::extract::{ConnectInfo, Request, State};
 use axum::http::header::CONTENT_LENGTH;
 use axum::http::request::Parts;
-use axum::http::uri::PathAndQuery;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri};
 use axum::response::Response;
 use axum::routing::any;
@@ -61,6 +60,19 @@ pub(crate) struct Gateway {
     closing: watch::Receiver<bool>,
 }
 
+/// What a request below `/node/` asks for.
+#[derive(Clone, Copy)]
+pub(crate) enum Target<'a> {
+    /// The node at this index, and the path and query that it receives.
+    Node {
+        index: usize,
+        call: &'a str,
+    },
+    /// It has the key of a machine that this gateway does not list.
+    NotListed,
+    NoSuchCall,
+}
+
 /// Returns the routes below `/node`. Their requests need the client's address as [`ConnectInfo`].
 ///
 /// # Errors
@@ -81,11 +93,13 @@ async fn handle(
     let caller = Caller { address: client.ip().to_canonical(), is_secure: false, is_forwarded: false };
     let (head, body) = request.into_parts();
     let uri = head.uri.clone();
+    let target = gateway.target_of(&uri).unwrap_or(Target::NoSuchCall);
+
     let mut response = match request::read_body(body).await {
-        Ok(body) => gateway.answer(head, body, caller, None).await,
+        Ok(body) => gateway.answer(target, head, body, caller, None).await,
         Err(failure) => failure.response(),
     };
-    gateway.mark(&uri, response.headers_mut());
+    gateway.mark(target, response.headers_mut());
     response
 }
 
@@ -120,13 +134,35 @@ impl Gateway {
         Self::new(configuration, Some(self), self.closing.clone())
     }
 
+    /// Returns what a request such as `/node/1/api/health` asks for; `None` if it is not below `/node/`. A key takes precedence
+    /// over the position.
+    pub fn target_of<'a>(&self, uri: &'a Uri) -> Option<Target<'a>> {
+        let target = uri.path_and_query()?.as_str().strip_prefix(PREFIX)?;
+        let (target, key) = listing::split_key(target);
+        let Some((position, call)) = split_position(target) else { return Some(Target::NoSuchCall) };
+
+        Some(match key {
+            Some(key) => self.index_of(&key).map_or(Target::NotListed, |index| Target::Node { index, call }),
+            None if position < self.nodes.len() => Target::Node { index: position, call },
+            None => Target::NoSuchCall,
+        })
+    }
+
     /// Answers a call. Its connection to the node takes one of `places`, if there is a limit.
-    pub async fn answer(&self, head: Parts, body: Bytes, caller: Caller, places: Option<&Arc<Places>>) -> Response {
-        let target = head.uri.path_and_query().cloned().unwrap_or(PathAndQuery::from_static("/"));
-        let (index, call) = match self.node_of(target.as_str()) {
-            Ok(found) => found,
-            Err(failure) => return failure.response(),
+    pub async fn answer(
+        &self,
+        target: Target<'_>,
+        head: Parts,
+        body: Bytes,
+        caller: Caller,
+        places: Option<&Arc<Places>>,
+    ) -> Response {
+        let (index, call) = match target {
+            Target::Node { index, call } => (index, call),
+            Target::NotListed => return Failure::NotListed.response(),
+            Target::NoSuchCall => return Failure::NoSuchCall.response(),
         };
+
         let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
         let attempt = Attempt::begin(&head.method, call, &node.attempts);
@@ -143,10 +179,9 @@ impl Gateway {
 
     /// Adds what every response to a request below `/node/` has to say, whoever writes it: the edition of the list, and
     /// whether the configuration has taken the node out of service.
-    pub fn mark(&self, uri: &Uri, headers: &mut HeaderMap) {
-        let Some(target) = uri.path_and_query().filter(|target| target.path().starts_with(PREFIX)) else { return };
+    pub fn mark(&self, target: Target<'_>, headers: &mut HeaderMap) {
         headers.insert(listing::EDITION_HEADER, self.edition.clone());
-        if self.node_of(target.as_str()).is_ok_and(|(index, _)| self.nodes[index].is_taken_out) {
+        if matches!(target, Target::Node { index, .. } if self.nodes[index].is_taken_out) {
             maintenance::mark(headers);
         }
     }
@@ -179,19 +214,6 @@ impl Gateway {
     /// See [`Node::ask_for_view`].
     pub fn ask_for_view(&self, node: &Node) -> impl Future<Output = ()> + use<> {
         node.clone().ask_for_view(self.rules.added.clone())
-    }
-
-    /// Returns the index of the node that a target such as `/node/1/api/health` names, and what that node receives of it. A key
-    /// takes precedence over the position.
-    fn node_of<'a>(&self, target: &'a str) -> Result<(usize, &'a str), Failure> {
-        let (target, key) = listing::split_key(target);
-        let (position, call) = split_position(target).ok_or(Failure::NoSuchCall)?;
-
-        match key {
-            Some(key) => Ok((self.index_of(&key).ok_or(Failure::NotListed)?, call)),
-            None if position < self.nodes.len() => Ok((position, call)),
-            None => Err(Failure::NoSuchCall),
-        }
     }
 
     fn index_of(&self, key: &str) -> Option<usize> {
@@ -266,9 +288,8 @@ impl Gateway {
     }
 }
 
-/// Splits a target such as `/node/1/api/health` into the position and the rest.
+/// Splits a target that has lost its prefix, such as `1/api/health`, into the position and the rest.
 fn split_position(target: &str) -> Option<(usize, &str)> {
-    let target = target.strip_prefix(PREFIX)?;
     let (position, call) = target.split_at(target.find('/')?);
     let is_canonical = position == "0" || !position.starts_with(['0', '+']);
     Some((position.parse().ok().filter(|_| is_canonical)?, call))

@@ -15,7 +15,7 @@ use tokio::sync::watch;
 
 use crate::cors::Cors;
 use crate::failure::Failure;
-use crate::gateway::{self, Gateway};
+use crate::gateway::{Gateway, Target};
 use crate::proxies::Caller;
 use crate::record::publish;
 use crate::server::Shared;
@@ -60,21 +60,28 @@ impl Responder {
 
     fn with(gateway: Gateway, mut files: Files, configuration: &Configuration, is_secure: bool) -> io::Result<Self> {
         files.insert("config.json", configuration.text.clone());
-        let policy =
-            configuration.gateways.iter().fold(PAGE_POLICY.to_owned(), |policy, next| format!("{policy} {next}"));
+        let allowed = configuration.gateways.iter().chain(&configuration.future_gateways);
+        let policy = allowed.fold(PAGE_POLICY.to_owned(), |policy, next| format!("{policy} {next}"));
         let page_policy = HeaderValue::try_from(policy).map_err(io::Error::other)?;
         let cors = Cors::of(configuration);
         Ok(Self { gateway, secure_hosts: configuration.secure_hosts(), files, cors, page_policy, is_secure })
     }
 
-    /// Answers a request that has come from `peer`.
-    pub async fn respond(&self, shared: &Shared, peer: IpAddr, mut head: Parts, body: Bytes) -> Response {
+    /// Answers a request that has come from `peer`. One below `/node/` has a `target`.
+    pub async fn respond(
+        &self,
+        shared: &Shared,
+        peer: IpAddr,
+        target: Option<Target<'_>>,
+        mut head: Parts,
+        body: Bytes,
+    ) -> Response {
         let caller = shared.trusted_proxies.caller(peer, self.is_secure, &head.headers);
-        if head.uri.path().starts_with(gateway::PREFIX) {
+        if let Some(target) = target {
             return match self.cors.as_ref().and_then(|cors| cors.intercept(&mut head, caller)) {
                 Some(response) => response,
                 // Boxed, so that a request for a file does not have this size.
-                None => Box::pin(self.gateway.answer(head, body, caller, Some(&shared.places))).await,
+                None => Box::pin(self.gateway.answer(target, head, body, caller, Some(&shared.places))).await,
             };
         }
         if head.method != Method::GET && head.method != Method::HEAD {

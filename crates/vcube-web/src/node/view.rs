@@ -18,6 +18,14 @@ pub struct View {
     answered: Timestamp,
 }
 
+/// What a node says about one of its peers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PeerState {
+    Correct,
+    Suspect,
+    Faulty,
+}
+
 impl View {
     pub fn new(answer: Option<Response<Value>>, asked: Timestamp) -> Self {
         Self { answer, asked, answered: clock::now() }
@@ -43,28 +51,22 @@ impl View {
         let by_id = |name: &Value| id(name).and_then(|name| ids.iter().position(|known| *known == Some(&name)));
 
         let strangers = peers.iter().filter(|peer| by_id(&peer["nodeId"]).is_none());
-        let strangers: Vec<_> = strangers.map(|peer| (&peer["nodeId"], peer["state"] == "faulty")).collect();
+        let strangers: Vec<_> =
+            strangers.map(|peer| (&peer["nodeId"], PeerState::of(peer) == Some(PeerState::Faulty))).collect();
         let nameless: Vec<usize> = (0..ids.len()).filter(|node| ids[*node].is_none()).collect();
         let identified = monitor::identify(&strangers, &nameless);
         let position = |name: &Value| by_id(name).or_else(|| Some(identified.iter().find(|(id, _)| *id == name)?.1));
 
         let test = |peer: &Value| {
-            let passed = match peer["state"].as_str()? {
-                "correct" => Some(true),
-                "suspect" => None,
-                "faulty" => Some(false),
-                _ => return None,
-            };
             Some(PeerTest {
                 peer: position(&peer["nodeId"])?,
-                passed,
+                passed: PeerState::of(peer)?.is_up(),
                 is_own: peer["heardFrom"].is_null() || peer["testedBy"] == body["nodeId"],
                 at: self.answered.saturating_sub(Duration::from_millis(peer["ageMs"].as_u64()?)),
             })
         };
         let stranger = |peer: &Value| {
-            let is_up = [("correct", true), ("faulty", false)].into_iter().find(|(state, _)| peer["state"] == *state);
-            Some(Member { id: id(&peer["nodeId"])?, is_up: is_up.map(|(_, is_up)| is_up) })
+            Some(Member { id: id(&peer["nodeId"])?, is_up: PeerState::of(peer).and_then(PeerState::is_up) })
         };
         let strangers: Vec<Member> =
             peers.iter().filter(|peer| position(&peer["nodeId"]).is_none()).filter_map(stranger).collect();
@@ -78,5 +80,26 @@ impl View {
             strangers,
             tests: peers.iter().filter_map(test).collect(),
         })
+    }
+}
+
+impl PeerState {
+    /// Returns `None` for a peer that has not been tested, or whose state has an unknown name.
+    fn of(peer: &Value) -> Option<Self> {
+        match peer["state"].as_str()? {
+            "correct" => Some(Self::Correct),
+            "suspect" => Some(Self::Suspect),
+            "faulty" => Some(Self::Faulty),
+            _ => None,
+        }
+    }
+
+    /// Returns `None` while it is undecided.
+    fn is_up(self) -> Option<bool> {
+        match self {
+            Self::Correct => Some(true),
+            Self::Suspect => None,
+            Self::Faulty => Some(false),
+        }
     }
 }

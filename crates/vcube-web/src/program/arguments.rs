@@ -23,6 +23,10 @@ pub struct Arguments {
     /// The public address of a gateway. Repeat it for each one, including this one, in the same order on all.
     #[arg(long = "gateway", value_name = "URL", value_parser = configuration::origin)]
     gateways: Vec<String>,
+    /// The public address of a gateway that may be added later. Pages that are loaded now are allowed to connect to it, so
+    /// that they can use it without a reload once it is a --gateway. It may be repeated.
+    #[arg(long = "future-gateway", value_name = "URL", value_parser = configuration::origin)]
+    future_gateways: Vec<String>,
     /// A further address at which people open the site, such as a name that all gateways share. It may be repeated.
     #[arg(long = "origin", value_name = "URL", value_parser = configuration::origin)]
     origins: Vec<String>,
@@ -80,6 +84,7 @@ impl Arguments {
         let sources =
             Sources { nodes, gateways, origins, file: config.as_deref(), secret_file: secret_file.as_deref() };
         let mut configuration = Configuration::from_sources(&sources)?;
+        configuration.future_gateways.clone_from(&self.future_gateways);
 
         let has_visitors = !self.listen.ip().is_loopback() || !self.trusted_proxies.is_empty();
         if has_visitors && secret_file.is_none() && configuration.has_unnamed_node() {

@@ -25,15 +25,18 @@ pub async fn answer(shared: &Shared, exchange: Exchange, request: Request<Incomi
     let (head, body) = request.into_parts();
     let (version, origin) = (head.version, responder.allowed_origin(&head.headers));
     let uri = head.uri.clone();
+    let target = responder.gateway.target_of(&uri);
     // A browser reports a refused preflight like a dead node, and would never see the 503 that sends it to another gateway.
     let is_served = exchange.is_admitted || (origin.is_some() && cors::is_preflight(&head) && body.is_end_stream());
     let body = if is_served { request::read(&head, body).await } else { Err(Failure::Busy) };
     let is_last = exchange.is_last || body.is_err();
     let mut response = match body {
-        Ok(body) => responder.respond(shared, exchange.address(), head, body).await,
+        Ok(body) => responder.respond(shared, exchange.address(), target, head, body).await,
         Err(failure) => failure.response(),
     };
-    responder.gateway.mark(&uri, response.headers_mut());
+    if let Some(target) = target {
+        responder.gateway.mark(target, response.headers_mut());
+    }
     responder.complete(response.headers_mut(), origin);
     if is_last && version < Version::HTTP_2 {
         response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));

@@ -25,6 +25,18 @@ async fn the_page_learns_the_gateways_and_may_connect_to_nothing_else() {
 }
 
 #[tokio::test]
+async fn a_future_gateway_is_in_the_policy_of_the_page_and_is_neither_listed_nor_checked() {
+    let future = format!("http://{}", dead().await);
+    let gateway = Running::start(&format!("--node http://{} --future-gateway {future}", dead().await));
+
+    let policy = format!("frame-ancestors 'none'; connect-src 'self' {future}");
+    assert_eq!(gateway.ask("GET /login", &[]).await.header("content-security-policy"), policy);
+    for file in ["GET /config.json", "GET /gateways.json"] {
+        assert!(!gateway.ask(file, &[]).await.text.contains(&future), "{file}");
+    }
+}
+
+#[tokio::test]
 async fn a_page_of_the_site_reads_every_answer_and_no_node_sees_its_origin() {
     let (gateway, _, b) = of_site(&format!("--node http://{} --node http://{}", echo().await, dead().await)).await;
     let answers = [

@@ -175,6 +175,33 @@ async fn a_gateway_that_the_policy_of_the_page_forbids_is_not_called_lost_and_a_
 }
 
 #[tokio::test]
+async fn an_open_page_continues_through_a_new_gateway_that_was_announced_as_a_future_one() {
+    let (cluster, browser) = start(3).await;
+    let mut file = listing(&cluster, &[0, 1, 2]);
+    let added = Host::of_gateways(&[file.clone()]).await;
+    let host = Host::of_gateways_with(&[file.clone()], &["--future-gateway", &added.url()]).await;
+    open_admin(&browser, &host).await;
+    assert_eq!(browser.evaluate("!!navigator.serviceWorker.controller").await, false, "the page is not a copy");
+
+    file["gateways"] = json!([host.url(), added.url()]);
+    added.reload(0, &file).await;
+    host.reload(0, &file).await;
+    browser.run("performance.setResourceTimingBufferSize(10000)").await;
+    let is_used = format!(
+        "return performance.getEntriesByType('resource').some(one => one.name.startsWith('{}/node/') && one.responseStatus === 200)",
+        added.url()
+    );
+    come_back(&browser).await;
+    browser.click("[data-testid=nodes-refresh]").await;
+    browser.wait_for("a call through the new gateway", &is_used).await;
+    assert_eq!(browser.count("[data-testid=notice]").await, 0);
+
+    drop(host);
+    let status = browser.run_async("return (await apiService.fetchWithFailover('/api/health')).status").await;
+    assert_eq!(status, 200);
+}
+
+#[tokio::test]
 async fn a_machine_that_only_some_gateways_list_is_used_through_those_and_offers_no_action() {
     let (cluster, browser) = start(3).await;
     let two = listing(&cluster, &[0, 1]);

@@ -1,8 +1,9 @@
 //! A site whose list of nodes is changed as the manual says.
 
-use std::fs;
+use std::fs::{self, File};
 use std::path::PathBuf;
 use std::process::Stdio;
+use std::time::Duration;
 
 use reference_cluster::harness::ports::free_port;
 use reference_cluster::harness::static_site::StaticSite;
@@ -36,6 +37,11 @@ impl Host {
 
     /// Starts a gateway for each of these files.
     pub async fn of_gateways(configs: &[Value]) -> Self {
+        Self::of_gateways_with(configs, &[]).await
+    }
+
+    /// Starts a gateway with these further `options` for each of the files.
+    pub async fn of_gateways_with(configs: &[Value], options: &[&str]) -> Self {
         let folder = tempfile::tempdir().expect("a folder for the files");
         let mut host = Self { folder, gateways: Vec::new(), site: None };
         let addresses: Vec<String> =
@@ -49,7 +55,8 @@ impl Host {
                 .args(["--listen", &addresses[gateway], "--site"])
                 .arg(dist())
                 .arg("--config")
-                .arg(host.file_of(gateway));
+                .arg(host.file_of(gateway))
+                .args(options);
             for address in addresses.iter().filter(|_| addresses.len() > 1) {
                 command.args(["--gateway", &format!("http://{address}")]);
             }
@@ -71,7 +78,13 @@ impl Host {
     pub fn write(&self, text: &str) {
         let draft = self.folder.path().join("draft");
         fs::write(&draft, text).expect("the file is written");
-        fs::rename(draft, self.folder.path().join("config.json")).expect("the file is replaced");
+
+        // `Last-Modified` has whole seconds, so a browser would miss a second change within the same one.
+        let file = self.folder.path().join("config.json");
+        let later = fs::metadata(&file).and_then(|old| old.modified()).expect("its time") + Duration::from_secs(1);
+        File::options().write(true).open(&draft).and_then(|draft| draft.set_modified(later)).expect("its new time");
+
+        fs::rename(draft, file).expect("the file is replaced");
     }
 
     /// Replaces the file of one gateway, and has it reloaded.
