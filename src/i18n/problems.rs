@@ -26,6 +26,8 @@ texts! {
         unlisted_down: Counted<1> =
             Counted { one: t("{0} membre absent de la liste est en panne"), many: t("{0} membres absents de la liste sont en panne") },
             Counted { one: t("{0} member that is not in the list is down"), many: t("{0} members that are not in the list are down") };
+        /// For the header, which has little room. Value: a number of members.
+        unlisted_down_short: Template<1> = t("{0} en panne"), t("{0} down");
         unlisted_advice =
             "Démarrez ces membres, ou retirez du cluster ceux qui ne reviendront pas.",
             "Start the missing members, or remove from the cluster those that will not return.";

@@ -2,6 +2,7 @@
 //! each.
 
 use leptos::prelude::*;
+use monitor::{Fault, Key, Status};
 
 use crate::api_service::ApiService;
 use crate::components::cluster_view::LostGateways;
@@ -10,6 +11,7 @@ use crate::components::glyph::Glyph;
 use crate::components::nodes_monitor::{NodeControls, SwitchConfirmation};
 use crate::config::topology;
 use crate::i18n::monitor::monitor;
+use crate::i18n::problems::problems;
 use crate::i18n::template::capitalised;
 use crate::incidents::clock::ProblemClock;
 use crate::situation::condition::{appearance, problem_names};
@@ -17,8 +19,8 @@ use crate::situation::sentence::{brief, fraction};
 use crate::situation::store::SituationStore;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
-use crate::words::node_name;
 use crate::words::state::Presentation;
+use crate::words::{count, node_name};
 
 /// Displays the number of healthy nodes and, in trouble, what is the matter. Opens the list of nodes, so that a switch takes
 /// two clicks on any page.
@@ -36,7 +38,7 @@ pub fn NodePill() -> impl IntoView {
         let nodes = brief(&situation.status.read(), current.get());
         gateways.sentence().map_or_else(|| nodes.clone(), |lost| format!("{nodes} · {lost}"))
     });
-    let count = situation.select(fraction);
+    let figure = situation.select(figure);
     let kind = Memo::new(move |_| gateways.kind());
     view! {
         <div class="pill-frame" translate="no" node_ref=frame on:keydown=popup.on_key() on:focusout=popup.on_leave()>
@@ -59,7 +61,7 @@ pub fn NodePill() -> impl IntoView {
                     data-bookings=move || situation.status.read().bookings.as_str()
                     data-may-fail=move || situation.status.read().may_fail().map(|count| count.to_string())
                 >
-                    {count} <span class="visually-hidden">{words}</span>
+                    {figure} <span class="visually-hidden">{words}</span>
                 </span>
             </button>
             <div id="node-pill-list" class="pill-list" tabindex="-1" hidden=move || !open.get()>
@@ -70,10 +72,29 @@ pub fn NodePill() -> impl IntoView {
     }
 }
 
+/// Returns the healthy nodes as "2/3". While only members outside the list are down, that would hide the trouble: "1 down".
+fn figure(status: &Status) -> String {
+    match unlisted_down(status) {
+        Some(members) if status.healthy() == status.total => problems().unlisted_down_short.fill([&count(members)]),
+        _ => fraction(status),
+    }
+}
+
+/// Returns how many members outside the list are down, if any are.
+fn unlisted_down(status: &Status) -> Option<usize> {
+    let Fault::UnlistedDown { count } = status.problem(Key::UnlistedDown)?.fault else { return None };
+    Some(count)
+}
+
 fn list(store: ClusterStore, controls: NodeControls, gateways: LostGateways) -> impl IntoView {
     let clock = ProblemClock::new();
+    let unlisted = expect_context::<SituationStore>().select(unlisted_down);
+    let about_unlisted =
+        move || unlisted.get().map(|members| problems().unlisted_down.of(members).number(members as u64) + ".");
+
     view! {
-        <p class="pill-gateways">{move || gateways.sentence().unwrap_or_default()}</p>
+        <p class="pill-warning">{move || about_unlisted().unwrap_or_default()}</p>
+        <p class="pill-warning">{move || gateways.sentence().unwrap_or_default()}</p>
         <ul class="pill-nodes" aria-label=move || monitor().pill_title>
             <For each=move || store.nodes().get() key=|node| node.url.clone() let:node>
                 {entry(store, controls, clock, node)}

@@ -88,6 +88,25 @@ async fn after_a_dead_node_has_left_the_list_the_machine_that_is_named_is_taken_
     assert_eq!(health["maintenance"].to_string().replace('"', ""), "[2]");
 }
 
+/// Regression test: the header had the colour of a warning, and said "2/2".
+#[tokio::test]
+async fn the_header_says_that_a_member_is_down_while_all_listed_nodes_are_healthy() {
+    let (cluster, browser) = start(3).await;
+    let host = Host::of_gateways(&[listing(&cluster, &[0, 1])]).await;
+    open_admin(&browser, &host).await;
+    cluster.kill(2).expect("the node runs");
+
+    browser.wait_for_text("[data-testid=node-pill][data-tone=warn]", "1 down").await;
+    browser.click("[data-testid=node-pill]").await;
+    browser.wait_for_text("#node-pill-list", "1 member that is not in the list is down.").await;
+
+    browser.click("[data-testid=language]").await;
+    browser.wait_for_text("[data-testid=node-pill]", "1 en panne").await;
+    browser.resize(320, 640).await;
+    let fits = "return document.documentElement.scrollWidth <= innerWidth && document.querySelector('.header').offsetHeight <= 64";
+    browser.wait_for("a header of one row on a small phone", fits).await;
+}
+
 /// Regression test: when Nice died, the page advised to restart Paris.
 #[tokio::test]
 async fn in_another_order_the_preference_the_link_and_the_incident_stay_with_their_machines() {
