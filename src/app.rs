@@ -25,9 +25,7 @@ use crate::hooks::provide_visibility;
 use crate::i18n::I18n;
 use crate::i18n::common::common;
 use crate::i18n::format::Currency;
-use crate::incidents::episode_store::EpisodeStore;
-use crate::incidents::maintenance::MaintenanceStore;
-use crate::incidents::store::IncidentStore;
+use crate::operator::Operator;
 use crate::pages::chunks;
 use crate::pages::forbidden::ForbiddenPage;
 use crate::pages::login::LoginPage;
@@ -39,11 +37,11 @@ use crate::session::temporary_password::UnreadPasswords;
 use crate::session::{Account, Ending, Session};
 use crate::shell::connection_banner::ConnectionBanner;
 use crate::shell::header::Header;
+use crate::shell::headline::Headline;
 use crate::shell::new_version::NewVersion;
 use crate::shell::notices::Notices;
 use crate::shell::refused_settings::tell_refused;
 use crate::shell::unfinished::offer_unfinished_writes;
-use crate::situation::store::SituationStore;
 use crate::store::barrier::BarrierStore;
 use crate::store::cluster::ClusterStore;
 use crate::store::drills::DrillStore;
@@ -132,11 +130,9 @@ fn App(
     provide_context(cluster);
     provide_context(Orders::new(api, session, notices, cluster));
     provide_context(BarrierStore::follow(api, cluster));
-    provide_context(SituationStore::new(api, cluster));
+    provide_context(Operator::new(api, cluster));
+    provide_context(Headline::default());
     provide_context(DrillStore::new(api));
-    provide_context(IncidentStore::default());
-    provide_context(MaintenanceStore::new(cluster));
-    provide_context(EpisodeStore::default());
     let site_copy = SiteCopy::from_browser(loaded.file.service_worker);
     provide_context(site_copy);
     let visible = provide_visibility();
@@ -164,6 +160,7 @@ fn App(
             <a class="skip-link" href="#main" rel="external">
                 {move || common().skip_link}
             </a>
+            {on_call()}
             <Header node_pill=|| chunks::node_pill().into_any() />
             <ConnectionBanner />
             {drill_banner()}
@@ -258,6 +255,13 @@ fn ToHome() -> impl IntoView {
 fn redirect(path: impl Display + 'static) -> impl IntoView {
     let options = NavigateOptions { replace: true, ..NavigateOptions::default() };
     view! { <Redirect path=path options=options /> }
+}
+
+/// Watches the cluster on every page of an administrator.
+fn on_call() -> impl IntoView {
+    let role = expect_context::<Session>().role();
+    let is_admin = Memo::new(move |_| role.get() == Some(UserRole::Admin));
+    move || is_admin.get().then(chunks::on_call)
 }
 
 /// Displays the active drills. The code is loaded with that for operators, or when a drill begins. It stays, because it

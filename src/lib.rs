@@ -18,12 +18,11 @@
 //! | [`session`] | who is signed in, across tabs and reloads: a pure state machine and its driver |
 //! | [`console`] | mirrors the journal to the browser's console |
 //! | [`words`] | the wording for node states, events and durations; pure functions |
-//! | [`situation`] | the condition of the cluster as `crates/monitor` judges it, and its wording |
 //! | [`routes`] | the route table: each path, its page, the roles that may open it, and each role's start page |
 //! | [`hooks`] | reusable reactive behaviour (polling, visibility, streams); each hook is cleaned up with its owner |
-//! | `incidents` | the record of what went wrong, and alerts |
+//! | `operator` | runs `crates/monitor` and `crates/status-record` in the page: the condition of the cluster, incidents, alerts, and their wording |
 //! | `data` | how pages read and write: `Query`, `Mutation` and `Lookup` |
-//! | [`components`] | the kit (forms, tables, charts, dialogs), `nodes_monitor` and `cluster_view` |
+//! | [`components`] | the kit (forms, tables, charts, dialogs), `nodes_monitor` and `situation_box` |
 //! | `booking` | orders, trips and seats; `older_backend` has the ways around what a backend lacks |
 //! | [`shell`] | the frame around every page: header, notices, connection banner |
 //! | [`pages`] | one file or folder per page; `pages::admin` contains `AdminDashboard` |
@@ -62,13 +61,12 @@ mod data;
 pub mod guide;
 pub mod hooks;
 pub mod i18n;
-mod incidents;
+mod operator;
 pub mod pages;
 mod reactive;
 pub mod routes;
 pub mod session;
 pub mod shell;
-pub mod situation;
 pub mod spreadsheet;
 pub mod store;
 #[cfg(feature = "test-hooks")]

@@ -66,7 +66,8 @@ fn what_follows_an_item_for_tests_is_checked_too() {
 
 /// Returns the code of the application, with that of the packages that were written for it and read outside input.
 fn code_of_the_page() -> Vec<(String, String)> {
-    let packages = ["crates/failover-client/src", "crates/site-config/src"];
+    let packages =
+        ["crates/failover-client/src", "crates/site-config/src", "crates/monitor/src", "crates/status-record/src"];
     packages.into_iter().flat_map(|folder| code_under(root(), folder)).chain(code_of("")).collect()
 }
 
@@ -81,7 +82,7 @@ fn the_client_names_the_browser_in_its_bindings_only() {
 /// The compiler guarantees that the core uses only `std`, because its package has no dependencies.
 #[test]
 fn neither_the_failover_core_nor_its_simulation_reads_a_clock_or_depends_on_a_random_order() {
-    for package in ["failover", "monitor", "simulator", "lab"] {
+    for package in ["failover", "monitor", "status-record", "simulator", "lab"] {
         for (file, code) in code_under(&root().join("crates").join(package).join("src"), "") {
             for clock in ["Instant", "SystemTime", "HashMap", "HashSet"] {
                 assert!(
@@ -143,37 +144,48 @@ fn the_application_calls_no_function_of_compat() {
     let name = |line: &str| Some(line.split_once("pub ")?.1.split_once("fn ")?.1.split(['(', '<']).next()?.to_owned());
     let names: Vec<String> = compat.iter().flat_map(|(_, code)| code.lines().filter_map(name)).collect();
     assert!(names.len() > 40, "only {} functions were found: does the search still match the code?", names.len());
+
     // Where another function has the same name, only the usual ways to call this one are recognised.
-    let live: Vec<String> =
-        code_of_the_page().into_iter().filter(|(file, _)| !file.starts_with("compat/")).map(|(_, code)| code).collect();
+    let live = code_of_the_page().into_iter().filter(|(file, _)| !file.starts_with("compat/"));
+    let live: Vec<String> = live.map(|(_, code)| code).collect();
     let calls = |name: &String| match live.iter().any(|code| code.contains(&format!("fn {name}"))) {
-        true if name == "now" => ["situation.", "SituationStore>().", "SituationStore::", "Situation::"]
-            .map(|owner| format!("{owner}{name}(")),
-        true => ["api.", "Session::", "Situation::", "channel."].map(|owner| format!("{owner}{name}(")),
-        false => [" ", ".", "::", "("].map(|before| format!("{before}{name}(")),
+        true if name == "now" => Vec::new(),
+        true => ["api.", "Session::", "channel."].map(|owner| format!("{owner}{name}(")).into(),
+        false => [" ", ".", "::", "("].map(|before| format!("{before}{name}(")).into(),
     };
     let calls: Vec<String> = names.iter().flat_map(calls).collect();
     for (file, code) in others {
-        // The released `SituationStore::now` is a `const fn`, so the store has to hold a value for it.
-        let code = code.replace("released: Memo::new(|_| Situation::unknown())", "");
         assert_eq!(calls.iter().find(|call| code.contains(*call)), None, "{file}");
     }
 }
 
+/// Returns the code that the running application consists of.
+fn live_code() -> impl Iterator<Item = (String, String)> {
+    code_of("").into_iter().filter(|(file, _)| !file.starts_with("compat/"))
+}
+
 #[test]
-fn views_incidents_and_alerts_leave_the_majority_to_the_monitor() {
-    let folders = ["components/nodes_monitor", "incidents", "pages/admin", "pages/live", "pages/settings", "shell"];
-    for (file, code) in folders.into_iter().flat_map(code_of) {
-        let own_judgement = [
-            ".quorum",
-            "majority(",
-            "News::",
-            "situation.part(",
-            "situation.kind(",
-            ".standings()",
-            "overview.healthy",
-        ];
-        assert_eq!(own_judgement.iter().find(|word| code.contains(*word)), None, "{file}");
+fn the_whole_application_leaves_the_majority_to_the_monitor() {
+    for (file, code) in live_code() {
+        let own_judgement = ["/ 2 + 1", "majority(", "Verdict", "SituationStore", ".standings()", "overview.healthy <"];
+        let found = own_judgement.iter().find(|word| code.replace("_majority(", "").contains(*word));
+        assert_eq!(found, None, "{file}");
+    }
+}
+
+#[test]
+fn only_the_driver_of_the_operator_has_a_timer_and_runs_the_monitor() {
+    for (file, code) in live_code().filter(|(file, _)| file != "operator/driver.rs") {
+        assert!(!code.contains("Monitor::new"), "{file} runs a monitor of its own");
+
+        let is_of_operator =
+            ["operator/", "components/situation_box", "pages/cluster/", "shell/operator", "shell/node_pill"]
+                .iter()
+                .any(|folder| file.starts_with(folder));
+        let timer = ["use_timer(", "use_polling(", "set_interval", "set_timeout"]
+            .into_iter()
+            .find(|timer| code.contains(timer));
+        assert!(!is_of_operator || timer.is_none(), "{file} has {timer:?}");
     }
 }
 
@@ -255,7 +267,7 @@ fn no_comparison_in_an_attribute_ends_its_tag() {
 
 #[test]
 fn every_call_of_the_contract_is_made_by_a_page() {
-    let pages: Vec<String> = ["pages", "components", "booking", "shell", "session"]
+    let pages: Vec<String> = ["pages", "components", "booking", "shell", "session", "operator"]
         .into_iter()
         .flat_map(code_of)
         .map(|(_, code)| code)

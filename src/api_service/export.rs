@@ -168,18 +168,7 @@ fn whole(millis: f64) -> u64 {
 
 /// Returns a stable identifier for the reason, independent of the language.
 pub fn reason_word(reason: FailureReason) -> String {
-    match reason {
-        FailureReason::Network => "network".into(),
-        FailureReason::TimedOut => "timed-out".into(),
-        FailureReason::Silent => "silent".into(),
-        FailureReason::StreamLost => "stream-lost".into(),
-        FailureReason::Status(status) => format!("status-{status}"),
-        FailureReason::Malformed => "malformed".into(),
-        FailureReason::Draining => "draining".into(),
-        FailureReason::Marked => "marked".into(),
-        FailureReason::Unsendable => "unsendable".into(),
-        FailureReason::LowSuccessRate => "low-success-rate".into(),
-    }
+    status_record::cause_of(reason)
 }
 
 /// Returns the reason for an identifier produced by [`reason_word`]; `None` for any other text.

@@ -23,8 +23,7 @@ use crate::api_service::{
     ApiError, ApiRequest, ApiService, Call, Delivered, Options, PendingWrite, Subscription, decode,
 };
 
-pub use super::booking_stop;
-pub use crate::incidents::log as incident;
+pub use super::{booking_stop, incident};
 
 impl ApiService {
     /// Sends `request` to any node that can answer it. New code uses [`ApiService::client`], which also has a timeout for each

@@ -1,7 +1,7 @@
 //! The time in which nobody could book a seat, as an incident of its own. This module is pure.
 
+use super::incident::{Incident, IncidentEnd, IncidentKind};
 use crate::api_service::failover::Duration;
-use crate::incidents::log::{Incident, IncidentEnd, IncidentKind};
 
 /// A shorter interruption is an election, or a page that was busy for a moment.
 const NOTICED_AFTER: Duration = Duration::from_secs(2);

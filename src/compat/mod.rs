@@ -4,7 +4,11 @@
 pub mod alerts;
 pub mod api_service;
 pub mod booking_stop;
+pub mod cluster_view;
 pub mod hooks;
+pub mod incident;
+pub mod incident_store;
+pub mod interval;
 mod near;
 pub mod pending;
 pub mod situation;
@@ -16,18 +20,15 @@ use crate::api_service::failover::Duration;
 use crate::api_service::failover::NodeSnapshot;
 use crate::booking::orders::{Orders, WantedSeat};
 use crate::browser::channel::Channel;
-use crate::components::cluster_view::Watch;
 use crate::components::disclosure::Disclosure;
 use crate::components::form::Form;
 use crate::components::recovery::Recovery;
 use crate::hooks::InProgress;
 use crate::session::{Account, Session};
-use crate::situation::Situation;
-use crate::situation::opinion::OpinionMatrix;
-use crate::situation::store::SituationStore;
-use crate::situation::verdict::Verdict;
-use crate::store::cluster::{ClusterStore, NodeHandle, Overview, Standing};
+use crate::store::cluster::{NodeHandle, Overview, Standing};
 use crate::store::notice::NoticeStore;
+use situation::Situation;
+use situation::verdict::Verdict;
 
 pub mod browser {
     /// What remains of the worker that made the health checks of large clusters.
@@ -41,10 +42,12 @@ pub mod browser {
 }
 
 pub mod root {
+    pub use super::situation;
     pub use crate::browser::{channel, first_frame, lock, storage};
 }
 
 pub mod components {
+    pub use super::cluster_view;
     pub use crate::booking::{orders, reservations, seats, trips};
 
     pub mod seat_labels {
@@ -153,26 +156,20 @@ pub mod session {
 }
 
 pub mod store {
-    pub use crate::incidents::{alert_rules, alerts, store as incidents};
+    pub use super::situation::store as situation;
+    pub use super::{alerts, incident_store as incidents};
+    pub use crate::operator::alert_rules;
     pub use crate::session::{self, absence, early_draft, handover};
-    pub use crate::situation::store as situation;
 }
 
 pub mod words {
-    pub use crate::situation::words as situation;
+    pub use super::situation::words as situation;
 }
 
 #[doc(hidden)]
 impl Channel {
     pub fn say(&self, text: &str) {
         self.post(text);
-    }
-}
-
-#[doc(hidden)]
-impl SituationStore {
-    pub fn hear(self, matrix: Option<OpinionMatrix>) {
-        self.set_reports(matrix);
     }
 }
 
@@ -247,27 +244,5 @@ impl Recovery {
     /// Returns the longest time for which a user could not go on, whether requests moved, failed, or had no node at all.
     pub fn longest_interruption(&self) -> Option<Duration> {
         self.longest_wait.max(self.longest_failure).max(self.longest_outage)
-    }
-}
-
-#[doc(hidden)]
-impl crate::incidents::store::IncidentStore {
-    /// Records incidents while the page is `visible`, until the current owner is cleaned up.
-    pub fn follow(self, api: ApiService, situation: SituationStore, visible: Signal<bool>) {
-        let cluster = use_context().unwrap_or_else(|| ClusterStore::follow(api));
-        Watch::new(api, cluster, situation).follow_few();
-        self.keep_record(api, situation, visible);
-    }
-}
-
-#[doc(hidden)]
-impl Watch {
-    pub fn follow_few(self) {
-        self.run(Signal::stored(false));
-    }
-
-    pub fn follow(self) {
-        self.ask_closely();
-        self.follow_few();
     }
 }

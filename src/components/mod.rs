@@ -3,7 +3,6 @@
 
 pub mod chart;
 pub mod check_bar;
-pub mod cluster_view;
 pub mod dialog;
 pub mod disclosure;
 pub mod download;
@@ -19,6 +18,7 @@ pub mod reconnect;
 pub mod recovery;
 pub mod section;
 pub mod show_more;
+pub(crate) mod situation_box;
 pub mod table;
 pub mod tabs;
 pub mod time_field;

@@ -10,7 +10,8 @@ use crate::hooks::focus_in_place;
 use crate::i18n::common::common;
 use crate::i18n::errors::error_text;
 use crate::i18n::format;
-use crate::situation::store::SituationStore;
+use crate::operator::severity::Severity;
+use crate::store::cluster::ClusterStore;
 
 /// Renders a section with a heading whose content depends on `data`.
 ///
@@ -46,8 +47,8 @@ fn section_frame(
     content: AnyView,
 ) -> impl IntoView {
     let (error, since, freshness, running) = (data.error(), data.since(), data.freshness(), data.running());
-    let situation = use_context::<SituationStore>();
-    let is_outage = move || situation.and_then(SituationStore::outage).is_some();
+    let cluster = use_context::<ClusterStore>();
+    let is_outage = move || cluster.and_then(Severity::of_outage).is_some();
     let note = Memo::new(move |_| {
         let why = error.with(|error| error.as_ref().map(error_text)).unwrap_or_default();
         match (freshness.get(), since.get()) {

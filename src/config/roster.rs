@@ -110,6 +110,13 @@ impl Roster {
         self.0.iter().find(|machine| !machine.is_listed && machine.entry.address == address)
     }
 
+    /// Returns the machine that has left the list, and had this name or this key at the gateways.
+    pub fn former(&self, key: &str) -> Option<&Machine> {
+        let had_it =
+            |Entry { name, gateway_key, .. }: &Entry| [name, gateway_key].iter().any(|own| own.as_deref() == Some(key));
+        self.0.iter().find(|machine| !machine.is_listed && had_it(&machine.entry))
+    }
+
     pub fn get(&self, id: &str) -> Option<&Machine> {
         self.0.iter().find(|machine| machine.id == id)
     }

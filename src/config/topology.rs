@@ -86,6 +86,11 @@ pub(crate) fn name_of(id: &str) -> Option<String> {
     with(|directory| directory.machine(id)).entry.name
 }
 
+/// Returns the id of the machine that has left the list, and had this name or this key at the gateways.
+pub(crate) fn former_id(key: &str) -> Option<String> {
+    with(|directory| Some(directory.roster().former(key)?.id.clone()))
+}
+
 /// Returns the address of the machine with this id.
 pub(crate) fn address_of(id: &str) -> String {
     with(|directory| directory.machine(id)).entry.address

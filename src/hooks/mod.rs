@@ -1,7 +1,6 @@
 //! Reusable reactive behaviour for time, streams and the page itself. Every hook is cleaned up with the
 //! owner that called it.
 
-mod aftermath;
 mod batches;
 mod focus;
 mod in_progress;
@@ -19,7 +18,6 @@ mod visibility;
 
 #[doc(hidden)]
 pub use crate::compat::hooks::*;
-pub(crate) use aftermath::use_aftermath;
 pub use batches::use_batches;
 pub use focus::{focus_in_place, focused, keep_focus};
 pub use in_progress::InProgress;

@@ -9,12 +9,12 @@ texts! {
         title = "Incidents", "Incidents";
         history = "Historique", "History";
         none =
-            "Aucun incident depuis que ce navigateur surveille le cluster. Les pannes apparaîtront ici pendant 90 jours, tant que ce navigateur garde ses données.",
-            "No incidents since this browser started monitoring the cluster. Failures will appear here for 90 days, as long as this browser keeps its data.";
+            "Aucun incident depuis que ce navigateur surveille le cluster. Les pannes apparaîtront ici, tant que ce navigateur garde ses données.",
+            "No incidents since this browser started monitoring the cluster. Failures will appear here, as long as this browser keeps its data.";
         to_all = "tous les incidents et événements →", "all incidents and events →";
         seen_here =
-            "Ce que ce navigateur a vu, conservé 90 jours sur cet appareil.",
-            "What this browser has seen, kept for 90 days on this device.";
+            "Ce que ce navigateur a vu, conservé sur cet appareil.",
+            "What this browser has seen, kept on this device.";
 
         /// What happened. Values: the nodes, with the article that French requires. Counted by the nodes.
         slow: Counted<1> =

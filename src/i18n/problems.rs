@@ -70,8 +70,8 @@ texts! {
             "Un nœud qui semble en panne répond encore aux autres\u{a0}: vérifiez lequel avant d’en redémarrer un.",
             "A node that seems down still answers its peers: check which before you restart one.";
         gateway_advice =
-            "Les autres nœuds y ont accès\u{a0}: vérifiez le réseau de la passerelle.",
-            "Other nodes still have contact: check the gateway’s network.";
+            "Les autres nœuds y ont accès\u{a0}: vérifiez le réseau de la passerelle ou, si la machine a été remplacée, son adresse dans la liste.",
+            "Other nodes still have contact: check the gateway’s network or, if the machine was replaced, its address in the list.";
         see_logs = "Consultez les journaux des nœuds.", "Look at the logs of the nodes.";
 
         /// What a row says. Value: its figure.

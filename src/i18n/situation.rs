@@ -120,8 +120,8 @@ texts! {
             "Les deux répondent\u{a0}: le problème est entre eux.",
             "Both are running: the fault is between the two.";
         others_hear_it =
-            "Les autres nœuds y ont toujours accès\u{a0}: vérifiez le réseau ou la passerelle qui y mène.",
-            "The other nodes still hear it: check the network or the gateway on the way to it.";
+            "Les autres nœuds y ont toujours accès\u{a0}: vérifiez le réseau ou la passerelle qui y mène ou, si la machine a été remplacée, son adresse dans la liste.",
+            "The other nodes still hear it: check the network or the gateway on the way to it or, if the machine was replaced, its address in the list.";
         check_network = "Vérifiez le réseau entre les nœuds.", "Check the network between the nodes.";
         not_used =
             "Un autre cluster n’est pas utilisé. Vérifiez la liste des nœuds.",

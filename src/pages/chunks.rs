@@ -62,6 +62,7 @@ macro_rules! from_chunk {
 #[derive(Clone, Copy)]
 enum Lazy {
     Page(AppRoute),
+    OnCall,
     NodePill,
     DrillBanner,
     UnreadPasswords,
@@ -162,7 +163,8 @@ chunks! {
     }
     Operate, operate, create_operate, fetch_operate: {
         Lazy::Page(AppRoute::Admin) => super::admin::AdminDashboard,
-        Lazy::NodePill => reporting_node_pill,
+        Lazy::OnCall => report_to_operator,
+        Lazy::NodePill => NodePill,
         Lazy::DrillBanner => DrillBanner,
     }
     Investigate extends operate, investigate, create_investigate, fetch_investigate: {
@@ -197,11 +199,6 @@ impl Lazy {
     }
 }
 
-fn reporting_node_pill() -> impl IntoView {
-    report_to_operator();
-    view! { <NodePill /> }
-}
-
 #[cfg_attr(
     feature = "split",
     leptos::wasm_split::wasm_split(travel, wasm_split_path = ::leptos::wasm_split, fallible)
@@ -217,10 +214,10 @@ fn make_offer(offer: Offer, writes: Vec<PendingWrite>) -> Result<(), Missing> {
     leptos::wasm_split::wasm_split(operate, wasm_split_path = ::leptos::wasm_split, fallible)
 )]
 fn read_incidents() -> Result<futures_util::future::LocalBoxFuture<'static, String>, Missing> {
-    use crate::incidents::list::{combine, to_json};
+    use crate::operator::storage::{format::to_json, stored};
 
-    let episodes = crate::incidents::episode_store::EPISODES.read().unwrap_or_default();
-    Ok(crate::incidents::store::kept().map(move |kept| to_json(&combine(&kept, &episodes, None, &[]))).boxed_local())
+    let history = status_record::History::default();
+    Ok(stored().map(move |own| to_json(&history.with_browser(&own).incidents)).boxed_local())
 }
 
 /// Returns the stored incidents as JSON, for test scripts. The code for it is loaded with that for operators.
@@ -242,6 +239,19 @@ pub fn page(route: AppRoute) -> impl IntoView {
         }
         stand_in(route, is_loading, content)
     })
+}
+
+/// Renders nothing, and keeps an administrator informed once the code for that is loaded.
+pub(crate) fn on_call() -> impl IntoView {
+    // Nothing is displayed if that fails, so it is tried again without being asked.
+    let is_loaded = RwSignal::new(false);
+    spawn_local_scoped_with_cancellation(async move {
+        while Lazy::OnCall.fetch().await.is_err() {
+            sleep(PREFETCH_AFTER).await;
+        }
+        is_loaded.set(true);
+    });
+    move || is_loaded.get().then(|| shown(Lazy::OnCall, |_, _| ().into_any()))
 }
 
 /// Renders the node in use for the header. It is empty until its code is loaded; the page reports a failure.

@@ -17,10 +17,10 @@ use crate::i18n::connection::connection;
 use crate::i18n::frame::frame;
 use crate::i18n::situation::situation as texts;
 use crate::i18n::times;
+use crate::operator::severity::Severity;
 use crate::routes::{AppRoute, is_customer, route_at};
 use crate::session::Session;
-use crate::situation::Kind;
-use crate::situation::store::SituationStore;
+use crate::shell::headline::Headline;
 use crate::store::barrier::{Barrier, BarrierStore};
 use crate::store::cluster::ClusterStore;
 use crate::time::Moment;
@@ -34,7 +34,7 @@ const FROM_HOST: &str = "from-host";
 #[component]
 pub fn ConnectionBanner() -> impl IntoView {
     let store = expect_context::<ClusterStore>();
-    let situation = expect_context::<SituationStore>();
+    let headline = use_context::<Headline>().unwrap_or_default();
     let (role, path) = (expect_context::<Session>().role(), use_location().pathname);
     let has_box = Memo::new(move |_| {
         let route = path.with(|path| route_at(path));
@@ -43,7 +43,7 @@ pub fn ConnectionBanner() -> impl IntoView {
         has_line || (operates && matches!(route, Some(AppRoute::Admin | AppRoute::Cluster)))
     });
     let lost = store.part(is_connection_lost);
-    let is_stopped = move || situation.for_operator.get().is_some_and(|words| words.kind == Kind::Stopped);
+    let is_stopped = move || headline.0.get().is_some_and(|words| words.kind == Severity::Stopped);
     // Travellers do not see that bookings are stopped while some nodes answer: their booking says so.
     let shown = Memo::new(move |_| !has_box.get() && (lost.get() || is_stopped()));
     let barrier = expect_context::<BarrierStore>();
@@ -51,7 +51,7 @@ pub fn ConnectionBanner() -> impl IntoView {
     view! {
         {move || match barrier.get() {
             Some(barrier) => Some(obstacle(barrier, role.get().is_some_and(is_customer))),
-            None => shown.get().then(|| banner(situation, lost)),
+            None => shown.get().then(|| banner(store, headline, lost)),
         }}
         {move || required.get().map(requirement)}
     }
@@ -61,14 +61,14 @@ pub fn ConnectionBanner() -> impl IntoView {
 /// `updated`. The tickets are what matters at the door of a bus, and the page reconnects by itself.
 pub(crate) fn connection_line(updated: Signal<Option<f64>>) -> impl IntoView {
     let lost = expect_context::<ClusterStore>().part(is_connection_lost);
-    let (situation, barrier) = (expect_context::<SituationStore>(), expect_context::<BarrierStore>());
+    let (cluster, barrier) = (expect_context::<ClusterStore>(), expect_context::<BarrierStore>());
     let role = expect_context::<Session>().role();
     let shown = Memo::new(move |_| lost.get() && role.get() == Some(UserRole::User) && barrier.get().is_none());
     let line = move || {
         view! {
             <p class="connection-line muted" data-testid="connection-lost">
-                <span data-testid="situation" data-kind=move || situation.outage().map(Kind::as_str)>
-                    {move || plain_title(situation, false)}
+                <span data-testid="situation" data-kind=move || Severity::of_outage(cluster).map(Severity::as_str)>
+                    {move || plain_title(cluster, false)}
                 </span>
                 " "
                 {move || updated.get().map(|at| frame().tickets_of.fill([&times::short(Moment(at))]))}
@@ -79,22 +79,23 @@ pub(crate) fn connection_line(updated: Signal<Option<f64>>) -> impl IntoView {
 }
 
 /// Returns that nothing can be reached, for those who know nothing of nodes.
-fn plain_title(situation: SituationStore, is_booking: bool) -> &'static str {
-    match situation.outage().unwrap_or(Kind::Unreachable) {
-        Kind::Offline if !situation.is_device_offline() => frame().site_unreachable,
-        Kind::Offline if is_booking => texts().you_are_offline,
-        Kind::Offline => frame().offline,
+fn plain_title(cluster: ClusterStore, is_booking: bool) -> &'static str {
+    match Severity::of_outage(cluster).unwrap_or(Severity::Unreachable) {
+        Severity::Offline if !cluster.is_device_offline() => frame().site_unreachable,
+        Severity::Offline if is_booking => texts().you_are_offline,
+        Severity::Offline => frame().offline,
         _ => texts().service_away,
     }
 }
 
-fn banner(situation: SituationStore, lost: Memo<bool>) -> AnyView {
-    let (orders, words) = (expect_context::<Orders>(), situation.for_operator);
-    let kind =
-        Memo::new(move |_| words.get().map(|words| words.kind).or(situation.outage()).unwrap_or(Kind::Unreachable));
-    let title = move || words.get().map_or_else(|| plain_title(situation, orders.is_busy()).into(), |it| it.headline);
+fn banner(cluster: ClusterStore, headline: Headline, lost: Memo<bool>) -> AnyView {
+    let (orders, words) = (expect_context::<Orders>(), headline.0);
+    let kind = Memo::new(move |_| {
+        words.get().map(|words| words.kind).or(Severity::of_outage(cluster)).unwrap_or(Severity::Unreachable)
+    });
+    let title = move || words.get().map_or_else(|| plain_title(cluster, orders.is_busy()).into(), |it| it.headline);
     let more = move || match kind.get() {
-        Kind::Offline if !situation.is_device_offline() => connection().local_fault_text.to_owned(),
+        Severity::Offline if !cluster.is_device_offline() => connection().local_fault_text.to_owned(),
         _ => words.get().map(|words| words.health).unwrap_or_default(),
     };
     view! {

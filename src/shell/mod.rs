@@ -4,6 +4,7 @@
 pub mod connection_banner;
 pub mod drill_banner;
 pub mod header;
+pub(crate) mod headline;
 pub mod new_version;
 pub mod node_pill;
 pub mod notices;

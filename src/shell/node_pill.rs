@@ -5,7 +5,6 @@ use leptos::prelude::*;
 use monitor::{Fault, Key, Status};
 
 use crate::api_service::ApiService;
-use crate::components::cluster_view::LostGateways;
 use crate::components::disclosure::Disclosure;
 use crate::components::glyph::Glyph;
 use crate::components::nodes_monitor::{NodeControls, SwitchConfirmation};
@@ -13,10 +12,10 @@ use crate::config::topology;
 use crate::i18n::monitor::monitor;
 use crate::i18n::problems::problems;
 use crate::i18n::template::capitalised;
-use crate::incidents::clock::ProblemClock;
-use crate::situation::condition::{appearance, problem_names};
-use crate::situation::sentence::{brief, fraction};
-use crate::situation::store::SituationStore;
+use crate::operator::Operator;
+use crate::operator::clock::ProblemClock;
+use crate::operator::words::node::{appearance, problem_names};
+use crate::operator::words::summary::{brief, fraction};
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
 use crate::words::state::Presentation;
@@ -29,17 +28,17 @@ pub fn NodePill() -> impl IntoView {
     let store = expect_context::<ClusterStore>();
     let api = expect_context::<ApiService>();
     let controls = NodeControls::new(api, expect_context::<NoticeStore>());
-    let situation = expect_context::<SituationStore>();
+    let operator = expect_context::<Operator>();
     let popup = Disclosure::new();
     let Disclosure { open, button, frame } = popup;
     let current = store.part(|overview| overview.current);
-    let gateways = LostGateways::follow(api, situation);
-    let words = Memo::new(move |_| {
-        let nodes = brief(&situation.status.read(), current.get());
-        gateways.sentence().map_or_else(|| nodes.clone(), |lost| format!("{nodes} · {lost}"))
+    let lost = operator.select(move |status| operator.gateways().sentence(status));
+    let words = operator.select(move |status| {
+        let nodes = brief(status, current.get());
+        lost.get().map_or_else(|| nodes.clone(), |lost| format!("{nodes} · {lost}"))
     });
-    let figure = situation.select(figure);
-    let kind = Memo::new(move |_| gateways.kind());
+    let figure = operator.select(figure);
+    let kind = operator.select(move |status| operator.gateways().severity(status));
     view! {
         <div class="pill-frame" translate="no" node_ref=frame on:keydown=popup.on_key() on:focusout=popup.on_leave()>
             <button
@@ -47,7 +46,7 @@ pub fn NodePill() -> impl IntoView {
                 class="pill"
                 node_ref=button
                 data-testid="node-pill"
-                data-tone=move || situation.hooks_of(kind.get()).1
+                data-tone=move || kind.get().hooks(store).1
                 aria-expanded=move || open.get().to_string()
                 aria-controls="node-pill-list"
                 title=words
@@ -57,15 +56,15 @@ pub fn NodePill() -> impl IntoView {
                 <span class="dot" aria-hidden="true"></span>
                 <span
                     data-testid="situation"
-                    data-kind=move || situation.hooks_of(kind.get()).0
-                    data-bookings=move || situation.status.read().bookings.as_str()
-                    data-may-fail=move || situation.status.read().may_fail().map(|count| count.to_string())
+                    data-kind=move || kind.get().hooks(store).0
+                    data-bookings=move || operator.status().bookings.as_str()
+                    data-may-fail=move || operator.status().may_fail().map(|count| count.to_string())
                 >
                     {figure} <span class="visually-hidden">{words}</span>
                 </span>
             </button>
             <div id="node-pill-list" class="pill-list" tabindex="-1" hidden=move || !open.get()>
-                {move || open.get().then(|| list(store, controls, gateways))}
+                {move || open.get().then(|| list(store, controls, lost))}
             </div>
             <SwitchConfirmation controls=controls />
         </div>
@@ -86,15 +85,15 @@ fn unlisted_down(status: &Status) -> Option<usize> {
     Some(count)
 }
 
-fn list(store: ClusterStore, controls: NodeControls, gateways: LostGateways) -> impl IntoView {
+fn list(store: ClusterStore, controls: NodeControls, lost: Memo<Option<String>>) -> impl IntoView {
     let clock = ProblemClock::new();
-    let unlisted = expect_context::<SituationStore>().select(unlisted_down);
+    let unlisted = expect_context::<Operator>().select(unlisted_down);
     let about_unlisted =
         move || unlisted.get().map(|members| problems().unlisted_down.of(members).number(members as u64) + ".");
 
     view! {
         <p class="pill-warning">{move || about_unlisted().unwrap_or_default()}</p>
-        <p class="pill-warning">{move || gateways.sentence().unwrap_or_default()}</p>
+        <p class="pill-warning">{move || lost.get().unwrap_or_default()}</p>
         <ul class="pill-nodes" aria-label=move || monitor().pill_title>
             <For each=move || store.nodes().get() key=|node| node.url.clone() let:node>
                 {entry(store, controls, clock, node)}
@@ -106,7 +105,7 @@ fn list(store: ClusterStore, controls: NodeControls, gateways: LostGateways) -> 
 fn entry(store: ClusterStore, controls: NodeControls, clock: ProblemClock, node: NodeHandle) -> impl IntoView {
     let index = node.part(|node| node.index);
     let state = node.part(|node| node.state);
-    let status = expect_context::<SituationStore>().node(index);
+    let status = expect_context::<Operator>().node(index);
     let current = store.part(|overview| overview.current);
     let preferred = store.part(|overview| overview.preferred);
     let shape = Memo::new(move |_| status.with(appearance).outline());

@@ -10,7 +10,7 @@ use crate::hooks::use_until;
 use crate::i18n::common::common;
 use crate::routes::{AppRoute, route_at};
 use crate::session::Session;
-use crate::situation::store::SituationStore;
+use crate::shell::headline::Headline;
 use crate::store::notice::NoticeStore;
 
 /// The name of the product in the title of the tab.
@@ -80,8 +80,8 @@ fn tabs() -> impl IntoView {
 
 /// Keeps the title of the tab up to date. For operators it begins with the situation of the cluster.
 fn keep_title(title: Signal<String>) {
-    let situation = use_context::<SituationStore>();
-    let state = Memo::new(move |_| Some(situation?.for_operator.get()?.summary));
+    let headline = use_context::<Headline>();
+    let state = Memo::new(move |_| Some(headline?.0.get()?.summary));
     Effect::new(move |_| {
         let page = title.get();
         let words = match state.get() {

@@ -9,7 +9,7 @@ use crate::policy::{HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKE
 use crate::problem::Finding;
 use crate::status::majority;
 use crate::unlisted::Unlisted;
-use crate::{Contact, Fault, Leader};
+use crate::{Contact, Fault, Leader, PeerReport};
 
 pub struct Diagnosis<'a> {
     nodes: &'a [Evidence],
@@ -21,7 +21,9 @@ pub struct Diagnosis<'a> {
     fastest: Duration,
     /// When a node that answers last said that it follows a working leader.
     quorum_seen: Option<Timestamp>,
-    /// The pairs of running nodes of which one has failed to reach the other.
+    /// The pairs of running nodes of which the first has failed to reach the second.
+    pub failing_tests: BTreeSet<(usize, usize)>,
+    /// The links between these, each with its lower position first.
     pub failing_links: BTreeSet<(usize, usize)>,
     pub size: usize,
     /// How many members run without being listed.
@@ -41,20 +43,34 @@ impl<'a> Diagnosis<'a> {
             members,
             fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
             quorum_seen: None,
+            failing_tests: BTreeSet::new(),
             failing_links: BTreeSet::new(),
             size: reports().map(|report| report.size).max().filter(|size| *size > 1).unwrap_or(listed),
-            unlisted: reports().map(|report| report.unlisted).min().unwrap_or(0),
+            unlisted: reports().map(PeerReport::unlisted).min().unwrap_or(0),
             unlisted_members: Unlisted::new(reports(), listed),
         };
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
         let quorum_seen = in_quorum.map(|node| diagnosis.claims[node].at).max();
         diagnosis.quorum_seen = quorum_seen;
-        diagnosis.failing_links = diagnosis.find_failing_links();
+        diagnosis.failing_tests = diagnosis.find_failing_tests();
+        diagnosis.failing_links =
+            diagnosis.failing_tests.iter().map(|(from, to)| (*from.min(to), *from.max(to))).collect();
         diagnosis
     }
 
     pub fn witnesses(&self) -> impl Iterator<Item = usize> {
         (0..self.nodes.len()).filter(|node| self.nodes[*node].is_witness())
+    }
+
+    pub fn evidence(&self) -> &'a [Evidence] {
+        self.nodes
+    }
+
+    /// Returns the members that answer and call themselves the leader, each with its claim.
+    pub fn claimants(&self) -> impl Iterator<Item = (usize, Claim)> {
+        let claims = self.witnesses().filter(|node| self.members[*node]).map(|node| (node, self.claims[node]));
+        // A node without a majority leads nobody, whatever it claims.
+        claims.filter(|(node, claim)| claim.leader == Some(*node) && claim.quorum != Some(false))
     }
 
     pub fn is_member(&self, node: usize) -> bool {
@@ -105,7 +121,7 @@ impl<'a> Diagnosis<'a> {
             let is_followed = self.nodes[witness].is_witness() && self.is_in_quorum(witness) != Some(false);
             Some((claim.term, is_followed && self.is_running(node), node))
         });
-        named.max().map(|(_, leads, node)| Leader { node, leads })
+        named.max().map(|(term, leads, node)| Leader { node, term, leads })
     }
 
     pub fn absence(&self, node: usize) -> Finding {
@@ -176,19 +192,19 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
-    fn find_failing_links(&self) -> BTreeSet<(usize, usize)> {
-        let mut links = BTreeSet::new();
+    fn find_failing_tests(&self) -> BTreeSet<(usize, usize)> {
+        let mut failing = BTreeSet::new();
         for from in self.witnesses().filter(|node| self.members[*node]) {
             for test in self.nodes[from].tests().iter().filter(|test| test.is_own && test.passed == Some(false)) {
                 // A restarted node is called faulty until it has been tested again.
                 let is_recent =
                     self.nodes.get(test.peer).is_some_and(|peer| test.at >= peer.contact_since() + TEST_TAKES);
                 if is_recent && self.is_running(test.peer) {
-                    links.insert((from.min(test.peer), from.max(test.peer)));
+                    failing.insert((from, test.peer));
                 }
             }
         }
-        links
+        failing
     }
 
     pub fn reaches(&self, from: usize, to: usize) -> bool {
@@ -221,8 +237,12 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns whether a majority of the nodes runs, whatever the state of their links.
     pub fn has_majority(&self) -> bool {
-        let running = (0..self.nodes.len()).filter(|node| self.members[*node] && self.is_running(*node)).count();
-        running + self.unlisted >= majority(self.size)
+        self.running() >= majority(self.size)
+    }
+
+    /// Returns how many members run, listed or not.
+    pub fn running(&self) -> usize {
+        (0..self.nodes.len()).filter(|node| self.members[*node] && self.is_running(*node)).count() + self.unlisted
     }
 
     /// Returns whether bookings have stopped. `serves` says whether a node that answers serves calls.

@@ -31,6 +31,7 @@ pub struct Evidence {
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
     has_ever_served: bool,
+    was_asked: bool,
     /// When it last replied in any way.
     replied_at: Option<Timestamp>,
     /// The last such request was answered with an error, whoever is at fault.
@@ -69,6 +70,7 @@ impl Evidence {
         if !matches!(reply, Reply::Silent) {
             self.replied_at = Some(now);
         }
+        self.was_asked = true;
         self.has_erred = matches!(reply, Reply::Failed);
         self.has_ever_served |= self.served.is_some();
         self.report = if let Reply::Report(report) = reply { Some((now, report)) } else { None };
@@ -95,6 +97,10 @@ impl Evidence {
         if now.since(self.contact_since) >= STABLE_AFTER || self.is_planned() {
             self.outages = 0;
         }
+    }
+
+    pub fn forget_outages(&mut self) {
+        self.outages = 0;
     }
 
     fn find_contact(&self, now: Timestamp) -> Contact {
@@ -144,6 +150,11 @@ impl Evidence {
             .map_or(Finding::Unknown, |is_lagging| Finding::present_if(is_lagging, Fault::Lagging { entries }))
     }
 
+    /// Returns how many of the `committed` entries the node lacks, if it says so.
+    pub fn lag(&self, committed: Option<u64>) -> Option<u64> {
+        Some(committed?.saturating_sub(self.facts().filter(|_| self.is_witness())?.applied?))
+    }
+
     /// Gives the node new time to catch up, because it cannot receive entries at present.
     pub fn excuse_log(&mut self) {
         self.owed = None;
@@ -177,6 +188,11 @@ impl Evidence {
 
     pub fn has_ever_served(&self) -> bool {
         self.has_ever_served
+    }
+
+    /// Returns whether a request for its report has ended since the observer last was blind.
+    pub fn was_asked(&self) -> bool {
+        self.was_asked
     }
 
     pub fn has_erred(&self) -> bool {

@@ -1,5 +1,7 @@
 //! Which listed node is which, where the nodes do not say so themselves.
 
+use std::collections::BTreeMap;
+
 use crate::majority;
 
 /// Returns for each node whether it names another cluster than most of those that name one. A gateway goes by this; in a page,
@@ -10,11 +12,83 @@ pub fn of_other_cluster(cluster_ids: &[Option<&str>]) -> Vec<bool> {
     cluster_ids.iter().map(|id| ours.is_some() && id.is_some() && id.as_ref() != ours).collect()
 }
 
+/// What an observer knows about a node of its list.
+#[derive(Clone, Debug, Default)]
+pub struct Listed<'a> {
+    /// The id that it has told; `None` also for a node of another cluster, and for a second address.
+    pub id: Option<&'a str>,
+    /// Its address for clients, if its peers may know it by that.
+    pub address: Option<String>,
+    /// It has never told an id, and does not answer.
+    pub is_nameless: bool,
+}
+
+/// How a report names a peer.
+#[derive(Clone, Copy, Debug)]
+pub struct Mention<'a> {
+    pub id: Option<&'a str>,
+    pub address: Option<&'a str>,
+    /// The reporting node calls it faulty.
+    pub is_missed: bool,
+}
+
+/// Finds the position in the list that a report means by an id or an address.
+#[derive(Debug)]
+pub struct Names<'a> {
+    by_id: BTreeMap<&'a str, usize>,
+    by_address: BTreeMap<String, usize>,
+}
+
+impl<'a> Names<'a> {
+    pub fn new(listed: &[Listed<'a>], mentions: &[Mention<'a>]) -> Self {
+        let mut names = Self { by_id: BTreeMap::new(), by_address: BTreeMap::new() };
+        for (position, node) in listed.iter().enumerate() {
+            if let Some(address) = &node.address {
+                names.by_address.entry(address.clone()).or_insert(position);
+            }
+            if let Some(id) = node.id {
+                names.by_id.entry(id).or_insert(position);
+            }
+        }
+
+        // A node that has not answered yet has the id that the others use for its address.
+        for mention in mentions {
+            if let (Some(id), Some(position)) = (mention.id, names.position(None, mention.address))
+                && names.id(position).is_none()
+            {
+                names.by_id.entry(id).or_insert(position);
+            }
+        }
+
+        let mut strangers: BTreeMap<&str, bool> = BTreeMap::new();
+        for mention in mentions {
+            if let Some(id) = mention.id.filter(|id| !names.by_id.contains_key(id)) {
+                *strangers.entry(id).or_default() |= mention.is_missed;
+            }
+        }
+        let nameless: Vec<usize> = (0..listed.len())
+            .filter(|position| listed[*position].is_nameless && names.id(*position).is_none())
+            .collect();
+        names.by_id.extend(identify(&Vec::from_iter(strangers), &nameless));
+        names
+    }
+
+    /// Returns the id of the node at this position.
+    pub fn id(&self, position: usize) -> Option<&'a str> {
+        self.by_id.iter().find(|(_, known)| **known == position).map(|(id, _)| *id)
+    }
+
+    pub fn position(&self, id: Option<&str>, address: Option<&str>) -> Option<usize> {
+        let by_id = id.and_then(|id| self.by_id.get(id));
+        by_id.or_else(|| self.by_address.get(address?.trim_end_matches('/'))).copied()
+    }
+}
+
 /// Pairs the ids that reports mention but no node has claimed with the `nameless` nodes, which have never answered. Behind a
 /// proxy, addresses do not tell. Each of the `strangers` comes with whether its peers miss it.
 ///
 /// Among equally many in the same state, which is which makes no difference. Otherwise nothing is guessed.
-pub fn identify<Id: Copy>(strangers: &[(Id, bool)], nameless: &[usize]) -> Vec<(Id, usize)> {
+fn identify<Id: Copy>(strangers: &[(Id, bool)], nameless: &[usize]) -> Vec<(Id, usize)> {
     let any_is_missed = strangers.iter().any(|(_, is_missed)| *is_missed);
     let alike = strangers.iter().filter(|(_, is_missed)| *is_missed == any_is_missed).map(|(id, _)| *id);
     if alike.clone().count() != nameless.len() {

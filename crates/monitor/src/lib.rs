@@ -7,14 +7,17 @@
 //!
 //! | module | decides |
 //! |---|---|
-//! | `identity` | which node a report means |
+//! | `schedule`, `pace` | what a page asks, and when |
+//! | `report` | what a node's report says |
+//! | `identity` | which node it means |
 //! | `evidence` | what is known about one node, and whether that is still valid |
 //! | `diagnosis` | which problems the evidence shows, and whether bookings are possible |
+//! | `network` | who reaches whom at this moment: cuts, partitions, and whether the nodes agree |
+//! | `leadership` | whether two nodes claim to lead, and which one could take over |
 //! | `unlisted` | what is known about members that are not in the list |
 //! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
 //! | `status` | what can be spared |
 //! | `streak` | when failed booking attempts are a problem |
-//! | `pace` | how often a page asks |
 //! | `notifier` | what an operator is told, and when |
 //! | `policy` | every time and threshold |
 //!
@@ -23,24 +26,32 @@
 mod diagnosis;
 mod evidence;
 mod identity;
+mod leadership;
 mod machine;
+mod network;
 mod notifier;
 mod observation;
 mod pace;
 mod policy;
 mod problem;
+mod report;
+mod schedule;
 mod status;
 mod streak;
 mod tracks;
 mod unlisted;
 
-pub use identity::{identify, of_other_cluster};
+pub use identity::{Listed, Mention, Names, of_other_cluster};
+pub use leadership::{Obstacle, TwoLeaders};
 pub use machine::Monitor;
+pub use network::{Consensus, Cut, Network, Partition};
 pub use notifier::{Alert, Notifier};
 pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Reply, Sight};
 pub use pace::{Attention, Pace};
-pub use policy::RECONNECTS_WITHIN;
+pub use policy::{ASK_CLOSELY, MOST_ASKED, RECONNECTS_WITHIN, outdated_after};
 pub use problem::{Fault, Key, Problem, Subject};
+pub use report::View;
+pub use schedule::{Demand, Focus, Schedule, TICK, Task};
 pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};
 pub use streak::{Failures, Streak};
 pub use unlisted::Member;

@@ -4,6 +4,7 @@ use failover::{Maintenance, Timestamp};
 
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
+use crate::leadership::Reign;
 use crate::policy::{
     ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FIRST_LOOK,
     OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
@@ -12,7 +13,7 @@ use crate::problem::{Finding, Track};
 use crate::status::majority;
 use crate::tracks::{NodeTracks, Tracks};
 use crate::{
-    Bookings, Contact, Failures, Fault, Key, Leader, NodeStatus, Observation, Pace, PeerReport, Sight, Status,
+    Bookings, Contact, Failures, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Sight, Status,
 };
 
 #[derive(Debug)]
@@ -32,6 +33,7 @@ pub struct Monitor {
     progressed: Option<Timestamp>,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
+    reign: Reign,
     status: Status,
 }
 
@@ -49,6 +51,7 @@ impl Monitor {
             committed: None,
             progressed: None,
             lacked_majority: None,
+            reign: Reign::default(),
             status: Status::default(),
         }
     }
@@ -79,6 +82,10 @@ impl Monitor {
 
     pub const fn status(&self) -> &Status {
         &self.status
+    }
+
+    pub(crate) fn evidence(&self) -> &[Evidence] {
+        &self.evidence
     }
 
     fn observe(&mut self, observation: Observation, now: Timestamp) {
@@ -112,6 +119,11 @@ impl Monitor {
 
     fn evaluate(&mut self, now: Timestamp) {
         self.evidence.iter_mut().for_each(|evidence| evidence.review_contact(now));
+        // An observer that reaches no node at all may be cut off itself, which makes none of them unstable.
+        if self.evidence.len() > 1 && self.evidence.iter().all(|node| node.contact() == Contact::Lost) {
+            self.evidence.iter_mut().for_each(Evidence::forget_outages);
+        }
+
         let logs = self.review_logs(now);
         let diagnosis = Diagnosis::new(&self.evidence);
         let is_opening = now.since(self.sighted) < OPENS_WITHIN;
@@ -125,6 +137,7 @@ impl Monitor {
                 tracks.absent = Track::SEEN_ABSENT;
             }
         }
+        self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);
         self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
 
@@ -180,8 +193,7 @@ impl Monitor {
     }
 
     fn review_logs(&mut self, now: Timestamp) -> Vec<Finding> {
-        let witnesses = self.evidence.iter().filter(|node| node.is_witness());
-        let committed = witnesses.filter_map(|node| node.facts()?.committed).max();
+        let committed = highest_commit(&self.evidence);
         if self.committed.is_some() && committed > self.committed {
             self.progressed = Some(now);
         }
@@ -200,8 +212,9 @@ impl Monitor {
     fn summarise(&self, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Status {
         let bookings = self.bookings(diagnosis);
         let pace = self.pace(bookings == Bookings::Unknown && diagnosis.reports_quorum());
+        let committed = highest_commit(&self.evidence);
         let nodes: Vec<NodeStatus> =
-            (0..self.evidence.len()).map(|node| self.node_status(node, diagnosis, pace)).collect();
+            (0..self.evidence.len()).map(|node| self.node_status(node, diagnosis, pace, committed)).collect();
 
         let mut problems: Vec<_> = nodes.iter().flat_map(|node| node.problems.iter().copied()).collect();
         problems.extend(self.tracks.between_nodes().filter_map(|(_, track)| track.problem()));
@@ -225,6 +238,8 @@ impl Monitor {
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
             leader: diagnosis.leader().map(|leader| Leader { leads: leader.leads && !is_stopped, ..leader }),
+            two_leaders: self.reign.rival(diagnosis),
+            network: Network::of(diagnosis),
             sight: self.sight,
             pace,
             size: diagnosis.size,
@@ -290,7 +305,7 @@ impl Monitor {
         Pace::Calm
     }
 
-    fn node_status(&self, node: usize, diagnosis: &Diagnosis<'_>, pace: Pace) -> NodeStatus {
+    fn node_status(&self, node: usize, diagnosis: &Diagnosis<'_>, pace: Pace, committed: Option<u64>) -> NodeStatus {
         let evidence = &self.evidence[node];
         let tracks = &self.tracks.nodes[node];
         let contact = evidence.contact();
@@ -315,6 +330,7 @@ impl Monitor {
             excused,
             maintenance,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
+            lag: evidence.lag(committed),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
             is_member: diagnosis.is_member(node),
@@ -328,6 +344,10 @@ impl Monitor {
                 && !is_out,
         }
     }
+}
+
+fn highest_commit(nodes: &[Evidence]) -> Option<u64> {
+    nodes.iter().filter(|node| node.is_witness()).filter_map(|node| node.facts()?.committed).max()
 }
 
 fn undecided<'a>(tracks: impl IntoIterator<Item = (Key, &'a Track)>) -> Vec<Key> {

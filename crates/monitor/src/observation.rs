@@ -66,11 +66,16 @@ pub struct PeerReport {
     pub quorum: Option<bool>,
     /// The number of nodes in the cluster, listed or not.
     pub size: usize,
-    /// How many nodes are alive that are not in the list.
-    pub unlisted: usize,
     /// The peers that are not known to be in the list.
     pub strangers: Vec<Member>,
     pub tests: Vec<PeerTest>,
+}
+
+impl PeerReport {
+    /// Returns how many members are alive that are not in the list.
+    pub(crate) fn unlisted(&self) -> usize {
+        self.strangers.iter().filter(|member| member.is_up == Some(true)).count()
+    }
 }
 
 /// The latest test of a peer that a node knows of.

@@ -65,8 +65,11 @@ pub const SLOW_FACTOR: u32 = 4;
 
 /// A node lags if it has not applied an entry this long after another one had committed it.
 pub const APPLIES_WITHIN: Duration = secs(5);
-/// It has caught up when it lacks no more entries than this, as in Consul's autopilot.
-pub const TRAILING_ENTRIES: u64 = 250;
+/// It has caught up when it lacks no more entries than this, and only then can it be asked to lead. The reference nodes have
+/// the same limit, and Consul's autopilot a similar one.
+pub const TRAILING_ENTRIES: u64 = 200;
+/// An old leader is reported when it has insisted for this time. It learns of a new one by the next message.
+pub const CLAIM_HOLDS: Duration = secs(3);
 
 /// A node fails calls after this many failed requests for its report, or if it is not used despite this many good checks.
 pub const FAILED_REQUESTS: u32 = 2;
@@ -91,3 +94,18 @@ pub const FAILING_IS_FORGOTTEN_AFTER: Duration = secs(600);
 /// How often a page asks while something is wrong: if its operator is looking, and otherwise.
 pub const ASK_CLOSELY: Duration = secs(1);
 pub const ASK_IN_BACKGROUND: Duration = secs(30);
+/// A page asks no more nodes than this for their reports. A larger matrix is unreadable, and each is asked once a second.
+pub const MOST_ASKED: usize = 16;
+/// How often a node that gives no report is asked for one while all is calm.
+pub const ASK_AGAIN_AFTER: Duration = secs(30);
+/// The least time between the health checks that the monitor itself needs of a node.
+pub const CHECK_AGAIN_AFTER: Duration = Duration::from_millis(1_500);
+/// How often the gateways are asked for their records at most, which is while something is wrong.
+pub const READ_RECORDS_CLOSELY: Duration = secs(2);
+
+/// Returns the age above which a peer's test is disregarded, if the `nodes` test each other at this `interval`. That is three
+/// intervals with a margin for slow machines, and more in a large hypercube, where news takes longer to spread.
+pub fn outdated_after(nodes: usize, interval: Duration) -> Duration {
+    let hops = nodes.max(2).next_power_of_two().ilog2();
+    secs(5).max(interval.min(secs(60)) * (hops + 2))
+}

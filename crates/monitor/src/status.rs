@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use failover::Maintenance;
 
-use crate::{Fault, Key, Member, Pace, Problem, Sight, Subject};
+use crate::policy::TRAILING_ENTRIES;
+use crate::{Fault, Key, Member, Network, Pace, Problem, Sight, Subject, TwoLeaders};
 
 pub const fn majority(size: usize) -> usize {
     size / 2 + 1
@@ -55,6 +56,7 @@ impl Contact {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Leader {
     pub node: usize,
+    pub term: Option<u64>,
     pub leads: bool,
 }
 
@@ -68,6 +70,8 @@ pub struct NodeStatus {
     pub maintenance: Option<Maintenance>,
     /// Bookings have stopped, and it has no majority.
     pub lacks_majority: bool,
+    /// How many committed entries it had not applied when it was last checked.
+    pub lag: Option<u64>,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.
@@ -84,6 +88,11 @@ pub struct NodeStatus {
 }
 
 impl NodeStatus {
+    /// Returns whether it lacks too many entries to be asked to lead.
+    pub fn is_behind(&self) -> bool {
+        self.lag > Some(TRAILING_ENTRIES)
+    }
+
     pub fn is_healthy(&self) -> bool {
         self.works() && self.contact == Contact::Steady
     }
@@ -119,14 +128,18 @@ pub struct Status {
     /// The nodes say whether they have a majority. Otherwise it is only known that they answer.
     pub reports_quorum: bool,
     pub leader: Option<Leader>,
+    pub two_leaders: Option<TwoLeaders>,
+    /// Who reaches whom. No hold time applies, so a cut is there before it is a problem.
+    pub network: Network,
     pub sight: Sight,
     pub pace: Pace,
     /// The number of listed nodes. Several addresses of one count once.
     pub total: usize,
     /// The members that the nodes name and the list lacks, as far as they can be told from the listed ones.
     pub unlisted_members: Vec<Member>,
-    /// The number of nodes of the cluster, and how many of them run without being listed.
-    pub(crate) size: usize,
+    /// The number of nodes of the cluster.
+    pub size: usize,
+    /// How many of them run without being listed.
     pub(crate) unlisted: usize,
     /// The links that fail their tests now, including those of nodes that are cut off.
     pub(crate) failing_links: BTreeSet<(usize, usize)>,
@@ -168,6 +181,16 @@ impl Status {
         let is_part_of_it =
             |one, other| self.failing_links.contains(&(one, other)) && self.problem(Key::Link(one, other)).is_none();
         (0..self.nodes.len()).filter(|peer| is_part_of_it(node.min(*peer), node.max(*peer))).collect()
+    }
+
+    /// Returns the node that leads now.
+    pub fn leading(&self) -> Option<usize> {
+        self.leader.filter(|leader| leader.leads).map(|leader| leader.node)
+    }
+
+    /// Returns whether bookings have stopped because the nodes that reach each other are no majority.
+    pub fn is_quorum_lost(&self) -> bool {
+        self.is_stopped() && (self.short_of_majority() > 0 || self.nodes.iter().any(|node| node.lacks_majority))
     }
 
     /// Returns whether no node can take a booking.
@@ -213,6 +236,11 @@ impl Status {
         let lost = || self.nodes.iter().filter(|node| node.is_member && node.contact == Contact::Lost);
         let explained = self.size.saturating_sub(listed) + lost().filter(|node| node.votes).count();
         self.unlisted > explained && lost().any(|node| !node.votes)
+    }
+
+    /// Returns how many nodes are a majority.
+    pub const fn needed(&self) -> usize {
+        majority(self.size)
     }
 
     /// Returns how many more nodes would have to answer for a majority.

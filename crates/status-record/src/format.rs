@@ -4,7 +4,7 @@ use std::ops::{Not, Range};
 
 use serde::{Deserialize, Serialize};
 
-use crate::OPEN;
+use crate::{Agreement, Impact, Incident, Kind, OPEN, Source};
 
 pub const PATH: &str = "/status.json";
 /// It changes only if an earlier reader would misunderstand a page. New fields and kinds are ignored.
@@ -50,12 +50,15 @@ pub enum Storage {
     Unwritable,
 }
 
-/// A time in which something was so.
+/// An [`Incident`] as a gateway stores and publishes it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
     pub kind: Kind,
     /// Positions in the list. Those that are no longer listed are left out.
     pub nodes: Vec<usize>,
+    /// The names of those, as far as they had names.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former: Vec<String>,
     pub began: u64,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ended: Option<u64>,
@@ -71,42 +74,44 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
+    /// Of a time of watching: how the gateway's clock compared with the others. Earlier versions do not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clock: Option<Agreement>,
 }
 
 impl Entry {
+    /// Returns the entry of an incident. `position` finds a node by its key.
+    pub fn of(incident: &Incident, position: impl Fn(&str) -> Option<usize>) -> Self {
+        let is_of_gateway = incident.kind == Kind::Gateway;
+        Self {
+            kind: incident.kind,
+            nodes: incident.subject.iter().filter(|_| !is_of_gateway).filter_map(|key| position(key)).collect(),
+            former: Vec::new(),
+            began: incident.began,
+            ended: incident.ended,
+            gateway: incident.subject.first().filter(|_| is_of_gateway).cloned(),
+            cause: incident.cause.clone(),
+            failed: incident.failed_attempts,
+            booked: incident.impact == Impact::Continued,
+            clock: incident.clock,
+        }
+    }
+
+    /// Returns the incident, which is about the machines with the keys `nodes`.
+    pub(crate) fn incident(&self, nodes: Vec<String>) -> Incident {
+        let subject = nodes.into_iter().chain(self.gateway.clone()).collect();
+        Incident {
+            ended: self.ended,
+            cause: self.cause.clone(),
+            source: Source::Gateways,
+            clock: self.clock,
+            failed_attempts: self.failed,
+            impact: if self.booked { Impact::Continued } else { Impact::Unsaid },
+            ..Incident::new(self.kind, subject, self.began)
+        }
+    }
+
     pub fn span(&self) -> Range<u64> {
         self.began..self.ended.unwrap_or(OPEN)
-    }
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Kind {
-    /// The gateway ran, and checked these nodes.
-    Watched,
-    Leader,
-    Stopped,
-    FailingBookings,
-    Down,
-    /// Members of the cluster that the gateway does not list were down.
-    UnlistedDown,
-    Unreachable,
-    CutOff,
-    FailingCalls,
-    Lagging,
-    Unstable,
-    Slow,
-    LinkCut,
-    Misconfigured,
-    Maintenance,
-    Gateway,
-    #[default]
-    #[serde(other)]
-    Unknown,
-}
-
-impl Kind {
-    pub fn is_of_bookings(self) -> bool {
-        matches!(self, Self::Stopped | Self::FailingBookings)
     }
 }

@@ -1,180 +1,238 @@
-//! One history from the records of several gateways: an outage is one event, and a gap of one gateway is filled by another.
+//! One history from all records. An outage is one incident however many have seen it, and a gap of one gateway is filled by
+//! another. The browser is one more witness: it adds what only it knows, and refutes nothing.
 
-use std::collections::BTreeMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use crate::replica::CLOCKS_AGREE_WITHIN_MS;
-use crate::{Entry, Kind, OPEN, Replica, Spans};
+use crate::clock::middle;
+use crate::incident::Topic;
+use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
+use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans};
 
-/// A gateway that has just started may have yet to find a problem, which it then dates from its start.
-pub const FINDS_ALL_WITHIN_MS: u64 = 12_000;
+/// A browser and a gateway may date the same thing this far apart.
+const TOLERANCE_MS: u64 = 3_000;
+const SHORTEST_REFUTATION_MS: u64 = 2_000;
 
 /// Its times are those of the middle one of the gateways' clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct History {
-    pub events: Vec<Event>,
+    pub incidents: Vec<Incident>,
+    /// Whether any gateway has a record.
+    pub is_shared: bool,
     /// When any gateway was watching.
     pub watched: Spans,
     /// When each node was watched, which may have been listed later than the others.
-    pub watched_nodes: BTreeMap<usize, Spans>,
+    pub watched_nodes: BTreeMap<String, Spans>,
     /// What has ended before this time has not been loaded, apart from some stops of bookings.
     pub complete_from: u64,
     /// How far these times are ahead of the browser's clock.
     pub ahead_ms: i64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Event {
-    pub entry: Entry,
-    /// Since when it was seen without a gap, if it was there already when a gateway began to watch.
-    pub found_at: Option<u64>,
-    /// It ended while nobody watched, so that its end is an upper bound.
-    pub is_end_unseen: bool,
-}
-
-/// What an entry is about: its kind, nodes and gateway.
-type Subject<'a> = (Kind, &'a [usize], Option<&'a str>);
-
-/// The record of one gateway.
-struct Witness<'a> {
-    entries: BTreeMap<Subject<'a>, Vec<&'a Entry>>,
-    /// When it would have recorded a problem.
-    attentive: Spans,
-}
-
 impl History {
-    pub fn of(replicas: &[&Replica]) -> Self {
-        let ahead_ms = middle_clock(replicas);
-        let shift = |replica: &Replica| {
-            let difference = ahead_ms.saturating_sub(replica.ahead_ms);
-            if difference.saturating_abs() > CLOCKS_AGREE_WITHIN_MS { difference } else { 0 }
-        };
-        let own_time = |replica: &Replica, at: u64| at.saturating_add_signed(shift(replica));
-        let horizon = |replica: &Replica| Some(own_time(replica, replica.complete_from()?));
+    /// Merges the records of the gateways.
+    pub fn of(replicas: &[&Replica], machines: &Machines<'_>) -> Self {
+        let ahead_ms = middle(&replicas.iter().map(|replica| replica.ahead_ms).collect::<Vec<_>>());
+        let witnesses: Vec<_> = replicas.iter().map(|replica| Witness::new(replica, machines, ahead_ms)).collect();
+        let complete_from = witnesses.iter().filter_map(|witness| witness.complete_from).max().unwrap_or(0);
 
-        let mut records = Vec::new();
-        for replica in replicas {
-            let mut entries = replica.entries(shift(replica));
-            // A lost gateway will not send the rest, and must not seem to have seen nothing then.
-            if let Some(from) = horizon(replica).filter(|_| replica.is_lost()) {
-                for run in entries.iter_mut().filter(|entry| entry.kind == Kind::Watched) {
-                    run.began = run.began.max(from);
-                }
-                entries.retain(|entry| entry.span().end >= from);
-            }
-            records.push((entries, own_time(replica, replica.heard_ms)));
-        }
-
-        let runs = || records.iter().flat_map(|(entries, _)| entries).filter(|entry| entry.kind == Kind::Watched);
+        let runs = || witnesses.iter().flat_map(|witness| &witness.runs);
+        let watched: Spans = runs().map(|run| run.span.clone()).collect();
         let mut watched_nodes = BTreeMap::new();
         for node in runs().flat_map(|run| &run.nodes) {
-            watched_nodes
-                .entry(*node)
-                .or_insert_with(|| runs().filter(|run| run.nodes.contains(node)).map(Entry::span).collect());
+            if !watched_nodes.contains_key(node) {
+                let times = runs().filter(|run| run.nodes.contains(node)).map(|run| run.span.clone());
+                watched_nodes.insert(node.clone(), times.collect());
+            }
         }
-        let watched: Spans = runs().map(Entry::span).collect();
 
-        let answering = replicas.iter().filter(|replica| !replica.is_lost());
-        let complete_from = answering.filter_map(|replica| horizon(replica)).max().unwrap_or(0);
-        let witnesses: Vec<_> = records.iter().map(|(entries, now)| Witness::new(entries, *now)).collect();
-        let mut events = Vec::new();
-        for (subject, entries) in by_subject(records.iter().flat_map(|(entries, _)| entries)) {
-            let refuted = witnesses.iter().flat_map(|witness| witness.refutes(subject)).collect();
-            events.extend(events_of(&entries, &refuted, &watched));
+        let mut incidents = Vec::new();
+        let mut topics = BTreeSet::new();
+        for topic in witnesses.iter().flat_map(|witness| witness.incidents.keys()) {
+            if topics.insert(topic) {
+                incidents.extend(merge(topic, &witnesses, &watched));
+            }
         }
-        events.retain(|event| event.entry.span().end >= complete_from || event.entry.kind.is_of_bookings());
-        Self { events, watched, watched_nodes, complete_from, ahead_ms }
+        incidents.retain(|one| one.span().end >= complete_from || one.kind.is_of_bookings());
+
+        Self { incidents, is_shared: !replicas.is_empty(), watched, watched_nodes, complete_from, ahead_ms }
+    }
+
+    /// Returns this history with the incidents of the browser and the gaps of the gateways, newest first.
+    pub fn with_browser(&self, own: &[Incident]) -> Self {
+        let mut history = self.clone();
+        let blind = own.iter().filter(|one| matches!(one.kind, Kind::Unwatched | Kind::Network));
+        let sighted = blind.filter_map(|gap| gap.ended).max();
+
+        for mut incident in own.iter().cloned() {
+            incident.found_at = sighted.filter(|at| incident.is_open() && *at > incident.began);
+            incident.shift(self.ahead_ms);
+            history.add(incident, self.incidents.len());
+        }
+
+        for gap in self.gaps() {
+            let unwatched = Incident::new(Kind::Unwatched, Vec::new(), gap.start);
+            history.incidents.push(Incident { ended: Some(gap.end), source: Source::Gateways, ..unwatched });
+        }
+
+        judge_impact(&mut history.incidents);
+        failover::sort::by_key(&mut history.incidents, |one| Reverse(one.began));
+        history
+    }
+
+    /// Returns the incidents that have not ended.
+    pub fn open(&self) -> impl Iterator<Item = &Incident> {
+        self.incidents.iter().filter(|one| one.is_open())
+    }
+
+    /// Returns when the first gateway began to watch.
+    pub fn began(&self) -> Option<u64> {
+        self.watched.iter().next().map(|first| first.start)
     }
 
     /// Returns the times in which no gateway ran, between the first and the last that did.
-    pub fn gaps(&self) -> impl Iterator<Item = Range<u64>> {
+    fn gaps(&self) -> impl Iterator<Item = Range<u64>> {
         let gaps = self.watched.iter().zip(self.watched.iter().skip(1)).map(|(one, next)| one.end..next.start);
         gaps.filter(|gap| gap.start >= self.complete_from)
     }
 
-    /// Returns when a booking last succeeded, by the browser's clock.
-    pub fn last_booking(replicas: &[&Replica]) -> Option<u64> {
-        let at = |replica: &&Replica| {
-            Some(replica.page().last_booking?.saturating_add_signed(replica.ahead_ms.saturating_neg()))
-        };
-        replicas.iter().filter_map(at).max()
-    }
-}
+    /// Adds an incident of the browser. This many `shared` ones, which come first, are those of the gateways.
+    fn add(&mut self, own: Incident, shared: usize) {
+        let record_began = self.began();
+        let same = self.incidents[..shared].iter_mut().filter(|one| is_same(one, &own, &self.watched_nodes));
+        if let Some(same) = same.min_by_key(|one| one.began.abs_diff(own.began)) {
+            if Some(same.began) == record_began {
+                same.began = same.began.min(own.began);
+            }
+            return absorb(same, own);
+        }
 
-impl<'a> Witness<'a> {
-    fn new(entries: &'a [Entry], now: u64) -> Self {
-        let runs = entries.iter().filter(|entry| entry.kind == Kind::Watched).map(Entry::span);
-        let attentive = runs.filter(|run| run.end.min(now).saturating_sub(run.start) >= FINDS_ALL_WITHIN_MS).collect();
-        Self { entries: by_subject(entries), attentive }
-    }
-
-    /// Returns when this gateway knows better than one that has recorded `subject`, whose own network may be at fault.
-    fn refutes(&self, subject @ (kind, nodes, _): Subject<'a>) -> Vec<Range<u64>> {
-        let hidden_by: &[Kind] = match kind {
-            Kind::Down | Kind::Stopped => &[],
-            Kind::Gateway => &[Kind::Stopped],
-            Kind::Unreachable | Kind::Slow | Kind::Unstable | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
-            // The nodes themselves say so, or only the gateway that people use can see it.
-            _ => return Vec::new(),
-        };
-
-        let subjects = hidden_by.iter().map(|kind| (*kind, nodes, None)).chain([subject]);
-        let entries = subjects.filter_map(|subject| self.entries.get(&subject)).flatten();
-        self.attentive.without(&entries.map(|entry| entry.span()).collect()).iter().collect()
-    }
-}
-
-fn by_subject<'a>(entries: impl IntoIterator<Item = &'a Entry>) -> BTreeMap<Subject<'a>, Vec<&'a Entry>> {
-    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for entry in entries {
-        let nodes = match entry.kind {
-            Kind::Watched | Kind::Leader | Kind::Unknown => continue,
-            Kind::Stopped => &[][..],
-            _ => &entry.nodes,
-        };
-        groups.entry((entry.kind, nodes, entry.gateway.as_deref())).or_default().push(entry);
-    }
-    groups
-}
-
-/// Returns the events of one subject. What holds before and after a time that nobody watched is one event.
-fn events_of(entries: &[&Entry], refuted: &Spans, watched: &Spans) -> Vec<Event> {
-    let seen = entries.iter().map(|entry| entry.span()).collect::<Spans>().without(refuted);
-    let next_watched = |from: u64| watched.within(from..OPEN).next().map_or(OPEN, |span| span.start);
-    let spans: Spans = seen.iter().map(|span| span.start..next_watched(span.end)).collect();
-    let spans: Vec<_> = spans.iter().collect();
-
-    let mut parts = vec![Vec::new(); spans.len()];
-    for entry in entries {
-        let first = spans.partition_point(|span| span.end <= entry.began);
-        for place in (first..spans.len()).take_while(|place| spans[*place].start < entry.span().end) {
-            parts[place].push(*entry);
+        if !self.refutes(&own) {
+            self.incidents.push(own);
         }
     }
 
-    let event = |(span, parts): (Range<u64>, Vec<&Entry>)| {
-        // The gateway with the best view misses the fewest nodes, for the shortest time.
-        let best = parts.iter().min_by_key(|part| (part.nodes.len(), part.span().end.saturating_sub(part.began)))?;
-        // One that was blind for much longer has counted the attempts of that time too.
-        let counted = || parts.iter().filter(|part| part.began.saturating_add(FINDS_ALL_WITHIN_MS) >= span.start);
-        let entry = Entry {
-            began: span.start,
-            ended: Some(span.end).filter(|end| *end != OPEN),
-            failed: counted().fold(0, |sum, part| part.failed.saturating_add(sum)),
-            booked: counted().any(|part| part.booked),
-            ..(*best).clone()
-        };
+    /// Returns whether the gateways, which have no such incident, know better than the browser.
+    fn refutes(&self, own: &Incident) -> bool {
+        if own.is_open() || !own.note.is_empty() {
+            return false;
+        }
 
-        let last_gap = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last();
-        let is_end_unseen = last_gap.as_ref().is_some_and(|gap| Some(gap.end) == entry.ended);
-        Some(Event { entry, found_at: last_gap.map(|gap| gap.end).filter(|at| *at < span.end), is_end_unseen })
-    };
-    spans.into_iter().zip(parts).filter_map(event).collect()
+        let was_watched = |node: &String| self.watched_nodes.get(node).is_some_and(|times| times.covers(own.span()));
+        match own.kind {
+            // These may be so for this browser alone.
+            Kind::Network | Kind::Gateway | Kind::Unreachable | Kind::Slow => false,
+            Kind::Misconfigured | Kind::FailingCalls | Kind::Maintenance => false,
+            Kind::Unwatched => self.began().is_some_and(|began| began <= own.span().end),
+            _ => self.watched.covers(own.span()) && own.subject.iter().all(was_watched),
+        }
+    }
 }
 
-/// Returns the median of the gateways' clocks. Between two, the browser's decides.
-fn middle_clock(replicas: &[&Replica]) -> i64 {
-    let distance = |clock: i64| replicas.iter().map(|other| u128::from(other.ahead_ms.abs_diff(clock))).sum::<u128>();
-    let clocks = replicas.iter().map(|replica| replica.ahead_ms);
-    clocks.min_by_key(|clock| (distance(*clock), clock.unsigned_abs())).unwrap_or(0)
+/// Returns the incidents of one topic. What holds before and after a time that nobody watched is one incident.
+fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident> {
+    let accounts: Vec<&Incident> =
+        witnesses.iter().filter_map(|witness| witness.incidents.get(topic)).flatten().collect();
+    let refuted = |is_lasting| -> Spans {
+        let all = witnesses.iter().flat_map(|witness| witness.refutes(topic, is_lasting).iter().collect::<Vec<_>>());
+        // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
+        all.collect::<Spans>().iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
+    };
+    let times = |holds: fn(&Incident) -> bool| -> Spans {
+        accounts.iter().filter(|one| holds(one)).map(|one| one.span()).collect()
+    };
+
+    let past = times(|one| !one.is_open()).without(&refuted(false));
+    let lasting = times(Incident::is_open).without(&refuted(true));
+    // Where records cannot be aligned, an incident stays.
+    let uncertain = times(|one| one.is_time_uncertain);
+
+    let next_watched = |from: u64| watched.within(from..OPEN).next().map_or(OPEN, |span| span.start);
+    let seen = past.iter().chain(lasting.iter()).chain(uncertain.iter());
+    let spans: Spans = seen.map(|span| span.start..next_watched(span.end)).collect();
+    let spans: Vec<_> = spans.iter().collect();
+
+    let mut parts = vec![Vec::new(); spans.len()];
+    for account in accounts {
+        let first = spans.partition_point(|span| span.end <= account.began);
+        for place in (first..spans.len()).take_while(|place| spans[*place].start < account.span().end) {
+            parts[place].push(account);
+        }
+    }
+    spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched)).collect()
+}
+
+/// Returns the incident that lasted for `span`, from the gateways' accounts of it.
+fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<Incident> {
+    // The gateway with the best view misses the fewest nodes, for the shortest time.
+    let best = accounts.iter().min_by_key(|one| (one.subject.len(), one.lasted_ms(OPEN)))?;
+    // One that was blind for much longer has counted the attempts of that time too.
+    let counted = || accounts.iter().filter(|one| one.began.saturating_add(FINDS_ALL_WITHIN_MS) >= span.start);
+    let has_booked = counted().any(|one| one.impact == Impact::Continued);
+
+    let ended = Some(span.end).filter(|end| *end != OPEN);
+    let watched_again = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last().map(|gap| gap.end);
+    Some(Incident {
+        began: span.start,
+        ended,
+        end: (ended.is_some() && watched_again == ended).then_some(End::Unseen),
+        found_at: watched_again.filter(|at| *at < span.end),
+        is_time_uncertain: accounts.iter().all(|one| one.is_time_uncertain),
+        failed_attempts: counted().fold(0, |sum, one| one.failed_attempts.saturating_add(sum)),
+        impact: if has_booked { Impact::Continued } else { Impact::Unsaid },
+        ..(*best).clone()
+    })
+}
+
+/// Returns whether the gateways and the browser speak of the same incident. Two notes are never joined.
+fn is_same(shared: &Incident, own: &Incident, watched_nodes: &BTreeMap<String, Spans>) -> bool {
+    if shared.kind != own.kind {
+        return false;
+    }
+
+    let overlaps = shared.began.saturating_sub(TOLERANCE_MS) <= own.span().end
+        && own.began.saturating_sub(TOLERANCE_MS) <= shared.span().end;
+    // A gateway does not say which node without a name has left its list.
+    let is_of_former = shared.subject.is_empty() && !own.subject.iter().any(|node| watched_nodes.contains_key(node));
+    let has_subject = shared.is_about(own.kind, &own.subject) || is_of_former;
+    overlaps && has_subject && (shared.note.is_empty() || own.note.is_empty())
+}
+
+/// Adds to an incident of the gateways what only the browser knows.
+fn absorb(shared: &mut Incident, own: Incident) {
+    if shared.subject.is_empty() && !shared.kind.is_of_cluster() {
+        shared.subject = own.subject;
+    }
+    if shared.note.is_empty() {
+        shared.note = own.note;
+        shared.stored_as = own.stored_as;
+    }
+
+    shared.requests.moved += own.requests.moved;
+    shared.requests.failed += own.requests.failed;
+    shared.requests.longest_ms = shared.requests.longest_ms.max(own.requests.longest_ms);
+    shared.by = own.by.or(shared.by.take());
+    shared.reason = own.reason.or(shared.reason.take());
+}
+
+fn judge_impact(all: &mut [Incident]) {
+    let times =
+        |kinds: &[Kind]| -> Spans { all.iter().filter(|one| kinds.contains(&one.kind)).map(Incident::span).collect() };
+    let stops = times(&[Kind::Stopped, Kind::FailingBookings]);
+    let unwatched = times(&[Kind::Unwatched]);
+    let offline = times(&[Kind::Network]);
+
+    for one in all {
+        // The end of a cut may be hidden behind a dead node while everything else is watched.
+        let has_ended_in_gap = one.end == Some(End::Unseen) && one.kind != Kind::LinkCut;
+        let was_offline = one.source == Source::Browser && offline.overlaps(one.span());
+        one.impact = match one.kind {
+            Kind::Network | Kind::Unwatched => Impact::Unsaid,
+            _ if has_ended_in_gap || was_offline || unwatched.overlaps(one.span()) => Impact::PartlyWatched,
+            _ if one.is_open() || stops.overlaps(one.span()) => Impact::Unsaid,
+            _ if one.impact == Impact::Continued => Impact::Continued,
+            _ => Impact::NoStopSeen,
+        };
+    }
 }

@@ -1,14 +1,34 @@
-//! What gateways remember about the cluster. Each publishes its own record as [`Page`]s of `/status.json`. A browser keeps a
-//! [`Replica`] of each, and combines them into one [`History`].
+//! What is remembered about the cluster.
+//!
+//! ```text
+//! monitor::Status ─▶ Recorder ─▶ incidents of this browser ──────────┐
+//! monitor::Status ─▶ Recorder ─▶ a gateway's Pages ─▶ Replica ───────┴▶ History
+//! ```
+//!
+//! | module | contents |
+//! |---|---|
+//! | `incident` | [`Incident`] and its [`Kind`] |
+//! | `recorder` | turns the monitor's status into incidents, in a gateway and in a page |
+//! | `clock` | the time by which a gateway dates them |
+//! | `format` | `/status.json`, in which a gateway publishes them |
+//! | `replica` | what a browser has loaded of that |
+//! | `witness`, `history` | the merge of all records |
 //!
 //! This crate is pure, and internal to the programs of this repository. Times are in milliseconds since 1970.
 
+mod clock;
 mod format;
 mod history;
+mod incident;
+mod recorder;
 mod replica;
 mod spans;
+mod witness;
 
-pub use format::{CLOCK_HEADER, Entry, FORMAT, Kind, PATH, Page, Storage};
-pub use history::{Event, FINDS_ALL_WITHIN_MS, History};
-pub use replica::Replica;
+pub use clock::{Adjustment, Agreement, Reading, RecordClock};
+pub use format::{CLOCK_HEADER, Entry, FORMAT, PATH, Page, Storage};
+pub use history::History;
+pub use incident::{End, Impact, Incident, Kind, Outage, Period, Requests, Source, cause_of};
+pub use recorder::{Attempts, Moment, Recorder};
+pub use replica::{Machines, Replica};
 pub use spans::{OPEN, Spans};

@@ -1,12 +1,20 @@
 //! What a browser has loaded of one gateway's record.
 
-use std::borrow::Cow;
 use std::ops::RangeInclusive;
 
-use crate::{Entry, Page};
+use crate::clock::{CLOCKS_AGREE_WITHIN_MS, difference};
+use crate::{Entry, Incident, Page};
 
-/// A smaller difference between two clocks is not corrected, so that all browsers display the same times.
-pub(crate) const CLOCKS_AGREE_WITHIN_MS: i64 = 1_000;
+/// The nodes of the site, as a browser knows them.
+#[derive(Clone, Copy)]
+pub struct Machines<'a> {
+    /// What the browser calls the node at each position of `config.json`. Its incidents have these as their subjects.
+    pub ids: &'a [String],
+    /// What the gateways call them; nothing if they do not say so.
+    pub keys: &'a [String],
+    /// Returns the id of a machine that has left the list, by its name or its key.
+    pub find_former: &'a dyn Fn(&str) -> Option<String>,
+}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Replica {
@@ -22,8 +30,11 @@ pub struct Replica {
 impl Replica {
     /// Takes the latest page. The gateway's clock showed `clock_ms` at some time `during` the request.
     pub fn take_latest(&mut self, page: Page, clock_ms: u64, during: RangeInclusive<u64>) {
-        let [least, most] = [during.end(), during.start()].map(|at| clock_ms.wrapping_sub(*at) as i64);
-        let plausible = least.saturating_sub(CLOCKS_AGREE_WITHIN_MS)..=most.saturating_add(CLOCKS_AGREE_WITHIN_MS);
+        // A small difference is not corrected, so that all browsers display the same times.
+        let least = difference(clock_ms, *during.end());
+        let most = difference(clock_ms, *during.start());
+        let plausible = least.saturating_sub_unsigned(CLOCKS_AGREE_WITHIN_MS)
+            ..=most.saturating_add_unsigned(CLOCKS_AGREE_WITHIN_MS);
         if !plausible.contains(&self.ahead_ms) {
             self.ahead_ms = least.midpoint(most);
         }
@@ -62,59 +73,47 @@ impl Replica {
         &self.page
     }
 
-    /// Returns this record with the positions that its nodes have among `keys`. Those that are not among them are left out.
-    pub fn in_order_of(&self, keys: &[String]) -> Cow<'_, Self> {
-        let own = &self.page.keys;
-        if own.is_empty() || keys.is_empty() || own == keys {
-            return Cow::Borrowed(self);
-        }
-
-        // Two gateways that reach a machine at different addresses have different keys for it, at the same position.
-        let is_unclaimed = |node: &usize| own.len() == keys.len() && !own.contains(&keys[*node]);
-        let position = |node: usize| keys.iter().position(|key| *key == own[node]).or(Some(node).filter(is_unclaimed));
-        let positions: Vec<Option<usize>> = (0..own.len()).map(position).collect();
-
-        let mut reordered = self.clone();
-        let Page { open, ended, notable, .. } = &mut reordered.page;
-        for entry in open.iter_mut().chain(ended).chain(notable) {
-            entry.nodes = entry.nodes.iter().filter_map(|node| *positions.get(*node)?).collect();
-            entry.nodes.sort_unstable();
-        }
-        Cow::Owned(reordered)
+    /// Returns when a booking last succeeded there, by the browser's clock. A time in the future says nothing.
+    pub fn last_booking(&self) -> Option<u64> {
+        let at = self.page.last_booking.filter(|at| *at <= self.heard_ms.saturating_add(CLOCKS_AGREE_WITHIN_MS))?;
+        Some(at.saturating_add_signed(self.ahead_ms.saturating_neg()))
     }
 
-    /// Returns the entries as far as they are known to have lasted, with `shift_ms` added to their times.
-    pub(crate) fn entries(&self, shift_ms: i64) -> Vec<Entry> {
-        let shifted = |entry: &Entry| Entry {
-            began: entry.began.saturating_add_signed(shift_ms),
-            ended: entry.ended.or(self.is_lost.then_some(self.heard_ms)).map(|at| at.saturating_add_signed(shift_ms)),
-            ..entry.clone()
+    /// Returns the incidents in the order in which they have ended, with the open ones last.
+    pub(crate) fn incidents(&self, machines: &Machines<'_>) -> Vec<Incident> {
+        let nodes = self.nodes(machines);
+        let incident = |entry: &Entry| {
+            let listed = entry.nodes.iter().filter_map(|node| nodes.get(*node)?.clone());
+            let former = entry.former.iter().map(|name| (machines.find_former)(name).unwrap_or_else(|| name.clone()));
+            entry.incident(listed.chain(former).collect())
         };
-        self.page.notable.iter().chain(&self.page.ended).chain(&self.page.open).map(shifted).collect()
+
+        let Page { notable, ended, open, .. } = &self.page;
+        notable.iter().rev().chain(ended).chain(open).map(incident).collect()
+    }
+
+    /// Returns the machine at each position of this gateway's list, which may differ from the browser's.
+    fn nodes(&self, machines: &Machines<'_>) -> Vec<Option<String>> {
+        let Machines { ids, keys, find_former } = *machines;
+        let own = &self.page.keys;
+        if own.is_empty() || keys.is_empty() || own == keys {
+            return ids.iter().cloned().map(Some).collect();
+        }
+
+        let machine = |(position, key): (usize, &String)| {
+            if let Some(listed) = keys.iter().position(|known| known == key) {
+                return ids.get(listed).cloned();
+            }
+
+            // Two gateways that reach a machine at different addresses have different keys for it, at the same position.
+            let is_unclaimed = own.len() == keys.len() && !own.contains(&keys[position]);
+            find_former(key).or_else(|| ids.get(position).filter(|_| is_unclaimed).cloned())
+        };
+        own.iter().enumerate().map(machine).collect()
     }
 
     /// Returns the time from which no entry is missing.
     pub(crate) fn complete_from(&self) -> Option<u64> {
         self.page.ended.first().filter(|_| self.page.has_earlier)?.ended
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_entry_stays_with_its_machine_in_a_list_with_another_order_or_fewer_nodes() {
-        let keys = |keys: &str| keys.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
-        let open = (0..3).map(|node| Entry { nodes: vec![node], ..Entry::default() }).collect();
-        let replica = Replica { page: Page { keys: keys("a b c"), open, ..Page::default() }, ..Replica::default() };
-        let nodes_for = |listed: &str| -> Vec<_> {
-            replica.in_order_of(&keys(listed)).page.open.iter().map(|entry| entry.nodes.first().copied()).collect()
-        };
-
-        assert_eq!(nodes_for("c a b"), [Some(1), Some(2), Some(0)]);
-        assert_eq!(nodes_for("a c"), [Some(0), None, Some(1)]);
-        assert_eq!(nodes_for("x b c"), [Some(0), Some(1), Some(2)]);
-        assert_eq!(nodes_for(""), [Some(0), Some(1), Some(2)]);
     }
 }

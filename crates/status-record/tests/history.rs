@@ -1,7 +1,7 @@
 //! The history that follows from several records. Times are in seconds, and the present is 1,000.
 
 use status_record::Kind::{self, *};
-use status_record::{Entry, History, Page, Replica};
+use status_record::{Agreement, End, Entry, History, Impact, Incident, Machines, Page, Replica};
 
 const NOW: u64 = 1_000;
 
@@ -35,17 +35,45 @@ fn gateway(facts: &[Fact]) -> Replica {
     with_clock(facts, 0)
 }
 
+fn words(text: &str) -> Vec<String> {
+    text.split_whitespace().map(str::to_owned).collect()
+}
+
+/// Returns the history in a browser whose list has the nodes `a`, `b` and `c`.
+fn history(replicas: &[&Replica]) -> History {
+    History::of(replicas, &Machines { ids: &words("a b c"), keys: &words("a b c"), find_former: &|_| None })
+}
+
+fn fact(incident: &Incident) -> Fact {
+    (incident.kind, incident.began / 1_000, incident.ended.map_or(NOW, |ms| ms / 1_000))
+}
+
 fn facts(replicas: &[&Replica]) -> Vec<Fact> {
-    let entries = History::of(replicas).events.into_iter().map(|event| event.entry);
-    entries.map(|entry| (entry.kind, entry.began / 1_000, entry.ended.map_or(NOW, |ms| ms / 1_000))).collect()
+    history(replicas).incidents.iter().map(fact).collect()
+}
+
+fn gaps(replicas: &[&Replica]) -> Vec<Fact> {
+    history(replicas).with_browser(&[]).incidents.iter().filter(|one| one.kind == Unwatched).map(fact).collect()
+}
+
+fn of_page(page: Page) -> Replica {
+    let mut replica = Replica::default();
+    load(&mut replica, page, NOW, 0);
+    replica
+}
+
+/// Returns what the browser has seen of node `b`.
+fn own((kind, began, ended): Fact, note: &str) -> Incident {
+    let incident = Incident::new(kind, words("b"), began * 1_000);
+    Incident { ended: Some(ended * 1_000), note: note.into(), stored_as: Some(began * 1_000), ..incident }
 }
 
 #[test]
 fn one_outage_is_one_event_with_the_attempts_of_all_gateways_although_a_clock_is_wrong() {
     let seen = [(Watched, 1, NOW), (Stopped, 100, 137)];
     let all = [&with_clock(&seen, 300), &gateway(&seen), &gateway(&[seen[0], (Stopped, 101, 138)])];
-    assert_eq!(facts(&all), [(Stopped, 101, 137)]);
-    assert_eq!(History::of(&all).events[0].entry.failed, 15);
+    assert_eq!(facts(&all), [(Stopped, 100, 137)]);
+    assert_eq!(history(&all).incidents[0].failed_attempts, 15);
 }
 
 #[test]
@@ -57,15 +85,17 @@ fn a_browser_with_a_wrong_clock_has_the_times_of_the_gateway() {
 fn a_gateway_without_a_network_neither_adds_nor_hides_anything() {
     let blind = gateway(&[(Watched, 1, NOW), (Down, 50, 900), (Stopped, 50, 900)]);
     let seen = [(Down, 100, 110), (CutOff, 200, 210), (Slow, 300, 310), (Watched, 1, NOW)];
-    assert_eq!(facts(&[&blind, &gateway(&seen)]), seen[..3]);
-    assert_eq!(History::of(&[&blind, &gateway(&seen)]).events[0].entry.failed, 5);
+    let mut found = facts(&[&blind, &gateway(&seen)]);
+    found.sort_unstable();
+    assert_eq!(found, seen[..3]);
+    assert_eq!(history(&[&blind, &gateway(&seen)]).incidents[0].failed_attempts, 5);
 }
 
 #[test]
 fn a_gap_of_one_gateway_is_filled_by_another() {
     let restarted = gateway(&[(Watched, 1, 120), (Down, 100, 120), (Watched, 300, NOW)]);
     let all = [&restarted, &gateway(&[(Watched, 1, NOW), (Down, 100, 200)])];
-    assert_eq!((facts(&all), History::of(&all).gaps().count()), (vec![(Down, 100, 200)], 0));
+    assert_eq!((facts(&all), gaps(&all).len()), (vec![(Down, 100, 200)], 0));
 }
 
 #[test]
@@ -73,9 +103,9 @@ fn a_problem_goes_on_over_a_restart_of_the_only_gateway_or_has_ended_unseen() {
     let only = gateway(&[(Watched, 1, 120), (Down, 100, 120), (Slow, 110, 120), (Watched, 300, NOW), (Down, 300, NOW)]);
     assert_eq!(facts(&[&only]), [(Down, 100, NOW), (Slow, 110, 300)]);
 
-    let history = History::of(&[&only]);
-    assert_eq!((history.events[0].found_at, history.events[1].is_end_unseen), (Some(300_000), true));
-    assert_eq!(history.gaps().next(), Some(120_000..300_000));
+    let incidents = history(&[&only]).incidents;
+    assert_eq!((incidents[0].found_at, incidents[1].end), (Some(300_000), Some(End::Unseen)));
+    assert_eq!(gaps(&[&only]), [(Unwatched, 120, 300)]);
 }
 
 #[test]
@@ -94,7 +124,7 @@ fn pages_are_joined_unless_they_leave_a_hole_or_are_of_another_edition() {
     let mut replica = Replica::default();
     load(&mut replica, part(3, 5), NOW, 0);
     load(&mut replica, part(4, 6), NOW, 0);
-    assert_eq!(History::of(&[&replica]).complete_from, 45_000);
+    assert_eq!(history(&[&replica]).complete_from, 45_000);
 
     assert!(!replica.take_earlier(Page { edition: 1, ..part(0, 3) }) && replica.take_earlier(part(0, 3)));
     assert_eq!(*replica.page(), part(0, 6));
@@ -110,5 +140,111 @@ fn a_stop_that_is_not_on_the_latest_page_is_known_and_is_counted_once_when_its_p
     load(&mut replica, Page { first: 1, has_earlier: true, notable: earlier.ended.clone(), ..latest }, NOW, 0);
     assert_eq!(facts(&[&replica])[0], (Stopped, 100, 137));
     replica.take_earlier(earlier);
-    assert_eq!(History::of(&[&replica]).events[0].entry.failed, 5);
+    assert_eq!(history(&[&replica]).incidents[0].failed_attempts, 5);
+}
+
+/// Regression test: the past of a gateway was moved by its present error, and then refuted what all three had seen.
+#[test]
+fn an_outage_stays_when_the_clock_of_one_gateway_goes_back_later() {
+    let seen = [(Watched, 1, NOW), (Stopped, 100, 107)];
+    let mut stepped = Replica::default();
+    load(&mut stepped, page(&[(Stopped, 100, 107), (Watched, 1, 500), (Watched, 470, NOW)], 0), NOW, 0);
+    stepped.take_latest(stepped.page().clone(), (NOW - 30) * 1_000, NOW * 1_000..=NOW * 1_000);
+
+    assert_eq!(facts(&[&stepped, &gateway(&seen), &gateway(&seen)]), [(Stopped, 100, 107)]);
+}
+
+#[test]
+fn what_was_recorded_by_a_disputed_clock_refutes_nothing_and_stays_with_a_caveat() {
+    let mut disputed = page(&[(Down, 130, 137), (Watched, 1, 500), (Watched, 600, NOW)], 0);
+    disputed.ended[1].clock = Some(Agreement::Disputed);
+    let all = [&of_page(disputed), &gateway(&[(Watched, 1, NOW), (Down, 100, 107)])];
+
+    let found: Vec<_> = history(&all).incidents.iter().map(|one| (fact(one), one.is_time_uncertain)).collect();
+    assert_eq!(found, [((Down, 100, 107), false), ((Down, 130, 137), true)]);
+}
+
+#[test]
+fn a_blind_gateway_with_a_wrong_clock_is_still_contradicted_about_the_present() {
+    let blind = with_clock(&[(Watched, 1, NOW), (Stopped, 50, NOW)], 300);
+    assert_eq!(facts(&[&blind, &gateway(&[(Watched, 1, NOW)])]), []);
+}
+
+/// Regression test: a gateway that had got another address for a node erased that node's outage.
+#[test]
+fn a_gateway_refutes_only_a_node_that_it_has_watched() {
+    let mut moved = page(&[(Down, 100, 137), (Watched, 1, 500), (Watched, 500, NOW)], 0);
+    moved.ended.iter_mut().for_each(|entry| entry.nodes.clear());
+
+    let incidents = history(&[&of_page(moved), &gateway(&[(Watched, 1, NOW), (Down, 100, 137)])]).incidents;
+    assert_eq!(
+        incidents.iter().map(|one| (fact(one), one.subject.clone())).collect::<Vec<_>>(),
+        [((Down, 100, 137), words("b"))]
+    );
+}
+
+#[test]
+fn a_booking_in_the_future_is_not_the_last_one() {
+    let booked = |at: u64| of_page(Page { last_booking: Some(at * 1_000), ..Page::default() }).last_booking();
+    assert_eq!([NOW - 5, NOW + 3_600].map(booked), [Some(995_000), None]);
+}
+
+#[test]
+fn an_incident_stays_with_its_machine_whatever_the_list_of_its_gateway() {
+    let subject = |keys: &str, nodes: Vec<usize>, former: &str| {
+        let open = vec![Entry { kind: Lagging, nodes, former: words(former), ..Entry::default() }];
+        history(&[&of_page(Page { keys: words(keys), open, ..Page::default() })]).incidents[0].subject.join(" ")
+    };
+
+    assert_eq!(subject("c a b", vec![0], ""), "c");
+    assert_eq!(subject("a b c d", vec![3], ""), "");
+    assert_eq!(subject("x b c", vec![0], ""), "a", "the same machine at another address");
+    assert_eq!(subject("", vec![2], ""), "c", "an earlier version");
+    assert_eq!(subject("a b c", vec![], "Lyon"), "Lyon");
+}
+
+#[test]
+fn what_both_have_seen_is_listed_once_with_the_times_of_the_gateway_and_the_note_of_the_browser() {
+    let shared = history(&[&with_clock(&[(Watched, 1, NOW), (Down, 200, 240)], 500)]);
+    let all = shared.with_browser(&[own((Down, 213, 245), "disk")]).incidents;
+    assert_eq!((all.len(), fact(&all[0]), &*all[0].note), (1, (Down, 700, 740), "disk"));
+    assert_eq!(all[0].stored_as, Some(213_000));
+}
+
+#[test]
+fn the_browser_adds_its_own_network_its_notes_and_the_time_before_the_record() {
+    let seen = [
+        own((Unwatched, 500, 600), ""),
+        own((Down, 400, 410), ""),
+        own((Down, 300, 310), "cable"),
+        own((Network, 200, 210), ""),
+        own((Down, 10, 20), ""),
+    ];
+    let listed = history(&[&gateway(&[(Watched, 100, NOW)])]).with_browser(&seen).incidents;
+    assert!(listed.iter().map(fact).eq(seen[2..].iter().map(fact)));
+}
+
+#[test]
+fn bookings_have_continued_only_if_one_succeeded_and_there_was_neither_a_stop_nor_a_gap() {
+    let seen = [(Down, 200, 240), (Stopped, 310, 320), (Down, 300, 340), (Watched, 100, 410), (Down, 400, 410)];
+    let mut page = page(&[&seen[..], &[(Down, 420, 440), (Watched, 420, NOW)]].concat(), 0);
+    page.ended.iter_mut().for_each(|entry| entry.booked = true);
+
+    let all = history(&[&of_page(page)]).with_browser(&[own((Down, 10, 20), "")]).incidents;
+    let impacts: Vec<_> = all.iter().filter(|one| one.kind == Down).map(|one| one.impact).collect();
+    assert_eq!(impacts, [Impact::PartlyWatched, Impact::Unsaid, Impact::Continued, Impact::NoStopSeen]);
+}
+
+#[test]
+fn a_cut_whose_end_was_hidden_is_partly_not_watched_only_if_there_was_a_gap() {
+    let cut = Incident { end: Some(End::Unseen), ..own((LinkCut, 10, 50), "") };
+    let impact = |all: &[Incident]| History::default().with_browser(all).incidents.last().map(|cut| cut.impact);
+    assert_eq!(impact(std::slice::from_ref(&cut)), Some(Impact::NoStopSeen));
+    assert_eq!(impact(&[own((Unwatched, 20, 40), ""), cut]), Some(Impact::PartlyWatched));
+}
+
+#[test]
+fn a_gateway_that_ends_a_moment_after_it_has_seen_a_recovery_does_not_split_the_incident() {
+    let early = gateway(&[(Down, 100, 135), (Watched, 1, 136), (Watched, 300, NOW)]);
+    assert_eq!(facts(&[&early, &gateway(&[(Watched, 1, NOW), (Down, 100, 137)])]), [(Down, 100, 137)]);
 }

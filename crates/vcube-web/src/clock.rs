@@ -1,4 +1,4 @@
-//! The two clocks: a steady one for the monitor, and the calendar for the record.
+//! The two clocks: a steady one for everything, and the calendar, which only anchors the record.
 
 use std::sync::LazyLock;
 use std::time::{Instant, UNIX_EPOCH};

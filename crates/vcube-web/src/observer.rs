@@ -5,20 +5,20 @@ mod words;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Monitor, Observation, Status, Streak};
+use monitor::{Listed, Monitor, Observation, Status, Streak};
 
 use crate::attempts::{Attempts, Latest};
 use crate::configuration::NodeAddress;
 use crate::node::{Health, Node};
-use crate::record::{Moment, Record};
-use crate::siblings::Sibling;
+use crate::record::{Machine, Record, Review};
+use crate::siblings::{Clocks, Sibling};
 use crate::{clock, locked, maintenance};
 use words::Log;
 
 /// How often the status is brought up to date.
 pub const REVIEW_EVERY: Duration = Duration::from_millis(250);
-/// After a longer time between two reviews, the process was suspended or the clock was set.
-const LONGEST_STEP_MS: u64 = 4_000;
+/// After a longer time between two reviews, the process was stopped.
+const LONGEST_STEP: Duration = Duration::from_secs(4);
 
 pub struct Observer {
     run: Run,
@@ -36,7 +36,7 @@ struct Run {
     nodes: Vec<(String, NodeAddress)>,
     monitor: Monitor,
     streak: Streak,
-    reviewed_ms: u64,
+    reviewed: Timestamp,
 }
 
 impl Run {
@@ -45,13 +45,13 @@ impl Run {
             nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
             monitor: Monitor::new(nodes.len(), clock::now()),
             streak: Streak::default(),
-            reviewed_ms: clock::now_ms(),
+            reviewed: clock::now(),
         }
     }
 
-    fn goes_on(&self, nodes: &[Node], now_ms: u64) -> bool {
+    fn goes_on(&self, nodes: &[Node], now: Timestamp) -> bool {
         let listed = nodes.iter().map(|node| (&node.key, &node.upstream.address));
-        now_ms.abs_diff(self.reviewed_ms) <= LONGEST_STEP_MS && listed.eq(self.nodes.iter().map(|(key, at)| (key, at)))
+        now.since(self.reviewed) <= LONGEST_STEP && listed.eq(self.nodes.iter().map(|(key, at)| (key, at)))
     }
 }
 
@@ -75,6 +75,11 @@ impl Observer {
         self.record.is_some().then(|| Latest { succeeded_ms_ago, failed_in_a_row: self.run.streak.attempts() })
     }
 
+    /// Returns `None` without a record.
+    pub fn clocks(&self) -> Option<Clocks> {
+        Some(Clocks::own(self.record.as_ref()?.ms(clock::now())))
+    }
+
     /// Returns a line about each node, which anybody may read.
     pub fn conditions(&self, nodes: &[Node]) -> String {
         words::conditions(self.status(), nodes)
@@ -82,25 +87,28 @@ impl Observer {
 
     /// Makes a review unless the last one still holds, so that a flood of probes costs little.
     pub fn review_if_due(&mut self, nodes: &[Node], siblings: &[Sibling]) {
-        let now_ms = clock::now_ms();
-        let is_recent = Duration::from_millis(now_ms.abs_diff(self.run.reviewed_ms)) < REVIEW_EVERY;
-        if !(is_recent && self.status().is_checked() && self.run.goes_on(nodes, now_ms)) {
+        let now = clock::now();
+        let is_recent = now.since(self.run.reviewed) < REVIEW_EVERY;
+        if !(is_recent && self.status().is_checked() && self.run.goes_on(nodes, now)) {
             self.review(nodes, siblings);
         }
     }
 
     fn review(&mut self, nodes: &[Node], siblings: &[Sibling]) {
-        let (now, now_ms) = (clock::now(), clock::now_ms());
-        if !self.run.goes_on(nodes, now_ms) {
+        let now = clock::now();
+        let others = Clocks::of_others(siblings, now);
+        let has_jumped =
+            self.record.as_mut().is_some_and(|record| record.follow_clocks(clock::now_ms(), others.as_deref(), now));
+        if has_jumped || !self.run.goes_on(nodes, now) {
             self.run = Run::new(nodes);
             if let Some(record) = &mut self.record {
-                if record.were_bookings_failing(now_ms) {
+                if record.were_bookings_failing(now) {
                     self.run.streak = Streak::resumed(now);
                 }
-                record.begin_run(nodes, now_ms);
+                record.begin_run(nodes.iter().enumerate().map(machine).collect(), now);
             }
         }
-        self.run.reviewed_ms = now_ms;
+        self.run.reviewed = now;
 
         let attempts = self.count_attempts(nodes, now);
         let booked_at = siblings.iter().map(Sibling::booked_at).fold(self.booked_at, Option::max);
@@ -119,7 +127,7 @@ impl Observer {
         if let Some(record) = &mut self.record {
             let lost =
                 siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.review_outage(siblings)?)));
-            record.follow(&Moment { status, attempts, booked_at, lost_gateways: lost.collect(), now, now_ms });
+            record.follow(&Review { status, attempts, booked_at, lost_gateways: lost.collect(), now });
         }
     }
 
@@ -140,18 +148,24 @@ impl Observer {
     }
 }
 
+/// Returns the key of a node, and by what the record knows its machine.
+fn machine((index, node): (usize, &Node)) -> (String, Machine) {
+    let name = Some(node.label.clone()).filter(|label| *label != index.to_string());
+    (node.key.clone(), Machine { name, address: node.upstream.address.to_string() })
+}
+
 fn observe(nodes: &[Node]) -> Vec<Observation> {
     let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
     let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
     let is_foreign = monitor::of_other_cluster(&clusters);
-    let ids: Vec<_> =
-        (0..nodes.len()).map(|node| healths[node].last_report.id.as_ref().filter(|_| !is_foreign[node])).collect();
+    let ids = (0..nodes.len()).map(|node| healths[node].last_report.id.as_deref().filter(|_| !is_foreign[node]));
+    let listed: Vec<_> = ids.map(|id| Listed { id, address: None, is_nameless: id.is_none() }).collect();
 
     let mut observations = Vec::new();
     for (index, is_in_maintenance) in maintenance::of(nodes, &healths).into_iter().enumerate() {
         let (node, health) = (&nodes[index], &healths[index]);
         node.note_maintenance(is_in_maintenance);
-        observations.extend(locked(&node.view).take().map(|view| view.observation(index, &ids)));
+        observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed)));
         observations.push(Observation::Node(index, health.facts.among_others(is_in_maintenance, is_foreign[index])));
     }
     observations

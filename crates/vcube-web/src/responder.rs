@@ -97,9 +97,10 @@ impl Responder {
             status_record::PATH => Box::pin(publish::respond(&shared.observer, &head)).await,
             siblings::REPORT_PATH => {
                 let latest_bookings = locked(&shared.observer).latest_bookings();
+                let clocks = locked(&shared.observer).clocks();
                 (
                     [(CACHE_CONTROL, "no-store")],
-                    Json(siblings::report(&self.gateway.siblings, &self.gateway.lineup(), latest_bookings)),
+                    Json(siblings::report(&self.gateway.siblings, &self.gateway.lineup(), latest_bookings, clocks)),
                 )
                     .into_response()
             }

@@ -13,8 +13,10 @@
 //! - `machines` has the same values, but ignores the order of nodes that all have names.
 //! - `own` and `bookings` are for the other gateways: the keys of the nodes, the order of the private addresses with a digest of 16 bits (of
 //!   their aliases, where there is a secret), the age of the last booking, and the failures since.
+//! - `clocks` has the time of the machine and that of the record, by which the others check theirs.
 
 pub mod builds;
+mod clocks;
 mod lineup;
 mod sibling;
 
@@ -25,6 +27,7 @@ use serde_json::{Value, json};
 use crate::attempts::Latest;
 use crate::configuration::{Configuration, NodeAddress};
 use crate::upstream::{Connector, Upstream};
+pub use clocks::Clocks;
 pub use lineup::{Agreement, Lineup};
 pub use sibling::{Finding, Sibling, State};
 
@@ -41,8 +44,9 @@ pub fn of(configuration: &Configuration, known: &[Sibling]) -> io::Result<Vec<Si
     Ok(addresses.iter().map(sibling).collect())
 }
 
-/// Returns what this gateway has found out about each, for pages, and its `own` nodes and latest `bookings`, for the others.
-pub fn report(siblings: &[Sibling], own: &Lineup, bookings: Option<Latest>) -> Value {
+/// Returns what this gateway has found out about each, for pages, and its `own` nodes, latest `bookings` and `clocks`, for
+/// the others.
+pub fn report(siblings: &[Sibling], own: &Lineup, bookings: Option<Latest>, clocks: Option<Clocks>) -> Value {
     let entry = |sibling: &Sibling| {
         let Finding { state, nodes, positions } = sibling.finding();
         json!({ "origin": sibling.origin, "state": state, "nodes": positions, "machines": nodes })
@@ -50,6 +54,9 @@ pub fn report(siblings: &[Sibling], own: &Lineup, bookings: Option<Latest>) -> V
     let mut report = json!({ "gateways": siblings.iter().map(entry).collect::<Value>(), "own": own });
     if let Some(bookings) = bookings {
         report["bookings"] = json!(bookings);
+    }
+    if let Some(clocks) = clocks {
+        report["clocks"] = json!(clocks);
     }
     report
 }

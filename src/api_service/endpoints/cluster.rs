@@ -3,6 +3,7 @@
 
 use failover_client::http::Response;
 use failover_client::{RequestBuilder, vcube};
+use monitor::View;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -12,6 +13,8 @@ use super::super::lenient::{or_default, or_none};
 use super::super::{ApiError, ApiService, answer, decode};
 use super::metrics::RaftMetrics;
 use crate::time::{IsoTime, Moment, zone};
+
+const VIEW: &str = "/api/cluster/view";
 
 /// Time limit for the request to become the leader. A node answers it once it leads, which takes the previous
 /// leader's lease and an election.
@@ -148,7 +151,22 @@ impl ApiService {
     /// Returns [`ApiError::Cancelled`] when the list has no such node, and an error when the answer violates the
     /// contract.
     pub async fn cluster_view(self, index: usize) -> Result<NodeAnswer<ClusterView>, ApiError> {
-        ask_node(self, index, "/api/cluster/view").await
+        ask_node(self, index, VIEW).await
+    }
+
+    /// Returns the same answer twice: in full for display, and as the monitor reads it.
+    pub(crate) async fn cluster_report(
+        self,
+        index: usize,
+    ) -> Result<NodeAnswer<(ClusterView, Option<View>)>, ApiError> {
+        Ok(match ask_node::<Value>(self, index, VIEW).await? {
+            NodeAnswer::Yes(body) => {
+                let view = decode::from_value(&body).map_err(|error| ApiError::unreadable(VIEW, &error))?;
+                NodeAnswer::Yes((view, View::parse(&body)))
+            }
+            NodeAnswer::Unsupported => NodeAnswer::Unsupported,
+            NodeAnswer::Silent => NodeAnswer::Silent,
+        })
     }
 
     /// Returns the Raft status of the node at `index`.

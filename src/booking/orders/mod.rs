@@ -21,7 +21,6 @@ use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::reservations::NewReservation;
 use crate::api_service::{ApiService, PendingWrite, decode};
 use crate::session::Session;
-use crate::situation::store::SituationStore;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
 use crate::time::Moment;
@@ -95,9 +94,8 @@ impl Orders {
 
     /// Returns whether the network of this device is the cause.
     pub fn is_offline(self) -> bool {
-        // The situation follows the browser's word, which may come after the failure of the nodes.
-        use_context::<SituationStore>().is_some_and(SituationStore::is_device_offline)
-            || !window().navigator().on_line()
+        // The store follows the browser's word, which may come after the failure of the nodes.
+        use_context::<ClusterStore>().is_some_and(ClusterStore::is_device_offline) || !window().navigator().on_line()
     }
 
     /// Returns whether the outcome for this seat has yet to be reported.

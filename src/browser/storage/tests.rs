@@ -20,8 +20,8 @@ use crate::api_service::pending::{PendingWrites, WriteStore};
 use crate::browser::storage::keys;
 use crate::config::{Changes, Config};
 use crate::i18n::Lang;
-use crate::incidents::alert_rules::{AlertRules, QuietHours};
-use crate::incidents::log::{Incident, IncidentEnd};
+use crate::operator::alert_rules::{AlertRules, QuietHours};
+use crate::operator::storage::format::{StoredEnd, StoredIncident};
 use crate::session::Account;
 use crate::session::early_draft;
 use crate::store::drills::DrillReport;
@@ -99,11 +99,13 @@ fn what_was_not_finished_can_be() {
 #[test]
 fn incidents_and_drills_are_still_listed() {
     let Browser { local, incidents, .. } = browser();
-    let stored: Vec<Incident> = incidents.iter().map(|text| serde_json::from_str(text).unwrap()).collect();
-    let exported: Vec<Incident> =
+    let stored: Vec<StoredIncident> = incidents.iter().map(|text| serde_json::from_str(text).unwrap()).collect();
+    let exported: Vec<StoredIncident> =
         serde_json::from_str(include_str!("../../../tests/fixtures/stored/incidents.json")).unwrap();
     assert_eq!(stored, exported);
-    assert_eq!((stored[0].end, stored[0].note.as_str()), (Some(IncidentEnd::Recovered), "Redémarrage prévu"));
+    let again: Vec<_> = exported.into_iter().map(|one| StoredIncident::of(&one.into_incident())).collect();
+    assert_eq!(again, stored, "an incident is written back as it was");
+    assert_eq!((stored[0].end, stored[0].note.as_str()), (Some(StoredEnd::Recovered), "Redémarrage prévu"));
     let drills: Vec<DrillReport> = serde_json::from_str(&local["vcube.drills"]).unwrap();
     assert_eq!(DrillKind::parse(&drills[0].kind), Some(DrillKind::Hung));
 }

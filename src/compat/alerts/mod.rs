@@ -6,13 +6,14 @@ mod tests;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 
+use super::incident::SETTLES_WITHIN;
 use super::situation::Situation;
+use super::situation::store::SituationStore;
 use super::situation::store::failing_calls;
 use crate::api_service::ApiService;
 use crate::api_service::failover::NodeState;
-use crate::incidents::alerts::{Alerts, keep_pending, mark_icon, minute_of_day, notify, pending_for};
-use crate::incidents::log::SETTLES_WITHIN;
-use crate::situation::store::SituationStore;
+pub use crate::operator::alerts::{Alerts, NoAlerts};
+use crate::operator::alerts::{keep_pending, mark_icon, minute_of_day, notify, pending_for};
 use crate::store::cluster::ClusterStore;
 use monitor::RECONNECTS_WITHIN;
 pub use schedule::{Alert, AlertSchedule};

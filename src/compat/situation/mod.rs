@@ -1,16 +1,23 @@
 //! The situation as earlier releases computed it, which keeps only the worst news. The crate `monitor` replaces it.
 
 pub(super) mod circumstances;
+mod connections;
+pub mod opinion;
 pub mod steady;
-pub(super) mod store;
+pub mod store;
 mod tests;
+pub mod verdict;
 pub mod words;
 
 use crate::api_service::failover::{ClusterMode, NodeState, Timestamp};
-use crate::situation::Kind;
-use crate::situation::finding::{Finding, Party};
-use crate::situation::verdict::Verdict;
+pub use crate::operator::severity::Severity as Kind;
 pub use crate::store::cluster::{Leader, Overview, Standing};
+use finding::{Finding, Party};
+use verdict::Verdict;
+
+pub mod finding {
+    pub use crate::operator::finding::{Finding, Party};
+}
 use monitor::majority;
 
 /// What is the matter. Nodes are identified by their positions in the list.

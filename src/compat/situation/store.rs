@@ -1,22 +1,36 @@
 //! Keeps a [`Situation`] up to date for programs that read it from the store.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use leptos::prelude::*;
 use monitor::NodeFacts;
 
+use super::opinion::{NodeReport, OpinionMatrix, ReportStatus};
 use super::steady::Steady;
+use super::verdict::Verdict;
 use super::{Exceptions, Kind, Situation};
 use crate::api_service::ApiService;
-use crate::situation::opinion::OpinionMatrix;
-use crate::situation::store::SituationStore;
-use crate::situation::verdict::Verdict;
+use crate::operator::{Operator, reports};
 use crate::store::cluster::ClusterStore;
 
-#[doc(hidden)]
+/// A handle to the situation. It is `Copy`.
+#[derive(Clone, Copy)]
+pub struct SituationStore {
+    pub(in crate::compat) operator: Operator,
+    released: Memo<Situation>,
+    /// What the nodes report about each other; `None` while nobody asks for it.
+    heard: RwSignal<Option<(OpinionMatrix, Verdict)>>,
+}
+
 impl SituationStore {
     /// Creates a store that follows `cluster` until the current owner is cleaned up.
     pub fn follow(api: ApiService, cluster: ClusterStore) -> Self {
-        let store = Self::new(api, cluster);
-        let heard = store.heard;
+        // The components that a program mounts below look for it.
+        let operator = use_context().unwrap_or_else(|| Operator::new(api, cluster));
+        provide_context(operator);
+
+        let heard = RwSignal::new(None);
         let failing_calls = failing_calls(cluster);
         let found = Memo::new(move |_| {
             let (nodes, failing, planned) = (cluster.standings().get(), failing_calls.get(), cluster.in_maintenance());
@@ -39,7 +53,7 @@ impl SituationStore {
             };
             steady.try_update_value(see).unwrap_or_else(Situation::unknown)
         });
-        let store = Self { released: shown, ..store };
+        let store = Self { operator, released: shown, heard };
         let waits = StoredValue::new(false);
         Effect::new(move |_| {
             found.track();
@@ -78,6 +92,44 @@ impl SituationStore {
 
     pub fn kind(self) -> Memo<Kind> {
         self.part(Situation::kind)
+    }
+
+    /// Returns whether the browser confirms that the network of this device is the cause.
+    pub fn is_device_offline(self) -> bool {
+        self.operator.cluster.is_device_offline()
+    }
+
+    /// Returns the last report of each node.
+    pub const fn reports(self) -> RwSignal<BTreeMap<Arc<str>, NodeReport>> {
+        self.operator.reports
+    }
+
+    /// Changes the report of the node at `url`. Returns its new status; `None` if the page was closed meanwhile.
+    pub fn report(self, url: &Arc<str>, change: impl FnOnce(&mut NodeReport)) -> Option<ReportStatus> {
+        reports::change(self.operator, url, change)
+    }
+
+    /// Takes over what the nodes report about each other, or `None` when nobody asks for them any more.
+    pub fn set_reports(self, matrix: Option<OpinionMatrix>) {
+        let verdict = matrix.as_ref().map(Verdict::of);
+        self.heard.try_set(matrix.zip(verdict));
+    }
+
+    pub fn hear(self, matrix: Option<OpinionMatrix>) {
+        self.set_reports(matrix);
+    }
+
+    /// Returns the opinions of all nodes about each other; empty while nobody asks for them.
+    pub fn matrix(self) -> Memo<OpinionMatrix> {
+        Memo::new(move |_| self.heard.read().as_ref().map(|(matrix, _)| matrix.clone()).unwrap_or_default())
+    }
+
+    /// Returns the findings about who reaches whom.
+    pub fn verdict(self) -> Memo<Verdict> {
+        Memo::new(move |_| match &*self.heard.read() {
+            Some((_, verdict)) => verdict.clone(),
+            None => Verdict::of(&OpinionMatrix::default()),
+        })
     }
 }
 

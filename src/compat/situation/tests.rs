@@ -5,7 +5,7 @@
 
 use super::{Exceptions, Kind, News, Overview, Situation, Standing};
 use crate::api_service::failover::{Failover, NodeState, NodeUrl, Policy, Timestamp};
-use crate::situation::scene::Scene;
+use crate::operator::matrix::scene::Scene;
 
 /// What has happened to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,14 +1,14 @@
 //! The wording of a [`Situation`].
 
 use super::circumstances::Circumstances;
+use super::{Kind, News, Situation};
 use crate::api_service::failover::Timestamp;
 use crate::i18n::connection::connection;
 use crate::i18n::maintenance::planned;
 use crate::i18n::situation::{SituationText, evidence, situation as texts};
 use crate::i18n::status::status;
 use crate::i18n::template::capitalised;
-use crate::situation::words::{names, with_article};
-use crate::situation::{Kind, News, Situation};
+pub use crate::operator::words::{names, preferred_sentence, with_article};
 use crate::words::{count, node_name, whole_seconds};
 use monitor::majority;
 

@@ -143,7 +143,7 @@ impl NodeControls {
     /// the list.
     fn restore(self, previous: Option<&str>) {
         let index =
-            previous.and_then(|url| self.api.client().snapshot().nodes.iter().position(|node| *node.url == *url));
+            previous.and_then(|url| Some(self.api.client().find(&url)?.0));
         let restored = index.is_some_and(|index| self.api.switch_to_node(index).is_ok());
         if !restored {
             self.api.client().clear_preference();

@@ -10,7 +10,7 @@ use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::i18n::template::capitalised;
-use crate::incidents::episode_store::EpisodeStore;
+use crate::operator::Operator;
 use crate::store::cluster::ClusterStore;
 use crate::words::journal::{Group, Severity, concerns, sentence, severity};
 use crate::words::node_name;
@@ -69,14 +69,14 @@ pub fn JournalView(
     let fixed = about.is_some();
     let filter = RwSignal::new(Filter { node: about, ..Filter::default() });
     let limit = RwSignal::new(PAGE);
-    let episodes = use_context::<EpisodeStore>().unwrap_or_default();
+    let operator = use_context::<Operator>();
     let page = Memo::new(move |_| {
         let (limit, urls) = (limit.get(), store.urls());
         store.journal().with(|entries| {
             filter.with(|filter| {
                 let matching = || entries.iter().rev().filter(|entry| filter.admits(entry));
                 Page {
-                    lines: matching().take(limit).map(|entry| line(api, &urls, episodes, entry)).collect(),
+                    lines: matching().take(limit).map(|entry| line(api, &urls, operator, entry)).collect(),
                     matching: matching().count(),
                     recorded: entries.len(),
                 }
@@ -130,10 +130,11 @@ pub fn JournalView(
     }
 }
 
-fn line(api: ApiService, urls: &[Arc<str>], episodes: EpisodeStore, entry: &Entry) -> Line {
+fn line(api: ApiService, urls: &[Arc<str>], operator: Option<Operator>, entry: &Entry) -> Line {
     let at = api.wall_clock_ms(entry.at);
     let index = entry.event.node().and_then(|node| urls.iter().position(|url| **url == **node));
-    let is_planned = entry.event.node().is_some_and(|url| episodes.with(|all| all.was_out_of_service(url, at as u64)));
+    let is_planned =
+        entry.event.node().zip(operator).is_some_and(|(id, operator)| operator.was_out_of_service(id, at as u64));
     let text = sentence(urls, &entry.event);
     Line {
         sequence: entry.sequence,

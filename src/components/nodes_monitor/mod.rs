@@ -6,11 +6,9 @@
 mod confirmation;
 mod controls;
 mod follow;
-mod interval;
 mod journal;
 mod node_list;
 mod node_row;
-mod refresh;
 mod service;
 mod service_controls;
 mod toolbar;
@@ -18,36 +16,37 @@ mod unlisted;
 mod view_order;
 
 use leptos::prelude::*;
+use monitor::Focus;
 
 pub use confirmation::SwitchConfirmation;
 pub use controls::NodeControls;
-pub(crate) use interval::use_pause_ms;
-pub use interval::{forget_interval, use_interval};
 pub use journal::JournalView;
 pub use toolbar::alerts_switch;
+pub(crate) use toolbar::auto_refresh_switch;
 
 use crate::api_service::ApiService;
-use crate::api_service::failover::Duration;
+use crate::api_service::failover::{Duration, Timestamp};
+#[doc(hidden)]
+pub use crate::compat::interval::{forget_interval, use_interval};
 use crate::components::download::{self, FileKind};
 use crate::config::topology;
-use crate::hooks::{use_now, use_presence};
+use crate::hooks::{PageRefresh, use_now, use_presence, use_visibility};
 use crate::i18n::common::common;
 use crate::i18n::monitor::monitor;
-use crate::incidents::clock::ProblemClock;
-use crate::situation::store::SituationStore;
-use crate::situation::words::preferred_sentence;
+use crate::operator::clock::ProblemClock;
+use crate::operator::interval::Interval;
+use crate::operator::words::preferred_sentence;
+use crate::operator::{Operator, use_operator};
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
+use crate::words::age;
 use follow::FollowConfirmation;
-use interval::Interval;
 use node_list::NodeList;
 use node_row::RowContext;
-use refresh::Refresh;
 use service_controls::ServiceControls;
 use toolbar::Toolbar;
 
-/// The monitor. It requests a round of health checks immediately, and again after every interval while the page is
-/// visible.
+/// The monitor. While it is displayed, the operator's driver checks every node: at once, and again after every interval.
 #[component]
 pub fn NodesMonitor(
     /// The refresh interval in milliseconds until the operator chooses another one.
@@ -56,30 +55,38 @@ pub fn NodesMonitor(
     #[prop(into)]
     background_ms: Signal<u32>,
 ) -> impl IntoView {
-    let api = expect_context::<ApiService>();
-    let store = expect_context::<ClusterStore>();
+    let operator = use_operator();
+    operator.interval.offer(refresh_ms);
+    operator.focus_on(Focus::Nodes);
+
+    let Operator { api, cluster: store, .. } = operator;
     let notices = expect_context::<NoticeStore>();
     let controls = NodeControls::new(api, notices);
     use_presence(Signal::derive(move || store.urls()));
-    let refresh = Refresh::start(api, refresh_ms);
     let tick = use_now(1_000);
     let now = Memo::new(move |_| {
         tick.track();
         api.now()
     });
-    let expected = expected_interval(refresh.interval.into(), background_ms);
+    let expected = expected_interval(Signal::derive(move || operator.interval.get()), background_ms);
     let service = ServiceControls::new();
-    let situation = expect_context::<SituationStore>();
+
+    // A refresh on request includes everything else on the page.
+    let page = use_context::<PageRefresh>();
+    let refreshing = move || operator.round().is_in_progress || page.is_some_and(|page| page.in_progress().get());
     let on_refresh = move |()| {
-        situation.refreshed.notify();
-        refresh.now(api);
+        if !untrack(|| page.is_some_and(|page| page.in_progress().get())) {
+            operator.refresh();
+            page.into_iter().for_each(PageRefresh::now);
+        }
     };
+
     let row = RowContext {
         service,
         site: expect_context(),
         clock: ProblemClock::new(),
         store,
-        situation,
+        operator,
         now: now.into(),
         interval: expected.into(),
         busy: controls.busy(),
@@ -98,24 +105,39 @@ pub fn NodesMonitor(
             <div class="monitor-head">
                 <h2 id="nodes-monitor-title">{move || monitor().title}</h2>
                 <span class="monitor-note" data-testid="nodes-refreshed">
-                    {refresh.note(now.into())}
+                    {refresh_note(operator, now)}
                 </span>
                 <Toolbar
-                    interval=refresh.interval
-                    refreshing=refresh.in_progress()
+                    interval=operator.interval
+                    refreshing=Signal::derive(refreshing)
                     on_refresh=Callback::new(on_refresh)
                     on_reset=Callback::new(move |()| controls.reset_all())
                     on_export=Callback::new(move |()| save_journal(api, notices))
                 />
             </div>
             <NodeList row=row />
-            {unlisted::members(situation)}
+            {unlisted::members(operator)}
             {preference(store, controls)}
             <SwitchConfirmation controls=controls />
             <FollowConfirmation controls=controls />
             {service.dialogs()}
         </section>
     }
+}
+
+/// Returns why there is no automatic refresh at present, or the age of the last refresh.
+fn refresh_note(operator: Operator, now: Memo<Timestamp>) -> Memo<String> {
+    let visible = use_visibility();
+    Memo::new(move |_| {
+        let text = monitor();
+        if !visible.get() {
+            return text.paused_hidden.to_owned();
+        }
+        if !operator.interval.get().on {
+            return text.paused_off.to_owned();
+        }
+        operator.round().ended.map_or_else(String::new, |at| text.checked_ago.fill([&age(now.get().since(at))]))
+    })
 }
 
 /// Returns the expected interval between checks of a node: the chosen one or, while automatic refresh is off, that of

@@ -14,7 +14,7 @@ use crate::config::topology;
 use crate::hooks::{use_query_value, use_set_query_value};
 use crate::i18n::format;
 use crate::i18n::monitor::{MonitorText, monitor};
-use crate::situation::condition::appearance;
+use crate::operator::words::node::appearance;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::words::node_name;
 
@@ -53,7 +53,7 @@ pub fn NodeList(
         Memo::new(move |_| asked.with(|asked| asked.as_deref().and_then(StateFilter::parse)).unwrap_or_default());
     let state = ListState {
         store,
-        states: row.situation.select(|status| status.nodes.iter().map(appearance).collect()),
+        states: row.operator.select(|status| status.nodes.iter().map(appearance).collect()),
         filter,
         text: RwSignal::new(String::new()),
         held: RwSignal::new(false),

@@ -20,10 +20,10 @@ use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::i18n::problems::problems;
 use crate::i18n::template::capitalised;
-use crate::incidents::clock::ProblemClock;
+use crate::operator::Operator;
+use crate::operator::clock::ProblemClock;
+use crate::operator::words::node::{excused, problem_names};
 use crate::routes::node_page;
-use crate::situation::condition::{excused, problem_names};
-use crate::situation::store::SituationStore;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::site_list::SiteList;
 use crate::words::{age, checks_summary, duration, identity_words, is_stale, node_name, reason, slower_than};
@@ -35,7 +35,7 @@ pub struct RowContext {
     pub(super) site: SiteList,
     pub(super) clock: ProblemClock,
     pub store: ClusterStore,
-    pub situation: SituationStore,
+    pub operator: Operator,
     /// The present time, updated about once a second.
     pub now: Signal<Timestamp>,
     /// The expected interval between checks.
@@ -114,7 +114,7 @@ pub fn NodeRow(
         is_stale(since, row.interval.get())
     });
     let slow = node.part(|node| node.slower.is_some());
-    let status = row.situation.node(index);
+    let status = row.operator.node(index);
     // One that was returned to service cannot catch up while it has a problem.
     let service =
         Memo::new(move |_| row.service.status(index.get(), row.now).filter(|_| status.read().problems.is_empty()));
@@ -158,7 +158,7 @@ fn identity(
     is_preferred: Memo<bool>,
 ) -> impl IntoView + use<> {
     let id = Arc::clone(&cells.node.url);
-    let leader = cells.row.situation.select(|status| status.leader);
+    let leader = cells.row.operator.select(|status| status.leader);
     let leads = move |leads: bool| {
         Signal::derive(move || leader.get().is_some_and(|leader| leader.node == index.get() && leader.leads == leads))
     };

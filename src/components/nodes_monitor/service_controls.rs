@@ -19,11 +19,8 @@ use crate::data::{Failure, Mutation};
 use crate::hooks::use_polling;
 use crate::i18n::errors::error_text;
 use crate::i18n::maintenance::maintenance;
-use crate::incidents::episode_store::EpisodeStore;
-use crate::incidents::episodes::Subject;
-use crate::incidents::maintenance::MaintenanceStore;
-use crate::situation::store::SituationStore;
-use crate::situation::words::with_article;
+use crate::operator::Operator;
+use crate::operator::words::with_article;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
 use crate::store::site_list::SiteList;
@@ -45,9 +42,7 @@ struct Asked {
 pub(super) struct ServiceControls {
     api: ApiService,
     cluster: ClusterStore,
-    situation: SituationStore,
-    store: MaintenanceStore,
-    episodes: EpisodeStore,
+    operator: Operator,
     notices: NoticeStore,
     writes: Mutation,
     asked: RwSignal<Option<Asked>>,
@@ -59,13 +54,11 @@ impl ServiceControls {
     pub fn new() -> Self {
         let (cluster, asked) = (expect_context::<ClusterStore>(), RwSignal::new(None));
         cluster.on_list_change(move || asked.set(None));
-        let (api, store, notices) = (expect_context(), expect_context(), expect_context());
+        let (api, notices) = (expect_context(), expect_context());
         Self {
             api,
             cluster,
-            situation: expect_context(),
-            store,
-            episodes: expect_context(),
+            operator: expect_context(),
             notices,
             writes: Mutation::new(),
             asked,
@@ -75,14 +68,14 @@ impl ServiceControls {
 
     /// Returns what the row of a node says about its maintenance, and tracks that. Only a node in maintenance tracks `now`.
     pub fn status(self, index: usize, now: Signal<Timestamp>) -> Option<Status> {
-        let (own, said) = (self.cluster.maintenance_of(index), self.store.progress_of(index));
+        let (own, said) = (self.cluster.maintenance_of(index), self.operator.progress_of(index));
         if own.is_none() && said.is_none() {
             return None;
         }
         let now_ms = self.api.wall_clock_ms(now.get()) as u64;
         let url = self.cluster.node(index)?.url;
-        let contact = self.situation.status.read().nodes.get(index)?.contact;
-        let began_ms = self.episodes.with(|all| Some(all.open(&Subject::Maintenance(url.to_string()))?.began_ms));
+        let contact = self.operator.status().nodes.get(index)?.contact;
+        let began_ms = self.operator.maintenance_of(index).map(|maintenance| maintenance.began);
         let lasted = Duration::from_millis(now_ms.saturating_sub(began_ms.unwrap_or(now_ms)));
         let evidence = Evidence {
             own,
@@ -91,14 +84,14 @@ impl ServiceControls {
             is_known_to_all: self.api.client().announces_maintenance(index) || lasted >= READ_EVERY,
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
-            are_bookings_in_doubt: self.situation.status.read().are_bookings_in_doubt(),
+            are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
             answers: contact != Contact::Lost,
         };
         evidence.status()
     }
 
     pub fn reason_of(self, index: usize) -> Option<String> {
-        self.store.reason_of(index, self.episodes)
+        self.operator.maintenance_of(index)?.reason
     }
 
     fn is_by_file(self, url: &Arc<str>) -> bool {
@@ -106,12 +99,12 @@ impl ServiceControls {
     }
 
     fn spare_without(self, index: usize) -> Option<usize> {
-        self.situation.status.read().without(index)
+        self.operator.status().without(index)
     }
 
     /// Returns why the cluster needs the node at `index`, with the others that this browser knows to be missing.
     fn refusal(self, index: usize) -> String {
-        let (text, mut others) = (maintenance(), self.situation.status.read().missing());
+        let (text, mut others) = (maintenance(), self.operator.status().missing());
         others.retain(|other| *other != index);
         let rule = text.refused.fill([&node_name(index)]);
         if others.is_empty() {
@@ -129,8 +122,8 @@ impl ServiceControls {
         let Some(node) = self.cluster.node(index) else { return };
         let asked = Asked { index, takes_out, is_by_file: self.is_by_file(&node.url) };
         // Without its id, there is nothing to confirm, but a node that is needed is still refused.
-        let is_named = untrack(|| self.store.id_of(index, self.situation)).is_some();
-        let is_needed = self.situation.status.read_untracked().indispensable().contains(&index);
+        let is_named = untrack(|| self.operator.id_in_cluster(index)).is_some();
+        let is_needed = untrack(|| self.operator.status().indispensable().contains(&index));
         if takes_out && (is_named || is_needed) || asked.is_by_file {
             self.asked.set(Some(asked))
         } else {
@@ -141,10 +134,10 @@ impl ServiceControls {
     fn send(self, Asked { index, takes_out, .. }: Asked) {
         let (api, text, name) = (self.api, maintenance(), node_name(index));
         let Some(node) = self.cluster.node(index) else { return };
-        let Some(id) = untrack(|| self.store.id_of(index, self.situation)) else {
+        let Some(id) = untrack(|| self.operator.id_in_cluster(index)) else {
             return self.notices.error(text.unknown_id.fill([&name]));
         };
-        if self.situation.status.read_untracked().is_stopped() {
+        if untrack(|| self.operator.status().is_stopped()) {
             self.notices.info(text.needs_majority);
         }
 
@@ -167,7 +160,7 @@ impl ServiceControls {
                     self.notices.info(text.reason_not_kept);
                 }
                 self.reason.try_set(String::new());
-                self.store.take(api, absences);
+                self.operator.hear_of_absences(absences);
                 let words = if takes_out { text.taken_out.fill([&name]) } else { text.given_back.sentence([&name]) };
                 if !takes_out && node.with_untracked(|node| node.state.is_down()) {
                     self.notices.info(format!("{words} {}", text.not_running));
@@ -239,7 +232,7 @@ impl ServiceControls {
                 </code>
             </p>
             <p hidden=move || !takes_out()>{move || format!("{} {}", risk(), maintenance().file_limit)}</p>
-            <p hidden=move || !takes_out() || self.situation.status.read().reports_quorum>{move || maintenance().untold}</p>
+            <p hidden=move || !takes_out() || self.operator.status().reports_quorum>{move || maintenance().untold}</p>
         };
         let refusal = view! {
             <p data-testid="maintenance-refused">{move || asked.get().map(|asked| self.refusal(asked.index))}</p>

@@ -3,20 +3,19 @@
 
 use leptos::prelude::*;
 
-use super::interval::Interval;
 use crate::components::disclosure::Disclosure;
 use crate::components::icon::{Icon, MORE};
 use crate::i18n::monitor::monitor;
-use crate::incidents::alerts::{Alerts, NoAlerts};
+use crate::operator::alerts::{Alerts, NoAlerts};
+use crate::operator::interval::IntervalChoice;
 use crate::store::notice::NoticeStore;
 use crate::words::NBSP;
 
 /// The toolbar of the monitor.
 #[component]
-pub fn Toolbar(
-    #[prop(into)]
+pub(super) fn Toolbar(
     /// The chosen interval.
-    interval: RwSignal<Interval>,
+    interval: IntervalChoice,
     /// Whether a refresh is in progress.
     #[prop(into)]
     refreshing: Signal<bool>,
@@ -33,11 +32,11 @@ pub fn Toolbar(
     let choices = Memo::new(move |_| interval.get().offered());
     let pick = move |event| {
         if let Ok(seconds) = event_target_value(&event).parse() {
-            interval.update(|interval| interval.seconds = seconds);
+            interval.change(|interval| interval.seconds = seconds);
         }
     };
     let options = move || {
-        let picked = interval.with_untracked(|interval| interval.seconds);
+        let picked = untrack(|| interval.get().seconds);
         choices
             .get()
             .into_iter()
@@ -52,23 +51,12 @@ pub fn Toolbar(
     };
     view! {
         <div class="monitor-tools">
-            <label class="switch-field">
-                <input
-                    type="checkbox"
-                    role="switch"
-                    data-testid="nodes-auto-refresh"
-                    prop:checked=move || interval.get().on
-                    on:change=move |event| {
-                        let on = event_target_checked(&event);
-                        interval.update(|interval| interval.on = on);
-                    }
-                />
-                <span>{move || monitor().auto_refresh}</span>
-            </label>
+            {auto_refresh_switch(interval)}
             <select
                 class="select-small select-quiet"
                 data-testid="nodes-interval"
                 aria-label=move || monitor().interval
+                prop:value=move || interval.get().seconds.to_string()
                 on:change=pick
             >
                 {options}
@@ -77,6 +65,25 @@ pub fn Toolbar(
             {tool("nodes-reset", || monitor().reset_all, Signal::stored(false), on_reset)}
             {more(on_export)}
         </div>
+    }
+}
+
+/// Renders the switch of the automatic refresh.
+pub(crate) fn auto_refresh_switch(interval: IntervalChoice) -> impl IntoView {
+    view! {
+        <label class="switch-field">
+            <input
+                type="checkbox"
+                role="switch"
+                data-testid="nodes-auto-refresh"
+                prop:checked=move || interval.get().on
+                on:change=move |event| {
+                    let on = event_target_checked(&event);
+                    interval.change(|interval| interval.on = on);
+                }
+            />
+            <span>{move || monitor().auto_refresh}</span>
+        </label>
     }
 }
 

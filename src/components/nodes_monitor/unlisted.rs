@@ -6,12 +6,12 @@ use monitor::Member;
 use crate::api_service::failover::NodeState;
 use crate::i18n::monitor::monitor;
 use crate::i18n::problems::problems;
-use crate::situation::store::SituationStore;
+use crate::operator::Operator;
 use crate::words::state::Presentation as _;
 
 /// Renders the members below the listed nodes; nothing if there are none.
-pub(super) fn members(situation: SituationStore) -> impl IntoView {
-    let members = situation.select(|status| status.unlisted_members.clone());
+pub(super) fn members(operator: Operator) -> impl IntoView {
+    let members = operator.select(|status| status.unlisted_members.clone());
     let has_any = Memo::new(move |_| !members.read().is_empty());
 
     move || {

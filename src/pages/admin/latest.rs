@@ -1,13 +1,13 @@
 //! The latest incidents in one line each.
 
 use leptos::prelude::*;
+use status_record::Incident;
 
-use super::incidents::entry::Entry;
+use super::incidents::entry::{Entry, Key};
 use super::incidents::{open_first, sources};
 use crate::hooks::use_now;
 use crate::i18n::incidents::incidents;
-use crate::incidents::list::{Key, Listed};
-use crate::incidents::store::IncidentStore;
+use crate::operator::use_operator;
 use crate::routes::AppRoute;
 
 /// The number of incidents displayed, unless more are open.
@@ -15,9 +15,9 @@ const SHOWN: usize = 4;
 const DAY_MS: u64 = 24 * 3_600_000;
 
 pub(super) fn latest_incidents() -> impl IntoView {
-    let (api, store) = (expect_context(), expect_context::<IncidentStore>());
-    let all = store.list(expect_context());
-    let keys = Memo::new(move |_| chosen(&all.read(), store.shared.now_ms(api)));
+    let operator = use_operator();
+    let all = operator.incidents();
+    let keys = Memo::new(move |_| chosen(&all.read(), operator.now_ms()));
     let none = Memo::new(move |_| keys.with(Vec::is_empty));
     let shown = move || keys.get();
     let tick = use_now(1_000);
@@ -32,22 +32,22 @@ pub(super) fn latest_incidents() -> impl IntoView {
             </div>
             <div class="panel">
                 <p class="muted" hidden=move || !none.get()>
-                    {move || sources::nothing_listed(store.shared)}
+                    {move || sources::nothing_listed(operator)}
                 </p>
                 <ul class="lines" hidden=none>
                     <For each=shown key=Key::clone children=entry />
                 </ul>
-                {sources::caveats(store.shared, false)}
+                {sources::caveats(operator, false)}
             </div>
         </section>
     }
 }
 
 /// Returns all that is open, then what travellers have recently noticed, and the latest others as far as there is room.
-fn chosen(all: &[Listed], now_ms: u64) -> Vec<Key> {
-    let rank = |one: &Listed| match one.incident.ended_ms {
+fn chosen(all: &[Incident], now_ms: u64) -> Vec<Key> {
+    let rank = |one: &Incident| match one.ended {
         None => 0,
-        Some(ended_ms) if one.topic.is_of_bookings() && now_ms.saturating_sub(ended_ms) < DAY_MS => 1,
+        Some(ended_ms) if one.kind.is_of_bookings() && now_ms.saturating_sub(ended_ms) < DAY_MS => 1,
         Some(_) => 2,
     };
     let of_rank = |wanted| (0..all.len()).filter(move |place| rank(&all[*place]) == wanted);

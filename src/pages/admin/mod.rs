@@ -1,5 +1,7 @@
 //! The pages of an operator on call. [`AdminDashboard`] is one screen: the situation of the cluster, its nodes, the latest
 //! incidents, and bookings per minute. [`IncidentsPage`] has all incidents and the event log.
+//!
+//! The rows come from [`NodesMonitor`], which reads `operator::Operator`. `operator::driver` polls, and writes that.
 
 mod activity;
 mod incidents;
@@ -11,8 +13,8 @@ use leptos_router::NavigateOptions;
 use leptos_router::components::Redirect;
 
 use crate::api_service::ApiService;
-use crate::components::cluster_view::SituationBox;
 use crate::components::nodes_monitor::{JournalView, NodesMonitor};
+use crate::components::situation_box::SituationBox;
 use crate::hooks::{PageRefresh, use_query_value};
 use crate::i18n::common::common;
 use crate::routes::AppRoute;

@@ -1,19 +1,17 @@
-//! Changes the leader: determines whether a node can become the leader, asks it to, and measures the transition.
+//! Changes the leader: asks a node to become the leader, and measures the transition.
 
 use std::cell::Cell;
 use std::rc::Rc;
 
 use futures_util::future::join;
 use gloo_timers::future::sleep;
+use monitor::Obstacle;
 
 use crate::api_service::endpoints::cluster::{Elected, NodeAnswer};
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::api_service::{ApiError, ApiService};
-use crate::situation::opinion::{OpinionMatrix, ReportStatus};
-use crate::situation::verdict::Verdict;
+use crate::operator::matrix::{OpinionMatrix, ReportStatus};
 
-/// Maximum number of log entries that a candidate may lack. The nodes enforce the same limit.
-const MAX_LAG_ENTRIES: u64 = 200;
 /// The interval at which the leader is observed during the change.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// How long the node's report is awaited after it has answered that it leads.
@@ -22,62 +20,23 @@ const SEEN_WITHIN: Duration = Duration::from_secs(3);
 /// Why a node cannot be asked to become the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
+    /// Another change is under way.
     Busy,
-    Leads,
-    Silent,
     /// The node's backend does not support it.
     Unsupported,
-    Waiting,
-    Cut,
-    Apart,
-    AtRisk,
-    Behind {
-        entries: u64,
-    },
+    Cluster(Obstacle),
 }
 
-/// Returns why the node at this index cannot be asked to become the leader now; `None` when it can. `lag` is the
-/// number of log entries that it lacks.
-pub fn refusal(matrix: &OpinionMatrix, verdict: &Verdict, index: usize, lag: Option<u64>) -> Option<Refusal> {
-    let Some(member) = matrix.members.iter().find(|member| member.index == index) else { return Some(Refusal::Silent) };
-    match member.report_status {
-        _ if !member.is_ours() => return Some(Refusal::Silent),
-        ReportStatus::Received if member.reached => {}
-        ReportStatus::NotAsked => return Some(Refusal::Waiting),
+/// Returns whether the page can send the request to the node at this index. Whether it should is up to the monitor.
+pub fn offers_election(matrix: &OpinionMatrix, index: usize) -> Result<(), Refusal> {
+    let member = matrix.members.iter().find(|member| member.index == index);
+    match member.map(|member| member.report_status) {
+        Some(ReportStatus::Received) => Ok(()),
+        Some(ReportStatus::NotAsked) => Err(Refusal::Cluster(Obstacle::Unchecked)),
         // A node that reports no opinions offers no change of the leader either.
-        ReportStatus::Unsupported => return Some(Refusal::Unsupported),
-        ReportStatus::Received | ReportStatus::Unreadable | ReportStatus::Silent => return Some(Refusal::Silent),
+        Some(ReportStatus::Unsupported) => Err(Refusal::Unsupported),
+        Some(ReportStatus::Unreadable | ReportStatus::Silent) | None => Err(Refusal::Cluster(Obstacle::Silent)),
     }
-    match (matrix.leader(), verdict.may_fail) {
-        (Some(leader), _) if leader == index => Some(Refusal::Leads),
-        (_, None) => Some(Refusal::Waiting),
-        _ if !verdict.main.contains(&index) => Some(Refusal::Apart),
-        _ if verdict.is_cut(index) => Some(Refusal::Cut),
-        (_, Some(0)) => Some(Refusal::AtRisk),
-        _ => lag.filter(|lag| *lag > MAX_LAG_ENTRIES).map(|entries| Refusal::Behind { entries }),
-    }
-}
-
-/// Returns the index of the node that should replace the one at `index` as the leader: of all candidates, the one that
-/// lacks the fewest log entries. `lag` returns the number of missing entries for an index.
-///
-/// # Errors
-/// Returns the reason if no other node can be asked to become the leader now.
-pub fn successor(
-    matrix: &OpinionMatrix,
-    verdict: &Verdict,
-    index: usize,
-    lag: impl Fn(usize) -> Option<u64>,
-) -> Result<usize, Refusal> {
-    let others = || matrix.members.iter().map(|member| member.index).filter(|other| *other != index);
-    let refused = |other: usize| refusal(matrix, verdict, other, lag(other));
-    let able = others().filter(|other| refused(*other).is_none());
-    able.min_by_key(|other| lag(*other).unwrap_or(u64::MAX)).ok_or_else(|| {
-        // A reason that concerns the whole cluster is more useful than one that concerns a single node.
-        let mut reasons = others().filter_map(refused);
-        let first = reasons.next().unwrap_or(Refusal::Silent);
-        std::iter::once(first).chain(reasons).find(|reason| *reason == Refusal::AtRisk).unwrap_or(first)
-    })
 }
 
 /// The observed course of a change of the leader.
@@ -162,63 +121,15 @@ async fn look(api: ApiService, index: usize, answered: &Cell<Option<Timestamp>>)
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::situation::scene::Scene;
-
-    fn refused(scene: &Scene, index: usize, lag: Option<u64>) -> Option<Refusal> {
-        refusal(&scene.matrix(), &scene.verdict(), index, lag)
-    }
-
-    #[test]
-    fn a_follower_that_is_level_may_be_asked_to_lead_and_the_leader_leads_already() {
-        let scene = Scene::new(3);
-        assert_eq!(refused(&scene, 1, Some(0)), None);
-        assert_eq!(refused(&scene, 1, None), None, "the node itself rejects the request if its log is behind");
-        assert_eq!(refused(&scene, 0, Some(0)), Some(Refusal::Leads));
-        assert_eq!(refused(&scene, 7, None), Some(Refusal::Silent), "the node is not in the list");
-        assert_eq!(refused(&scene, 1, Some(201)), Some(Refusal::Behind { entries: 201 }));
-    }
+    use crate::operator::matrix::scene::Scene;
 
     #[test]
     fn a_healthy_node_without_this_feature_is_not_called_silent() {
         let mut scene = Scene::new(3);
         scene.does_not_tell(1);
-        assert_eq!(refused(&scene, 1, None), Some(Refusal::Unsupported));
-    }
-
-    #[test]
-    fn nobody_is_asked_to_lead_while_the_majority_is_at_risk() {
-        let mut scene = Scene::new(3);
         scene.kill(2);
-        assert_eq!(refused(&scene, 1, None), Some(Refusal::AtRisk));
-        assert_eq!(refused(&scene, 2, None), Some(Refusal::Silent));
-        let mut scene = Scene::new(5);
-        scene.kill(2);
-        assert_eq!(refused(&scene, 1, None), None);
-        let mut scene = Scene::new(5);
-        scene.split(&[3, 4]);
-        assert_eq!((refused(&scene, 3, None), refused(&scene, 1, None)), (Some(Refusal::Apart), Some(Refusal::AtRisk)));
-    }
-
-    #[test]
-    fn a_node_is_relieved_by_the_one_whose_log_lacks_least_and_by_nobody_while_the_majority_is_at_risk() {
-        let relieved = |scene: &Scene, lags: [u64; 5]| {
-            successor(&scene.matrix(), &scene.verdict(), 0, |index| lags.get(index).copied())
-        };
-        let mut scene = Scene::new(5);
-        assert_eq!(relieved(&scene, [0, 9, 4, 0, 7]), Ok(3));
-        scene.kill(3);
-        assert_eq!(relieved(&scene, [0, 9, 4, 0, 7]), Ok(2));
-        assert_eq!(relieved(&scene, [0, 900, 900, 900, 900]), Err(Refusal::Behind { entries: 900 }));
-        scene.kill(4);
-        assert_eq!(relieved(&scene, [0; 5]), Err(Refusal::AtRisk));
-        assert_eq!(relieved(&Scene::new(1), [0; 5]), Err(Refusal::Silent), "there is no other node");
-    }
-
-    #[test]
-    fn a_node_that_does_not_reach_a_voter_is_not_asked_to_lead() {
-        let mut scene = Scene::new(5);
-        scene.says(1, 2, "faulty", None);
-        assert_eq!([1, 2, 3].map(|index| refused(&scene, index, None)), [Some(Refusal::Cut), Some(Refusal::Cut), None]);
+        let expected = [Ok(()), Err(Refusal::Unsupported), Err(Refusal::Cluster(Obstacle::Silent))];
+        assert_eq!([0, 1, 2].map(|index| offers_election(&scene.matrix(), index)), expected);
     }
 
     #[test]

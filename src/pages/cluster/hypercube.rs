@@ -5,15 +5,15 @@ use leptos::prelude::*;
 
 use super::geometry::{Cube, RADIUS};
 use super::replay::{Message, Replay, replay_view};
-use crate::components::cluster_view::Watch;
-use crate::components::cluster_view::words::heading;
 use crate::components::glyph::DIAMOND;
 use crate::components::table::{Column, Table, plain_row};
 use crate::config::topology;
 use crate::i18n::cluster::cluster;
 use crate::i18n::status::status;
-use crate::situation::opinion::{OpinionMatrix, PeerState};
-use crate::situation::words::names;
+use crate::operator::Operator;
+use crate::operator::matrix::{OpinionMatrix, PeerState};
+use crate::operator::words::matrix::heading;
+use crate::operator::words::names;
 use crate::words::state::Presentation;
 use crate::words::{NBSP, node_name};
 
@@ -33,7 +33,7 @@ struct Drawn {
 }
 
 impl Drawn {
-    fn of(matrix: &OpinionMatrix) -> Self {
+    fn of(matrix: &OpinionMatrix, leader: Option<usize>) -> Self {
         let mut order: Vec<usize> =
             (0..matrix.members.len()).filter(|place| matrix.members[*place].is_ours()).collect();
         // A node's number in the cube is its rank among all ids or, without ids, its position in the list.
@@ -46,7 +46,6 @@ impl Drawn {
         let mut tests: Vec<(usize, usize)> = tests.collect();
         tests.sort_unstable();
         let cuts = cuts(matrix).into_iter().filter_map(|(from, to)| Some((number(from)?, number(to)?))).collect();
-        let leader = matrix.leader();
         let message = |place: usize| {
             let way = matrix.messages.get(place)?.iter();
             let way: Option<Vec<_>> = way.map(|(from, to)| Some((number(*from)?, number(*to)?))).collect();
@@ -107,10 +106,10 @@ fn common_standing(matrix: &OpinionMatrix, place: usize) -> PeerState {
     if opinions.all(|opinion| opinion.state == first) { first } else { PeerState::Suspect }
 }
 
-pub(super) fn hypercube(watch: Watch) -> impl IntoView {
-    let drawn = Memo::new(move |_| watch.matrix().with(Drawn::of));
+pub(super) fn hypercube(operator: Operator) -> impl IntoView {
+    let drawn = Memo::new(move |_| Drawn::of(&operator.matrix(), operator.status().leading()));
     let replay = Replay::new();
-    let many = move || watch.listed().get() > watch.matrix().with(|matrix| matrix.members.len());
+    let many = move || operator.cluster.nodes().read().len() > operator.matrix().members.len();
     // The drawing is rendered anew only when the number of nodes changes.
     let cube = Memo::new(move |_| drawn.with(|drawn| Cube::of(drawn.nodes.len())).filter(|_| !many()));
     let remark = move || {
@@ -258,7 +257,7 @@ fn table(drawn: Memo<Drawn>) -> impl IntoView {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
-    use crate::situation::scene::Scene;
+    use crate::operator::matrix::scene::Scene;
 
     fn three() -> Drawn {
         Drawn {
@@ -275,9 +274,9 @@ mod tests {
     fn a_cut_connection_is_drawn_and_that_to_a_dead_node_is_not() {
         let mut scene = Scene::new(4);
         scene.kill(3);
-        assert_eq!(Drawn::of(&scene.matrix()).cuts, []);
+        assert_eq!(Drawn::of(&scene.matrix(), Some(0)).cuts, []);
         scene.says(0, 2, "faulty", None);
-        assert_eq!(Drawn::of(&scene.matrix()).cuts, [(0, 2)]);
+        assert_eq!(Drawn::of(&scene.matrix(), Some(0)).cuts, [(0, 2)]);
     }
 
     #[test]

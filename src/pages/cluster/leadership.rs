@@ -2,14 +2,12 @@
 //! are displayed before the change, and its duration afterwards.
 
 use leptos::prelude::*;
-use monitor::Remainder;
+use monitor::{Obstacle, Remainder};
 
-use super::elect::{Change, Refusal, elect, refusal, successor};
+use super::elect::{Change, Refusal, elect, offers_election};
 use crate::api_service::endpoints::cluster::NodeAnswer;
 use crate::api_service::failover::Duration;
 use crate::api_service::{ApiError, ApiService};
-use crate::components::cluster_view::Watch;
-use crate::components::cluster_view::words::heading;
 use crate::components::dialog::Dialog;
 use crate::components::glyph::{DIAMOND, Glyph};
 use crate::data::Mutation;
@@ -17,12 +15,12 @@ use crate::hooks::scoped;
 use crate::i18n::cluster::{ClusterText, cluster};
 use crate::i18n::errors::error_text;
 use crate::i18n::maintenance::maintenance;
+use crate::operator::Operator;
+use crate::operator::words::matrix::heading;
 use crate::session::Session;
-use crate::situation::opinion::OpinionMatrix;
-use crate::situation::verdict::Verdict;
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
-use crate::words::{duration, lag, node_name};
+use crate::words::{duration, node_name};
 
 /// The result of the last change.
 #[derive(Clone, Debug, PartialEq)]
@@ -80,7 +78,7 @@ struct LeadershipControl {
     api: ApiService,
     session: Session,
     notices: NoticeStore,
-    watch: Watch,
+    operator: Operator,
     asked: RwSignal<Option<Transfer>>,
     /// By the position of the node that is asked to become the leader.
     transfers: Mutation,
@@ -103,26 +101,25 @@ impl LeadershipControl {
             if self.outcome.is_disposed() {
                 return;
             }
+            self.operator.refresh();
             self.notices.announce(outcome.words());
             self.outcome.set(Some(outcome));
         });
     }
 }
 
-pub(super) fn leadership(watch: Watch) -> impl IntoView {
+pub(super) fn leadership(operator: Operator) -> impl IntoView {
     let control = LeadershipControl {
         api: expect_context(),
         session: expect_context(),
         notices: expect_context(),
-        watch,
+        operator,
         asked: RwSignal::new(None),
         transfers: Mutation::one_at_a_time(),
         outcome: RwSignal::new(None),
     };
     expect_context::<ClusterStore>().on_list_change(move || control.asked.set(None));
-    let shown = Memo::new(move |_| {
-        watch.matrix().with(|matrix| matrix.members.iter().map(|member| member.index).collect::<Vec<usize>>())
-    });
+    let shown = Memo::new(move |_| operator.matrix().members.iter().map(|member| member.index).collect::<Vec<usize>>());
     let rows = move || shown.get().into_iter().map(|index| row(control, index)).collect_view();
     let outcome = control.outcome;
     let result = move || outcome.with(|outcome| outcome.as_ref().map(|outcome| outcome.words()));
@@ -153,24 +150,16 @@ pub(super) fn leadership(watch: Watch) -> impl IntoView {
     }
 }
 
-/// Returns the number of log entries that the node at `index` lacks.
-fn behind(store: ClusterStore, index: usize) -> Option<u64> {
-    let highest = store.overview().with(|overview| overview.highest_commit);
-    store.nodes().get().get(index).and_then(|node| node.with(|node| lag(node, highest)))
-}
-
 fn row(control: LeadershipControl, index: usize) -> impl IntoView {
-    let LeadershipControl { watch, transfers, .. } = control;
-    let store = expect_context::<ClusterStore>();
-    let refused = Memo::new(move |_| {
-        let judge = |matrix: &OpinionMatrix, verdict: &Verdict| refusal(matrix, verdict, index, behind(store, index));
-        let found = watch.matrix().with(|matrix| judge(matrix, &watch.findings()));
-        found.or_else(|| transfers.is_busy().then_some(Refusal::Busy))
+    let LeadershipControl { operator, transfers, .. } = control;
+    let refused = operator.select(move |status| {
+        let is_able = offers_election(&operator.matrix(), index).and(status.can_lead(index).map_err(Refusal::Cluster));
+        is_able.err().or_else(|| transfers.is_busy().then_some(Refusal::Busy))
     });
-    let leads = Memo::new(move |_| watch.matrix().with(OpinionMatrix::leader) == Some(index));
+    let leads = operator.select(move |status| status.leading() == Some(index));
     let is_busy = move || transfers.is_pending(&index.to_string());
     let why = move || refused.get().filter(|_| !is_busy()).map(|refusal| reason(cluster(), refusal));
-    let left = Memo::new(move |_| watch.situation.status.read().remainder(index));
+    let left = Memo::new(move |_| operator.status().remainder(index));
     let reason_id = format!("elect-refusal-{index}");
     view! {
         <li class="lever">
@@ -192,7 +181,7 @@ fn row(control: LeadershipControl, index: usize) -> impl IntoView {
                 <span id=reason_id.clone() class="muted" data-testid="elect-refusal">
                     {why}
                 </span>
-                {move || leads.get().then(|| relieve(control, store, index))}
+                {move || leads.get().then(|| relieve(control, index))}
                 <button
                     type="button"
                     class="btn btn-small"
@@ -222,13 +211,20 @@ fn row(control: LeadershipControl, index: usize) -> impl IntoView {
 }
 
 /// Renders the button that replaces the node at `index`, the present leader, with any other node.
-fn relieve(control: LeadershipControl, store: ClusterStore, index: usize) -> impl IntoView {
-    let LeadershipControl { watch, transfers, asked, .. } = control;
+fn relieve(control: LeadershipControl, index: usize) -> impl IntoView {
+    let LeadershipControl { operator, transfers, asked, .. } = control;
     let next = scoped(move || {
-        let judge =
-            |matrix: &OpinionMatrix, verdict: &Verdict| successor(matrix, verdict, index, |other| behind(store, other));
-        let found = watch.matrix().with(|matrix| judge(matrix, &watch.findings()));
-        if transfers.is_busy() { Err(Refusal::Busy) } else { found }
+        if transfers.is_busy() {
+            return Err(Refusal::Busy);
+        }
+
+        let matrix = operator.matrix();
+        let mut others: Vec<usize> = matrix.members.iter().map(|member| member.index).collect();
+        others.retain(|other| *other != index && offers_election(&matrix, *other) != Err(Refusal::Unsupported));
+        if others.is_empty() && matrix.members.len() > 1 {
+            return Err(Refusal::Unsupported);
+        }
+        operator.status().successor(&others).map_err(Refusal::Cluster)
     });
     view! {
         <button
@@ -262,21 +258,21 @@ fn remainder(left: Remainder) -> String {
 fn reason(text: &ClusterText, refusal: Refusal) -> String {
     match refusal {
         Refusal::Busy => text.refused_busy,
-        Refusal::Leads => text.leads_already,
-        Refusal::Silent => text.refused_silent,
+        Refusal::Cluster(Obstacle::Leads) => text.leads_already,
+        Refusal::Cluster(Obstacle::Silent) => text.refused_silent,
         Refusal::Unsupported => text.unsupported,
-        Refusal::Waiting => text.refused_waiting,
-        Refusal::Cut => text.refused_cut,
-        Refusal::Apart => text.refused_apart,
-        Refusal::AtRisk => text.refused_at_risk,
-        Refusal::Behind { entries } => return text.refused_behind.number(entries),
+        Refusal::Cluster(Obstacle::Unchecked) => text.refused_waiting,
+        Refusal::Cluster(Obstacle::Cut) => text.refused_cut,
+        Refusal::Cluster(Obstacle::Apart) => text.refused_apart,
+        Refusal::Cluster(Obstacle::AtRisk) => text.refused_at_risk,
+        Refusal::Cluster(Obstacle::Behind { entries }) => return text.refused_behind.number(entries),
     }
     .to_owned()
 }
 
 /// Renders the confirmation, which states the cost of the change.
 fn question(control: LeadershipControl) -> impl IntoView {
-    let LeadershipControl { watch, asked, .. } = control;
+    let LeadershipControl { operator, asked, .. } = control;
     let target = move || asked.get().map(|transfer| node_name(transfer.target)).unwrap_or_default();
     let title = move || {
         let text = cluster();
@@ -286,12 +282,12 @@ fn question(control: LeadershipControl) -> impl IntoView {
         }
     };
     let relieved = move |index: usize| {
-        let left = watch.situation.status.read().remainder(index);
+        let left = operator.status().remainder(index);
         left.map(remainder).into_iter().chain([cluster().relieved_by.sentence([&target()])])
     };
     let cost = move || {
         let text = cluster();
-        let leader = watch.matrix().with(OpinionMatrix::leader);
+        let leader = operator.status().leading();
         let first = match leader {
             Some(leader) => text.cost_leader.sentence([&node_name(leader)]),
             None => text.cost_nobody.to_owned(),

@@ -3,12 +3,12 @@
 use leptos::prelude::*;
 
 use crate::api_service::failover::Duration;
-use crate::components::cluster_view::Watch;
-use crate::components::cluster_view::words::{heading, no_witness, source, state};
 use crate::components::glyph::{DIAMOND, Glyph};
 use crate::i18n::cluster::cluster;
 use crate::i18n::format;
-use crate::situation::opinion::{Opinion, OpinionMatrix, PeerState};
+use crate::operator::Operator;
+use crate::operator::matrix::{Opinion, OpinionMatrix, PeerState};
+use crate::operator::words::matrix::{heading, no_witness, source, state};
 use crate::words::state::Presentation;
 use crate::words::{NBSP, age};
 
@@ -30,22 +30,19 @@ impl Witness {
     }
 }
 
-pub(super) fn matrix(watch: Watch) -> impl IntoView {
-    let matrix = watch.matrix();
+pub(super) fn matrix(operator: Operator) -> impl IntoView {
     // Rows and columns are rendered anew only when the set of nodes changes. Their contents are updated in place.
-    let shown = Memo::new(move |_| {
-        matrix.with(|matrix| matrix.members.iter().map(|member| member.index).collect::<Vec<usize>>())
-    });
+    let shown = Memo::new(move |_| operator.matrix().members.iter().map(|member| member.index).collect::<Vec<usize>>());
     let left_out = move || {
-        let (shown, listed) = (shown.with(Vec::len), watch.listed().get());
+        let (shown, listed) = (shown.with(Vec::len), operator.cluster.nodes().read().len());
         let words = || cluster().worst.fill([&shown.to_string(), &format::integer(listed as u64)]);
         (shown < listed).then(words)
     };
     let table = move || {
         let nodes = shown.get();
-        let heads = nodes.iter().map(|index| column(watch, *index)).collect_view();
-        let browser = row(watch, Witness::Browser, &nodes);
-        let rows = (0..nodes.len()).map(|place| row(watch, Witness::Node(place), &nodes)).collect_view();
+        let heads = nodes.iter().map(|index| column(operator, *index)).collect_view();
+        let browser = row(operator, Witness::Browser, &nodes);
+        let rows = (0..nodes.len()).map(|place| row(operator, Witness::Node(place), &nodes)).collect_view();
         view! {
             <table class="table matrix" data-testid="cluster-matrix" aria-labelledby="cluster-opinions-title">
                 <thead>
@@ -70,8 +67,8 @@ pub(super) fn matrix(watch: Watch) -> impl IntoView {
     }
 }
 
-fn column(watch: Watch, index: usize) -> impl IntoView {
-    let leads = Memo::new(move |_| watch.matrix().with(OpinionMatrix::leader) == Some(index));
+fn column(operator: Operator, index: usize) -> impl IntoView {
+    let leads = operator.select(move |status| status.leading() == Some(index));
     view! {
         <th scope="col">
             <span class="matrix-node">
@@ -85,8 +82,7 @@ fn column(watch: Watch, index: usize) -> impl IntoView {
     }
 }
 
-fn row(watch: Watch, witness: Witness, nodes: &[usize]) -> impl IntoView + use<> {
-    let matrix = watch.matrix();
+fn row(operator: Operator, witness: Witness, nodes: &[usize]) -> impl IntoView + use<> {
     let index = match witness {
         Witness::Browser => None,
         Witness::Node(place) => nodes.get(place).copied(),
@@ -97,7 +93,7 @@ fn row(watch: Watch, witness: Witness, nodes: &[usize]) -> impl IntoView + use<>
     };
     let note = move || {
         let Witness::Node(place) = witness else { return None };
-        let report_status = matrix.with(|matrix| matrix.members.get(place).map(|member| member.report_status))?;
+        let report_status = operator.matrix().members.get(place)?.report_status;
         no_witness(cluster(), report_status)
     };
     let cells = nodes
@@ -107,7 +103,7 @@ fn row(watch: Watch, witness: Witness, nodes: &[usize]) -> impl IntoView + use<>
             if Witness::Node(place) == witness {
                 return view! { <td class="opinion-self">{move || cluster().itself}</td> }.into_any();
             }
-            cell(watch, witness, index, place, *to).into_any()
+            cell(operator, witness, index, place, *to).into_any()
         })
         .collect_view();
     view! {
@@ -160,8 +156,8 @@ fn seconds(age: Duration) -> String {
     format!("{}{NBSP}s", age.as_secs())
 }
 
-fn cell(watch: Watch, witness: Witness, from: Option<usize>, place: usize, to: usize) -> impl IntoView {
-    let shown = Memo::new(move |_| watch.matrix().with(|matrix| Shown::of(&witness.opinion(matrix, place))));
+fn cell(operator: Operator, witness: Witness, from: Option<usize>, place: usize, to: usize) -> impl IntoView {
+    let shown = Memo::new(move |_| Shown::of(&witness.opinion(&operator.matrix(), place)));
     let shape = Memo::new(move |_| shown.with(|shown| shown.state.as_node_state().outline()));
     view! {
         <td

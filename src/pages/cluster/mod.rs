@@ -10,17 +10,18 @@ mod matrix;
 mod replay;
 
 use leptos::prelude::*;
+use monitor::Focus;
 
-use crate::api_service::ApiService;
 use crate::api_service::endpoints::auth::UserRole;
-use crate::components::cluster_view::{SituationBox, use_monitor, use_watch};
+use crate::components::nodes_monitor::auto_refresh_switch;
 use crate::components::section::section;
-use crate::hooks::use_polling;
+use crate::components::situation_box::SituationBox;
 use crate::i18n::checks::checks as checks_text;
 use crate::i18n::cluster::{ClusterText, cluster};
+use crate::i18n::monitor::monitor;
+use crate::operator::{Operator, use_operator};
 use crate::session::Session;
 use crate::shell::page::Page;
-use crate::store::settings::SettingsStore;
 use checks::twelve_checks;
 use hypercube::hypercube;
 use leadership::leadership;
@@ -28,28 +29,43 @@ use matrix::matrix;
 
 #[component]
 pub fn ClusterPage() -> impl IntoView {
-    let watch = use_watch();
-    let api = expect_context::<ApiService>();
+    let operator = use_operator();
+    operator.focus_on(Focus::Reports);
+
     let role = expect_context::<Session>().role();
-    let text = move |read: fn(&ClusterText) -> &'static str| Signal::derive(move || read(cluster()).to_owned());
-    // Health checks provide the nodes' identities and log positions.
-    use_polling(expect_context::<SettingsStore>().now().monitor_refresh_ms, move || api.perform_health_check());
     let operates = Memo::new(move |_| role.get() == Some(UserRole::Admin));
-    use_monitor();
-    watch.ask_closely();
+    let text = move |read: fn(&ClusterText) -> &'static str| Signal::derive(move || read(cluster()).to_owned());
     view! {
         <Page name="cluster" title=text(|text| text.title)>
             <SituationBox expert=true />
-            {section("cluster-opinions", text(|text| text.matrix), matrix(watch))}
-            {section("cluster-tests", text(|text| text.cube), hypercube(watch))}
+            {paused(operator)}
+            {section("cluster-opinions", text(|text| text.matrix), matrix(operator))}
+            {section("cluster-tests", text(|text| text.cube), hypercube(operator))}
             {move || {
-                operates.get().then(|| section("cluster-levers", text(|text| text.leadership), leadership(watch)))
+                operates.get().then(|| section("cluster-levers", text(|text| text.leadership), leadership(operator)))
             }}
             {section(
                 "cluster-checks",
                 Signal::derive(move || checks_text().title.to_owned()),
-                twelve_checks(watch),
+                twelve_checks(operator),
             )}
         </Page>
+    }
+}
+
+/// Says that the page stands still, if the automatic refresh was off when it was opened or has been turned off since. The switch
+/// then stays, so that it keeps the focus.
+fn paused(operator: Operator) -> impl IntoView {
+    let is_off = move || !operator.interval.get().on;
+    let was_off = Memo::new(move |before: Option<&bool>| before == Some(&true) || is_off());
+    move || {
+        was_off.get().then(|| {
+            view! {
+                <div class="monitor-head" data-testid="cluster-paused">
+                    {auto_refresh_switch(operator.interval)}
+                    <span class="monitor-note">{move || is_off().then(|| monitor().paused_off)}</span>
+                </div>
+            }
+        })
     }
 }

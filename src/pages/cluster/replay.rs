@@ -8,7 +8,7 @@ use super::geometry::Cube;
 use crate::api_service::failover::Duration;
 use crate::i18n::cluster::cluster;
 use crate::i18n::status::status;
-use crate::situation::words::names;
+use crate::operator::words::names;
 use crate::words::node_name;
 
 /// The time between two hops, long enough to follow them.

@@ -10,7 +10,6 @@ use crate::api_service::browser::stream::StreamKind;
 use crate::api_service::endpoints::metrics::RaftMetrics;
 use crate::api_service::{ApiService, decode};
 use crate::components::chart::words;
-use crate::components::cluster_view::use_monitor;
 use crate::components::figures::{addresses, counts, figure_of};
 use crate::components::section::data_section;
 use crate::data::Query;
@@ -18,6 +17,7 @@ use crate::hooks::{StreamNotice, use_stream};
 use crate::i18n::format;
 use crate::i18n::live::live;
 use crate::i18n::results::result;
+use crate::operator::use_operator;
 use crate::store::cluster::ClusterStore;
 use crate::words::{named_node, node_name};
 
@@ -44,9 +44,9 @@ pub fn tolerance() -> impl IntoView {
     };
     let state = use_stream(StreamKind::Raft, Box::new(listener));
     ask_without_stream(state, move || raft.refresh());
-    let situation = use_monitor();
-    let healthy = situation.select(|status| (status.healthy(), status.total));
-    let returning = situation.select(|status| status.nodes_where(|node| node.contact == Contact::Returning).len());
+    let operator = use_operator();
+    let healthy = operator.select(|status| (status.healthy(), status.total));
+    let returning = operator.select(|status| status.nodes_where(|node| node.contact == Contact::Returning).len());
     let current = cluster.part(|overview| overview.current);
     let standing = vec![
         (

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use monitor::Focus;
 
 use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Duration, Timestamp};
@@ -11,21 +12,21 @@ use crate::components::chart::{Axis, Chart, Line, Point, words};
 use crate::components::check_bar::{CheckBar, bars};
 use crate::components::figures::figures;
 use crate::components::glyph::Glyph;
-use crate::components::nodes_monitor::{JournalView, NodeControls, SwitchConfirmation, use_interval};
+use crate::components::nodes_monitor::{JournalView, NodeControls, SwitchConfirmation};
 use crate::components::section::section;
 use crate::components::table::{Column, Table, plain_row};
 use crate::config::topology;
-use crate::hooks::{use_now, use_polling};
+use crate::hooks::use_now;
 use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::{MonitorText, monitor};
 use crate::i18n::node::{NodeText, node};
 use crate::i18n::problems::problems;
-use crate::incidents::clock::ProblemClock;
-use crate::incidents::maintenance::MaintenanceStore;
-use crate::situation::condition::{appearance, problem_names};
-use crate::situation::sentence::{advice, advice_on_sole_tester};
-use crate::situation::store::SituationStore;
+use crate::operator::Operator;
+use crate::operator::clock::ProblemClock;
+use crate::operator::use_operator;
+use crate::operator::words::node::{appearance, problem_names};
+use crate::operator::words::summary::{advice, advice_on_sole_tester};
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
 use crate::words::state::Presentation;
@@ -76,7 +77,7 @@ impl Subject {
 
 /// Renders everything known about one node. While the page is visible, the node is checked at the interval of the
 /// monitor.
-pub fn node_detail(handle: NodeHandle, refresh_ms: u32) -> impl IntoView {
+pub fn node_detail(handle: NodeHandle) -> impl IntoView {
     let api = expect_context::<ApiService>();
     let subject = Subject {
         api,
@@ -87,13 +88,11 @@ pub fn node_detail(handle: NodeHandle, refresh_ms: u32) -> impl IntoView {
     };
     let Subject { index, store, .. } = subject;
     let controls = NodeControls::new(api, expect_context::<NoticeStore>());
-    use_polling(use_interval(refresh_ms).get_untracked().pause_ms(), move || async move {
-        // An error means that the list was edited and the node no longer exists.
-        let _ = api.client().probe_node(index.get_untracked()).await;
-    });
-    let (planned, episodes) = (expect_context::<MaintenanceStore>(), expect_context());
+    let operator = use_operator();
+    // What is created in an effect ends when it runs again.
+    Effect::new(move |_| operator.focus_on(Focus::Node(index.get())));
     let planned_for = move || {
-        let reason = planned.reason_of(index.get(), episodes)?;
+        let reason = operator.maintenance_of(index.get())?.reason?;
         Some(view! { <q class="maintenance-reason" data-testid="maintenance-reason" dir="auto">{reason}</q> })
     };
     let is_out = Memo::new(move |_| store.is_out_of_service(index.get()));
@@ -132,9 +131,9 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
     let preferred = store.part(|overview| overview.preferred);
     let is_current = Memo::new(move |_| current.get() == Some(index.get()) && !state.get().is_down());
     let is_preferred = Memo::new(move |_| preferred.get() == Some(index.get()));
-    let situation = expect_context::<SituationStore>();
-    let status = situation.node(index);
-    let leader = situation.select(|status| status.leader);
+    let operator = expect_context::<Operator>();
+    let status = operator.node(index);
+    let leader = operator.select(|status| status.leader);
     let leads = move |leads: bool| {
         Memo::new(move |_| leader.get().is_some_and(|leader| leader.node == index.get() && leader.leads == leads))
     };

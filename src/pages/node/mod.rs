@@ -25,7 +25,6 @@ use crate::i18n::template::capitalised;
 use crate::routes::{AppRoute, NODE_KEY, node_page};
 use crate::shell::page::Page;
 use crate::store::cluster::ClusterStore;
-use crate::store::settings::SettingsStore;
 use crate::words::node_name_of;
 use detail::node_detail;
 
@@ -49,7 +48,6 @@ fn NodeAt(
     key: Option<String>,
 ) -> impl IntoView {
     let store = expect_context::<ClusterStore>();
-    let refresh_ms = expect_context::<SettingsStore>().now().monitor_refresh_ms;
 
     // Once the machine is found, the page stays with it when the list changes.
     let has_key = key.is_some();
@@ -81,7 +79,7 @@ fn NodeAt(
         None => capitalised(&status().node.fill([&title_of])),
     });
     let content = move || match handle.get() {
-        Some((_, handle)) => node_detail(handle, refresh_ms).into_any(),
+        Some((_, handle)) => node_detail(handle).into_any(),
         None => {
             let asked = asked.clone();
             let words = Signal::derive(move || {

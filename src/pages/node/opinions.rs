@@ -6,7 +6,7 @@ use super::detail::Subject;
 use crate::api_service::failover::{Check, NodeState, Timestamp};
 use crate::components::section::section;
 use crate::i18n::node::{NodeText, node};
-use crate::situation::store::SituationStore;
+use crate::operator::Operator;
 use crate::words::state::Presentation;
 use crate::words::{check_result, reason};
 
@@ -97,7 +97,7 @@ pub(super) fn opinions(subject: Subject) -> impl IntoView {
     let check = subject.part(|node| node.checks.last().copied());
     let traffic = subject.part(|node| Traffic::of(node.latest_request, node.last_seen, node.checks.last().copied()));
     let state = subject.part(|node| node.state);
-    let status = expect_context::<SituationStore>().node(subject.index);
+    let status = expect_context::<Operator>().node(subject.index);
     let why = subject.part(|node| node.reason);
     let until = subject.part(|node| (node.throttled_until, node.next_probe_at));
     let agreed = Memo::new(move |_| {

@@ -2,14 +2,13 @@
 //! Times are in seconds since the load began.
 
 use serde::{Deserialize, Serialize};
+use status_record::{Incident, Kind};
 
 use super::figures::Unit;
 use crate::api_service::ApiService;
 use crate::api_service::endpoints::performance::{Period, TestEvent, TestResults};
 use crate::i18n::results::result;
-use crate::incidents::log::{AffectedPeriod, Incident};
-use crate::incidents::topic::Topic;
-use crate::situation::words::with_article;
+use crate::operator::words::with_article;
 
 /// A leader that is noticed this long after the end of a pause has still ended it.
 const LEADER_NOTICED_WITHIN: f64 = 0.5;
@@ -34,12 +33,12 @@ pub fn outages(
     position: &dyn Fn(&str) -> Option<usize>,
 ) -> Vec<Outage> {
     let second = |ms: u64| (((ms as f64 - began_ms) / 100.0).round() / 10.0).clamp(0.0, lasted.max(0.0));
-    let outage = |period: &AffectedPeriod| {
-        let (from, to) = (second(period.from_ms), second(period.to_ms.unwrap_or(u64::MAX)));
+    let outage = |period: status_record::Period| {
+        let (from, to) = (second(period.began), second(period.ended.unwrap_or(u64::MAX)));
         (from < to).then_some(Outage { node: position(&period.node)?, from, to })
     };
-    let failures = incidents.iter().filter(|one| one.topic() == Topic::Down);
-    failures.flat_map(|one| &one.periods).filter_map(outage).collect()
+    let failures = incidents.iter().filter(|one| one.kind == Kind::Down);
+    failures.flat_map(Incident::node_periods).filter_map(outage).collect()
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -145,14 +144,13 @@ pub fn during(pause: Period, events: &[Event]) -> Option<String> {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
-    use crate::incidents::log::IncidentKind;
 
     #[test]
     fn an_outage_is_cut_to_the_time_of_the_test() {
-        let period = |node: &str, from_ms, to_ms| AffectedPeriod { node: node.to_owned(), from_ms, to_ms };
+        let period = |node: &str, began, ended| status_record::Period { node: node.to_owned(), began, ended };
         let periods = vec![period("0", 0, Some(9_000)), period("1", 0, Some(12_000)), period("2", 25_500, None)];
-        let incident = |kind| Incident { periods: periods.clone(), ..Incident::new(kind, 0) };
-        let incidents = [incident(IncidentKind::NodeFailed), incident(IncidentKind::Slow)];
+        let incident = |kind| Incident { periods: periods.clone(), ..Incident::new(kind, Vec::new(), 0) };
+        let incidents = [incident(Kind::Down), incident(Kind::Slow)];
         let found = outages(&incidents, 10_000.0, 30.0, &|url| url.parse().ok());
         assert_eq!(found, [Outage { node: 1, from: 0.0, to: 2.0 }, Outage { node: 2, from: 15.5, to: 30.0 }]);
     }

@@ -9,14 +9,14 @@ use super::figures::{Figure, Timed, Unit, counts, statistics, timed};
 use super::sentence::{claims_rates, label, sentence};
 use super::state::{Busy, Performance, Progress};
 use crate::api_service::endpoints::performance::{GuessedUnits, TestResults};
-use crate::components::cluster_view::use_monitor;
 use crate::components::section::{continue_at, data_section};
 use crate::components::table::{Column, Table, plain_row};
 use crate::hooks::{focused, use_now};
 use crate::i18n::format;
 use crate::i18n::performance::performance;
 use crate::i18n::results::result;
-use crate::situation::words::with_article;
+use crate::operator::use_operator;
+use crate::operator::words::with_article;
 use crate::words::{named_node, whole_seconds};
 
 fn count_list(results: Results, running: Memo<bool>) -> impl IntoView {
@@ -88,8 +88,8 @@ fn status(state: Performance, running: Memo<bool>) -> impl IntoView {
     let percent = Memo::new(move |_| {
         state.progress.value().with(|known| known.as_ref()?.status.progress).map(|part| part.clamp(0.0, 100.0))
     });
-    let situation = use_monitor();
-    let can_spare = situation.select(|now| now.may_fail() != Some(0));
+    let operator = use_operator();
+    let can_spare = operator.select(|now| now.may_fail() != Some(0));
     let words = move || {
         let text = performance();
         if !running.get() {
@@ -99,7 +99,7 @@ fn status(state: Performance, running: Memo<bool>) -> impl IntoView {
         let runs_on = if can_spare.get() { result().runs_on } else { result().runs_on_needed };
         node.map_or_else(|| text.running.to_owned(), |node| format!("{} {}", text.running, runs_on.fill([&node])))
     };
-    let leader = situation.select(|now| now.leader.filter(|leader| leader.leads));
+    let leader = operator.select(|now| now.leader.filter(|leader| leader.leads));
     let leads = move || leader.get().map(|leader| result().leads.sentence([&with_article(&[leader.node])]));
     let share = move || percent.get().map(|part| format::percent(part / 100.0));
     let stop = NodeRef::<Button>::new();

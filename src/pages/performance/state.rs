@@ -7,6 +7,7 @@ use std::future::Future;
 use std::time::Duration;
 
 use leptos::prelude::*;
+use monitor::Focus;
 
 use super::events::{Event, Outage, events_at, outages};
 use super::history::{History, Run};
@@ -15,10 +16,9 @@ use crate::api_service::endpoints::performance::{TestConfiguration, TestResults,
 use crate::api_service::{ApiError, ApiService, needs_upgrade};
 use crate::browser::storage::{Key, keys};
 use crate::data::{Failure, Mutation, Query, Remote};
-use crate::hooks::use_polling;
 use crate::i18n::errors::error_text;
 use crate::i18n::performance::{PerformanceText, performance};
-use crate::incidents::store::IncidentStore;
+use crate::operator::{Operator, use_operator};
 use crate::store::notice::NoticeStore;
 
 const LOAD_TEST_HISTORY: Key<History> = keys::LOAD_TEST_HISTORY.typed();
@@ -26,8 +26,6 @@ const LOAD_TEST_HISTORY: Key<History> = keys::LOAD_TEST_HISTORY.typed();
 /// The pause between two requests, and that during a test with a timeline.
 const PAUSE: Duration = Duration::from_secs(3);
 const PAUSE_IN_TEST: Duration = Duration::from_secs(1);
-/// The pause between two rounds of health checks during a test, by which this browser notices an outage in it.
-const CHECK_EVERY_MS: u32 = 1_000;
 /// A second is reported when it is over, and requested within another one.
 const SILENT_AFTER_SECS: f64 = 3.0;
 
@@ -129,7 +127,7 @@ impl SeenTest {
 pub struct Performance {
     pub(super) api: ApiService,
     pub(super) notices: NoticeStore,
-    incidents: IncidentStore,
+    operator: Operator,
     pub progress: Remote<Progress>,
     pub history: RwSignal<History>,
     /// The action in progress: starting or stopping a test, or switching subscriptions on or off.
@@ -191,14 +189,16 @@ impl Performance {
         let api = expect_context::<ApiService>();
         let is_watched =
             Memo::new(move |_| progress.value().with(|known| known.as_ref().is_some_and(Progress::is_running)));
-        use_polling(Signal::derive(move || if is_watched.get() { CHECK_EVERY_MS } else { 0 }), move || async move {
-            if is_watched.get_untracked() {
-                api.client().perform_health_check().await;
+        let operator = use_operator();
+        // What is created in an effect ends when it runs again.
+        Effect::new(move |_| {
+            if is_watched.get() {
+                operator.focus_on(Focus::LoadTest);
             }
         });
         let state = Self {
             api,
-            incidents: expect_context(),
+            operator,
             notices: expect_context(),
             progress,
             history: RwSignal::new(LOAD_TEST_HISTORY.read().unwrap_or_default()),
@@ -274,7 +274,7 @@ impl Performance {
         let seconds = results.bookings().map_or(0.0, |bookings| bookings.seconds.len() as f64);
         let lasted = results.duration.unwrap_or_default().max(seconds);
         let position = |url: &str| self.api.client().find(url).map(|(index, ..)| index);
-        outages(&self.incidents.witnessed(self.api), began_ms, lasted, &position)
+        outages(&self.operator.own_incidents(), began_ms, lasted, &position)
     }
 
     /// Returns the outages during the running test or the last one.

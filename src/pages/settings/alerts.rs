@@ -4,8 +4,8 @@ use leptos::prelude::*;
 
 use crate::components::nodes_monitor::alerts_switch;
 use crate::i18n::alerts::{AlertsText, alerts};
-use crate::incidents::alert_rules::{AlertRules, GRACES, QuietHours};
-use crate::incidents::alerts::Alerts;
+use crate::operator::alert_rules::{AlertRules, GRACES, QuietHours};
+use crate::operator::alerts::Alerts;
 
 /// Renders the settings, or a note that says why there can be no notifications.
 pub fn alert_settings() -> AnyView {

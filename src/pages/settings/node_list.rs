@@ -16,9 +16,9 @@ use crate::hooks::is_repeated_click;
 use crate::i18n::config::url_words;
 use crate::i18n::settings::{SettingsText, settings};
 use crate::i18n::template::capitalised;
-use crate::incidents::clock::ProblemClock;
-use crate::situation::condition::{appearance, problem_names};
-use crate::situation::store::SituationStore;
+use crate::operator::Operator;
+use crate::operator::clock::ProblemClock;
+use crate::operator::words::node::{appearance, problem_names};
 use crate::store::cluster::ClusterStore;
 use crate::words::check_result;
 use crate::words::state::Presentation;
@@ -187,11 +187,11 @@ fn name(list: NodeList, url: String) -> impl IntoView {
 
 fn state(list: NodeList, url: String) -> impl IntoView {
     let routing = list.state_of(url.clone());
-    let situation = expect_context::<SituationStore>();
+    let operator = expect_context::<Operator>();
     let listed = url.clone();
     // The monitor runs for administrators. Others see how this browser routes its requests.
-    let status = situation.select(move |status| {
-        let index = situation.cluster.index_at(&listed)?;
+    let status = operator.select(move |status| {
+        let index = operator.cluster.index_at(&listed)?;
         status.nodes.get(index).cloned()
     });
     let badge = move || status.read().as_ref().map_or(routing.get(), appearance).badge();

@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 
-use crate::components::nodes_monitor::forget_interval;
 use crate::config::Config;
 use crate::i18n::settings::settings;
+use crate::operator::Operator;
+use crate::operator::interval::IntervalChoice;
 use crate::store::notice::{NoticeStore, Subject};
 use crate::store::settings::SettingsStore;
 
@@ -12,6 +13,7 @@ use crate::store::settings::SettingsStore;
 #[derive(Clone, Copy)]
 pub struct SettingsPanel {
     pub store: SettingsStore,
+    interval: IntervalChoice,
     pub notices: NoticeStore,
     /// Notifies when all settings were replaced, by an import or a reset.
     pub(super) replaced: Trigger,
@@ -19,7 +21,12 @@ pub struct SettingsPanel {
 
 impl SettingsPanel {
     pub fn new() -> Self {
-        Self { store: expect_context(), notices: expect_context(), replaced: Trigger::new() }
+        Self {
+            store: expect_context(),
+            interval: expect_context::<Operator>().interval,
+            notices: expect_context(),
+            replaced: Trigger::new(),
+        }
     }
 
     /// Applies `config`, displays `message`, and offers to undo the change.
@@ -27,7 +34,7 @@ impl SettingsPanel {
         let before = self.store.now();
         if config.monitor_refresh_ms != before.monitor_refresh_ms {
             // An interval chosen earlier in the monitor would take precedence.
-            forget_interval();
+            self.interval.forget();
         }
         let message = if self.store.take(config) { message } else { format!("{message} {}", settings().not_kept) };
         self.notices.with_undo_of(Subject::Settings, message, move || {
@@ -37,7 +44,7 @@ impl SettingsPanel {
 
     /// Applies `config` like [`SettingsPanel::take`], in place of everything that was chosen or typed before.
     pub(super) fn replace(self, config: Config, message: String) {
-        forget_interval();
+        self.interval.forget();
         self.take(config, message);
         self.replaced.notify();
     }

@@ -78,10 +78,10 @@ impl NodeHandle {
 pub struct ClusterStore {
     overview: RwSignal<Overview>,
     nodes: RwSignal<Vec<NodeHandle>>,
-    standings: RwSignal<Vec<Standing>>,
     states: RwSignal<Vec<NodeState>>,
     journal: RwSignal<Vec<Entry>>,
     maintenance: RwSignal<Vec<(usize, Arc<str>, Maintenance)>>,
+    is_device_offline: RwSignal<bool>,
     updated: Trigger,
     readers: Readers,
     /// The core's revision and the length of its journal at the last update.
@@ -104,8 +104,11 @@ impl ClusterStore {
     /// Creates a store that follows `api` until the current owner is cleaned up.
     pub fn follow(api: ApiService) -> Self {
         let overview = RwSignal::new(Overview::without_nodes(&api.client().snapshot()));
-        let (nodes, standings, states) =
-            (RwSignal::new(Vec::new()), RwSignal::new(Vec::new()), RwSignal::new(Vec::new()));
+        let nodes = RwSignal::new(Vec::<NodeHandle>::new());
+        let states = RwSignal::new(Vec::new());
+        // The application does not read them, so they are computed only for a program that does.
+        let standings =
+            Memo::new(move |_| nodes.read().iter().map(|node| node.with(|node| Standing::from(node))).collect());
         let journal = RwSignal::new(Vec::with_capacity(JOURNAL_CAPACITY));
         let readers = Readers {
             overview: overview.into(),
@@ -117,10 +120,10 @@ impl ClusterStore {
         let store = Self {
             overview,
             nodes,
-            standings,
             states,
             journal,
             maintenance: RwSignal::default(),
+            is_device_offline: RwSignal::new(false),
             updated: Trigger::new(),
             readers,
             seen: StoredValue::new((0, 0)),
@@ -188,6 +191,10 @@ impl ClusterStore {
         if self.maintenance.with_untracked(|known| *known != maintenance) {
             self.maintenance.set(maintenance);
         }
+        let is_device_offline = changes.snapshot.local_fault.is_some() && !changes.snapshot.online;
+        if self.is_device_offline.get_untracked() != is_device_offline {
+            self.is_device_offline.set(is_device_offline);
+        }
         self.summarise(&changes.snapshot);
         self.updated.notify();
         if length != recorded {
@@ -203,21 +210,20 @@ impl ClusterStore {
     /// Computes the overview from the nodes in this store.
     fn summarise(self, summary: &ClusterSnapshot) {
         let mut overview = Overview::without_nodes(summary);
-        let mut standings = Vec::new();
+        let mut states = Vec::new();
         // The first addresses of nodes that are healthy at another address.
         let mut well_elsewhere = Vec::new();
         self.nodes.with_untracked(|nodes| {
-            standings.reserve(nodes.len());
+            states.reserve(nodes.len());
             for node in nodes {
                 node.with_untracked(|node| {
                     overview.count(node);
-                    standings.push(Standing::from(node));
+                    states.push(node.state);
                     let is_healthy = node.state == NodeState::Healthy && !node.foreign;
                     well_elsewhere.extend(node.same_as.filter(|first| is_healthy && !well_elsewhere.contains(first)));
                 });
             }
         });
-        let states: Vec<NodeState> = standings.iter().map(|node| node.state).collect();
         let others = well_elsewhere.iter().filter(|first| states.get(**first) != Some(&NodeState::Healthy));
         overview.healthy += others.count();
         // A node in maintenance is not on its way back, however well it answers.
@@ -228,9 +234,6 @@ impl ClusterStore {
         }
         if self.states.with_untracked(|known| *known != states) {
             self.states.set(states);
-        }
-        if self.standings.with_untracked(|known| *known != standings) {
-            self.standings.set(standings);
         }
     }
 
@@ -256,6 +259,11 @@ impl ClusterStore {
     /// Returns the figures for the cluster as a whole.
     pub const fn overview(self) -> Signal<Overview> {
         self.readers.overview
+    }
+
+    /// Returns whether nothing can be reached, and the browser confirms that the network of this device is the cause.
+    pub(crate) fn is_device_offline(self) -> bool {
+        self.is_device_offline.get()
     }
 
     /// Returns a memo of a part of the overview, which notifies only when that part changes.

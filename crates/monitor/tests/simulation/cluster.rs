@@ -99,7 +99,6 @@ impl Cluster {
             leader: Some(leader),
             quorum: Some(self.claims_quorum(node)),
             size: self.logs.len(),
-            unlisted: 0,
             strangers: Vec::new(),
             tests: self.nodes().filter(|peer| *peer != node).map(test).collect(),
         }

@@ -4,5 +4,7 @@
 
 mod cases;
 mod cluster;
+mod network;
 mod page;
 mod properties;
+mod schedule;

@@ -1,8 +1,9 @@
-//! An administrator's page in virtual time: the real failover, monitor and notifier, polled as the application does.
+//! An administrator's page in virtual time: the real failover, monitor, schedule and notifier.
 
 use failover::{Action, Answer, Duration, Event, Failover, NodeUrl, Policy, Timestamp};
 use monitor::{
-    Alert, Attention, Failures, Key, Monitor, NodeFacts, Notifier, Observation, Recorded, Reply, Sight, Status,
+    Alert, Demand, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Recorded, Reply, Schedule, Sight,
+    Status, Task,
 };
 
 use crate::cluster::{Cluster, Defect};
@@ -21,6 +22,10 @@ pub struct Page {
     /// Each problem as often as it was confirmed, which is when an incident begins.
     pub incidents: Vec<Key>,
     pub requests: usize,
+    pub demand: Demand,
+    /// All that the schedule has asked for.
+    pub tasks: Vec<Task>,
+    pub schedule: Schedule,
     monitor: Monitor,
     notifier: Notifier,
     arriving: Vec<(Timestamp, Event)>,
@@ -43,6 +48,9 @@ impl Page {
             alerts: Vec::new(),
             incidents: Vec::new(),
             requests: 0,
+            demand: Demand { every: Some(10 * SECOND), focus: vec![Focus::Nodes], ..Demand::default() },
+            tasks: Vec::new(),
+            schedule: Schedule::default(),
             monitor: Monitor::new(urls.len(), now),
             notifier: Notifier::new(None, now),
             arriving: Vec::new(),
@@ -86,9 +94,7 @@ impl Page {
     pub fn pass(&mut self, seconds: u64) {
         for _ in 0..seconds {
             self.cluster.book();
-            if self.sight == Sight::Clear {
-                self.poll();
-            }
+            self.poll();
             self.run_core(self.now + SECOND);
             self.observe();
         }
@@ -103,35 +109,40 @@ impl Page {
     }
 
     fn poll(&mut self) {
-        let is_round = self.now.since(self.opened).as_secs().is_multiple_of(10);
-        if is_round {
-            self.core.ask_for_round(self.now);
-        } else if self.status().interval(Attention::Every(10 * SECOND)) > Some(SECOND) {
-            return;
+        let demand = Demand { is_visible: self.sight == Sight::Clear, ..self.demand.clone() };
+        for task in self.schedule.due(&self.monitor, demand, self.now) {
+            self.tasks.push(task);
+            match task {
+                Task::Report(node) => {
+                    self.ask(node);
+                    continue;
+                }
+                Task::CheckAll => self.core.ask_for_round(self.now),
+                Task::Check(node) => self.probe(node),
+                Task::Records | Task::Gateways | Task::Absences => {}
+            }
+            self.schedule.end(task, false, self.now);
         }
+    }
 
-        for node in self.cluster.nodes() {
-            if self.asked[node].is_some() {
-                continue;
-            }
-            let (took, is_answered) = self.response(node);
-            let reply = match is_answered {
-                false => Reply::Silent,
-                true if self.cluster.has(node, Defect::Erring) => Reply::Failed,
-                true if self.cluster.is_terse => Reply::Unsupported,
-                true => Reply::Report(self.cluster.report(node, self.now)),
-            };
-            self.asked[node] = Some((self.now + took, Observation::Asked { node, took, reply }));
-            self.requests += 1;
-            if self
-                .status()
-                .nodes
-                .get(node)
-                .is_some_and(|node| node.needs_check || node.contact.answers() != is_answered)
-            {
-                self.core.ask_for_probe_of(node, self.now);
-            }
+    fn ask(&mut self, node: usize) {
+        let (took, is_answered) = self.response(node);
+        let reply = match is_answered {
+            false => Reply::Silent,
+            true if self.cluster.has(node, Defect::Erring) => Reply::Failed,
+            true if self.cluster.is_terse => Reply::Unsupported,
+            true => Reply::Report(self.cluster.report(node, self.now)),
+        };
+        self.asked[node] = Some((self.now + took, Observation::Asked { node, took, reply }));
+        self.requests += 1;
+
+        if self.status().nodes.get(node).is_some_and(|node| node.contact.answers() != is_answered) {
+            self.probe(node);
         }
+    }
+
+    fn probe(&mut self, node: usize) {
+        self.core.ask_for_probe_of(node, self.now);
     }
 
     /// Returns when a request to a node ends, and whether with an answer.
@@ -198,7 +209,14 @@ impl Page {
             .nodes
             .iter()
             .map(|node| Observation::Node(node.index, NodeFacts::new(node, self.core.maintenance_of(node.index))));
-        let replies = self.asked.iter_mut().filter_map(|asked| Some(asked.take_if(|(at, _)| *at <= now)?.1));
+        let mut replies = Vec::new();
+        for (node, asked) in self.asked.iter_mut().enumerate() {
+            if let Some((_, reply)) = asked.take_if(|(at, _)| *at <= now) {
+                let is_unsupported = matches!(reply, Observation::Asked { reply: Reply::Unsupported, .. });
+                self.schedule.end(Task::Report(node), is_unsupported, now);
+                replies.push(reply);
+            }
+        }
         self.monitor.handle(facts.chain(replies).chain([Observation::Sight(self.sight)]), now);
 
         self.incidents.extend(confirmed(self.status()).into_iter().filter(|key| !before.contains(key)));

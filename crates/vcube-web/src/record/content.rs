@@ -1,5 +1,6 @@
 //! The record in memory, bounded in age and size.
 
+mod anchor;
 mod join;
 
 use std::collections::VecDeque;
@@ -8,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use status_record::{Entry, FORMAT, Kind, Page, Storage};
 
 use crate::attempts::Attempts;
+use anchor::Anchor;
 pub use join::Unsaved;
 
 pub const MINUTE_MS: u64 = 60_000;
@@ -36,6 +38,10 @@ pub struct Content {
     /// The key of each listed node.
     pub keys: Vec<String>,
     edition: u64,
+    /// What was dated by the clock's present anchor; `None` until its first run has begun.
+    anchor: Option<Anchor>,
+    /// From where on it has changed since the last attempt to save it, other than by growing.
+    pub changed: Option<Unsaved>,
 }
 
 /// The part that changes.
@@ -57,13 +63,26 @@ pub struct Machine {
 }
 
 impl Content {
+    /// Returns what a later process would read of it.
+    #[cfg(test)]
+    pub fn into_stored(self) -> Self {
+        Self { head: self.head, ended: self.ended, first: self.first, minutes: self.minutes, ..Self::default() }
+    }
+
     /// Ends what is open, and takes a list of nodes. Returns the beginning of the new run.
     pub fn begin_run(&mut self, nodes: Vec<Machine>, now_ms: u64) -> u64 {
         let is_seamless = !self.listed.is_empty() && now_ms.abs_diff(self.head.watched_until) <= SEAMLESS_MS;
         let Head { machines, open, watched_until, .. } = &mut self.head;
         // The run includes its last review. An entry that ends with the run would count as having ended unseen.
         *watched_until += 1;
+        // The run comes first, because a page takes what follows it with the same end as a part of it.
+        open.sort_by_key(|entry| entry.kind != Kind::Watched);
+        let drained = open.len();
         self.ended.extend(open.drain(..).map(|entry| Entry { ended: Some(*watched_until), ..entry }));
+        match &mut self.anchor {
+            Some(anchor) => anchor.entries += drained,
+            None => self.anchor = Some(Anchor { entries: 0, began_ms: now_ms }),
+        }
         self.saved = self.first + self.ended.len() as u64;
         self.edition = now_ms;
 
@@ -87,21 +106,39 @@ impl Content {
         for node in open.iter_mut().chain(&mut ended).flat_map(|entry| &mut entry.nodes) {
             *node = self.listed[*node];
         }
+        if let Some(anchor) = &mut self.anchor {
+            anchor.entries += ended.len();
+        }
         self.ended.extend(ended);
         self.head.open = open;
         self.head.watched_until = now_ms;
 
-        if attempts.succeeded > 0 {
-            self.head.last_booking = Some(now_ms - now_ms % 1_000);
-        }
-        let minute = now_ms - now_ms % MINUTE_MS;
-        match self.minutes.back_mut() {
-            // The clock may have been set back.
-            Some((last, counts)) if *last >= minute => *counts += attempts,
-            _ if attempts == Attempts::default() => {}
-            _ => self.minutes.push_back((minute, attempts)),
+        // Such a time comes from a clock that was wrong, and would one day be taken for "just now".
+        self.head.last_booking.take_if(|at| *at > now_ms + SEAMLESS_MS);
+
+        if attempts != Attempts::default() {
+            self.count(attempts, now_ms);
         }
         self.forget_before(self.oldest_kept(now_ms));
+    }
+
+    pub fn note_booking(&mut self, at_ms: u64) {
+        self.head.last_booking = Some(at_ms - at_ms % 1_000);
+    }
+
+    /// Adds attempts to their minute, which is not the last one if a clock was set back.
+    fn count(&mut self, attempts: Attempts, at_ms: u64) {
+        let minute = at_ms - at_ms % MINUTE_MS;
+        let place = self.minutes.partition_point(|(at, _)| *at < minute);
+        if self.minutes.get(place).is_none_or(|(at, _)| *at != minute) {
+            self.minutes.insert(place, (minute, Attempts::default()));
+        }
+        self.minutes[place].1 += attempts;
+        self.note_change(Unsaved { entry: u64::MAX, minute });
+    }
+
+    fn note_change(&mut self, from: Unsaved) {
+        self.changed = Some(self.changed.map_or(from, |known| known.earlier(from)));
     }
 
     pub fn was_just_open(&self, kind: Kind, now_ms: u64) -> bool {
@@ -173,7 +210,10 @@ impl Content {
     fn published(&self, entry: &Entry) -> Entry {
         let nodes = (0..self.listed.len()).filter(|node| entry.nodes.contains(&self.listed[*node])).collect();
         let began = if entry.kind == Kind::Watched { entry.began.max(self.head.kept_from) } else { entry.began };
-        Entry { nodes, began, ..entry.clone() }
+
+        let unlisted = entry.nodes.iter().filter(|machine| !self.listed.contains(machine));
+        let former = unlisted.filter_map(|machine| self.head.machines.get(*machine)?.name.clone()).collect();
+        Entry { nodes, former, began, ..entry.clone() }
     }
 }
 
@@ -214,6 +254,10 @@ mod tests {
         content.begin_run(list("Lyon=c d Paris=e"), 10);
         let nodes: Vec<_> = content.page(u64::MAX, 9).ended.into_iter().map(|entry| entry.nodes).collect();
         assert_eq!(nodes, [vec![], vec![2], vec![0]]);
+
+        content.begin_run(list("c"), 20);
+        let former: Vec<_> = content.page(u64::MAX, 9).ended.into_iter().map(|entry| entry.former.concat()).collect();
+        assert_eq!(former, ["", "Paris", ""], "an address is private");
     }
 
     /// Regression test: a clock that was a year ahead for three seconds deleted the whole record.
@@ -225,7 +269,8 @@ mod tests {
             let began = content.begin_run(list("a"), from_day * DAY_MS);
             let open = vec![Entry { kind: Kind::Watched, began, ..Entry::default() }];
             content.update(open, ended, Attempts { failed: 1, ..Attempts::default() }, began + lasts_ms);
-            (content.ended.iter().any(|entry| entry.kind == Kind::Down), content.minutes[0].0 == 101 * DAY_MS)
+            let has_minute = content.minutes.iter().any(|(at, _)| *at == 101 * DAY_MS);
+            (content.ended.iter().any(|entry| entry.kind == Kind::Down), has_minute)
         };
 
         assert_eq!(run(100, DAY_MS, vec![down(0, 100 * DAY_MS + 5)]), (true, true));

@@ -27,13 +27,14 @@ pub async fn respond(observer: &Mutex<Observer>, request: &Parts) -> Response {
         Err(failure) => return failure.response(),
     };
 
+    let now_ms = locked(observer).record.as_ref().map_or_else(clock::now_ms, |record| record.ms(clock::now()));
     let mut hasher = DefaultHasher::new();
     body.hash(&mut hasher);
     let tag = format!("\"{:016x}\"", hasher.finish());
     let common = (
         [(CACHE_CONTROL, "no-cache"), (VARY, "accept-encoding")],
         [(ETAG, format!("W/{tag}"))],
-        [(CLOCK_HEADER, clock::now_ms())],
+        [(CLOCK_HEADER, now_ms)],
     );
     if headers::entries(&request.headers, &IF_NONE_MATCH).any(|known| known.trim_start_matches("W/") == tag) {
         return (StatusCode::NOT_MODIFIED, common, ()).into_response();

@@ -9,6 +9,7 @@ use serde::{Deserialize as _, Serialize};
 use serde_json::Value;
 
 use super::REPORT_PATH;
+use super::clocks::{Clocks, Heard};
 use super::lineup::{Agreement, Lineup};
 use crate::attempts::Latest;
 use crate::check::{self, Fault};
@@ -35,6 +36,7 @@ struct Known {
     out_since: Option<Timestamp>,
     booked_at: Option<Timestamp>,
     failed_in_a_row: u32,
+    clocks: Option<Heard>,
     /// Its keys, each with the address at which this gateway reaches that machine. They outlast its loss, as its pages do.
     keys: Vec<(String, NodeAddress)>,
 }
@@ -90,6 +92,10 @@ impl Sibling {
         locked(&self.known).booked_at
     }
 
+    pub(super) fn clocks(&self) -> Option<Heard> {
+        locked(&self.known).clocks
+    }
+
     pub fn failed_in_a_row(&self) -> u32 {
         locked(&self.known).failed_in_a_row
     }
@@ -109,12 +115,16 @@ impl Sibling {
         let before = self.finding();
         let body = answer.as_ref().map_or(&Value::Null, Response::body);
         let bookings = Latest::deserialize(&body["bookings"]).ok();
+        let clocks = Clocks::deserialize(&body["clocks"]).ok().and_then(|clocks| clocks.heard(began));
         let keys = Vec::<String>::deserialize(&body["own"]["keys"]).unwrap_or_default();
         let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
 
         locked(&self.known).record(result.ok(), bookings, began);
         locked(&self.known).take_keys(keys, &addresses);
+        if clocks.is_some() {
+            locked(&self.known).clocks = clocks;
+        }
         self.log(before, self.finding(), &reason.unwrap_or_default());
     }
 
@@ -156,7 +166,7 @@ impl Known {
         let booked_at = succeeded_ms_ago.map(|ms| began.saturating_sub(Duration::from_millis(ms)));
         let out_since = (finding.state != State::Up).then(|| self.out_since.unwrap_or(began));
         let keys = std::mem::take(&mut self.keys);
-        *self = Self { finding, failing_since: None, out_since, booked_at, failed_in_a_row, keys };
+        *self = Self { finding, failing_since: None, out_since, booked_at, failed_in_a_row, clocks: self.clocks, keys };
     }
 
     /// Takes the `keys` that the last check has brought, if it has shown that they are those of the nodes at these `addresses`.

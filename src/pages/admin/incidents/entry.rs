@@ -1,63 +1,85 @@
 //! One entry of the list: in a line on `/admin`, and with its dates, facts and note in the history.
 
 use leptos::prelude::*;
+use status_record::{Incident, Kind};
 
 use super::words::{effect, facts, indexes, length, what};
-use crate::api_service::{ApiService, Timestamp};
+use crate::api_service::Timestamp;
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
 use crate::i18n::record::record;
-use crate::incidents::list::{Key, Listed};
-use crate::incidents::log::IncidentEnd;
-use crate::incidents::store::IncidentStore;
-use crate::incidents::topic::Topic;
-use crate::store::cluster::ClusterStore;
+use crate::operator::Operator;
+use crate::operator::storage::format::{end_name, kind_name};
+use crate::operator::storage::is_episode;
 
 /// After this time, the time of day alone would be ambiguous.
 const RECENT_MS: u64 = 12 * 3_600_000;
 
+/// Identifies an incident while it changes.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(in crate::pages::admin) struct Key {
+    began: u64,
+    kind: Kind,
+    subject: Vec<String>,
+}
+
+impl Key {
+    pub fn of(incident: &Incident) -> Self {
+        // Further nodes may join.
+        let telling = match incident.kind {
+            Kind::Stopped => 0,
+            Kind::LinkCut => 2,
+            _ => 1,
+        };
+        let subject = incident.subject.iter().take(telling).cloned().collect();
+        Self { began: incident.stored_as.unwrap_or(incident.began), kind: incident.kind, subject }
+    }
+
+    pub fn is_of(&self, incident: &Incident) -> bool {
+        incident.stored_as.unwrap_or(incident.began) == self.began && Self::of(incident) == *self
+    }
+}
+
 /// A handle, which is `Copy`.
 #[derive(Clone, Copy)]
 pub(in crate::pages::admin) struct Entry {
-    api: ApiService,
-    cluster: ClusterStore,
-    store: IncidentStore,
-    topic: Topic,
-    this: Memo<Option<Listed>>,
+    operator: Operator,
+    kind: Kind,
+    this: Memo<Option<Incident>>,
     tick: Signal<Timestamp>,
 }
 
 impl Entry {
-    pub fn new(all: Memo<Vec<Listed>>, key: Key, tick: Signal<Timestamp>) -> Self {
-        let topic = key.1;
-        let this = Memo::new(move |_| all.read().iter().find(|one| one.has_key(&key)).cloned());
-        Self { api: expect_context(), cluster: expect_context(), store: expect_context(), topic, this, tick }
+    pub fn new(all: Memo<Vec<Incident>>, key: Key, tick: Signal<Timestamp>) -> Self {
+        let kind = key.kind;
+        let this = Memo::new(move |_| all.read().iter().find(|one| key.is_of(one)).cloned());
+        Self { operator: expect_context(), kind, this, tick }
     }
 
-    fn text(self, read: fn(Self, &Listed) -> String) -> impl Fn() -> String + Copy {
+    fn text(self, read: fn(Self, &Incident) -> String) -> impl Fn() -> String + Copy {
         move || self.this.read().as_ref().map(|this| read(self, this)).unwrap_or_default()
     }
 
-    fn what(self, this: &Listed) -> String {
-        what(this, &self.cluster.urls())
+    fn what(self, this: &Incident) -> String {
+        what(this, &self.operator.cluster.urls())
     }
 
-    fn effect(self, this: &Listed) -> String {
-        effect(this, &self.cluster.urls())
+    fn effect(self, this: &Incident) -> String {
+        effect(this, &self.operator.cluster.urls())
     }
 
-    fn length(self, this: &Listed) -> String {
-        if this.incident.is_open() {
+    fn length(self, this: &Incident) -> String {
+        if this.is_open() {
             self.tick.track();
         }
-        length(&this.incident, self.store.shared.now_ms(self.api))
+        length(this, self.operator.now_ms())
     }
 
-    fn briefly_when(self, this: &Listed) -> String {
-        let began_ms = this.incident.began_ms;
-        let start = if this.incident.is_open() {
+    fn briefly_when(self, this: &Incident) -> String {
+        let began_ms = this.began;
+        let start = if this.is_open() {
             incidents().open.to_owned()
-        } else if self.store.shared.now_ms(self.api).saturating_sub(began_ms) < RECENT_MS {
+        } else if self.operator.now_ms().saturating_sub(began_ms) < RECENT_MS {
             format::time_of_day(began_ms as f64)
         } else {
             format::date_time(began_ms as f64)
@@ -65,19 +87,19 @@ impl Entry {
         format!("{start} · {}", self.length(this))
     }
 
-    fn when(self, this: &Listed) -> String {
+    fn when(self, this: &Incident) -> String {
         let at = |ms: u64| format::date_and_second(ms as f64);
-        match this.incident.ended_ms {
-            Some(ended_ms) if ended_ms.saturating_sub(this.incident.began_ms) < RECENT_MS => {
-                incidents().from_to.fill([&at(this.incident.began_ms), &format::time_of_day(ended_ms as f64)])
+        match this.ended {
+            Some(ended_ms) if ended_ms.saturating_sub(this.began) < RECENT_MS => {
+                incidents().from_to.fill([&at(this.began), &format::time_of_day(ended_ms as f64)])
             }
-            Some(ended_ms) => incidents().from_to.fill([&at(this.incident.began_ms), &at(ended_ms)]),
-            None => incidents().since.fill([&at(this.incident.began_ms)]),
+            Some(ended_ms) => incidents().from_to.fill([&at(this.began), &at(ended_ms)]),
+            None => incidents().since.fill([&at(this.began)]),
         }
     }
 
-    fn lasted(self, this: &Listed) -> String {
-        (if this.incident.is_open() { incidents().lasts } else { incidents().lasted }).fill([&self.length(this)])
+    fn lasted(self, this: &Incident) -> String {
+        (if this.is_open() { incidents().lasts } else { incidents().lasted }).fill([&self.length(this)])
     }
 
     fn reason(self) -> impl IntoView {
@@ -98,7 +120,7 @@ impl Entry {
     }
 
     pub fn in_full(self) -> AnyView {
-        let has_note = !self.topic.is_episode() && (self.topic != Topic::Unwatched || self.is_stored());
+        let has_note = !is_episode(self.kind) && (self.kind != Kind::Unwatched || self.is_stored());
         let content = view! {
             <p class="incident-head">
                 <span class="dot" aria-hidden="true"></span>
@@ -109,7 +131,7 @@ impl Entry {
                 {self.reason()}
             </p>
             <p class="muted incident-facts">
-                {self.text(|entry, this| facts(this, entry.store.shared.history.read().is_some()))}
+                {self.text(|entry, this| facts(this, entry.operator.history().is_shared))}
             </p>
             {has_note.then(|| self.note())}
         };
@@ -121,10 +143,10 @@ impl Entry {
     }
 
     fn note(self) -> impl IntoView {
-        let text = Memo::new(move |_| self.text(|_, this| this.incident.note.clone())());
+        let text = Memo::new(move |_| self.text(|_, this| this.note.clone())());
         let save = move |event| {
             if let Some(this) = self.this.try_get_untracked().flatten() {
-                self.store.annotate(this, event_target_value(&event).trim());
+                self.operator.annotate(this, event_target_value(&event).trim());
             }
         };
         view! {
@@ -148,13 +170,13 @@ impl Entry {
         view! {
             <li
                 class=class
-                data-testid=if self.topic == Topic::Unwatched { "unwatched" } else { "incident" }
-                data-kind=self.text(|_, this| this.incident.kind_name().to_owned())
-                data-nodes=self.text(|entry, this| indexes(&this.incident, &entry.cluster.urls()))
-                data-open=self.text(|_, this| this.incident.is_open().to_string())
-                data-end=self.text(|_, this| this.incident.end.map_or("", IncidentEnd::as_str).to_owned())
-                data-began=self.text(|_, this| this.incident.began_ms.to_string())
-                data-ended=move || Some(self.this.read().as_ref()?.incident.ended_ms?.to_string())
+                data-testid=if self.kind == Kind::Unwatched { "unwatched" } else { "incident" }
+                data-kind=self.text(|_, this| kind_name(this).to_owned())
+                data-nodes=self.text(|entry, this| indexes(this, &entry.operator.cluster.urls()))
+                data-open=self.text(|_, this| this.is_open().to_string())
+                data-end=self.text(|_, this| end_name(this).to_owned())
+                data-began=self.text(|_, this| this.began.to_string())
+                data-ended=move || Some(self.this.read().as_ref()?.ended?.to_string())
             >
                 {content}
             </li>

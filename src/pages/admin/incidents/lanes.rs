@@ -3,10 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use status_record::{OPEN, Spans};
-
-use crate::incidents::list::Listed;
-use crate::incidents::topic::Topic;
+use status_record::{Incident, Kind, OPEN, Source, Spans};
 
 /// Maximum number of lanes of nodes.
 const MAX_LANES: usize = 16;
@@ -32,10 +29,10 @@ impl Shade {
     pub const ALL: [Self; 6] =
         [Self::Available, Self::Unwatched, Self::Planned, Self::Impaired, Self::Failed, Self::StillFailed];
 
-    fn of(topic: Topic, span: &Range<u64>) -> Self {
-        match topic {
-            Topic::Maintenance => Self::Planned,
-            Topic::Slow | Topic::Lagging | Topic::Unstable | Topic::Misconfigured => Self::Impaired,
+    fn of(kind: Kind, span: &Range<u64>) -> Self {
+        match kind {
+            Kind::Maintenance => Self::Planned,
+            Kind::Slow | Kind::Lagging | Kind::Unstable | Kind::Misconfigured => Self::Impaired,
             _ if span.end == OPEN => Self::StillFailed,
             _ => Self::Failed,
         }
@@ -62,22 +59,24 @@ pub struct Lane {
 impl Lane {
     /// Returns the lane of the node at `url`, or else that of bookings. Where gateways have `watched`, only their word counts,
     /// so that everybody has the same figures.
-    pub fn new(all: &[Listed], url: Option<&str>, watched: Option<&Spans>, window: Range<u64>) -> Self {
+    pub fn new(all: &[Incident], url: Option<&str>, watched: Option<&Spans>, window: Range<u64>) -> Self {
         let mut bars = Vec::new();
         if let Some(watched) = watched {
             bars.extend(watched.within(window.clone()).map(|span| (Shade::Available, span)));
             bars.extend(watched.gaps(window.clone()).iter().map(|span| (Shade::Unwatched, span)));
         }
 
-        for one in all {
-            let periods = one.incident.periods.iter().filter(|period| Some(&*period.node) == url);
-            let whole = (url.is_none() && one.topic.is_of_bookings()).then(|| one.span());
-            for span in periods.map(|period| period.from_ms..period.to_ms.unwrap_or(OPEN)).chain(whole) {
-                let shade = Shade::of(one.topic, &span);
+        for one in all.iter().filter(|one| url.is_none_or(|url| one.subject.iter().any(|node| node == url))) {
+            let periods = one.node_periods().into_iter().filter(|period| Some(&*period.node) == url);
+            let whole = (url.is_none() && one.kind.is_of_bookings()).then(|| one.span());
+            for span in periods.map(|period| period.began..period.ended.unwrap_or(OPEN)).chain(whole) {
+                let shade = Shade::of(one.kind, &span);
                 let visible = span.start.max(window.start)..span.end.min(window.end);
                 match watched {
                     _ if visible.is_empty() => {}
-                    Some(watched) if one.is_shared() => bars.extend(watched.within(visible).map(|part| (shade, part))),
+                    Some(watched) if one.source == Source::Gateways => {
+                        bars.extend(watched.within(visible).map(|part| (shade, part)))
+                    }
                     Some(watched) => bars.extend(watched.gaps(visible).iter().map(|part| (shade, part))),
                     None => bars.push((shade, visible)),
                 }
@@ -117,17 +116,16 @@ impl Lane {
 
 /// Returns the nodes of the list, followed by former nodes with an incident in the `window`. If there are more than
 /// [`MAX_LANES`], only nodes with an incident are returned, and no more than that.
-pub fn nodes(listed: Vec<String>, all: &[Listed], window: Range<u64>) -> Vec<String> {
-    let periods = all.iter().flat_map(|one| &one.incident.periods);
-    let visible =
-        periods.filter(|one| one.from_ms <= window.end && one.to_ms.is_none_or(|ended| ended >= window.start));
-    let troubled: BTreeSet<&str> = visible.map(|trouble| &*trouble.node).collect();
-    let known: BTreeSet<&str> = listed.iter().map(String::as_str).collect();
-    let former: Vec<String> = troubled.difference(&known).map(|node| (*node).to_owned()).collect();
+pub fn nodes(listed: Vec<String>, all: &[Incident], window: Range<u64>) -> Vec<String> {
+    let periods = all.iter().flat_map(Incident::node_periods);
+    let visible = periods.filter(|one| one.began <= window.end && one.ended.is_none_or(|ended| ended >= window.start));
+    let troubled: BTreeSet<String> = visible.map(|trouble| trouble.node).collect();
+    let known: BTreeSet<&String> = listed.iter().collect();
+    let former: Vec<String> = troubled.iter().filter(|node| !known.contains(node)).cloned().collect();
     let mut lanes = listed;
     lanes.extend(former);
     if lanes.len() > MAX_LANES {
-        lanes.retain(|node| troubled.contains(&**node));
+        lanes.retain(|node| troubled.contains(node));
         lanes.truncate(MAX_LANES);
     }
     lanes
@@ -136,19 +134,14 @@ pub fn nodes(listed: Vec<String>, all: &[Listed], window: Range<u64>) -> Vec<Str
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::incidents::log::{AffectedPeriod, Incident};
 
-    fn entry(topic: Topic, node: &str, from_ms: u64, to_ms: Option<u64>) -> Listed {
-        let periods = vec![AffectedPeriod { node: node.into(), from_ms, to_ms }];
-        Listed {
-            failed_attempts: Some(0),
-            ..Listed::new(Incident { periods, ended_ms: to_ms, ..topic.begin(&[], from_ms) })
-        }
+    fn entry(kind: Kind, node: &str, began: u64, ended: Option<u64>) -> Incident {
+        Incident { ended, source: Source::Gateways, ..Incident::new(kind, vec![node.into()], began) }
     }
 
     #[test]
     fn a_bar_is_as_long_as_the_trouble_and_never_too_narrow_to_be_seen() {
-        let all = [(100, Some(200)), (300, Some(301)), (900, None)].map(|(from, to)| entry(Topic::Down, "a", from, to));
+        let all = [(100, Some(200)), (300, Some(301)), (900, None)].map(|(from, to)| entry(Kind::Down, "a", from, to));
         let outline = |window, shade| Lane::new(&all, Some("a"), None, window).outline(shade).unwrap_or_default();
         assert_eq!(outline(0..1_000, Shade::Failed), "M100.0 3h100.0v14h-100.0zM300.0 3h4.0v14h-4.0z");
         assert_eq!(outline(0..1_000, Shade::StillFailed), "M900.0 3h100.0v14h-100.0z");
@@ -158,8 +151,8 @@ mod tests {
 
     #[test]
     fn availability_counts_neither_what_nobody_watched_nor_maintenance_nor_what_only_this_browser_saw() {
-        let own = Listed { failed_attempts: None, ..entry(Topic::Unreachable, "a", 0, Some(50)) };
-        let all = [entry(Topic::Down, "a", 150, Some(750)), entry(Topic::Maintenance, "a", 900, None), own];
+        let own = Incident { source: Source::Browser, ..entry(Kind::Unreachable, "a", 0, Some(50)) };
+        let all = [entry(Kind::Down, "a", 150, Some(750)), entry(Kind::Maintenance, "a", 900, None), own];
         let watched = [0..200, 700..OPEN].into_iter().collect();
         let lane = |url, window| Lane::new(&all, url, Some(&watched), window);
         assert_eq!([Some("a"), None].map(|url| lane(url, 0..1_000).availability()), [Some(0.75), Some(1.0)]);
@@ -168,7 +161,7 @@ mod tests {
 
     #[test]
     fn a_node_that_left_the_list_keeps_its_lane_while_its_trouble_is_seen() {
-        let all = [entry(Topic::Down, "gone", 100, Some(200))];
+        let all = [entry(Kind::Down, "gone", 100, Some(200))];
         assert_eq!(nodes(vec!["a".into()], &all, 0..300), ["a", "gone"]);
         assert_eq!(nodes(vec!["a".into()], &all, 201..300), ["a"]);
     }
@@ -176,7 +169,7 @@ mod tests {
     #[test]
     fn of_many_nodes_only_those_with_an_incident_have_a_lane() {
         let listed: Vec<String> = (0..1_000).map(|index| index.to_string()).collect();
-        let all: Vec<_> = listed.iter().map(|node| entry(Topic::Down, node, 100, None)).collect();
+        let all: Vec<_> = listed.iter().map(|node| entry(Kind::Down, node, 100, None)).collect();
         assert_eq!(nodes(listed.clone(), &all[7..8], 0..300), ["7"]);
         assert_eq!(nodes(listed.clone(), &all, 0..300), listed[..MAX_LANES]);
     }

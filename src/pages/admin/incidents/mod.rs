@@ -9,8 +9,9 @@ mod words;
 
 use leptos::html::Ol;
 use leptos::prelude::*;
+use monitor::Focus;
+use status_record::Incident;
 
-use crate::api_service::ApiService;
 use crate::components::download::{self, FileKind};
 use crate::components::section::section;
 use crate::config::topology;
@@ -18,11 +19,11 @@ use crate::hooks::{focus_in_place, keep_focus, use_now};
 use crate::i18n::common::common;
 use crate::i18n::incidents::{IncidentText, incidents};
 use crate::i18n::record::record;
-use crate::incidents::list::{self, Key, Listed};
-use crate::incidents::store::IncidentStore;
+use crate::operator::storage::format::to_json;
+use crate::operator::{Operator, use_operator};
 use crate::spreadsheet;
 use crate::store::notice::NoticeStore;
-use entry::Entry;
+use entry::{Entry, Key};
 
 /// The number of incidents displayed at first, which suffices for a bad night.
 const FIRST: usize = 20;
@@ -30,29 +31,29 @@ const FIRST: usize = 20;
 const MORE: usize = 200;
 
 /// Returns the keys of the open entries, followed by those of the others.
-pub(super) fn open_first<'a>(entries: impl Iterator<Item = &'a Listed>) -> Vec<Key> {
-    let (open, ended): (Vec<_>, Vec<_>) = entries.partition(|one| one.incident.is_open());
-    open.into_iter().chain(ended).map(Listed::key).collect()
+pub(super) fn open_first<'a>(entries: impl Iterator<Item = &'a Incident>) -> Vec<Key> {
+    let (open, ended): (Vec<_>, Vec<_>) = entries.partition(|one| one.is_open());
+    open.into_iter().chain(ended).map(Key::of).collect()
 }
 
 /// Renders all incidents.
 pub(super) fn incident_section() -> impl IntoView {
-    let store = expect_context::<IncidentStore>();
-    let (all, shared) = (store.list(expect_context()), store.shared);
-    shared.load_all();
+    let operator = use_operator();
+    operator.focus_on(Focus::History);
+    let all = operator.incidents();
     let none = Memo::new(move |_| all.read().is_empty());
-    let has_record = Memo::new(move |_| shared.history.read().is_some());
+    let has_record = Memo::new(move |_| operator.history().is_shared);
 
     let wanted = RwSignal::new(FIRST);
     // While a note is being edited, no entry moves or leaves.
     let is_held = RwSignal::new(false);
     let shown = Memo::new(move |before: Option<&Vec<Key>>| {
         let (all, wanted) = (all.read(), wanted.get());
-        let latest = all.iter().enumerate().filter(|(place, one)| *place < wanted || one.incident.is_open());
+        let latest = all.iter().enumerate().filter(|(place, one)| *place < wanted || one.is_open());
         let mut keys = open_first(latest.map(|(_, one)| one));
         if let (true, Some(before)) = (is_held.get(), before) {
             keys.retain(|key| !before.contains(key));
-            keys.extend(before.iter().filter(|key| all.iter().any(|one| one.has_key(key))).cloned());
+            keys.extend(before.iter().filter(|key| all.iter().any(|one| key.is_of(one))).cloned());
         }
         keys
     });
@@ -68,14 +69,14 @@ pub(super) fn incident_section() -> impl IntoView {
     let tick = use_now(1_000);
     let entry = move |key| Entry::new(all, key, tick).in_full();
     let content = view! {
-        <p class="muted">{move || sources::origin(shared)}</p>
-        {sources::caveats(shared, true)}
-        <p class="muted" data-testid="no-incidents" hidden=move || !none.get() || shared.is_loading()>
-            {move || sources::nothing_listed(shared)}
+        <p class="muted">{move || sources::origin(operator)}</p>
+        {sources::caveats(operator, true)}
+        <p class="muted" data-testid="no-incidents" hidden=move || !none.get() || operator.is_history_loading()>
+            {move || sources::nothing_listed(operator)}
         </p>
         <div class="incidents-frame" translate="no" hidden=move || none.get() && !has_record.get()>
             <div class="incidents-time" data-testid=move || has_record.get().then_some("availability")>
-                {timeline::timeline(all, shared, has_record)}
+                {timeline::timeline(all, operator, has_record)}
             </div>
             <ol
                 class="incidents"
@@ -112,17 +113,17 @@ pub(super) fn incident_section() -> impl IntoView {
 }
 
 fn export(
-    all: Memo<Vec<Listed>>,
+    all: Memo<Vec<Incident>>,
     kind: FileKind,
     id: &'static str,
     label: fn(&IncidentText) -> &'static str,
 ) -> impl IntoView {
-    let api = expect_context::<ApiService>();
+    let operator = expect_context::<Operator>();
+    let api = operator.api;
     let notices = expect_context::<NoticeStore>();
-    let shared = expect_context::<IncidentStore>().shared;
     let save = move |_| {
         let text = all.with_untracked(|all| match kind {
-            FileKind::Json => topology::describe_machines_in(list::to_json(all)),
+            FileKind::Json => topology::describe_machines_in(to_json(all)),
             FileKind::Csv => table::csv(all, |ms| spreadsheet::time(ms as f64)),
         });
         if download::save(&text, kind, "vcube-incidents", api.wall_clock_ms(api.now())).is_err() {
@@ -130,7 +131,7 @@ fn export(
         }
     };
     view! {
-        <button type="button" class="btn btn-small" data-testid=id disabled=move || shared.is_loading() on:click=save>
+        <button type="button" class="btn btn-small" data-testid=id disabled=move || operator.is_history_loading() on:click=save>
             {move || label(incidents())}
         </button>
     }

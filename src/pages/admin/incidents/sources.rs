@@ -6,36 +6,35 @@ use status_record::Storage;
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
 use crate::i18n::record::record;
-use crate::incidents::shared::SharedRecord;
-use crate::situation::words::hosts;
+use crate::operator::Operator;
+use crate::operator::words::hosts;
 
 /// Returns from when on the loaded history is complete; `None` without a record.
-fn since(shared: SharedRecord) -> Option<String> {
-    let history = shared.history.read();
-    let history = history.as_ref()?;
-    Some(format::date_time(history.watched.iter().next()?.start.max(history.complete_from) as f64))
+fn since(operator: Operator) -> Option<String> {
+    let history = operator.history();
+    Some(format::date_time(history.began()?.max(history.complete_from) as f64))
 }
 
 /// Returns what stands in place of an empty list.
-pub fn nothing_listed(shared: SharedRecord) -> String {
-    if !shared.sources.read().are_asked {
+pub fn nothing_listed(operator: Operator) -> String {
+    if !operator.sources().are_asked {
         return record().loading.to_owned();
     }
-    since(shared).map_or_else(|| incidents().none.to_owned(), |since| record().none_since.fill([&since]))
+    since(operator).map_or_else(|| incidents().none.to_owned(), |since| record().none_since.fill([&since]))
 }
 
 /// Returns who has recorded the list.
-pub fn origin(shared: SharedRecord) -> String {
-    if shared.is_loading() {
+pub fn origin(operator: Operator) -> String {
+    if operator.is_history_loading() {
         return record().loading.to_owned();
     }
-    since(shared).map_or_else(|| incidents().seen_here.to_owned(), |since| record().recorded_since.fill([&since]))
+    since(operator).map_or_else(|| incidents().seen_here.to_owned(), |since| record().recorded_since.fill([&since]))
 }
 
 /// Renders what is not known, or not being saved. Only `in_full` has what needs no action now.
-pub fn caveats(shared: SharedRecord, in_full: bool) -> impl IntoView {
+pub fn caveats(operator: Operator, in_full: bool) -> impl IntoView {
     let words = Memo::new(move |_| {
-        let (text, sources) = (record(), shared.sources.read());
+        let (text, sources) = (record(), operator.sources());
         if sources.are_asked && sources.gateways.is_empty() {
             return text.no_record.to_owned();
         }

@@ -1,7 +1,9 @@
 //! Incidents as a table for spreadsheets.
 
-use crate::incidents::list::Listed;
-use crate::incidents::log::IncidentEnd;
+use status_record::Incident;
+
+use crate::operator::storage::format::{StoredIncident, end_name, kind_name};
+use crate::operator::storage::is_episode;
 use crate::spreadsheet;
 
 const HEADINGS: [&str; 16] = [
@@ -24,29 +26,29 @@ const HEADINGS: [&str; 16] = [
 ];
 
 /// Formats incidents as CSV. `time` formats a time in milliseconds since 1970.
-pub fn csv(incidents: &[Listed], time: impl Fn(u64) -> String) -> String {
+pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
     let tenths = |seconds: f64| spreadsheet::number(Some((seconds * 10.0).round() / 10.0));
-    let records = incidents.iter().map(|listed| {
-        let incident = &listed.incident;
-        let cause = incident.cause.as_deref().filter(|_| !listed.topic.is_episode());
-        let lasted = incident.ended_ms.map(|ended| incident.duration(ended).as_secs_f64());
+    let records = incidents.iter().map(|incident| {
+        let stored = StoredIncident::of(incident);
+        let cause = stored.cause.as_deref().filter(|_| !is_episode(incident.kind));
+        let lasted = stored.ended_ms.map(|ended| incident.lasted_ms(ended) as f64 / 1_000.0);
         [
-            time(incident.began_ms),
-            incident.ended_ms.map(&time).unwrap_or_default(),
+            time(stored.began_ms),
+            stored.ended_ms.map(&time).unwrap_or_default(),
             lasted.map(tenths).unwrap_or_default(),
-            incident.outage_ms.map(|ms| tenths(ms as f64 / 1_000.0)).unwrap_or_default(),
-            incident.kind_name().to_owned(),
-            spreadsheet::text(&incident.nodes.join(" ")),
+            stored.outage_ms.map(|ms| tenths(ms as f64 / 1_000.0)).unwrap_or_default(),
+            kind_name(incident).to_owned(),
+            spreadsheet::text(&stored.nodes.join(" ")),
             spreadsheet::text(cause.unwrap_or_default()),
-            incident.moved.to_string(),
-            incident.failed.to_string(),
-            incident.longest_ms.map(|ms| ms.to_string()).unwrap_or_default(),
-            incident.end.map_or("", IncidentEnd::as_str).to_owned(),
-            spreadsheet::text(listed.by.as_ref().unwrap_or(&incident.note)),
-            spreadsheet::zone(incident.began_ms as f64),
-            incident.ended_ms.map(|ended| spreadsheet::zone(ended as f64)).unwrap_or_default(),
-            listed.lost_attempts().map(|count| count.to_string()).unwrap_or_default(),
-            spreadsheet::text(listed.reason.as_deref().unwrap_or_default()),
+            stored.moved.to_string(),
+            stored.failed.to_string(),
+            stored.longest_ms.map(|ms| ms.to_string()).unwrap_or_default(),
+            end_name(incident).to_owned(),
+            spreadsheet::text(incident.by.as_ref().unwrap_or(&stored.note)),
+            spreadsheet::zone(stored.began_ms as f64),
+            stored.ended_ms.map(|ended| spreadsheet::zone(ended as f64)).unwrap_or_default(),
+            incident.lost_attempts().map(|count| count.to_string()).unwrap_or_default(),
+            spreadsheet::text(incident.reason.as_deref().unwrap_or_default()),
         ]
     });
     spreadsheet::csv(&HEADINGS, records)
@@ -56,27 +58,20 @@ pub fn csv(incidents: &[Listed], time: impl Fn(u64) -> String) -> String {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
-    use crate::incidents::log::{Incident, IncidentKind};
+    use status_record::{End, Kind, Requests};
 
     #[test]
     fn a_row_has_the_duration_in_seconds_and_the_note_in_one_field() {
         let incident = Incident {
-            began_ms: 1_000,
-            ended_ms: Some(3_500),
-            kind: IncidentKind::NodeFailed,
-            nodes: vec!["http://a".into(), "http://b".into()],
+            ended: Some(3_500),
             cause: Some("timeout".into()),
-            moved: 2,
-            failed: 0,
-            longest_ms: Some(40),
-            end: Some(IncidentEnd::Recovered),
-            periods: Vec::new(),
-            outage_ms: None,
-            is_outage: false,
+            requests: Requests { moved: 2, failed: 0, longest_ms: Some(40) },
+            end: Some(End::Recovered),
             note: "a \"test\", planned".into(),
+            ..Incident::new(Kind::Down, vec!["http://a".into(), "http://b".into()], 1_000)
         };
         crate::time::zone::set_site(Some("UTC".into()));
-        let written = speaking(Lang::En, || csv(&[Listed::new(incident)], |ms| ms.to_string()));
+        let written = speaking(Lang::En, || csv(&[incident], |ms| ms.to_string()));
         let row = written.lines().nth(1).unwrap_or_default().replace('"', "");
         assert_eq!(
             row,

@@ -5,10 +5,9 @@ use std::ops::Range;
 
 use leptos::ev::{KeyboardEvent, WheelEvent};
 use leptos::prelude::*;
-use status_record::{History, Spans};
+use status_record::{History, Incident, Spans};
 
 use super::lanes::{self, Lane, Shade};
-use crate::api_service::ApiService;
 use crate::config::topology;
 use crate::hooks::{focused, is_shortcut, scoped, use_now};
 use crate::i18n::format;
@@ -16,10 +15,8 @@ use crate::i18n::incidents::incidents;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::record::record;
 use crate::i18n::template::capitalised;
-use crate::incidents::list::Listed;
-use crate::incidents::shared::SharedRecord;
-use crate::incidents::words::lasted;
-use crate::store::cluster::ClusterStore;
+use crate::operator::Operator;
+use crate::operator::words::incident::lasted;
 use crate::words::node_name_of;
 
 const HOUR: u64 = 3_600_000;
@@ -35,11 +32,11 @@ struct Zoom {
 
 impl Zoom {
     /// It begins with the last day, or with less if the record is younger. A browser alone has seen little of a night.
-    fn new(api: ApiService, shared: SharedRecord) -> Self {
+    fn new(operator: Operator) -> Self {
         let chosen = RwSignal::new(None);
         let fitting = move || {
-            let began_ms = shared.history.read().as_ref()?.watched.iter().next()?.start;
-            let age = shared.now_ms(api).saturating_sub(began_ms);
+            let began_ms = operator.history().began()?;
+            let age = operator.now_ms().saturating_sub(began_ms);
             SPANS.into_iter().find(|span| *span >= age.min(DAY))
         };
         Self { chosen, span: Memo::new(move |_| chosen.get().or_else(fitting).unwrap_or(HOUR)) }
@@ -102,16 +99,15 @@ impl Zoom {
     }
 }
 
-pub(super) fn timeline(all: Memo<Vec<Listed>>, shared: SharedRecord, has_record: Memo<bool>) -> impl IntoView {
-    let (api, store) = (expect_context::<ApiService>(), expect_context::<ClusterStore>());
-    let zoom = Zoom::new(api, shared);
+pub(super) fn timeline(all: Memo<Vec<Incident>>, operator: Operator, has_record: Memo<bool>) -> impl IntoView {
+    let store = operator.cluster;
+    let zoom = Zoom::new(operator);
     let tick = use_now(10_000);
     let window = Memo::new(move |_| {
         tick.track();
         // What has just begun lies within the window.
-        all.with(|_| ());
-        shared.history.track();
-        let now = shared.now_ms(api) + 1;
+        drop(operator.history());
+        let now = operator.now_ms() + 1;
         now.saturating_sub(zoom.span.get())..now
     });
     let subjects = move || {
@@ -146,26 +142,25 @@ pub(super) fn timeline(all: Memo<Vec<Listed>>, shared: SharedRecord, has_record:
             on:keydown=move |event| zoom.on_key(&event)
             on:wheel=move |event| zoom.on_wheel(&event)
         >
-            <For each=subjects key=Option::clone children=move |url| lane(all, shared, window, url) />
+            <For each=subjects key=Option::clone children=move |url| lane(all, operator, window, url) />
             <p class="timeline-edges muted">
                 <span>{move || edge(window.get().start)}</span>
                 <span>{move || edge(window.get().end)}</span>
             </p>
         </div>
-        {move || has_record.get().then(|| legend(shared, window))}
+        {move || has_record.get().then(|| legend(operator, window))}
     }
 }
 
 /// Returns when the node at `url`, or else the cluster, was watched, as far as its incidents have been loaded.
 fn watched(history: &History, url: Option<&str>, window: Range<u64>) -> Spans {
-    let of_node = |url| history.watched_nodes.get(&topology::behind_gateway().iter().position(|known| known == url)?);
-    let all = url.map_or(Some(&history.watched), of_node);
+    let all = url.map_or(Some(&history.watched), |url| history.watched_nodes.get(url));
     all.map(|all| all.within(window.start.max(history.complete_from)..window.end).collect()).unwrap_or_default()
 }
 
 /// Renders the lane of the node at `url`, or else that of bookings.
-fn lane(all: Memo<Vec<Listed>>, shared: SharedRecord, window: Memo<Range<u64>>, url: Option<String>) -> impl IntoView {
-    let store = expect_context::<ClusterStore>();
+fn lane(all: Memo<Vec<Incident>>, operator: Operator, window: Memo<Range<u64>>, url: Option<String>) -> impl IntoView {
+    let store = operator.cluster;
     let node = url.clone();
     let name = scoped(move || match &node {
         Some(url) if store.index_of(url).is_some() || topology::name_of(url).is_some() => {
@@ -176,7 +171,8 @@ fn lane(all: Memo<Vec<Listed>>, shared: SharedRecord, window: Memo<Range<u64>>, 
     });
     let lane = Memo::new(move |_| {
         let window = window.get();
-        let watched = shared.history.read().as_ref().map(|history| watched(history, url.as_deref(), window.clone()));
+        let history = operator.history();
+        let watched = history.is_shared.then(|| watched(&history, url.as_deref(), window.clone()));
         Lane::new(&all.read(), url.as_deref(), watched.as_ref(), window)
     });
     let path = |shade: Shade| view! { <path class=shade.class() d=move || lane.read().outline(shade)></path> };
@@ -192,7 +188,7 @@ fn lane(all: Memo<Vec<Listed>>, shared: SharedRecord, window: Memo<Range<u64>>, 
     }
 }
 
-fn legend(shared: SharedRecord, window: Memo<Range<u64>>) -> impl IntoView {
+fn legend(operator: Operator, window: Memo<Range<u64>>) -> impl IntoView {
     let key = |shade: Shade, words: fn() -> &'static str| {
         view! {
             <span>
@@ -205,8 +201,8 @@ fn legend(shared: SharedRecord, window: Memo<Range<u64>>) -> impl IntoView {
         }
     };
     let basis = move || {
-        let watched_ms = watched(shared.history.read().as_ref()?, None, window.get()).total_ms();
-        Some(record().of_watched.fill([&lasted(watched_ms, false)]))
+        let watched_ms = watched(&operator.history(), None, window.get()).total_ms();
+        record().of_watched.fill([&lasted(watched_ms, false)])
     };
     view! {
         <p class="timeline-legend muted">

@@ -1,19 +1,15 @@
-//! Evaluates the twelve checks. Pure functions.
+//! Evaluates the twelve checks. Leader, lag, links and margin are the monitor's. Pure functions.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use monitor::{Key, Leader, Status, TwoLeaders};
+
 use super::measurements::{Access, NodeMeasurement, Preflight};
 use crate::api_service::endpoints::cluster::RaftPart;
 use crate::api_service::failover::Duration;
-use crate::situation::finding::{Finding, Party};
-use crate::situation::opinion::{Member, Opinion, OpinionMatrix, PeerState, ReportStatus};
-use crate::situation::verdict::Verdict;
+use crate::operator::matrix::{Member, Opinion, OpinionMatrix, PeerState, ReportStatus};
 
-/// A follower that lacks more log entries than this cannot be asked to become the leader.
-const LAG_NOTICED: u64 = 200;
-/// Above this lag, openraft sends a snapshot instead of log entries (`replication_lag_threshold`).
-const LAG_TOO_LONG: u64 = 5_000;
 /// Raft needs responses well within a heartbeat interval. This is half of etcd's default interval of 100 ms, which
 /// leaves a margin.
 const ROUND_TRIP_NOTICED: Duration = Duration::from_millis(50);
@@ -189,8 +185,6 @@ impl Outcome {
 pub struct NodeFacts {
     pub index: usize,
     pub version: Option<Arc<str>>,
-    /// The number of log entries that the node lacks.
-    pub lag: Option<u64>,
     /// The number of requests that the node has not answered yet.
     pub pending: usize,
 }
@@ -199,7 +193,7 @@ pub struct NodeFacts {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Facts {
     pub matrix: OpinionMatrix,
-    pub verdict: Option<Verdict>,
+    pub status: Status,
     pub nodes: Vec<NodeFacts>,
     /// The measurements, by the index of the node in the list.
     pub measurements: BTreeMap<usize, NodeMeasurement>,
@@ -241,21 +235,11 @@ impl Facts {
         if self.telling().next().is_none() {
             return self.measured_leader();
         }
-        let findings = self.verdict.as_ref().map_or(&[][..], |verdict| &verdict.findings);
-        let two = findings.iter().find_map(|finding| match finding {
-            Finding::TwoLeaders { leader, term, deposed, old_term } => {
-                Some(Measured::Leaders([(*leader, *term), (*deposed, *old_term)]))
-            }
-            _ => None,
-        });
-        if let Some(two) = two {
-            return Some((Grade::Fail, two));
+        if let Some(TwoLeaders { leader, term, deposed, old_term }) = self.status.two_leaders {
+            return Some((Grade::Fail, Measured::Leaders([(leader, term), (deposed, old_term)])));
         }
-        Some(match self.matrix.leader() {
-            Some(node) => {
-                let term = self.telling().filter_map(|(_, member)| member.term).max();
-                (Grade::Pass, Measured::Leader { node, term })
-            }
+        Some(match self.status.leader.filter(|leader| leader.leads) {
+            Some(Leader { node, term, .. }) => (Grade::Pass, Measured::Leader { node, term }),
             None => (Grade::Fail, Measured::NoLeader),
         })
     }
@@ -296,19 +280,27 @@ impl Facts {
     }
 
     fn lag(&self) -> Option<(Grade, Measured)> {
-        let lags = self.nodes.iter().filter_map(|node| Some((node.lag?, node.index)));
-        let (entries, node) = lags.max_by_key(|(entries, _)| *entries)?;
-        Some((Grade::within(entries, LAG_NOTICED, LAG_TOO_LONG), Measured::Lag { node, entries }))
+        let is_lagging = |node: usize| self.status.problem(Key::Lagging(node)).is_some();
+        let lags = self
+            .status
+            .nodes
+            .iter()
+            .enumerate()
+            .filter_map(|(index, node)| Some((is_lagging(index), node.lag?, index)));
+        let (is_lagging, entries, node) = lags.max()?;
+
+        let grade = match self.status.nodes[node].is_behind() {
+            _ if is_lagging => Grade::Fail,
+            true => Grade::Warn,
+            false => Grade::Pass,
+        };
+        Some((grade, Measured::Lag { node, entries }))
     }
 
     /// Returns a connection between two nodes that is cut.
     fn cut(&self) -> Option<(Grade, Measured)> {
-        let findings = self.verdict.iter().flat_map(|verdict| &verdict.findings);
-        let cut = findings.filter_map(|finding| match finding {
-            Finding::Cut { from: Party::Node(from), to, .. } => Some(Measured::Cut { from: *from, to: *to }),
-            _ => None,
-        });
-        cut.map(|cut| (Grade::Fail, cut)).next()
+        let cut = self.status.network.cuts.first()?;
+        Some((Grade::Fail, Measured::Cut { from: cut.from, to: cut.to }))
     }
 
     /// Returns the longest duration that the nodes measured in their recent tests of each other.
@@ -390,7 +382,7 @@ impl Facts {
     }
 
     fn margin(&self) -> Option<(Grade, Measured)> {
-        let spare = self.verdict.as_ref()?.may_fail?;
+        let spare = self.status.may_fail()?;
         Some((if spare == 0 { Grade::Fail } else { Grade::Pass }, Measured::Margin(spare)))
     }
 
@@ -421,11 +413,11 @@ fn span_of(ms: f64) -> Option<Duration> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::situation::scene::Scene;
+    use crate::operator::matrix::scene::Scene;
 
     fn facts_of(scene: &Scene) -> Facts {
         let nodes = scene.observed.len();
-        let facts_of = |index| NodeFacts { index, version: Some("1.4.0".into()), lag: Some(3), pending: 1 };
+        let facts_of = |index| NodeFacts { index, version: Some("1.4.0".into()), pending: 1 };
         let measurement = |index| {
             let preflight = Some(Preflight { plain_ms: 2.0, signed_ms: 2.2 });
             (
@@ -441,7 +433,7 @@ mod tests {
         };
         Facts {
             matrix: scene.matrix(),
-            verdict: Some(scene.verdict()),
+            status: scene.status(|_| 100),
             nodes: (0..nodes).map(facts_of).collect(),
             measurements: (0..nodes).map(measurement).collect(),
         }
@@ -473,7 +465,7 @@ mod tests {
             facts.measurements.values_mut().for_each(change);
         };
         match check {
-            Check::Lag => facts.nodes[2].lag = Some(5_001),
+            Check::Lag => facts.status = scene.status(|node| if node == 2 { 0 } else { 100 }),
             Check::Versions => facts.nodes[2].version = Some("1.3.9".into()),
             Check::Access => measured(&mut facts, |node| node.access = Access::Closed),
             Check::Preflights => {
@@ -496,7 +488,9 @@ mod tests {
     #[test]
     fn each_check_has_a_fault_that_turns_it_red_and_only_it() {
         for check in Check::ALL {
-            assert_eq!(graded(&with_fault(check), Grade::Fail), [check]);
+            // A majority cannot count on a node that lags.
+            let expected = if check == Check::Lag { vec![check, Check::Margin] } else { vec![check] };
+            assert_eq!(graded(&with_fault(check), Grade::Fail), expected);
         }
     }
 
@@ -525,7 +519,7 @@ mod tests {
     #[test]
     fn what_is_noticed_and_still_works_is_a_warning() {
         let mut facts = facts_of(&Scene::new(3));
-        facts.nodes[0].lag = Some(201);
+        facts.status.nodes[0].lag = Some(201);
         facts.nodes[1].pending = 3;
         facts.measurements.values_mut().for_each(|node| node.ahead_ms = Some(-1_500.0));
         assert_eq!(graded(&facts, Grade::Warn), [Check::Lag, Check::Sockets, Check::Clock]);

@@ -13,15 +13,14 @@ use leptos::task::spawn_local;
 
 use crate::api_service::ApiService;
 use crate::api_service::failover::NodeSnapshot;
-use crate::components::cluster_view::Watch;
 use crate::components::glyph::Glyph;
 use crate::components::table::{Column, Table};
 use crate::i18n::checks::checks;
 use crate::i18n::format;
+use crate::operator::Operator;
 use crate::session::{Account, Session};
 use crate::store::cluster::ClusterStore;
 use crate::store::notice::NoticeStore;
-use crate::words::lag;
 use crate::words::state::Presentation;
 use evaluation::{Check, Facts, Grade, NodeFacts, Outcome};
 use measurements::{NodeMeasurement, measure};
@@ -31,7 +30,7 @@ use words::{advice, grade_word, measured, state_of, text_of};
 #[derive(Clone, Copy)]
 struct Meter {
     api: ApiService,
-    watch: Watch,
+    operator: Operator,
     notices: NoticeStore,
     session: Session,
     found: RwSignal<BTreeMap<usize, NodeMeasurement>>,
@@ -47,11 +46,9 @@ impl Meter {
             return;
         }
         self.running.set(true);
-        let members = |matrix: &crate::situation::opinion::OpinionMatrix| {
-            let members = matrix.members.iter().filter(|member| !member.foreign);
-            members.map(|member| (member.index, member.url.clone())).collect::<Vec<(usize, Arc<str>)>>()
-        };
-        let nodes = self.watch.matrix().with_untracked(members);
+        let matrix = untrack(|| self.operator.matrix());
+        let members = matrix.members.iter().filter(|member| !member.foreign);
+        let nodes: Vec<(usize, Arc<str>)> = members.map(|member| (member.index, member.url.clone())).collect();
         let signed = self.session.account().with_untracked(|account| account.as_ref().is_some_and(Account::has_token));
         spawn_local(async move {
             let found = measure(self.api, nodes.clone(), signed).await;
@@ -79,21 +76,20 @@ impl Meter {
     }
 }
 
-fn facts_of(node: &NodeSnapshot, highest_commit: Option<u64>) -> NodeFacts {
+fn facts_of(node: &NodeSnapshot) -> NodeFacts {
     let report = node.health.as_ref().filter(|_| !node.foreign && node.state.usable());
     NodeFacts {
         index: node.index,
         version: report.and_then(|report| report.version.clone()),
-        lag: report.and_then(|_| lag(node, highest_commit)),
         pending: node.pending as usize,
     }
 }
 
 /// The content of the section.
-pub(super) fn twelve_checks(watch: Watch) -> impl IntoView {
+pub(super) fn twelve_checks(operator: Operator) -> impl IntoView {
     let meter = Meter {
         api: expect_context(),
-        watch,
+        operator,
         notices: expect_context(),
         session: expect_context(),
         found: RwSignal::default(),
@@ -101,7 +97,7 @@ pub(super) fn twelve_checks(watch: Watch) -> impl IntoView {
         running: RwSignal::new(false),
     };
     // Directly after the application has started, no node is known yet.
-    let has_nodes = Memo::new(move |_| watch.matrix().with(|matrix| !matrix.members.is_empty()));
+    let has_nodes = Memo::new(move |_| !operator.matrix().members.is_empty());
     Effect::new(move |_| {
         if has_nodes.get() {
             meter.run(false);
@@ -151,19 +147,13 @@ pub(super) fn twelve_checks(watch: Watch) -> impl IntoView {
 
 /// Evaluates all checks with the current information.
 fn evaluated(meter: Meter) -> Memo<Vec<Outcome>> {
-    let (store, watch) = (expect_context::<ClusterStore>(), meter.watch);
-    let highest = store.part(|overview| overview.highest_commit);
-    Memo::new(move |_| {
-        let nodes = store.nodes().get();
-        let matrix = watch.matrix().get();
+    let operator = meter.operator;
+    operator.select(move |status| {
+        let nodes = operator.cluster.nodes().get();
+        let matrix = operator.matrix().clone();
         let shown = matrix.members.iter().filter_map(|member| nodes.get(member.index));
-        let facts = Facts {
-            nodes: shown.map(|node| node.with(|node| facts_of(node, highest.get()))).collect(),
-            matrix,
-            verdict: Some(watch.findings()),
-            measurements: meter.found.get(),
-        };
-        facts.evaluate()
+        let nodes = shown.map(|node| node.with(facts_of)).collect();
+        Facts { matrix, status: status.clone(), nodes, measurements: meter.found.get() }.evaluate()
     })
 }
 

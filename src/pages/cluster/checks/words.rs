@@ -5,7 +5,7 @@ use crate::api_service::failover::{Duration, NodeState};
 use crate::i18n::checks::{CheckText, ChecksText, checks, no_zone};
 use crate::i18n::situation::situation;
 use crate::i18n::status::status;
-use crate::situation::words::{names, with_article};
+use crate::operator::words::{names, with_article};
 use crate::words::{count, duration, node_name, term};
 
 /// Returns the name of a check and the advice for the case that it does not pass.

@@ -20,6 +20,12 @@ pub struct Unsaved {
     pub minute: u64,
 }
 
+impl Unsaved {
+    pub fn earlier(self, other: Self) -> Self {
+        Self { entry: self.entry.min(other.entry), minute: self.minute.min(other.minute) }
+    }
+}
+
 impl Content {
     /// Puts what `stored` holds before what only the memory does.
     pub fn join(&mut self, mut stored: Self) -> Unsaved {

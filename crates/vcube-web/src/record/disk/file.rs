@@ -111,7 +111,11 @@ impl File {
     }
 
     fn write(&mut self, content: &Mutex<Content>) -> Result<(), Error> {
-        let content = locked(content);
+        let mut content = locked(content);
+        if let Some(changed) = content.changed.take() {
+            self.unsaved = self.unsaved.earlier(changed);
+        }
+
         let head = content.head.clone();
         let first = content.first;
         let next = self.unsaved.entry.max(first);
@@ -130,6 +134,7 @@ impl File {
             let mut statement = transaction.prepare_cached("REPLACE INTO entries VALUES (?, ?)")?;
             statement.execute((number, serde_json::to_string(entry)?))?;
         }
+        transaction.execute("DELETE FROM minutes WHERE at >= ?", [self.unsaved.minute])?;
         for (at, Attempts { succeeded, refused, failed }) in minutes.iter().rev() {
             let mut statement = transaction.prepare_cached("REPLACE INTO minutes VALUES (?, ?, ?, ?)")?;
             statement.execute((at, succeeded, refused, failed))?;

@@ -1,0 +1,113 @@
+//! Whether two nodes claim to lead, and which node could take over.
+
+use failover::Timestamp;
+
+use crate::diagnosis::Diagnosis;
+use crate::policy::CLAIM_HOLDS;
+use crate::{Fault, Key, Status};
+
+/// Two nodes claim to be the leader. The one with the newer term is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TwoLeaders {
+    pub leader: usize,
+    pub term: u64,
+    pub deposed: usize,
+    pub old_term: u64,
+}
+
+/// Why a node cannot be asked to become the leader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obstacle {
+    /// It does not answer, or is no member.
+    Silent,
+    Leads,
+    /// Not every node has been checked.
+    Unchecked,
+    /// It has no contact with the majority.
+    Apart,
+    /// One of its links is cut.
+    Cut,
+    /// One further failure would cost the majority.
+    AtRisk,
+    Behind {
+        entries: u64,
+    },
+}
+
+/// The newest claim to be the leader.
+#[derive(Debug, Default)]
+pub(crate) struct Reign {
+    /// Its term and its node.
+    claim: Option<(u64, usize)>,
+    since: Timestamp,
+}
+
+impl Reign {
+    pub fn review(&mut self, diagnosis: &Diagnosis<'_>, now: Timestamp) {
+        let newest = diagnosis.claimants().filter_map(|(node, claim)| Some((claim.term?, node))).max();
+        if newest != self.claim {
+            *self = Self { claim: newest, since: now };
+        }
+    }
+
+    /// Returns another claim that is still made some time after the newest one became known.
+    pub fn rival(&self, diagnosis: &Diagnosis<'_>) -> Option<TwoLeaders> {
+        let (term, leader) = self.claim?;
+        let mut others = diagnosis.claimants().filter(|(node, _)| *node != leader);
+        let (deposed, claim) = others.find(|(_, claim)| claim.at >= self.since + CLAIM_HOLDS)?;
+        Some(TwoLeaders { leader, term, deposed, old_term: claim.term? })
+    }
+}
+
+impl Status {
+    /// Returns whether a node can be asked to become the leader now.
+    ///
+    /// # Errors
+    /// Returns what stands against it.
+    pub fn can_lead(&self, node: usize) -> Result<(), Obstacle> {
+        let candidate = self.nodes.get(node).filter(|node| node.is_member && node.contact.answers());
+        let candidate = candidate.ok_or(Obstacle::Silent)?;
+        if self.leading() == Some(node) {
+            return Err(Obstacle::Leads);
+        }
+
+        let may_fail = self.may_fail().ok_or(Obstacle::Unchecked)?;
+        if self.network.is_apart(node) || self.problem(Key::CutOff(node)).is_some() {
+            return Err(Obstacle::Apart);
+        }
+
+        let has_lasting_cut = self
+            .problems
+            .iter()
+            .any(|problem| matches!(problem.fault, Fault::LinkCut { .. }) && problem.key.nodes().contains(&node));
+        if has_lasting_cut || self.network.cuts.iter().any(|cut| cut.from == node || cut.to == node) {
+            return Err(Obstacle::Cut);
+        }
+        if may_fail == 0 {
+            return Err(Obstacle::AtRisk);
+        }
+
+        match candidate.lag {
+            Some(entries) if candidate.is_behind() => Err(Obstacle::Behind { entries }),
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the node that should take over from the leader: of the `candidates` that can, the one that lacks the fewest entries.
+    ///
+    /// # Errors
+    /// Returns the reason if none can.
+    pub fn successor(&self, candidates: &[usize]) -> Result<usize, Obstacle> {
+        let able = candidates.iter().copied().filter(|node| self.can_lead(*node).is_ok());
+        if let Some(best) = able.min_by_key(|node| self.nodes[*node].lag.unwrap_or(u64::MAX)) {
+            return Ok(best);
+        }
+
+        // A reason that concerns the whole cluster is more useful than one that concerns a single node.
+        let obstacles: Vec<Obstacle> = candidates.iter().filter_map(|node| self.can_lead(*node).err()).collect();
+        if obstacles.contains(&Obstacle::AtRisk) {
+            return Err(Obstacle::AtRisk);
+        }
+        Err(obstacles.first().copied().unwrap_or(Obstacle::Silent))
+    }
+}

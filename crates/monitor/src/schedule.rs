@@ -1,0 +1,260 @@
+//! What a page asks, and when. Its driver calls [`Schedule::due`] at every [`TICK`] and after every change, and does what that
+//! returns.
+
+use std::collections::BTreeMap;
+
+use failover::{Duration, NodeState, Timestamp};
+
+use crate::policy::{ASK_AGAIN_AFTER, ASK_CLOSELY, CHECK_AGAIN_AFTER, MOST_ASKED, READ_RECORDS_CLOSELY};
+use crate::{Attention, Monitor, Pace};
+
+/// The period of the driver's timer.
+pub const TICK: Duration = Duration::from_millis(500);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Task {
+    /// A health check of every node.
+    CheckAll,
+    /// A health check of the node at this position.
+    Check(usize),
+    /// A request for its report on its peers.
+    Report(usize),
+    /// A request for the record of each gateway.
+    Records,
+    /// A request for what the page's gateway knows about the others.
+    Gateways,
+    /// A request for the progress of maintenance.
+    Absences,
+}
+
+/// What a page displays beside the summary.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Focus {
+    /// The health of every node.
+    Nodes,
+    /// The node at this position.
+    Node(usize),
+    /// The reports themselves.
+    Reports,
+    /// A load test, in which even a short outage has to be noticed.
+    LoadTest,
+    /// The whole history, with the earlier pages of the records.
+    History,
+}
+
+/// What the operator wants to know, and who there is to ask.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Demand {
+    /// The interval of the automatic refresh; `None` while it is off.
+    pub every: Option<Duration>,
+    pub is_visible: bool,
+    pub focus: Vec<Focus>,
+    pub has_records: bool,
+    /// The gateways have an open incident other than a maintenance.
+    pub has_recorded_trouble: bool,
+    pub has_gateways: bool,
+    /// The cluster can say how far a node is in leaving or returning.
+    pub has_absences: bool,
+    /// A node that would know whether another one was taken out of service.
+    pub knows_maintenance: Option<usize>,
+}
+
+#[derive(Debug, Default)]
+pub struct Schedule {
+    demand: Demand,
+    jobs: BTreeMap<Task, Job>,
+    /// When the nodes were last asked for their reports.
+    round: Option<Timestamp>,
+    wants_round: bool,
+    /// How many nodes the failover could use at the last look.
+    usable: usize,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Job {
+    is_running: bool,
+    is_wanted: bool,
+    ended: Option<Timestamp>,
+    /// The node has said that it has no such answer.
+    is_unsupported: bool,
+}
+
+impl Demand {
+    fn attention(&self) -> Attention {
+        match self.every {
+            _ if !self.is_visible => Attention::Hidden,
+            None => Attention::Off,
+            Some(_) if self.focus.contains(&Focus::Reports) => Attention::Close,
+            Some(interval) => Attention::Every(interval),
+        }
+    }
+}
+
+impl Schedule {
+    /// Has everything asked at once, also while the automatic refresh is off.
+    pub fn refresh(&mut self) {
+        self.wants_round = true;
+        for task in [Task::CheckAll, Task::Records, Task::Gateways] {
+            self.want(task);
+        }
+    }
+
+    /// Returns the tasks to begin now. None is returned again before it has [`end`](Self::end)ed.
+    pub fn due(&mut self, monitor: &Monitor, demand: Demand, now: Timestamp) -> Vec<Task> {
+        self.follow(demand);
+        let mut tasks = self.checks(monitor, now);
+        tasks.extend(self.reports(monitor, now));
+        tasks.extend(self.others(monitor, now));
+
+        tasks.retain(|task| {
+            let job = self.jobs.entry(*task).or_default();
+            let begins = !job.is_running;
+            if begins {
+                *job = Job { is_running: true, is_wanted: false, ..*job };
+            }
+            begins
+        });
+        tasks
+    }
+
+    /// Records the end of a task, and whether it has turned out that there is nothing to ask for.
+    pub fn end(&mut self, task: Task, is_unsupported: bool, now: Timestamp) {
+        let job = self.jobs.entry(task).or_default();
+        *job = Job { is_running: false, ended: Some(now), is_unsupported, ..*job };
+    }
+
+    /// Returns whether a node has yet to answer the request for its report.
+    pub fn awaits_reports(&self) -> bool {
+        self.jobs.iter().any(|(task, job)| matches!(task, Task::Report(_)) && job.is_running)
+    }
+
+    /// Returns the nodes that are asked for their reports: all of them, or those in the worst state if there are many.
+    pub fn asked_nodes(monitor: &Monitor) -> Vec<usize> {
+        let nodes = monitor.evidence();
+        let mut positions: Vec<usize> = (0..nodes.len()).collect();
+        if nodes.len() > MOST_ASKED {
+            let state = |node: usize| nodes[node].facts().map_or(NodeState::Unknown, |facts| facts.state);
+            failover::sort::by_key(&mut positions, |node| state(*node).urgency());
+            positions.truncate(MOST_ASKED);
+            positions.sort_unstable();
+        }
+        positions
+    }
+
+    fn want(&mut self, task: Task) {
+        self.jobs.entry(task).or_default().is_wanted = true;
+    }
+
+    /// What comes into view is asked for at once.
+    fn follow(&mut self, demand: Demand) {
+        let before = std::mem::replace(&mut self.demand, demand);
+        let Demand { every, is_visible, .. } = self.demand;
+        let looks_again = (is_visible && !before.is_visible) || (every.is_some() && every != before.every);
+        if looks_again {
+            self.want(Task::Gateways);
+        }
+
+        for focus in self.demand.focus.clone() {
+            if !looks_again && before.focus.contains(&focus) {
+                continue;
+            }
+            match focus {
+                Focus::Nodes | Focus::LoadTest => self.want(Task::CheckAll),
+                Focus::Node(node) => self.want(Task::Check(node)),
+                Focus::Reports => self.refresh(),
+                Focus::History => self.want(Task::Records),
+            }
+        }
+    }
+
+    /// Returns whether a task is wanted, has never run, or has ended at least this long ago.
+    fn is_due(&self, task: Task, pause: Option<Duration>, now: Timestamp) -> bool {
+        let job = self.jobs.get(&task).copied().unwrap_or_default();
+        job.is_wanted || job.ended.is_none_or(|ended| has_passed(pause, ended, now))
+    }
+
+    fn checks(&mut self, monitor: &Monitor, now: Timestamp) -> Vec<Task> {
+        let mut tasks = Vec::new();
+
+        // A script may take a node out of service and stop it between two checks. The others say so before that is an incident.
+        let usable =
+            monitor.evidence().iter().filter_map(|node| node.facts()).filter(|facts| facts.state.usable()).count();
+        if usable > 0 && usable < self.usable {
+            tasks.extend(self.demand.knows_maintenance.map(Task::Check));
+        }
+        self.usable = usable;
+
+        for focus in self.demand.focus.iter().filter(|_| self.demand.is_visible) {
+            let (task, pause) = match focus {
+                Focus::Nodes | Focus::Reports => (Task::CheckAll, self.demand.every),
+                Focus::LoadTest => (Task::CheckAll, Some(ASK_CLOSELY)),
+                Focus::Node(node) => (Task::Check(*node), self.demand.every),
+                Focus::History => continue,
+            };
+            if self.is_due(task, pause, now) {
+                tasks.push(task);
+            }
+        }
+        tasks
+    }
+
+    fn reports(&mut self, monitor: &Monitor, now: Timestamp) -> Vec<Task> {
+        let status = monitor.status();
+        if status.sight != crate::Sight::Clear {
+            self.round = None;
+            return Vec::new();
+        }
+
+        let attention = self.demand.attention();
+        let is_of_use = status.nodes.len() <= MOST_ASKED || self.demand.focus.contains(&Focus::Reports);
+        let interval = status.interval(attention);
+        let is_due = interval.is_some() && self.round.is_none_or(|began| has_passed(interval, began, now));
+        let is_wanted = std::mem::take(&mut self.wants_round);
+        if !is_of_use || !(is_due || is_wanted) {
+            return Vec::new();
+        }
+        self.round = Some(now);
+
+        let mut tasks = Vec::new();
+        for node in Self::asked_nodes(monitor) {
+            let checked = monitor.evidence()[node].facts().and_then(|facts| facts.check).map(|check| check.at);
+            let needs_check = status.nodes.get(node).is_some_and(|node| node.needs_check);
+            if needs_check && checked.is_some_and(|at| now.since(at) >= CHECK_AGAIN_AFTER) {
+                tasks.push(Task::Check(node));
+            }
+
+            let gives_none = self.jobs.get(&Task::Report(node)).is_some_and(|job| job.is_unsupported);
+            if !gives_none || status.pace != Pace::Calm || self.is_due(Task::Report(node), Some(ASK_AGAIN_AFTER), now) {
+                tasks.push(Task::Report(node));
+            }
+        }
+        tasks
+    }
+
+    fn others(&self, monitor: &Monitor, now: Timestamp) -> Vec<Task> {
+        let demand = &self.demand;
+        let mut tasks = Vec::new();
+
+        let read_every = monitor.status().interval(demand.attention()).map(|interval| {
+            if demand.has_recorded_trouble { READ_RECORDS_CLOSELY } else { interval.max(READ_RECORDS_CLOSELY) }
+        });
+        if demand.has_records && self.is_due(Task::Records, read_every, now) {
+            tasks.push(Task::Records);
+        }
+
+        if demand.has_gateways && demand.is_visible && self.is_due(Task::Gateways, demand.every, now) {
+            tasks.push(Task::Gateways);
+        }
+
+        // "Safe to stop" must not outlast its evidence, so this goes on while the refresh is off.
+        if demand.has_absences && demand.is_visible && self.is_due(Task::Absences, Some(ASK_CLOSELY), now) {
+            tasks.push(Task::Absences);
+        }
+        tasks
+    }
+}
+
+/// Timers are not exact, and a task must not slip to the next tick.
+fn has_passed(pause: Option<Duration>, since: Timestamp, now: Timestamp) -> bool {
+    pause.is_some_and(|pause| now.since(since) + TICK / 2 >= pause)
+}

@@ -1,0 +1,78 @@
+//! What `/cluster` is told: cuts, partitions, consensus, and which node can lead. Node 0 leads.
+
+use failover::Timestamp;
+use monitor::{Consensus, Cut, Focus, Obstacle, Partition};
+
+use crate::cluster::Cluster;
+use crate::cluster::Defect::{self, *};
+use crate::page::Page;
+
+/// Returns a page that displays the reports of `size` nodes, some seconds after these defects began.
+fn after(seconds: u64, size: usize, defects: &[(usize, Defect)]) -> Page {
+    let mut page = Page::open(Cluster::new(size), 1, Timestamp::from_millis(1_000));
+    page.demand.focus = vec![Focus::Reports];
+    page.pass(20);
+    page.cluster.defects.extend(defects);
+    page.pass(seconds);
+    page
+}
+
+/// Nodes 3 and 4 of five reach only each other.
+const SPLIT: [(usize, Defect); 6] =
+    [(3, CutFrom(0)), (3, CutFrom(1)), (3, CutFrom(2)), (4, CutFrom(0)), (4, CutFrom(1)), (4, CutFrom(2))];
+
+#[test]
+fn the_nodes_agree_on_a_killed_node_and_disagree_about_one_that_only_they_reach() {
+    let consensus = |defects| after(10, 3, defects).status().network.consensus.clone();
+    assert_eq!(consensus(&[]), Consensus::Reported { about: vec![], down: vec![] });
+    assert_eq!(consensus(&[(2, Killed)]), Consensus::Reported { about: vec![], down: vec![2] });
+    assert_eq!(consensus(&[(2, Hidden)]), Consensus::Reported { about: vec![2], down: vec![] });
+}
+
+#[test]
+fn nodes_that_give_no_reports_leave_it_untold() {
+    let mut page = after(0, 3, &[]);
+    page.cluster.is_terse = true;
+    page.pass(5);
+    assert_eq!(page.status().network.consensus, Consensus::Untold);
+}
+
+#[test]
+fn a_cut_is_known_before_it_is_a_problem_and_neither_of_its_ends_is_asked_to_lead() {
+    let page = after(1, 5, &[(1, CutFrom(2))]);
+    let status = page.status();
+    assert_eq!(status.network.cuts, [(1, 2), (2, 1)].map(|(from, to)| Cut { from, to, is_one_way: false }));
+    assert_eq!(status.problems, []);
+    assert_eq!([1, 2, 3].map(|node| status.can_lead(node)), [Err(Obstacle::Cut), Err(Obstacle::Cut), Ok(())]);
+}
+
+#[test]
+fn a_partition_has_its_sides_and_no_cuts() {
+    let page = after(10, 5, &SPLIT);
+    let status = page.status();
+    assert_eq!(status.network.partition, Some(Partition { majority: vec![0, 1, 2], others: vec![vec![3, 4]] }));
+    assert_eq!(status.network.cuts, []);
+    assert_eq!([3, 1].map(|node| status.can_lead(node)), [Err(Obstacle::Apart), Err(Obstacle::AtRisk)]);
+}
+
+#[test]
+fn without_a_side_that_has_the_majority_the_quorum_is_lost() {
+    let page = after(10, 3, &[(0, Isolated), (1, Isolated)]);
+    let status = page.status();
+    assert_eq!((status.is_quorum_lost(), status.network.together, &status.network.partition), (true, 1, &None));
+    assert!(!after(30, 3, &[(0, Erring), (1, Erring), (2, Erring)]).status().is_quorum_lost());
+}
+
+#[test]
+fn nobody_is_asked_to_lead_while_the_majority_is_at_risk() {
+    let obstacles = |size| [0, 1, 2].map(|node| after(10, size, &[(2, Killed)]).status().can_lead(node).err());
+    assert_eq!(obstacles(3), [Some(Obstacle::Leads), Some(Obstacle::AtRisk), Some(Obstacle::Silent)]);
+    assert_eq!(obstacles(5), [Some(Obstacle::Leads), None, Some(Obstacle::Silent)]);
+    assert_eq!(after(10, 3, &[(2, Killed)]).status().successor(&[2, 1]), Err(Obstacle::AtRisk));
+}
+
+#[test]
+fn a_node_that_is_far_behind_is_not_asked_to_lead_and_the_successor_lacks_least() {
+    assert!(matches!(after(230, 5, &[(1, Stuck)]).status().can_lead(1), Err(Obstacle::Behind { entries: 201.. })));
+    assert_eq!(after(30, 5, &[(1, Stuck)]).status().successor(&[1, 2]), Ok(2));
+}

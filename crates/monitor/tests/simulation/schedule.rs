@@ -1,0 +1,77 @@
+//! What a page asks, and when.
+
+use failover::Timestamp;
+use monitor::{Demand, Focus, Sight, Task};
+
+use crate::cluster::Cluster;
+use crate::cluster::Defect::Killed;
+use crate::page::Page;
+
+/// Returns a page with gateways that has been open for a while.
+fn settled(size: usize, change: impl FnOnce(&mut Demand)) -> Page {
+    let mut page = Page::open(Cluster::new(size), 1, Timestamp::from_millis(1_000));
+    page.demand.has_records = true;
+    page.demand.has_gateways = true;
+    change(&mut page.demand);
+    page.pass(30);
+    page
+}
+
+/// Returns how often each of these tasks is done in the next seconds.
+fn counts<const N: usize>(page: &mut Page, seconds: u64, tasks: [Task; N]) -> [usize; N] {
+    page.tasks.clear();
+    page.pass(seconds);
+    tasks.map(|task| page.tasks.iter().filter(|done| **done == task).count())
+}
+
+const ALL: [Task; 4] = [Task::CheckAll, Task::Report(0), Task::Records, Task::Gateways];
+
+#[test]
+fn a_calm_page_asks_for_everything_once_an_interval() {
+    assert_eq!(counts(&mut settled(3, |_| ()), 60, ALL), [6; 4]);
+}
+
+/// Regression test: `/cluster` went on checking the nodes.
+#[test]
+fn no_page_asks_while_the_refresh_is_off_until_the_operator_refreshes() {
+    for focus in [Focus::Nodes, Focus::Node(0), Focus::Reports, Focus::History] {
+        let mut page = settled(3, |demand| {
+            demand.every = None;
+            demand.focus = vec![focus];
+        });
+        assert!(page.tasks.contains(&Task::Report(0)), "a page that opens looks once");
+
+        page.tasks.clear();
+        page.pass(60);
+        assert_eq!(page.tasks, [], "{focus:?}");
+
+        page.schedule.refresh();
+        assert_eq!(counts(&mut page, 60, [Task::Report(0), Task::Records, Task::Gateways]), [1; 3]);
+    }
+}
+
+#[test]
+fn a_page_that_displays_the_reports_asks_for_them_every_second() {
+    assert_eq!(counts(&mut settled(3, |demand| demand.focus = vec![Focus::Reports]), 60, ALL), [6, 60, 30, 6]);
+}
+
+#[test]
+fn a_hidden_page_asks_nothing_and_everything_when_it_is_shown_again() {
+    let mut page = settled(3, |_| ());
+    page.sight = Sight::Paused;
+    page.pass(1);
+    assert_eq!(counts(&mut page, 60, ALL), [0; 4]);
+
+    page.sight = Sight::Clear;
+    assert!(counts(&mut page, 2, ALL).iter().all(|count| *count > 0));
+}
+
+#[test]
+fn of_many_nodes_only_the_worst_are_asked_and_only_where_their_reports_are_displayed() {
+    let mut page = settled(40, |_| ());
+    page.cluster.defects.push((39, Killed));
+    assert_eq!(counts(&mut page, 30, [Task::Report(0), Task::Report(39)]), [0, 0]);
+
+    page.demand.focus = vec![Focus::Reports];
+    assert_eq!(counts(&mut page, 5, [0, 14, 15, 39].map(Task::Report)), [5, 5, 0, 5]);
+}

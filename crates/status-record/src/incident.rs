@@ -1,0 +1,279 @@
+//! An incident: a time in which something was so.
+
+use std::ops::Range;
+
+use failover::FailureReason;
+use monitor::{Fault, Key};
+use serde::{Deserialize, Serialize};
+
+use crate::{Agreement, OPEN};
+
+/// What an incident is about. The names are those of `/status.json`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Kind {
+    /// A gateway ran, and checked these nodes.
+    Watched,
+    Leader,
+    Stopped,
+    FailingBookings,
+    Down,
+    /// Members of the cluster that are not in the list were down.
+    UnlistedDown,
+    Unreachable,
+    CutOff,
+    FailingCalls,
+    Lagging,
+    Unstable,
+    Slow,
+    LinkCut,
+    Misconfigured,
+    Maintenance,
+    /// A gateway could not be reached, or reached no node.
+    Gateway,
+    /// A browser reached nothing at all.
+    Network,
+    /// No gateway ran or, without one, no page was watching an open incident.
+    Unwatched,
+    /// A kind of a later version.
+    #[default]
+    #[serde(other)]
+    Unknown,
+}
+
+impl Kind {
+    pub const fn of(fault: Fault) -> Self {
+        match fault {
+            Fault::Offline { .. } => Self::Network,
+            Fault::Stopped => Self::Stopped,
+            Fault::FailingBookings { .. } => Self::FailingBookings,
+            Fault::Down(_) => Self::Down,
+            Fault::UnlistedDown { .. } => Self::UnlistedDown,
+            Fault::Unreachable { .. } => Self::Unreachable,
+            Fault::CutOff => Self::CutOff,
+            Fault::FailingCalls => Self::FailingCalls,
+            Fault::Lagging { .. } => Self::Lagging,
+            Fault::Unstable { .. } => Self::Unstable,
+            Fault::Slow(_) => Self::Slow,
+            Fault::LinkCut { .. } => Self::LinkCut,
+            Fault::OtherCluster | Fault::SameAs(_) => Self::Misconfigured,
+        }
+    }
+
+    /// Returns the monitor's problem of this kind about the nodes at these positions; `None` if the monitor has no such problem.
+    pub(crate) fn problem(self, nodes: &[usize]) -> Option<Key> {
+        Some(match (self, nodes) {
+            (Self::Network, _) => Key::Offline,
+            (Self::Stopped, _) => Key::Stopped,
+            (Self::UnlistedDown, _) => Key::UnlistedDown,
+            (Self::FailingBookings, _) => Key::FailingBookings,
+            (Self::Down | Self::Unreachable, &[node]) => Key::Absent(node),
+            (Self::CutOff, &[node]) => Key::CutOff(node),
+            (Self::Slow, &[node]) => Key::Slow(node),
+            (Self::FailingCalls, &[node]) => Key::FailingCalls(node),
+            (Self::Lagging, &[node]) => Key::Lagging(node),
+            (Self::Unstable, &[node]) => Key::Unstable(node),
+            (Self::Misconfigured, &[node]) => Key::Misconfigured(node),
+            (Self::LinkCut, &[one, other]) => Key::Link(one.min(other), one.max(other)),
+            _ => return None,
+        })
+    }
+
+    /// Returns whether it is listed for operators. The others only say what a gateway has watched.
+    pub const fn is_listed(self) -> bool {
+        !matches!(self, Self::Watched | Self::Leader | Self::Unknown)
+    }
+
+    pub const fn is_of_bookings(self) -> bool {
+        matches!(self, Self::Stopped | Self::FailingBookings)
+    }
+
+    /// Returns whether it is about the cluster as a whole. Any nodes that it names are only circumstances.
+    pub const fn is_of_cluster(self) -> bool {
+        matches!(self, Self::Stopped | Self::FailingBookings | Self::UnlistedDown | Self::Network | Self::Unwatched)
+    }
+
+    /// Returns whether it is the condition of each node that it names.
+    pub const fn is_of_node(self) -> bool {
+        !self.is_of_cluster() && !matches!(self, Self::LinkCut | Self::Gateway)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Incident {
+    pub kind: Kind,
+    /// The keys of the machines that it is about. That of a gateway is its origin.
+    pub subject: Vec<String>,
+    pub began: u64,
+    /// `None` while it lasts.
+    pub ended: Option<u64>,
+    /// How it has ended, where that is known.
+    pub end: Option<End>,
+    /// When each node was affected. Without any, all were for the whole time.
+    pub periods: Vec<Period>,
+    /// Why a node was down, in the words of exports.
+    pub cause: Option<String>,
+    pub source: Source,
+
+    /// Since when it was seen without a gap, if it was there already when somebody began to watch.
+    pub found_at: Option<u64>,
+    /// Its gateway's clock was in doubt, so it may have happened at another time.
+    pub is_time_uncertain: bool,
+    /// Of a time of watching: how the gateway's clock compared with the others.
+    pub clock: Option<Agreement>,
+
+    /// The booking attempts that failed at the gateways meanwhile. Pages repeat them, so they are not people.
+    pub failed_attempts: u32,
+    pub impact: Impact,
+    /// What became of this browser's requests meanwhile.
+    pub requests: Requests,
+    /// Earlier versions recorded the failure of every node as one incident.
+    pub outage: Option<Outage>,
+
+    /// The operator's note.
+    pub note: String,
+    /// The beginning under which this browser has stored it.
+    pub stored_as: Option<u64>,
+    /// The administrator who began a maintenance, and why.
+    pub by: Option<String>,
+    pub reason: Option<String>,
+    /// When the cluster says that a maintenance began, by its own clock. This tells one maintenance of a node from the next.
+    pub announced: Option<u64>,
+}
+
+/// Whose times an incident has.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Source {
+    #[default]
+    Browser,
+    Gateways,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum End {
+    /// Its nodes answered again.
+    Recovered,
+    /// Earlier versions ended an incident when an operator reset the failures.
+    Reset,
+    /// Its node was taken off the list.
+    Removed,
+    /// It ended while nobody watched, so its end is an upper bound.
+    Unseen,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Period {
+    pub node: String,
+    pub began: u64,
+    pub ended: Option<u64>,
+}
+
+/// What is known about bookings during an incident.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Impact {
+    /// It is too early to say, or a stop has an incident of its own.
+    #[default]
+    Unsaid,
+    PartlyWatched,
+    NoStopSeen,
+    /// A gateway has seen a booking succeed.
+    Continued,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Requests {
+    /// How many moved from a node of the incident to another.
+    pub moved: u32,
+    /// How many ended without an answer.
+    pub failed: u32,
+    /// The longest time that one of them had waited.
+    pub longest_ms: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Outage {
+    /// For how long no node was usable.
+    pub lasted_ms: Option<u64>,
+    /// None was usable when it was stored.
+    pub is_ongoing: bool,
+}
+
+/// What an incident is about. Two with the same topic at the same time are one.
+pub(crate) type Topic = (Kind, Vec<String>);
+
+impl Incident {
+    pub fn new(kind: Kind, subject: Vec<String>, began: u64) -> Self {
+        Self { kind, subject, began, ..Self::default() }
+    }
+
+    pub const fn is_open(&self) -> bool {
+        self.ended.is_none()
+    }
+
+    pub fn span(&self) -> Range<u64> {
+        self.began..self.ended.unwrap_or(OPEN)
+    }
+
+    /// Returns its length, up to `now_ms` while it lasts.
+    pub fn lasted_ms(&self, now_ms: u64) -> u64 {
+        self.ended.unwrap_or(now_ms).saturating_sub(self.began)
+    }
+
+    /// Returns when each of its nodes was in this condition.
+    pub fn node_periods(&self) -> Vec<Period> {
+        if !self.periods.is_empty() || !self.kind.is_of_node() {
+            return self.periods.clone();
+        }
+
+        self.subject.iter().map(|node| Period { node: node.clone(), began: self.began, ended: self.ended }).collect()
+    }
+
+    /// Returns the failed attempts of a stop of bookings. Those of its nodes are the same ones, and others were repeated.
+    pub fn lost_attempts(&self) -> Option<u32> {
+        (self.source == Source::Gateways && self.kind.is_of_bookings()).then_some(self.failed_attempts)
+    }
+
+    /// Returns whether it is of this kind, and about all these machines.
+    pub fn is_about(&self, kind: Kind, machines: &[String]) -> bool {
+        self.kind == kind && (kind.is_of_cluster() || machines.iter().all(|machine| self.subject.contains(machine)))
+    }
+
+    /// Moves it to another clock.
+    pub fn shift(&mut self, by_ms: i64) {
+        let of_periods = self.periods.iter_mut().flat_map(|period| period.ended.iter_mut().chain([&mut period.began]));
+        for time in of_periods.chain(&mut self.ended).chain(&mut self.found_at).chain([&mut self.began]) {
+            *time = time.saturating_add_signed(by_ms);
+        }
+    }
+
+    pub(crate) fn topic(&self) -> Topic {
+        if self.kind.is_of_cluster() {
+            return (self.kind, Vec::new());
+        }
+
+        // The ends of a link are in the order of a list, which may change.
+        let mut subject = self.subject.clone();
+        if let [one, other] = &mut subject[..]
+            && one > other
+        {
+            std::mem::swap(one, other);
+        }
+        (self.kind, subject)
+    }
+}
+
+/// Returns the word by which records and exports name a reason.
+pub fn cause_of(reason: FailureReason) -> String {
+    match reason {
+        FailureReason::Network => "network".into(),
+        FailureReason::TimedOut => "timed-out".into(),
+        FailureReason::Silent => "silent".into(),
+        FailureReason::StreamLost => "stream-lost".into(),
+        FailureReason::Status(status) => format!("status-{status}"),
+        FailureReason::Malformed => "malformed".into(),
+        FailureReason::Draining => "draining".into(),
+        FailureReason::Marked => "marked".into(),
+        FailureReason::Unsendable => "unsendable".into(),
+        FailureReason::LowSuccessRate => "low-success-rate".into(),
+    }
+}

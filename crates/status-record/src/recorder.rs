@@ -1,0 +1,320 @@
+//! Turns the monitor's status into incidents. A gateway and a page both use it.
+//!
+//! An incident begins with a confirmed problem, and ends only when the monitor rules that problem out. An observer that is
+//! blind for a while therefore ends nothing.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use failover::Timestamp;
+use monitor::{Contact, Fault, Key, Problem, Sight, Status};
+
+use crate::incident::Topic;
+use crate::witness::FINDS_ALL_WITHIN_MS;
+use crate::{Agreement, End, Impact, Incident, Kind, cause_of};
+
+/// What is found this soon after the start was there before, unless its beginning was seen.
+const FIRST_LOOK_MS: u64 = 2_500;
+/// A booking that ends this soon after a beginning may have been made before it.
+const UNDER_WAY_MS: u64 = 1_000;
+/// How many moments with failed attempts are remembered, for a problem that is found after it began.
+const REMEMBERED: usize = 256;
+
+/// What an observer knows at one moment.
+pub struct Moment<'a> {
+    pub status: &'a Status,
+    /// The key of the node at each position.
+    pub keys: &'a [String],
+    /// What is so although the monitor does not judge it, such as a maintenance or a lost gateway.
+    pub conditions: Vec<Incident>,
+    /// Returns whether such a condition may still last although it is not among them.
+    pub is_undecided: &'a dyn Fn(&Incident) -> bool,
+    /// Returns whether a drill only makes it seem so.
+    pub is_simulated: &'a dyn Fn(&Problem) -> bool,
+    /// Only a gateway sees them.
+    pub attempts: Option<Attempts>,
+    pub now: Timestamp,
+    pub now_ms: u64,
+}
+
+/// What has become of booking attempts.
+#[derive(Clone, Copy, Debug)]
+pub struct Attempts {
+    /// How many have failed since the last moment.
+    pub failed: u32,
+    /// When one last succeeded through any gateway.
+    pub succeeded_at: Option<Timestamp>,
+}
+
+impl Moment<'_> {
+    fn ms(&self, at: Timestamp) -> u64 {
+        self.now_ms.saturating_sub(self.now.since(at).as_millis() as u64)
+    }
+
+    fn booked_ms(&self) -> Option<u64> {
+        Some(self.ms(self.attempts?.succeeded_at?))
+    }
+}
+
+#[derive(Debug, Default)]
+pub struct Recorder {
+    /// When the observer began to watch. What it finds soon after is dated from then, so that the merge can join it to an
+    /// incident of the run before.
+    began_ms: u64,
+    open: BTreeMap<Topic, Open>,
+    /// When attempts have failed, and how many.
+    failures: VecDeque<(u64, u32)>,
+}
+
+#[derive(Debug)]
+struct Open {
+    incident: Incident,
+    /// When it ceased to be found. It may still come back.
+    cleared: Option<u64>,
+    /// The observer has seen it since it last was blind, and so will see its end.
+    is_in_sight: bool,
+}
+
+/// Something that is so at this moment, or was a moment ago.
+struct Found {
+    incident: Incident,
+    cleared: Option<u64>,
+    may_begin: bool,
+}
+
+impl Recorder {
+    pub fn new(began_ms: u64) -> Self {
+        Self { began_ms, ..Self::default() }
+    }
+
+    /// Continues the incidents that another observer has left open. Nothing is known about the time since.
+    pub fn resume(open: impl IntoIterator<Item = Incident>) -> Self {
+        let mut recorder = Self::default();
+        for incident in open {
+            recorder.open.insert(incident.topic(), Open { incident, cleared: None, is_in_sight: false });
+        }
+        recorder
+    }
+
+    pub fn open(&self) -> impl Iterator<Item = &Incident> {
+        self.open.values().map(|open| &open.incident)
+    }
+
+    /// Moves all that it remembers by the correction of a clock.
+    pub fn correct(&mut self, by_ms: i64) {
+        self.began_ms = self.began_ms.saturating_add_signed(by_ms);
+        for (at, _) in &mut self.failures {
+            *at = at.saturating_add_signed(by_ms);
+        }
+
+        for open in self.open.values_mut() {
+            open.incident.shift(by_ms);
+            open.incident.clock = open.incident.clock.and(Some(Agreement::Unconfirmed));
+            open.cleared = open.cleared.map(|at| at.saturating_add_signed(by_ms));
+        }
+    }
+
+    /// Returns the incidents that have ended, followed by those that have begun or changed.
+    pub fn update(&mut self, moment: &Moment<'_>) -> Vec<Incident> {
+        let mut found = self.find(moment);
+        let positions: BTreeMap<&str, usize> = moment.keys.iter().map(String::as_str).zip(0..).collect();
+        let failed = moment.attempts.map_or(0, |attempts| attempts.failed);
+        self.remember_failures(failed, moment.now_ms);
+
+        let mut ended = Vec::new();
+        let mut changed = Vec::new();
+        for (topic, mut open) in std::mem::take(&mut self.open) {
+            let before = open.incident.clone();
+            if open.incident.kind.is_listed() {
+                open.incident.failed_attempts = open.incident.failed_attempts.saturating_add(failed);
+            }
+
+            match found.remove(&topic) {
+                Some(new) if open.is_replaced_by(&new.incident) => {
+                    let end = new.incident.announced.and(Some(End::Unseen));
+                    ended.push(open.end(new.incident.began, end));
+                    found.insert(topic, new);
+                    continue;
+                }
+                Some(new) => open.continue_with(new, moment),
+                None => {
+                    if let Some((at, end)) = self.end_of(&mut open, &positions, moment) {
+                        ended.push(open.end(at, end));
+                        continue;
+                    }
+                }
+            }
+
+            if open.incident != before {
+                changed.push(open.incident.clone());
+            }
+            self.open.insert(topic, open);
+        }
+
+        for (topic, new) in found.into_iter().filter(|(_, new)| new.may_begin) {
+            let incident = Incident { failed_attempts: self.failures_of(&new.incident), ..new.incident };
+            changed.push(incident.clone());
+            self.open.insert(topic, Open { incident, cleared: new.cleared, is_in_sight: true });
+        }
+
+        ended.append(&mut changed);
+        ended
+    }
+
+    fn remember_failures(&mut self, failed: u32, now_ms: u64) {
+        if failed == 0 {
+            return;
+        }
+
+        if self.failures.len() == REMEMBERED {
+            self.failures.pop_front();
+        }
+        self.failures.push_back((now_ms, failed));
+    }
+
+    /// Returns how many attempts have failed since an incident began.
+    fn failures_of(&self, incident: &Incident) -> u32 {
+        // A time that is computed back from the present may be off by a few milliseconds.
+        let since = self.failures.iter().filter(|(at, _)| at + 100 >= incident.began && incident.kind.is_listed());
+        since.fold(0, |sum, (_, count)| count.saturating_add(sum))
+    }
+
+    /// Returns all that is so at this moment.
+    fn find(&self, moment: &Moment<'_>) -> BTreeMap<Topic, Found> {
+        let mut all = BTreeMap::new();
+        for problem in moment.status.problems.iter().filter(|problem| is_observed(problem, moment.status)) {
+            let found = Found {
+                incident: self.incident_of(problem, moment),
+                cleared: problem.clearing_since.map(|at| moment.ms(at)),
+                may_begin: problem.is_confirmed && !(moment.is_simulated)(problem),
+            };
+            all.insert(found.incident.topic(), found);
+        }
+
+        for mut incident in moment.conditions.iter().cloned() {
+            if incident.began < self.began_ms + FIRST_LOOK_MS {
+                incident.began = self.began_ms;
+            }
+            all.insert(incident.topic(), Found { incident, cleared: None, may_begin: true });
+        }
+        all
+    }
+
+    fn incident_of(&self, problem: &Problem, moment: &Moment<'_>) -> Incident {
+        let kind = Kind::of(problem.recorded_as);
+        let nodes = match kind {
+            Kind::Stopped => moment.status.nodes_where(|node| node.contact == Contact::Lost),
+            _ => problem.key.nodes(),
+        };
+        let subject = nodes.into_iter().filter_map(|node| moment.keys.get(node).cloned()).collect();
+
+        let found_within_ms = match kind {
+            Kind::FailingBookings => FIRST_LOOK_MS,
+            _ if problem.is_exact => 0,
+            _ => FINDS_ALL_WITHIN_MS,
+        };
+        let since = moment.ms(problem.since);
+        let began = if since < self.began_ms + found_within_ms { self.began_ms } else { since };
+
+        let cause = match problem.recorded_as {
+            Fault::Down(reason) => reason.map(cause_of),
+            _ => None,
+        };
+        Incident { cause, ..Incident::new(kind, subject, began) }
+    }
+
+    /// Returns when and how an incident has ended that is not found now; `None` while it may last.
+    fn end_of(
+        &self,
+        open: &mut Open,
+        positions: &BTreeMap<&str, usize>,
+        moment: &Moment<'_>,
+    ) -> Option<(u64, Option<End>)> {
+        let Incident { kind, subject, .. } = &open.incident;
+        let nodes: Vec<usize> = subject.iter().filter_map(|key| positions.get(key.as_str()).copied()).collect();
+        if nodes.len() < subject.len() && !kind.is_of_cluster() && *kind != Kind::Gateway {
+            return Some((moment.now_ms, Some(End::Removed)));
+        }
+
+        let Some(key) = kind.problem(&nodes) else {
+            let end = (!open.is_in_sight).then_some(End::Unseen);
+            return (!(moment.is_undecided)(&open.incident)).then_some((moment.now_ms, end));
+        };
+
+        let status = moment.status;
+        if status.sight != Sight::Clear {
+            open.is_in_sight = false;
+        }
+        if let Some(problem) = status.problem(key) {
+            // A node that was down has turned out to be unreachable, or the other way round.
+            let has_changed = problem.is_confirmed && Kind::of(problem.recorded_as) != *kind;
+            return has_changed.then(|| (moment.ms(problem.since), None));
+        }
+
+        let cleared = *open.cleared.get_or_insert(moment.now_ms);
+        if !status.rules_out(key) {
+            // A cut cannot be seen while one of its ends is down.
+            open.is_in_sight &= !matches!(key, Key::Link(..));
+            return None;
+        }
+        if !open.is_in_sight {
+            return Some((moment.now_ms, Some(End::Unseen)));
+        }
+
+        // Without a success, bookings are known to have failed only until the last attempt.
+        let began = open.incident.began;
+        if key == Key::FailingBookings && moment.attempts.is_some() && moment.booked_ms() < Some(began) {
+            return Some((self.failures.back().map_or(began, |(at, _)| *at), None));
+        }
+
+        let has_recovered = key.nodes().iter().all(|node| status.nodes[*node].contact.answers());
+        Some((cleared, has_recovered.then_some(End::Recovered)))
+    }
+}
+
+impl Open {
+    /// Returns whether `new`, which has the same topic, is another incident.
+    fn is_replaced_by(&self, new: &Incident) -> bool {
+        let known = &self.incident;
+        let is_next_maintenance = known.announced.zip(new.announced).is_some_and(|(known, new)| known != new);
+        // What the other gateways first say about a clock holds for the time before too.
+        let has_other_clock = known.clock != new.clock && known.clock != Some(Agreement::Unconfirmed);
+        is_next_maintenance || has_other_clock
+    }
+
+    fn continue_with(&mut self, found: Found, moment: &Moment<'_>) {
+        // One that is carried over a gap, and is clearing at once, has ended unseen.
+        self.is_in_sight |= found.cleared.is_none();
+        self.cleared = found.cleared;
+
+        let known = &mut self.incident;
+        let new = found.incident;
+        if new.subject.len() > known.subject.len() {
+            known.subject = new.subject;
+        }
+        known.clock = new.clock;
+
+        known.began = known.began.min(new.announced.unwrap_or(known.began));
+        known.announced = new.announced.or(known.announced);
+        known.by = new.by.or(known.by.take());
+        known.reason = new.reason.or(known.reason.take());
+
+        let is_in_spite_of = known.kind.is_listed() && !known.kind.is_of_bookings() && found.cleared.is_none();
+        if is_in_spite_of && moment.booked_ms() >= Some(known.began + UNDER_WAY_MS) {
+            known.impact = Impact::Continued;
+        }
+    }
+
+    fn end(self, at: u64, end: Option<End>) -> Incident {
+        Incident { ended: Some(at.max(self.incident.began)), end, ..self.incident }
+    }
+}
+
+/// Returns whether the observer sees a problem now. The status keeps those from before it was blind.
+fn is_observed(problem: &Problem, status: &Status) -> bool {
+    match problem.key {
+        Key::Offline => true,
+        _ if status.sight != Sight::Clear => false,
+        Key::Stopped => status.is_checked(),
+        key => key.nodes().iter().all(|node| status.nodes[*node].contact != Contact::Unchecked),
+    }
+}

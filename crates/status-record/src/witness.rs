@@ -1,0 +1,129 @@
+//! One gateway's record on the common clock, and what it can say against the record of another.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use crate::clock::CLOCKS_AGREE_WITHIN_MS;
+use crate::incident::Topic;
+use crate::{Agreement, Incident, Kind, Machines, Replica, Spans};
+
+/// A gateway that has just started may have yet to find a problem, which it then dates from its start.
+pub(crate) const FINDS_ALL_WITHIN_MS: u64 = 12_000;
+
+pub(crate) struct Witness {
+    pub incidents: BTreeMap<Topic, Vec<Incident>>,
+    pub runs: Vec<Run>,
+    /// From when on none of its entries is missing; `None` if all have been loaded, or the rest will not come.
+    pub complete_from: Option<u64>,
+    /// When it would have recorded a problem, at a time that is known on the other clocks.
+    attentive: Spans,
+    /// When it would have recorded a problem that lasts until now. The present is the same on all clocks.
+    attentive_now: Spans,
+}
+
+/// A time in which a gateway watched the same nodes.
+pub(crate) struct Run {
+    pub span: Range<u64>,
+    pub nodes: BTreeSet<String>,
+}
+
+impl Witness {
+    /// `common_ms` is how far the common clock is ahead of the browser's.
+    pub fn new(replica: &Replica, machines: &Machines<'_>, common_ms: i64) -> Self {
+        let difference = common_ms.saturating_sub(replica.ahead_ms);
+        let shift_ms = if difference.unsigned_abs() > CLOCKS_AGREE_WITHIN_MS { difference } else { 0 };
+        let now = replica.heard_ms.saturating_add_signed(shift_ms);
+        let horizon = replica.complete_from().map(|at| at.saturating_add_signed(shift_ms));
+
+        let mut all = replica.incidents(machines);
+        align(&mut all, shift_ms);
+        if replica.is_lost() {
+            cut_to(&mut all, horizon.unwrap_or(0)..now);
+        }
+
+        let (runs, others): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| one.kind == Kind::Watched);
+        let times = |holds: &dyn Fn(&Incident) -> bool| -> Spans {
+            runs.iter().filter(|run| holds(run)).map(Incident::span).collect()
+        };
+        let has_looked = |run: &Incident| run.lasted_ms(now) >= FINDS_ALL_WITHIN_MS;
+        let disputed = times(&|run| run.clock == Some(Agreement::Disputed));
+        let attentive = times(&|run| has_looked(run) && run.clock == Some(Agreement::Agreed)).without(&disputed);
+        let attentive_now = times(&|run| has_looked(run) && run.is_open());
+
+        let mut incidents: BTreeMap<Topic, Vec<Incident>> = BTreeMap::new();
+        for mut incident in others.into_iter().filter(|one| one.kind.is_listed()) {
+            let is_in_future = incident.began > now.saturating_add(CLOCKS_AGREE_WITHIN_MS);
+            incident.is_time_uncertain = !incident.is_open() && (is_in_future || disputed.overlaps(incident.span()));
+            incidents.entry(incident.topic()).or_default().push(incident);
+        }
+
+        let run = |run: Incident| Run { span: run.span(), nodes: run.subject.into_iter().collect() };
+        Self {
+            incidents,
+            runs: runs.into_iter().map(run).collect(),
+            complete_from: horizon.filter(|_| !replica.is_lost()),
+            attentive,
+            attentive_now,
+        }
+    }
+
+    /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault.
+    pub fn refutes(&self, topic: &Topic, is_lasting: bool) -> Spans {
+        let (kind, subject) = topic;
+        let hidden_by: &[Kind] = match kind {
+            Kind::Down | Kind::Stopped => &[],
+            Kind::Gateway => &[Kind::Stopped],
+            Kind::Unreachable | Kind::Slow | Kind::Unstable | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
+            // The nodes themselves say so, or only the gateway that people use can see it.
+            _ => return Spans::default(),
+        };
+
+        let nodes = if kind.is_of_node() { &subject[..] } else { &[] };
+        let topics = hidden_by.iter().map(|kind| (*kind, nodes.to_vec())).chain([topic.clone()]);
+        let seen = topics.filter_map(|topic| self.incidents.get(&topic)).flatten().map(Incident::span);
+        let without_them = self.runs.iter().filter(|run| !nodes.iter().all(|node| run.nodes.contains(node)));
+        let silent: Spans = seen.chain(without_them.map(|run| run.span.clone())).collect();
+
+        let attentive = self.attentive.iter().chain(self.attentive_now.iter().filter(|_| is_lasting));
+        attentive.collect::<Spans>().without(&silent)
+    }
+}
+
+/// Moves a record to the common clock, from which its gateway's clock differs by `shift_ms` now, and says of each run whether
+/// its time is known there. The present difference says nothing about the time before the clocks last agreed.
+fn align(incidents: &mut [Incident], shift_ms: i64) {
+    let has_agreed = |one: &Incident| {
+        one.kind == Kind::Watched && !one.is_open() && matches!(one.clock, Some(Agreement::Agreed) | None)
+    };
+    // What was open when a run ended follows it in the record.
+    let last_agreed = incidents.iter().rposition(has_agreed);
+    let since_then = last_agreed
+        .map_or(0, |run| run + incidents[run..].iter().take_while(|one| one.ended == incidents[run].ended).count());
+    for incident in &mut incidents[since_then..] {
+        incident.shift(shift_ms);
+    }
+
+    for run in incidents.iter_mut().filter(|one| one.kind == Kind::Watched) {
+        run.clock = match run.clock {
+            // An earlier version does not say when its clock was right.
+            None if shift_ms != 0 => Some(Agreement::Disputed),
+            None => Some(Agreement::Agreed),
+            Some(_) if run.is_open() && shift_ms != 0 => Some(Agreement::Disputed),
+            // The browser has compared the clock of the present run with the others.
+            Some(Agreement::Unconfirmed) if run.is_open() => Some(Agreement::Agreed),
+            known => known,
+        };
+    }
+}
+
+/// Cuts the record of a lost gateway to the time that is `known`. It will not send the rest, and must not seem to have seen
+/// nothing then.
+fn cut_to(incidents: &mut Vec<Incident>, known: Range<u64>) {
+    incidents.retain(|one| one.span().end >= known.start);
+    for incident in incidents {
+        incident.ended.get_or_insert(known.end);
+        if incident.kind == Kind::Watched {
+            incident.began = incident.began.max(known.start);
+        }
+    }
+}

@@ -1,0 +1,205 @@
+//! The situation of the cluster in a box at the top of a page: what travellers experience, why, and the one thing to do.
+
+use failover::Duration;
+use leptos::prelude::*;
+use monitor::{Key, MOST_ASKED, Problem, Status};
+
+use crate::components::reconnect::{Reconnect, is_connection_lost};
+use crate::config::topology;
+use crate::hooks::use_now;
+use crate::i18n::record::record;
+use crate::i18n::situation::situation as texts;
+use crate::operator::clock::ProblemClock;
+use crate::operator::finding::{Finding, findings};
+use crate::operator::severity::Severity;
+use crate::operator::words::matrix::sentences;
+use crate::operator::words::summary::{self, after_bookings, explanation, margin, name_problems, tally};
+use crate::operator::{Operator, use_operator};
+use crate::routes::{AppRoute, node_page};
+use crate::store::cluster::ClusterStore;
+use crate::words::age;
+
+/// The box. Its size does not depend on the situation, so that nothing below it moves.
+#[component]
+pub fn SituationBox(
+    /// Whether to explain the situation in terms of the nodes' reports about each other, for those who know Raft.
+    #[prop(optional)]
+    expert: bool,
+) -> impl IntoView {
+    let operator = use_operator();
+    let store = operator.cluster;
+    let clock = ProblemClock::new();
+
+    // A lost gateway is the headline while nothing is wrong with the nodes, and a further sentence otherwise.
+    let lost = operator.select(move |now| operator.gateways().sentence(now));
+    let is_headline = operator.select(move |now| operator.gateways().is_the_only_trouble(now));
+    let also_lost = move || lost.get().filter(|_| !is_headline.get()).map(|lost| lost + " ");
+    let title = operator.select(move |now| match lost.get().filter(|_| is_headline.get()) {
+        Some(lost) => after_bookings(now, &lost),
+        None => summary::title(now, &|problem| clock.lasted(problem)),
+    });
+    let why = operator.select(move |now| {
+        // How many nodes may fail says nothing about a machine that also has the last gateway.
+        if is_headline.get() && !expert {
+            return operator.gateways().advice().to_owned();
+        }
+        if expert { for_experts(now) } else { explanation(now) }
+    });
+
+    let kind = operator.select(move |now| operator.gateways().severity(now));
+    let finding = operator.select(|now| findings(now).first().map(Finding::kind));
+    let status = operator.select(tally);
+    let figure =
+        move |read: fn(&Status) -> Option<usize>| move || read(&operator.status()).map(|value| value.to_string());
+    // Its line is there before the first answer, so that nothing moves.
+    let is_expected = move || !operator.sources().are_asked && !topology::behind_gateway().is_empty();
+    let has_record = Memo::new(move |_| operator.history().is_shared || is_expected());
+    let way = operator.select(move |now| way_out(now, store, expert));
+    view! {
+        // A browser's translation feature replaces text nodes, which then would no longer be updated.
+        <section
+            class="situation"
+            data-testid="situation"
+            data-kind=move || kind.get().hooks(store).0
+            data-tone=move || kind.get().hooks(store).1
+            data-bookings=move || operator.status().bookings.as_str()
+            data-may-fail=figure(Status::may_fail)
+            aria-labelledby="situation-title"
+            translate="no"
+        >
+            <span class="situation-sign" aria-hidden="true">
+                <svg viewBox="0 0 16 16" width="16" height="16" focusable="false">
+                    <path
+                        d=move || sign(kind.get())
+                        fill="none"
+                        stroke="currentColor"
+                        stroke-width="2"
+                        stroke-linecap="round"
+                        stroke-linejoin="round"
+                    />
+                </svg>
+            </span>
+            <div class="situation-text">
+                <h2 id="situation-title">{title}</h2>
+                <p>
+                    <span
+                        data-testid="cluster-status"
+                        data-healthy=figure(|now| Some(now.healthy()))
+                        data-total=figure(|now| Some(now.total))
+                        data-current-index=move || store.overview().read().current.map(|node| node.to_string()).unwrap_or_default()
+                    >
+                        {status}
+                    </span>
+                    " "
+                    {also_lost}
+                    <span
+                        data-testid="cluster-sentence"
+                        data-kind=finding
+                        data-may-fail=figure(Status::may_fail)
+                    >
+                        {why}
+                    </span>
+                </p>
+                {move || has_record.get().then(|| last_booking(operator))}
+            </div>
+            {move || {
+                let lost = store.overview().with(is_connection_lost);
+                if lost { Some(view! { <Reconnect /> }.into_any()) } else { way.get().map(remedy) }
+            }}
+        </section>
+    }
+}
+
+/// Renders how long ago a gateway saw a booking succeed.
+fn last_booking(operator: Operator) -> impl IntoView {
+    let now = use_now(1_000);
+    let words = move || {
+        if !operator.sources().are_asked {
+            return record().loading.to_owned();
+        }
+        let Some(at_ms) = operator.sources().last_booking_ms else { return record().no_booking.to_owned() };
+        let ago = Duration::from_millis((operator.api.wall_clock_ms(now.get()) as u64).saturating_sub(at_ms));
+        record().last_booking.fill([&age(ago)])
+    };
+    view! { <p class="last-booking" data-testid="last-booking">{words}</p> }
+}
+
+/// Returns the findings, the problems that none of them names, and how many more nodes may fail.
+fn for_experts(now: &Status) -> String {
+    // No node has reported to this page.
+    if Severity::of(now) <= Severity::Unreachable || now.nodes.len() > MOST_ASKED {
+        return explanation(now);
+    }
+
+    let is_of_one_node = |problem: &&Problem| {
+        matches!(
+            problem.key,
+            Key::UnlistedDown | Key::FailingCalls(_) | Key::Lagging(_) | Key::Unstable(_) | Key::Slow(_)
+        )
+    };
+    // The title has the gravest problem.
+    let others: Vec<Problem> = now.problems.iter().skip(1).filter(is_of_one_node).copied().collect();
+
+    let mut all = sentences(&findings(now), now.nodes.len());
+    all.extend(name_problems(&others));
+    all.extend(margin(now));
+    all.join(" ")
+}
+
+/// Renders the link to the place where the operator can do something.
+fn remedy((address, words): (String, Remedy)) -> AnyView {
+    view! {
+        <a class="btn btn-primary" data-testid="remedy" href=address>
+            {move || words.text()}
+        </a>
+    }
+    .into_any()
+}
+
+/// The words of the link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Remedy {
+    FindCause,
+    CheckList,
+    SeeConnections,
+}
+
+impl Remedy {
+    fn text(self) -> &'static str {
+        match self {
+            Self::FindCause => texts().find_cause,
+            Self::CheckList => texts().check_list,
+            Self::SeeConnections => texts().see_connections,
+        }
+    }
+}
+
+/// Returns the address and the words of the link.
+fn way_out(now: &Status, store: ClusterStore, expert: bool) -> Option<(String, Remedy)> {
+    let cause = now.problems.iter().find(|problem| problem.key != Key::Stopped).or(now.problems.first())?;
+    match cause.key {
+        Key::Misconfigured(_) => Some((AppRoute::Settings.path().to_owned(), Remedy::CheckList)),
+        Key::Stopped | Key::CutOff(_) | Key::Link(..) if expert => None,
+        Key::Stopped | Key::CutOff(_) | Key::Link(..) => {
+            Some((AppRoute::Cluster.path().to_owned(), Remedy::SeeConnections))
+        }
+        key => {
+            let index = *key.nodes().first()?;
+            Some((node_page(index, &store.node(index)?.url), Remedy::FindCause))
+        }
+    }
+}
+
+/// Returns the drawing for a kind: a tick, an exclamation mark, or dots.
+const fn sign(kind: Severity) -> &'static str {
+    match kind {
+        Severity::Ok => "m3.5 8.5 3 3 6-7",
+        Severity::Recovering | Severity::Checking => "M4 8h.01M8 8h.01M12 8h.01",
+        Severity::Offline
+        | Severity::Unreachable
+        | Severity::Stopped
+        | Severity::Misconfigured
+        | Severity::Cut
+        | Severity::Degraded => "M8 3.5v5.5M8 12.5v.01",
+    }
+}

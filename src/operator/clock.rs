@@ -1,0 +1,69 @@
+//! Says for how long a problem has lasted. The history may know of a time before this page was opened.
+
+use leptos::prelude::*;
+use monitor::{NodeStatus, Problem};
+use status_record::{Incident, Kind, Source};
+
+use super::Operator;
+use super::words::incident::lasted;
+use super::words::node::condition;
+use crate::api_service::Timestamp;
+use crate::hooks::use_now;
+use crate::i18n::problems::problems;
+
+/// A handle, which is `Copy`.
+#[derive(Clone, Copy)]
+pub(crate) struct ProblemClock {
+    operator: Operator,
+    tick: Signal<Timestamp>,
+}
+
+impl ProblemClock {
+    pub fn new() -> Self {
+        Self { operator: expect_context(), tick: use_now(1_000) }
+    }
+
+    /// Returns the condition of a node in words, and tracks the time if they contain one.
+    pub fn condition(self, node: &NodeStatus) -> String {
+        condition(node, &|problem| self.lasted(problem))
+    }
+
+    /// Returns "31 s", or "31 s or more" if nobody has seen the beginning.
+    pub fn lasted(self, problem: &Problem) -> String {
+        self.tick.track();
+        let (since_ms, is_exact) = self.since(problem);
+        let lasted = lasted(self.operator.browser_ms().saturating_sub(since_ms), true);
+        if is_exact { lasted } else { problems().or_more.fill([&lasted]) }
+    }
+
+    /// Returns since when a problem has been seen without a gap, by the browser's clock, and whether that was its beginning.
+    pub fn since(self, problem: &Problem) -> (u64, bool) {
+        let Operator { api, cluster, .. } = self.operator;
+        let id = |node: usize| Some(cluster.node(node)?.url.to_string());
+        let nodes: Vec<String> = problem.key.nodes().into_iter().filter_map(id).collect();
+
+        let history = self.operator.history();
+        let mut same = history.open().filter(|incident| incident.is_about(Kind::of(problem.fault), &nodes));
+        let Some((incident, began)) = same.find_map(|incident| Some((incident, began_for(incident, &nodes)?))) else {
+            return (api.wall_clock_ms(problem.since) as u64, problem.is_exact);
+        };
+
+        let since_ms =
+            began.max(incident.found_at.unwrap_or(0)).saturating_add_signed(history.ahead_ms.saturating_neg());
+        let is_exact = match incident.source {
+            Source::Gateways => incident.found_at.is_none(),
+            Source::Browser => problem.is_exact,
+        };
+        (since_ms, is_exact)
+    }
+}
+
+/// Returns since when an open incident has concerned these nodes; `None` if it no longer does.
+fn began_for(incident: &Incident, nodes: &[String]) -> Option<u64> {
+    if incident.periods.is_empty() {
+        return Some(incident.began);
+    }
+
+    let mut open = incident.periods.iter().filter(|period| period.ended.is_none());
+    Some(open.find(|period| nodes.contains(&period.node))?.began)
+}

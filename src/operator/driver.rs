@@ -1,0 +1,394 @@
+//! The loop. At every tick of its timer, and whenever the failover learns something, it makes one [`step`](Driver::step): tell
+//! the monitor, publish its status, and do what the schedule asks for. Each answer is followed by another step.
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
+use status_record::{History, Incident, Kind};
+
+use super::alerts::Alerts;
+use super::gateways::{self, GatewayTrouble, Losses, Records, Sources};
+use super::logbook::{self, Recording};
+use super::matrix::OpinionMatrix;
+use super::storage::Storage;
+use super::{Operator, Round, reports};
+use crate::api_service::endpoints::auth::UserRole;
+use crate::api_service::endpoints::maintenance::Absences;
+use crate::config::topology;
+use crate::hooks::{use_timer, use_visibility};
+use crate::session::Session;
+
+/// A handle, which is `Copy`.
+#[derive(Clone, Copy)]
+pub(super) struct Driver {
+    operator: Operator,
+    session: Session,
+    role: Option<UserRole>,
+    visible: Signal<bool>,
+    /// Only an administrator has them.
+    alerts: Option<(Alerts, Signal<bool>)>,
+    state: StoredValue<State>,
+}
+
+struct State {
+    /// It counts the lists of nodes and gateways. An answer for an earlier one is dropped.
+    list: u32,
+    monitor: Monitor,
+    schedule: Schedule,
+    notifier: Option<Notifier>,
+    records: Records,
+    /// What follows from them.
+    shared: History,
+    losses: Losses,
+    recording: Recording,
+    /// Without it, incidents last as long as the page.
+    storage: Option<Storage>,
+}
+
+impl Driver {
+    /// Runs until the current owner is cleaned up.
+    pub fn start(operator: Operator) -> Self {
+        let session = expect_context::<Session>();
+        let role = session.role().get_untracked();
+        let is_admin = role == Some(UserRole::Admin);
+        let alerts =
+            is_admin.then(Alerts::from_browser).map(|alerts| (alerts, alerts.watch_while_hidden(operator.api)));
+        let state = StoredValue::new(State {
+            list: 0,
+            monitor: Monitor::new(0, operator.api.now()),
+            schedule: Schedule::default(),
+            notifier: None,
+            records: Records::default(),
+            shared: History::default(),
+            losses: Losses::default(),
+            recording: Recording::default(),
+            storage: None,
+        });
+        let driver = Self { operator, session, role, visible: use_visibility(), alerts, state };
+
+        operator.interval.follow_other_tabs();
+        if let Some((alerts, watches)) = alerts {
+            alerts
+                .mark_icon_while(operator.select(|status| status.problems.iter().any(|problem| problem.is_confirmed)));
+            alerts.tell_when_watch_ends(watches);
+            driver.keep_incidents(driver.visible);
+        }
+
+        driver.follow_changes();
+        use_timer(TICK, move || driver.tick());
+        on_cleanup(move || driver.clear());
+        driver
+    }
+
+    pub fn is_for_another_role(self) -> bool {
+        self.session.role().get_untracked() != self.role
+    }
+
+    fn follow_changes(self) {
+        let operator = self.operator;
+        let gateways = Memo::new(|_| (topology::behind_gateway(), topology::gateway_keys(), topology::gateways()));
+        let lists = Memo::new(move |count: Option<&u32>| {
+            operator.cluster.nodes().track();
+            gateways.with(|_| ());
+            count.map_or(1, |count| count + 1)
+        });
+        Effect::new(move |_| {
+            let list = lists.get();
+            operator.cluster.track();
+            let demand = self.demand();
+            let sight = self.sight();
+            untrack(|| {
+                if list != self.state.read_value().list {
+                    self.begin_list(list);
+                }
+                self.tell(facts(operator).chain([Observation::Sight(sight)]).collect());
+                self.begin_tasks(demand);
+            });
+        });
+
+        Effect::new(move |_| {
+            operator.logbook.track();
+            untrack(|| self.merge());
+        });
+    }
+
+    /// A monitor knows nodes by their positions, so each list has one of its own.
+    fn begin_list(self, list: u32) {
+        let now = self.operator.api.now();
+        let has_records = matches!(self.role, Some(UserRole::Admin | UserRole::Researcher));
+        let records = if has_records { Records::of_site() } else { Records::default() };
+        publish(self.operator.sources, Sources { are_asked: records.is_empty(), ..Sources::default() });
+        publish(self.operator.round, Round { is_in_progress: false, ..self.operator.round.get() });
+
+        self.state.update_value(|state| {
+            state.list = list;
+            state.monitor = Monitor::new(self.operator.cluster.nodes().with(Vec::len), now);
+            state.schedule = Schedule::default();
+            state.notifier = None;
+            state.records = records;
+            state.shared = History::default();
+            // The first look is made also while the refresh is off.
+            state.schedule.refresh();
+        });
+        self.merge();
+    }
+
+    fn tick(self) {
+        if self.state.read_value().list == 0 {
+            return;
+        }
+
+        self.step(Vec::new());
+        self.record();
+        // Opinions grow old even while no answer arrives.
+        if self.operator.interval.get().on {
+            self.draw_matrix();
+        }
+    }
+
+    fn step(self, observations: Vec<Observation>) {
+        self.tell(observations);
+        self.begin_tasks(self.demand());
+    }
+
+    /// Tells the monitor what was observed, and passes on what it concludes.
+    fn tell(self, observations: Vec<Observation>) {
+        let Operator { api, .. } = self.operator;
+        let mut state = self.state.write_value();
+        let State { monitor, notifier, .. } = &mut *state;
+        monitor.handle(observations, api.now());
+        if *self.operator.status.read() != *monitor.status() {
+            self.operator.status.set(monitor.status().clone());
+        }
+
+        if let Some((alerts, watches)) = self.alerts {
+            alerts.send(api, notifier, monitor.status(), watches.get());
+        }
+
+        let lost = api.client().unreachable_gateways();
+        if self.operator.gateways.read().lost != lost {
+            self.operator.gateways.write().lost = lost;
+        }
+    }
+
+    fn sight(self) -> Sight {
+        let watches_while_hidden = self.alerts.is_some_and(|(_, watches)| watches.get());
+        if !self.visible.get() && !watches_while_hidden {
+            return Sight::Paused;
+        }
+        if self.operator.cluster.overview().read().local_fault.is_some() {
+            return Sight::Offline { has_network: !self.operator.cluster.is_device_offline() };
+        }
+        Sight::Clear
+    }
+
+    fn demand(self) -> Demand {
+        let Operator { api, cluster, .. } = self.operator;
+        let is_admin = self.role == Some(UserRole::Admin);
+        let follows_maintenance = is_admin && api.offers_maintenance();
+        let has_absences = !cluster.in_maintenance().is_empty() || !self.operator.absences.read().nodes.is_empty();
+
+        let state = self.state.read_value();
+        Demand {
+            every: self.operator.interval.get().every(),
+            is_visible: self.visible.get(),
+            focus: self.operator.focus.get(),
+            has_records: !state.records.is_empty(),
+            has_recorded_trouble: state.shared.open().any(|incident| incident.kind != Kind::Maintenance),
+            has_gateways: is_admin && !topology::gateways().is_empty(),
+            has_absences: follows_maintenance && has_absences,
+            knows_maintenance: cluster.overview().read().current.filter(|_| follows_maintenance),
+        }
+    }
+
+    fn begin_tasks(self, demand: Demand) {
+        let mut state = self.state.write_value();
+        let State { list, monitor, schedule, .. } = &mut *state;
+        let list = *list;
+        for task in schedule.due(monitor, demand, self.operator.api.now()) {
+            spawn_local(async move {
+                // The page may have been closed, or have another list, since the task was due.
+                if self.has_list(list) {
+                    untracked(self.perform(task, list)).await;
+                }
+            });
+        }
+    }
+
+    async fn perform(self, task: Task, list: u32) -> Option<()> {
+        let Operator { api, .. } = self.operator;
+        let still_current = || self.has_list(list).then_some(());
+        let mut is_unsupported = false;
+
+        match task {
+            Task::CheckAll => {
+                self.operator.round.write().is_in_progress = true;
+                api.perform_health_check().await;
+                still_current()?;
+                self.operator.round.set(Round { is_in_progress: false, ended: Some(api.now()) });
+            }
+            Task::Check(node) => {
+                // An error only means that the list was edited meanwhile.
+                let _ = api.client().probe_node(node).await;
+            }
+            Task::Report(node) => {
+                let tell = |observation| {
+                    if self.has_list(list) {
+                        self.step(vec![observation]);
+                    }
+                };
+                is_unsupported = reports::ask(self.operator, node, &tell).await.is_unsupported();
+            }
+            Task::Records => {
+                let mut records = self.state.read_value().records.clone();
+                records.load_latest(api).await;
+                still_current()?;
+                self.take_records(records.clone());
+
+                if self.operator.focus.read().contains(&Focus::History) && records.load_earlier().await {
+                    still_current()?;
+                    self.take_records(records);
+                }
+            }
+            Task::Gateways => {
+                let found = gateways::ask_about_others().await;
+                still_current()?;
+                let lost = self.operator.gateways.read().lost.clone();
+                publish(self.operator.gateways, GatewayTrouble { lost, ..found });
+            }
+            Task::Absences => {
+                let answer = api.absences().await;
+                still_current()?;
+                match self.session.checked(answer) {
+                    Ok(absences) => self.take_absences(absences),
+                    // "Safe to stop" must not outlast its evidence.
+                    Err(_) => publish(self.operator.absences, Absences::default()),
+                }
+            }
+        }
+
+        still_current()?;
+        self.state.write_value().schedule.end(task, is_unsupported, api.now());
+        self.step(Vec::new());
+        // In the middle of a slow round, the other reports would count as overdue.
+        if matches!(task, Task::Report(_))
+            && (self.operator.interval.get().on || !self.state.read_value().schedule.awaits_reports())
+        {
+            self.draw_matrix();
+        }
+        Some(())
+    }
+
+    fn has_list(self, list: u32) -> bool {
+        self.state.try_with_value(|state| state.list) == Some(list)
+    }
+
+    fn take_records(self, records: Records) {
+        let dissenting = self.operator.gateways.read().with_other_nodes.clone();
+        let (shared, sources) = records.merge(&dissenting);
+        let observations = gateways::observations(self.operator.api, &shared, &sources, &self.operator.ids());
+        publish(self.operator.sources, sources);
+
+        let mut state = self.state.write_value();
+        state.records = records;
+        let has_changed = state.shared != shared;
+        state.shared = shared;
+        drop(state);
+
+        if has_changed {
+            self.merge();
+        }
+        self.step(observations);
+    }
+
+    pub fn take_absences(self, absences: Absences) {
+        // Otherwise the client would learn of a return only with its next check, and the node would seem to be leaving.
+        let is_still_absent = |id: &String| absences.nodes.iter().any(|absence| absence.node_id == *id);
+        if !self.operator.absences.read_untracked().nodes.iter().all(|known| is_still_absent(&known.node_id)) {
+            spawn_local(self.operator.api.perform_health_check());
+        }
+        publish(self.operator.absences, absences);
+    }
+
+    /// Brings this browser's incidents up to date, unless another tab does.
+    fn record(self) {
+        let mut state = self.state.write_value();
+        let State { monitor, losses, recording, storage, .. } = &mut *state;
+        losses.follow(&self.operator.gateways.read(), monitor.status(), self.operator.api.now());
+        let is_recording = storage.map_or(self.visible.get(), Storage::is_recording);
+        if !is_recording {
+            return recording.pause(self.operator.api, storage.is_some_and(Storage::is_waiting));
+        }
+
+        let changed = recording.update(self.operator, monitor.status(), losses, storage.is_some());
+        if !changed.is_empty() {
+            self.operator.logbook.notify();
+        }
+        if let Some(storage) = storage {
+            storage.save(&changed);
+        }
+    }
+
+    pub fn keep_incidents(self, visible: Signal<bool>) {
+        if self.state.read_value().storage.is_none() {
+            self.state.write_value().storage = Some(Storage::open(self.operator.logbook, visible));
+        }
+    }
+
+    pub fn annotate(self, mut incident: Incident, note: &str) {
+        incident.shift(self.operator.history.read_untracked().ahead_ms.saturating_neg());
+        let stored_as = logbook::annotate(&mut self.operator.logbook.write(), incident, note);
+        if let Some(storage) = self.state.read_value().storage {
+            storage.save_note(stored_as);
+        }
+    }
+
+    pub fn refresh(self) {
+        self.state.write_value().schedule.refresh();
+        untrack(|| self.step(Vec::new()));
+    }
+
+    fn merge(self) {
+        let history = self.state.read_value().shared.with_browser(&self.operator.logbook.read());
+        publish(self.operator.history, history);
+    }
+
+    fn draw_matrix(self) {
+        let is_displayed = self.operator.focus.read().contains(&Focus::Reports);
+        let nodes = if is_displayed { Schedule::asked_nodes(&self.state.read_value().monitor) } else { Vec::new() };
+        let matrix = if is_displayed { reports::matrix(self.operator, &nodes) } else { OpinionMatrix::default() };
+        publish(self.operator.matrix, matrix);
+    }
+
+    /// Leaves nothing that would be taken for the present.
+    fn clear(self) {
+        let operator = self.operator;
+        publish(operator.status, Status::default());
+        publish(operator.history, History::default());
+        publish(operator.sources, Sources::default());
+        publish(operator.gateways, GatewayTrouble::default());
+        publish(operator.absences, Absences::default());
+        publish(operator.matrix, OpinionMatrix::default());
+        publish(operator.round, Round::default());
+    }
+}
+
+/// Sets a signal unless it has this value already, or has been disposed with the application.
+fn publish<T: PartialEq + Send + Sync + 'static>(signal: RwSignal<T>, value: T) {
+    if signal.try_with_untracked(|known| *known != value) == Some(true) {
+        signal.set(value);
+    }
+}
+
+/// Runs a task without Leptos's warning about signals that are read outside an effect.
+fn untracked<F: Future>(task: F) -> impl Future<Output = F::Output> {
+    let mut task = Box::pin(task);
+    std::future::poll_fn(move |context| untrack(|| task.as_mut().poll(context)))
+}
+
+fn facts(operator: Operator) -> impl Iterator<Item = Observation> {
+    let cluster = operator.cluster;
+    cluster.nodes().get().into_iter().enumerate().map(move |(index, node)| {
+        Observation::Node(index, node.with_untracked(|node| NodeFacts::new(node, cluster.maintenance_of(index))))
+    })
+}

@@ -1,0 +1,215 @@
+//! What the gateways say: their records (`/status.json`), and what the one that has served the page has found out about the others
+//! (`/gateways.json`).
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use futures_util::future::join_all;
+use leptos::prelude::location;
+use monitor::{Failures, Observation, RECONNECTS_WITHIN, Recorded, Status};
+use serde_json::Value;
+use status_record::{History, Incident, Kind, Machines, Replica, Storage};
+use web_sys::RequestCache;
+
+use super::severity::Severity;
+use crate::api_service::browser::{StatusAnswer, gateway_status, own_file};
+use crate::api_service::{ApiService, Timestamp};
+use crate::config::topology;
+
+/// The answers are displayed together, so a frozen gateway delays the others by this time.
+const ANSWER_WITHIN: Duration = Duration::from_secs(4);
+const EARLIER_PAGE_WITHIN: Duration = Duration::from_secs(15);
+
+/// Where the history comes from.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct Sources {
+    /// The first answers have arrived, or there is nobody to ask.
+    pub are_asked: bool,
+    /// Each gateway's origin, and where it keeps its record; `None` if it does not answer.
+    pub gateways: Vec<(String, Option<Storage>)>,
+    /// When a booking last succeeded, by the browser's clock.
+    pub last_booking_ms: Option<u64>,
+}
+
+/// The origins of the gateways that are amiss.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct GatewayTrouble {
+    /// The page's gateway has been asked about the others.
+    pub is_asked: bool,
+    /// This browser cannot reach them.
+    pub lost: Vec<String>,
+    pub without_nodes: Vec<String>,
+    /// They list other nodes than the gateway that reports, or the same in another order.
+    pub with_other_nodes: Vec<String>,
+}
+
+/// What has been loaded of the records.
+#[derive(Clone, Default)]
+pub(super) struct Records(Vec<Record>);
+
+#[derive(Clone)]
+struct Record {
+    origin: String,
+    replica: Option<Replica>,
+    /// The server has not said that it keeps none.
+    exists: bool,
+}
+
+impl Records {
+    /// Returns the servers that may keep a record of the site's nodes.
+    pub fn of_site() -> Self {
+        if topology::behind_gateway().is_empty() {
+            return Self::default();
+        }
+
+        let mut origins = topology::gateways();
+        if origins.is_empty() {
+            origins.extend(location().origin());
+        }
+        Self(origins.into_iter().map(|origin| Record { origin, replica: None, exists: true }).collect())
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub async fn load_latest(&mut self, api: ApiService) {
+        join_all(self.0.iter_mut().map(|record| record.load_latest(api))).await;
+        self.0.retain(|record| record.exists);
+    }
+
+    /// Loads the earlier pages. Returns whether there were any.
+    pub async fn load_earlier(&mut self) -> bool {
+        let mut has_more = false;
+        for record in &mut self.0 {
+            while record.load_earlier_page().await {
+                has_more = true;
+            }
+        }
+        has_more
+    }
+
+    /// Merges the records. What the `dissenting` gateways have watched is not this cluster, or their positions mean other nodes.
+    pub fn merge(&self, dissenting: &[String]) -> (History, Sources) {
+        let agreeing = self.0.iter().filter(|record| !dissenting.contains(&record.origin));
+        let replicas: Vec<&Replica> = agreeing.filter_map(|record| record.replica.as_ref()).collect();
+        let machines = Machines {
+            ids: &topology::behind_gateway(),
+            keys: &topology::gateway_keys(),
+            find_former: &topology::former_id,
+        };
+
+        let sources = Sources {
+            are_asked: true,
+            gateways: self.0.iter().map(|record| (record.origin.clone(), record.storage())).collect(),
+            last_booking_ms: replicas.iter().filter_map(|replica| replica.last_booking()).max(),
+        };
+        (History::of(&replicas, &machines), sources)
+    }
+}
+
+impl Record {
+    async fn load_latest(&mut self, api: ApiService) {
+        let now_ms = || api.wall_clock_ms(api.now()) as u64;
+        let asked_ms = now_ms();
+        match (gateway_status(&self.origin, None, ANSWER_WITHIN).await, &mut self.replica) {
+            (StatusAnswer::Page(page, clock_ms), replica) => {
+                replica.get_or_insert_default().take_latest(page, clock_ms.unwrap_or(asked_ms), asked_ms..=now_ms());
+            }
+            (_, Some(replica)) => replica.lose(),
+            (StatusAnswer::Unsupported, None) => self.exists = false,
+            (StatusAnswer::Silent, None) => {}
+        }
+    }
+
+    /// Returns whether there was one.
+    async fn load_earlier_page(&mut self) -> bool {
+        let answering = self.replica.as_mut().filter(|replica| !replica.is_lost());
+        let Some(replica) = answering.filter(|replica| replica.page().has_earlier) else { return false };
+        match gateway_status(&self.origin, Some(replica.page().first), EARLIER_PAGE_WITHIN).await {
+            StatusAnswer::Page(page, _) => replica.take_earlier(page),
+            StatusAnswer::Unsupported | StatusAnswer::Silent => false,
+        }
+    }
+
+    fn storage(&self) -> Option<Storage> {
+        self.replica.as_ref().filter(|replica| !replica.is_lost()).map(|replica| replica.page().storage)
+    }
+}
+
+/// Returns what the gateways see of bookings and have on record as lasting, for the monitor of the nodes with these `ids`.
+pub(super) fn observations(api: ApiService, shared: &History, sources: &Sources, ids: &[String]) -> Vec<Observation> {
+    let now_ms = (api.wall_clock_ms(api.now()) as u64).saturating_add_signed(shared.ahead_ms);
+    let positions: BTreeMap<&String, usize> = ids.iter().zip(0..).collect();
+    let mut recorded = Recorded::default();
+    let mut failures = None;
+    for incident in shared.open() {
+        let nodes: Vec<usize> = incident.subject.iter().filter_map(|id| positions.get(id).copied()).collect();
+        match (incident.kind, &nodes[..]) {
+            (Kind::Down, _) => recorded.down.extend(nodes),
+            (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
+            (Kind::LinkCut, &[one, other]) => recorded.cut_links.extend([(one.min(other), one.max(other))]),
+            (Kind::FailingBookings, _) => {
+                let since = api.now().saturating_sub(Duration::from_millis(incident.lasted_ms(now_ms)));
+                failures = Some(Failures { since, attempts: incident.failed_attempts });
+            }
+            _ => {}
+        }
+    }
+
+    // The monitor's clock begins with the page, and that of a gateway may be a second ahead.
+    let opened_ms = api.wall_clock_ms(Timestamp::ZERO) as u64 + 1_000;
+    let succeeded_at =
+        sources.last_booking_ms.and_then(|at_ms| at_ms.checked_sub(opened_ms)).map(Timestamp::from_millis);
+    vec![Observation::Bookings { failures, succeeded_at }, Observation::Recorded(shared.is_shared.then_some(recorded))]
+}
+
+/// Asks the page's gateway about the others. Another kind of server sends no report, which says nothing.
+pub(super) async fn ask_about_others() -> GatewayTrouble {
+    let answer = own_file("/gateways.json", None, RequestCache::NoStore, ANSWER_WITHIN).await;
+    let report: Value = answer.and_then(|(_, body)| serde_json::from_slice(&body).ok()).unwrap_or_default();
+
+    let mut trouble = GatewayTrouble { is_asked: true, ..GatewayTrouble::default() };
+    for gateway in report["gateways"].as_array().into_iter().flatten() {
+        let Some(origin) = gateway["origin"].as_str() else { continue };
+        if gateway["state"] == "no_node" {
+            trouble.without_nodes.push(origin.to_owned());
+        }
+
+        // Gateways of earlier versions compare only positions.
+        let agreement = gateway["machines"].as_str().or(gateway["nodes"].as_str());
+        if matches!(agreement, Some("other_order" | "other_nodes")) {
+            trouble.with_other_nodes.push(origin.to_owned());
+        }
+    }
+    trouble
+}
+
+/// Since when each gateway has been of no use, while this browser reached the nodes.
+#[derive(Default)]
+pub(super) struct Losses {
+    since: BTreeMap<String, Timestamp>,
+    /// A gateway that is not among them is known to work.
+    is_complete: bool,
+}
+
+impl Losses {
+    pub fn follow(&mut self, trouble: &GatewayTrouble, status: &Status, now: Timestamp) {
+        // While nothing can be reached, the gateways are not what has failed.
+        self.is_complete = trouble.is_asked && Severity::of(status) > Severity::Unreachable;
+        let out = trouble.lost.iter().chain(&trouble.without_nodes).filter(|_| self.is_complete);
+        self.since = out.map(|origin| (origin.clone(), self.since.get(origin).copied().unwrap_or(now))).collect();
+    }
+
+    /// Returns an incident for each loss that has lasted. A shorter one may be the beginning or the end of this browser's own.
+    pub fn incidents(&self, api: ApiService) -> impl Iterator<Item = Incident> {
+        let lasting = self.since.iter().filter(move |(_, since)| api.now().since(**since) >= RECONNECTS_WITHIN);
+        lasting.map(move |(origin, since)| {
+            Incident::new(Kind::Gateway, vec![origin.clone()], api.wall_clock_ms(*since) as u64)
+        })
+    }
+
+    pub fn may_be_lost(&self, origin: &String) -> bool {
+        topology::gateways().contains(origin) && (!self.is_complete || self.since.contains_key(origin))
+    }
+}

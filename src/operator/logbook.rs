@@ -1,0 +1,288 @@
+//! This browser's incidents, newest first: what the recorder finds, with the requests that each has disturbed and the notes.
+
+use std::time::Duration;
+
+use leptos::prelude::*;
+use monitor::{Key, Problem, Status};
+use status_record::{Incident, Kind, Moment, Period, Recorder, Requests, Source};
+
+use super::Operator;
+use super::gateways::Losses;
+use super::storage::{self, is_episode};
+use crate::api_service::ApiService;
+use crate::api_service::failover::{Entry, JournalEvent};
+
+/// With this many open incidents, further nodes that go down join the latest one. A thousand may fail at once.
+const MOST_OPEN: usize = 16;
+/// For this time a request waits to be counted for an incident. Requests move before the failure of their node is confirmed.
+const COUNTED_WITHIN: Duration = Duration::from_secs(10);
+/// A failure that begins this soon after a drill is its effect: a simulated check may end later than the drill.
+const DRILL_LINGERS: Duration = Duration::from_secs(5);
+
+/// What a tab remembers between two moments.
+#[derive(Default)]
+pub(super) struct Recording {
+    /// `None` while this tab does not record.
+    recorder: Option<Recorder>,
+    /// The sequence number of the next entry of the journal.
+    next: u64,
+    uncounted: Vec<Entry>,
+}
+
+impl Recording {
+    /// Stops recording. If `another_tab_records`, the requests until now are not counted later.
+    pub fn pause(&mut self, api: ApiService, another_tab_records: bool) {
+        self.recorder = None;
+        if another_tab_records {
+            self.next = api.client().recorded();
+        }
+    }
+
+    /// Brings the logbook up to date, without notifying its readers. Returns the incidents that have changed.
+    pub fn update(&mut self, operator: Operator, status: &Status, losses: &Losses, is_stored: bool) -> Vec<Incident> {
+        let api = operator.api;
+        let ids = operator.ids();
+        if ids.len() != status.nodes.len() {
+            return Vec::new();
+        }
+
+        let now_ms = operator.browser_ms();
+        let mut conditions = operator.maintenances(&ids, now_ms);
+        conditions.extend(losses.incidents(api));
+        let is_undecided = |incident: &Incident| match incident.kind {
+            Kind::Gateway => incident.subject.iter().any(|origin| losses.may_be_lost(origin)),
+            _ => incident.subject.iter().any(|id| operator.may_be_out_of_service(id)),
+        };
+        let moment = Moment {
+            status,
+            keys: &ids,
+            conditions,
+            is_undecided: &is_undecided,
+            is_simulated: &|problem| is_simulated(api, problem, &ids),
+            attempts: None,
+            now: api.now(),
+            now_ms,
+        };
+
+        let mut all = operator.logbook.write_untracked();
+        let mut changed = Vec::new();
+        if is_stored && let Some(gap) = storage::unwatched_time(&all, now_ms) {
+            changed.push(insert(&mut all, gap).clone());
+            self.recorder = None;
+        }
+
+        let recorder = self.recorder.get_or_insert_with(|| Recorder::resume(open_ones(&all)));
+        for incident in recorder.update(&moment) {
+            let written = write(&mut all, incident);
+            // A thousand nodes may join one incident.
+            changed.pop_if(|last| last.stored_as.is_some() && last.stored_as == written.stored_as);
+            changed.push(written.clone());
+        }
+
+        changed.extend(self.count_requests(api, &mut all));
+        changed
+    }
+
+    fn count_requests(&mut self, api: ApiService, all: &mut [Incident]) -> Vec<Incident> {
+        self.uncounted.extend(api.client().journal_since(self.next));
+        self.next = api.client().recorded();
+
+        let mut changed = Vec::new();
+        self.uncounted.retain(|entry| {
+            let (from, waited) = match &entry.event {
+                JournalEvent::RequestMoved { from, waited, .. } => (Some(&**from), *waited),
+                JournalEvent::CallFailed { waited, .. } => (None, *waited),
+                _ => return false,
+            };
+            if api.now().since(entry.at) >= COUNTED_WITHIN {
+                return false;
+            }
+
+            let counted = count(all, from, waited);
+            let waits = counted.is_none();
+            changed.extend(counted.cloned());
+            waits
+        });
+        changed
+    }
+}
+
+/// Sets the note of an incident, and returns under which beginning it is stored. If only the gateways have recorded it, this
+/// browser keeps a copy for the note.
+pub(super) fn annotate(all: &mut Vec<Incident>, incident: Incident, note: &str) -> u64 {
+    let place = all.iter().position(|known| known.stored_as.is_some() && known.stored_as == incident.stored_as);
+    let known = match place {
+        Some(place) => &mut all[place],
+        None => {
+            let Incident { kind, subject, began, ended, end, cause, .. } = incident;
+            insert(all, Incident { ended, end, cause, source: Source::Browser, ..Incident::new(kind, subject, began) })
+        }
+    };
+
+    note.clone_into(&mut known.note);
+    known.began
+}
+
+/// Returns the open incidents, with one of its own for each node that has joined another.
+fn open_ones(all: &[Incident]) -> Vec<Incident> {
+    let mut found = Vec::new();
+    for incident in all.iter().filter(|one| one.is_open()) {
+        let mut lasting = incident.periods.iter().filter(|period| period.ended.is_none()).peekable();
+        if lasting.peek().is_none() || !incident.kind.is_of_node() {
+            found.push(incident.clone());
+        } else {
+            found.extend(lasting.map(|period| Incident::new(incident.kind, vec![period.node.clone()], period.began)));
+        }
+    }
+    found
+}
+
+/// Writes what the recorder has found, and returns the incident that has it.
+fn write(all: &mut Vec<Incident>, found: Incident) -> &Incident {
+    if found.announced.is_some() {
+        // A page that was behind may have taken this very maintenance for ended.
+        all.retain(|one| one.is_open() || one.announced != found.announced || one.subject != found.subject);
+    }
+
+    let has_left = |one: &Incident| {
+        let mut periods = one.periods.iter().filter(|period| found.subject.contains(&period.node)).peekable();
+        periods.peek().is_some() && periods.all(|period| period.ended.is_some()) && one.subject.len() > 1
+    };
+    if let Some(place) =
+        all.iter().position(|one| one.is_open() && one.is_about(found.kind, &found.subject) && !has_left(one))
+    {
+        continue_with(&mut all[place], found);
+        return &all[place];
+    }
+
+    let are_many_open = all.iter().filter(|one| one.is_open()).count() >= MOST_OPEN;
+    let may_join =
+        |one: &Incident| one.is_open() && one.kind == Kind::Down && !one.is_about(found.kind, &found.subject);
+    match all.iter().position(may_join).filter(|_| are_many_open && found.kind == Kind::Down) {
+        Some(place) => {
+            let latest = &mut all[place];
+            if latest.periods.is_empty() {
+                latest.periods = latest.node_periods();
+            }
+            latest.periods.extend(found.node_periods());
+            latest.subject.extend(found.subject);
+            latest
+        }
+        None => insert(all, found),
+    }
+}
+
+fn continue_with(known: &mut Incident, found: Incident) {
+    let is_meant = |period: &&mut Period| {
+        period.ended.is_none() && (found.kind.is_of_cluster() || found.subject.contains(&period.node))
+    };
+    for period in known.periods.iter_mut().filter(is_meant) {
+        period.ended = found.ended;
+    }
+    if known.periods.iter().all(|period| period.ended.is_some()) {
+        known.ended = found.ended.map(|at| at.max(known.began));
+        known.end = found.end;
+    }
+
+    if found.subject.len() > known.subject.len() {
+        known.subject = found.subject;
+    }
+    if found.kind == Kind::Maintenance {
+        known.began = found.began;
+        known.announced = found.announced;
+        known.by = found.by;
+        known.reason = found.reason;
+    }
+}
+
+/// Adds an incident. Unless it is an episode, it is stored under its beginning, so that moves until no other has the same.
+pub(super) fn insert(all: &mut Vec<Incident>, mut incident: Incident) -> &mut Incident {
+    if !is_episode(incident.kind) {
+        while all.iter().any(|known| known.stored_as == Some(incident.began)) {
+            incident.began += 1;
+        }
+        incident.stored_as = Some(incident.began);
+    }
+
+    let place = all.partition_point(|known| known.began > incident.began);
+    all.insert(place, incident);
+    &mut all[place]
+}
+
+/// Counts a request that has moved away `from` a node, or has failed, for an open incident.
+fn count<'a>(all: &'a mut [Incident], from: Option<&str>, waited: Duration) -> Option<&'a Incident> {
+    let is_cause = |one: &&mut Incident| {
+        let has_node = |from| one.kind.is_of_node() && one.subject.iter().any(|node| node == from);
+        one.is_open() && !is_episode(one.kind) && from.is_none_or(has_node)
+    };
+    let incident = all.iter_mut().find(is_cause)?;
+
+    let Requests { moved, failed, longest_ms } = &mut incident.requests;
+    *(if from.is_some() { moved } else { failed }) += 1;
+    *longest_ms = (*longest_ms).max(Some(waited.as_millis() as u64));
+    Some(incident)
+}
+
+/// Returns whether a problem is the effect of a drill, which is no incident. One that outlasts those effects is real.
+fn is_simulated(api: ApiService, problem: &Problem, ids: &[String]) -> bool {
+    let began_in_drill = |node: &usize| {
+        let drill = api.client().last_drill(&ids[*node]);
+        drill.is_some_and(|(drill, _)| (drill.began..=drill.until + DRILL_LINGERS).contains(&problem.since))
+    };
+    api.has_effects_of_drills() && (problem.key == Key::Stopped || problem.key.nodes().iter().any(began_in_drill))
+}
+
+#[cfg(test)]
+mod tests {
+    use status_record::End;
+
+    use super::*;
+
+    fn down(node: usize, ended: Option<u64>) -> Incident {
+        Incident {
+            ended,
+            end: ended.and(Some(End::Recovered)),
+            ..Incident::new(Kind::Down, vec![node.to_string()], 1_000)
+        }
+    }
+
+    #[test]
+    fn many_nodes_that_fail_at_once_share_an_incident_which_ends_with_the_last_of_them() {
+        let mut all = Vec::new();
+        for node in 0..100 {
+            write(&mut all, down(node, None));
+        }
+        assert_eq!((all.len(), open_ones(&all).len()), (MOST_OPEN, 100));
+
+        for node in 0..99 {
+            write(&mut all, down(node, Some(5_000)));
+        }
+        assert_eq!(open_ones(&all).iter().map(|one| &one.subject[..]).collect::<Vec<_>>(), [["99"]]);
+        assert_eq!(write(&mut all, down(99, Some(9_000))).ended, Some(9_000));
+        assert_eq!((all.len(), open_ones(&all)), (MOST_OPEN, Vec::new()));
+    }
+
+    #[test]
+    fn a_note_and_the_counted_requests_outlast_the_end_of_their_incident() {
+        let mut all = Vec::new();
+        let open = write(&mut all, down(0, None)).clone();
+        annotate(&mut all, open, "disk");
+        assert!(count(&mut all, Some("1"), Duration::from_millis(70)).is_none(), "another node is not the cause");
+        count(&mut all, Some("0"), Duration::from_millis(40));
+
+        let ended = write(&mut all, down(0, Some(5_000)));
+        assert_eq!((&*ended.note, ended.requests), ("disk", Requests { moved: 1, failed: 0, longest_ms: Some(40) }));
+    }
+
+    #[test]
+    fn a_maintenance_that_was_taken_for_ended_and_goes_on_is_listed_once() {
+        let mut all = Vec::new();
+        for ended in [None, Some(20), None] {
+            write(
+                &mut all,
+                Incident { ended, announced: Some(10), ..Incident::new(Kind::Maintenance, vec!["a".into()], 10) },
+            );
+        }
+        assert_eq!(all.iter().map(|one| (one.began, one.ended)).collect::<Vec<_>>(), [(10, None)]);
+    }
+}

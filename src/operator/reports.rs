@@ -1,0 +1,104 @@
+//! Asks a node for its report on the others.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use monitor::{Listed, MOST_ASKED, Observation, Reply, View};
+
+use super::Operator;
+use super::matrix::{NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
+use crate::api_service::endpoints::cluster::{ClusterView, NodeAnswer};
+use crate::api_service::{ApiError, Timestamp};
+
+type Answer = Result<NodeAnswer<(ClusterView, Option<View>)>, ApiError>;
+
+/// Asks the node at `index`, passes the reply to `tell` as soon as it has arrived, and keeps it for the matrix. Returns the kind
+/// of the answer.
+pub(crate) async fn ask(operator: Operator, index: usize, tell: &dyn Fn(Observation)) -> ReportStatus {
+    let Operator { api, cluster, .. } = operator;
+    let Some(id) = cluster.node(index).map(|node| node.url) else { return ReportStatus::NotAsked };
+    let asked = api.now();
+    let answer = api.cluster_report(index).await;
+
+    let mut has_quorum_changed = false;
+    let status = change(operator, &id, |report| {
+        let is_alone = |report: &NodeReport| report.view().is_some_and(|view| view.quorum == Some(false));
+        let was_alone = is_alone(report);
+        keep(report, &answer, asked, api.now());
+        has_quorum_changed = was_alone != is_alone(report);
+    });
+    let Some(status) = status else { return ReportStatus::NotAsked };
+
+    // Of a large cluster, only some nodes are asked. These say nothing about the majority.
+    if cluster.nodes().with_untracked(Vec::len) <= MOST_ASKED
+        && let Some(reply) = reply(operator, answer)
+    {
+        tell(Observation::Asked { node: index, took: api.now().since(asked), reply });
+    }
+
+    // The failover has to know too, so that the page does not display two opinions of the node.
+    let is_silent = status == ReportStatus::Silent;
+    let Some((index, state, _)) = api.client().find(&id) else { return status };
+    if is_silent == state.is_down() && !has_quorum_changed {
+        return status;
+    }
+
+    let check = api.client().probe_node(index).await;
+    if !is_silent || !matches!(check, Ok(Some(check)) if check.result.is_ok()) {
+        return status;
+    }
+
+    // A healthy node that has never reported probably refuses without CORS headers, so that the browser withholds its answer.
+    let status = change(operator, &id, |report| {
+        if report.view().is_none() {
+            report.record_answer(ReportStatus::Unsupported, asked, api.now());
+        }
+    });
+    status.unwrap_or_default()
+}
+
+/// Returns the opinions of the nodes at these positions about each other.
+pub(crate) fn matrix(operator: Operator, nodes: &[usize]) -> OpinionMatrix {
+    OpinionMatrix::of(&observed(operator, nodes), &operator.reports.read_untracked(), operator.api.now())
+}
+
+/// Changes the report of a node. Returns its new status; `None` if the page was closed meanwhile.
+pub(crate) fn change(operator: Operator, id: &Arc<str>, change: impl FnOnce(&mut NodeReport)) -> Option<ReportStatus> {
+    operator.reports.try_update(|reports| {
+        let report = reports.entry(Arc::clone(id)).or_default();
+        change(report);
+        report.status()
+    })
+}
+
+fn keep(report: &mut NodeReport, answer: &Answer, asked: Timestamp, now: Timestamp) {
+    match answer {
+        Ok(NodeAnswer::Yes((view, _))) => report.record(view.clone(), asked, now),
+        Ok(NodeAnswer::Unsupported) => report.record_answer(ReportStatus::Unsupported, asked, now),
+        Ok(NodeAnswer::Silent) => report.record_silence(now),
+        // A cancelled request has no result to record.
+        Err(ApiError::Cancelled) => {}
+        Err(_) => report.record_answer(ReportStatus::Unreadable, asked, now),
+    }
+}
+
+fn reply(operator: Operator, answer: Answer) -> Option<Reply> {
+    Some(match answer {
+        Ok(NodeAnswer::Yes((_, Some(view)))) => {
+            let all: Vec<usize> = (0..operator.cluster.nodes().with_untracked(Vec::len)).collect();
+            let nodes = observed(operator, &all);
+            let reports = operator.reports.read_untracked();
+            let listed: Vec<Listed<'_>> = nodes.iter().map(|node| node.listed(reports.get(&node.url))).collect();
+            Reply::Report(view.report(&listed, operator.api.now()))
+        }
+        Ok(NodeAnswer::Silent) => Reply::Silent,
+        Err(ApiError::Server { .. } | ApiError::Decode { .. }) => Reply::Failed,
+        Err(ApiError::Cancelled) => return None,
+        Ok(NodeAnswer::Yes((_, None)) | NodeAnswer::Unsupported) | Err(_) => Reply::Unsupported,
+    })
+}
+
+fn observed(operator: Operator, nodes: &[usize]) -> Vec<ObservedNode> {
+    let handles = nodes.iter().filter_map(|index| operator.cluster.node(*index));
+    handles.map(|node| node.with_untracked(|node| ObservedNode::from(node))).collect()
+}

@@ -1,0 +1,94 @@
+//! How grave the situation is.
+
+use leptos::prelude::*;
+use monitor::{Bookings, Contact, Fault, Sight, Status};
+
+use crate::store::cluster::ClusterStore;
+
+/// The worst comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Severity {
+    Offline,
+    Unreachable,
+    Stopped,
+    Misconfigured,
+    Cut,
+    Degraded,
+    Recovering,
+    Checking,
+    Ok,
+}
+
+impl Severity {
+    /// Returns the worst that can be said of a status.
+    pub(crate) fn of(status: &Status) -> Self {
+        if matches!(status.sight, Sight::Offline { .. }) {
+            return Self::Offline;
+        }
+        if status.bookings == Bookings::No {
+            return if status.answering() == 0 { Self::Unreachable } else { Self::Stopped };
+        }
+
+        let problems = status.problems.iter().map(|problem| match problem.fault {
+            Fault::Offline { .. } => Self::Checking,
+            Fault::OtherCluster | Fault::SameAs(_) => Self::Misconfigured,
+            Fault::Unreachable { .. } | Fault::CutOff | Fault::LinkCut { .. } => Self::Cut,
+            _ => Self::Degraded,
+        });
+        let nodes = status.nodes.iter().map(|node| match node.contact {
+            _ if node.maintenance.is_some() => Self::Ok,
+            Contact::Lost | Contact::Doubtful | Contact::Irregular => Self::Degraded,
+            Contact::Returning => Self::Recovering,
+            Contact::Unchecked => Self::Checking,
+            Contact::Steady if status.are_bookings_in_doubt() => Self::Checking,
+            Contact::Steady => Self::Ok,
+        });
+        let is_in_doubt = status.missing().iter().any(|node| status.nodes[*node].maintenance.is_none());
+        problems.chain(nodes).chain(is_in_doubt.then_some(Self::Checking)).min().unwrap_or(Self::Checking)
+    }
+
+    /// Returns why this browser can send no request, which is all that a traveller's page knows; `None` if it can.
+    pub(crate) fn of_outage(cluster: ClusterStore) -> Option<Self> {
+        let overview = cluster.overview().read();
+        if overview.local_fault.is_some() {
+            return Some(Self::Offline);
+        }
+        (overview.total > 0 && overview.usable == 0).then_some(Self::Unreachable)
+    }
+
+    /// Returns the values for `data-kind` and `data-tone`, which also tell a maintenance.
+    pub(crate) fn hooks(self, cluster: ClusterStore) -> (&'static str, &'static str) {
+        let is_planned = self == Self::Ok && !cluster.in_maintenance().is_empty();
+        if is_planned { ("maintenance", Self::Recovering.tone()) } else { (self.as_str(), self.tone()) }
+    }
+
+    /// Returns the value for `data-kind`.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Offline => "offline",
+            Self::Unreachable => "unreachable",
+            Self::Stopped => "stopped",
+            Self::Misconfigured => "misconfigured",
+            Self::Cut => "cut",
+            Self::Degraded => "degraded",
+            Self::Recovering => "recovering",
+            Self::Checking => "checking",
+            Self::Ok => "ok",
+        }
+    }
+
+    /// Returns the severity for `data-tone`: whether travellers are affected, or only operators.
+    pub const fn tone(self) -> &'static str {
+        match self {
+            Self::Offline | Self::Unreachable | Self::Stopped => "down",
+            Self::Misconfigured | Self::Cut | Self::Degraded => "warn",
+            Self::Recovering | Self::Checking => "wait",
+            Self::Ok => "ok",
+        }
+    }
+
+    /// Returns whether nobody can book a seat.
+    pub const fn stops_bookings(self) -> bool {
+        matches!(self, Self::Unreachable | Self::Stopped)
+    }
+}

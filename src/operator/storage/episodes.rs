@@ -1,0 +1,111 @@
+//! The format in which maintenance, a node that is cut off and the loss of a gateway are stored. They have no notes.
+
+use serde::{Deserialize, Serialize};
+use status_record::{End, Incident, Kind};
+
+use crate::browser::storage::{Json, Key, keys};
+
+/// Newest first.
+const EPISODES: Key<Vec<Episode>> = keys::EPISODES.typed();
+/// How many are kept.
+const MOST_KEPT: usize = 200;
+
+impl Json for Vec<Episode> {}
+
+/// The id of a node, or the origin of a gateway.
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+enum Subject {
+    Maintenance(String),
+    Gateway(String),
+    CutOff(String),
+}
+
+#[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
+struct Episode {
+    subject: Subject,
+    began_ms: u64,
+    ended_ms: Option<u64>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_found_ended: bool,
+    by: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
+    said_ms: Option<u64>,
+}
+
+pub(crate) const fn is_episode(kind: Kind) -> bool {
+    matches!(kind, Kind::Maintenance | Kind::Gateway | Kind::CutOff)
+}
+
+pub(super) fn load() -> impl Iterator<Item = Incident> {
+    EPISODES.read().into_iter().flatten().map(Episode::into_incident)
+}
+
+/// Stores an incident in place of its earlier versions. Other tabs may have stored others.
+pub(super) fn save(incident: &Incident) {
+    let Some(episode) = Episode::of(incident) else { return };
+    let mut all = EPISODES.read().unwrap_or_default();
+    all.retain(|known| !episode.replaces(known));
+    all.insert(all.partition_point(|known| known.began_ms > episode.began_ms), episode);
+    all.truncate(MOST_KEPT);
+    EPISODES.write(&all);
+}
+
+impl Episode {
+    fn of(incident: &Incident) -> Option<Self> {
+        let machine = incident.subject.first()?.clone();
+        let subject = match incident.kind {
+            Kind::Maintenance => Subject::Maintenance(machine),
+            Kind::Gateway => Subject::Gateway(machine),
+            Kind::CutOff => Subject::CutOff(machine),
+            _ => return None,
+        };
+
+        Some(Self {
+            subject,
+            began_ms: incident.began,
+            ended_ms: incident.ended,
+            is_found_ended: matches!(incident.end, Some(End::Unseen | End::Removed)),
+            by: incident.by.clone(),
+            reason: incident.reason.clone(),
+            said_ms: incident.announced,
+        })
+    }
+
+    fn into_incident(self) -> Incident {
+        let (kind, machine) = match self.subject {
+            Subject::Maintenance(node) => (Kind::Maintenance, node),
+            Subject::Gateway(origin) => (Kind::Gateway, origin),
+            Subject::CutOff(node) => (Kind::CutOff, node),
+        };
+
+        Incident {
+            ended: self.ended_ms,
+            end: self.is_found_ended.then_some(End::Unseen),
+            by: self.by,
+            reason: self.reason,
+            announced: self.said_ms,
+            ..Incident::new(kind, vec![machine], self.began_ms)
+        }
+    }
+
+    fn replaces(&self, known: &Self) -> bool {
+        let is_announced_alike = self.said_ms.is_some() && known.said_ms == self.said_ms;
+        known.subject == self.subject
+            && (known.ended_ms.is_none() || known.began_ms == self.began_ms || is_announced_alike)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_an_earlier_build_has_stored_opens_and_is_written_back_unchanged() {
+        let stored = r#"[{"subject":{"maintenance":"http://127.0.0.1:15103"},"began_ms":1798331325884,"ended_ms":1798331326369,"by":"Alice Tremblay","said_ms":1798331325884}]"#;
+        let episodes: Vec<Episode> = serde_json::from_str(stored).unwrap();
+        let again: Vec<_> = episodes.into_iter().filter_map(|episode| Episode::of(&episode.into_incident())).collect();
+        assert_eq!(serde_json::to_string(&again).unwrap(), stored);
+    }
+}

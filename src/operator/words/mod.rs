@@ -1,0 +1,115 @@
+//! The wording of all that operators are told. Pure functions. Here is how sentences name nodes and gateways.
+
+pub mod gateways;
+pub mod incident;
+pub mod matrix;
+pub mod node;
+pub mod summary;
+
+use crate::api_service::failover::NodeState;
+use crate::i18n::problems::problems;
+use crate::i18n::situation::situation as texts;
+use crate::i18n::status::status;
+use crate::i18n::{Lang, lang};
+use crate::store::cluster::Overview;
+use crate::words::{count, node_label, node_name};
+
+/// Of more nodes than this, a sentence names only the first few.
+const MOST_NAMED: usize = 16;
+
+/// Returns "node 0", "nodes 0 and 3", "nodes 0, 1 and 2" or "nodes 0, 1, 2 and 997 others".
+pub fn names(nodes: &[usize]) -> String {
+    let text = texts();
+    match nodes {
+        [one] => node_name(*one),
+        [] => String::new(),
+        [first, second, third, others @ ..] if nodes.len() > MOST_NAMED => {
+            let named = [*first, *second, *third].map(node_label).join(", ");
+            text.nodes.fill([&format!("{named}{}{}", text.and, problems().others.fill([&count(others.len())]))])
+        }
+        [before @ .., last] => {
+            let before: Vec<String> = before.iter().copied().map(node_label).collect();
+            text.nodes.fill([&format!("{}{}{}", before.join(", "), text.and, node_label(*last))])
+        }
+    }
+}
+
+/// Returns the nodes with the article that French requires: "le nœud 0", "les nœuds 0 et 1".
+pub fn with_article(nodes: &[usize]) -> String {
+    let names = names(nodes);
+    match (lang(), nodes.len()) {
+        (Lang::En, _) | (_, 0) => names,
+        (Lang::Fr, 1) => format!("le {names}"),
+        (Lang::Fr, _) => format!("les {names}"),
+    }
+}
+
+/// Returns "Gateway b.example cannot be reached."; `None` if `origins` is empty.
+pub(crate) fn gateways_lost(origins: &[String]) -> Option<String> {
+    Some(texts().gateways_lost.of(origins.len()).fill([&hosts(origins)?]))
+}
+
+/// Returns "a.example and b.example"; `None` if `origins` is empty.
+pub(crate) fn hosts(origins: &[String]) -> Option<String> {
+    let hosts: Vec<&str> = origins.iter().map(|origin| host(origin)).collect();
+    Some(match hosts.split_last()? {
+        (only, []) => (*only).to_owned(),
+        (last, before) => format!("{}{}{last}", before.join(", "), texts().and),
+    })
+}
+
+pub(crate) fn host(origin: &str) -> &str {
+    origin.rsplit('/').next().unwrap_or(origin)
+}
+
+/// Returns "node 1 is preferred but unavailable; served by node 2"; `None` while the preferred node is in use or none
+/// is chosen.
+pub fn preferred_sentence(overview: &Overview) -> Option<String> {
+    let preferred = node_name(overview.preferred_but_unavailable()?);
+    let back = overview.preferred_state.is_some_and(NodeState::answers);
+    let current = overview.current.map(node_name);
+    let text = status();
+    Some(match (current, back) {
+        (Some(current), false) => text.unavailable_beside.sentence([&preferred, &current]),
+        (Some(current), true) => text.returning_beside.sentence([&preferred, &current]),
+        (None, _) => text.unavailable.sentence([&preferred]),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::speaking;
+
+    #[test]
+    fn a_sentence_counts_the_nodes_that_are_too_many_to_name() {
+        let named = |nodes| speaking(Lang::En, || names(&Vec::from_iter(0..nodes)));
+        assert!(named(16).ends_with("13, 14 and 15"), "{}", named(16));
+        assert!(named(1_000).ends_with("0, 1, 2 and 997 others"), "{}", named(1_000));
+    }
+
+    #[test]
+    fn a_preferred_node_that_does_not_serve_is_named_with_the_one_that_does() {
+        let overview = Overview {
+            healthy: 2,
+            total: 3,
+            usable: 2,
+            quorum: Some(true),
+            current: Some(2),
+            preferred: Some(1),
+            preferred_state: Some(NodeState::Failed),
+            highest_commit: None,
+            mode: crate::api_service::failover::ClusterMode::Degraded,
+            local_fault: None,
+            required: None,
+        };
+        let words = |lang| speaking(lang, || preferred_sentence(&overview)).map(|text| text.replace('\u{a0}', " "));
+        assert_eq!(words(Lang::En).as_deref(), Some("Node 1 is preferred but unavailable: requests go to node 2."));
+        assert_eq!(
+            words(Lang::Fr).as_deref(),
+            Some("Le nœud 1 est préféré mais indisponible : les requêtes vont au nœud 2.")
+        );
+        let served = Overview { current: Some(1), ..overview };
+        assert_eq!(preferred_sentence(&served), None);
+    }
+}

@@ -1,0 +1,289 @@
+//! The condition of the cluster in words: what it means for travellers, every node that has a problem, and what to do.
+
+use std::mem::discriminant;
+
+use monitor::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Sight, Status, Subject};
+
+use super::{names, with_article};
+use crate::i18n::connection::connection;
+use crate::i18n::maintenance::planned;
+use crate::i18n::problems::problems;
+use crate::i18n::record::record;
+use crate::i18n::situation::{evidence, situation as texts};
+use crate::i18n::template::{Counted, capitalised};
+use crate::operator::severity::Severity;
+use crate::words::{count, node_name};
+
+/// Returns one line: "Bookings continue. Node 0 is down." `lasted` says for how long a problem has.
+pub fn title(status: &Status, lasted: &dyn Fn(&Problem) -> String) -> String {
+    let text = texts();
+    match (Severity::of(status), statements(status).first()) {
+        (Severity::Offline, _) if is_device_offline(status) => text.offline.to_owned(),
+        (Severity::Offline, _) => evidence().site_unreachable.to_owned(),
+        (Severity::Unreachable, _) => text.unreachable.to_owned(),
+        (Severity::Stopped, _) if !status.is_stopped() => {
+            record().failing_for.fill([&status.problem(Key::FailingBookings).map(lasted).unwrap_or_default()])
+        }
+        (Severity::Stopped, _) => text.stopped.fill([&status.problem(Key::Stopped).map(lasted).unwrap_or_default()]),
+        (_, Some(first)) => after_bookings(status, first),
+        (Severity::Ok, None) if status.bookings == Bookings::Yes => text.well.to_owned(),
+        (Severity::Ok, None) => problems().all_answer.to_owned(),
+        (_, None) => text.checking.to_owned(),
+    }
+}
+
+/// Returns `news` after what is known about bookings.
+pub fn after_bookings(status: &Status, news: &str) -> String {
+    match status.bookings {
+        Bookings::Yes => format!("{} {news}", texts().bookings_continue),
+        Bookings::No => format!("{}. {news}", no_bookings(status)),
+        Bookings::Unknown => news.to_owned(),
+    }
+}
+
+/// Returns "2 of 3 nodes are healthy.", or less where less is known.
+pub fn tally(status: &Status) -> String {
+    let total = count(status.total);
+    if Severity::of(status) <= Severity::Stopped {
+        return texts().reached.fill([&count(status.answering()), &total]);
+    }
+    if !status.reports_quorum {
+        return problems().answering.fill([&count(status.answering()), &total]);
+    }
+    // What is said next about failures counts the nodes that are coming back too.
+    if status.working() > status.healthy() {
+        return problems().working.of(status.working()).fill([&count(status.working()), &total]);
+    }
+
+    texts().healthy.of(status.healthy()).fill([&count(status.healthy()), &total])
+}
+
+/// Returns what the title leaves out: the other problems, what to do, and what can be spared.
+pub fn explanation(status: &Status) -> String {
+    let text = texts();
+    let mut sentences = statements(status);
+    match Severity::of(status) {
+        Severity::Offline if is_device_offline(status) => return text.probably_fine.to_owned(),
+        Severity::Offline => return connection().local_fault_text.to_owned(),
+        Severity::Unreachable => return String::new(),
+        Severity::Checking if !status.is_checked() => return String::new(),
+        Severity::Stopped => sentences.push(way_to_resume(status)),
+        _ => {
+            // The advice is about the problem that the title names.
+            let advice = status.problems.first().and_then(|problem| advice(problem.fault)).map(str::to_owned);
+            sentences = advice.into_iter().chain(sentences.into_iter().skip(1)).collect();
+            sentences.extend(margin(status));
+            sentences.extend(about_those_down(status));
+        }
+    }
+    sentences.join(" ")
+}
+
+/// Returns two or three words for the pill and the tab, with the healthy nodes. `current` is the node in use.
+pub fn brief(status: &Status, current: Option<usize>) -> String {
+    let text = texts();
+    let down = down(status);
+    let words = match Severity::of(status) {
+        Severity::Offline if is_device_offline(status) => Some(text.short_offline.to_owned()),
+        Severity::Offline => Some(evidence().short_site_unreachable.to_owned()),
+        Severity::Unreachable => Some(text.short_unreachable.to_owned()),
+        Severity::Stopped => Some(no_bookings(status).to_owned()),
+        Severity::Checking => Some(text.short_checking.to_owned()),
+        _ if !down.is_empty() => Some(text.short_down.fill([&capitalised(&names(&down))])),
+        _ => statements(status).first().map(|first| first.trim_end_matches('.').to_owned()).or(current.map(node_name)),
+    };
+    words.into_iter().chain([fraction(status)]).collect::<Vec<_>>().join(" · ")
+}
+
+/// Returns the healthy nodes as "2/3".
+pub fn fraction(status: &Status) -> String {
+    format!("{}/{}", count(status.healthy()), count(status.total))
+}
+
+/// Returns a sentence for each kind of problem of nodes and links.
+pub fn name_problems(all: &[Problem]) -> Vec<String> {
+    let mut groups: Vec<(Fault, Vec<usize>)> = Vec::new();
+    for problem in
+        all.iter().filter(|problem| problem.key.subject() != Subject::Cluster || problem.key == Key::UnlistedDown)
+    {
+        let is_of_pair = matches!(problem.fault, Fault::LinkCut { .. } | Fault::SameAs(_));
+        match groups.iter_mut().find(|(fault, _)| !is_of_pair && discriminant(fault) == discriminant(&problem.fault)) {
+            Some((_, nodes)) => nodes.extend(problem.key.nodes()),
+            None => groups.push((problem.fault, problem.key.nodes())),
+        }
+    }
+    groups.iter().map(|(fault, nodes)| statement(*fault, nodes) + ".").collect()
+}
+
+/// Returns what an operator can do about a fault, or has to know.
+pub fn advice(fault: Fault) -> Option<&'static str> {
+    let text = texts();
+    match fault {
+        Fault::Unreachable { by_gateway: true } => Some(problems().gateway_advice),
+        Fault::Unreachable { by_gateway: false } => Some(text.others_hear_it),
+        Fault::CutOff | Fault::LinkCut { .. } => Some(text.check_network),
+        Fault::FailingBookings { .. } | Fault::FailingCalls | Fault::Lagging { .. } | Fault::Unstable { .. } => {
+            Some(problems().see_logs)
+        }
+        Fault::UnlistedDown { .. } => Some(problems().unlisted_advice),
+        Fault::OtherCluster => Some(text.not_used),
+        Fault::SameAs(_) => Some(text.counted_once),
+        Fault::Down(_) | Fault::Slow(_) | Fault::Offline { .. } | Fault::Stopped => None,
+    }
+}
+
+/// Returns what to do about a node that is down on the word of one peer.
+pub fn advice_on_sole_tester(index: usize, node: &NodeStatus) -> Option<String> {
+    let tester = node.sole_tester.filter(|_| is_down(node))?;
+    Some(problems().sole_tester.fill([&with_article(&[index]), &with_article(&[tester])]))
+}
+
+/// Returns how many nodes may fail or, if none may, which ones are needed.
+pub fn margin(status: &Status) -> Option<String> {
+    let text = texts();
+    match status.bookings {
+        Bookings::No => return None,
+        Bookings::Unknown if status.reports_quorum => return Some(with_needed(problems().unconfirmed, status)),
+        // The nodes that would report it may not have answered yet.
+        Bookings::Unknown if !status.is_checked() => return None,
+        Bookings::Unknown => return Some(with_needed(problems().untold, status)),
+        Bookings::Yes if !status.reports_quorum => return Some(with_needed(problems().no_margin, status)),
+        Bookings::Yes => {}
+    }
+
+    let missing = status.missing();
+    let are_all_gone = missing.iter().all(|node| status.nodes[*node].contact == Contact::Lost);
+    let are_all_down = are_all_gone
+        && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
+    Some(match (status.may_fail()?, missing.is_empty()) {
+        (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
+        (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
+        (0, _) => with_needed(evidence().next_may_stop, status),
+        (1, true) => text.one_may_fail.to_owned(),
+        (spare, true) => text.may_fail.of(spare).number(spare as u64),
+        (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
+    })
+}
+
+/// Returns the doubt about the nodes that are called down, or what to do if the title does not lead to them.
+fn about_those_down(status: &Status) -> Option<String> {
+    if status.has_unidentified_voter() {
+        return Some(problems().one_still_runs.to_owned());
+    }
+
+    let down = down(status);
+    if let [node] = down[..]
+        && let Some(advice) = advice_on_sole_tester(node, &status.nodes[node])
+    {
+        return Some(advice);
+    }
+
+    let are_in_title = matches!(status.problems.first()?.fault, Fault::Down(_));
+    (!down.is_empty() && !are_in_title).then(|| problems().start.fill([&with_article(&down)]))
+}
+
+fn with_needed(sentence: &str, status: &Status) -> String {
+    let needed = if status.may_fail() == Some(0) { status.indispensable() } else { Vec::new() };
+    if needed.is_empty() {
+        return sentence.to_owned();
+    }
+    format!("{sentence} {}", problems().needed.fill([&with_article(&needed)]))
+}
+
+/// Returns all that there is to say about nodes, the gravest first.
+fn statements(status: &Status) -> Vec<String> {
+    let otherwise_well = |contacts: &[Contact]| {
+        status.nodes_where(|node| {
+            node.problems.is_empty() && node.maintenance.is_none() && contacts.contains(&node.contact)
+        })
+    };
+    let others = [
+        (texts().irregular, otherwise_well(&[Contact::Doubtful, Contact::Irregular])),
+        (texts().coming_back, otherwise_well(&[Contact::Returning])),
+        (planned().is_out, status.nodes_where(|node| node.maintenance.is_some())),
+    ];
+
+    let mut sentences = name_problems(&status.problems);
+    for node in 0..status.nodes.len() {
+        let peers = status.cut_off_from(node);
+        if !peers.is_empty() {
+            sentences.push(problems().no_link.sentence([&with_article(&[node]), &with_article(&peers)]));
+        }
+    }
+    sentences
+        .extend(others.iter().filter(|(_, nodes)| !nodes.is_empty()).map(|(form, nodes)| about(*form, nodes) + "."));
+    sentences
+}
+
+fn statement(fault: Fault, nodes: &[usize]) -> String {
+    let text = texts();
+    match fault {
+        Fault::Offline { .. } => evidence().site_unreachable.to_owned(),
+        Fault::Stopped => text.short_stopped.to_owned(),
+        Fault::FailingBookings { .. } => record().failing.to_owned(),
+        Fault::Down(_) => about(text.down, nodes),
+        Fault::UnlistedDown { count } => problems().unlisted_down.of(count).number(count as u64),
+        Fault::Unreachable { by_gateway: true } => problems().by_gateway.fill([&with_article(nodes)]),
+        Fault::Unreachable { by_gateway: false } => about(text.from_here, nodes),
+        Fault::CutOff => about(text.apart, nodes),
+        Fault::FailingCalls => about(problems().failing, nodes),
+        Fault::Lagging { .. } => about(problems().lagging, nodes),
+        Fault::Unstable { .. } => about(problems().unstable, nodes),
+        Fault::Slow(_) => about(text.slow, nodes),
+        Fault::LinkCut { is_one_way: true } => problems().one_way.fill([&with_article(nodes)]),
+        Fault::LinkCut { is_one_way: false } => problems().link.fill([&with_article(nodes)]),
+        Fault::OtherCluster => about(text.other_cluster, nodes),
+        Fault::SameAs(first) => text.duplicate.sentence([&with_article(&[first]), &with_article(nodes)]),
+    }
+}
+
+fn about(form: Counted<1>, nodes: &[usize]) -> String {
+    form.of(nodes.len()).sentence([&with_article(nodes)])
+}
+
+fn no_bookings(status: &Status) -> &'static str {
+    if status.is_stopped() { texts().short_stopped } else { record().failing }
+}
+
+fn way_to_resume(status: &Status) -> String {
+    let text = texts();
+    let down = down(status);
+    let start = || problems().start.fill([&with_article(&down)]);
+    if let Some(Fault::FailingBookings { attempts }) = status.problems.first().map(|gravest| gravest.fault) {
+        let advice = if down.is_empty() { problems().see_logs.to_owned() } else { start() };
+        return format!("{} {advice}", record().failed_in_a_row.number(attempts.into()));
+    }
+    if status.problem(Key::Stopped).is_some_and(|stop| stop.clearing_since.is_some()) {
+        return text.resuming.to_owned();
+    }
+    if status.awaits_election {
+        return problems().awaits_election.to_owned();
+    }
+
+    let lost = status.nodes_where(|node| node.contact == Contact::Lost).len();
+    let fails_calls = status.problems.iter().any(|problem| problem.fault == Fault::FailingCalls);
+    match (status.short_of_majority(), lost) {
+        (0, _) if fails_calls => problems().see_logs.to_owned(),
+        (1.., 0) if status.problem(Key::UnlistedDown).is_some() => problems().unlisted_advice.to_owned(),
+        (_, 0) => text.no_agreement.to_owned(),
+        (0, _) if down.is_empty() => evidence().no_majority.to_owned(),
+        (0, _) => format!("{} {}", start(), evidence().no_majority),
+        // Somebody may be working on the machines that are out of service.
+        (missing, _) if (missing..lost).contains(&down.len()) => start(),
+        (_, 1) if status.problem(Key::UnlistedDown).is_none() => text.restart_it.to_owned(),
+        // Starting just one may not do, because the links of a silent node cannot be seen.
+        _ => problems().start_all.to_owned(),
+    }
+}
+
+fn down(status: &Status) -> Vec<usize> {
+    status.nodes_where(is_down)
+}
+
+fn is_down(node: &NodeStatus) -> bool {
+    node.problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_)))
+}
+
+fn is_device_offline(status: &Status) -> bool {
+    status.sight == Sight::Offline { has_network: false }
+}
