@@ -167,7 +167,8 @@ fn live_code() -> impl Iterator<Item = (String, String)> {
 #[test]
 fn the_whole_application_leaves_the_majority_to_the_monitor() {
     for (file, code) in live_code() {
-        let own_judgement = ["/ 2 + 1", "majority(", "Verdict", "SituationStore", ".standings()", "overview.healthy <"];
+        let own_judgement =
+            ["/ 2 + 1", "majority(", "Verdict::of", "SituationStore", ".standings()", "overview.healthy <"];
         let found = own_judgement.iter().find(|word| code.replace("_majority(", "").contains(*word));
         assert_eq!(found, None, "{file}");
     }

@@ -106,6 +106,10 @@ impl Driver {
             });
         });
 
+        // A row says that a node is out of service at once, and the list must not lag behind it.
+        let maintenance = move || (operator.cluster.out_of_service(), operator.absences.track());
+        Effect::watch(maintenance, move |_, _, _| self.record(), false);
+
         Effect::new(move |_| {
             operator.logbook.track();
             untrack(|| self.merge());
@@ -118,6 +122,7 @@ impl Driver {
         let has_records = matches!(self.role, Some(UserRole::Admin | UserRole::Researcher));
         let records = if has_records { Records::of_site() } else { Records::default() };
         publish(self.operator.sources, Sources { are_asked: records.is_empty(), ..Sources::default() });
+        publish(self.operator.gateways, GatewayTrouble::default());
         publish(self.operator.round, Round { is_in_progress: false, ..self.operator.round.get() });
 
         self.state.update_value(|state| {

@@ -8,7 +8,7 @@ use status_record::{Incident, Kind, Moment, Period, Recorder, Requests, Source};
 
 use super::Operator;
 use super::gateways::Losses;
-use super::storage::{self, is_episode};
+use super::storage::{is_episode, unwatched_time};
 use crate::api_service::ApiService;
 use crate::api_service::failover::{Entry, JournalEvent};
 
@@ -66,7 +66,7 @@ impl Recording {
 
         let mut all = operator.logbook.write_untracked();
         let mut changed = Vec::new();
-        if is_stored && let Some(gap) = storage::unwatched_time(&all, now_ms) {
+        if is_stored && let Some(gap) = unwatched_time(&all, now_ms) {
             changed.push(insert(&mut all, gap).clone());
             self.recorder = None;
         }

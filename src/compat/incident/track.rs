@@ -24,40 +24,40 @@ pub(super) struct Track {
 }
 
 impl Track {
-    pub fn resume(&mut self, incident: Incident, left: bool) {
+    pub(super) fn resume(&mut self, incident: Incident, left: bool) {
         let open = incident.periods.iter().filter(|period| period.to_ms.is_none());
         self.affected = open.map(|period| Arc::from(&*period.node)).collect();
         (self.last, self.resumed) = (Some(incident), left);
     }
 
     /// Records that this page has seen the trouble, and will therefore see its end.
-    pub fn witness(&mut self) {
+    pub(super) fn witness(&mut self) {
         self.resumed = false;
     }
 
-    pub fn hold_open(&mut self, is_held: bool) {
+    pub(super) fn hold_open(&mut self, is_held: bool) {
         self.is_held = is_held;
     }
 
-    pub fn began_ms(&self) -> Option<u64> {
+    pub(super) fn began_ms(&self) -> Option<u64> {
         self.last.as_ref().map(|last| last.began_ms)
     }
 
-    pub fn is_open(&self) -> bool {
+    pub(super) fn is_open(&self) -> bool {
         self.last.as_ref().is_some_and(Incident::is_open)
     }
 
-    pub fn last_mut(&mut self) -> Option<&mut Incident> {
+    pub(super) fn last_mut(&mut self) -> Option<&mut Incident> {
         self.changed = true;
         self.last.as_mut()
     }
 
-    pub fn open_mut(&mut self) -> Option<&mut Incident> {
+    pub(super) fn open_mut(&mut self) -> Option<&mut Incident> {
         if self.is_open() { self.last_mut() } else { None }
     }
 
     /// Begins `incident`, unless one is open.
-    pub fn begin(&mut self, incident: Incident) {
+    pub(super) fn begin(&mut self, incident: Incident) {
         if !self.is_open() {
             self.finished.extend(self.last.replace(incident).filter(|last| self.changed && last.is_reportable()));
             (self.resumed, self.changed) = (false, true);
@@ -65,12 +65,12 @@ impl Track {
     }
 
     /// Forgets the last incident, which another track continues.
-    pub fn discard_last(&mut self) {
+    pub(super) fn discard_last(&mut self) {
         self.last = None;
     }
 
     /// Adds a node to the open incident.
-    pub fn affect(&mut self, node: &Arc<str>, at_ms: u64) {
+    pub(super) fn affect(&mut self, node: &Arc<str>, at_ms: u64) {
         if self.affected.insert(Arc::clone(node))
             && let Some(incident) = self.open_mut()
         {
@@ -84,12 +84,12 @@ impl Track {
     }
 
     /// Ends the period of a node that is well again.
-    pub fn recover(&mut self, node: &str, end: IncidentEnd, at_ms: u64) {
+    pub(super) fn recover(&mut self, node: &str, end: IncidentEnd, at_ms: u64) {
         self.release(node, Some(if self.resumed { IncidentEnd::FoundWell } else { end }), at_ms);
     }
 
     /// Ends the period of a node, and with that of the last one the incident.
-    pub fn release(&mut self, node: &str, end: Option<IncidentEnd>, at_ms: u64) {
+    pub(super) fn release(&mut self, node: &str, end: Option<IncidentEnd>, at_ms: u64) {
         self.affected.remove(node);
         for period in self.open_mut().into_iter().flat_map(|open| &mut open.periods) {
             if period.node == node {
@@ -100,12 +100,12 @@ impl Track {
     }
 
     /// Ends the periods of the affected nodes for which `goes` holds.
-    pub fn release_all(&mut self, goes: &dyn Fn(&str) -> bool, end: IncidentEnd, at_ms: u64) {
+    pub(super) fn release_all(&mut self, goes: &dyn Fn(&str) -> bool, end: IncidentEnd, at_ms: u64) {
         let gone: Vec<Arc<str>> = self.affected.iter().filter(|node| goes(node)).cloned().collect();
         gone.iter().for_each(|node| self.release(node, Some(end), at_ms));
     }
 
-    pub fn end_if_over(&mut self, end: Option<IncidentEnd>, at_ms: u64) {
+    pub(super) fn end_if_over(&mut self, end: Option<IncidentEnd>, at_ms: u64) {
         if self.affected.is_empty()
             && !self.is_held
             && let Some(incident) = self.open_mut()
@@ -115,7 +115,7 @@ impl Track {
     }
 
     /// See [`IncidentLog::take_changed`](super::IncidentLog::take_changed). The page was opened at `opened_ms`.
-    pub fn take_changed(&mut self, opened_ms: Option<u64>, now_ms: u64) -> Vec<Incident> {
+    pub(super) fn take_changed(&mut self, opened_ms: Option<u64>, now_ms: u64) -> Vec<Incident> {
         let is_slow_start = |one: &Incident| opened_ms.is_some_and(|opened| one.is_slow_start(opened, now_ms));
         let mut changed = std::mem::take(&mut self.finished);
         changed.retain(|finished| !is_slow_start(finished));

@@ -116,6 +116,30 @@ async fn bookings_still_count_as_failing_after_a_restart() {
     Running::start(&options).wait_for_log("Bookings are failing").await;
 }
 
+/// The fixture is what a gateway of that build left when it was killed, and what it had last published.
+#[tokio::test]
+async fn the_record_of_an_earlier_build_is_continued_by_the_names_of_its_nodes() {
+    let recorded = Path::new("../../tests/fixtures/record/670b31d");
+    let state = tempfile::tempdir().unwrap();
+    for file in ["record.sqlite", "record.sqlite-wal"] {
+        fs::copy(recorded.join(file), state.path().join(file)).unwrap();
+    }
+    let before: Page = serde_json::from_slice(&fs::read(recorded.join("status.json")).unwrap()).unwrap();
+
+    let mut options = format!("--state {}", state.path().display());
+    for name in ["Paris", "Lyon", "Nice"] {
+        options += &format!(" --node {name}=http://{}", echo().await);
+    }
+    let gateway = Running::start(&options);
+    ended(&gateway, Kind::Watched).await;
+
+    let now = page(&gateway).await;
+    assert_eq!((now.storage, &now.ended[..before.ended.len()]), (Storage::Disk, &before.ended[..]));
+    let left_open: Vec<_> =
+        now.ended[before.ended.len()..].iter().map(|one| Entry { ended: None, ..one.clone() }).collect();
+    assert_eq!(left_open, before.open);
+}
+
 /// Returns whether an entry of this kind has been written to the log of the database.
 fn saved(folder: &Path, kind: &str) -> Option<()> {
     let log = fs::read(folder.join("record.sqlite-wal")).ok()?;

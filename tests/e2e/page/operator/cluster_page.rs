@@ -221,6 +221,21 @@ async fn a_hidden_page_asks_nobody_and_believes_nothing_old_when_it_is_shown_aga
     world.browser.wait_for_element(&sentence("agree")).await;
 }
 
+#[tokio::test]
+async fn with_the_refresh_off_the_page_looks_once_says_that_it_stands_still_and_can_be_turned_on() {
+    let world = watched(3, "researcher").await;
+    let browser = &world.browser;
+    browser.run("localStorage['vcube.monitor.interval'] = 'off 10'").await;
+    browser.reload().await;
+    browser.wait_for_element(&sentence("agree")).await;
+    browser.wait_for_element(&opinion("0", 1, "[data-state=correct][data-stale=false]")).await;
+    browser.wait_for_text("[data-testid=cluster-paused]", "désactivée").await;
+
+    browser.click("[data-testid=cluster-paused] [data-testid=nodes-auto-refresh]").await;
+    world.cluster.cut(0, 1).unwrap();
+    browser.wait_for_element(&sentence("one-way-cut")).await;
+}
+
 const PASSED: &str = "[data-testid=cluster-check][data-grade=pass]";
 
 #[tokio::test]
