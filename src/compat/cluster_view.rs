@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use monitor::{Focus, MOST_ASKED};
+use monitor::MOST_ASKED;
 
 use super::situation::opinion::{OpinionMatrix, ReportStatus};
 use super::situation::store::SituationStore;
@@ -110,7 +110,7 @@ impl Watch {
 
     /// Has them asked every second.
     pub fn follow(self) {
-        self.situation.operator.focus_on(Focus::Reports);
+        self.situation.operator.focus_on_reports();
         self.follow_few();
     }
 }

@@ -26,6 +26,12 @@ pub fn SituationBox(
     #[prop(optional)]
     expert: bool,
 ) -> impl IntoView {
+    situation_box(expert.then_some(for_experts))
+}
+
+/// Renders the box. A page that needs no words `for_experts` does not load their code.
+pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl IntoView {
+    let expert = for_experts.is_some();
     let operator = use_operator();
     let store = operator.cluster;
     let clock = ProblemClock::new();
@@ -43,7 +49,7 @@ pub fn SituationBox(
         if is_headline.get() && !expert {
             return operator.gateways().advice().to_owned();
         }
-        if expert { for_experts(now) } else { explanation(now) }
+        for_experts.unwrap_or(explanation)(now)
     });
 
     let kind = operator.select(move |now| operator.gateways().severity(now));

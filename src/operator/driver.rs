@@ -360,8 +360,11 @@ impl Driver {
 
     fn draw_matrix(self) {
         let is_displayed = self.operator.focus.read().contains(&Focus::Reports);
-        let nodes = if is_displayed { Schedule::asked_nodes(&self.state.read_value().monitor) } else { Vec::new() };
-        let matrix = if is_displayed { reports::matrix(self.operator, &nodes) } else { OpinionMatrix::default() };
+        let lay_out = self.operator.running.read_value().lay_out.filter(|_| is_displayed);
+        let matrix = match lay_out {
+            Some(lay_out) => lay_out(self.operator, &Schedule::asked_nodes(&self.state.read_value().monitor)),
+            None => OpinionMatrix::default(),
+        };
         publish(self.operator.matrix, matrix);
     }
 

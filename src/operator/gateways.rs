@@ -140,11 +140,11 @@ impl Record {
 /// Returns what the gateways see of bookings and have on record as lasting, for the monitor of the nodes with these `ids`.
 pub(super) fn observations(api: ApiService, shared: &History, sources: &Sources, ids: &[String]) -> Vec<Observation> {
     let now_ms = (api.wall_clock_ms(api.now()) as u64).saturating_add_signed(shared.ahead_ms);
-    let positions: BTreeMap<&String, usize> = ids.iter().zip(0..).collect();
+    let positions: BTreeMap<&str, usize> = ids.iter().map(String::as_str).zip(0..).collect();
     let mut recorded = Recorded::default();
     let mut failures = None;
     for incident in shared.open() {
-        let nodes: Vec<usize> = incident.subject.iter().filter_map(|id| positions.get(id).copied()).collect();
+        let nodes: Vec<usize> = incident.subject.iter().filter_map(|id| positions.get(id.as_str()).copied()).collect();
         match (incident.kind, &nodes[..]) {
             (Kind::Down, _) => recorded.down.extend(nodes),
             (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
@@ -188,7 +188,7 @@ pub(super) async fn ask_about_others() -> GatewayTrouble {
 /// Since when each gateway has been of no use, while this browser reached the nodes.
 #[derive(Default)]
 pub(super) struct Losses {
-    since: BTreeMap<String, Timestamp>,
+    since: Vec<(String, Timestamp)>,
     /// A gateway that is not among them is known to work.
     is_complete: bool,
 }
@@ -198,18 +198,22 @@ impl Losses {
         // While nothing can be reached, the gateways are not what has failed.
         self.is_complete = trouble.is_asked && Severity::of(status) > Severity::Unreachable;
         let out = trouble.lost.iter().chain(&trouble.without_nodes).filter(|_| self.is_complete);
-        self.since = out.map(|origin| (origin.clone(), self.since.get(origin).copied().unwrap_or(now))).collect();
+        self.since = out.map(|origin| (origin.clone(), self.lost_since(origin).unwrap_or(now))).collect();
     }
 
     /// Returns an incident for each loss that has lasted. A shorter one may be the beginning or the end of this browser's own.
     pub fn incidents(&self, api: ApiService) -> impl Iterator<Item = Incident> {
-        let lasting = self.since.iter().filter(move |(_, since)| api.now().since(**since) >= RECONNECTS_WITHIN);
+        let lasting = self.since.iter().filter(move |(_, since)| api.now().since(*since) >= RECONNECTS_WITHIN);
         lasting.map(move |(origin, since)| {
             Incident::new(Kind::Gateway, vec![origin.clone()], api.wall_clock_ms(*since) as u64)
         })
     }
 
     pub fn may_be_lost(&self, origin: &String) -> bool {
-        topology::gateways().contains(origin) && (!self.is_complete || self.since.contains_key(origin))
+        topology::gateways().contains(origin) && (!self.is_complete || self.lost_since(origin).is_some())
+    }
+
+    fn lost_since(&self, origin: &str) -> Option<Timestamp> {
+        self.since.iter().find(|(lost, _)| lost == origin).map(|(_, since)| *since)
     }
 }

@@ -84,6 +84,8 @@ struct Running {
     parent: Option<Owner>,
     driver: Option<(Driver, Owner)>,
     users: usize,
+    /// Lays out the matrix. The page that displays it brings this code, so that the others do not load it.
+    lay_out: Option<fn(Operator, &[usize]) -> OpinionMatrix>,
 }
 
 /// Returns the operator, and has the cluster watched until the current owner is cleaned up.
@@ -109,7 +111,7 @@ impl Operator {
             matrix: RwSignal::default(),
             round: RwSignal::default(),
             focus: RwSignal::default(),
-            running: StoredValue::new(Running { parent: Owner::current(), driver: None, users: 0 }),
+            running: StoredValue::new(Running { parent: Owner::current(), driver: None, users: 0, lay_out: None }),
         }
     }
 
@@ -154,6 +156,12 @@ impl Operator {
         on_cleanup(move || {
             self.focus.try_update(|all| all.iter().position(|one| *one == focus).map(|place| all.remove(place)));
         });
+    }
+
+    /// Keeps the [`matrix`](Self::matrix) up to date until the current owner is cleaned up.
+    pub fn focus_on_reports(self) {
+        self.focus_on(Focus::Reports);
+        self.running.write_value().lay_out = Some(reports::matrix);
     }
 
     /// Has the nodes and the gateways asked at once.

@@ -1,17 +1,15 @@
 //! What a page asks, and when. Its driver calls [`Schedule::due`] at every [`TICK`] and after every change, and does what that
 //! returns.
 
-use std::collections::BTreeMap;
-
 use failover::{Duration, NodeState, Timestamp};
 
 use crate::policy::{ASK_AGAIN_AFTER, ASK_CLOSELY, CHECK_AGAIN_AFTER, MOST_ASKED, READ_RECORDS_CLOSELY};
-use crate::{Attention, Monitor, Pace};
+use crate::{Attention, Monitor, Pace, Sight};
 
 /// The period of the driver's timer.
 pub const TICK: Duration = Duration::from_millis(500);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Task {
     /// A health check of every node.
     CheckAll,
@@ -62,7 +60,7 @@ pub struct Demand {
 #[derive(Debug, Default)]
 pub struct Schedule {
     demand: Demand,
-    jobs: BTreeMap<Task, Job>,
+    jobs: Vec<(Task, Job)>,
     /// When the nodes were last asked for their reports.
     round: Option<Timestamp>,
     wants_round: bool,
@@ -107,7 +105,7 @@ impl Schedule {
         tasks.extend(self.others(monitor, now));
 
         tasks.retain(|task| {
-            let job = self.jobs.entry(*task).or_default();
+            let job = self.job_mut(*task);
             let begins = !job.is_running;
             if begins {
                 *job = Job { is_running: true, is_wanted: false, ..*job };
@@ -119,7 +117,7 @@ impl Schedule {
 
     /// Records the end of a task, and whether it has turned out that there is nothing to ask for.
     pub fn end(&mut self, task: Task, is_unsupported: bool, now: Timestamp) {
-        let job = self.jobs.entry(task).or_default();
+        let job = self.job_mut(task);
         *job = Job { is_running: false, ended: Some(now), is_unsupported, ..*job };
     }
 
@@ -141,8 +139,20 @@ impl Schedule {
         positions
     }
 
+    fn job(&self, task: Task) -> Job {
+        self.jobs.iter().find(|(known, _)| *known == task).map(|(_, job)| *job).unwrap_or_default()
+    }
+
+    fn job_mut(&mut self, task: Task) -> &mut Job {
+        let place = self.jobs.iter().position(|(known, _)| *known == task).unwrap_or(self.jobs.len());
+        if place == self.jobs.len() {
+            self.jobs.push((task, Job::default()));
+        }
+        &mut self.jobs[place].1
+    }
+
     fn want(&mut self, task: Task) {
-        self.jobs.entry(task).or_default().is_wanted = true;
+        self.job_mut(task).is_wanted = true;
     }
 
     /// What comes into view is asked for at once.
@@ -169,7 +179,7 @@ impl Schedule {
 
     /// Returns whether a task is wanted, has never run, or has ended at least this long ago.
     fn is_due(&self, task: Task, pause: Option<Duration>, now: Timestamp) -> bool {
-        let job = self.jobs.get(&task).copied().unwrap_or_default();
+        let job = self.job(task);
         job.is_wanted || job.ended.is_none_or(|ended| has_passed(pause, ended, now))
     }
 
@@ -200,7 +210,7 @@ impl Schedule {
 
     fn reports(&mut self, monitor: &Monitor, now: Timestamp) -> Vec<Task> {
         let status = monitor.status();
-        if status.sight != crate::Sight::Clear {
+        if status.sight != Sight::Clear {
             self.round = None;
             return Vec::new();
         }
@@ -223,7 +233,7 @@ impl Schedule {
                 tasks.push(Task::Check(node));
             }
 
-            let gives_none = self.jobs.get(&Task::Report(node)).is_some_and(|job| job.is_unsupported);
+            let gives_none = self.job(Task::Report(node)).is_unsupported;
             if !gives_none || status.pace != Pace::Calm || self.is_due(Task::Report(node), Some(ASK_AGAIN_AFTER), now) {
                 tasks.push(Task::Report(node));
             }

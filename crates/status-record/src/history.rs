@@ -2,7 +2,7 @@
 //! another. The browser is one more witness: it adds what only it knows, and refutes nothing.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::clock::middle;
@@ -48,9 +48,10 @@ impl History {
         }
 
         let mut incidents = Vec::new();
-        let mut topics = BTreeSet::new();
-        for topic in witnesses.iter().flat_map(|witness| witness.incidents.keys()) {
-            if topics.insert(topic) {
+        for (place, witness) in witnesses.iter().enumerate() {
+            let is_new =
+                |topic: &&Topic| !witnesses[..place].iter().any(|earlier| earlier.incidents.contains_key(*topic));
+            for topic in witness.incidents.keys().filter(is_new) {
                 incidents.extend(merge(topic, &witnesses, &watched));
             }
         }

@@ -142,7 +142,7 @@ impl NodeControls {
     /// Restores the preference for the node at `previous`, or the automatic choice if there was none or it has left
     /// the list.
     fn restore(self, previous: Option<&str>) {
-        let index = previous.and_then(|url| Some(self.api.client().find(&url)?.0));
+        let index = previous.and_then(|url| Some(self.api.client().find(url)?.0));
         let restored = index.is_some_and(|index| self.api.switch_to_node(index).is_ok());
         if !restored {
             self.api.client().clear_preference();

@@ -14,7 +14,7 @@ use leptos_router::components::Redirect;
 
 use crate::api_service::ApiService;
 use crate::components::nodes_monitor::{JournalView, NodesMonitor};
-use crate::components::situation_box::SituationBox;
+use crate::components::situation_box::situation_box;
 use crate::hooks::{PageRefresh, use_query_value};
 use crate::i18n::common::common;
 use crate::routes::AppRoute;
@@ -40,7 +40,7 @@ fn dashboard() -> impl IntoView {
     let check_interval = Memo::new(move |_| settings.config().with(|config| config.health_check_interval_ms));
     view! {
         <Page name="admin" title=Signal::derive(move || common().nav_admin.to_owned())>
-            <SituationBox />
+            {situation_box(None)}
             <NodesMonitor
                 refresh_ms=settings.now().monitor_refresh_ms
                 background_ms=check_interval

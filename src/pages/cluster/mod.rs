@@ -10,7 +10,6 @@ mod matrix;
 mod replay;
 
 use leptos::prelude::*;
-use monitor::Focus;
 
 use crate::api_service::endpoints::auth::UserRole;
 use crate::components::nodes_monitor::auto_refresh_switch;
@@ -30,7 +29,7 @@ use matrix::matrix;
 #[component]
 pub fn ClusterPage() -> impl IntoView {
     let operator = use_operator();
-    operator.focus_on(Focus::Reports);
+    operator.focus_on_reports();
 
     let role = expect_context::<Session>().role();
     let operates = Memo::new(move |_| role.get() == Some(UserRole::Admin));
