@@ -10,7 +10,7 @@ use crate::hooks::use_now;
 use crate::i18n::record::record;
 use crate::i18n::situation::situation as texts;
 use crate::operator::clock::ProblemClock;
-use crate::operator::finding::{Finding, findings};
+use crate::operator::finding::{Finding, findings, is_finding};
 use crate::operator::severity::Severity;
 use crate::operator::words::matrix::sentences;
 use crate::operator::words::summary::{self, after_bookings, explanation, margin, name_problems, tally};
@@ -137,14 +137,9 @@ fn for_experts(now: &Status) -> String {
         return explanation(now);
     }
 
-    let is_of_one_node = |problem: &&Problem| {
-        matches!(
-            problem.key,
-            Key::UnlistedDown | Key::FailingCalls(_) | Key::Lagging(_) | Key::Unstable(_) | Key::Slow(_)
-        )
-    };
     // The title has the gravest problem.
-    let others: Vec<Problem> = now.problems.iter().skip(1).filter(is_of_one_node).copied().collect();
+    let others: Vec<Problem> =
+        now.problems.iter().skip(1).filter(|problem| !is_finding(problem.key)).copied().collect();
 
     let mut all = sentences(&findings(now), now.nodes.len());
     all.extend(name_problems(&others));

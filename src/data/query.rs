@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use super::Remote;
 use crate::api_service::endpoints::listed::Partial;
 use crate::api_service::{ApiError, ApiService, Call};
+use crate::operator::Operator;
 
 type Fetch<T> = Box<dyn Fn(ApiService) -> Call<Partial<T>>>;
 type Pause<T> = Box<dyn Fn(Option<&T>) -> Duration>;
@@ -61,6 +62,16 @@ impl<T: PartialEq + Send + Sync + 'static> Query<T> {
     /// Repeats the request after a pause that depends on the data, which is `None` after a failure.
     pub fn paced(self, pause: impl Fn(Option<&T>) -> Duration + 'static) -> Self {
         Self { pause: Box::new(pause), ..self }
+    }
+
+    /// Starts like [`start`](Self::start), and repeats the request at the operator's refresh interval, but no sooner than after
+    /// `least`. While that refresh is off, it is repeated only on request.
+    pub fn start_for_operator(self, least: Duration) -> Remote<T> {
+        let interval = expect_context::<Operator>().interval;
+        let pause = Memo::new(move |_| interval.get().every().map_or(Duration::ZERO, |every| every.max(least)));
+        let remote = self.paced(move |_| pause.get_untracked()).start();
+        on_change(Box::new(move || pause.with(|_| ())), Box::new(move || remote.refresh()));
+        remote
     }
 
     /// Makes the first request, and returns the handle to the data.

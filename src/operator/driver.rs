@@ -84,6 +84,10 @@ impl Driver {
         self.session.role().get_untracked() != self.role
     }
 
+    fn reads_records(self) -> bool {
+        matches!(self.role, Some(UserRole::Admin | UserRole::Researcher))
+    }
+
     fn follow_changes(self) {
         let operator = self.operator;
         let gateways = Memo::new(|_| (topology::behind_gateway(), topology::gateway_keys(), topology::gateways()));
@@ -119,8 +123,7 @@ impl Driver {
     /// A monitor knows nodes by their positions, so each list has one of its own.
     fn begin_list(self, list: u32) {
         let now = self.operator.api.now();
-        let has_records = matches!(self.role, Some(UserRole::Admin | UserRole::Researcher));
-        let records = if has_records { Records::of_site() } else { Records::default() };
+        let records = if self.reads_records() { Records::of_site() } else { Records::default() };
         publish(self.operator.sources, Sources { are_asked: records.is_empty(), ..Sources::default() });
         publish(self.operator.gateways, GatewayTrouble::default());
         publish(self.operator.round, Round { is_in_progress: false, ..self.operator.round.get() });
@@ -342,13 +345,17 @@ impl Driver {
 
     pub fn annotate(self, mut incident: Incident, note: &str) {
         incident.shift(self.operator.history.read_untracked().ahead_ms.saturating_neg());
-        let stored_as = logbook::annotate(&mut self.operator.logbook.write(), incident, note);
+        let stored_as =
+            logbook::annotate(&mut self.operator.logbook.write(), incident, note, self.operator.browser_ms());
         if let Some(storage) = self.state.read_value().storage {
             storage.save_note(stored_as);
         }
     }
 
     pub fn refresh(self) {
+        if self.reads_records() {
+            untrack(|| self.state.write_value().records.ask_all_again());
+        }
         self.state.write_value().schedule.refresh();
         untrack(|| self.step(Vec::new()));
     }
@@ -368,7 +375,7 @@ impl Driver {
         publish(self.operator.matrix, matrix);
     }
 
-    /// Leaves nothing that would be taken for the present.
+    /// Leaves nothing that would be taken for the present. The logbook is the past, and belongs to the device.
     fn clear(self) {
         let operator = self.operator;
         publish(operator.status, Status::default());
@@ -378,6 +385,7 @@ impl Driver {
         publish(operator.absences, Absences::default());
         publish(operator.matrix, OpinionMatrix::default());
         publish(operator.round, Round::default());
+        operator.reports.try_update(|reports| reports.clear());
     }
 }
 

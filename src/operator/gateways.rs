@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use leptos::prelude::location;
-use monitor::{Failures, Observation, RECONNECTS_WITHIN, Recorded, Status};
+use monitor::{Failures, Observation, Recorded, Status};
 use serde_json::Value;
 use status_record::{History, Incident, Kind, Machines, Replica, Storage};
 use web_sys::RequestCache;
@@ -71,6 +71,15 @@ impl Records {
 
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// Has the servers asked again that have said that they keep no record. A proxy may have answered in their place.
+    pub fn ask_all_again(&mut self) {
+        for record in Self::of_site().0 {
+            if self.0.iter().all(|known| known.origin != record.origin) {
+                self.0.push(record);
+            }
+        }
     }
 
     pub async fn load_latest(&mut self, api: ApiService) {
@@ -201,12 +210,12 @@ impl Losses {
         self.since = out.map(|origin| (origin.clone(), self.lost_since(origin).unwrap_or(now))).collect();
     }
 
-    /// Returns an incident for each loss that has lasted. A shorter one may be the beginning or the end of this browser's own.
+    /// Returns an incident for each loss that has lasted.
     pub fn incidents(&self, api: ApiService) -> impl Iterator<Item = Incident> {
-        let lasting = self.since.iter().filter(move |(_, since)| api.now().since(*since) >= RECONNECTS_WITHIN);
-        lasting.map(move |(origin, since)| {
-            Incident::new(Kind::Gateway, vec![origin.clone()], api.wall_clock_ms(*since) as u64)
-        })
+        let ms = move |at| api.wall_clock_ms(at) as u64;
+        self.since
+            .iter()
+            .filter_map(move |(origin, since)| Incident::of_lost_gateway(origin, ms(*since), ms(api.now())))
     }
 
     pub fn may_be_lost(&self, origin: &String) -> bool {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 use monitor::{Key, Problem, Status};
-use status_record::{Incident, Kind, Moment, Period, Recorder, Requests, Source};
+use status_record::{Incident, Kind, Moment, Period, Recorder, Requests};
 
 use super::Operator;
 use super::gateways::Losses;
@@ -18,6 +18,27 @@ const MOST_OPEN: usize = 16;
 const COUNTED_WITHIN: Duration = Duration::from_secs(10);
 /// A failure that begins this soon after a drill is its effect: a simulated check may end later than the drill.
 const DRILL_LINGERS: Duration = Duration::from_secs(5);
+
+/// What has to be saved.
+#[derive(Default)]
+pub(super) struct Changes {
+    /// The beginnings under which these incidents are stored.
+    pub stored: Vec<u64>,
+    pub episodes: Vec<Incident>,
+}
+
+impl Changes {
+    fn add(&mut self, incident: &Incident) {
+        match incident.stored_as {
+            Some(began) => self.stored.push(began),
+            None => self.episodes.push(incident.clone()),
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.stored.is_empty() && self.episodes.is_empty()
+    }
+}
 
 /// What a tab remembers between two moments.
 #[derive(Default)]
@@ -38,12 +59,12 @@ impl Recording {
         }
     }
 
-    /// Brings the logbook up to date, without notifying its readers. Returns the incidents that have changed.
-    pub fn update(&mut self, operator: Operator, status: &Status, losses: &Losses, is_stored: bool) -> Vec<Incident> {
+    /// Brings the logbook up to date, without notifying its readers.
+    pub fn update(&mut self, operator: Operator, status: &Status, losses: &Losses, is_stored: bool) -> Changes {
         let api = operator.api;
         let ids = operator.ids();
         if ids.len() != status.nodes.len() {
-            return Vec::new();
+            return Changes::default();
         }
 
         let now_ms = operator.browser_ms();
@@ -65,29 +86,25 @@ impl Recording {
         };
 
         let mut all = operator.logbook.write_untracked();
-        let mut changed = Vec::new();
+        let mut changed = Changes::default();
         if is_stored && let Some(gap) = unwatched_time(&all, now_ms) {
-            changed.push(insert(&mut all, gap).clone());
+            changed.add(insert(&mut all, gap));
             self.recorder = None;
         }
 
         let recorder = self.recorder.get_or_insert_with(|| Recorder::resume(open_ones(&all)));
         for incident in recorder.update(&moment) {
-            let written = write(&mut all, incident);
-            // A thousand nodes may join one incident.
-            changed.pop_if(|last| last.stored_as.is_some() && last.stored_as == written.stored_as);
-            changed.push(written.clone());
+            changed.add(write(&mut all, incident));
         }
 
-        changed.extend(self.count_requests(api, &mut all));
+        self.count_requests(api, &mut all, &mut changed);
         changed
     }
 
-    fn count_requests(&mut self, api: ApiService, all: &mut [Incident]) -> Vec<Incident> {
+    fn count_requests(&mut self, api: ApiService, all: &mut [Incident], changed: &mut Changes) {
         self.uncounted.extend(api.client().journal_since(self.next));
         self.next = api.client().recorded();
 
-        let mut changed = Vec::new();
         self.uncounted.retain(|entry| {
             let (from, waited) = match &entry.event {
                 JournalEvent::RequestMoved { from, waited, .. } => (Some(&**from), *waited),
@@ -98,24 +115,22 @@ impl Recording {
                 return false;
             }
 
-            let counted = count(all, from, waited);
-            let waits = counted.is_none();
-            changed.extend(counted.cloned());
-            waits
+            let Some(incident) = count(all, from, waited) else { return true };
+            changed.add(incident);
+            false
         });
-        changed
     }
 }
 
 /// Sets the note of an incident, and returns under which beginning it is stored. If only the gateways have recorded it, this
-/// browser keeps a copy for the note.
-pub(super) fn annotate(all: &mut Vec<Incident>, incident: Incident, note: &str) -> u64 {
+/// browser keeps a copy for the note. That has ended by `now_ms` at the latest, because nobody here would end it.
+pub(super) fn annotate(all: &mut Vec<Incident>, incident: Incident, note: &str, now_ms: u64) -> u64 {
     let place = all.iter().position(|known| known.stored_as.is_some() && known.stored_as == incident.stored_as);
     let known = match place {
         Some(place) => &mut all[place],
         None => {
             let Incident { kind, subject, began, ended, end, cause, .. } = incident;
-            insert(all, Incident { ended, end, cause, source: Source::Browser, ..Incident::new(kind, subject, began) })
+            insert(all, Incident { ended: ended.or(Some(now_ms)), end, cause, ..Incident::new(kind, subject, began) })
         }
     };
 
@@ -198,8 +213,8 @@ fn continue_with(known: &mut Incident, found: Incident) {
 /// Adds an incident. Unless it is an episode, it is stored under its beginning, so that moves until no other has the same.
 pub(super) fn insert(all: &mut Vec<Incident>, mut incident: Incident) -> &mut Incident {
     if !is_episode(incident.kind) {
-        while all.iter().any(|known| known.stored_as == Some(incident.began)) {
-            incident.began += 1;
+        for known in all.iter().rev() {
+            incident.began += u64::from(known.stored_as == Some(incident.began));
         }
         incident.stored_as = Some(incident.began);
     }
@@ -266,12 +281,20 @@ mod tests {
     fn a_note_and_the_counted_requests_outlast_the_end_of_their_incident() {
         let mut all = Vec::new();
         let open = write(&mut all, down(0, None)).clone();
-        annotate(&mut all, open, "disk");
+        annotate(&mut all, open, "disk", 2_000);
         assert!(count(&mut all, Some("1"), Duration::from_millis(70)).is_none(), "another node is not the cause");
         count(&mut all, Some("0"), Duration::from_millis(40));
 
         let ended = write(&mut all, down(0, Some(5_000)));
         assert_eq!((&*ended.note, ended.requests), ("disk", Requests { moved: 1, failed: 0, longest_ms: Some(40) }));
+    }
+
+    #[test]
+    fn the_copy_for_a_note_on_an_open_incident_of_the_gateways_does_not_swallow_the_next_one() {
+        let mut all = Vec::new();
+        annotate(&mut all, down(0, None), "disk", 2_000);
+        write(&mut all, Incident { began: 9_000, ..down(0, None) });
+        assert_eq!(all.iter().map(|one| (one.began, &*one.note)).collect::<Vec<_>>(), [(9_000, ""), (1_000, "disk")]);
     }
 
     #[test]

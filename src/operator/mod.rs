@@ -2,12 +2,12 @@
 //!
 //! ```text
 //! checks, calls, reports ─▶ Monitor ─▶ Status ─▶ Recorder ─▶ this browser's incidents ─┐
-//!                                        │                   the gateways' records ────┴▶ History
-//!                                        └─▶ words ─▶ views, the title, alerts ◀────────────┘
+//!                                        │                   the gateways' records ────┴▶ History ─▶ words ─▶ lists
+//!                                        └─▶ words ─▶ rows, the summary, the title, alerts
 //! ```
 //!
 //! The crates `monitor` and `status-record` decide everything, also what to ask and when. The [`driver`] does it: it has the only
-//! timer, and is the only writer of what an [`Operator`] holds. A page calls [`use_operator`], and reads.
+//! timer, and with its [`storage`] it alone writes what is known. A page calls [`use_operator`], says what it displays, and reads.
 //!
 //! | module | contents |
 //! |---|---|

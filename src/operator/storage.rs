@@ -16,7 +16,7 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use status_record::{Incident, Kind};
 
-use super::logbook;
+use super::logbook::{self, Changes};
 use crate::browser::channel::Channel;
 use crate::browser::lock::Lock;
 use crate::browser::storage::keys;
@@ -49,7 +49,7 @@ struct Tab {
     lock: Option<Lock>,
 }
 
-/// A tab wants to record while it is visible. A hidden one does not check the nodes.
+/// A tab wants to record while it is visible. A hidden one checks the nodes rarely if at all.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Turn {
     Idle,
@@ -89,19 +89,13 @@ impl Storage {
     }
 
     /// Saves these incidents without their notes, and what could not be saved earlier.
-    pub fn save(self, changed: &[Incident]) {
-        for incident in changed {
-            match incident.stored_as {
-                Some(began) => {
-                    self.update(|tab| tab.unsaved.insert((began, Part::Events)));
-                }
-                None => episodes::save(incident),
-            }
-        }
-
-        if changed.iter().any(|incident| incident.stored_as.is_none()) {
+    pub fn save(self, changes: &Changes) {
+        if !changes.episodes.is_empty() {
+            episodes::save(&changes.episodes);
             self.announce();
         }
+
+        self.update(|tab| tab.unsaved.extend(changes.stored.iter().map(|began| (*began, Part::Events))));
         self.flush();
     }
 
@@ -122,21 +116,22 @@ impl Storage {
         if self.update(|tab| tab.turn) != Some(Turn::Idle) {
             return;
         }
-        self.update(|tab| tab.turn = Turn::Asked(now_ms()));
+        let asked = Turn::Asked(now_ms());
+        self.update(|tab| tab.turn = asked);
 
-        let lock = Lock::claim(NAME, move || spawn_local(self.take_turn()));
+        let lock = Lock::claim(NAME, move || spawn_local(self.take_turn(asked)));
         if lock.is_none() {
-            spawn_local(self.take_turn());
+            spawn_local(self.take_turn(asked));
         }
         self.update(|tab| tab.lock = lock);
     }
 
-    async fn take_turn(self) {
+    async fn take_turn(self, asked: Turn) {
         self.load().await;
         self.forget_oldest().await;
-        // The page may have been hidden meanwhile.
+        // The page may have been hidden meanwhile, and have asked again.
         self.update(|tab| {
-            if tab.turn != Turn::Idle {
+            if tab.turn == asked {
                 tab.turn = Turn::Recording;
             }
         });
@@ -176,7 +171,9 @@ impl Storage {
 
         spawn_local(async move {
             let mut failed = BTreeSet::new();
+            let mut tried = 0;
             while let Some((began, part)) = self.update(|tab| tab.unsaved.pop_first()).flatten() {
+                tried += 1;
                 let find = |all: &Vec<Incident>| all.iter().find(|one| one.stored_as == Some(began)).cloned();
                 let incident = self.logbook.try_with_untracked(find).flatten();
                 if let (Some(database), Some(incident)) = (self.database(), incident)
@@ -187,11 +184,13 @@ impl Storage {
                 }
             }
 
+            if tried > failed.len() {
+                self.announce();
+            }
             self.update(|tab| {
                 tab.is_saving = false;
                 tab.unsaved.append(&mut failed);
             });
-            self.announce();
         });
     }
 

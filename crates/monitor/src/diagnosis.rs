@@ -298,9 +298,15 @@ fn members(nodes: &[Evidence]) -> Vec<bool> {
 
 /// One peer that misses a node may be cut off itself, so those that last reached it have to test it again first.
 fn by_peers(nodes: &[Evidence]) -> Vec<Option<bool>> {
-    let tests: Vec<_> = nodes.iter().flat_map(Evidence::tests).collect();
+    let mut tests = vec![Vec::new(); nodes.len()];
+    for test in nodes.iter().flat_map(Evidence::tests) {
+        if let Some(of_peer) = tests.get_mut(test.peer) {
+            of_peer.push(test);
+        }
+    }
+
     let verdict = |(index, node): (usize, &Evidence)| {
-        let of_node = || tests.iter().filter(|test| test.peer == index);
+        let of_node = || tests[index].iter();
         let passed = || of_node().filter(|test| test.passed == Some(true));
         if passed().any(|test| test.at >= node.contact_since() + if test.is_own { TEST_TAKES } else { HEARSAY_TAKES }) {
             return Some(true);

@@ -60,7 +60,7 @@ impl Network {
         let cuts =
             diagnosis.failing_tests.iter().filter(|(from, to)| groups.of[*from] == groups.of[*to]).map(cut).collect();
 
-        let mut others = groups.sides(nodes, &reporting);
+        let mut others = groups.sides(diagnosis, &reporting);
         let largest = if others.is_empty() { Vec::new() } else { others.remove(0) };
         let together = diagnosis.running().saturating_sub(others.iter().map(Vec::len).sum());
         let is_parted = !others.is_empty() && together >= majority(diagnosis.size);
@@ -106,7 +106,8 @@ impl Groups {
 
     /// Returns the sides, the largest first. Groups that do not call each other faulty may still turn out to be connected, so
     /// they are one side.
-    fn sides(mut self, nodes: &[Evidence], reporting: &[usize]) -> Vec<Vec<usize>> {
+    fn sides(mut self, diagnosis: &Diagnosis<'_>, reporting: &[usize]) -> Vec<Vec<usize>> {
+        let nodes = diagnosis.evidence();
         let accusations = accusations(nodes, reporting);
         while let Some((one, other)) = self.find_unaccused(reporting, &accusations) {
             self.join(one, other);
@@ -117,6 +118,17 @@ impl Groups {
             match sides.iter_mut().find(|side| self.of[side[0]] == self.of[*node]) {
                 Some(side) => side.push(*node),
                 None => sides.push(vec![*node]),
+            }
+        }
+
+        // A node that runs, and gives the observer no report, is on the side that reaches it.
+        let is_unheard =
+            |node: &usize| diagnosis.is_member(*node) && diagnosis.is_running(*node) && nodes[*node].report().is_none();
+        for node in (0..nodes.len()).filter(is_unheard) {
+            let reaches =
+                |peer: &usize| nodes[*peer].tests().iter().any(|test| test.peer == node && test.passed == Some(true));
+            if let Some(side) = sides.iter_mut().find(|side| side.iter().any(reaches)) {
+                side.insert(side.partition_point(|known| *known < node), node);
             }
         }
 

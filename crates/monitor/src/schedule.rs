@@ -89,7 +89,7 @@ impl Demand {
 }
 
 impl Schedule {
-    /// Has everything asked at once, also while the automatic refresh is off.
+    /// Has the nodes and the gateways asked at once, also while the automatic refresh is off.
     pub fn refresh(&mut self) {
         self.wants_round = true;
         for task in [Task::CheckAll, Task::Records, Task::Gateways] {
@@ -245,9 +245,13 @@ impl Schedule {
         let demand = &self.demand;
         let mut tasks = Vec::new();
 
-        let read_every = monitor.status().interval(demand.attention()).map(|interval| {
-            if demand.has_recorded_trouble { READ_RECORDS_CLOSELY } else { interval.max(READ_RECORDS_CLOSELY) }
-        });
+        // The end of an incident has to arrive, also while the refresh is off.
+        let status = monitor.status();
+        let read_every = if demand.has_recorded_trouble && status.sight == Sight::Clear {
+            Some(READ_RECORDS_CLOSELY)
+        } else {
+            status.interval(demand.attention()).map(|interval| interval.max(READ_RECORDS_CLOSELY))
+        };
         if demand.has_records && self.is_due(Task::Records, read_every, now) {
             tasks.push(Task::Records);
         }

@@ -196,7 +196,9 @@ fn is_same(shared: &Incident, own: &Incident, watched_nodes: &BTreeMap<String, S
         && own.began.saturating_sub(TOLERANCE_MS) <= shared.span().end;
     // A gateway does not say which node without a name has left its list.
     let is_of_former = shared.subject.is_empty() && !own.subject.iter().any(|node| watched_nodes.contains_key(node));
-    let has_subject = shared.is_about(own.kind, &own.subject) || is_of_former;
+    // A browser joins many nodes that fail at once into one incident.
+    let is_part_of_it = own.kind.is_of_node() && shared.subject.iter().any(|node| own.subject.contains(node));
+    let has_subject = shared.is_about(own.kind, &own.subject) || is_part_of_it || is_of_former;
     overlaps && has_subject && (shared.note.is_empty() || own.note.is_empty())
 }
 

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use failover::FailureReason;
-use monitor::{Fault, Key};
+use monitor::{Fault, Key, RECONNECTS_WITHIN};
 use serde::{Deserialize, Serialize};
 
 use crate::{Agreement, OPEN};
@@ -204,6 +204,13 @@ pub(crate) type Topic = (Kind, Vec<String>);
 impl Incident {
     pub fn new(kind: Kind, subject: Vec<String>, began: u64) -> Self {
         Self { kind, subject, began, ..Self::default() }
+    }
+
+    /// Returns the loss of a gateway that has been of no use since `began`; `None` while it may be a restart, or the beginning
+    /// of the observer's own loss of the network.
+    pub fn of_lost_gateway(origin: &str, began: u64, now_ms: u64) -> Option<Self> {
+        let has_lasted = u128::from(now_ms.saturating_sub(began)) >= RECONNECTS_WITHIN.as_millis();
+        has_lasted.then(|| Self::new(Kind::Gateway, vec![origin.to_owned()], began))
     }
 
     pub const fn is_open(&self) -> bool {

@@ -248,3 +248,10 @@ fn a_gateway_that_ends_a_moment_after_it_has_seen_a_recovery_does_not_split_the_
     let early = gateway(&[(Down, 100, 135), (Watched, 1, 136), (Watched, 300, NOW)]);
     assert_eq!(facts(&[&early, &gateway(&[(Watched, 1, NOW), (Down, 100, 137)])]), [(Down, 100, 137)]);
 }
+
+#[test]
+fn nodes_that_share_an_incident_in_the_browser_are_not_listed_again_beside_those_of_the_gateways() {
+    let joined = Incident { subject: words("a b"), ended: None, ..own((Down, 100, NOW), "") };
+    let all = history(&[&gateway(&[(Watched, 1, NOW), (Down, 100, NOW)])]).with_browser(&[joined]).incidents;
+    assert_eq!(all.iter().map(fact).collect::<Vec<_>>(), [(Down, 100, NOW)]);
+}

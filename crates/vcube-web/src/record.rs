@@ -9,9 +9,9 @@ mod disk;
 mod properties;
 pub mod publish;
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
 use failover::Timestamp;
 use monitor::Status;
@@ -23,9 +23,6 @@ use content::Content;
 pub use content::Machine;
 use disk::Writer;
 pub use disk::warning;
-
-/// A gateway that is away for less was restarted.
-const LOST_AFTER: Duration = Duration::from_secs(3);
 
 /// Dropping it waits until it is saved and its file is closed.
 pub struct Record {
@@ -76,7 +73,7 @@ impl Record {
             Adjustment::Correction(by_ms) => {
                 tracing::warn!("The clock was wrong. What has been recorded by it is moved by {seconds:+.0} s.");
                 self.recorder.correct(by_ms);
-                locked(&self.content).correct(by_ms);
+                locked(&self.content).correct(by_ms, self.clock.agreement());
             }
             Adjustment::Step => {
                 tracing::warn!("The time has jumped by {seconds:+.0} s. What has been recorded keeps its times.");
@@ -115,7 +112,8 @@ impl Record {
             now_ms,
         });
 
-        let entry = |incident: &Incident| Entry::of(incident, |key| keys.iter().position(|known| known == key));
+        let positions: BTreeMap<&str, usize> = keys.iter().map(String::as_str).zip(0..).collect();
+        let entry = |incident: &Incident| Entry::of(incident, |key| positions.get(key).copied());
         let ended: Vec<Entry> = changed.iter().filter(|incident| !incident.is_open()).map(entry).collect();
         let has_news = !ended.is_empty();
         locked(&self.content).update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);
@@ -150,8 +148,8 @@ impl Record {
         for node in review.status.nodes_where(|node| node.maintenance.is_some()) {
             all.push(of_node(Kind::Maintenance, node));
         }
-        for (origin, since) in review.lost_gateways.iter().filter(|(_, since)| review.now.since(*since) >= LOST_AFTER) {
-            all.push(Incident::new(Kind::Gateway, vec![origin.clone()], self.clock.ms(*since)));
+        for (origin, since) in &review.lost_gateways {
+            all.extend(Incident::of_lost_gateway(origin, self.clock.ms(*since), now_ms));
         }
         all
     }

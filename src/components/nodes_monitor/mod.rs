@@ -1,7 +1,7 @@
 //! The nodes monitor: the live state of every node as the crate `monitor` judges it, and the operator's controls.
 //!
 //! [`NodesMonitor`] is a container that connects the store and the service to presentational components. The wording
-//! comes from pure functions in [`crate::words`], which are tested without a browser.
+//! comes from pure functions in `operator::words` and [`crate::words`], which are tested without a browser.
 
 mod confirmation;
 mod controls;

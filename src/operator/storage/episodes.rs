@@ -42,12 +42,14 @@ pub(super) fn load() -> impl Iterator<Item = Incident> {
     EPISODES.read().into_iter().flatten().map(Episode::into_incident)
 }
 
-/// Stores an incident in place of its earlier versions. Other tabs may have stored others.
-pub(super) fn save(incident: &Incident) {
-    let Some(episode) = Episode::of(incident) else { return };
+/// Stores incidents in place of their earlier versions. Other tabs may have stored others.
+pub(super) fn save(incidents: &[Incident]) {
     let mut all = EPISODES.read().unwrap_or_default();
-    all.retain(|known| !episode.replaces(known));
-    all.insert(all.partition_point(|known| known.began_ms > episode.began_ms), episode);
+    for episode in incidents.iter().filter_map(Episode::of) {
+        all.retain(|known| !episode.replaces(known));
+        all.insert(all.partition_point(|known| known.began_ms > episode.began_ms), episode);
+    }
+
     all.truncate(MOST_KEPT);
     EPISODES.write(&all);
 }

@@ -12,7 +12,7 @@ use crate::i18n::admin::admin;
 use crate::i18n::format;
 use crate::routes::AppRoute;
 
-/// The refresh interval of the seats, which equals that of the monitor.
+/// The shortest refresh interval of the seats.
 const SEATS_EVERY: Duration = Duration::from_secs(10);
 /// That of the bookings. Their list may be long.
 const BOOKINGS_EVERY: Duration = Duration::from_secs(30);
@@ -44,7 +44,7 @@ pub(super) fn activity() -> impl IntoView {
         let now_ms = api.wall_clock_ms(api.now());
         Ok(api.reservations().await?.map(|all| Activity::of(&all, now_ms)))
     });
-    let remote = remote.every(BOOKINGS_EVERY).start();
+    let remote = remote.start_for_operator(BOOKINGS_EVERY);
     let value = remote.value();
     let minutes =
         Memo::new(move |_| value.with(|value| value.as_ref().map(|value| value.minutes.clone()).unwrap_or_default()));
@@ -92,7 +92,7 @@ pub(super) fn activity() -> impl IntoView {
 
 /// Renders the number of active reservations and of free seats in one line.
 fn seats(active: Memo<Option<usize>>) -> impl IntoView {
-    let stats = Query::new(|api| api.admin_stats()).every(SEATS_EVERY).start();
+    let stats = Query::new(|api| api.admin_stats()).start_for_operator(SEATS_EVERY);
     let words = move || {
         let number = |value: Option<u64>| value.map_or_else(|| format::ABSENT.to_owned(), format::integer);
         let active = number(active.get().map(|active| active as u64));

@@ -24,7 +24,7 @@ pub(super) fn cause(subject: Subject) -> impl IntoView {
 
 fn content(subject: Subject) -> AnyView {
     let index = subject.index;
-    let said = Query::new(move |api| api.gateway_cause(index.get_untracked())).every(ASK_EVERY).start().value();
+    let said = Query::new(move |api| api.gateway_cause(index.get_untracked())).start_for_operator(ASK_EVERY).value();
     let words = move || said.with(|said| said.as_ref().map(|cause| words(cause.as_deref())));
     let content = view! {
         <p class="opinions-note" data-testid="finding" data-finding=move || said.get().flatten() data-disagree="true">

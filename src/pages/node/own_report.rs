@@ -48,7 +48,7 @@ pub(super) fn own_report(subject: Subject) -> impl IntoView {
             Ok::<_, ApiError>(NodeAnswers { view: view?, status: status? })
         }
     });
-    let remote = remote.every(PAUSE).start();
+    let remote = remote.start_for_operator(PAUSE);
     let content = view! {
         <div class="stack">
             {facts(subject, remote)} <h3>{subject.text(|text| text.others)}</h3>

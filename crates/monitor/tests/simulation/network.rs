@@ -76,3 +76,10 @@ fn a_node_that_is_far_behind_is_not_asked_to_lead_and_the_successor_lacks_least(
     assert!(matches!(after(230, 5, &[(1, Stuck)]).status().can_lead(1), Err(Obstacle::Behind { entries: 201.. })));
     assert_eq!(after(30, 5, &[(1, Stuck)]).status().successor(&[1, 2]), Ok(2));
 }
+
+/// Regression test: the side with more nodes that the page could ask was called the majority.
+#[test]
+fn nodes_that_only_their_peers_reach_count_for_their_side() {
+    let page = after(15, 5, &[&SPLIT[..], &[(1, Hidden), (2, Hidden)]].concat());
+    assert_eq!(page.status().network.partition, Some(Partition { majority: vec![0, 1, 2], others: vec![vec![3, 4]] }));
+}

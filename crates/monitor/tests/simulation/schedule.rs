@@ -75,3 +75,12 @@ fn of_many_nodes_only_the_worst_are_asked_and_only_where_their_reports_are_displ
     page.demand.focus = vec![Focus::Reports];
     assert_eq!(counts(&mut page, 5, [0, 14, 15, 39].map(Task::Report)), [5, 5, 0, 5]);
 }
+
+#[test]
+fn a_record_with_an_open_incident_is_read_although_all_is_calm_and_the_refresh_is_off() {
+    let mut page = settled(3, |demand| {
+        demand.every = None;
+        demand.has_recorded_trouble = true;
+    });
+    assert_eq!(counts(&mut page, 60, ALL), [0, 0, 30, 0]);
+}

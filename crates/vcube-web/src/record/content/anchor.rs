@@ -18,8 +18,8 @@ impl Content {
         self.anchor = None;
     }
 
-    /// Moves all that has been recorded since the anchor.
-    pub fn correct(&mut self, by_ms: i64) {
+    /// Moves all that has been recorded since the anchor, to a time of which the other gateways say `agreement`.
+    pub fn correct(&mut self, by_ms: i64, agreement: Agreement) {
         let Some(anchor) = self.anchor else { return };
         let shifted = |at: u64| at.saturating_add_signed(by_ms);
 
@@ -28,7 +28,7 @@ impl Content {
             entry.began = shifted(entry.began);
             entry.ended = entry.ended.map(shifted);
             if entry.kind == Kind::Watched {
-                entry.clock = Some(Agreement::Agreed);
+                entry.clock = Some(agreement);
             }
         }
 
