@@ -129,27 +129,27 @@ fn describe_in(value: &mut Value) {
     }
 }
 
+/// Makes these the nodes behind a gateway.
+#[cfg(test)]
+pub(crate) fn adopt_names(names: &[&str]) {
+    let nodes: Vec<String> = (0..names.len()).map(|position| format!("/node/{position}")).collect();
+    let names: Value = nodes.iter().cloned().zip(names.iter().copied()).collect();
+    let file = serde_json::json!({ "nodes": nodes, "nodeNames": names }).to_string();
+    let nodes: Vec<_> = nodes.iter().map(failover::NodeUrl::from_normalized).collect();
+    change(|directory| directory.adopt(&nodes, Topology::read(&file).0));
+}
+
 #[cfg(test)]
 mod tests {
-    use failover::NodeUrl;
-
     use super::*;
-
-    fn adopt(names: &[&str]) {
-        let nodes: Vec<String> = (0..names.len()).map(|position| format!("/node/{position}")).collect();
-        let names: Value = nodes.iter().cloned().zip(names.iter().copied()).collect();
-        let file = serde_json::json!({ "nodes": nodes, "nodeNames": names }).to_string();
-        let nodes: Vec<NodeUrl> = nodes.iter().map(NodeUrl::from_normalized).collect();
-        change(|directory| directory.adopt(&nodes, Topology::read(&file).0));
-    }
 
     #[test]
     fn an_export_has_the_present_address_of_each_machine_and_names_one_that_has_left() {
-        adopt(&["Paris", "Lyon"]);
+        adopt_names(&["Paris", "Lyon"]);
         let export = r#"{"nodes": ["/node/0", "/node/1"], "note": "a/b"}"#;
         assert_eq!(describe_machines_in(export.to_owned()), export);
 
-        adopt(&["Lyon"]);
+        adopt_names(&["Lyon"]);
         let described: Value = serde_json::from_str(&describe_machines_in(export.to_owned())).unwrap();
         assert_eq!(described, serde_json::json!({ "nodes": ["/node/0 (Paris)", "/node/0"], "note": "a/b" }));
     }

@@ -27,6 +27,10 @@ texts! {
         leaving = "en cours de retrait", "leaving";
         ready = "en maintenance\u{a0}: arrêt sans risque", "out of service: safe to stop";
         stopped = "en maintenance\u{a0}: arrêté", "out of service: stopped";
+        unreached = "en maintenance\u{a0}: en marche, mais injoignable", "out of service: running, but unreachable";
+        why_unreached =
+            "si la machine a été remplacée, corrigez son adresse dans la liste",
+            "if the machine was replaced, correct its address in the list";
         needed = "en maintenance\u{a0}: ne pas l’arrêter", "out of service: do not stop";
         returning = "de retour", "returning";
         cut_off = "coupé de la majorité", "cut off from the majority";

@@ -26,7 +26,7 @@ texts! {
         no_gateway = "passerelle arrêtée\u{a0}: le site était peut-être injoignable", "gateway not running: the site may have been unreachable";
         former_node = "un ancien nœud", "a former node";
         only_here = "vu par ce navigateur seulement", "seen only by this browser";
-        time_uncertain = "heure incertaine\u{a0}: les horloges des passerelles différaient", "time uncertain: the gateways’ clocks disagreed";
+        time_uncertain = "heure incertaine\u{a0}: l’horloge d’une passerelle était fausse", "time uncertain: a gateway’s clock was wrong";
         end_unseen = "sa fin n’a pas été vue", "its end was not seen";
         own_note = "Note (dans ce navigateur)", "Note (in this browser only)";
 

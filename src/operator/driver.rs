@@ -196,13 +196,18 @@ impl Driver {
         let follows_maintenance = is_admin && api.offers_maintenance();
         let has_absences = !cluster.in_maintenance().is_empty() || !self.operator.absences.read().nodes.is_empty();
 
+        // A maintenance is no trouble, unless it is over and the record has yet to say so.
+        let is_out = |id: &String| cluster.index_of(id).is_none_or(|node| cluster.out_of_service().contains(&node));
+        let is_trouble =
+            |incident: &Incident| incident.kind != Kind::Maintenance || !incident.subject.iter().all(is_out);
+
         let state = self.state.read_value();
         Demand {
             every: self.operator.interval.get().every(),
             is_visible: self.visible.get(),
             focus: self.operator.focus.get(),
             has_records: !state.records.is_empty(),
-            has_recorded_trouble: state.shared.open().any(|incident| incident.kind != Kind::Maintenance),
+            has_recorded_trouble: state.shared.open().any(is_trouble),
             has_gateways: is_admin && !topology::gateways().is_empty(),
             has_absences: follows_maintenance && has_absences,
             knows_maintenance: cluster.overview().read().current.filter(|_| follows_maintenance),

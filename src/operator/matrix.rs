@@ -180,6 +180,11 @@ impl NodeReport {
         self.view.as_ref()
     }
 
+    /// Returns when the last report arrived, unless a later request has had another result.
+    pub(super) fn received_at(&self) -> Option<Timestamp> {
+        (self.status == ReportStatus::Received).then_some(self.answered)
+    }
+
     /// Returns whether the node has answered recently.
     fn is_alive(&self, now: Timestamp) -> bool {
         !matches!(self.status, ReportStatus::NotAsked | ReportStatus::Silent) && now.since(self.answered) <= REACHED_FOR

@@ -57,9 +57,14 @@ pub(crate) async fn ask(operator: Operator, index: usize, tell: &dyn Fn(Observat
     status.unwrap_or_default()
 }
 
-/// Returns the opinions of the nodes at these positions about each other.
+/// Returns the opinions of the nodes at these positions about each other. While the refresh is off, they are those of the moment
+/// at which the nodes answered, however long the round has waited for one that did not.
 pub(crate) fn matrix(operator: Operator, nodes: &[usize]) -> OpinionMatrix {
-    OpinionMatrix::of(&observed(operator, nodes), &operator.reports.read_untracked(), operator.api.now())
+    let observed = observed(operator, nodes);
+    let reports = operator.reports.read_untracked();
+    let is_off = !untrack(|| operator.interval.get().on);
+    let answered = observed.iter().filter_map(|node| reports.get(&node.url)?.received_at()).min();
+    OpinionMatrix::of(&observed, &reports, answered.filter(|_| is_off).unwrap_or_else(|| operator.api.now()))
 }
 
 /// Changes the report of a node. Returns its new status; `None` if the page was closed meanwhile.

@@ -48,7 +48,7 @@ pub struct Demand {
     pub is_visible: bool,
     pub focus: Vec<Focus>,
     pub has_records: bool,
-    /// The gateways have an open incident other than a maintenance.
+    /// The gateways have an open incident other than a maintenance that goes on.
     pub has_recorded_trouble: bool,
     pub has_gateways: bool,
     /// The cluster can say how far a node is in leaving or returning.

@@ -93,6 +93,11 @@ impl NodeStatus {
         self.lag > Some(TRAILING_ENTRIES)
     }
 
+    /// Returns whether it answers neither the observer nor its peers.
+    pub fn is_gone(&self) -> bool {
+        self.contact == Contact::Lost && !self.runs
+    }
+
     pub fn is_healthy(&self) -> bool {
         self.works() && self.contact == Contact::Steady
     }

@@ -71,7 +71,9 @@ impl Record {
 
         match adjustment {
             Adjustment::Correction(by_ms) => {
-                tracing::warn!("The clock was wrong. What has been recorded by it is moved by {seconds:+.0} s.");
+                tracing::warn!(
+                    "This machine's clock is or was wrong. The record and what it has dated by that clock move by {seconds:+.0} s."
+                );
                 self.recorder.correct(by_ms);
                 locked(&self.content).correct(by_ms, self.clock.agreement());
             }

@@ -22,7 +22,7 @@ pub use confirmation::SwitchConfirmation;
 pub use controls::NodeControls;
 pub use journal::JournalView;
 pub use toolbar::alerts_switch;
-pub(crate) use toolbar::auto_refresh_switch;
+pub(crate) use toolbar::refresh_controls;
 
 use crate::api_service::ApiService;
 use crate::api_service::failover::{Duration, Timestamp};

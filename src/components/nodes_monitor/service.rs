@@ -25,6 +25,8 @@ pub(super) struct Evidence {
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
     pub answers: bool,
+    /// It does not answer, but its peers reach it.
+    pub runs_unreached: bool,
 }
 
 /// What the row of a node in maintenance says.
@@ -49,6 +51,10 @@ impl Evidence {
             let is_returning = self.own.is_some() || self.said == Some(Progress::Returning) && self.answers;
             return status(Progress::Returning, text.returning, text.why_returning).filter(|_| is_returning);
         }
+        if self.runs_unreached {
+            return status(Progress::Leaving, text.unreached, text.why_unreached);
+        }
+
         let has_left = if self.is_by_file { self.is_known_to_all } else { self.said == Some(Progress::Ready) };
         match (can_be_spared, has_left, self.answers) {
             (false, _, true) => status(Progress::Leaving, text.needed, text.why_needed),
@@ -95,5 +101,13 @@ mod tests {
         assert_eq!([ready, Evidence { may_be_forgotten: true, ..ready }].map(why), [Some(true), Some(false)]);
         let dead = Evidence { own: None, said: Some(Progress::Returning), answers: false, ..ready };
         assert_eq!(progress(dead), None, "a node that was not restarted is down");
+    }
+
+    #[test]
+    fn a_node_that_only_its_peers_reach_is_not_called_stopped() {
+        let (own, said) = (Some(Maintenance::OutOfService), Some(Progress::Ready));
+        let stopped = Evidence { own, said, can_be_spared: true, ..Evidence::default() };
+        let words = [stopped, Evidence { runs_unreached: true, ..stopped }].map(|one| one.status().unwrap().words);
+        assert_eq!(words, [maintenance().stopped, maintenance().unreached]);
     }
 }

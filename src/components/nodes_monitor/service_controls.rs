@@ -74,7 +74,7 @@ impl ServiceControls {
         }
         let now_ms = self.api.wall_clock_ms(now.get()) as u64;
         let url = self.cluster.node(index)?.url;
-        let contact = self.operator.status().nodes.get(index)?.contact;
+        let node = self.operator.status().nodes.get(index)?.clone();
         let began_ms = self.operator.maintenance_of(index).map(|maintenance| maintenance.began);
         let lasted = Duration::from_millis(now_ms.saturating_sub(began_ms.unwrap_or(now_ms)));
         let evidence = Evidence {
@@ -85,7 +85,8 @@ impl ServiceControls {
             may_be_forgotten: lasted >= FORGOTTEN_AFTER,
             can_be_spared: self.spare_without(index).is_some(),
             are_bookings_in_doubt: self.operator.status().are_bookings_in_doubt(),
-            answers: contact != Contact::Lost,
+            answers: node.contact != Contact::Lost,
+            runs_unreached: node.contact == Contact::Lost && !node.is_gone(),
         };
         evidence.status()
     }

@@ -29,6 +29,21 @@ pub(super) fn Toolbar(
     #[prop(into)]
     on_export: Callback<()>,
 ) -> impl IntoView {
+    view! {
+        <div class="monitor-tools">
+            {refresh_controls(interval, refreshing, on_refresh)}
+            {tool("nodes-reset", || monitor().reset_all, Signal::stored(false), on_reset)}
+            {more(on_export)}
+        </div>
+    }
+}
+
+/// Renders the switch of the automatic refresh, its interval, and the button for one refresh.
+pub(crate) fn refresh_controls(
+    interval: IntervalChoice,
+    refreshing: Signal<bool>,
+    on_refresh: Callback<()>,
+) -> impl IntoView {
     let choices = Memo::new(move |_| interval.get().offered());
     let pick = move |event| {
         if let Ok(seconds) = event_target_value(&event).parse() {
@@ -50,27 +65,6 @@ pub(super) fn Toolbar(
             .collect_view()
     };
     view! {
-        <div class="monitor-tools">
-            {auto_refresh_switch(interval)}
-            <select
-                class="select-small select-quiet"
-                data-testid="nodes-interval"
-                aria-label=move || monitor().interval
-                prop:value=move || interval.get().seconds.to_string()
-                on:change=pick
-            >
-                {options}
-            </select>
-            {tool("nodes-refresh", || monitor().refresh, refreshing, on_refresh)}
-            {tool("nodes-reset", || monitor().reset_all, Signal::stored(false), on_reset)}
-            {more(on_export)}
-        </div>
-    }
-}
-
-/// Renders the switch of the automatic refresh.
-pub(crate) fn auto_refresh_switch(interval: IntervalChoice) -> impl IntoView {
-    view! {
         <label class="switch-field">
             <input
                 type="checkbox"
@@ -84,6 +78,16 @@ pub(crate) fn auto_refresh_switch(interval: IntervalChoice) -> impl IntoView {
             />
             <span>{move || monitor().auto_refresh}</span>
         </label>
+        <select
+            class="select-small select-quiet"
+            data-testid="nodes-interval"
+            aria-label=move || monitor().interval
+            prop:value=move || interval.get().seconds.to_string()
+            on:change=pick
+        >
+            {options}
+        </select>
+        {tool("nodes-refresh", || monitor().refresh, refreshing, on_refresh)}
     }
 }
 

@@ -38,9 +38,16 @@ pub fn names(nodes: &[usize]) -> String {
 pub fn with_article(nodes: &[usize]) -> String {
     let names = names(nodes);
     match (lang(), nodes.len()) {
+        (_, 1) => with_article_of_one(&names),
         (Lang::En, _) | (_, 0) => names,
-        (Lang::Fr, 1) => format!("le {names}"),
         (Lang::Fr, _) => format!("les {names}"),
+    }
+}
+
+pub fn with_article_of_one(node: &str) -> String {
+    match lang() {
+        Lang::En => node.to_owned(),
+        Lang::Fr => format!("le {node}"),
     }
 }
 

@@ -152,7 +152,7 @@ pub fn margin(status: &Status) -> Option<String> {
     }
 
     let missing = status.missing();
-    let are_all_gone = missing.iter().all(|node| status.nodes[*node].contact == Contact::Lost);
+    let are_all_gone = missing.iter().all(|node| status.nodes[*node].is_gone());
     let are_all_down = are_all_gone
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     Some(match (status.may_fail()?, missing.is_empty()) {

@@ -240,6 +240,19 @@ fn a_node_in_maintenance_shows_that_it_is_cut_off_and_alerts_nobody() {
 }
 
 #[test]
+fn a_node_in_maintenance_that_is_started_where_only_its_peers_reach_it_is_not_gone() {
+    let mut page = watching(Cluster::new(3));
+    page.set_maintenance(2, true);
+    page.cluster.defects.push((2, Killed));
+    page.pass(30);
+    assert!(page.status().nodes[2].is_gone());
+
+    page.cluster.defects = vec![(2, Hidden)];
+    page.pass(12);
+    assert_eq!((page.status().nodes[2].is_gone(), told(&page)), (false, vec![]));
+}
+
+#[test]
 fn a_stop_begins_when_the_last_node_that_was_needed_fell_silent() {
     let page = with(&[(1, Killed), (2, Frozen)]);
     let since = |key| page.status().problem(key).expect("a problem").since;

@@ -2,6 +2,7 @@
 
 use status_record::Incident;
 
+use crate::config::topology;
 use crate::operator::storage::format::{StoredIncident, end_name, kind_name};
 use crate::operator::storage::is_episode;
 use crate::spreadsheet;
@@ -31,6 +32,7 @@ pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
     let records = incidents.iter().map(|incident| {
         let stored = StoredIncident::of(incident);
         let cause = stored.cause.as_deref().filter(|_| !is_episode(incident.kind));
+        let nodes: Vec<String> = stored.nodes.iter().map(|id| topology::describe(id)).collect();
         let lasted = stored.ended_ms.map(|ended| incident.lasted_ms(ended) as f64 / 1_000.0);
         [
             time(stored.began_ms),
@@ -38,7 +40,7 @@ pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
             lasted.map(tenths).unwrap_or_default(),
             stored.outage_ms.map(|ms| tenths(ms as f64 / 1_000.0)).unwrap_or_default(),
             kind_name(incident).to_owned(),
-            spreadsheet::text(&stored.nodes.join(" ")),
+            spreadsheet::text(&nodes.join(" ")),
             spreadsheet::text(cause.unwrap_or_default()),
             stored.moved.to_string(),
             stored.failed.to_string(),
@@ -78,5 +80,17 @@ mod tests {
             "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned,UTC+00:00,UTC+00:00,,"
         );
         assert_eq!(written.lines().next().unwrap_or_default().replace('"', ""), HEADINGS.join(","));
+    }
+
+    #[test]
+    fn a_row_has_the_present_address_of_its_machine_and_names_one_that_has_left() {
+        topology::adopt_names(&["Paris", "Lyon", "Nice"]);
+        let all = ["/node/0", "/node/2"].map(|id| Incident::new(Kind::Down, vec![id.into()], 1_000));
+        topology::adopt_names(&["Lyon", "Paris"]);
+
+        crate::time::zone::set_site(Some("UTC".into()));
+        let written = speaking(Lang::En, || csv(&all, |ms| ms.to_string())).replace('"', "");
+        let nodes: Vec<_> = written.lines().filter_map(|row| row.split(',').nth(5)).collect();
+        assert_eq!(nodes, ["nodes", "/node/1", "/node/2 (Nice)"]);
     }
 }

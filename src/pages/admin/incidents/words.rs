@@ -12,9 +12,10 @@ use crate::i18n::incidents::incidents;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::problems::problems;
 use crate::i18n::record::record;
+use crate::i18n::status::status;
 use crate::operator::storage::is_episode;
 use crate::operator::words::incident::{lasted, matter};
-use crate::operator::words::{hosts, with_article};
+use crate::operator::words::{hosts, with_article, with_article_of_one};
 use crate::words::{duration, reason_of_word};
 
 /// Returns the positions in the list of the affected nodes that are still in it, as "0,2".
@@ -28,7 +29,7 @@ fn positions(incident: &Incident, urls: &[Arc<str>]) -> Vec<usize> {
     incident.subject.iter().filter_map(|node| positions.get(node.as_str()).copied()).collect()
 }
 
-/// Returns the affected nodes. If one has left the list, they are named by their addresses.
+/// Returns the affected nodes. One that has left the list has its former name, or else its address.
 fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
     let mut known = positions(incident, urls);
     known.sort();
@@ -36,7 +37,10 @@ fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
         return with_article(&known);
     }
 
-    let name = |id: &String| topology::name_of(id).unwrap_or_else(|| topology::describe(id));
+    let name = |id: &String| match topology::name_of(id) {
+        Some(name) => with_article_of_one(&status().node.fill([&name])),
+        None => topology::describe(id),
+    };
     incident.subject.iter().map(name).collect::<Vec<_>>().join(", ")
 }
 

@@ -229,7 +229,14 @@ async fn with_the_refresh_off_the_page_looks_once_says_that_it_stands_still_and_
     browser.reload().await;
     browser.wait_for_element(&sentence("agree")).await;
     browser.wait_for_element(&opinion("0", 1, "[data-state=correct][data-stale=false]")).await;
-    browser.wait_for_text("[data-testid=cluster-paused]", "désactivée").await;
+    browser.wait_for_text("[data-testid=cluster-paused]", "désactivée · contrôlés").await;
+
+    // The round waits for the frozen node, and that does not make the answers of the others old.
+    world.cluster.pause(2).unwrap();
+    browser.click("[data-testid=cluster-paused] [data-testid=nodes-refresh]").await;
+    browser.wait_for_element(&opinion("browser", 2, ":not([data-state=correct])")).await;
+    assert_eq!(browser.count(&opinion("browser", 1, "[data-state=correct]")).await, 1);
+    world.cluster.resume(2).unwrap();
 
     browser.click("[data-testid=cluster-paused] [data-testid=nodes-auto-refresh]").await;
     world.cluster.cut(0, 1).unwrap();
