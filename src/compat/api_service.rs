@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use crate::api_service::calls::Answer;
 use crate::api_service::calls::load;
 use crate::api_service::drill::{Drill, DrillError, DrillImpact, DrillKind};
-use crate::api_service::endpoints::cluster::{ClockReading, NodeAnswer};
+use crate::api_service::endpoints::cluster::{ClockReading, ClusterView, NodeAnswer, VIEW, ask_node};
 use crate::api_service::endpoints::fleet::Vehicle;
 use crate::api_service::endpoints::listed::Listed;
 use crate::api_service::endpoints::metrics::DashboardMetrics;
@@ -26,6 +26,16 @@ use crate::api_service::{
 pub use super::{booking_stop, incident};
 
 impl ApiService {
+    /// Returns how the node at `index` assesses the others. Even a failed node is asked, and a failure does not
+    /// affect its state.
+    ///
+    /// # Errors
+    /// Returns [`ApiError::Cancelled`] when the list has no such node, and an error when the answer violates the
+    /// contract.
+    pub async fn cluster_view(self, index: usize) -> Result<NodeAnswer<ClusterView>, ApiError> {
+        ask_node(self, index, VIEW).await
+    }
+
     /// Sends `request` to any node that can answer it. New code uses [`ApiService::client`], which also has a timeout for each
     /// request, any method, and the headers of the response.
     ///

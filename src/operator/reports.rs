@@ -10,7 +10,7 @@ use super::matrix::{NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
 use crate::api_service::endpoints::cluster::{ClusterView, NodeAnswer};
 use crate::api_service::{ApiError, Timestamp};
 
-type Answer = Result<NodeAnswer<(ClusterView, Option<View>)>, ApiError>;
+type Answer = Result<NodeAnswer<View>, ApiError>;
 
 /// Asks the node at `index`, passes the reply to `tell` as soon as it has arrived, and keeps it for the matrix. Returns the kind
 /// of the answer.
@@ -78,7 +78,7 @@ pub(crate) fn change(operator: Operator, id: &Arc<str>, change: impl FnOnce(&mut
 
 fn keep(report: &mut NodeReport, answer: &Answer, asked: Timestamp, now: Timestamp) {
     match answer {
-        Ok(NodeAnswer::Yes((view, _))) => report.record(view.clone(), asked, now),
+        Ok(NodeAnswer::Yes(view)) => report.record(ClusterView::of(view), asked, now),
         Ok(NodeAnswer::Unsupported) => report.record_answer(ReportStatus::Unsupported, asked, now),
         Ok(NodeAnswer::Silent) => report.record_silence(now),
         // A cancelled request has no result to record.
@@ -89,7 +89,7 @@ fn keep(report: &mut NodeReport, answer: &Answer, asked: Timestamp, now: Timesta
 
 fn reply(operator: Operator, answer: Answer) -> Option<Reply> {
     Some(match answer {
-        Ok(NodeAnswer::Yes((_, Some(view)))) => {
+        Ok(NodeAnswer::Yes(view)) => {
             let all: Vec<usize> = (0..operator.cluster.nodes().with_untracked(Vec::len)).collect();
             let nodes = observed(operator, &all);
             let reports = operator.reports.read_untracked();
@@ -99,7 +99,7 @@ fn reply(operator: Operator, answer: Answer) -> Option<Reply> {
         Ok(NodeAnswer::Silent) => Reply::Silent,
         Err(ApiError::Server { .. } | ApiError::Decode { .. }) => Reply::Failed,
         Err(ApiError::Cancelled) => return None,
-        Ok(NodeAnswer::Yes((_, None)) | NodeAnswer::Unsupported) | Err(_) => Reply::Unsupported,
+        Ok(NodeAnswer::Unsupported) | Err(_) => Reply::Unsupported,
     })
 }
 

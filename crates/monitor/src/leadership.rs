@@ -15,6 +15,28 @@ pub struct TwoLeaders {
     pub old_term: u64,
 }
 
+/// Who leads the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Leadership {
+    Nobody,
+    One { node: usize, term: Option<u64> },
+    Two(TwoLeaders),
+}
+
+impl Leadership {
+    /// Judges the claims of one moment, each a node with its term. Older backends make them only in their metrics.
+    pub fn among(claims: &[(usize, u64)]) -> Self {
+        let newest = |except: Option<usize>| {
+            claims.iter().copied().filter(|(node, _)| Some(*node) != except).max_by_key(|(_, term)| *term)
+        };
+        let Some((leader, term)) = newest(None) else { return Self::Nobody };
+        match newest(Some(leader)) {
+            Some((deposed, old_term)) => Self::Two(TwoLeaders { leader, term, deposed, old_term }),
+            None => Self::One { node: leader, term: Some(term) },
+        }
+    }
+}
+
 /// Why a node cannot be asked to become the leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Obstacle {
@@ -60,6 +82,14 @@ impl Reign {
 }
 
 impl Status {
+    pub fn leadership(&self) -> Leadership {
+        match (self.two_leaders, self.leader.filter(|leader| leader.leads)) {
+            (Some(two), _) => Leadership::Two(two),
+            (None, Some(leader)) => Leadership::One { node: leader.node, term: leader.term },
+            (None, None) => Leadership::Nobody,
+        }
+    }
+
     /// Returns whether a node can be asked to become the leader now.
     ///
     /// # Errors

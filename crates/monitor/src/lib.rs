@@ -42,7 +42,7 @@ mod tracks;
 mod unlisted;
 
 pub use identity::{Listed, Mention, Names, of_other_cluster};
-pub use leadership::{Obstacle, TwoLeaders};
+pub use leadership::{Leadership, Obstacle, TwoLeaders};
 pub use machine::Monitor;
 pub use network::{Consensus, Cut, Network, Partition};
 pub use notifier::{Alert, Notifier};
@@ -50,7 +50,7 @@ pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Re
 pub use pace::{Attention, Pace};
 pub use policy::{ASK_CLOSELY, MOST_ASKED, RECONNECTS_WITHIN, outdated_after};
 pub use problem::{Fault, Key, Problem, Subject};
-pub use report::View;
+pub use report::{Peer, View};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};
 pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};
 pub use streak::{Failures, Streak};

@@ -15,30 +15,32 @@ const USUAL_INTERVAL: Duration = Duration::from_secs(1);
 /// A report, with the nodes named as its author names them.
 #[derive(Clone, Debug)]
 pub struct View {
-    id: Option<String>,
-    term: Option<u64>,
-    leader: Option<String>,
-    quorum: Option<bool>,
-    interval: Duration,
-    peers: Vec<Peer>,
+    pub id: Option<String>,
+    pub term: Option<u64>,
+    pub leader: Option<String>,
+    pub quorum: Option<bool>,
+    /// The time between two tests.
+    pub interval_ms: Option<u64>,
+    pub peers: Vec<Peer>,
+    /// The peers that the author tests itself.
+    pub tests: Vec<String>,
+    /// The sender and the receiver of each transmission of the author's last message.
+    pub broadcast: Vec<(String, String)>,
 }
 
+/// What a report says about one peer.
 #[derive(Clone, Debug)]
-struct Peer {
-    id: Option<String>,
-    address: Option<String>,
-    state: State,
-    /// The author has made the test itself.
-    is_own: bool,
-    age: Option<Duration>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum State {
-    Correct,
-    Suspect,
-    Faulty,
-    Unknown,
+pub struct Peer {
+    pub id: Option<String>,
+    pub address: Option<String>,
+    pub state: Option<String>,
+    /// A time in the backend's notation. Only a page knows the zone in which to read it.
+    pub since: Value,
+    pub tested_by: Option<String>,
+    pub heard_from: Option<String>,
+    pub age_ms: Option<u64>,
+    pub round_trip_ms: Option<f64>,
+    pub clock_offset_ms: Option<f64>,
 }
 
 impl View {
@@ -46,7 +48,7 @@ impl View {
     pub fn parse(body: &Value) -> Option<Self> {
         let id = text(&body["nodeId"]);
         let peers = match &body["peers"] {
-            Value::Array(peers) => peers.iter().map(|peer| Peer::parse(peer, id.as_deref())).collect(),
+            Value::Array(peers) => peers.iter().map(Peer::parse).collect(),
             Value::Null if id.is_some() => Vec::new(),
             _ => return None,
         };
@@ -56,8 +58,10 @@ impl View {
             term: number(&body["term"]),
             leader: text(&body["leaderId"]),
             quorum: body["quorum"].as_bool().or_else(|| body["quorum"].as_str()?.parse().ok()),
-            interval: number(&body["interval"]).map_or(USUAL_INTERVAL, Duration::from_millis),
+            interval_ms: number(&body["interval"]),
             peers,
+            tests: items(&body["tests"]).filter_map(text).collect(),
+            broadcast: items(&body["broadcast"]["tree"]).filter_map(|hop| text(&hop[0]).zip(text(&hop[1]))).collect(),
         })
     }
 
@@ -66,14 +70,14 @@ impl View {
         let mentions: Vec<Mention<'_>> = self.peers.iter().map(Peer::mention).collect();
         let names = Names::new(listed, &mentions);
         let size = self.peers.len() + 1;
-        let outdated_after = outdated_after(size, self.interval);
+        let outdated_after = outdated_after(size, self.interval_ms.map_or(USUAL_INTERVAL, Duration::from_millis));
 
         let mut tests = Vec::new();
         let mut strangers = Vec::new();
         for peer in &self.peers {
             match names.position(peer.id.as_deref(), peer.address.as_deref()) {
-                Some(position) => tests.extend(peer.test(position, answered, outdated_after)),
-                None => strangers.extend(peer.id.clone().map(|id| Member { id, is_up: peer.state.is_up() })),
+                Some(position) => tests.extend(peer.test(position, self.id(), answered, outdated_after)),
+                None => strangers.extend(peer.id.clone().map(|id| Member { id, is_up: peer.is_up() })),
             }
         }
 
@@ -88,45 +92,55 @@ impl View {
 }
 
 impl Peer {
-    fn parse(peer: &Value, author: Option<&str>) -> Self {
-        let state = match peer["state"].as_str() {
-            Some("correct") => State::Correct,
-            Some("suspect") => State::Suspect,
-            Some("faulty") => State::Faulty,
-            _ => State::Unknown,
-        };
-        // A node that tests a peer itself may have heard of it more recently from another.
-        let is_tested_by_author = author.is_some() && text(&peer["testedBy"]).as_deref() == author;
-
+    fn parse(peer: &Value) -> Self {
         Self {
             id: text(&peer["nodeId"]),
             address: text(&peer["url"]),
-            state,
-            is_own: text(&peer["heardFrom"]).is_none() || is_tested_by_author,
-            age: number(&peer["ageMs"]).map(Duration::from_millis),
+            state: text(&peer["state"]),
+            since: peer["since"].clone(),
+            tested_by: text(&peer["testedBy"]),
+            heard_from: text(&peer["heardFrom"]),
+            age_ms: number(&peer["ageMs"]),
+            round_trip_ms: decimal(&peer["roundTripMs"]),
+            clock_offset_ms: decimal(&peer["clockOffsetMs"]),
+        }
+    }
+
+    fn is_up(&self) -> Option<bool> {
+        match self.state.as_deref()? {
+            "correct" => Some(true),
+            "faulty" => Some(false),
+            _ => None,
         }
     }
 
     fn mention(&self) -> Mention<'_> {
-        Mention { id: self.id.as_deref(), address: self.address.as_deref(), is_missed: self.state == State::Faulty }
+        Mention { id: self.id.as_deref(), address: self.address.as_deref(), is_missed: self.is_up() == Some(false) }
     }
 
-    fn test(&self, peer: usize, answered: Timestamp, outdated_after: Duration) -> Option<PeerTest> {
-        let age = self.age.filter(|_| self.state != State::Unknown)?;
-        let is_outdated = self.state == State::Correct && age > outdated_after;
-        let passed = self.state.is_up().filter(|_| !is_outdated);
-        Some(PeerTest { peer, passed, is_own: self.is_own, at: answered.saturating_sub(age) })
+    fn test(
+        &self,
+        peer: usize,
+        author: Option<&str>,
+        answered: Timestamp,
+        outdated_after: Duration,
+    ) -> Option<PeerTest> {
+        let is_tested = self.is_up().is_some() || self.state.as_deref() == Some("suspect");
+        let age = Duration::from_millis(self.age_ms.filter(|_| is_tested)?);
+        let passed = self.is_up().filter(|is_up| !is_up || age <= outdated_after);
+
+        // A node that tests a peer itself may have heard of it more recently from another.
+        let is_own = self.heard_from.is_none() || (author.is_some() && self.tested_by.as_deref() == author);
+        Some(PeerTest { peer, passed, is_own, at: answered.saturating_sub(age) })
     }
 }
 
-impl State {
-    const fn is_up(self) -> Option<bool> {
-        match self {
-            Self::Correct => Some(true),
-            Self::Faulty => Some(false),
-            Self::Suspect | Self::Unknown => None,
-        }
-    }
+fn items(value: &Value) -> impl Iterator<Item = &Value> {
+    value.as_array().into_iter().flatten()
+}
+
+fn decimal(value: &Value) -> Option<f64> {
+    value.as_f64().or_else(|| value.as_str()?.parse().ok()).filter(|number| number.is_finite())
 }
 
 fn text(value: &Value) -> Option<String> {

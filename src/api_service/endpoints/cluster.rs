@@ -3,7 +3,7 @@
 
 use failover_client::http::Response;
 use failover_client::{RequestBuilder, vcube};
-use monitor::View;
+use monitor::{Peer, View};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -14,7 +14,7 @@ use super::super::{ApiError, ApiService, answer, decode};
 use super::metrics::RaftMetrics;
 use crate::time::{IsoTime, Moment, zone};
 
-const VIEW: &str = "/api/cluster/view";
+pub(crate) const VIEW: &str = "/api/cluster/view";
 
 /// Time limit for the request to become the leader. A node answers it once it leads, which takes the previous
 /// leader's lease and an election.
@@ -24,6 +24,7 @@ const ELECT_LIMIT: Duration = Duration::from_secs(10);
 const CLOCK_LIMIT: Duration = Duration::from_secs(2);
 
 /// One node's assessment of every other node (an extension of the contract).
+// `monitor::View` reads the answers. `Deserialize` was released for other programs.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ClusterView {
@@ -81,6 +82,37 @@ pub struct PeerView {
     /// How far this node's clock is ahead of the reporting node's, in milliseconds.
     #[serde(deserialize_with = "or_none")]
     pub clock_offset_ms: Option<f64>,
+}
+
+impl ClusterView {
+    pub(crate) fn of(view: &View) -> Self {
+        Self {
+            node_id: view.id.clone(),
+            term: view.term,
+            leader_id: view.leader.clone(),
+            quorum: view.quorum,
+            peers: view.peers.iter().map(PeerView::of).collect(),
+            tests: view.tests.clone(),
+            interval: view.interval_ms,
+            broadcast: Broadcast { tree: view.broadcast.clone() },
+        }
+    }
+}
+
+impl PeerView {
+    fn of(peer: &Peer) -> Self {
+        Self {
+            node_id: peer.id.clone(),
+            url: peer.address.clone(),
+            state: peer.state.clone(),
+            since: decode::from_value(&peer.since).ok(),
+            tested_by: peer.tested_by.clone(),
+            heard_from: peer.heard_from.clone(),
+            age_ms: peer.age_ms,
+            round_trip_ms: peer.round_trip_ms,
+            clock_offset_ms: peer.clock_offset_ms,
+        }
+    }
 }
 
 /// The answer of a node that has become the leader.
@@ -143,27 +175,25 @@ pub enum NodeAnswer<T> {
     Silent,
 }
 
+impl<T> NodeAnswer<T> {
+    pub(crate) fn map<U>(self, change: impl FnOnce(T) -> U) -> NodeAnswer<U> {
+        match self {
+            Self::Yes(answer) => NodeAnswer::Yes(change(answer)),
+            Self::Unsupported => NodeAnswer::Unsupported,
+            Self::Silent => NodeAnswer::Silent,
+        }
+    }
+}
+
 impl ApiService {
     /// Returns how the node at `index` assesses the others. Even a failed node is asked, and a failure does not
     /// affect its state.
     ///
     /// # Errors
-    /// Returns [`ApiError::Cancelled`] when the list has no such node, and an error when the answer violates the
-    /// contract.
-    pub async fn cluster_view(self, index: usize) -> Result<NodeAnswer<ClusterView>, ApiError> {
-        ask_node(self, index, VIEW).await
-    }
-
-    /// Returns the same answer twice: in full for display, and as the monitor reads it.
-    pub(crate) async fn cluster_report(
-        self,
-        index: usize,
-    ) -> Result<NodeAnswer<(ClusterView, Option<View>)>, ApiError> {
+    /// Returns [`ApiError::Cancelled`] when the list has no such node, and an error when the answer is not JSON.
+    pub(crate) async fn cluster_report(self, index: usize) -> Result<NodeAnswer<View>, ApiError> {
         Ok(match ask_node::<Value>(self, index, VIEW).await? {
-            NodeAnswer::Yes(body) => {
-                let view = decode::from_value(&body).map_err(|error| ApiError::unreadable(VIEW, &error))?;
-                NodeAnswer::Yes((view, View::parse(&body)))
-            }
+            NodeAnswer::Yes(body) => View::parse(&body).map_or(NodeAnswer::Unsupported, NodeAnswer::Yes),
             NodeAnswer::Unsupported => NodeAnswer::Unsupported,
             NodeAnswer::Silent => NodeAnswer::Silent,
         })
@@ -172,7 +202,8 @@ impl ApiService {
     /// Returns the Raft status of the node at `index`.
     ///
     /// # Errors
-    /// Returns the errors of [`ApiService::cluster_view`].
+    /// Returns [`ApiError::Cancelled`] when the list has no such node, and an error when the answer violates the
+    /// contract.
     pub async fn raft_status(self, index: usize) -> Result<NodeAnswer<RaftStatus>, ApiError> {
         ask_node(self, index, "/api/raft/status").await
     }
@@ -194,7 +225,7 @@ impl ApiService {
     /// each address, and `question` makes the address unique. Also returns whether the zone of the node's time was guessed.
     ///
     /// # Errors
-    /// Returns the errors of [`ApiService::cluster_view`], and [`ApiError::Unreachable`] when a proxy answers in place of
+    /// Returns the errors of [`ApiService::raft_status`], and [`ApiError::Unreachable`] when a proxy answers in place of
     /// the node. Unlike silence, that cannot be caused by a missing permission.
     pub(crate) async fn node_clock_and_zone(
         self,
@@ -251,7 +282,11 @@ async fn response_of(api: ApiService, index: usize, request: RequestBuilder) -> 
     Ok(request.node(index).send().await.map_or_else(|error| error.response().cloned(), Some))
 }
 
-async fn ask_node<T: DeserializeOwned>(api: ApiService, index: usize, path: &str) -> Result<NodeAnswer<T>, ApiError> {
+pub(crate) async fn ask_node<T: DeserializeOwned>(
+    api: ApiService,
+    index: usize,
+    path: &str,
+) -> Result<NodeAnswer<T>, ApiError> {
     let mut response = response_of(api, index, api.client().get(path).public()).await?;
     // Many frameworks require credentials for everything.
     if response.as_ref().is_some_and(|response| matches!(response.status(), 401 | 403)) {

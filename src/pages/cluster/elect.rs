@@ -92,23 +92,20 @@ pub async fn elect(api: ApiService, index: usize) -> Result<NodeAnswer<Change>, 
         answer
     };
     let (answer, change) = join(request, look(api, index, &answered)).await;
-    Ok(match answer? {
-        NodeAnswer::Yes(Elected { term, stalled_ms }) => {
-            let stalled = stalled_ms.map(Duration::from_millis);
-            NodeAnswer::Yes(Change { term: term.or(change.term), stalled, ..change })
-        }
-        NodeAnswer::Unsupported => NodeAnswer::Unsupported,
-        NodeAnswer::Silent => NodeAnswer::Silent,
-    })
+    Ok(answer?.map(|Elected { term, stalled_ms }| Change {
+        term: term.or(change.term),
+        stalled: stalled_ms.map(Duration::from_millis),
+        ..change
+    }))
 }
 
 /// Observes until the node leads, or for a limited time after it has answered that it does.
 async fn look(api: ApiService, index: usize, answered: &Cell<Option<Timestamp>>) -> Change {
     let mut looks = Observations::new(api.now());
     loop {
-        if let Ok(NodeAnswer::Yes(view)) = api.cluster_view(index).await {
-            let leads = view.leader_id.is_some() && view.leader_id == view.node_id;
-            looks.look(api.now(), leads, view.leader_id.is_some(), view.term);
+        if let Ok(NodeAnswer::Yes(view)) = api.cluster_report(index).await {
+            let leads = view.leader.is_some() && view.leader == view.id;
+            looks.look(api.now(), leads, view.leader.is_some(), view.term);
         }
         let over = answered.get().is_some_and(|at| api.now().since(at) > SEEN_WITHIN);
         if looks.change.led_after.is_some() || over {

@@ -44,8 +44,8 @@ pub(super) fn own_report(subject: Subject) -> impl IntoView {
     let remote = Query::new(move |api| {
         let index = index.get_untracked();
         async move {
-            let (view, status) = join(api.cluster_view(index), api.raft_status(index)).await;
-            Ok::<_, ApiError>(NodeAnswers { view: view?, status: status? })
+            let (view, status) = join(api.cluster_report(index), api.raft_status(index)).await;
+            Ok::<_, ApiError>(NodeAnswers { view: view?.map(|view| ClusterView::of(&view)), status: status? })
         }
     });
     let remote = remote.start_for_operator(PAUSE);

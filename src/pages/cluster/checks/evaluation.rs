@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use monitor::{Key, Leader, Status, TwoLeaders};
+use monitor::{Key, Leadership, Status, TwoLeaders};
 
 use super::measurements::{Access, NodeMeasurement, Preflight};
 use crate::api_service::endpoints::cluster::RaftPart;
@@ -232,27 +232,20 @@ impl Facts {
     }
 
     fn leader(&self) -> Option<(Grade, Measured)> {
-        if self.telling().next().is_none() {
-            return self.measured_leader();
-        }
-        if let Some(TwoLeaders { leader, term, deposed, old_term }) = self.status.two_leaders {
-            return Some((Grade::Fail, Measured::Leaders([(leader, term), (deposed, old_term)])));
-        }
-        Some(match self.status.leader.filter(|leader| leader.leads) {
-            Some(Leader { node, term, .. }) => (Grade::Pass, Measured::Leader { node, term }),
-            None => (Grade::Fail, Measured::NoLeader),
-        })
-    }
+        let leadership = if self.telling().next().is_some() {
+            self.status.leadership()
+        } else {
+            self.parts().next()?;
+            let claims = self.parts().filter(|(_, part)| part.leads).map(|(node, part)| (node, part.term));
+            Leadership::among(&claims.collect::<Vec<_>>())
+        };
 
-    /// Returns the leader according to the page's own measurement, for older backends that do not report it otherwise.
-    fn measured_leader(&self) -> Option<(Grade, Measured)> {
-        self.parts().next()?;
-        let leaders: Vec<(usize, u64)> =
-            self.parts().filter(|(_, part)| part.leads).map(|(node, part)| (node, part.term)).collect();
-        Some(match leaders[..] {
-            [] => (Grade::Fail, Measured::NoLeader),
-            [(node, term)] => (Grade::Pass, Measured::Leader { node, term: Some(term) }),
-            [one, other, ..] => (Grade::Fail, Measured::Leaders([one, other])),
+        Some(match leadership {
+            Leadership::Nobody => (Grade::Fail, Measured::NoLeader),
+            Leadership::One { node, term } => (Grade::Pass, Measured::Leader { node, term }),
+            Leadership::Two(TwoLeaders { leader, term, deposed, old_term }) => {
+                (Grade::Fail, Measured::Leaders([(leader, term), (deposed, old_term)]))
+            }
         })
     }
 
@@ -512,7 +505,7 @@ mod tests {
         let led = Measured::Leader { node: 1, term: Some(4) };
         assert_eq!(of(&[(4, false), (4, true)]), [(Grade::Pass, led), (Grade::Pass, terms(4, 4))]);
         assert_eq!(of(&[(4, false), (7, false)]), [(Grade::Fail, Measured::NoLeader), (Grade::Fail, terms(4, 7))]);
-        let two = Measured::Leaders([(0, 4), (1, 5)]);
+        let two = Measured::Leaders([(1, 5), (0, 4)]);
         assert_eq!(of(&[(4, true), (5, true)]), [(Grade::Fail, two), (Grade::Pass, terms(4, 5))]);
     }
 
