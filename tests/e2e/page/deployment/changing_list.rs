@@ -8,6 +8,7 @@ use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use serde_json::{Value, json};
 
 use crate::failover::endurance::seats;
+use crate::operator::maintenance::take_out;
 use crate::support::browser::{Browser, Look};
 use crate::support::world::{World, log_in};
 use host::{Host, named};
@@ -105,6 +106,25 @@ async fn the_header_says_that_a_member_is_down_while_all_listed_nodes_are_health
     browser.resize(320, 640).await;
     let fits = "return document.documentElement.scrollWidth <= innerWidth && document.querySelector('.header').offsetHeight <= 64";
     browser.wait_for("a header of one row on a small phone", fits).await;
+}
+
+/// Regression test: the node was called stopped, and the page said that another failure would stop bookings.
+#[tokio::test]
+async fn a_node_that_is_replaced_during_its_maintenance_is_said_to_run_until_the_list_has_its_address() {
+    let (cluster, browser) = start(3).await;
+    let host = Host::of_gateways(&[listing(&cluster, &[0, 1, 2])]).await;
+    open_admin(&browser, &host).await;
+    take_out(&browser, 1).await;
+    cluster.kill(1).expect("the node runs");
+    browser.wait_for_text(&row("Lyon", ""), "out of service: stopped").await;
+
+    cluster.replace(1).await.expect("the new node votes");
+    browser.wait_for_text(&row("Lyon", ""), "correct its address in the list").await;
+    browser.wait_for_text(SITUATION, "Do not stop").await;
+
+    host.reload(0, &listing(&cluster, &[0, 1, 2])).await;
+    come_back(&browser).await;
+    browser.wait_for_text(&row("Lyon", ""), "safe to stop").await;
 }
 
 /// Regression test: when Nice died, the page advised to restart Paris.
