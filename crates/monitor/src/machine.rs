@@ -211,7 +211,14 @@ impl Monitor {
 
     fn summarise(&self, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Status {
         let bookings = self.bookings(diagnosis);
-        let pace = self.pace(bookings == Bookings::Unknown && diagnosis.reports_quorum());
+        let is_complete = now.since(self.sighted) >= OPENS_WITHIN;
+        let unlisted_members = diagnosis.unlisted_members.members();
+        // A member that has just left the list may be dead, and its peers need some seconds to say so.
+        let pace = if !is_complete && unlisted_members.iter().any(|member| member.is_up != Some(false)) {
+            Pace::Deciding
+        } else {
+            self.pace(bookings == Bookings::Unknown && diagnosis.reports_quorum())
+        };
         let committed = highest_commit(&self.evidence);
         let nodes: Vec<NodeStatus> =
             (0..self.evidence.len()).map(|node| self.node_status(node, diagnosis, pace, committed)).collect();
@@ -243,11 +250,11 @@ impl Monitor {
             sight: self.sight,
             pace,
             size: diagnosis.size,
-            unlisted_members: diagnosis.unlisted_members.members(),
+            unlisted_members,
             unlisted: diagnosis.unlisted,
             failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),
-            is_complete: now.since(self.sighted) >= OPENS_WITHIN,
+            is_complete,
         }
     }
 

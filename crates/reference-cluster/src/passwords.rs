@@ -231,6 +231,8 @@ mod tests {
     #[tokio::test]
     async fn a_crowd_is_asked_to_come_again_and_what_was_taken_up_is_answered() {
         let passwords = Arc::new(Passwords::default());
+        // No hash may end, and so make room for another, before the whole crowd has asked.
+        let mut places = passwords.hashing.try_acquire_many(passwords.hashing.available_permits() as u32).ok();
         let mut crowd = tokio::task::JoinSet::new();
         for _ in 0..MAX_WAITING * 4 {
             let passwords = passwords.clone();
@@ -243,6 +245,7 @@ mod tests {
                 Err(PasswordError::Busy(_)) => busy += 1,
                 Err(error) => panic!("{error}"),
             }
+            places.take_if(|_| busy == MAX_WAITING * 3);
         }
         assert!(hashed >= 1 && busy >= MAX_WAITING * 3, "{hashed} hashed, {busy} rejected");
     }

@@ -1,7 +1,7 @@
 //! A simulated Raft cluster. It knows nothing of the monitor: the truth is whether a booking succeeds.
 
 use failover::{HealthReport, Role, Timestamp};
-use monitor::{PeerReport, PeerTest};
+use monitor::{Member, PeerReport, PeerTest};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Defect {
@@ -26,6 +26,8 @@ pub struct Cluster {
     pub defects: Vec<(usize, Defect)>,
     /// Its nodes report only that they are up.
     pub is_terse: bool,
+    /// What the reports say about further members, which the page does not list.
+    pub unlisted: Vec<Member>,
     leader: usize,
     /// For each node: the term and the leader that it has last heard of, and the length of its log.
     heard: Vec<(u64, usize)>,
@@ -34,7 +36,14 @@ pub struct Cluster {
 
 impl Cluster {
     pub fn new(size: usize) -> Self {
-        Self { defects: Vec::new(), is_terse: false, leader: 0, heard: vec![(1, 0); size], logs: vec![0; size] }
+        Self {
+            defects: Vec::new(),
+            is_terse: false,
+            unlisted: Vec::new(),
+            leader: 0,
+            heard: vec![(1, 0); size],
+            logs: vec![0; size],
+        }
     }
 
     pub fn nodes(&self) -> std::ops::Range<usize> {
@@ -98,8 +107,8 @@ impl Cluster {
             term: Some(term),
             leader: Some(leader),
             quorum: Some(self.claims_quorum(node)),
-            size: self.logs.len(),
-            strangers: Vec::new(),
+            size: self.logs.len() + self.unlisted.len(),
+            strangers: self.unlisted.clone(),
             tests: self.nodes().filter(|peer| *peer != node).map(test).collect(),
         }
     }

@@ -1,7 +1,7 @@
 //! What a page asks, and when.
 
 use failover::Timestamp;
-use monitor::{Demand, Focus, Sight, Task};
+use monitor::{Demand, Focus, Key, Member, Sight, Task};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::Killed;
@@ -47,6 +47,25 @@ fn no_page_asks_while_the_refresh_is_off_until_the_operator_refreshes() {
 
         page.schedule.refresh();
         assert_eq!(counts(&mut page, 60, [Task::Report(0), Task::Records, Task::Gateways]), [1; 3]);
+    }
+}
+
+/// Regression test: a node that was taken off the list just after its death stayed hidden for 30 s, or for good.
+#[test]
+fn with_the_refresh_off_a_new_list_is_watched_until_the_peers_can_have_missed_an_unlisted_member() {
+    for (first, then) in [(Some(true), Some(false)), (None, Some(false)), (Some(true), Some(true))] {
+        let mut cluster = Cluster::new(4);
+        cluster.unlisted = vec![Member { id: "4".into(), is_up: first }];
+        let mut page = Page::open(cluster, 1, Timestamp::from_millis(1_000));
+        page.demand.every = None;
+        page.pass(3);
+
+        page.cluster.unlisted[0].is_up = then;
+        page.pass(2);
+        assert_eq!(page.status().problem(Key::UnlistedDown).is_some(), then == Some(false));
+
+        page.pass(10);
+        assert!(counts(&mut page, 60, [Task::Report(0)]) <= [2], "it does not go on asking closely");
     }
 }
 
