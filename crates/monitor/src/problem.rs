@@ -158,15 +158,22 @@ impl Finding {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Track {
     found: Option<Problem>,
-    /// When a fault of the present kind was first found. Hold times count from here.
+    /// When it was first found. Hold times count from here.
     found_at: Timestamp,
+    /// Since when its fault has been of the present kind.
+    kind_since: Timestamp,
     is_active: bool,
     was_seen_absent: bool,
 }
 
 impl Track {
-    pub const SEEN_ABSENT: Self =
-        Self { found: None, found_at: Timestamp::ZERO, is_active: false, was_seen_absent: true };
+    pub const SEEN_ABSENT: Self = Self {
+        found: None,
+        found_at: Timestamp::ZERO,
+        kind_since: Timestamp::ZERO,
+        is_active: false,
+        was_seen_absent: true,
+    };
 
     pub fn update(&mut self, key: Key, finding: Finding, now: Timestamp) {
         let is_clearing = self.found.is_some_and(|problem| problem.clearing_since.is_some());
@@ -184,8 +191,11 @@ impl Track {
 
     fn find(&mut self, key: Key, fault: Fault, now: Timestamp) {
         let is_other_kind = |known: Fault| discriminant(&known) != discriminant(&fault);
-        if self.found.is_none_or(|problem| problem.is_confirmed && is_other_kind(problem.fault)) {
+        if self.found.is_none() {
             self.found_at = now;
+        }
+        if self.found.is_none_or(|problem| is_other_kind(problem.fault)) {
+            self.kind_since = now;
         }
 
         let problem = self.found.get_or_insert(Problem {
@@ -202,9 +212,9 @@ impl Track {
 
         if !problem.is_confirmed || !is_other_kind(problem.recorded_as) {
             problem.recorded_as = fault;
-        } else if now.since(self.found_at) >= DISPUTED_FOR {
+        } else if now.since(self.kind_since) >= DISPUTED_FOR {
             problem.recorded_as = fault;
-            problem.since = self.found_at;
+            problem.since = self.kind_since;
         }
     }
 
@@ -224,17 +234,22 @@ impl Track {
 
     /// Confirms an active problem that has this age.
     pub fn confirm(&mut self, age: Duration, now: Timestamp) {
-        if let Some(problem) = self.found.as_mut().filter(|problem| self.is_active && problem.clearing_since.is_none())
-        {
-            problem.is_confirmed |= now.since(self.found_at) >= age;
+        let Some(problem) = &mut self.found else { return };
+        if !self.is_active || problem.clearing_since.is_some() {
+            return;
         }
+
+        // The peers of a node that returns reach it first, also when the observer has never seen it down.
+        let may_be_returning =
+            matches!(problem.fault, Fault::Unreachable { .. }) && now.since(self.kind_since) < DISPUTED_FOR;
+        problem.is_confirmed |= now.since(self.found_at) >= age && !may_be_returning;
     }
 
     /// Forgets the time before a gap. An unconfirmed problem may have been the observer's own.
     pub fn interrupt(&mut self, now: Timestamp) {
         let kept = self.found.filter(|problem| problem.is_confirmed);
         let found = kept.map(|problem| Problem { since: now, is_exact: false, ..problem });
-        *self = Self { found, found_at: now, is_active: found.is_some(), was_seen_absent: false };
+        *self = Self { found, found_at: now, kind_since: now, is_active: found.is_some(), was_seen_absent: false };
     }
 
     pub fn problem(&self) -> Option<Problem> {

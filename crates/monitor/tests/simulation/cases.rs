@@ -357,6 +357,23 @@ fn a_node_that_returns_is_not_called_unreachable_because_its_peers_hear_it_first
     }
 }
 
+/// Regression test: a restart just after a reload ended the incident, and began one of an unreachable node.
+#[test]
+fn a_page_that_opens_while_a_node_returns_does_not_record_it_as_unreachable() {
+    for restarts_after in 0..6 {
+        let mut page = with(&[(2, Killed)]);
+        page.reload();
+        page.pass(restarts_after);
+
+        page.cluster.defects = vec![(2, Hidden)];
+        for _ in 0..4 {
+            page.pass(1);
+            let mut recorded = page.status().problems.iter().filter(|problem| problem.is_confirmed);
+            assert!(recorded.all(|problem| problem.recorded_as.as_str() == "down"), "after {restarts_after} s");
+        }
+    }
+}
+
 #[test]
 fn a_majority_that_returns_gets_time_for_an_election_before_its_network_is_blamed() {
     let mut page = with(&[(1, Killed), (2, Killed)]);

@@ -32,7 +32,9 @@ async fn a_killed_node_is_one_incident_that_stays_over_a_reload_with_its_note_an
     world.browser.wait_for("the note", &value).await;
     world.cluster.restart(1).await.unwrap();
     world.browser.wait_for_element(&format!("{INCIDENT}[data-open=false]")).await;
-    assert_eq!(world.browser.count(INCIDENT).await, 1, "one failure is one incident");
+    let listed = format!("return [...document.querySelectorAll('{INCIDENT}')].map(one => ({{ ...one.dataset }}))");
+    let listed = world.browser.run(&listed).await;
+    assert_eq!(listed.as_array().unwrap().len(), 1, "one failure is one incident: {listed}");
 }
 
 /// Regression test: the first tab recorded the incidents even while it was hidden, when it does not check the nodes.
