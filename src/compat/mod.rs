@@ -164,6 +164,17 @@ pub mod store {
 
 pub mod words {
     pub use super::situation::words as situation;
+
+    /// Returns how many log entries `node` is behind the highest commit index reported by any node. `None` when this is
+    /// unknown, because the node reports no index or has failed since its report.
+    pub fn lag(node: &super::NodeSnapshot, highest_commit: Option<u64>) -> Option<u64> {
+        if node.state.is_down() {
+            return None;
+        }
+        let report = node.health.as_ref()?;
+        let reached = report.last_applied.or(report.commit_index)?;
+        Some(highest_commit?.saturating_sub(reached))
+    }
 }
 
 #[doc(hidden)]

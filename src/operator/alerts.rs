@@ -11,6 +11,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{Notification, NotificationOptions, NotificationPermission};
 
 use super::alert_rules::AlertRules;
+use super::browser_ms;
 use super::words::incident::alert_text;
 use crate::api_service::ApiService;
 use crate::api_service::failover::Duration;
@@ -188,12 +189,12 @@ impl Alerts {
 /// Returns for how long an alert of this browser has been pending.
 pub(crate) fn pending_for(api: ApiService) -> Option<Duration> {
     let since_ms: u64 = keys::ALERT_PENDING.read()?.parse().ok()?;
-    Some(Duration::from_millis((api.wall_clock_ms(api.now()) as u64).saturating_sub(since_ms)))
+    Some(Duration::from_millis(browser_ms(api).saturating_sub(since_ms)))
 }
 
 pub(crate) fn keep_pending(api: ApiService, is_pending: bool) {
     match (pending_for(api), is_pending) {
-        (None, true) => keys::ALERT_PENDING.write(&(api.wall_clock_ms(api.now()) as u64).to_string()),
+        (None, true) => keys::ALERT_PENDING.write(&browser_ms(api).to_string()),
         (Some(_), false) => keys::ALERT_PENDING.remove(),
         _ => {}
     }

@@ -4,9 +4,9 @@ use leptos::prelude::*;
 use monitor::{NodeStatus, Problem};
 use status_record::{Incident, Kind, Source};
 
-use super::Operator;
 use super::words::incident::lasted;
 use super::words::node::condition;
+use super::{Operator, browser_ms};
 use crate::api_service::Timestamp;
 use crate::hooks::use_now;
 use crate::i18n::problems::problems;
@@ -32,7 +32,7 @@ impl ProblemClock {
     pub fn lasted(self, problem: &Problem) -> String {
         self.tick.track();
         let (since_ms, is_exact) = self.since(problem);
-        let lasted = lasted(self.operator.browser_ms().saturating_sub(since_ms), true);
+        let lasted = lasted(browser_ms(self.operator.api).saturating_sub(since_ms), true);
         if is_exact { lasted } else { problems().or_more.fill([&lasted]) }
     }
 

@@ -11,7 +11,7 @@ use super::gateways::{self, GatewayTrouble, Losses, Records, Sources};
 use super::logbook::{self, Recording};
 use super::matrix::OpinionMatrix;
 use super::storage::Storage;
-use super::{Operator, Round, reports};
+use super::{Operator, Round, browser_ms, reports};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::maintenance::Absences;
 use crate::config::topology;
@@ -197,7 +197,7 @@ impl Driver {
         let has_absences = !cluster.in_maintenance().is_empty() || !self.operator.absences.read().nodes.is_empty();
 
         // A maintenance is no trouble, unless it is over and the record has yet to say so.
-        let is_out = |id: &String| cluster.index_of(id).is_none_or(|node| cluster.out_of_service().contains(&node));
+        let is_out = |id: &String| cluster.index_of(id).is_none_or(|node| cluster.is_out_of_service(node));
         let is_trouble =
             |incident: &Incident| incident.kind != Kind::Maintenance || !incident.subject.iter().all(is_out);
 
@@ -208,7 +208,7 @@ impl Driver {
             focus: self.operator.focus.get(),
             has_records: !state.records.is_empty(),
             has_recorded_trouble: state.shared.open().any(is_trouble),
-            has_gateways: is_admin && !topology::gateways().is_empty(),
+            has_gateways: self.reads_records() && !topology::gateways().is_empty(),
             has_absences: follows_maintenance && has_absences,
             knows_maintenance: cluster.overview().read().current.filter(|_| follows_maintenance),
         }
@@ -256,18 +256,20 @@ impl Driver {
                 let mut records = self.state.read_value().records.clone();
                 records.load_latest(api).await;
                 still_current()?;
-                self.take_records(records.clone());
+                self.take_records(records);
 
-                if self.operator.focus.read().contains(&Focus::History) && records.load_earlier().await {
-                    still_current()?;
-                    self.take_records(records);
+                if self.operator.focus.read().contains(&Focus::History) {
+                    let mut records = self.state.read_value().records.clone();
+                    if records.load_earlier().await {
+                        still_current()?;
+                        self.take_records(records);
+                    }
                 }
             }
             Task::Gateways => {
-                let found = gateways::ask_about_others().await;
+                let answer = gateways::ask_about_others().await;
                 still_current()?;
-                let lost = self.operator.gateways.read().lost.clone();
-                publish(self.operator.gateways, GatewayTrouble { lost, ..found });
+                publish(self.operator.gateways, gateways::trouble_after(self.operator.gateways.get(), &answer));
             }
             Task::Absences => {
                 let answer = api.absences().await;
@@ -351,7 +353,7 @@ impl Driver {
     pub fn annotate(self, mut incident: Incident, note: &str) {
         incident.shift(self.operator.history.read_untracked().ahead_ms.saturating_neg());
         let stored_as =
-            logbook::annotate(&mut self.operator.logbook.write(), incident, note, self.operator.browser_ms());
+            logbook::annotate(&mut self.operator.logbook.write(), incident, note, browser_ms(self.operator.api));
         if let Some(storage) = self.state.read_value().storage {
             storage.save_note(stored_as);
         }

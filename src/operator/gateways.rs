@@ -1,16 +1,16 @@
 //! What the gateways say: their records (`/status.json`), and what the one that has served the page has found out about the others
 //! (`/gateways.json`).
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
 use leptos::prelude::location;
 use monitor::{Failures, Observation, Recorded, Status};
 use serde_json::Value;
-use status_record::{History, Incident, Kind, Machines, Replica, Storage};
+use status_record::{History, Incident, Kind, Machines, Positions, Replica, Storage};
 use web_sys::RequestCache;
 
+use super::browser_ms;
 use super::severity::Severity;
 use crate::api_service::browser::{StatusAnswer, gateway_status, own_file};
 use crate::api_service::{ApiService, Timestamp};
@@ -119,11 +119,14 @@ impl Records {
 
 impl Record {
     async fn load_latest(&mut self, api: ApiService) {
-        let now_ms = || api.wall_clock_ms(api.now()) as u64;
-        let asked_ms = now_ms();
+        let asked_ms = browser_ms(api);
         match (gateway_status(&self.origin, None, ANSWER_WITHIN).await, &mut self.replica) {
             (StatusAnswer::Page(page, clock_ms), replica) => {
-                replica.get_or_insert_default().take_latest(page, clock_ms.unwrap_or(asked_ms), asked_ms..=now_ms());
+                replica.get_or_insert_default().take_latest(
+                    page,
+                    clock_ms.unwrap_or(asked_ms),
+                    asked_ms..=browser_ms(api),
+                );
             }
             (_, Some(replica)) => replica.lose(),
             (StatusAnswer::Unsupported, None) => self.exists = false,
@@ -148,12 +151,12 @@ impl Record {
 
 /// Returns what the gateways see of bookings and have on record as lasting, for the monitor of the nodes with these `ids`.
 pub(super) fn observations(api: ApiService, shared: &History, sources: &Sources, ids: &[String]) -> Vec<Observation> {
-    let now_ms = (api.wall_clock_ms(api.now()) as u64).saturating_add_signed(shared.ahead_ms);
-    let positions: BTreeMap<&str, usize> = ids.iter().map(String::as_str).zip(0..).collect();
+    let now_ms = browser_ms(api).saturating_add_signed(shared.ahead_ms);
+    let positions = Positions::of(ids);
     let mut recorded = Recorded::default();
     let mut failures = None;
     for incident in shared.open() {
-        let nodes: Vec<usize> = incident.subject.iter().filter_map(|id| positions.get(id.as_str()).copied()).collect();
+        let nodes = positions.of_subject(incident);
         match (incident.kind, &nodes[..]) {
             (Kind::Down, _) => recorded.down.extend(nodes),
             (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
@@ -173,13 +176,18 @@ pub(super) fn observations(api: ApiService, shared: &History, sources: &Sources,
     vec![Observation::Bookings { failures, succeeded_at }, Observation::Recorded(shared.is_shared.then_some(recorded))]
 }
 
-/// Asks the page's gateway about the others. Another kind of server sends no report, which says nothing.
-pub(super) async fn ask_about_others() -> GatewayTrouble {
+/// Asks the page's gateway about the others, and returns its answer, or `null`.
+pub(super) async fn ask_about_others() -> Value {
     let answer = own_file("/gateways.json", None, RequestCache::NoStore, ANSWER_WITHIN).await;
-    let report: Value = answer.and_then(|(_, body)| serde_json::from_slice(&body).ok()).unwrap_or_default();
+    answer.and_then(|(_, body)| serde_json::from_slice(&body).ok()).unwrap_or_default()
+}
 
-    let mut trouble = GatewayTrouble { is_asked: true, ..GatewayTrouble::default() };
-    for gateway in report["gateways"].as_array().into_iter().flatten() {
+/// Returns what is known after such an `answer`. Silence, or the answer of another kind of server, says nothing new.
+pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value) -> GatewayTrouble {
+    let Some(gateways) = answer["gateways"].as_array() else { return GatewayTrouble { is_asked: true, ..known } };
+
+    let mut trouble = GatewayTrouble { is_asked: true, lost: known.lost, ..GatewayTrouble::default() };
+    for gateway in gateways {
         let Some(origin) = gateway["origin"].as_str() else { continue };
         if gateway["state"] == "no_node" {
             trouble.without_nodes.push(origin.to_owned());
@@ -224,5 +232,20 @@ impl Losses {
 
     fn lost_since(&self, origin: &str) -> Option<Timestamp> {
         self.since.iter().find(|(lost, _)| lost == origin).map(|(_, since)| *since)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_trouble_of_a_gateway_ends_with_a_report_and_not_with_a_request_that_fails() {
+        let report = |state: &str| json!({ "gateways": [{ "origin": "https://b", "state": state }] });
+        let known = trouble_after(GatewayTrouble::default(), &report("no_node"));
+        assert_eq!(trouble_after(known.clone(), &Value::Null).without_nodes, ["https://b"]);
+        assert_eq!(trouble_after(known, &report("up")).without_nodes, [""; 0]);
     }
 }

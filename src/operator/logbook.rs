@@ -6,9 +6,9 @@ use leptos::prelude::*;
 use monitor::{Key, Problem, Status};
 use status_record::{Incident, Kind, Moment, Period, Recorder, Requests};
 
-use super::Operator;
 use super::gateways::Losses;
 use super::storage::{is_episode, unwatched_time};
+use super::{Operator, browser_ms};
 use crate::api_service::ApiService;
 use crate::api_service::failover::{Entry, JournalEvent};
 
@@ -67,7 +67,7 @@ impl Recording {
             return Changes::default();
         }
 
-        let now_ms = operator.browser_ms();
+        let now_ms = browser_ms(api);
         let mut conditions = operator.maintenances(&ids, now_ms);
         conditions.extend(losses.incidents(api));
         let is_undecided = |incident: &Incident| match incident.kind {

@@ -6,7 +6,8 @@ pub mod scene;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use monitor::{Listed, Mention, Names, outdated_after};
+pub use monitor::PeerState;
+use monitor::{Listed, Mention, Names, USUAL_TEST_INTERVAL, is_own_test, outdated_after};
 
 use crate::api_service::endpoints::cluster::{ClusterView, PeerView};
 use crate::api_service::failover::snapshot::NodeSnapshot;
@@ -17,46 +18,6 @@ use crate::config::topology;
 pub const CHECK_EVERY: Duration = Duration::from_secs(12);
 /// A node whose last report is older than this counts as unreachable: two and a half intervals.
 const REACHED_FOR: Duration = Duration::from_millis(2_500);
-/// The assumed test interval of a node that does not report one.
-const USUAL_INTERVAL: Duration = Duration::from_secs(1);
-
-/// The state of a node as assessed by a witness, that is, another node or the browser.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum PeerState {
-    #[default]
-    Unknown,
-    Correct,
-    /// The node did not answer the last test.
-    Suspect,
-    Faulty,
-}
-
-impl PeerState {
-    /// Returns the name in the contract, also used for `data-state`.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Unknown => "unknown",
-            Self::Correct => "correct",
-            Self::Suspect => "suspect",
-            Self::Faulty => "faulty",
-        }
-    }
-
-    /// Returns the browser's state that means the same, whose icon represents this one.
-    pub const fn as_node_state(self) -> NodeState {
-        match self {
-            Self::Correct => NodeState::Healthy,
-            Self::Suspect => NodeState::Suspect,
-            Self::Faulty => NodeState::Failed,
-            Self::Unknown => NodeState::Unknown,
-        }
-    }
-
-    fn of(word: Option<&str>) -> Self {
-        let known = [Self::Correct, Self::Suspect, Self::Faulty];
-        known.into_iter().find(|state| Some(state.as_str()) == word).unwrap_or_default()
-    }
-}
 
 /// How a witness obtained its opinion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -257,6 +218,7 @@ impl From<&NodeSnapshot> for ObservedNode {
 }
 
 /// A node in its role as a witness.
+// No page reads `leads_since`, `alone_since` or `knows`. They are released fields, from which `compat` draws its verdict.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Member {
     /// The index in the list.
@@ -323,7 +285,7 @@ impl OpinionMatrix {
         let reports: Vec<&NodeReport> =
             observed.iter().map(|node| reports.get(&node.url).unwrap_or(&nothing)).collect();
         let intervals = reports.iter().filter_map(|report| report.view.as_ref()?.interval);
-        let longest = intervals.max().map_or(USUAL_INTERVAL, Duration::from_millis);
+        let longest = intervals.max().map_or(USUAL_TEST_INTERVAL, Duration::from_millis);
         let interval = longest.clamp(Duration::from_millis(100), Duration::from_secs(60));
         let names = names(observed, &reports);
         let old_after = outdated_after(observed.len(), interval);
@@ -368,7 +330,7 @@ impl OpinionMatrix {
 }
 
 /// Returns how the reports name the nodes.
-fn names<'a>(observed: &'a [ObservedNode], reports: &[&'a NodeReport]) -> Names<'a> {
+pub(super) fn names<'a>(observed: &'a [ObservedNode], reports: &[&'a NodeReport]) -> Names<'a> {
     let listed: Vec<Listed<'a>> =
         observed.iter().zip(reports).map(|(node, report)| node.listed(Some(report))).collect();
     let ours = observed.iter().zip(reports).filter(|(node, _)| !node.foreign);
@@ -415,10 +377,8 @@ fn opinion(
 ) -> Opinion {
     let state = PeerState::of(peer.state.as_deref());
     let age = peer.age_ms.map(|age| Duration::from_millis(age) + now.since(report.answered));
-    // A witness that tests a node itself may have received newer information from others, for example about a node
-    // that only they reach.
-    let own = report.view.as_ref().and_then(|view| view.node_id.as_deref());
-    let tests_itself = own.is_some() && peer.tested_by.as_deref() == own;
+    let author = report.view.as_ref().and_then(|view| view.node_id.as_deref());
+    let tests_itself = is_own_test(author, peer.tested_by.as_deref(), peer.heard_from.as_deref());
     let source = (state != PeerState::Unknown).then(|| match &peer.heard_from {
         Some(id) if !tests_itself => Source::Heard(names.position(Some(id), None).map(|place| observed[place].index)),
         _ => Source::Tested,
@@ -522,8 +482,8 @@ mod tests {
 
     #[test]
     fn in_a_large_cube_news_may_be_older() {
-        assert_eq!([1, 3, 8].map(|nodes| outdated_after(nodes, USUAL_INTERVAL)), [ms(5_000); 3]);
-        assert_eq!(outdated_after(16, USUAL_INTERVAL), ms(6_000));
+        assert_eq!([1, 3, 8].map(|nodes| outdated_after(nodes, USUAL_TEST_INTERVAL)), [ms(5_000); 3]);
+        assert_eq!(outdated_after(16, USUAL_TEST_INTERVAL), ms(6_000));
         assert_eq!(outdated_after(3, ms(4_000)), ms(16_000));
     }
 

@@ -228,11 +228,7 @@ impl Operator {
 
     /// Returns the present on the clock of the history.
     pub fn now_ms(self) -> u64 {
-        self.browser_ms().saturating_add_signed(self.history.read_untracked().ahead_ms)
-    }
-
-    fn browser_ms(self) -> u64 {
-        self.api.wall_clock_ms(self.api.now()) as u64
+        browser_ms(self.api).saturating_add_signed(self.history.read_untracked().ahead_ms)
     }
 
     pub fn sources(self) -> impl Deref<Target = Sources> {
@@ -261,4 +257,9 @@ impl Operator {
     fn ids(self) -> Vec<String> {
         self.cluster.urls().iter().map(ToString::to_string).collect()
     }
+}
+
+/// Returns the present on the browser's calendar clock, in milliseconds since 1970.
+fn browser_ms(api: ApiService) -> u64 {
+    api.wall_clock_ms(api.now()) as u64
 }

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use monitor::{Listed, MOST_ASKED, Observation, Reply, View};
 
 use super::Operator;
-use super::matrix::{NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
+use super::matrix::{self, NodeReport, ObservedNode, OpinionMatrix, ReportStatus};
 use crate::api_service::endpoints::cluster::{ClusterView, NodeAnswer};
 use crate::api_service::{ApiError, Timestamp};
 
@@ -67,6 +67,18 @@ pub(crate) fn matrix(operator: Operator, nodes: &[usize]) -> OpinionMatrix {
     OpinionMatrix::of(&observed, &reports, answered.filter(|_| is_off).unwrap_or_else(|| operator.api.now()))
 }
 
+/// Returns the position in the list of each peer in a report. Behind a gateway only its id identifies a peer, because the nodes
+/// know each other by other addresses.
+pub(crate) fn positions_of_peers(operator: Operator, view: &ClusterView) -> Vec<Option<usize>> {
+    let nodes = all_observed(operator);
+    let reports = operator.reports.read();
+    let nothing = NodeReport::default();
+    let reports: Vec<&NodeReport> = nodes.iter().map(|node| reports.get(&node.url).unwrap_or(&nothing)).collect();
+
+    let names = matrix::names(&nodes, &reports);
+    view.peers.iter().map(|peer| names.position(peer.node_id.as_deref(), peer.url.as_deref())).collect()
+}
+
 /// Changes the report of a node. Returns its new status; `None` if the page was closed meanwhile.
 pub(crate) fn change(operator: Operator, id: &Arc<str>, change: impl FnOnce(&mut NodeReport)) -> Option<ReportStatus> {
     operator.reports.try_update(|reports| {
@@ -90,8 +102,7 @@ fn keep(report: &mut NodeReport, answer: &Answer, asked: Timestamp, now: Timesta
 fn reply(operator: Operator, answer: Answer) -> Option<Reply> {
     Some(match answer {
         Ok(NodeAnswer::Yes(view)) => {
-            let all: Vec<usize> = (0..operator.cluster.nodes().with_untracked(Vec::len)).collect();
-            let nodes = observed(operator, &all);
+            let nodes = all_observed(operator);
             let reports = operator.reports.read_untracked();
             let listed: Vec<Listed<'_>> = nodes.iter().map(|node| node.listed(reports.get(&node.url))).collect();
             Reply::Report(view.report(&listed, operator.api.now()))
@@ -101,6 +112,10 @@ fn reply(operator: Operator, answer: Answer) -> Option<Reply> {
         Err(ApiError::Cancelled) => return None,
         Ok(NodeAnswer::Unsupported) | Err(_) => Reply::Unsupported,
     })
+}
+
+fn all_observed(operator: Operator) -> Vec<ObservedNode> {
+    observed(operator, &Vec::from_iter(0..operator.cluster.nodes().with_untracked(Vec::len)))
 }
 
 fn observed(operator: Operator, nodes: &[usize]) -> Vec<ObservedNode> {

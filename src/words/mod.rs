@@ -1,4 +1,4 @@
-//! The wording for durations, ages, reasons and lag. Pure functions.
+//! The wording for durations, ages and reasons. Pure functions.
 
 pub mod barrier;
 pub mod journal;
@@ -197,17 +197,6 @@ pub fn success_rate(successes: u64, failures: u64) -> Option<f64> {
     let total = successes + failures;
     // The counts are far below 2^53, the limit up to which `f64` is exact.
     (total > 0).then(|| successes as f64 / total as f64)
-}
-
-/// Returns how many log entries `node` is behind the highest commit index reported by any node. `None` when this is
-/// unknown, because the node reports no index or has failed since its report.
-pub fn lag(node: &NodeSnapshot, highest_commit: Option<u64>) -> Option<u64> {
-    if node.state.is_down() {
-        return None;
-    }
-    let report = node.health.as_ref()?;
-    let reached = report.last_applied.or(report.commit_index)?;
-    Some(highest_commit?.saturating_sub(reached))
 }
 
 /// Returns whether the last check is outdated, that is, older than three intervals.

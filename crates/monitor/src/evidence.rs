@@ -3,7 +3,8 @@
 use failover::{Duration, NodeState, Timestamp};
 
 use crate::policy::{
-    APPLIES_WITHIN, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM, STABLE_AFTER, TRAILING_ENTRIES,
+    APPLIES_WITHIN, CHECKED_TOGETHER, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM, STABLE_AFTER,
+    TRAILING_ENTRIES,
 };
 use crate::problem::Finding;
 use crate::{Contact, Fault, NodeFacts, PeerReport, PeerTest, Reply};
@@ -41,6 +42,8 @@ pub struct Evidence {
     /// A log index that the node has yet to apply, and since when it is known to be committed.
     owed: Option<(u64, Timestamp)>,
     is_lagging: Option<bool>,
+    /// How many committed entries it had not applied when it was last checked.
+    lag: Option<u64>,
     /// The outages since the node was last stable.
     outages: u32,
 }
@@ -150,9 +153,17 @@ impl Evidence {
             .map_or(Finding::Unknown, |is_lagging| Finding::present_if(is_lagging, Fault::Lagging { entries }))
     }
 
-    /// Returns how many of the `committed` entries the node lacks, if it says so.
-    pub fn lag(&self, committed: Option<u64>) -> Option<u64> {
-        Some(committed?.saturating_sub(self.facts().filter(|_| self.is_witness())?.applied?))
+    /// Notes how many of the `committed` entries the node lacks, if it has just been checked. Entries that were written since
+    /// its check say nothing about it.
+    pub fn measure_lag(&mut self, committed: Option<u64>, now: Timestamp) {
+        let Some(NodeFacts { applied, reported_at: Some(at), .. }) = self.facts else { return };
+        if self.lag.is_none() || now.since(at) <= CHECKED_TOGETHER {
+            self.lag = committed.zip(applied).map(|(committed, applied)| committed.saturating_sub(applied));
+        }
+    }
+
+    pub fn lag(&self) -> Option<u64> {
+        self.lag.filter(|_| self.is_witness())
     }
 
     /// Gives the node new time to catch up, because it cannot receive entries at present.

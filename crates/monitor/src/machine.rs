@@ -200,6 +200,7 @@ impl Monitor {
         self.committed = self.committed.max(committed);
 
         let review = |(node, evidence): (usize, &mut Evidence)| {
+            evidence.measure_lag(committed, now);
             if evidence.is_witness() && evidence.claim(node).quorum != Some(false) {
                 return evidence.review_log(committed.unwrap_or(0), now);
             }
@@ -212,16 +213,9 @@ impl Monitor {
     fn summarise(&self, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Status {
         let bookings = self.bookings(diagnosis);
         let is_complete = now.since(self.sighted) >= OPENS_WITHIN;
-        let unlisted_members = diagnosis.unlisted_members.members();
-        // A member that has just left the list may be dead, and its peers need some seconds to say so.
-        let pace = if !is_complete && unlisted_members.iter().any(|member| member.is_up != Some(false)) {
-            Pace::Deciding
-        } else {
-            self.pace(bookings == Bookings::Unknown && diagnosis.reports_quorum())
-        };
-        let committed = highest_commit(&self.evidence);
+        let pace = self.pace(diagnosis, bookings, is_complete);
         let nodes: Vec<NodeStatus> =
-            (0..self.evidence.len()).map(|node| self.node_status(node, diagnosis, pace, committed)).collect();
+            (0..self.evidence.len()).map(|node| self.node_status(node, diagnosis, pace)).collect();
 
         let mut problems: Vec<_> = nodes.iter().flat_map(|node| node.problems.iter().copied()).collect();
         problems.extend(self.tracks.between_nodes().filter_map(|(_, track)| track.problem()));
@@ -250,7 +244,7 @@ impl Monitor {
             sight: self.sight,
             pace,
             size: diagnosis.size,
-            unlisted_members,
+            unlisted_members: diagnosis.unlisted_members.members(),
             unlisted: diagnosis.unlisted,
             failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),
@@ -290,7 +284,12 @@ impl Monitor {
         diagnosis.is_member(node) && diagnosis.is_running(node) && self.tracks.nodes[node].cut_off.problem().is_none()
     }
 
-    fn pace(&self, are_bookings_in_doubt: bool) -> Pace {
+    fn pace(&self, diagnosis: &Diagnosis<'_>, bookings: Bookings, is_complete: bool) -> Pace {
+        // A member that has just left the list may be dead, and its peers need some seconds to say so.
+        if !is_complete && diagnosis.unlisted_members.members().iter().any(|member| member.is_up != Some(false)) {
+            return Pace::Deciding;
+        }
+
         let is_doubtful = |node: &Evidence| node.contact() == Contact::Doubtful;
         if self.tracks.all().any(|(_, track)| track.is_changing()) || self.evidence.iter().any(is_doubtful) {
             return Pace::Deciding;
@@ -304,6 +303,7 @@ impl Monitor {
                 || node.tests().iter().any(|test| test.passed != Some(true))
                 || node.report().is_some_and(doubts_stranger)
         };
+        let are_bookings_in_doubt = bookings == Bookings::Unknown && diagnosis.reports_quorum();
         let are_all_checked = self.evidence.iter().all(|node| node.contact() != Contact::Unchecked);
         if has_problem || (are_bookings_in_doubt && are_all_checked) || self.evidence.iter().any(has_symptom) {
             return Pace::Troubled;
@@ -312,7 +312,7 @@ impl Monitor {
         Pace::Calm
     }
 
-    fn node_status(&self, node: usize, diagnosis: &Diagnosis<'_>, pace: Pace, committed: Option<u64>) -> NodeStatus {
+    fn node_status(&self, node: usize, diagnosis: &Diagnosis<'_>, pace: Pace) -> NodeStatus {
         let evidence = &self.evidence[node];
         let tracks = &self.tracks.nodes[node];
         let contact = evidence.contact();
@@ -337,7 +337,7 @@ impl Monitor {
             excused,
             maintenance,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
-            lag: evidence.lag(committed),
+            lag: evidence.lag(),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
             is_member: diagnosis.is_member(node),

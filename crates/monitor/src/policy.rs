@@ -65,7 +65,9 @@ pub const SLOW_FACTOR: u32 = 4;
 
 /// A node lags if it has not applied an entry this long after another one had committed it.
 pub const APPLIES_WITHIN: Duration = secs(5);
-/// It has caught up when it lacks no more entries than this, and only then can it be asked to lead. The reference nodes have
+/// The logs of two nodes are compared only if they were checked within this time.
+pub const CHECKED_TOGETHER: Duration = secs(1);
+/// A node that lacks more entries than this is behind, and cannot be asked to lead. The reference nodes have
 /// the same limit, and Consul's autopilot a similar one.
 pub const TRAILING_ENTRIES: u64 = 200;
 /// An old leader is reported when it has insisted for this time. It learns of a new one by the next message.
@@ -102,6 +104,9 @@ pub const ASK_AGAIN_AFTER: Duration = secs(30);
 pub const CHECK_AGAIN_AFTER: Duration = Duration::from_millis(1_500);
 /// How often the gateways are asked for their records at most, which is while something is wrong.
 pub const READ_RECORDS_CLOSELY: Duration = secs(2);
+
+/// The assumed time between two tests of a node that does not report it.
+pub const USUAL_TEST_INTERVAL: Duration = secs(1);
 
 /// Returns the age above which a peer's test is disregarded, if the `nodes` test each other at this `interval`. That is three
 /// intervals with a margin for slow machines, and more in a large hypercube, where news takes longer to spread.

@@ -3,14 +3,11 @@
 //! Backends differ in their notation, so an id may be a number, and a number or a flag may be a text. A value that cannot be read
 //! counts as missing.
 
-use failover::{Duration, Timestamp};
+use failover::{Duration, NodeState, Timestamp};
 use serde_json::Value;
 
-use crate::policy::outdated_after;
+use crate::policy::{USUAL_TEST_INTERVAL, outdated_after};
 use crate::{Listed, Member, Mention, Names, PeerReport, PeerTest};
-
-/// The assumed time between two tests of a node that does not report it.
-const USUAL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A report, with the nodes named as its author names them.
 #[derive(Clone, Debug)]
@@ -43,6 +40,52 @@ pub struct Peer {
     pub clock_offset_ms: Option<f64>,
 }
 
+/// The state of a node as assessed by a witness, that is, another node or the browser.
+// The application has released this type.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum PeerState {
+    #[default]
+    Unknown,
+    Correct,
+    /// The node did not answer the last test.
+    Suspect,
+    Faulty,
+}
+
+impl PeerState {
+    /// Returns the name in the contract, also used for `data-state`.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Unknown => "unknown",
+            Self::Correct => "correct",
+            Self::Suspect => "suspect",
+            Self::Faulty => "faulty",
+        }
+    }
+
+    /// Returns the browser's state that means the same, whose icon represents this one.
+    pub const fn as_node_state(self) -> NodeState {
+        match self {
+            Self::Correct => NodeState::Healthy,
+            Self::Suspect => NodeState::Suspect,
+            Self::Faulty => NodeState::Failed,
+            Self::Unknown => NodeState::Unknown,
+        }
+    }
+
+    /// Reads the word of a report.
+    #[doc(hidden)]
+    pub fn of(word: Option<&str>) -> Self {
+        let known = [Self::Correct, Self::Suspect, Self::Faulty];
+        known.into_iter().find(|state| Some(state.as_str()) == word).unwrap_or_default()
+    }
+}
+
+/// Returns whether the `author` of a report has tested a peer itself. It may have heard of it more recently from another node.
+pub fn is_own_test(author: Option<&str>, tested_by: Option<&str>, heard_from: Option<&str>) -> bool {
+    heard_from.is_none() || (author.is_some() && tested_by == author)
+}
+
 impl View {
     /// Returns `None` for a body that is no report, such as a page with which a server answers every path.
     pub fn parse(body: &Value) -> Option<Self> {
@@ -70,7 +113,7 @@ impl View {
         let mentions: Vec<Mention<'_>> = self.peers.iter().map(Peer::mention).collect();
         let names = Names::new(listed, &mentions);
         let size = self.peers.len() + 1;
-        let outdated_after = outdated_after(size, self.interval_ms.map_or(USUAL_INTERVAL, Duration::from_millis));
+        let outdated_after = outdated_after(size, self.interval_ms.map_or(USUAL_TEST_INTERVAL, Duration::from_millis));
 
         let mut tests = Vec::new();
         let mut strangers = Vec::new();
@@ -107,10 +150,10 @@ impl Peer {
     }
 
     fn is_up(&self) -> Option<bool> {
-        match self.state.as_deref()? {
-            "correct" => Some(true),
-            "faulty" => Some(false),
-            _ => None,
+        match PeerState::of(self.state.as_deref()) {
+            PeerState::Correct => Some(true),
+            PeerState::Faulty => Some(false),
+            PeerState::Suspect | PeerState::Unknown => None,
         }
     }
 
@@ -125,12 +168,11 @@ impl Peer {
         answered: Timestamp,
         outdated_after: Duration,
     ) -> Option<PeerTest> {
-        let is_tested = self.is_up().is_some() || self.state.as_deref() == Some("suspect");
+        let is_tested = PeerState::of(self.state.as_deref()) != PeerState::Unknown;
         let age = Duration::from_millis(self.age_ms.filter(|_| is_tested)?);
         let passed = self.is_up().filter(|is_up| !is_up || age <= outdated_after);
 
-        // A node that tests a peer itself may have heard of it more recently from another.
-        let is_own = self.heard_from.is_none() || (author.is_some() && self.tested_by.as_deref() == author);
+        let is_own = is_own_test(author, self.tested_by.as_deref(), self.heard_from.as_deref());
         Some(PeerTest { peer, passed, is_own, at: answered.saturating_sub(age) })
     }
 }

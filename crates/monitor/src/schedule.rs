@@ -170,7 +170,10 @@ impl Schedule {
             }
             match focus {
                 Focus::Nodes | Focus::LoadTest => self.want(Task::CheckAll),
-                Focus::Node(node) => self.want(Task::Check(node)),
+                Focus::Node(node) => {
+                    self.want(Task::Check(node));
+                    self.wants_round = true;
+                }
                 Focus::Reports => self.refresh(),
                 Focus::History => self.want(Task::Records),
             }
@@ -216,17 +219,16 @@ impl Schedule {
         }
 
         let attention = self.demand.attention();
-        let is_of_use = status.nodes.len() <= MOST_ASKED || self.demand.focus.contains(&Focus::Reports);
         let interval = status.interval(attention);
         let is_due = interval.is_some() && self.round.is_none_or(|began| has_passed(interval, began, now));
         let is_wanted = std::mem::take(&mut self.wants_round);
-        if !is_of_use || !(is_due || is_wanted) {
+        if !is_due && !is_wanted {
             return Vec::new();
         }
         self.round = Some(now);
 
         let mut tasks = Vec::new();
-        for node in Self::asked_nodes(monitor) {
+        for node in self.reporters(monitor) {
             let checked = monitor.evidence()[node].facts().and_then(|facts| facts.check).map(|check| check.at);
             let needs_check = status.nodes.get(node).is_some_and(|node| node.needs_check);
             if needs_check && checked.is_some_and(|at| now.since(at) >= CHECK_AGAIN_AFTER) {
@@ -239,6 +241,17 @@ impl Schedule {
             }
         }
         tasks
+    }
+
+    /// Returns the nodes whose reports are of use. The monitor does not judge those of a large cluster, so only a page that
+    /// displays them needs any.
+    fn reporters(&self, monitor: &Monitor) -> Vec<usize> {
+        let size = monitor.evidence().len();
+        if size <= MOST_ASKED || self.demand.focus.contains(&Focus::Reports) {
+            return Self::asked_nodes(monitor);
+        }
+
+        (0..size).filter(|node| self.demand.focus.contains(&Focus::Node(*node))).collect()
     }
 
     fn others(&self, monitor: &Monitor, now: Timestamp) -> Vec<Task> {

@@ -4,7 +4,7 @@ use std::ops::{Not, Range};
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Agreement, Impact, Incident, Kind, OPEN, Source};
+use crate::{Agreement, Impact, Incident, Kind, OPEN, Positions, Source};
 
 pub const PATH: &str = "/status.json";
 /// It changes only if an earlier reader would misunderstand a page. New fields and kinds are ignored.
@@ -80,12 +80,12 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Returns the entry of an incident. `position` finds a node by its key.
-    pub fn of(incident: &Incident, position: impl Fn(&str) -> Option<usize>) -> Self {
+    /// Returns the entry of an incident.
+    pub fn of(incident: &Incident, positions: &Positions<'_>) -> Self {
         let is_of_gateway = incident.kind == Kind::Gateway;
         Self {
             kind: incident.kind,
-            nodes: incident.subject.iter().filter(|_| !is_of_gateway).filter_map(|key| position(key)).collect(),
+            nodes: if is_of_gateway { Vec::new() } else { positions.of_subject(incident) },
             former: Vec::new(),
             began: incident.began,
             ended: incident.ended,

@@ -8,6 +8,7 @@
 //! | module | contents |
 //! |---|---|
 //! | `incident` | [`Incident`] and its [`Kind`] |
+//! | `positions` | where its machines are in a list |
 //! | `recorder` | turns the monitor's status into incidents, in a gateway and in a page |
 //! | `clock` | the time by which a gateway dates them |
 //! | `format` | `/status.json`, in which a gateway publishes them |
@@ -20,6 +21,7 @@ mod clock;
 mod format;
 mod history;
 mod incident;
+mod positions;
 mod recorder;
 mod replica;
 mod spans;
@@ -29,6 +31,7 @@ pub use clock::{Adjustment, Agreement, Reading, RecordClock};
 pub use format::{CLOCK_HEADER, Entry, FORMAT, PATH, Page, Storage};
 pub use history::History;
 pub use incident::{End, Impact, Incident, Kind, Outage, Period, Requests, Source, cause_of};
+pub use positions::Positions;
 pub use recorder::{Attempts, Moment, Recorder};
 pub use replica::{Machines, Replica};
 pub use spans::{OPEN, Spans};

@@ -10,7 +10,7 @@ use monitor::{Contact, Fault, Key, Problem, Sight, Status};
 
 use crate::incident::Topic;
 use crate::witness::FINDS_ALL_WITHIN_MS;
-use crate::{Agreement, End, Impact, Incident, Kind, cause_of};
+use crate::{Agreement, End, Impact, Incident, Kind, Positions, cause_of};
 
 /// What is found this soon after the start was there before, unless its beginning was seen.
 const FIRST_LOOK_MS: u64 = 2_500;
@@ -116,7 +116,7 @@ impl Recorder {
     /// Returns the incidents that have ended, followed by those that have begun or changed.
     pub fn update(&mut self, moment: &Moment<'_>) -> Vec<Incident> {
         let mut found = self.find(moment);
-        let positions: BTreeMap<&str, usize> = moment.keys.iter().map(String::as_str).zip(0..).collect();
+        let positions = Positions::of(moment.keys);
         let failed = moment.attempts.map_or(0, |attempts| attempts.failed);
         self.remember_failures(failed, moment.now_ms);
 
@@ -223,14 +223,9 @@ impl Recorder {
     }
 
     /// Returns when and how an incident has ended that is not found now; `None` while it may last.
-    fn end_of(
-        &self,
-        open: &mut Open,
-        positions: &BTreeMap<&str, usize>,
-        moment: &Moment<'_>,
-    ) -> Option<(u64, Option<End>)> {
+    fn end_of(&self, open: &mut Open, positions: &Positions<'_>, moment: &Moment<'_>) -> Option<(u64, Option<End>)> {
         let Incident { kind, subject, .. } = &open.incident;
-        let nodes: Vec<usize> = subject.iter().filter_map(|key| positions.get(key.as_str()).copied()).collect();
+        let nodes = positions.of_subject(&open.incident);
         if nodes.len() < subject.len() && !kind.is_of_cluster() && *kind != Kind::Gateway {
             return Some((moment.now_ms, Some(End::Removed)));
         }

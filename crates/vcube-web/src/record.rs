@@ -9,13 +9,12 @@ mod disk;
 mod properties;
 pub mod publish;
 
-use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use failover::Timestamp;
 use monitor::Status;
-use status_record::{Adjustment, Entry, Incident, Kind, Moment, Reading, RecordClock, Recorder, Storage};
+use status_record::{Adjustment, Entry, Incident, Kind, Moment, Positions, Reading, RecordClock, Recorder, Storage};
 
 use crate::attempts::Attempts;
 use crate::{clock, locked};
@@ -114,8 +113,8 @@ impl Record {
             now_ms,
         });
 
-        let positions: BTreeMap<&str, usize> = keys.iter().map(String::as_str).zip(0..).collect();
-        let entry = |incident: &Incident| Entry::of(incident, |key| positions.get(key).copied());
+        let positions = Positions::of(&keys);
+        let entry = |incident: &Incident| Entry::of(incident, &positions);
         let ended: Vec<Entry> = changed.iter().filter(|incident| !incident.is_open()).map(entry).collect();
         let has_news = !ended.is_empty();
         locked(&self.content).update(self.recorder.open().map(entry).collect(), ended, review.attempts, now_ms);

@@ -2,6 +2,7 @@
 //! one particular node only.
 
 use failover_client::http::Response;
+use failover_client::vcube::Body;
 use failover_client::{RequestBuilder, vcube};
 use monitor::{Peer, View};
 use serde::Deserialize;
@@ -183,6 +184,14 @@ impl<T> NodeAnswer<T> {
             Self::Silent => NodeAnswer::Silent,
         }
     }
+
+    fn and_then<U>(self, read: impl FnOnce(T) -> Result<NodeAnswer<U>, ApiError>) -> Result<NodeAnswer<U>, ApiError> {
+        match self {
+            Self::Yes(answer) => read(answer),
+            Self::Unsupported => Ok(NodeAnswer::Unsupported),
+            Self::Silent => Ok(NodeAnswer::Silent),
+        }
+    }
 }
 
 impl ApiService {
@@ -192,10 +201,9 @@ impl ApiService {
     /// # Errors
     /// Returns [`ApiError::Cancelled`] when the list has no such node, and an error when the answer is not JSON.
     pub(crate) async fn cluster_report(self, index: usize) -> Result<NodeAnswer<View>, ApiError> {
-        Ok(match ask_node::<Value>(self, index, VIEW).await? {
-            NodeAnswer::Yes(body) => View::parse(&body).map_or(NodeAnswer::Unsupported, NodeAnswer::Yes),
-            NodeAnswer::Unsupported => NodeAnswer::Unsupported,
-            NodeAnswer::Silent => NodeAnswer::Silent,
+        ask_for_body(self, index, VIEW).await?.and_then(|body| {
+            let view = View::parse(answer::json(&body, VIEW)?);
+            Ok(view.map_or(NodeAnswer::Unsupported, NodeAnswer::Yes))
         })
     }
 
@@ -287,12 +295,17 @@ pub(crate) async fn ask_node<T: DeserializeOwned>(
     index: usize,
     path: &str,
 ) -> Result<NodeAnswer<T>, ApiError> {
+    decoded(ask_for_body(api, index, path).await?, path)
+}
+
+async fn ask_for_body(api: ApiService, index: usize, path: &str) -> Result<NodeAnswer<Body>, ApiError> {
     let mut response = response_of(api, index, api.client().get(path).public()).await?;
     // Many frameworks require credentials for everything.
     if response.as_ref().is_some_and(|response| matches!(response.status(), 401 | 403)) {
         response = response_of(api, index, api.client().get(path)).await?.or(response);
     }
-    read(response.filter(|response| !vcube::stands_in_for_node(response)), path).map_err(|error| match error {
+
+    body_of(response.filter(|response| !vcube::stands_in_for_node(response))).map_err(|error| match error {
         // The word of one node, which may be behind or of another cluster, does not end the session.
         ApiError::Unauthorized { message } => ApiError::Refused { status: 401, code: None, message },
         error => error,
@@ -301,16 +314,26 @@ pub(crate) async fn ask_node<T: DeserializeOwned>(
 
 /// Parses a node's answer from `path`; a `response` of `None` means that there was no answer.
 fn read<T: DeserializeOwned>(response: Option<Response>, path: &str) -> Result<NodeAnswer<T>, ApiError> {
+    decoded(body_of(response)?, path)
+}
+
+fn body_of(response: Option<Response>) -> Result<NodeAnswer<Body>, ApiError> {
     let Some(response) = response else { return Ok(NodeAnswer::Silent) };
     if matches!(response.status(), 404 | 405) {
         return Ok(NodeAnswer::Unsupported);
     }
-    if let Some(refusal) = vcube::refusal(&response) {
-        return Err(refusal);
+
+    match vcube::refusal(&response) {
+        Some(refusal) => Err(refusal),
+        None => Ok(NodeAnswer::Yes(vcube::body(&response))),
     }
-    let body = vcube::body(&response);
-    let value = answer::json(&body, path)?;
-    decode::from_value(value).map(NodeAnswer::Yes).map_err(|error| ApiError::unreadable(path, &error))
+}
+
+fn decoded<T: DeserializeOwned>(answer: NodeAnswer<Body>, path: &str) -> Result<NodeAnswer<T>, ApiError> {
+    answer.and_then(|body| {
+        let value = answer::json(&body, path)?;
+        decode::from_value(value).map(NodeAnswer::Yes).map_err(|error| ApiError::unreadable(path, &error))
+    })
 }
 
 #[cfg(test)]

@@ -37,6 +37,7 @@ use crate::words::{age, check_result, checks_summary, duration, node_name, reaso
 pub(super) struct Subject {
     pub(super) api: ApiService,
     pub(super) store: ClusterStore,
+    pub(super) operator: Operator,
     /// The present time, updated about once a second.
     pub(super) now: Signal<Timestamp>,
     pub(super) handle: StoredValue<NodeHandle>,
@@ -82,13 +83,13 @@ pub fn node_detail(handle: NodeHandle) -> impl IntoView {
     let subject = Subject {
         api,
         store: expect_context(),
+        operator: use_operator(),
         now: use_now(1_000),
         index: handle.part(|node| node.index),
         handle: StoredValue::new(handle),
     };
-    let Subject { index, store, .. } = subject;
+    let Subject { index, store, operator, .. } = subject;
     let controls = NodeControls::new(api, expect_context::<NoticeStore>());
-    let operator = use_operator();
     // What is created in an effect ends when it runs again.
     Effect::new(move |_| operator.focus_on(Focus::Node(index.get())));
     let planned_for = move || {

@@ -2,59 +2,44 @@
 
 use std::time::Duration;
 
-use futures_util::future::join;
 use leptos::prelude::*;
 
 use super::detail::Subject;
 use super::lag::{Lag, Trend, use_pace};
+use crate::api_service::ApiService;
 use crate::api_service::endpoints::cluster::{ClusterView, NodeAnswer, PeerView, RaftStatus};
 use crate::api_service::failover::HealthReport;
-use crate::api_service::{ApiError, ApiService};
 use crate::components::figures::addresses;
 use crate::components::section::data_section;
 use crate::components::table::{Column, Table};
 use crate::data::{Query, Remote};
+use crate::i18n::cluster::cluster;
 use crate::i18n::format;
 use crate::i18n::monitor::monitor;
 use crate::i18n::node::{NodeText, node};
 use crate::i18n::template::capitalised;
-use crate::words::{duration, lag, named_node, node_name};
+use crate::operator::matrix::{PeerState, ReportStatus};
+use crate::operator::reports::positions_of_peers;
+use crate::operator::words::matrix::no_witness;
+use crate::words::{duration, named_node, node_name};
 
 const PAUSE: Duration = Duration::from_secs(10);
 
-/// The node's answers to both requests.
-#[derive(Clone, Debug, PartialEq)]
-struct NodeAnswers {
-    view: NodeAnswer<ClusterView>,
-    status: NodeAnswer<RaftStatus>,
-}
-
-impl NodeAnswers {
-    fn status(&self) -> Option<&RaftStatus> {
-        match &self.status {
-            NodeAnswer::Yes(status) => Some(status),
-            NodeAnswer::Unsupported | NodeAnswer::Silent => None,
-        }
-    }
-}
-
 /// Renders the section with the node's own report.
 pub(super) fn own_report(subject: Subject) -> impl IntoView {
-    let Subject { index, .. } = subject;
-    let remote = Query::new(move |api| {
-        let index = index.get_untracked();
-        async move {
-            let (view, status) = join(api.cluster_report(index), api.raft_status(index)).await;
-            Ok::<_, ApiError>(NodeAnswers { view: view?.map(|view| ClusterView::of(&view)), status: status? })
-        }
+    let Subject { index, operator, .. } = subject;
+    let remote = Query::new(move |api| api.raft_status(index.get_untracked())).start_for_operator(PAUSE);
+    let url = subject.url();
+    let report = Memo::new(move |_| {
+        let reports = operator.reports.read();
+        let report = reports.get(&url)?;
+        Some((report.status(), report.view().cloned()))
     });
-    let remote = remote.start_for_operator(PAUSE);
+
     let content = view! {
         <div class="stack">
             {facts(subject, remote)} <h3>{subject.text(|text| text.others)}</h3>
-            {move || {
-                remote.value().with(|answers| answers.as_ref().map_or_else(|| ().into_any(), |answers| others(subject, &answers.view)))
-            }}
+            {move || report.get().map(|(status, view)| others(subject, status, view.unwrap_or_default()))}
         </div>
     };
     data_section("node-says", move || node().own_report.to_owned(), remote, content)
@@ -91,7 +76,7 @@ const FACTS: [Fact; 4] = [
     (|text| text.cluster, |report, _| report.cluster_id.as_deref().map(str::to_owned)),
 ];
 
-fn facts(subject: Subject, remote: Remote<NodeAnswers>) -> impl IntoView {
+fn facts(subject: Subject, remote: Remote<NodeAnswer<RaftStatus>>) -> impl IntoView {
     let Subject { handle, .. } = subject;
     let api = expect_context::<ApiService>();
     // The nodes' own ids differ from the positions in the list when it was reordered.
@@ -104,8 +89,11 @@ fn facts(subject: Subject, remote: Remote<NodeAnswers>) -> impl IntoView {
                     let node_id = report.node_id.as_deref().map(|id| place(id).into());
                     let leader_id = report.leader_id.as_deref().map(|id| place(id).into());
                     let report = HealthReport { node_id, leader_id, ..report };
-                    remote.value().with(|answers| {
-                        let status = answers.as_ref().and_then(NodeAnswers::status).cloned().unwrap_or_default();
+                    remote.value().with(|answer| {
+                        let status = match answer {
+                            Some(NodeAnswer::Yes(status)) => status.clone(),
+                            _ => RaftStatus::default(),
+                        };
                         let node_id = status.node_id.as_deref().map(place);
                         let current_leader = status.current_leader.as_deref().map(place);
                         let status = RaftStatus { node_id, current_leader, ..status };
@@ -131,15 +119,14 @@ fn facts(subject: Subject, remote: Remote<NodeAnswers>) -> impl IntoView {
 
 /// Returns how many log entries the node lacked at its last check, in what time the cluster writes them, and the trend.
 fn lag_words(subject: Subject) -> Signal<String> {
-    let Subject { api, handle, store, .. } = subject;
+    let Subject { api, store, operator, index, .. } = subject;
     let pace = use_pace(api, store);
-    // Entries written since the check say nothing about this node.
     let checked = subject.part(|node| node.last_checked);
+    let entries = operator.select(move |status| status.nodes.get(index.get())?.lag);
     let missing = Memo::new(move |before: Option<&Option<Lag>>| {
+        // A check that finds the same lag ends a trend.
         checked.track();
-        let highest = store.overview().with_untracked(|overview| overview.highest_commit);
-        let entries = handle.with_value(|handle| handle.with_untracked(|node| lag(node, highest)))?;
-        Some(Lag::after(before.copied().flatten(), entries))
+        Some(Lag::after(before.copied().flatten(), entries.get()?))
     });
     Signal::derive(move || {
         let Some(lag) = missing.get() else { return format::ABSENT.to_owned() };
@@ -163,21 +150,24 @@ fn pair(name: Signal<String>, value: Signal<String>) -> impl IntoView {
     }
 }
 
-fn others(subject: Subject, view: &NodeAnswer<ClusterView>) -> AnyView {
+fn others(subject: Subject, status: ReportStatus, report: ClusterView) -> AnyView {
     let words = node();
     let notice = |words: &'static str, kind: &'static str| {
         view! { <p class="muted" data-testid="no-view" data-why=kind>{words}</p> }.into_any()
     };
-    let peers = match view {
-        NodeAnswer::Unsupported => return notice(words.no_view, "unsupported"),
-        NodeAnswer::Silent => return notice(words.silent, "silent"),
-        NodeAnswer::Yes(view) if view.peers.is_empty() => return notice(words.alone, "alone"),
-        NodeAnswer::Yes(view) => &view.peers,
-    };
+    match status {
+        ReportStatus::NotAsked => return ().into_any(),
+        ReportStatus::Unsupported => return notice(words.no_view, "unsupported"),
+        ReportStatus::Unreadable => return notice(no_witness(cluster(), status).unwrap_or_default(), "unreadable"),
+        ReportStatus::Silent => return notice(words.silent, "silent"),
+        ReportStatus::Received if report.peers.is_empty() => return notice(words.alone, "alone"),
+        ReportStatus::Received => {}
+    }
+
+    let rows: Vec<Peer> = report.peers.iter().cloned().enumerate().collect();
     let column =
         |title: &'static str, cell: fn(&PeerView) -> String| Column::text(title, move |(_, peer): &Peer| cell(peer));
-    let reported = peers.clone();
-    let positions = Memo::new(move |_| positions(subject, &reported));
+    let positions = Memo::new(move |_| positions_of_peers(subject.operator, &report));
     let position = move |place: usize| positions.with(|positions| positions.get(place).copied().flatten());
     let columns = vec![
         Column::name(words.peer, move |(place, peer): &Peer| name_of(position(*place), peer)),
@@ -189,7 +179,6 @@ fn others(subject: Subject, view: &NodeAnswer<ClusterView>) -> AnyView {
             peer.tested_by.as_deref().map_or_else(absent, |by| named_node(&api.position_of_id(by)))
         }),
     ];
-    let rows: Vec<Peer> = peers.iter().cloned().enumerate().collect();
     let row = |peer: Signal<Peer>, cells| {
         let state = move || peer.with(|(_, peer)| peer.state.clone().unwrap_or_default());
         view! { <tr data-testid="peer" data-peer-state=state>{cells}</tr> }.into_any()
@@ -214,34 +203,6 @@ fn absent() -> String {
     format::ABSENT.to_owned()
 }
 
-/// Returns the position in the list of each peer. Behind a gateway only its id identifies a peer, because the nodes know each
-/// other by other addresses.
-fn positions(subject: Subject, peers: &[PeerView]) -> Vec<Option<usize>> {
-    let urls = subject.store.urls();
-    let position = |peer: &PeerView| {
-        let url = peer.url.as_deref().map(|url| url.trim_end_matches('/'));
-        let by_id = || subject.api.position_of_id(peer.node_id.as_deref()?).parse().ok();
-        url.and_then(|url| subject.store.index_at(url)).or_else(by_id).filter(|index| *index < urls.len())
-    };
-    // The id of a node becomes known together with its state.
-    let is_down = subject.store.states().with(|states| states.iter().map(|state| state.is_down()).collect::<Vec<_>>());
-    with_the_missing_one(peers.iter().map(position).collect(), &is_down, subject.index.get())
-}
-
-/// Adds the position of a node that has been down since the page was loaded, so that its id is unknown. Of several, nobody
-/// knows which is which.
-fn with_the_missing_one(mut found: Vec<Option<usize>>, is_down: &[bool], own: usize) -> Vec<Option<usize>> {
-    let unmatched = |index: &usize| *index != own && !found.contains(&Some(*index));
-    let listed: Vec<usize> = (0..is_down.len()).filter(unmatched).collect();
-    let mut unknown: Vec<_> = found.iter_mut().filter(|position| position.is_none()).collect();
-    if let ([position], &[index]) = (&mut unknown[..], &listed[..])
-        && is_down[index]
-    {
-        **position = Some(index);
-    }
-    found
-}
-
 /// Returns the name in the list, otherwise the node's own name for its peer.
 fn name_of(position: Option<usize>, peer: &PeerView) -> String {
     match position {
@@ -252,24 +213,11 @@ fn name_of(position: Option<usize>, peer: &PeerView) -> String {
 
 fn state_of(peer: &PeerView) -> impl IntoView + use<> {
     let words = node();
-    let (class, state) = match peer.state.as_deref() {
-        Some("correct") => ("badge badge-ok", words.correct),
-        Some("suspect") => ("badge badge-warn", words.suspect),
-        Some("faulty") => ("badge badge-down", words.faulty),
-        _ => ("badge", words.unknown),
+    let (class, state) = match PeerState::of(peer.state.as_deref()) {
+        PeerState::Correct => ("badge badge-ok", words.correct),
+        PeerState::Suspect => ("badge badge-warn", words.suspect),
+        PeerState::Faulty => ("badge badge-down", words.faulty),
+        PeerState::Unknown => ("badge", words.unknown),
     };
     view! { <span class=class>{state}</span> }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_peer_without_a_known_id_is_named_only_if_it_can_be_no_other() {
-        assert_eq!(with_the_missing_one(vec![Some(1), None], &[false, false, true], 0), [Some(1), Some(2)]);
-        assert_eq!(with_the_missing_one(vec![Some(1), None], &[false; 3], 0), [Some(1), None], "it has yet to answer");
-        assert_eq!(with_the_missing_one(vec![None, None], &[false, true, true], 0), [None, None]);
-        assert_eq!(with_the_missing_one(vec![None, None], &[false, true], 0), [None, None], "one is not listed");
-    }
 }

@@ -1,6 +1,6 @@
 //! What `/cluster` is told: cuts, partitions, consensus, and which node can lead. Node 0 leads.
 
-use failover::Timestamp;
+use failover::{Duration, Timestamp};
 use monitor::{Consensus, Cut, Focus, Obstacle, Partition};
 
 use crate::cluster::Cluster;
@@ -75,6 +75,15 @@ fn nobody_is_asked_to_lead_while_the_majority_is_at_risk() {
 fn a_node_that_is_far_behind_is_not_asked_to_lead_and_the_successor_lacks_least() {
     assert!(matches!(after(230, 5, &[(1, Stuck)]).status().can_lead(1), Err(Obstacle::Behind { entries: 201.. })));
     assert_eq!(after(30, 5, &[(1, Stuck)]).status().successor(&[1, 2]), Ok(2));
+}
+
+#[test]
+fn entries_that_were_written_since_the_check_of_a_node_are_not_its_lag() {
+    let mut page = after(0, 3, &[]);
+    page.demand.focus = vec![Focus::Node(0)];
+    page.demand.every = Some(Duration::from_secs(1));
+    page.pass(15);
+    assert_eq!(page.status().nodes[1].lag, Some(0));
 }
 
 /// Regression test: the side with more nodes that the page could ask was called the majority.

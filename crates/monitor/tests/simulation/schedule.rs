@@ -93,6 +93,9 @@ fn of_many_nodes_only_the_worst_are_asked_and_only_where_their_reports_are_displ
 
     page.demand.focus = vec![Focus::Reports];
     assert_eq!(counts(&mut page, 5, [0, 14, 15, 39].map(Task::Report)), [5, 5, 0, 5]);
+
+    page.demand.focus = vec![Focus::Node(20)];
+    assert_eq!(counts(&mut page, 1, [0, 20].map(Task::Report)), [0, 1]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 mod anchor;
 mod join;
 
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 use serde::{Deserialize, Serialize};
 use status_record::{Entry, FORMAT, Kind, Page, Storage};
@@ -208,11 +208,16 @@ impl Content {
     }
 
     fn published(&self, entry: &Entry) -> Entry {
-        let nodes = (0..self.listed.len()).filter(|node| entry.nodes.contains(&self.listed[*node])).collect();
-        let began = if entry.kind == Kind::Watched { entry.began.max(self.head.kept_from) } else { entry.began };
+        let mut unlisted: BTreeSet<usize> = entry.nodes.iter().copied().collect();
+        let mut nodes = Vec::new();
+        for (position, machine) in self.listed.iter().enumerate() {
+            if unlisted.remove(machine) {
+                nodes.push(position);
+            }
+        }
 
-        let unlisted = entry.nodes.iter().filter(|machine| !self.listed.contains(machine));
-        let former = unlisted.filter_map(|machine| self.head.machines.get(*machine)?.name.clone()).collect();
+        let began = if entry.kind == Kind::Watched { entry.began.max(self.head.kept_from) } else { entry.began };
+        let former = unlisted.iter().filter_map(|machine| self.head.machines.get(*machine)?.name.clone()).collect();
         Entry { nodes, former, began, ..entry.clone() }
     }
 }

@@ -1,9 +1,8 @@
 //! The wording of incidents: what happened, and what travellers noticed. Pure functions.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use status_record::{End, Impact, Incident, Kind, Requests, Source};
+use status_record::{End, Impact, Incident, Kind, Positions, Requests, Source};
 
 use crate::api_service::failover::Duration;
 use crate::config::topology;
@@ -20,18 +19,12 @@ use crate::words::{duration, reason_of_word};
 
 /// Returns the positions in the list of the affected nodes that are still in it, as "0,2".
 pub fn indexes(incident: &Incident, urls: &[Arc<str>]) -> String {
-    positions(incident, urls).iter().map(usize::to_string).collect::<Vec<_>>().join(",")
-}
-
-fn positions(incident: &Incident, urls: &[Arc<str>]) -> Vec<usize> {
-    // Searching the list for each of a thousand nodes would block the page.
-    let positions: BTreeMap<&str, usize> = urls.iter().map(|url| &**url).zip(0..).collect();
-    incident.subject.iter().filter_map(|node| positions.get(node.as_str()).copied()).collect()
+    Positions::of(urls).of_subject(incident).iter().map(usize::to_string).collect::<Vec<_>>().join(",")
 }
 
 /// Returns the affected nodes. One that has left the list has its former name, or else its address.
 fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
-    let mut known = positions(incident, urls);
+    let mut known = Positions::of(urls).of_subject(incident);
     known.sort();
     if known.len() == incident.subject.len() {
         return with_article(&known);
