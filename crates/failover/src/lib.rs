@@ -50,7 +50,7 @@
 //! | 502 or 504 to a write | is checked | next node, then waits for an election | likewise, same key | outcome unknown |
 //! | attempt silent for its whole timeout | failure, unless others were answered | next node | next node, same key | outcome unknown |
 //! | not the leader | none | next node | the leader | the leader |
-//! | 500, or a body that does not parse | suspect after three in a row | a read: next node, up to five | one retry, or two among five nodes (500) | report |
+//! | 500, or a body that does not parse | suspect after three in a row | next node, up to five | likewise, same key (500) | report |
 //! | 503 | held; checked unless it says so itself | next node | next node | next node only if the node itself says so |
 //! | 429 | held | next node | next node | report |
 //! | 425 | stale | next node; finally the freshest node | – | – |

@@ -294,7 +294,7 @@ pub enum Verdict {
     Return,
     /// Move on to the next node.
     NextNode,
-    /// Move on to one other node, at most once per call.
+    /// Move on to another node, which shows whether the node or the request is at fault. A call asks up to five.
     OneRetryElsewhere,
     /// Move to the leader, or search for it.
     FindLeader,

@@ -49,12 +49,12 @@ pub const READ_INDEX_SLACK: u64 = 10_000_000;
 /// lost its quorum. By default, what it reads is then taken for the present state for 10 s at most.
 pub(crate) const QUORUM_CHECKS: u32 = 3;
 
-/// A read that is answered with errors is sent to at most this many nodes. Half of the retry budget pays for as many.
+/// A repeatable call that is answered with errors is sent to at most this many nodes. Half of the retry budget pays for as many.
 pub(crate) const MOST_NODES_PER_ERROR: usize = 5;
 
-/// A write that is answered with an error is retried once in a cluster of up to four nodes, and this often in a larger one:
-/// a request that fails everywhere must not visit every node.
-pub(crate) const MOST_ERROR_RETRIES: usize = 2;
+/// A login that is answered with an error is retried once in a cluster of up to four nodes, and this often in a larger one:
+/// servers may count every attempt against the user.
+pub(crate) const MOST_SPARING_RETRIES: usize = 2;
 
 /// Stale timers tolerated in the heap: a fixed number, plus a number for each call, attempt and node.
 /// Removing them costs as much as re-sorting the others, so it is done only when most timers are stale.

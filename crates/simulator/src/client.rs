@@ -438,7 +438,7 @@ impl Client {
     }
 }
 
-/// Returns whether two nodes answered 500, so that the single retry after such an error was used.
+/// Returns whether two nodes answered 500, after which a call ends unless the retry budget pays for more.
 fn refused_twice(trace: &Trace) -> bool {
     let mut refused =
         trace.iter().filter(|step| step.reason == Some(FailureReason::Status(500))).map(|step| &step.node);

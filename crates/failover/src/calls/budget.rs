@@ -1,6 +1,7 @@
 //! Token buckets that limit what a client sends beyond one attempt per request.
 
 use crate::policy::Policy;
+use crate::stats::Class;
 
 /// The two budgets of a client.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -9,8 +10,10 @@ pub(crate) struct Budgets {
     pub retries: Bucket,
     /// Pays for hedges of slow reads.
     pub hedges: Bucket,
-    /// The position of the node that is asked after an error until the retry budget is full again (`calls::errors`).
-    turn: Option<usize>,
+    /// The position of the node that a read asks after an error until the retry budget is full again (`calls::errors`).
+    read_turn: Option<usize>,
+    /// Writes have a turn of their own, because a node that serves reads may fail writes.
+    write_turn: Option<usize>,
 }
 
 impl Budgets {
@@ -18,16 +21,23 @@ impl Budgets {
         Self {
             retries: Bucket::full(policy.retry_tokens, policy.retry_refill_milli),
             hedges: Bucket::full(policy.hedge_tokens, policy.hedge_refill_milli),
-            turn: None,
+            read_turn: None,
+            write_turn: None,
         }
     }
 
-    pub fn turn(&self) -> Option<usize> {
-        self.turn
+    pub fn turn(&self, class: Class) -> Option<usize> {
+        match class {
+            Class::Read => self.read_turn,
+            Class::Write => self.write_turn,
+        }
     }
 
-    pub fn pass_turn_to(&mut self, position: usize) {
-        self.turn = Some(position);
+    pub fn pass_turn_to(&mut self, position: usize, class: Class) {
+        match class {
+            Class::Read => self.read_turn = Some(position),
+            Class::Write => self.write_turn = Some(position),
+        }
     }
 
     /// Refills the buckets after a call was answered, by its first attempt or by a later one.
@@ -37,7 +47,8 @@ impl Budgets {
             self.retries.refill();
         }
         if self.retries.milli_tokens == self.retries.capacity {
-            self.turn = None;
+            self.read_turn = None;
+            self.write_turn = None;
         }
     }
 }

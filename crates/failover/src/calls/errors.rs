@@ -1,29 +1,33 @@
 //! Calls that a node answers with an error, such as 500. Either the node or the request is at fault, and only another node
 //! can show which.
 //!
-//! A read goes on until a node serves it or [`MOST_NODES_PER_ERROR`] have refused it. Its first move is free, and the others
-//! are paid from the upper half of the retry budget, so that a request that fails everywhere leaves tokens for a real
-//! failover. It never waits for a token. Instead, the free moves of successive reads then visit the nodes in turn, and stay
-//! with the first that serves.
+//! A call that may be repeated goes on until a node serves it or [`MOST_NODES_PER_ERROR`] have refused it. That holds for
+//! writes too, although they all end at one leader: a node that fails requests may still vote, so any number of nodes can be
+//! broken beside one that works.
+//!
+//! The first move is free, and the others are paid from the upper half of the retry budget, so that a request that fails
+//! everywhere leaves tokens for a real failover. The call does not wait for these tokens. Instead, the free moves of
+//! successive calls then visit the nodes in turn, and stay with the first that serves.
 
 use super::Call;
 use crate::Failover;
 use crate::ids::NodeId;
 use crate::outcome::Outcome;
-use crate::policy::{MOST_ERROR_RETRIES, MOST_NODES_PER_ERROR};
+use crate::policy::{MOST_NODES_PER_ERROR, MOST_SPARING_RETRIES};
 use crate::time::Timestamp;
 
 impl Failover {
     /// Sends a call to another node after `node` has answered it with an error, or ends it.
     pub(super) fn follow_error(&mut self, mut call: Call, node: NodeId, now: Timestamp) {
         if self.wants_another_opinion(&call, now) {
-            if !call.spec.read || call.retries.after_errors == 0 || self.budgets.retries.is_over_half_full() {
+            if call.retries.after_errors == 0 || self.budgets.retries.is_over_half_full() {
                 call.retries.after_errors += 1;
                 self.go_on(call, now);
                 return;
             }
+
             if let Some(index) = self.nodes.index_of(node) {
-                self.budgets.pass_turn_to(index + 1);
+                self.budgets.pass_turn_to(index + 1, call.spec.class());
             }
         }
 
@@ -46,24 +50,38 @@ impl Failover {
         if call.open_errors.len() > 1
             && let Some(index) = self.nodes.index_of(served_by)
         {
-            self.budgets.pass_turn_to(index);
+            self.budgets.pass_turn_to(index, call.spec.class());
         }
     }
 
     fn wants_another_opinion(&self, call: &Call, now: Timestamp) -> bool {
         let retries = call.retries.after_errors;
-        if call.spec.read {
-            return retries == 0 || (retries + 1 < MOST_NODES_PER_ERROR && self.next_in_turn(call, now).is_some());
+        if retries == 0 {
+            return true;
         }
 
-        // Every write ends at the same leader. The error is its own once more nodes have given it than may be broken beside
-        // a majority that serves.
-        retries < (self.nodes.len().saturating_sub(1) / 2).clamp(1, MOST_ERROR_RETRIES)
+        // The other nodes have sent the write back to one that had refused it, so only that one can take it.
+        let is_repeated = call.open_errors.len() <= retries;
+        if !call.spec.read && is_repeated && call.leader_search.has_begun() {
+            return false;
+        }
+
+        retries < self.most_error_retries(call) && self.next_in_turn(call, now).is_some()
     }
 
-    /// Returns the node for a read that has met an error, if earlier reads have shown where to go on.
+    /// Returns how often a call may be retried after errors.
+    fn most_error_retries(&self, call: &Call) -> usize {
+        if call.spec.sparing && !call.spec.read {
+            let minority = self.nodes.len().saturating_sub(1) / 2;
+            return minority.min(MOST_SPARING_RETRIES);
+        }
+
+        MOST_NODES_PER_ERROR - 1
+    }
+
+    /// Returns the node for a call that has met an error, if earlier calls have shown where to go on.
     pub(super) fn remembered_opinion(&self, call: &Call, now: Timestamp) -> Option<usize> {
-        if !call.spec.read || call.retries.after_errors == 0 || self.budgets.turn().is_none() {
+        if call.retries.after_errors == 0 || self.budgets.turn(call.spec.class()).is_none() {
             return None;
         }
         self.next_in_turn(call, now)
@@ -72,7 +90,9 @@ impl Failover {
     /// Returns the next node that may be asked and has not been.
     fn next_in_turn(&self, call: &Call, now: Timestamp) -> Option<usize> {
         let count = self.nodes.len();
-        (0..count).map(|step| (self.budgets.turn().unwrap_or(0) + step) % count).find(|index| {
+        let turn = self.budgets.turn(call.spec.class()).unwrap_or(0);
+
+        (0..count).map(|step| (turn + step) % count).find(|index| {
             !call.tried.contains(&self.nodes[*index].id)
                 && !self.was_asked_by_another_address(*index, call)
                 && self.fitness(*index, call, now) <= self.worst_allowed(call)

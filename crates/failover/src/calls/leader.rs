@@ -19,6 +19,11 @@ use crate::policy::Policy;
 use crate::time::Timestamp;
 
 impl LeaderSearch {
+    /// Returns whether the call has followed a hint to the leader, or has waited for one.
+    pub(super) fn has_begun(&self) -> bool {
+        self.hops > 0 || self.paused
+    }
+
     /// Returns whether the call immediately follows the hint of `from` that `leader` is the leader. It follows a new
     /// hint, a few times at first, and once after each pause.
     fn follows(&mut self, from: NodeId, leader: NodeId, policy: &Policy) -> bool {

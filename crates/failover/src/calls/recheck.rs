@@ -5,7 +5,7 @@
 //! wait for the results instead of failing; the first node that answers serves all of them. While none answers, new
 //! calls repeat the recheck at most once per [`Policy::recheck_pause`](crate::Policy::recheck_pause): a call fails
 //! only when no node has answered in that time. A call that the last usable node cannot serve also waits for a
-//! recheck. This is the case when that node answered with an error and the single retry is still unused, or when it
+//! recheck. This is the case when that node answered with an error and the call may still be retried, or when it
 //! asked for no requests.
 
 use super::{Call, WaitingFor};
@@ -104,7 +104,7 @@ impl Failover {
         let waiting: Vec<CallId> = waiting.map(|call| call.id).collect();
         for id in waiting {
             let Some(mut call) = self.calls.remove(&id) else { continue };
-            // The single retry after an error has to go to a node that was not tried yet.
+            // A retry after an error has to go to a node that was not tried yet.
             let retry = call.retries.after_errors > 0;
             let helps = |node: &Node| node.may_answer() && !node.held(now) && !(retry && call.tried.contains(&node.id));
             let found = self.nodes.iter().position(helps);

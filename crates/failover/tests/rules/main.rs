@@ -31,4 +31,5 @@ mod success_rate;
 mod time;
 mod waiting;
 mod world;
+mod write_errors;
 mod writes;
