@@ -262,6 +262,7 @@ impl Failover {
         self.settle_recheck(now);
         self.settle_election(now);
         self.settle_first_checks(now);
+        self.settle_scout(now);
         self.release_parked(now);
         self.settle_leader(now);
         self.settle_home(now);

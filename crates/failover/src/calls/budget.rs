@@ -14,6 +14,9 @@ pub(crate) struct Budgets {
     read_turn: Option<usize>,
     /// Writes have a turn of their own, because a node that serves reads may fail writes.
     write_turn: Option<usize>,
+    /// The node whose turn it is for writes has served one, and has failed none since. It keeps the turn even when the
+    /// budget is full: the other nodes pass their checks, so writes return to them again and again.
+    is_writer_proven: bool,
 }
 
 impl Budgets {
@@ -23,6 +26,7 @@ impl Budgets {
             hedges: Bucket::full(policy.hedge_tokens, policy.hedge_refill_milli),
             read_turn: None,
             write_turn: None,
+            is_writer_proven: false,
         }
     }
 
@@ -36,7 +40,30 @@ impl Budgets {
     pub fn pass_turn_to(&mut self, position: usize, class: Class) {
         match class {
             Class::Read => self.read_turn = Some(position),
-            Class::Write => self.write_turn = Some(position),
+            Class::Write => {
+                self.write_turn = Some(position);
+                self.is_writer_proven = false;
+            }
+        }
+    }
+
+    /// Gives the turn to a node that has served a call which others had failed.
+    pub fn stay_with(&mut self, position: usize, class: Class) {
+        self.pass_turn_to(position, class);
+        if class == Class::Write {
+            self.is_writer_proven = true;
+        }
+    }
+
+    /// Returns the position of the node to which a write moves for free after an error.
+    pub fn proven_writer(&self) -> Option<usize> {
+        self.write_turn.filter(|_| self.is_writer_proven)
+    }
+
+    /// Records that the node at `position` has answered a write with an error.
+    pub fn write_failed_at(&mut self, position: usize) {
+        if self.write_turn == Some(position) {
+            self.is_writer_proven = false;
         }
     }
 
@@ -46,8 +73,13 @@ impl Budgets {
         if by_first_attempt {
             self.retries.refill();
         }
-        if self.retries.milli_tokens == self.retries.capacity {
-            self.read_turn = None;
+
+        if self.retries.milli_tokens < self.retries.capacity {
+            return;
+        }
+
+        self.read_turn = None;
+        if !self.is_writer_proven {
             self.write_turn = None;
         }
     }

@@ -28,13 +28,16 @@ impl Failover {
         if call.findings.ignore_read_index {
             return self.freshest(call, now);
         }
+        if let Some(remembered) = self.remembered_opinion(call, now) {
+            return Some(remembered);
+        }
         if !self.asks_in_turn()
             && let Some(expected) = self.expected(call).filter(untried)
             && self.may_be_expected(expected, call, now)
         {
             return Some(expected);
         }
-        self.remembered_opinion(call, now).or_else(|| self.best_of_all(call, now))
+        self.best_of_all(call, now)
     }
 
     /// Returns how suitable the node at `index` is for this call.

@@ -7,9 +7,10 @@
 //!
 //! The first move is free, and the others are paid from the upper half of the retry budget, so that a request that fails
 //! everywhere leaves tokens for a real failover. The call does not wait for these tokens. Instead, the free moves of
-//! successive calls then visit the nodes in turn, and stay with the first that serves.
+//! successive calls then visit the nodes in turn, and stay with the first that serves. Writes that are open at the
+//! same time share their search (`calls::scout`).
 
-use super::Call;
+use super::{Call, WaitingFor};
 use crate::Failover;
 use crate::ids::NodeId;
 use crate::outcome::Outcome;
@@ -17,16 +18,42 @@ use crate::policy::{MOST_NODES_PER_ERROR, MOST_SPARING_RETRIES};
 use crate::time::Timestamp;
 
 impl Failover {
-    /// Sends a call to another node after `node` has answered it with an error, or ends it.
-    pub(super) fn follow_error(&mut self, mut call: Call, node: NodeId, now: Timestamp) {
+    /// Continues a call that `node` has just answered with an error.
+    pub(super) fn follow_error(&mut self, call: Call, node: NodeId, now: Timestamp) {
+        if !call.spec.read
+            && let Some(index) = self.nodes.index_of(node)
+        {
+            self.budgets.write_failed_at(index);
+        }
+
+        self.retry_or_end(call, node, now);
+    }
+
+    /// Sends a call to another node after `node` has answered it with an error, makes it wait for a scout, or ends it.
+    pub(super) fn retry_or_end(&mut self, mut call: Call, node: NodeId, now: Timestamp) {
         if self.wants_another_opinion(&call, now) {
-            if call.retries.after_errors == 0 || self.budgets.retries.is_over_half_full() {
+            let needs_scout = self.needs_scout(&call);
+            let is_free = needs_scout && self.may_follow_scout(&call, now);
+            if needs_scout && !is_free && self.has_scout() {
+                self.wait(call, WaitingFor::Scout { erred: node });
+                return;
+            }
+
+            if is_free || call.retries.after_errors == 0 || self.budgets.retries.is_over_half_full() {
+                if is_free {
+                    call.retries.next_is_free = true;
+                } else if needs_scout {
+                    call.retries.is_scout = true;
+                }
                 call.retries.after_errors += 1;
                 self.go_on(call, now);
                 return;
             }
 
-            if let Some(index) = self.nodes.index_of(node) {
+            // While another attempt may serve the call, it is too early to tell where the next one should go.
+            if !self.may_be_answered(&call)
+                && let Some(index) = self.nodes.index_of(node)
+            {
                 self.budgets.pass_turn_to(index + 1, call.spec.class());
             }
         }
@@ -47,10 +74,15 @@ impl Failover {
         for (attempt, reason) in call.open_errors.values() {
             self.judge_node(attempt, &Outcome::Error { reason: *reason }, now);
         }
-        if call.open_errors.len() > 1
-            && let Some(index) = self.nodes.index_of(served_by)
-        {
-            self.budgets.pass_turn_to(index, call.spec.class());
+
+        let class = call.spec.class();
+        let has_searched = match call.open_errors.len() {
+            0 => false,
+            1 => call.retries.is_scout || self.budgets.turn(class).is_some(),
+            _ => true,
+        };
+        if has_searched && let Some(index) = self.nodes.index_of(served_by) {
+            self.budgets.stay_with(index, class);
         }
     }
 
@@ -88,7 +120,7 @@ impl Failover {
     }
 
     /// Returns the next node that may be asked and has not been.
-    fn next_in_turn(&self, call: &Call, now: Timestamp) -> Option<usize> {
+    pub(super) fn next_in_turn(&self, call: &Call, now: Timestamp) -> Option<usize> {
         let count = self.nodes.len();
         let turn = self.budgets.turn(call.spec.class()).unwrap_or(0);
 

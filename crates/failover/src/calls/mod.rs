@@ -10,6 +10,7 @@
 //! | `trial` | reads that show whether a node serves |
 //! | `answers` | what an outcome means for the node, and then for the call |
 //! | `errors` | how many nodes are asked after an error response |
+//! | `scout` | which of several writes pays for asking them |
 //! | `choice` | which node the call is sent to |
 //! | `hedge`, `leader` | second attempts; the search for the leader |
 //! | `election` | reads that no node serves because the leader was lost |
@@ -30,6 +31,7 @@ mod lifecycle;
 mod origin;
 mod parked;
 mod recheck;
+mod scout;
 mod transfer;
 mod trial;
 
@@ -72,6 +74,8 @@ enum WaitingFor {
     Check(NodeId),
     /// Waits until a poll or another read is served, or until it is known that there is no election.
     Election,
+    /// Waits, after an error of this node, until another write has ended its search for a node that works.
+    Scout { erred: NodeId },
 }
 
 /// The retries that a call has made and may still make.
@@ -83,6 +87,8 @@ struct Retries {
     backoffs: u32,
     /// The retries after an error response.
     after_errors: usize,
+    /// It searches for a node that works on behalf of all writes.
+    is_scout: bool,
     /// The single rescue from a node that is no longer trusted was made.
     rescued: bool,
     /// The first move, which may be free, was made.
@@ -325,6 +331,7 @@ impl Call {
             | WaitingFor::AnyNode
             | WaitingFor::Recheck
             | WaitingFor::Check(_)
+            | WaitingFor::Scout { .. }
             | WaitingFor::Election => Some(self.deadline),
         }
     }

@@ -1,6 +1,6 @@
 //! Writes that nodes answer with a server error although they pass their checks.
 
-use failover::{CallId, CallResult, CallSpec, Duration, NodeState, Policy, Replay, Role};
+use failover::{CallId, CallResult, CallSpec, Duration, Event, NodeState, Policy, Replay, Role};
 use proptest::prelude::*;
 
 use crate::world::{Behaviour, World, denies, report};
@@ -82,6 +82,47 @@ proptest! {
     }
 
     #[test]
+    fn keyed_writes_that_meet_the_same_errors_are_all_booked_once(
+        (count, leader, working) in cluster(2..=5),
+        pauses in prop::collection::vec(prop_oneof![3 => Just(0), 3 => 0..30_u64, 1 => 0..3_000_u64], 1..60),
+        with_headers: bool,
+        seed: u64,
+    ) {
+        let mut world = erring(count, leader, seed);
+        world.nodes[working] = SERVES;
+
+        let mut calls = Vec::new();
+        for pause in pauses {
+            calls.push(world.submit(CallSpec { with_headers, ..BOOKING }));
+            world.advance(pause);
+        }
+        world.advance(16_000);
+
+        for call in calls {
+            let completion = &world.done[&call];
+            prop_assert!(is_booked_once(&world, call), "{completion:?}");
+            prop_assert!(completion.waited < Duration::from_secs(1), "{completion:?}");
+        }
+    }
+
+    #[test]
+    fn with_the_budget_spent_keyed_writes_find_the_one_repaired_node_in_turn_and_stay_with_it(
+        (count, leader, repaired) in cluster(3..=12),
+        seed: u64,
+    ) {
+        let mut world = erring(count, leader, seed);
+        for _ in 0..20 {
+            run(&mut world, BOOKING);
+        }
+
+        world.nodes[repaired] = SERVES;
+        for number in 1..30 {
+            let call = run(&mut world, BOOKING);
+            prop_assert!(number < count - 1 || is_booked_once(&world, call), "{number}: {:?}", world.done[&call]);
+        }
+    }
+
+    #[test]
     fn an_error_that_all_nodes_give_to_writes_ends_quickly_blames_nobody_and_leaves_tokens_for_a_failover(
         (count, leader, _) in cluster(2..=40),
         pause in 0..50_u64,
@@ -159,4 +200,16 @@ fn with_an_empty_budget_a_keyed_write_ends_at_once_and_its_repetition_reaches_th
         assert!(world.done[&first].waited < Duration::from_millis(50) && world.path(first).len() == 2);
         assert!(is_booked_once(&world, second), "{:?}", world.done[&second]);
     }
+}
+
+#[test]
+fn a_keyed_write_goes_on_when_the_one_that_it_waits_for_is_cancelled() {
+    let mut world = erring(5, Some(0), 7);
+    let first = world.submit(BOOKING);
+    let second = world.submit(BOOKING);
+    world.advance(12);
+    assert_eq!((world.path(first).len(), world.path(second).len()), (3, 2));
+
+    world.tell(Event::Cancel { call: first });
+    assert_eq!(world.path(second).len(), 3);
 }
