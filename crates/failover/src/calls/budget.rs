@@ -1,6 +1,7 @@
 //! Token buckets that limit what a client sends beyond one attempt per request.
 
 use crate::policy::Policy;
+use crate::stats::Class;
 
 /// The two budgets of a client.
 #[derive(Clone, Copy, Debug, Hash)]
@@ -9,8 +10,13 @@ pub(crate) struct Budgets {
     pub retries: Bucket,
     /// Pays for hedges of slow reads.
     pub hedges: Bucket,
-    /// The position of the node that is asked after an error until the retry budget is full again (`calls::errors`).
-    turn: Option<usize>,
+    /// The position of the node that a read asks after an error until the retry budget is full again (`calls::errors`).
+    read_turn: Option<usize>,
+    /// Writes have a turn of their own, because a node that serves reads may fail writes.
+    write_turn: Option<usize>,
+    /// The node whose turn it is for writes has served one, and has failed none since. It keeps the turn even when the
+    /// budget is full: the other nodes pass their checks, so writes return to them again and again.
+    is_writer_proven: bool,
 }
 
 impl Budgets {
@@ -18,16 +24,47 @@ impl Budgets {
         Self {
             retries: Bucket::full(policy.retry_tokens, policy.retry_refill_milli),
             hedges: Bucket::full(policy.hedge_tokens, policy.hedge_refill_milli),
-            turn: None,
+            read_turn: None,
+            write_turn: None,
+            is_writer_proven: false,
         }
     }
 
-    pub fn turn(&self) -> Option<usize> {
-        self.turn
+    pub fn turn(&self, class: Class) -> Option<usize> {
+        match class {
+            Class::Read => self.read_turn,
+            Class::Write => self.write_turn,
+        }
     }
 
-    pub fn pass_turn_to(&mut self, position: usize) {
-        self.turn = Some(position);
+    pub fn pass_turn_to(&mut self, position: usize, class: Class) {
+        match class {
+            Class::Read => self.read_turn = Some(position),
+            Class::Write => {
+                self.write_turn = Some(position);
+                self.is_writer_proven = false;
+            }
+        }
+    }
+
+    /// Gives the turn to a node that has served a call which others had failed.
+    pub fn stay_with(&mut self, position: usize, class: Class) {
+        self.pass_turn_to(position, class);
+        if class == Class::Write {
+            self.is_writer_proven = true;
+        }
+    }
+
+    /// Returns the position of the node to which a write moves for free after an error.
+    pub fn proven_writer(&self) -> Option<usize> {
+        self.write_turn.filter(|_| self.is_writer_proven)
+    }
+
+    /// Records that the node at `position` has answered a write with an error.
+    pub fn write_failed_at(&mut self, position: usize) {
+        if self.write_turn == Some(position) {
+            self.is_writer_proven = false;
+        }
     }
 
     /// Refills the buckets after a call was answered, by its first attempt or by a later one.
@@ -36,8 +73,14 @@ impl Budgets {
         if by_first_attempt {
             self.retries.refill();
         }
-        if self.retries.milli_tokens == self.retries.capacity {
-            self.turn = None;
+
+        if self.retries.milli_tokens < self.retries.capacity {
+            return;
+        }
+
+        self.read_turn = None;
+        if !self.is_writer_proven {
+            self.write_turn = None;
         }
     }
 }
