@@ -1,8 +1,9 @@
-//! The situation of the cluster in a box at the top of a page: what travellers experience, why, and the one thing to do.
+//! The situation of the cluster in a box at the top of a page: what travellers experience, the margin, and a line for each
+//! problem with its remedy.
 
 use failover::Duration;
 use leptos::prelude::*;
-use monitor::{Key, MOST_ASKED, Problem, Status};
+use monitor::{Advice, Key, MOST_ASKED, Status};
 
 use crate::components::reconnect::{Reconnect, is_connection_lost};
 use crate::config::topology;
@@ -10,16 +11,17 @@ use crate::hooks::use_now;
 use crate::i18n::record::record;
 use crate::i18n::situation::situation as texts;
 use crate::operator::clock::ProblemClock;
-use crate::operator::finding::{Finding, findings, is_finding};
+use crate::operator::finding::{Finding, findings};
 use crate::operator::severity::Severity;
+use crate::operator::words::advice::{cause, remedy};
 use crate::operator::words::matrix::sentences;
-use crate::operator::words::summary::{self, after_bookings, explanation, margin, name_problems, tally};
+use crate::operator::words::summary::{self, after_bookings, explanation, margin, tally};
 use crate::operator::{Operator, use_operator};
 use crate::routes::{AppRoute, node_page};
 use crate::store::cluster::ClusterStore;
 use crate::words::age;
 
-/// The box. Its size does not depend on the situation, so that nothing below it moves.
+/// The box.
 #[component]
 pub fn SituationBox(
     /// Whether to explain the situation in terms of the nodes' reports about each other, for those who know Raft.
@@ -106,13 +108,52 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
                         {why}
                     </span>
                 </p>
+                {remedies(operator)}
                 {move || has_record.get().then(|| last_booking(operator))}
             </div>
             {move || {
                 let lost = store.overview().with(is_connection_lost);
-                if lost { Some(view! { <Reconnect /> }.into_any()) } else { way.get().map(remedy) }
+                if lost { Some(view! { <Reconnect /> }.into_any()) } else { way.get().map(link) }
             }}
         </section>
+    }
+}
+
+/// A line of advice.
+#[derive(Clone, PartialEq)]
+struct Line {
+    kind: &'static str,
+    nodes: String,
+    cause: Option<String>,
+    remedy: String,
+}
+
+/// Renders the advice, in the order in which it is to be carried out.
+fn remedies(operator: Operator) -> impl IntoView {
+    let lines = operator.select(|now| {
+        // While nothing answers, the cause may be on this side.
+        let advice = if Severity::of(now) <= Severity::Unreachable { Vec::new() } else { now.advice() };
+        let line = |advice: &Advice| Line {
+            kind: advice.remedy.as_str(),
+            nodes: advice.nodes.iter().map(usize::to_string).collect::<Vec<_>>().join(","),
+            cause: cause(advice, now),
+            remedy: remedy(advice, now),
+        };
+        advice.iter().map(line).collect::<Vec<_>>()
+    });
+
+    let item = |line: Line| {
+        view! {
+            <li data-testid="remedy" data-kind=line.kind data-nodes=line.nodes>
+                {line.cause.map(|cause| cause + " ").unwrap_or_default()}
+                <strong>{line.remedy}</strong>
+            </li>
+        }
+        .into_any()
+    };
+    move || {
+        let items: Vec<AnyView> = lines.get().into_iter().map(item).collect();
+        (!items.is_empty()).then(|| view! { <ol class="remedies">{items}</ol> }.into_any())
     }
 }
 
@@ -130,27 +171,22 @@ fn last_booking(operator: Operator) -> impl IntoView {
     view! { <p class="last-booking" data-testid="last-booking">{words}</p> }
 }
 
-/// Returns the findings, the problems that none of them names, and how many more nodes may fail.
+/// Returns the findings, and how many more nodes may fail.
 fn for_experts(now: &Status) -> String {
     // No node has reported to this page.
     if Severity::of(now) <= Severity::Unreachable || now.nodes.len() > MOST_ASKED {
         return explanation(now);
     }
 
-    // The title has the gravest problem.
-    let others: Vec<Problem> =
-        now.problems.iter().skip(1).filter(|problem| !is_finding(problem.key)).copied().collect();
-
     let mut all = sentences(&findings(now), now.nodes.len());
-    all.extend(name_problems(&others));
     all.extend(margin(now));
     all.join(" ")
 }
 
 /// Renders the link to the place where the operator can do something.
-fn remedy((address, words): (String, Remedy)) -> AnyView {
+fn link((address, words): (String, Destination)) -> AnyView {
     view! {
-        <a class="btn btn-primary" data-testid="remedy" href=address>
+        <a class="btn btn-primary" data-testid="way-out" href=address>
             {move || words.text()}
         </a>
     }
@@ -159,13 +195,13 @@ fn remedy((address, words): (String, Remedy)) -> AnyView {
 
 /// The words of the link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Remedy {
+enum Destination {
     FindCause,
     CheckList,
     SeeConnections,
 }
 
-impl Remedy {
+impl Destination {
     fn text(self) -> &'static str {
         match self {
             Self::FindCause => texts().find_cause,
@@ -176,17 +212,17 @@ impl Remedy {
 }
 
 /// Returns the address and the words of the link.
-fn way_out(now: &Status, store: ClusterStore, expert: bool) -> Option<(String, Remedy)> {
-    let cause = now.problems.iter().find(|problem| problem.key != Key::Stopped).or(now.problems.first())?;
+fn way_out(now: &Status, store: ClusterStore, expert: bool) -> Option<(String, Destination)> {
+    let cause = *now.advice().first()?.problems.first()?;
     match cause.key {
-        Key::Misconfigured(_) => Some((AppRoute::Settings.path().to_owned(), Remedy::CheckList)),
+        Key::Misconfigured(_) => Some((AppRoute::Settings.path().to_owned(), Destination::CheckList)),
         Key::Stopped | Key::CutOff(_) | Key::Link(..) if expert => None,
         Key::Stopped | Key::CutOff(_) | Key::Link(..) => {
-            Some((AppRoute::Cluster.path().to_owned(), Remedy::SeeConnections))
+            Some((AppRoute::Cluster.path().to_owned(), Destination::SeeConnections))
         }
         key => {
             let index = *key.nodes().first()?;
-            Some((node_page(index, &store.node(index)?.url), Remedy::FindCause))
+            Some((node_page(index, &store.node(index)?.url), Destination::FindCause))
         }
     }
 }

@@ -20,7 +20,14 @@ texts! {
         one_way: Template<1> =
             t("La liaison entre {0} est coupée dans un sens"),
             t("The link between {0} is cut in one direction");
-        no_link: Template<2> = t("{0} n’a plus de liaison avec {1}."), t("{0} has no link to {1}.");
+        unreachable_leader: Template<1> =
+            t("{0} est injoignable, mais reste leader"),
+            t("{0} cannot be reached, but still leads");
+        unreachable_leader_advice =
+            "Ses messages sortent, donc aucun autre nœud n’est élu. Arrêtez-le, ou ouvrez ses ports.",
+            "Its heartbeats go out, so no other node is elected. Stop it, or open its ports.";
+        several = "Plusieurs problèmes", "Several problems";
+        stops_recur = "Des interruptions se répètent.", "Interruptions keep recurring.";
 
         /// The members of the cluster that are not in the list. Value: their number.
         unlisted_down: Counted<1> =
@@ -57,12 +64,6 @@ texts! {
         others: Template<1> = t("{0} autres"), t("{0} others");
         needed: Template<1> = t("N’arrêtez pas {0}."), t("Do not stop {0}.");
         start: Template<1> = t("Démarrez {0}."), t("Start {0}.");
-        start_all =
-            "Redémarrez ceux qui sont arrêtés ou bloqués\u{a0}: les réservations reprendront avec la majorité, et rien n’est perdu.",
-            "Restart those that have stopped or hang: bookings resume with the majority, and nothing is lost.";
-        awaits_election =
-            "Une majorité est revenue\u{a0}: attendez qu’elle élise un leader. Rien n’est perdu.",
-            "A majority is back: wait for it to elect a leader. Nothing is lost.";
         sole_tester: Template<2> =
             t("Démarrez {0}, ou redémarrez-le s’il est bloqué. S’il fonctionne, vérifiez sa liaison avec {1}, le seul à le tester."),
             t("Start {0}, or restart it if it hangs. If it works, check its link to {1}, which alone tests it.");
@@ -80,7 +81,8 @@ texts! {
         behind: Counted<1> =
             Counted { one: t("{0} entrée de retard"), many: t("{0} entrées de retard") },
             Counted { one: t("{0} entry behind"), many: t("{0} entries behind") };
-        outages: Template<1> = t("instable\u{a0}: {0} pannes rapprochées"), t("unstable: down {0} times in a row");
+        relapses: Template<1> = t("instable\u{a0}: {0} incidents rapprochés"), t("unstable: failed {0} times in a row");
+        row_unreachable_leader = "injoignable, mais toujours leader", "unreachable, but still leads";
         takes: Template<1> = t("lent\u{a0}: {0}"), t("slow: {0}");
         row_failing = "ses requêtes échouent", "fails requests";
         row_from_here = "injoignable d’ici", "unreachable from here";
@@ -105,5 +107,29 @@ texts! {
         no_stop_seen = "aucun arrêt des réservations constaté", "no stop of bookings seen";
 
         statistics = "Ce que ce navigateur a mesuré", "What this browser has measured";
+    }
+}
+
+texts! {
+    /// What to do about a problem. The values are nodes, with the article that French requires.
+    pub(crate) fn remedies() -> RemedyText {
+        wait = "Une majorité est revenue\u{a0}: attendez quelques secondes.", "A majority is back: wait a few seconds.";
+        stop: Template<1> = t("Arrêtez {0}, ou ouvrez ses ports."), t("Stop {0}, or open its ports.");
+        restart: Template<1> = t("Redémarrez {0}."), t("Restart {0}.");
+        repair_way: Template<1> =
+            t("Vérifiez le réseau vers {0}, et l’adresse dans la liste."),
+            t("Check the network on the way to {0}, and the address in the list.");
+        repair_link: Template<1> = t("Vérifiez le réseau entre {0}."), t("Check the network between {0}.");
+        repair_links: Template<2> = t("Vérifiez le réseau entre {0} et {1}."), t("Check the network between {0} and {1}.");
+        read_log: Counted<1> =
+            Counted { one: t("Examinez {0} et son journal."), many: t("Examinez {0} et leurs journaux.") },
+            Counted { one: t("Read the log of {0}."), many: t("Read the logs of {0}.") };
+        find_cause =
+            "La cause est inconnue\u{a0}: consultez les journaux des nœuds, et vérifiez le réseau entre eux.",
+            "The cause is unknown: read the logs of the nodes, and check the network between them.";
+        find_cause_of: Template<1> =
+            t("Examinez {0}\u{a0}: journal et réseau, avant tout redémarrage."),
+            t("Look at the log and the network of {0} before any restart.");
+        correct_list = "Corrigez la liste des nœuds.", "Correct the list of nodes.";
     }
 }

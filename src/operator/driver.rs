@@ -301,7 +301,9 @@ impl Driver {
     fn take_records(self, records: Records) {
         let dissenting = self.operator.gateways.read().with_other_nodes.clone();
         let (shared, sources) = records.merge(&dissenting);
-        let observations = gateways::observations(self.operator.api, &shared, &sources, &self.operator.ids());
+        let api = self.operator.api;
+        let observations =
+            shared.observations(&self.operator.ids(), sources.last_booking_ms, browser_ms(api), api.now());
         publish(self.operator.sources, sources);
 
         let mut state = self.state.write_value();

@@ -1,6 +1,6 @@
 //! The statements of `/cluster`, for those who know Raft. They restate the monitor's status.
 
-use monitor::{Consensus, Fault, Key, Status, TwoLeaders};
+use monitor::{Consensus, Fault, Status, TwoLeaders};
 
 /// One end of a cut connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,11 +124,6 @@ pub(crate) fn findings(status: &Status) -> Vec<Finding> {
         all.push(Finding::Unreachable { nodes: down.clone() });
     }
     all
-}
-
-/// Returns whether the findings name a problem of this kind.
-pub(crate) const fn is_finding(key: Key) -> bool {
-    matches!(key, Key::Absent(_) | Key::CutOff(_) | Key::Link(..) | Key::Misconfigured(_))
 }
 
 fn of_consensus(consensus: &Consensus) -> Finding {

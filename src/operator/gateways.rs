@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use leptos::prelude::location;
-use monitor::{Failures, Observation, Recorded, Status};
+use monitor::Status;
 use serde_json::Value;
-use status_record::{History, Incident, Kind, Machines, Positions, Replica, Storage};
+use status_record::{History, Incident, Machines, Replica, Storage};
 use web_sys::RequestCache;
 
 use super::browser_ms;
@@ -147,33 +147,6 @@ impl Record {
     fn storage(&self) -> Option<Storage> {
         self.replica.as_ref().filter(|replica| !replica.is_lost()).map(|replica| replica.page().storage)
     }
-}
-
-/// Returns what the gateways see of bookings and have on record as lasting, for the monitor of the nodes with these `ids`.
-pub(super) fn observations(api: ApiService, shared: &History, sources: &Sources, ids: &[String]) -> Vec<Observation> {
-    let now_ms = browser_ms(api).saturating_add_signed(shared.ahead_ms);
-    let positions = Positions::of(ids);
-    let mut recorded = Recorded::default();
-    let mut failures = None;
-    for incident in shared.open() {
-        let nodes = positions.of_subject(incident);
-        match (incident.kind, &nodes[..]) {
-            (Kind::Down, _) => recorded.down.extend(nodes),
-            (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
-            (Kind::LinkCut, &[one, other]) => recorded.cut_links.extend([(one.min(other), one.max(other))]),
-            (Kind::FailingBookings, _) => {
-                let since = api.now().saturating_sub(Duration::from_millis(incident.lasted_ms(now_ms)));
-                failures = Some(Failures { since, attempts: incident.failed_attempts });
-            }
-            _ => {}
-        }
-    }
-
-    // The monitor's clock begins with the page, and that of a gateway may be a second ahead.
-    let opened_ms = api.wall_clock_ms(Timestamp::ZERO) as u64 + 1_000;
-    let succeeded_at =
-        sources.last_booking_ms.and_then(|at_ms| at_ms.checked_sub(opened_ms)).map(Timestamp::from_millis);
-    vec![Observation::Bookings { failures, succeeded_at }, Observation::Recorded(shared.is_shared.then_some(recorded))]
 }
 
 /// Asks the page's gateway about the others, and returns its answer, or `null`.

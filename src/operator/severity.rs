@@ -32,7 +32,7 @@ impl Severity {
         let problems = status.problems.iter().map(|problem| match problem.fault {
             Fault::Offline { .. } => Self::Checking,
             Fault::OtherCluster | Fault::SameAs(_) => Self::Misconfigured,
-            Fault::Unreachable { .. } | Fault::CutOff | Fault::LinkCut { .. } => Self::Cut,
+            Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::CutOff | Fault::LinkCut { .. } => Self::Cut,
             _ => Self::Degraded,
         });
         let nodes = status.nodes.iter().map(|node| match node.contact {
@@ -44,7 +44,13 @@ impl Severity {
             Contact::Steady => Self::Ok,
         });
         let is_in_doubt = status.missing().iter().any(|node| status.nodes[*node].maintenance.is_none());
-        problems.chain(nodes).chain(is_in_doubt.then_some(Self::Checking)).min().unwrap_or(Self::Checking)
+        let recurring = status.do_stops_recur.then_some(Self::Degraded);
+        problems
+            .chain(nodes)
+            .chain(recurring)
+            .chain(is_in_doubt.then_some(Self::Checking))
+            .min()
+            .unwrap_or(Self::Checking)
     }
 
     /// Returns why this browser can send no request, which is all that a traveller's page knows; `None` if it can.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use failover::{Duration, FailureReason, Timestamp};
 
 use crate::evidence::{Claim, Evidence};
-use crate::policy::{HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES, UNSTABLE_OUTAGES};
+use crate::policy::{ELECTS_WITHIN, HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
 use crate::problem::Finding;
 use crate::status::majority;
 use crate::unlisted::Unlisted;
@@ -88,6 +88,15 @@ impl<'a> Diagnosis<'a> {
         evidence.contact().answers() && evidence.heard_at().is_none_or(|at| now.since(at) > SAME_ROUND)
     }
 
+    /// Returns whether several peers have failed to reach the node themselves. One alone may be cut off from it.
+    pub fn is_surely_missed(&self, node: usize) -> bool {
+        self.by_peers[node] == Some(false) && self.missed_by(node).filter(|peer| self.tests(*peer, node)).count() > 1
+    }
+
+    fn tests(&self, tester: usize, node: usize) -> bool {
+        self.nodes[tester].tests().iter().any(|test| test.is_own && test.peer == node)
+    }
+
     pub fn is_tested_by_peers(&self, node: usize) -> bool {
         self.by_peers[node].is_some()
     }
@@ -102,10 +111,24 @@ impl<'a> Diagnosis<'a> {
         let claim = self.claims[node];
         match claim.leader.filter(|leader| *leader < self.nodes.len()) {
             _ if claim.quorum != Some(true) => claim.quorum,
+            Some(leader) if self.leads_unreachably(leader) => Some(false),
             Some(leader) if !self.is_running(leader) => None,
             Some(leader) if self.nodes[leader].is_witness() => self.claims[leader].quorum.or(claim.quorum),
             _ => claim.quorum,
         }
+    }
+
+    /// Returns whether nobody reaches a node, while its followers have gone on hearing it for longer than an election takes.
+    fn leads_unreachably(&self, node: usize) -> bool {
+        let evidence = &self.nodes[node];
+        if evidence.contact() != Contact::Lost || self.by_peers[node] != Some(false) {
+            return false;
+        }
+
+        self.witnesses().map(|follower| self.claims[follower]).any(|claim| {
+            let follows = claim.leader == Some(node) && claim.quorum == Some(true);
+            follows && claim.at >= evidence.contact_since() + ELECTS_WITHIN
+        })
     }
 
     /// Returns whether the leader that a node names cannot be asked if it has a majority.
@@ -134,6 +157,7 @@ impl<'a> Diagnosis<'a> {
                 let by_gateway = matches!(failure, Some(FailureReason::Status(502 | 504)));
                 Finding::Present(Fault::Unreachable { by_gateway })
             }
+            Contact::Lost if self.leads_unreachably(node) => Finding::Present(Fault::UnreachableLeader),
             Contact::Lost => Finding::Present(Fault::Down(reason)),
             Contact::Irregular | Contact::Returning | Contact::Steady => Finding::Absent,
         }
@@ -163,23 +187,19 @@ impl<'a> Diagnosis<'a> {
         self.nodes[node].fails_calls().map_or(Finding::Unknown, |fails| Finding::present_if(fails, Fault::FailingCalls))
     }
 
-    pub fn slowness(&self, node: usize) -> Finding {
+    /// If all nodes are slow, a page's own connection may be. It needs the word of a gateway, which `is_confirmed`.
+    pub fn slowness(&self, node: usize, is_confirmed: bool) -> Finding {
         let evidence = &self.nodes[node];
         if let Some(latency) = evidence.facts().and_then(|facts| facts.slow_reads) {
             return Finding::Certain(Fault::Slow(latency));
         }
 
-        match evidence.latency().filter(|latency| *latency >= SLOW_FROM) {
-            Some(latency) if latency / SLOW_FACTOR > self.fastest => Finding::Present(Fault::Slow(latency)),
-            // If all nodes are slow, the observer's connection may be.
-            Some(_) => Finding::Unknown,
-            None => Finding::Absent,
+        let Some(latency) = evidence.latency().filter(|latency| *latency >= SLOW_FROM) else { return Finding::Absent };
+        let is_of_gateway = is_confirmed || evidence.facts().is_some_and(|facts| facts.is_of_gateway);
+        if is_of_gateway || latency / SLOW_FACTOR > self.fastest {
+            return Finding::Present(Fault::Slow(latency));
         }
-    }
-
-    pub fn instability(&self, node: usize) -> Finding {
-        let outages = self.nodes[node].outages();
-        Finding::present_if(outages >= UNSTABLE_OUTAGES, Fault::Unstable { outages })
+        Finding::Unknown
     }
 
     pub fn misconfiguration(&self, node: usize) -> Finding {
@@ -223,8 +243,7 @@ impl<'a> Diagnosis<'a> {
             return None;
         }
 
-        let tests_it = |peer: &usize| self.nodes[*peer].tests().iter().any(|test| test.is_own && test.peer == node);
-        let (testers, others): (Vec<_>, Vec<_>) = self.missed_by(node).partition(tests_it);
+        let (testers, others): (Vec<_>, Vec<_>) = self.missed_by(node).partition(|peer| self.tests(*peer, node));
         if testers.len() == 1 && !others.is_empty() { Some(testers[0]) } else { None }
     }
 

@@ -3,8 +3,8 @@
 use failover::{Duration, NodeState, Timestamp};
 
 use crate::policy::{
-    APPLIES_WITHIN, CHECKED_TOGETHER, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM, STABLE_AFTER,
-    TRAILING_ENTRIES,
+    APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, FAILED_REQUESTS, LATE_AGAIN_WITHIN, SILENCE_SHOWS_WITHIN,
+    SILENT_FOR, SLOW_FROM, TRAILING_ENTRIES,
 };
 use crate::problem::Finding;
 use crate::{Contact, Fault, NodeFacts, PeerReport, PeerTest, Reply};
@@ -31,6 +31,8 @@ pub struct Evidence {
     report: Option<(Timestamp, PeerReport)>,
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
+    /// When one was last served late.
+    late_at: Option<Timestamp>,
     has_ever_served: bool,
     was_asked: bool,
     /// When it last replied in any way.
@@ -44,8 +46,6 @@ pub struct Evidence {
     is_lagging: Option<bool>,
     /// How many committed entries it had not applied when it was last checked.
     lag: Option<u64>,
-    /// The outages since the node was last stable.
-    outages: u32,
 }
 
 impl Evidence {
@@ -70,6 +70,9 @@ impl Evidence {
         }
 
         self.served = matches!(reply, Reply::Report(_) | Reply::Unsupported).then_some((now, took));
+        if self.served.is_some() && took >= SLOW_FROM {
+            self.late_at = Some(now);
+        }
         if !matches!(reply, Reply::Silent) {
             self.replied_at = Some(now);
         }
@@ -85,42 +88,32 @@ impl Evidence {
         *self = Self { facts, has_ever_served, valid_from: now, contact_since: now, ..Self::default() };
     }
 
-    /// Decides whether the node answers, and counts its outages.
+    /// Decides whether the node answers.
     pub fn review_contact(&mut self, now: Timestamp) {
         let contact = self.find_contact(now);
-        if contact == Contact::Lost && self.contact != Contact::Lost {
-            self.outages += 1;
-        }
         if contact.answers() != self.contact.answers() {
             self.contact_since = now;
             self.silent_since = self.facts.filter(|_| !contact.answers()).map(|facts| facts.since.max(self.valid_from));
         }
         self.contact = contact;
-
-        if now.since(self.contact_since) >= STABLE_AFTER || self.is_planned() {
-            self.outages = 0;
-        }
-    }
-
-    pub fn forget_outages(&mut self) {
-        self.outages = 0;
     }
 
     fn find_contact(&self, now: Timestamp) -> Contact {
         let Some(facts) = &self.facts else { return Contact::Unchecked };
         let is_outdated = facts.check.map_or(Timestamp::ZERO, |check| check.at) < self.valid_from;
-        let answers_late = !facts.is_refused() && self.served.is_some_and(|(_, took)| took >= SLOW_FROM);
-        let has_failed_since = facts.check.is_some_and(|check| check.result.is_err() && check.at > self.contact_since);
-        let has_woken = self.contact == Contact::Irregular && self.served.is_some() && !has_failed_since;
+        // A node that has been late may be so again, so only a request that goes unanswered shows that it is lost.
+        let was_late = self.late_at.is_some_and(|at| now.since(at) < LATE_AGAIN_WITHIN);
+        let answers_late = !facts.is_refused() && self.served.is_some_and(|(_, took)| took >= SLOW_FROM || was_late);
+        let has_just_served = !facts.is_refused() && self.served.is_some_and(|(at, _)| now.since(at) < SILENT_FOR);
+
         match facts.state {
             _ if is_outdated => Contact::Unchecked,
             NodeState::Unknown => Contact::Unchecked,
             NodeState::Healthy => Contact::Steady,
             NodeState::Recovering => Contact::Returning,
             _ if facts.is_avoided_for_calls || answers_late => Contact::Irregular,
-            // A frozen node answers what has waited before it passes its checks. It is not lost a second time in between.
-            _ if has_woken => Contact::Irregular,
             NodeState::Suspect if self.served.is_some_and(|(at, _)| at > facts.since) => Contact::Irregular,
+            _ if facts.state != NodeState::Suspect && has_just_served => Contact::Irregular,
             // "Reset" makes a failed node suspect, which does not bring it back.
             _ if self.contact == Contact::Lost => Contact::Lost,
             NodeState::Suspect => Contact::Doubtful,
@@ -143,8 +136,12 @@ impl Evidence {
                 }
             }
             owed => {
-                if owed.is_some() || entries == 0 {
-                    self.is_lagging = Some(self.is_lagging == Some(true) && entries > TRAILING_ENTRIES);
+                if entries == 0 {
+                    self.is_lagging = Some(false);
+                } else if let Some((index, since)) = owed {
+                    let written = committed.saturating_sub(index);
+                    let is_behind = !has_caught_up(entries, written, now.since(since));
+                    self.is_lagging = Some(self.is_lagging == Some(true) && is_behind);
                 }
                 self.owed = (entries > 0).then_some((committed, now));
             }
@@ -160,6 +157,11 @@ impl Evidence {
         if self.lag.is_none() || now.since(at) <= CHECKED_TOGETHER {
             self.lag = committed.zip(applied).map(|(committed, applied)| committed.saturating_sub(applied));
         }
+    }
+
+    /// Returns whether it reports its log, and it is not known yet whether that keeps up.
+    pub fn is_log_unproven(&self) -> bool {
+        self.is_lagging.is_none() && self.facts.is_some_and(|facts| facts.applied.is_some())
     }
 
     pub fn lag(&self) -> Option<u64> {
@@ -191,10 +193,6 @@ impl Evidence {
 
     pub fn heard_at(&self) -> Option<Timestamp> {
         self.replied_at.max(self.facts()?.reported_at)
-    }
-
-    pub fn outages(&self) -> u32 {
-        self.outages
     }
 
     pub fn has_ever_served(&self) -> bool {
@@ -270,6 +268,12 @@ impl Evidence {
     }
 }
 
+/// Returns whether a node that lacks these `entries` is only a moment behind a cluster that has `written` so many in this `time`.
+fn has_caught_up(entries: u64, written: u64, time: Duration) -> bool {
+    let is_recent = u128::from(entries) * time.as_millis() <= u128::from(written) * CAUGHT_UP_WITHIN.as_millis();
+    is_recent && written > 0 && entries <= TRAILING_ENTRIES
+}
+
 #[cfg(test)]
 mod tests {
     use failover::FailureReason;
@@ -277,7 +281,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_frozen_node_that_wakes_is_lost_again_only_if_a_further_check_fails() {
+    fn a_frozen_node_that_wakes_is_lost_again_only_if_a_further_request_goes_unanswered() {
         let second = |second: u64| Timestamp::from_millis(second * 1_000);
         let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
         let mut time_out = |evidence: &mut Evidence, at| {
@@ -293,9 +297,10 @@ mod tests {
             evidence.hear(Reply::Unsupported, Duration::from_millis(took_ms), true, second(at));
             evidence.review_contact(second(at));
         }
-        assert_eq!((evidence.contact(), evidence.outages()), (Contact::Irregular, 1));
+        assert_eq!(evidence.contact(), Contact::Irregular);
 
-        time_out(&mut evidence, 13);
-        assert_eq!((evidence.contact(), evidence.outages()), (Contact::Lost, 2));
+        evidence.hear(Reply::Silent, Duration::from_secs(5), true, second(14));
+        time_out(&mut evidence, 14);
+        assert_eq!(evidence.contact(), Contact::Lost);
     }
 }

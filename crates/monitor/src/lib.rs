@@ -16,13 +16,17 @@
 //! | `leadership` | whether two nodes claim to lead, and which one could take over |
 //! | `unlisted` | what is known about members that are not in the list |
 //! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
+//! | `relapses` | when a problem that comes and goes has to be expected again |
 //! | `status` | what can be spared |
-//! | `streak` | when failed booking attempts are a problem |
+//! | `bookings`, `streak` | when failed attempts to book are a problem, and whose |
+//! | `advice` | what to do about each problem, and in which order |
 //! | `notifier` | what an operator is told, and when |
 //! | `policy` | every time and threshold |
 //!
 //! Nodes are identified by their positions in the list. Another list needs another monitor.
 
+mod advice;
+mod bookings;
 mod diagnosis;
 mod evidence;
 mod identity;
@@ -34,6 +38,7 @@ mod observation;
 mod pace;
 mod policy;
 mod problem;
+mod relapses;
 mod report;
 mod schedule;
 mod status;
@@ -41,6 +46,8 @@ mod streak;
 mod tracks;
 mod unlisted;
 
+pub use advice::{Advice, Remedy};
+pub use bookings::{Attempt, Experience, Ledger, Outcome};
 pub use identity::{Listed, Mention, Names, of_other_cluster};
 pub use leadership::{Leadership, Obstacle, TwoLeaders};
 pub use machine::Monitor;
@@ -48,10 +55,12 @@ pub use network::{Consensus, Cut, Network, Partition};
 pub use notifier::{Alert, Notifier};
 pub use observation::{NodeFacts, Observation, PeerReport, PeerTest, Recorded, Reply, Sight};
 pub use pace::{Attention, Pace};
-pub use policy::{ASK_CLOSELY, MOST_ASKED, RECONNECTS_WITHIN, USUAL_TEST_INTERVAL, outdated_after};
+pub use policy::{
+    ANSWERS_WITHIN, ASK_CLOSELY, MOST_ASKED, RECONNECTS_WITHIN, SILENT_FOR, USUAL_TEST_INTERVAL, outdated_after,
+};
 pub use problem::{Fault, Key, Problem, Subject};
 pub use report::{Peer, PeerState, View, is_own_test};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};
 pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};
-pub use streak::{Failures, Streak};
+pub use streak::Failures;
 pub use unlisted::Member;

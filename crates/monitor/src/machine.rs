@@ -6,8 +6,8 @@ use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::policy::{
-    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FIRST_LOOK,
-    OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
+    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN,
+    FAILURES_SHOW_WITHIN, FIRST_LOOK, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::status::majority;
@@ -21,8 +21,6 @@ pub struct Monitor {
     evidence: Vec<Evidence>,
     tracks: Tracks,
     sight: Sight,
-    failures: Option<Failures>,
-    booked_at: Option<Timestamp>,
     /// When the observer started, or last was blind.
     sighted: Timestamp,
     /// Until then, no problem is confirmed.
@@ -43,8 +41,6 @@ impl Monitor {
             evidence: vec![Evidence::default(); nodes],
             tracks: Tracks { nodes: vec![NodeTracks::default(); nodes], ..Tracks::default() },
             sight: Sight::Clear,
-            failures: None,
-            booked_at: None,
             sighted: now,
             reconnects_until: now,
             handled: now,
@@ -92,10 +88,7 @@ impl Monitor {
         match observation {
             Observation::Sight(sight) => self.sight = sight,
             Observation::Recorded(recorded) => self.tracks.by_gateways = recorded,
-            Observation::Bookings { failures, succeeded_at } => {
-                self.failures = failures;
-                self.booked_at = succeeded_at;
-            }
+            Observation::Bookings(experience) => self.tracks.experience = experience,
             Observation::Node(node, facts) => {
                 if let Some(evidence) = self.evidence.get_mut(node) {
                     evidence.learn(facts);
@@ -120,9 +113,7 @@ impl Monitor {
     fn evaluate(&mut self, now: Timestamp) {
         self.evidence.iter_mut().for_each(|evidence| evidence.review_contact(now));
         // An observer that reaches no node at all may be cut off itself, which makes none of them unstable.
-        if self.evidence.len() > 1 && self.evidence.iter().all(|node| node.contact() == Contact::Lost) {
-            self.evidence.iter_mut().for_each(Evidence::forget_outages);
-        }
+        let may_be_blind = self.evidence.len() > 1 && self.evidence.iter().all(|node| node.contact() == Contact::Lost);
 
         let logs = self.review_logs(now);
         let diagnosis = Diagnosis::new(&self.evidence);
@@ -136,6 +127,9 @@ impl Monitor {
                 // If it is still absent after its maintenance, the problem begins then.
                 tracks.absent = Track::SEEN_ABSENT;
             }
+            if may_be_blind || self.evidence[node].is_planned() {
+                tracks.forget_relapses();
+            }
         }
         self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);
@@ -147,16 +141,20 @@ impl Monitor {
         }
         if matches!(stop, Finding::Certain(_)) {
             self.lacked_majority = Some(now);
-            self.tracks.stopped.backdate(self.evidence.iter().filter_map(|node| node.fell_silent(now)).max());
+        }
+        // A booking that has succeeded excludes a stop at that time.
+        if let Some(fell_silent) = self.evidence.iter().filter_map(|node| node.fell_silent(now)).max() {
+            self.tracks.stopped.backdate(Some(fell_silent).max(self.tracks.experience.succeeded_at));
         }
 
-        let failing = self.failures.map(|Failures { attempts, .. }| Fault::FailingBookings { attempts });
+        let failing =
+            self.tracks.experience.failures.map(|Failures { attempts, .. }| Fault::FailingBookings { attempts });
         self.tracks.failing_bookings.update(
             Key::FailingBookings,
             failing.map_or(Finding::Absent, Finding::Certain),
             now,
         );
-        self.tracks.failing_bookings.backdate(self.failures.map(|failures| failures.since));
+        self.tracks.failing_bookings.backdate(self.tracks.experience.failures.map(|failures| failures.since));
 
         let any_answers = diagnosis.witnesses().next().is_some();
         let is_back = any_answers || stop != Finding::Unknown;
@@ -177,14 +175,24 @@ impl Monitor {
         self.status = self.summarise(&diagnosis, now);
     }
 
+    /// A stop follows from the checks alone, so that no client can change `/health`. What bookings show is `FailingBookings`.
     fn stop(&self, diagnosis: &Diagnosis<'_>) -> Finding {
-        diagnosis.stop(|node| self.tracks.nodes[node].serves())
+        diagnosis.stop(|node| {
+            let fails_only_bookings =
+                self.tracks.experience.failing_nodes.contains(&node) && self.evidence[node].fails_calls() != Some(true);
+            self.tracks.nodes[node].serves() || fails_only_bookings
+        })
+    }
+
+    /// Returns whether attempts were lost in a stop, and none has succeeded since.
+    fn awaits_booking(&self) -> bool {
+        self.tracks.experience.lost_at.is_some_and(|at| self.handled.since(at) < FAILURES_SHOW_WITHIN)
     }
 
     /// Returns when a booking has succeeded in spite of all that is wrong now. That outweighs what is inferred from silent or
     /// erring nodes, but not their own word about the majority.
     fn proof(&self, diagnosis: &Diagnosis<'_>) -> Option<Timestamp> {
-        let booked_at = self.booked_at?;
+        let booked_at = self.tracks.experience.succeeded_at?;
         let losses = self.evidence.iter().filter(|node| !node.contact().answers()).map(Evidence::contact_since);
         let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
         let last_failure = losses.chain(errors).fold(self.sighted, Timestamp::max);
@@ -236,6 +244,8 @@ impl Monitor {
             problems,
             bookings,
             can_serve,
+            do_stops_recur: self.tracks.stopped.relapses.recurs() || self.tracks.failing_bookings.relapses.recurs(),
+            awaits_booking: self.awaits_booking(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
             leader: diagnosis.leader().map(|leader| Leader { leads: leader.leads && !is_stopped, ..leader }),
@@ -256,6 +266,9 @@ impl Monitor {
         let obstacle = self.tracks.stopped.problem().or(self.tracks.failing_bookings.problem());
         if obstacle.is_some() && self.sight == Sight::Clear {
             return Bookings::No;
+        }
+        if self.awaits_booking() {
+            return Bookings::Unknown;
         }
 
         if !diagnosis.reports_quorum()
@@ -295,8 +308,13 @@ impl Monitor {
             return Pace::Deciding;
         }
 
-        let has_problem =
-            self.tracks.all().any(|(key, track)| track.is_found() && !matches!(key, Key::Misconfigured(_)));
+        // A problem that has just ended may return between two rounds of a calm page.
+        let ended_at_gateways = self.tracks.by_gateways.as_ref().and_then(|recorded| recorded.last_end);
+        let has_problem = self
+            .tracks
+            .all()
+            .any(|(key, track)| track.is_recent() && !matches!(key, Key::Misconfigured(_) | Key::Offline))
+            || ended_at_gateways.is_some_and(|at| self.handled.since(at) < STABLE_AFTER);
         let doubts_stranger = |report: &PeerReport| report.strangers.iter().any(|member| member.is_up != Some(true));
         let has_symptom = |node: &Evidence| {
             node.has_failed_request()
@@ -330,7 +348,9 @@ impl Monitor {
         let may_fail_calls = evidence.has_erred() && evidence.claim(node).quorum.is_some();
         let speaks_by_checks =
             pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
-        let has_open_question = speaks_by_checks || tracks.lagging.is_found() || evidence.fails_calls().is_none();
+        let has_yet_to_catch_up = tracks.occurrences() > 0 && evidence.is_log_unproven();
+        let has_open_question =
+            speaks_by_checks || has_yet_to_catch_up || tracks.lagging.is_recent() || evidence.fails_calls().is_none();
         NodeStatus {
             contact,
             problems,
@@ -340,6 +360,8 @@ impl Monitor {
             lag: evidence.lag(),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
+            failure: evidence.facts().and_then(|facts| facts.check?.result.err()),
+            is_surely_missed: diagnosis.is_surely_missed(node),
             is_member: diagnosis.is_member(node),
             runs: diagnosis.is_running(node) || tracks.is_unreachable(),
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),
@@ -348,6 +370,7 @@ impl Monitor {
                 && is_sound
                 && !tracks.cut_off.is_found()
                 && !may_fail_calls
+                && !has_yet_to_catch_up
                 && !is_out,
         }
     }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use failover::{Duration, Timestamp};
 
-use crate::policy::{OPENS_WITHIN, holds};
-use crate::{Contact, Fault, Key, Problem, Sight, Status};
+use crate::policy::{OPENS_WITHIN, STABLE_AFTER, holds};
+use crate::{Bookings, Contact, Fault, Key, Problem, Sight, Status};
 
 /// The content of one notification.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -54,7 +54,9 @@ impl Notifier {
                 known.last_seen = now;
                 return true;
             }
-            if now.since(known.last_seen) < holds(*key).all_clear || (known.is_told && is_quiet) {
+            let hold =
+                if known.problem.is_relapse && !key.nodes().is_empty() { STABLE_AFTER } else { holds(*key).all_clear };
+            if now.since(known.last_seen) < hold || (known.is_told && is_quiet) {
                 return true;
             }
             if known.is_told {
@@ -100,8 +102,20 @@ fn is_news(problem: &Problem, status: &Status) -> bool {
     is_seen && problem.is_confirmed && problem.clearing_since.is_none()
 }
 
-/// No problem of a node is over for the operator until that node answers steadily.
+fn is_of_bookings(key: Key) -> bool {
+    matches!(key, Key::Stopped | Key::FailingBookings)
+}
+
+/// An all-clear needs evidence of its own. Bookings have not resumed because one obstacle has given way to another, and no
+/// problem of a node is over until that node answers steadily.
 fn may_last(key: Key, status: &Status) -> bool {
-    let is_unsteady = |node: &usize| status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Steady);
+    if is_of_bookings(key) && (status.bookings == Bookings::No || status.awaits_booking) {
+        return true;
+    }
+
+    let is_unsteady = |node: &usize| {
+        let is_unstable = status.problem(Key::Unstable(*node)).is_some();
+        is_unstable || status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Steady)
+    };
     !status.rules_out(key) || key.nodes().iter().any(is_unsteady)
 }

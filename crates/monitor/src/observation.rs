@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use failover::{Check, Duration, FailureReason, HealthReport, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
 
-use crate::policy::CHECKS_IN_A_ROW;
-use crate::{Failures, Member};
+use crate::policy::{CHECKS_IN_A_ROW, SLOW_FROM};
+use crate::{Experience, Member};
 
 #[derive(Clone, Debug)]
 pub enum Observation {
@@ -18,10 +18,7 @@ pub enum Observation {
         reply: Reply,
     },
     /// What a gateway has seen of bookings. It holds until the next such observation.
-    Bookings {
-        failures: Option<Failures>,
-        succeeded_at: Option<Timestamp>,
-    },
+    Bookings(Experience),
     /// What the gateways have on record as lasting; `None` without a record. It holds until the next such observation.
     Recorded(Option<Recorded>),
     Sight(Sight),
@@ -32,8 +29,12 @@ pub enum Observation {
 pub struct Recorded {
     pub down: BTreeSet<usize>,
     pub unreachable: BTreeSet<usize>,
+    pub unstable: BTreeSet<usize>,
+    pub slow: BTreeSet<usize>,
     /// The lower position comes first.
     pub cut_links: BTreeSet<(usize, usize)>,
+    /// When a problem last ended, if that was after the page had opened.
+    pub last_end: Option<Timestamp>,
 }
 
 /// Whether the observer can see the cluster. While it cannot, the problems of nodes neither begin nor end.
@@ -96,6 +97,8 @@ pub struct NodeFacts {
     pub(crate) since: Timestamp,
     pub(crate) reason: Option<FailureReason>,
     pub(crate) check: Option<Check>,
+    /// A gateway has made the checks.
+    pub(crate) is_of_gateway: bool,
     pub(crate) is_avoided_for_calls: bool,
     pub(crate) slow_reads: Option<Duration>,
     pub(crate) is_foreign: bool,
@@ -117,6 +120,7 @@ impl Default for NodeFacts {
             since: Timestamp::ZERO,
             reason: None,
             check: None,
+            is_of_gateway: false,
             is_avoided_for_calls: false,
             slow_reads: None,
             is_foreign: false,
@@ -163,6 +167,7 @@ impl NodeFacts {
             Err(_) if self.has_passed() => NodeState::Suspect,
             Err(_) => NodeState::Failed,
         };
+        self.is_of_gateway = true;
         self.reason = result.err();
         self.check = Some(Check { at: now, result: result.map(|_| now.since(began)) });
 
@@ -170,6 +175,11 @@ impl NodeFacts {
             self.reported_at = Some(now);
             self.read(health);
         }
+    }
+
+    /// Returns whether the last check has passed late. The silence of the next one then says nothing until its time is up.
+    pub fn is_slow(&self) -> bool {
+        self.check.is_some_and(|check| check.result.is_ok_and(|took| took >= SLOW_FROM))
     }
 
     /// Adds what a gateway knows from the other nodes.

@@ -44,6 +44,10 @@ pub const ASLEEP_AFTER: Duration = secs(90);
 
 /// A node whose checks time out is down after this time, unless it turns out to answer late.
 pub const SILENT_FOR: Duration = secs(2);
+/// A node that answers within this time is slow, and not down. It is how long pages wait by default.
+pub const ANSWERS_WITHIN: Duration = secs(5);
+/// For this time after a late answer, a node may be late again.
+pub const LATE_AGAIN_WITHIN: Duration = secs(20);
 /// What follows from a node's silence is dated from its beginning, if it is found within this time.
 pub const SILENCE_SHOWS_WITHIN: Duration = secs(10);
 /// A majority that has returned needs this time to reconnect and to elect a leader.
@@ -65,6 +69,8 @@ pub const SLOW_FACTOR: u32 = 4;
 
 /// A node lags if it has not applied an entry this long after another one had committed it.
 pub const APPLIES_WITHIN: Duration = secs(5);
+/// It has caught up when it lacks no more than the cluster writes in this time.
+pub const CAUGHT_UP_WITHIN: Duration = secs(2);
 /// The logs of two nodes are compared only if they were checked within this time.
 pub const CHECKED_TOGETHER: Duration = secs(1);
 /// A node that lacks more entries than this is behind, and cannot be asked to lead. The reference nodes have
@@ -77,8 +83,9 @@ pub const CLAIM_HOLDS: Duration = secs(3);
 pub const FAILED_REQUESTS: u32 = 2;
 pub const CHECKS_IN_A_ROW: usize = 3;
 
-/// A node is unstable from this many outages, with less than this time from one to the next.
-pub const UNSTABLE_OUTAGES: u32 = 3;
+/// A problem recurs when it has begun this often, with less than this time from each change to the next. Its node is then
+/// unstable, and its link counts as cut in between.
+pub const RECURS_FROM: u32 = 3;
 pub const STABLE_AFTER: Duration = secs(60);
 
 /// A booking that ends this soon after a failure may have been made before it.
@@ -88,8 +95,16 @@ pub const BOOKING_COUNTS_FOR: Duration = secs(30);
 /// Bookings are failing after this many failed attempts in a row. Some backends answer a taken seat with 500, so it takes
 /// more than a traveller's mistakes.
 pub const FAILING_ATTEMPTS: u32 = 20;
+/// Fewer suffice if they went unanswered, or another node has then served the same bookings, because no mistake causes that.
+pub const TELLING_ATTEMPTS: u32 = 3;
 /// They have to be spread over this time, which outlasts an election.
 pub const FAILING_FOR: Duration = secs(5);
+/// A node that has failed bookings has recovered when it has served this many in a row.
+pub const SERVED_IN_A_ROW: u32 = 10;
+/// After a stop in which attempts were lost, bookings are in doubt until one succeeds, or further failures would have shown.
+pub const FAILURES_SHOW_WITHIN: Duration = secs(20);
+/// For this time, a page may repeat a booking at other nodes.
+pub const REPEATED_WITHIN: Duration = secs(20);
 /// Without a further attempt, they say nothing about the present after this time.
 pub const FAILING_IS_FORGOTTEN_AFTER: Duration = secs(600);
 

@@ -4,7 +4,8 @@ use std::mem::discriminant;
 
 use failover::{Duration, FailureReason, Timestamp};
 
-use crate::policy::{DISPUTED_FOR, holds};
+use crate::policy::{DISPUTED_FOR, STABLE_AFTER, holds};
+use crate::relapses::Relapses;
 
 /// Identifies a problem. The gravest sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -80,14 +81,17 @@ pub enum Fault {
     Unreachable {
         by_gateway: bool,
     },
+    /// Nobody can connect to the node, but its heartbeats go out. It goes on leading, so no other node is elected.
+    UnreachableLeader,
     /// The node answers, but has no contact with the majority.
     CutOff,
     FailingCalls,
     Lagging {
         entries: u64,
     },
+    /// One of its other problems has begun this often.
     Unstable {
-        outages: u32,
+        occurrences: u32,
     },
     Slow(Duration),
     /// One of two running nodes does not reach the other. The opposite direction may never be tested.
@@ -109,7 +113,7 @@ impl Fault {
             Self::FailingBookings { .. } => "failing-bookings",
             Self::Down(_) => "down",
             Self::UnlistedDown { .. } => "unlisted-down",
-            Self::Unreachable { .. } => "unreachable",
+            Self::Unreachable { .. } | Self::UnreachableLeader => "unreachable",
             Self::CutOff => "cut-off",
             Self::FailingCalls => "failing-calls",
             Self::Lagging { .. } => "lagging",
@@ -133,6 +137,8 @@ pub struct Problem {
     pub is_exact: bool,
     /// It has lasted long enough for an incident and an alert.
     pub is_confirmed: bool,
+    /// It has returned soon after its end.
+    pub is_relapse: bool,
     /// Since when it has no longer been found. It ends if that holds.
     pub clearing_since: Option<Timestamp>,
 }
@@ -164,6 +170,7 @@ pub(crate) struct Track {
     kind_since: Timestamp,
     is_active: bool,
     was_seen_absent: bool,
+    pub relapses: Relapses,
 }
 
 impl Track {
@@ -173,9 +180,11 @@ impl Track {
         kind_since: Timestamp::ZERO,
         is_active: false,
         was_seen_absent: true,
+        relapses: Relapses::NONE,
     };
 
     pub fn update(&mut self, key: Key, finding: Finding, now: Timestamp) {
+        self.relapses.review(now);
         let is_clearing = self.found.is_some_and(|problem| problem.clearing_since.is_some());
         match finding {
             Finding::Absent => self.clear(key, now),
@@ -184,7 +193,11 @@ impl Track {
             Finding::Unknown => self.found = None,
             Finding::Present(fault) | Finding::Certain(fault) => {
                 self.find(key, fault, now);
-                self.is_active |= finding == Finding::Certain(fault) || now.since(self.found_at) >= holds(key).begin;
+                let has_held = finding == Finding::Certain(fault) || now.since(self.found_at) >= holds(key).begin;
+                if has_held && !self.is_active {
+                    self.is_active = true;
+                    self.relapses.begin(now);
+                }
             }
         }
     }
@@ -205,6 +218,7 @@ impl Track {
             since: now,
             is_exact: self.was_seen_absent,
             is_confirmed: false,
+            is_relapse: self.relapses.occurrences() > 0,
             clearing_since: None,
         });
         problem.fault = fault;
@@ -219,9 +233,20 @@ impl Track {
     }
 
     fn clear(&mut self, key: Key, now: Timestamp) {
-        let active = self.found.as_mut().filter(|_| self.is_active);
-        if active.is_none_or(|problem| now.since(*problem.clearing_since.get_or_insert(now)) >= holds(key).end) {
-            *self = Self::SEEN_ABSENT;
+        let Some(problem) = self.found.as_mut().filter(|_| self.is_active) else {
+            *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
+            return;
+        };
+
+        // A node has the problem `Unstable` for the time in between, and a link has no other.
+        let is_expected_again = self.relapses.recurs() && matches!(key, Key::Link(..));
+        let hold = if is_expected_again { STABLE_AFTER } else { holds(key).end };
+        let cleared = *problem.clearing_since.get_or_insert(now);
+        if cleared == now {
+            self.relapses.end(now);
+        }
+        if now.since(cleared) >= hold {
+            *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
         }
     }
 
@@ -249,7 +274,14 @@ impl Track {
     pub fn interrupt(&mut self, now: Timestamp) {
         let kept = self.found.filter(|problem| problem.is_confirmed);
         let found = kept.map(|problem| Problem { since: now, is_exact: false, ..problem });
-        *self = Self { found, found_at: now, kind_since: now, is_active: found.is_some(), was_seen_absent: false };
+        *self = Self {
+            found,
+            found_at: now,
+            kind_since: now,
+            is_active: found.is_some(),
+            was_seen_absent: false,
+            relapses: Relapses::NONE,
+        };
     }
 
     pub fn problem(&self) -> Option<Problem> {
@@ -268,6 +300,11 @@ impl Track {
 
     pub fn is_found(&self) -> bool {
         self.found.is_some()
+    }
+
+    /// Returns whether it is found, or has ended so recently that it may return.
+    pub fn is_recent(&self) -> bool {
+        self.is_found() || self.relapses.occurrences() > 0
     }
 
     /// Returns whether the problem is neither active nor known to be absent.

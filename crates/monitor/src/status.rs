@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use failover::Maintenance;
+use failover::{FailureReason, Maintenance};
 
 use crate::policy::TRAILING_ENTRIES;
 use crate::{Fault, Key, Member, Network, Pace, Problem, Sight, Subject, TwoLeaders};
@@ -76,6 +76,10 @@ pub struct NodeStatus {
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.
     pub sole_tester: Option<usize>,
+    /// Why its last health check has failed.
+    pub(crate) failure: Option<FailureReason>,
+    /// Its peers do not reach it either, so a restart takes nothing from them.
+    pub(crate) is_surely_missed: bool,
     pub(crate) is_member: bool,
     /// It answers the observer or its peers.
     pub(crate) runs: bool,
@@ -128,6 +132,10 @@ pub struct Status {
     pub bookings: Bookings,
     /// The checks show no reason against a booking at this moment. No hold time applies, and no client can change it.
     pub can_serve: bool,
+    /// Bookings keep stopping or failing, so nothing can be spared in between.
+    pub do_stops_recur: bool,
+    /// A stop has ended, and no booking has shown that yet.
+    pub(crate) awaits_booking: bool,
     /// Bookings have stopped, but a majority has just returned and has not had the time to elect a leader.
     pub awaits_election: bool,
     /// The nodes say whether they have a majority. Otherwise it is only known that they answer.
@@ -270,7 +278,7 @@ impl Status {
 
     /// Returns what remains after `node` is stopped; `None` while this is unknown, or bookings have stopped anyway.
     pub fn remainder(&self, node: usize) -> Option<Remainder> {
-        if !self.is_checked() || self.is_stopped() {
+        if !self.is_checked() || self.bookings == Bookings::No {
             return None;
         }
 
@@ -302,7 +310,7 @@ impl Status {
     /// Whatever fails, a majority of dependable nodes has to remain, and among them one that can lead, because it reaches
     /// all others.
     fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
-        if self.is_stopped() {
+        if self.bookings == Bookings::No || self.do_stops_recur {
             return None;
         }
 

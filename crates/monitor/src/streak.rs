@@ -1,9 +1,9 @@
-//! Booking attempts that fail in a row. Only a gateway sees them.
+//! Attempts to book that fail in a row, at one node or at all.
 
 use failover::Timestamp;
 
-use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER};
-use crate::{Key, Status};
+use crate::Outcome;
+use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, TELLING_ATTEMPTS};
 
 /// So many attempts have failed, and none has succeeded, that bookings count as failing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -12,9 +12,10 @@ pub struct Failures {
     pub attempts: u32,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Streak {
     attempts: u32,
+    unanswered: u32,
     first: Timestamp,
     last: Timestamp,
     /// It is long enough to be a problem.
@@ -24,7 +25,7 @@ pub struct Streak {
 impl Streak {
     /// Continues a problem over a restart of the gateway, until a booking succeeds.
     pub fn resumed(now: Timestamp) -> Self {
-        Self { attempts: 0, first: now, last: now, is_long: true }
+        Self { first: now, last: now, is_long: true, ..Self::default() }
     }
 
     /// Returns how many attempts in a row have failed here.
@@ -32,24 +33,20 @@ impl Streak {
         self.attempts
     }
 
-    /// Counts attempts that have failed at a node, unless a known problem explains them.
-    pub fn fail(&mut self, node: usize, attempts: u32, status: &Status, now: Timestamp) {
-        if status.is_stopped() && !self.is_long {
-            self.attempts = 0;
-        }
-
-        let is_explained = status.is_stopped()
-            || status.nodes.get(node).is_none_or(|node| !node.contact.answers())
-            || [Key::CutOff(node), Key::FailingCalls(node)].into_iter().any(|key| status.problem(key).is_some());
-        if attempts == 0 || is_explained {
-            return;
-        }
-
+    pub fn fail(&mut self, outcome: Outcome, now: Timestamp) {
         if self.attempts == 0 && !self.is_long {
             self.first = now;
         }
-        self.attempts = self.attempts.saturating_add(attempts);
+        self.attempts = self.attempts.saturating_add(1);
+        self.unanswered = self.unanswered.saturating_add(u32::from(outcome == Outcome::Unanswered));
         self.last = now;
+    }
+
+    /// Forgets the attempts that have turned out to be the first of another problem.
+    pub fn excuse(&mut self) {
+        if !self.is_long {
+            *self = Self::default();
+        }
     }
 
     /// Records that a booking has succeeded at this time, through any gateway.
@@ -66,7 +63,8 @@ impl Streak {
         }
 
         let are_many = self.attempts > 0 && self.attempts.max(everywhere) >= FAILING_ATTEMPTS;
-        self.is_long |= are_many && self.last.since(self.first) >= FAILING_FOR;
+        let are_telling = self.unanswered >= TELLING_ATTEMPTS;
+        self.is_long |= (are_many || are_telling) && self.last.since(self.first) >= FAILING_FOR;
         self.is_long.then_some(Failures { since: self.first, attempts: self.attempts })
     }
 }

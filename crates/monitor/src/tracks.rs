@@ -5,8 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use failover::Timestamp;
 
 use crate::diagnosis::Diagnosis;
+use crate::policy::RECURS_FROM;
 use crate::problem::{Finding, Track};
-use crate::{Fault, Key, Recorded};
+use crate::relapses::Relapses;
+use crate::{Experience, Fault, Key, Recorded};
 
 #[derive(Debug, Default)]
 pub struct Tracks {
@@ -18,6 +20,7 @@ pub struct Tracks {
     /// Only the links that were found to be cut.
     pub links: BTreeMap<(usize, usize), Track>,
     pub by_gateways: Option<Recorded>,
+    pub experience: Experience,
 }
 
 impl Tracks {
@@ -40,10 +43,7 @@ impl Tracks {
 
     /// Returns all but that of the observer itself.
     pub fn of_cluster_mut(&mut self) -> impl Iterator<Item = &mut Track> {
-        let nodes = self.nodes.iter_mut().flat_map(|tracks| {
-            let NodeTracks { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured } = tracks;
-            [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
-        });
+        let nodes = self.nodes.iter_mut().flat_map(NodeTracks::all_mut);
         nodes.chain(self.links.values_mut()).chain([
             &mut self.stopped,
             &mut self.failing_bookings,
@@ -59,15 +59,28 @@ impl Tracks {
             finding => finding,
         };
         let seen = |finding| diagnosis.if_answering(node, finding);
+        let is_recorded = |nodes: fn(&Recorded) -> &BTreeSet<usize>| {
+            self.by_gateways.as_ref().is_some_and(|recorded| nodes(recorded).contains(&node))
+        };
+        let slowness = diagnosis.slowness(node, is_recorded(|recorded| &recorded.slow));
+        let recurs_at_gateways = is_recorded(|recorded| &recorded.unstable);
+        let failing_calls = if self.experience.failing_nodes.contains(&node) {
+            Finding::Certain(Fault::FailingCalls)
+        } else {
+            diagnosis.failing_calls(node)
+        };
 
         let tracks = &mut self.nodes[node];
         tracks.absent.update(Key::Absent(node), absence, now);
         tracks.cut_off.update(Key::CutOff(node), seen(diagnosis.isolation(node)), now);
-        tracks.failing_calls.update(Key::FailingCalls(node), seen(diagnosis.failing_calls(node)), now);
+        tracks.failing_calls.update(Key::FailingCalls(node), seen(failing_calls), now);
         tracks.lagging.update(Key::Lagging(node), seen(log), now);
-        tracks.unstable.update(Key::Unstable(node), diagnosis.instability(node), now);
-        tracks.slow.update(Key::Slow(node), seen(diagnosis.slowness(node)), now);
+        tracks.slow.update(Key::Slow(node), seen(slowness), now);
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
+
+        let occurrences = tracks.occurrences().max(if recurs_at_gateways { RECURS_FROM } else { 0 });
+        let instability = Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences });
+        tracks.unstable.update(Key::Unstable(node), instability, now);
     }
 
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.
@@ -117,7 +130,7 @@ impl Tracks {
             let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut { is_one_way }) } else { otherwise };
             track.update(Key::Link(link.0, link.1), finding, now);
         }
-        self.links.retain(|_, track| track.is_found());
+        self.links.retain(|_, track| track.is_recent());
     }
 }
 
@@ -134,7 +147,28 @@ pub struct NodeTracks {
 
 impl NodeTracks {
     pub fn is_unreachable(&self) -> bool {
-        self.absent.problem().is_some_and(|problem| matches!(problem.fault, Fault::Unreachable { .. }))
+        self.absent
+            .problem()
+            .is_some_and(|problem| matches!(problem.fault, Fault::Unreachable { .. } | Fault::UnreachableLeader))
+    }
+
+    /// Returns how often the most frequent of its problems has begun since it was last stable.
+    pub fn occurrences(&self) -> u32 {
+        let Self { absent, cut_off, failing_calls, lagging, slow, unstable: _, misconfigured: _ } = self;
+        [absent, cut_off, failing_calls, lagging, slow]
+            .iter()
+            .map(|track| track.relapses.occurrences())
+            .fold(0, u32::max)
+    }
+
+    /// Gives the node a clean slate.
+    pub fn forget_relapses(&mut self) {
+        self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
+    }
+
+    fn all_mut(&mut self) -> [&mut Track; 7] {
+        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured } = self;
+        [absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured]
     }
 
     fn explains_failed_tests(&self) -> bool {
@@ -142,14 +176,16 @@ impl NodeTracks {
     }
 
     pub fn keyed(&self, node: usize) -> [(Key, &Track); 7] {
+        // A track that is added must not be forgotten here.
+        let Self { absent, cut_off, failing_calls, lagging, unstable, slow, misconfigured } = self;
         [
-            (Key::Absent(node), &self.absent),
-            (Key::CutOff(node), &self.cut_off),
-            (Key::FailingCalls(node), &self.failing_calls),
-            (Key::Lagging(node), &self.lagging),
-            (Key::Unstable(node), &self.unstable),
-            (Key::Slow(node), &self.slow),
-            (Key::Misconfigured(node), &self.misconfigured),
+            (Key::Absent(node), absent),
+            (Key::CutOff(node), cut_off),
+            (Key::FailingCalls(node), failing_calls),
+            (Key::Lagging(node), lagging),
+            (Key::Unstable(node), unstable),
+            (Key::Slow(node), slow),
+            (Key::Misconfigured(node), misconfigured),
         ]
     }
 

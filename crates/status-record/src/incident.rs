@@ -49,7 +49,7 @@ impl Kind {
             Fault::FailingBookings { .. } => Self::FailingBookings,
             Fault::Down(_) => Self::Down,
             Fault::UnlistedDown { .. } => Self::UnlistedDown,
-            Fault::Unreachable { .. } => Self::Unreachable,
+            Fault::Unreachable { .. } | Fault::UnreachableLeader => Self::Unreachable,
             Fault::CutOff => Self::CutOff,
             Fault::FailingCalls => Self::FailingCalls,
             Fault::Lagging { .. } => Self::Lagging,

@@ -14,6 +14,7 @@
 //! | `format` | `/status.json`, in which a gateway publishes them |
 //! | `replica` | what a browser has loaded of that |
 //! | `witness`, `history` | the merge of all records |
+//! | `observations` | what a page's monitor takes from it |
 //!
 //! This crate is pure, and internal to the programs of this repository. Times are in milliseconds since 1970.
 
@@ -21,6 +22,7 @@ mod clock;
 mod format;
 mod history;
 mod incident;
+mod observations;
 mod positions;
 mod recorder;
 mod replica;

@@ -73,7 +73,7 @@ impl Witness {
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],
             Kind::Gateway => &[Kind::Stopped],
-            Kind::Unreachable | Kind::Slow | Kind::Unstable | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
+            Kind::Unreachable | Kind::Slow | Kind::Unstable => &[Kind::Down, Kind::Unreachable],
             // The nodes themselves say so, or only the gateway that people use can see it.
             _ => return Spans::default(),
         };

@@ -1,16 +1,24 @@
 //! Counts how the attempts to book end.
 
+use std::hash::{BuildHasher as _, RandomState};
 use std::ops::AddAssign;
-use std::sync::Mutex;
+use std::sync::{LazyLock, Mutex};
 use std::time::{Duration, Instant};
 
+use axum::http::header::AUTHORIZATION;
+use axum::http::request::Parts;
 use axum::http::{Method, StatusCode};
+use monitor::Outcome;
 use serde::{Deserialize, Serialize};
 
 use crate::locked;
 
 /// A client that leaves after this time has given up waiting. One that leaves earlier says nothing about the node.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(1);
+/// So many attempts at a node are a sufficient sample for one review.
+const MOST_KEPT: usize = 1_024;
+
+static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Attempts {
@@ -36,18 +44,35 @@ pub struct Latest {
     pub failed_in_a_row: u32,
 }
 
+/// The attempts at one node that the observer has not taken yet.
+#[derive(Default)]
+pub struct Tally {
+    pub counts: Attempts,
+    /// The first of those that were not refused.
+    pub attempts: Vec<monitor::Attempt>,
+}
+
 /// An attempt in progress. It is counted when it is dropped, which also happens when its client leaves.
 pub struct Attempt<'a> {
-    counts: &'a Mutex<Attempts>,
+    tally: &'a Mutex<Tally>,
+    booking: Option<u64>,
     began: Instant,
     status: Option<StatusCode>,
 }
 
 impl<'a> Attempt<'a> {
     /// Returns `None` for a call that is no booking.
-    pub fn begin(method: &Method, call: &str, counts: &'a Mutex<Attempts>) -> Option<Self> {
-        let is_booking = method == Method::POST && call.split('?').next() == Some("/reservations/");
-        is_booking.then(|| Self { counts, began: Instant::now(), status: None })
+    pub fn begin(head: &Parts, call: &str, body: &[u8], tally: &'a Mutex<Tally>) -> Option<Self> {
+        if head.method != Method::POST || call.split('?').next() != Some("/reservations/") {
+            return None;
+        }
+
+        // With the rest in it, a client cannot have a node blamed by sending it a faulty request under the key of a sound one.
+        let booking = head
+            .headers
+            .get("idempotency-key")
+            .map(|key| HASHER.hash_one((key, head.headers.get(AUTHORIZATION), call, body)));
+        Some(Self { tally, booking, began: Instant::now(), status: None })
     }
 
     pub fn end(mut self, status: StatusCode) {
@@ -57,49 +82,80 @@ impl<'a> Attempt<'a> {
 
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
-        let none = Attempts::default();
-        *locked(self.counts) += match self.status {
-            Some(status) if status.is_success() => Attempts { succeeded: 1, ..none },
-            Some(status) if !status.is_server_error() => Attempts { refused: 1, ..none },
-            None if self.began.elapsed() < GIVEN_UP_AFTER => none,
-            _ => Attempts { failed: 1, ..none },
+        let mut tally = locked(self.tally);
+        let outcome = match self.status {
+            Some(status) if status.is_success() => Outcome::Succeeded,
+            Some(StatusCode::GATEWAY_TIMEOUT) => Outcome::Unanswered,
+            Some(status) if status.is_server_error() => Outcome::Failed,
+            Some(_) => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
+            None if self.began.elapsed() < GIVEN_UP_AFTER => return,
+            None => Outcome::Unanswered,
         };
+
+        let has_succeeded = outcome == Outcome::Succeeded;
+        tally.counts += Attempts { succeeded: has_succeeded.into(), refused: 0, failed: (!has_succeeded).into() };
+        if tally.attempts.len() < MOST_KEPT {
+            tally.attempts.push(monitor::Attempt { booking: self.booking, outcome });
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use axum::http::Request;
+
     use super::*;
 
+    fn head(method: Method, key: Option<&str>) -> Parts {
+        let mut request = Request::builder().method(method);
+        if let Some(key) = key {
+            request = request.header("Idempotency-Key", key);
+        }
+        request.body(()).unwrap().into_parts().0
+    }
+
     /// Counts one call for each of these statuses.
-    fn counted(method: &Method, call: &str, statuses: &[u16]) -> Attempts {
-        let counts = Mutex::default();
+    fn counted(method: Method, call: &str, statuses: &[u16]) -> Attempts {
+        let head = head(method, None);
+        let tally = Mutex::default();
         for status in statuses {
-            if let Some(attempt) = Attempt::begin(method, call, &counts) {
+            if let Some(attempt) = Attempt::begin(&head, call, b"", &tally) {
                 attempt.end(StatusCode::from_u16(*status).unwrap());
             }
         }
-        counts.into_inner().unwrap()
+        tally.into_inner().unwrap().counts
     }
 
     #[test]
     fn a_taken_seat_or_a_redirect_is_refused_and_only_an_error_of_the_server_has_failed() {
-        let attempts = counted(&Method::POST, "/reservations/?x=1", &[201, 307, 401, 409, 429, 500, 503]);
+        let attempts = counted(Method::POST, "/reservations/?x=1", &[201, 307, 401, 409, 429, 500, 503]);
         assert_eq!(attempts, Attempts { succeeded: 1, refused: 4, failed: 2 });
     }
 
     #[test]
     fn other_calls_are_no_attempts_to_book() {
-        assert_eq!(counted(&Method::GET, "/reservations/", &[500]), Attempts::default());
-        assert_eq!(counted(&Method::POST, "/api/auth/login", &[500]), Attempts::default());
+        assert_eq!(counted(Method::GET, "/reservations/", &[500]), Attempts::default());
+        assert_eq!(counted(Method::POST, "/api/auth/login", &[500]), Attempts::default());
     }
 
     #[test]
     fn an_attempt_without_an_answer_has_failed_only_if_its_client_has_waited() {
         for (waited, failed) in [(Duration::ZERO, 0), (GIVEN_UP_AFTER, 1)] {
-            let counts = Mutex::default();
-            drop(Attempt { counts: &counts, began: Instant::now() - waited, status: None });
-            assert_eq!(counts.into_inner().unwrap(), Attempts { failed, ..Attempts::default() });
+            let tally = Mutex::default();
+            drop(Attempt { tally: &tally, booking: None, began: Instant::now() - waited, status: None });
+            assert_eq!(tally.into_inner().unwrap().counts, Attempts { failed, ..Attempts::default() });
         }
+    }
+
+    #[test]
+    fn attempts_are_of_one_booking_only_with_the_same_key_and_the_same_body() {
+        let tally = Mutex::default();
+        let booking = |key, body: &[u8]| {
+            Attempt::begin(&head(Method::POST, key), "/reservations/", body, &tally).unwrap().booking
+        };
+        assert_eq!(booking(Some("a"), b"seat"), booking(Some("a"), b"seat"));
+        assert_ne!(booking(Some("a"), b"seat"), booking(Some("a"), b"junk"));
+        assert_ne!(booking(Some("a"), b"seat"), booking(Some("b"), b"seat"));
+        assert_eq!(booking(None, b"seat"), None);
     }
 }

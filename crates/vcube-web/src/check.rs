@@ -15,7 +15,8 @@ use crate::upstream::Upstream;
 
 /// The interval between two checks of a server.
 pub const CHECK_EVERY: Duration = Duration::from_secs(1);
-pub const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
+/// After this time of silence, a check counts as failed.
+pub const CHECK_TIMEOUT: Duration = monitor::SILENT_FOR;
 const BODY_LIMIT_BYTES: usize = 64 << 10;
 
 /// Why a check has failed, as the end of a sentence.
@@ -28,9 +29,14 @@ pub struct Fault {
     pub reason: FailureReason,
 }
 
-/// Requests `path`. A body that is no JSON is `null`. Returns `None` if this gateway could not ask, which says nothing about
+/// Requests `path`, and waits for up to `limit`. A body that is no JSON is `null`. Returns `None` if this gateway could not ask, which says nothing about
 /// the server.
-pub async fn ask(server: &Arc<Upstream>, path: &str, headers: HeaderMap) -> Option<Result<Response<Value>, Fault>> {
+pub async fn ask(
+    server: &Arc<Upstream>,
+    path: &str,
+    headers: HeaderMap,
+    limit: Duration,
+) -> Option<Result<Response<Value>, Fault>> {
     let mut request = Request::new(Full::default());
     *request.headers_mut() = headers;
     request.headers_mut().insert(ACCEPT, HeaderValue::from_static("application/json"));
@@ -43,14 +49,12 @@ pub async fn ask(server: &Arc<Upstream>, path: &str, headers: HeaderMap) -> Opti
             Err(error) => Err(Fault::new(FailureReason::Malformed, format!("{path} answers incompletely: {error}"))),
         })
     };
-    match timeout(CHECK_TIMEOUT, exchange).await.unwrap_or(Err(Failure::Silent)) {
+    match timeout(limit, exchange).await.unwrap_or(Err(Failure::Silent)) {
         Ok(result) => Some(result),
         Err(Failure::Unreachable { cause, detail }) => {
             Some(Err(Fault { public: cause.words().into(), detail, reason: FailureReason::Network }))
         }
-        Err(Failure::Silent) => {
-            Some(Err(Fault::new(FailureReason::TimedOut, format!("no answer within {} s", CHECK_TIMEOUT.as_secs()))))
-        }
+        Err(Failure::Silent) => Some(Err(Fault::of_silence())),
         Err(_) => None,
     }
 }
@@ -59,6 +63,10 @@ impl Fault {
     /// Creates a fault whose description is no secret.
     pub fn new(reason: FailureReason, text: String) -> Self {
         Self { public: text.clone(), detail: text, reason }
+    }
+
+    pub fn of_silence() -> Self {
+        Self::new(FailureReason::TimedOut, format!("no answer within {} s", CHECK_TIMEOUT.as_secs()))
     }
 
     pub fn of_status(path: &str, status: StatusCode) -> Self {

@@ -165,7 +165,7 @@ impl Gateway {
 
         let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
-        let attempt = Attempt::begin(&head.method, call, &node.attempts);
+        let attempt = Attempt::begin(&head, call, &body, &node.attempts);
         let response = self.pass_on(node, call, Request::from_parts(head, body), caller, places).await;
         let mut response = response.unwrap_or_else(Failure::response);
         let call = Call { node: index, target: call, public_host: public_host.as_deref() };

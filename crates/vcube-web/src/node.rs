@@ -1,20 +1,21 @@
-//! What the gateway finds out about a node. The monitor judges it by the gateway's own checks, because a visitor's call can
-//! fail for reasons of its own, and at night there is none. Calls are passed on whatever they show.
+//! What the gateway finds out about a node by its own checks. A visitor's call can fail for reasons of its own, and at night
+//! there is none. Calls are passed on whatever the checks show.
 
 pub mod view;
 
+use std::pin::pin;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use axum::http::{HeaderMap, Response, StatusCode};
 use failover::{FailureReason, HealthReport, Role, Timestamp};
-use monitor::NodeFacts;
+use monitor::{ANSWERS_WITHIN, NodeFacts};
 use serde_json::Value;
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
-use crate::attempts::Attempts;
-use crate::check::{self, CHECK_EVERY, Fault};
+use crate::attempts::Tally;
+use crate::check::{self, CHECK_EVERY, CHECK_TIMEOUT, Fault};
 use crate::configuration::NodeAddress;
 use crate::upstream::{Connector, Upstream};
 use crate::{clock, headers, locked, maintenance};
@@ -32,8 +33,7 @@ pub struct Node {
     pub is_taken_out: bool,
     pub upstream: Arc<Upstream>,
     pub calls: Arc<Calls>,
-    /// Those that the observer has not taken yet.
-    pub attempts: Arc<Mutex<Attempts>>,
+    pub attempts: Arc<Mutex<Tally>>,
     /// The latest, unless the observer has taken it.
     pub view: Arc<Mutex<Option<View>>>,
     /// The connection of the checks, which no call uses.
@@ -158,7 +158,23 @@ impl Node {
             return;
         }
         let began = clock::now();
-        let Some(answer) = check::ask(&self.probe, HEALTH_PATH, headers).await else { return };
+        let mut request = pin!(check::ask(&self.probe, HEALTH_PATH, headers, ANSWERS_WITHIN));
+
+        // Silence counts as a failed check, so that a frozen node is found early. An answer that pages would still wait for
+        // corrects that: the node is slow.
+        let answer = loop {
+            match timeout(CHECK_TIMEOUT, &mut request).await {
+                Ok(answer) => break answer,
+                Err(_) if locked(&self.health).facts.is_slow() => {}
+                Err(_) => self.record(Err(Fault::of_silence()), began),
+            }
+        };
+        if let Some(answer) = answer {
+            self.record(answer, began);
+        }
+    }
+
+    fn record(&self, answer: Result<Response<Value>, Fault>, began: Timestamp) {
         let mut health = locked(&self.health);
         health.record(answer, began);
         if !health.last_report.has_view {
@@ -174,7 +190,7 @@ impl Node {
         }
 
         let began = clock::now();
-        if let Some(answer) = check::ask(&self.upstream, view::PATH, headers).await {
+        if let Some(answer) = check::ask(&self.upstream, view::PATH, headers, ANSWERS_WITHIN).await {
             *locked(&self.view) = Some(View::new(answer.ok(), began));
         }
     }

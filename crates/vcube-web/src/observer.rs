@@ -5,7 +5,7 @@ mod words;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Listed, Monitor, Observation, Status, Streak};
+use monitor::{Ledger, Listed, Monitor, Observation, Status};
 
 use crate::attempts::{Attempts, Latest};
 use crate::configuration::NodeAddress;
@@ -35,7 +35,7 @@ struct Run {
     /// The key and the address of each node.
     nodes: Vec<(String, NodeAddress)>,
     monitor: Monitor,
-    streak: Streak,
+    ledger: Ledger,
     reviewed: Timestamp,
 }
 
@@ -44,7 +44,7 @@ impl Run {
         Self {
             nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
             monitor: Monitor::new(nodes.len(), clock::now()),
-            streak: Streak::default(),
+            ledger: Ledger::default(),
             reviewed: clock::now(),
         }
     }
@@ -72,7 +72,7 @@ impl Observer {
     /// Returns `None` unless the record is published.
     pub fn latest_bookings(&self) -> Option<Latest> {
         let succeeded_ms_ago = self.booked_at.map(|at| clock::now().since(at).as_millis() as u64);
-        self.record.is_some().then(|| Latest { succeeded_ms_ago, failed_in_a_row: self.run.streak.attempts() })
+        self.record.is_some().then(|| Latest { succeeded_ms_ago, failed_in_a_row: self.run.ledger.failed_in_a_row() })
     }
 
     /// Returns `None` without a record.
@@ -103,7 +103,7 @@ impl Observer {
             self.run = Run::new(nodes);
             if let Some(record) = &mut self.record {
                 if record.were_bookings_failing(now) {
-                    self.run.streak = Streak::resumed(now);
+                    self.run.ledger = Ledger::resumed(now);
                 }
                 record.begin_run(nodes.iter().enumerate().map(machine).collect(), now);
             }
@@ -113,13 +113,12 @@ impl Observer {
         let attempts = self.count_attempts(nodes, now);
         let booked_at = siblings.iter().map(Sibling::booked_at).fold(self.booked_at, Option::max);
         if let Some(at) = booked_at {
-            self.run.streak.succeed(at);
+            self.run.ledger.hear_of_success(at);
         }
 
         let everywhere = siblings.iter().map(Sibling::failed_in_a_row).fold(0, u32::saturating_add);
         let mut observations = observe(nodes);
-        observations
-            .push(Observation::Bookings { failures: self.run.streak.review(everywhere, now), succeeded_at: booked_at });
+        observations.push(Observation::Bookings(self.run.ledger.review(everywhere, now)));
         self.run.monitor.handle(observations, now);
 
         let status = self.run.monitor.status();
@@ -134,11 +133,13 @@ impl Observer {
     /// Returns the attempts since the last review.
     fn count_attempts(&mut self, nodes: &[Node], now: Timestamp) -> Attempts {
         let mut all = Attempts::default();
+        let mut attempts = Vec::new();
         for (index, node) in nodes.iter().enumerate() {
-            let attempts = std::mem::take(&mut *locked(&node.attempts));
-            self.run.streak.fail(index, attempts.failed, self.run.monitor.status(), now);
-            all += attempts;
+            let tally = std::mem::take(&mut *locked(&node.attempts));
+            all += tally.counts;
+            attempts.extend(tally.attempts.into_iter().map(|attempt| (index, attempt)));
         }
+        self.run.ledger.count(&attempts, self.run.monitor.status(), now);
 
         if all.succeeded > 0 {
             self.booked_at = Some(now);

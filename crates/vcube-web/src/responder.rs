@@ -12,10 +12,13 @@ use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use site_build::service_worker::is_named_by_content;
 use tokio::sync::watch;
+use tokio::time::timeout;
 
+use crate::check::CHECK_TIMEOUT;
 use crate::cors::Cors;
 use crate::failure::Failure;
 use crate::gateway::{Gateway, Target};
+use crate::observer::REVIEW_EVERY;
 use crate::proxies::Caller;
 use crate::record::publish;
 use crate::server::Shared;
@@ -137,7 +140,9 @@ impl Responder {
             return state(StatusCode::SERVICE_UNAVAILABLE, "The gateway is shutting down.".into());
         }
 
-        self.gateway.check_nodes(MAX_CHECK_AGE).await;
+        // A check may go on waiting for a silent node after it has counted as failed.
+        let _ = timeout(CHECK_TIMEOUT + REVIEW_EVERY, self.gateway.check_nodes(MAX_CHECK_AGE)).await;
+
         let (observer, responder) = shared.observed();
         let passes = responder.is_ready(shared) && (matches!(probe, Probe::Ready) || observer.status().can_serve);
         if passes {

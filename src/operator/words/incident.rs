@@ -1,8 +1,9 @@
 //! The wording for incidents.
 
-use monitor::{Alert, Key, Status};
+use monitor::{Advice, Alert, Key, Status};
 use status_record::{End, Kind};
 
+use super::advice::remedy;
 use super::summary::{after_bookings, name_problems, tally};
 use super::with_article;
 use crate::i18n::incidents::{IncidentText, incidents};
@@ -58,7 +59,7 @@ pub(crate) fn matter(kind: Kind, is_open: bool, nodes: &str, count: usize) -> St
     if nodes.contains("://") { form.fill([nodes]) } else { form.sentence([nodes]) }
 }
 
-/// Returns the text of a notification, which names the problems that it is about and no others.
+/// Returns the text of a notification, which names the problems that it is about and no others, with their remedies.
 pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     if alert.began.iter().any(|problem| problem.key == Key::Offline) {
         return evidence().site_unreachable.to_owned();
@@ -80,6 +81,10 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
         });
     }
     sentences.push(tally(status));
+
+    let is_news =
+        |advice: &&Advice| advice.problems.iter().any(|problem| alert.began.iter().any(|new| new.key == problem.key));
+    sentences.extend(status.advice().iter().filter(is_news).map(|advice| remedy(advice, status)));
 
     let news = sentences.join(" ");
     if alert.ended.iter().any(|problem| problem.key == Key::Stopped) { news } else { after_bookings(status, &news) }

@@ -1,5 +1,6 @@
 //! The wording of all that operators are told. Pure functions. Here is how sentences name nodes and gateways.
 
+pub mod advice;
 pub mod gateways;
 pub mod incident;
 pub mod matrix;

@@ -4,6 +4,7 @@ use std::mem::discriminant;
 
 use monitor::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Sight, Status, Subject};
 
+use super::advice::is_in_title;
 use super::{names, with_article};
 use crate::i18n::connection::connection;
 use crate::i18n::maintenance::planned;
@@ -25,7 +26,9 @@ pub fn title(status: &Status, lasted: &dyn Fn(&Problem) -> String) -> String {
             record().failing_for.fill([&status.problem(Key::FailingBookings).map(lasted).unwrap_or_default()])
         }
         (Severity::Stopped, _) => text.stopped.fill([&status.problem(Key::Stopped).map(lasted).unwrap_or_default()]),
-        (_, Some(first)) => after_bookings(status, first),
+        (_, Some(first)) if is_in_title(status) => after_bookings(status, first),
+        (_, Some(_)) if status.bookings == Bookings::Yes => text.bookings_continue.to_owned(),
+        (_, Some(_)) => problems().several.to_owned(),
         (Severity::Ok, None) if status.bookings == Bookings::Yes => text.well.to_owned(),
         (Severity::Ok, None) => problems().all_answer.to_owned(),
         (_, None) => text.checking.to_owned(),
@@ -58,23 +61,22 @@ pub fn tally(status: &Status) -> String {
     texts().healthy.of(status.healthy()).fill([&count(status.healthy()), &total])
 }
 
-/// Returns what the title leaves out: the other problems, what to do, and what can be spared.
+/// Returns what neither the title nor the lines of advice say: what can be spared, and the nodes that need nothing done.
 pub fn explanation(status: &Status) -> String {
-    let text = texts();
-    let mut sentences = statements(status);
     match Severity::of(status) {
-        Severity::Offline if is_device_offline(status) => return text.probably_fine.to_owned(),
+        Severity::Offline if is_device_offline(status) => return texts().probably_fine.to_owned(),
         Severity::Offline => return connection().local_fault_text.to_owned(),
         Severity::Unreachable => return String::new(),
         Severity::Checking if !status.is_checked() => return String::new(),
-        Severity::Stopped => sentences.push(way_to_resume(status)),
-        _ => {
-            // The advice is about the problem that the title names.
-            let advice = status.problems.first().and_then(|problem| advice(problem.fault)).map(str::to_owned);
-            sentences = advice.into_iter().chain(sentences.into_iter().skip(1)).collect();
-            sentences.extend(margin(status));
-            sentences.extend(about_those_down(status));
-        }
+        _ => {}
+    }
+
+    let in_lines = name_problems(&status.problems).len();
+    let said = in_lines.max(usize::from(is_in_title(status)));
+    let mut sentences = Vec::from_iter(margin(status));
+    sentences.extend(statements(status).into_iter().skip(said));
+    if status.has_unidentified_voter() {
+        sentences.push(problems().one_still_runs.to_owned());
     }
     sentences.join(" ")
 }
@@ -115,7 +117,7 @@ pub fn name_problems(all: &[Problem]) -> Vec<String> {
     groups.iter().map(|(fault, nodes)| statement(*fault, nodes) + ".").collect()
 }
 
-/// Returns what an operator can do about a fault, or has to know.
+/// Returns what an operator can do about a fault, or has to know, for the page of its node.
 pub fn advice(fault: Fault) -> Option<&'static str> {
     let text = texts();
     match fault {
@@ -125,6 +127,7 @@ pub fn advice(fault: Fault) -> Option<&'static str> {
         Fault::FailingBookings { .. } | Fault::FailingCalls | Fault::Lagging { .. } | Fault::Unstable { .. } => {
             Some(problems().see_logs)
         }
+        Fault::UnreachableLeader => Some(problems().unreachable_leader_advice),
         Fault::UnlistedDown { .. } => Some(problems().unlisted_advice),
         Fault::OtherCluster => Some(text.not_used),
         Fault::SameAs(_) => Some(text.counted_once),
@@ -156,6 +159,7 @@ pub fn margin(status: &Status) -> Option<String> {
     let are_all_down = are_all_gone
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     Some(match (status.may_fail()?, missing.is_empty()) {
+        (0, _) if status.do_stops_recur => evidence().next_may_stop.to_owned(),
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
         (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
         (0, _) => with_needed(evidence().next_may_stop, status),
@@ -163,23 +167,6 @@ pub fn margin(status: &Status) -> Option<String> {
         (spare, true) => text.may_fail.of(spare).number(spare as u64),
         (spare, false) => text.more_may_fail.of(spare).number(spare as u64),
     })
-}
-
-/// Returns the doubt about the nodes that are called down, or what to do if the title does not lead to them.
-fn about_those_down(status: &Status) -> Option<String> {
-    if status.has_unidentified_voter() {
-        return Some(problems().one_still_runs.to_owned());
-    }
-
-    let down = down(status);
-    if let [node] = down[..]
-        && let Some(advice) = advice_on_sole_tester(node, &status.nodes[node])
-    {
-        return Some(advice);
-    }
-
-    let are_in_title = matches!(status.problems.first()?.fault, Fault::Down(_));
-    (!down.is_empty() && !are_in_title).then(|| problems().start.fill([&with_article(&down)]))
 }
 
 fn with_needed(sentence: &str, status: &Status) -> String {
@@ -204,18 +191,15 @@ fn statements(status: &Status) -> Vec<String> {
     ];
 
     let mut sentences = name_problems(&status.problems);
-    for node in 0..status.nodes.len() {
-        let peers = status.cut_off_from(node);
-        if !peers.is_empty() {
-            sentences.push(problems().no_link.sentence([&with_article(&[node]), &with_article(&peers)]));
-        }
+    if status.do_stops_recur && status.bookings != Bookings::No {
+        sentences.push(problems().stops_recur.to_owned());
     }
     sentences
         .extend(others.iter().filter(|(_, nodes)| !nodes.is_empty()).map(|(form, nodes)| about(*form, nodes) + "."));
     sentences
 }
 
-fn statement(fault: Fault, nodes: &[usize]) -> String {
+pub(super) fn statement(fault: Fault, nodes: &[usize]) -> String {
     let text = texts();
     match fault {
         Fault::Offline { .. } => evidence().site_unreachable.to_owned(),
@@ -225,6 +209,7 @@ fn statement(fault: Fault, nodes: &[usize]) -> String {
         Fault::UnlistedDown { count } => problems().unlisted_down.of(count).number(count as u64),
         Fault::Unreachable { by_gateway: true } => problems().by_gateway.fill([&with_article(nodes)]),
         Fault::Unreachable { by_gateway: false } => about(text.from_here, nodes),
+        Fault::UnreachableLeader => problems().unreachable_leader.sentence([&with_article(nodes)]),
         Fault::CutOff => about(text.apart, nodes),
         Fault::FailingCalls => about(problems().failing, nodes),
         Fault::Lagging { .. } => about(problems().lagging, nodes),
@@ -243,37 +228,6 @@ fn about(form: Counted<1>, nodes: &[usize]) -> String {
 
 fn no_bookings(status: &Status) -> &'static str {
     if status.is_stopped() { texts().short_stopped } else { record().failing }
-}
-
-fn way_to_resume(status: &Status) -> String {
-    let text = texts();
-    let down = down(status);
-    let start = || problems().start.fill([&with_article(&down)]);
-    if let Some(Fault::FailingBookings { attempts }) = status.problems.first().map(|gravest| gravest.fault) {
-        let advice = if down.is_empty() { problems().see_logs.to_owned() } else { start() };
-        return format!("{} {advice}", record().failed_in_a_row.number(attempts.into()));
-    }
-    if status.problem(Key::Stopped).is_some_and(|stop| stop.clearing_since.is_some()) {
-        return text.resuming.to_owned();
-    }
-    if status.awaits_election {
-        return problems().awaits_election.to_owned();
-    }
-
-    let lost = status.nodes_where(|node| node.contact == Contact::Lost).len();
-    let fails_calls = status.problems.iter().any(|problem| problem.fault == Fault::FailingCalls);
-    match (status.short_of_majority(), lost) {
-        (0, _) if fails_calls => problems().see_logs.to_owned(),
-        (1.., 0) if status.problem(Key::UnlistedDown).is_some() => problems().unlisted_advice.to_owned(),
-        (_, 0) => text.no_agreement.to_owned(),
-        (0, _) if down.is_empty() => evidence().no_majority.to_owned(),
-        (0, _) => format!("{} {}", start(), evidence().no_majority),
-        // Somebody may be working on the machines that are out of service.
-        (missing, _) if (missing..lost).contains(&down.len()) => start(),
-        (_, 1) if status.problem(Key::UnlistedDown).is_none() => text.restart_it.to_owned(),
-        // Starting just one may not do, because the links of a silent node cannot be seen.
-        _ => problems().start_all.to_owned(),
-    }
 }
 
 fn down(status: &Status) -> Vec<usize> {

@@ -1,7 +1,7 @@
 //! Situations in which caution alone is not enough. Three nodes, of which node 0 leads.
 
 use failover::{Duration, Timestamp};
-use monitor::{Bookings, Fault, Key, Recorded, Remainder, Sight, Streak};
+use monitor::{Bookings, Fault, Key, Recorded, Remainder, Sight};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{self, *};
@@ -109,7 +109,8 @@ fn a_cut_is_not_called_resolved_when_one_of_its_ends_fails_altogether() {
 #[test]
 fn a_page_that_opens_late_takes_from_the_gateways_only_what_it_cannot_see() {
     let mut page = with(&[(1, Hidden), (1, CutFrom(2)), (0, Killed)]);
-    let recorded = Recorded { down: [0].into(), unreachable: [1].into(), cut_links: [(1, 2)].into() };
+    let recorded =
+        Recorded { down: [0].into(), unreachable: [1].into(), cut_links: [(1, 2)].into(), ..Recorded::default() };
     page.reload();
     page.hear_of_record(recorded.clone());
     assert_eq!(faults(&page), ["stopped", "down", "unreachable", "link-cut"]);
@@ -269,28 +270,6 @@ fn a_restarted_node_that_stays_out_of_reach_is_recorded_as_unreachable_from_then
     page.pass(10);
     assert_eq!(page.status().problems[0].recorded_as.as_str(), "unreachable");
     assert!(page.status().problems[0].since >= restarted);
-}
-
-#[test]
-fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
-    let page = with(&[(2, Killed)]);
-    let second = |second: u64| Timestamp::from_millis(second * 1_000);
-    let streak = |node, seconds, attempts| {
-        let mut streak = Streak::default();
-        (1..=seconds).for_each(|at| streak.fail(node, attempts, page.status(), second(at)));
-        streak
-    };
-    assert_eq!(streak(0, 19, 1).review(0, second(20)), None, "a traveller's mistakes");
-    assert_eq!(streak(0, 3, 500).review(0, second(20)), None, "an election");
-    assert_eq!(streak(2, 20, 2).review(0, second(20)), None, "a dead node");
-    assert!(streak(0, 7, 1).review(21, second(8)).is_some(), "spread over three gateways");
-
-    let mut failing = streak(0, 20, 2);
-    failing.succeed(second(0));
-    assert_eq!(failing.review(0, second(20)).map(|found| (found.since, found.attempts)), Some((second(1), 40)));
-    assert_eq!(streak(0, 20, 2).review(0, second(700)), None, "nobody has tried for long");
-    failing.succeed(second(20));
-    assert_eq!(failing.review(0, second(20)), None);
 }
 
 #[test]

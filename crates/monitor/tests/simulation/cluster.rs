@@ -1,6 +1,6 @@
 //! A simulated Raft cluster. It knows nothing of the monitor: the truth is whether a booking succeeds.
 
-use failover::{HealthReport, Role, Timestamp};
+use failover::{Duration, HealthReport, Role, Timestamp};
 use monitor::{Member, PeerReport, PeerTest};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,7 +19,68 @@ pub enum Defect {
     Hidden,
     /// Its link to this node is cut.
     CutFrom(usize),
+    /// It cannot open a connection to this node, which can open one to it.
+    CannotReach(usize),
+    /// Nobody can open a connection to it, but its own go out.
+    Firewalled,
+    /// It receives only every other entry, and so falls ever further behind.
+    Trailing,
+    /// Only this gateway does not reach it.
+    HiddenFrom(usize),
+    /// This share of a class of its clients' requests, in per cent, has an effect.
+    Requests(Class, Effect, u8),
 }
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Class {
+    All,
+    /// All but health checks.
+    Calls,
+    Bookings,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Effect {
+    Refuse,
+    Hang,
+    /// It answers with 500.
+    Fail,
+    /// By so many milliseconds, which is less than clients wait.
+    Delay(u64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Request {
+    Check,
+    Report,
+    Booking,
+}
+
+impl Class {
+    fn includes(self, request: Request) -> bool {
+        match self {
+            Self::All => true,
+            Self::Calls => request != Request::Check,
+            Self::Bookings => request == Request::Booking,
+        }
+    }
+}
+
+impl Effect {
+    /// Returns when a request ends.
+    pub fn took(self) -> Duration {
+        Duration::from_millis(match self {
+            Self::Refuse => 1,
+            Self::Fail => 10,
+            Self::Hang => 5_000,
+            Self::Delay(ms) => ms,
+        })
+    }
+}
+
+/// The luck of a request that meets every fault, and of one that meets only those which hit all requests.
+pub const UNLUCKY: u8 = 0;
+pub const LUCKY: u8 = 99;
 
 #[derive(Clone, Debug)]
 pub struct Cluster {
@@ -54,36 +115,75 @@ impl Cluster {
         self.defects.contains(&(node, defect))
     }
 
+    /// Returns the leader, if it has a majority.
+    pub fn leader(&self) -> Option<usize> {
+        self.can_lead(self.leader).then_some(self.leader)
+    }
+
     pub fn elect(&mut self, next: usize) {
         self.heard[next] = (self.heard[self.leader].0 + 1, next);
         self.logs[next] = self.logs[self.leader];
         self.leader = next;
     }
 
-    /// Elects a leader if necessary, and replicates one entry. Returns whether a client could have booked with it.
-    pub fn book(&mut self) -> bool {
-        if !self.can_lead(self.leader) {
-            let Some(next) = self.nodes().find(|node| self.can_lead(*node)) else { return false };
+    /// Lets a second pass: elects a leader if necessary, and replicates one entry.
+    pub fn advance(&mut self) {
+        // A follower behind a firewall looks dead, so nobody can know that it might win.
+        let candidates = self.nodes().filter(|node| self.can_lead(*node));
+        if self.leader().is_none()
+            && let Some(next) = candidates.min_by_key(|node| self.has(*node, Defect::Firewalled))
+        {
             self.elect(next);
         }
 
-        self.logs[self.leader] += 1;
+        let commits = self.leader().is_some();
+        self.logs[self.leader] += u64::from(commits);
         for node in self.nodes() {
-            if self.links(self.leader, node) {
-                self.heard[node] = self.heard[self.leader];
+            if !self.links(self.leader, node) {
+                continue;
             }
+
+            self.heard[node] = self.heard[self.leader];
             if self.acknowledges(self.leader, node) {
                 self.logs[node] = self.logs[self.leader];
+            } else if commits && self.has(node, Defect::Trailing) {
+                self.logs[node] += self.logs[self.leader] % 2;
             }
         }
-        let takes_it = |node| !self.has(node, Defect::Hidden) && !self.has(node, Defect::Erring);
-        self.nodes().any(|node| takes_it(node) && self.links(node, self.leader))
     }
 
-    pub fn books_without(&self, stopped: impl IntoIterator<Item = usize>) -> bool {
+    /// Returns what becomes of a request through a `gateway`; clients use the first one. The lower its `luck`, the more
+    /// faults it meets.
+    pub fn answer(&self, node: usize, request: Request, gateway: usize, luck: u8) -> Effect {
+        let effects = self.defects.iter().filter(|(of, _)| *of == node).filter_map(|(_, defect)| match *defect {
+            Defect::Killed | Defect::Hidden | Defect::Firewalled => Some(Effect::Refuse),
+            Defect::HiddenFrom(blind) if blind == gateway => Some(Effect::Refuse),
+            Defect::Frozen => Some(Effect::Hang),
+            Defect::Late => Some(Effect::Delay(1_200)),
+            Defect::Erring if request != Request::Check => Some(Effect::Fail),
+            Defect::Requests(class, effect, share) if class.includes(request) && luck < share => Some(effect),
+            _ => None,
+        });
+        let gravity = |effect: &Effect| match *effect {
+            Effect::Refuse => u64::MAX,
+            Effect::Hang => u64::MAX - 1,
+            Effect::Fail => u64::MAX - 2,
+            Effect::Delay(ms) => ms,
+        };
+
+        let can_commit = self.can_lead(self.leader) && self.links(node, self.leader);
+        match effects.max_by_key(gravity).unwrap_or(Effect::Delay(10)) {
+            Effect::Delay(_) if request == Request::Booking && !can_commit => Effect::Fail,
+            effect => effect,
+        }
+    }
+
+    /// Returns whether a client with this `luck` could book in the next second, if these nodes were stopped.
+    pub fn books(&self, luck: u8, stopped: impl IntoIterator<Item = usize>) -> bool {
         let mut rest = self.clone();
         rest.defects.extend(stopped.into_iter().map(|node| (node, Defect::Killed)));
-        rest.book()
+        rest.advance();
+        rest.nodes().any(|node| matches!(rest.answer(node, Request::Booking, 0, luck), Effect::Delay(_)))
     }
 
     pub fn health(&self, node: usize) -> HealthReport {
@@ -118,21 +218,29 @@ impl Cluster {
         if node == self.leader { self.can_lead(node) } else { self.links(self.leader, node) }
     }
 
-    fn links(&self, one: usize, other: usize) -> bool {
-        !self.defects.iter().filter(|(node, _)| [one, other].contains(node)).any(|(_, defect)| match defect {
+    /// Returns whether one node can open a connection to another.
+    fn links(&self, from: usize, to: usize) -> bool {
+        !self.defects.iter().filter(|(node, _)| [from, to].contains(node)).any(|&(node, defect)| match defect {
             Defect::Killed | Defect::Frozen => true,
-            Defect::Isolated => one != other,
-            Defect::CutFrom(peer) => one != other && [one, other].contains(peer),
+            _ if from == to => false,
+            Defect::Isolated => true,
+            Defect::CutFrom(peer) => [from, to].contains(&peer),
+            Defect::CannotReach(peer) => node == from && peer == to,
+            Defect::Firewalled => node == to,
             _ => false,
         })
     }
 
+    fn keeps_up(&self, node: usize) -> bool {
+        !self.has(node, Defect::Stuck) && !self.has(node, Defect::Trailing)
+    }
+
     fn acknowledges(&self, leader: usize, node: usize) -> bool {
-        self.links(leader, node) && !self.has(node, Defect::Stuck)
+        self.links(leader, node) && self.keeps_up(node)
     }
 
     fn can_lead(&self, node: usize) -> bool {
         let acknowledgements = self.nodes().filter(|peer| self.acknowledges(node, *peer)).count();
-        !self.has(node, Defect::Stuck) && 2 * acknowledgements > self.logs.len()
+        self.keeps_up(node) && 2 * acknowledgements > self.logs.len()
     }
 }

@@ -4,7 +4,11 @@
 
 mod cases;
 mod cluster;
+mod courses;
+mod dice;
+mod gateway;
 mod network;
 mod page;
 mod properties;
 mod schedule;
+mod story;

@@ -1,17 +1,25 @@
-//! An administrator's page in virtual time: the real failover, monitor, schedule and notifier.
+//! An administrator's page in virtual time: the real failover, monitor, schedule, notifier and merge. It moves the cluster and the
+//! gateways along.
 
 use failover::{Action, Answer, Duration, Event, Failover, NodeUrl, Policy, Timestamp};
 use monitor::{
-    Alert, Demand, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Recorded, Reply, Schedule, Sight,
-    Status, Task,
+    Alert, Demand, Experience, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Problem, Recorded,
+    Reply, Schedule, Sight, Status, Task,
 };
+use status_record::{History, Machines, Replica};
 
-use crate::cluster::{Cluster, Defect};
+use crate::cluster::{Cluster, Effect, Request};
+use crate::dice::luck;
+use crate::gateway::{Gateway, calendar_ms, keys};
 
 const SECOND: Duration = Duration::from_secs(1);
 
 pub struct Page {
     pub cluster: Cluster,
+    /// A traveller books through the first one every second.
+    pub gateways: Vec<Gateway>,
+    /// Their records, as of the last time that they were read.
+    pub history: History,
     pub core: Failover,
     pub now: Timestamp,
     pub opened: Timestamp,
@@ -19,6 +27,8 @@ pub struct Page {
     pub delay: Duration,
     pub is_quiet: bool,
     pub alerts: Vec<Alert>,
+    /// When the last one was raised.
+    pub alerted: Timestamp,
     /// Each problem as often as it was confirmed, which is when an incident begins.
     pub incidents: Vec<Key>,
     pub requests: usize,
@@ -39,6 +49,8 @@ impl Page {
             cluster.nodes().map(|node| NodeUrl::from_normalized(format!("http://node-{node}"))).collect();
         Self {
             cluster,
+            gateways: Vec::new(),
+            history: History::default(),
             core: Failover::new(&urls, Policy::default(), seed, now),
             now,
             opened: now,
@@ -46,6 +58,7 @@ impl Page {
             delay: Duration::ZERO,
             is_quiet: false,
             alerts: Vec::new(),
+            alerted: now,
             incidents: Vec::new(),
             requests: 0,
             demand: Demand { every: Some(10 * SECOND), focus: vec![Focus::Nodes], ..Demand::default() },
@@ -63,15 +76,26 @@ impl Page {
         self.monitor.status()
     }
 
+    /// Returns how often the beginning and the end of a problem were told.
+    pub fn told(&self, key: Key) -> (usize, usize) {
+        let count = |problems: &[Problem]| problems.iter().filter(|problem| problem.key == key).count();
+        self.alerts
+            .iter()
+            .fold((0, 0), |(began, ended), alert| (began + count(&alert.began), ended + count(&alert.ended)))
+    }
+
     /// Passes on a gateway's word that a booking has just succeeded.
     pub fn hear_of_booking(&mut self) {
-        self.monitor.handle([Observation::Bookings { failures: None, succeeded_at: Some(self.now) }], self.now);
+        self.monitor.handle(
+            [Observation::Bookings(Experience { succeeded_at: Some(self.now), ..Experience::default() })],
+            self.now,
+        );
         self.pass(3);
     }
 
     pub fn hear_of_failures(&mut self, since: Timestamp) {
         let failures = Some(Failures { since, attempts: 20 });
-        self.monitor.handle([Observation::Bookings { failures, succeeded_at: None }], self.now);
+        self.monitor.handle([Observation::Bookings(Experience { failures, ..Experience::default() })], self.now);
         self.pass(3);
     }
 
@@ -83,7 +107,8 @@ impl Page {
     pub fn reload(&mut self) {
         let pending_for = self.notifier.is_pending(self.now).then_some(Duration::ZERO);
         let notifier = Notifier::new(pending_for, self.now);
-        *self = Self { notifier, ..Self::open(self.cluster.clone(), self.now.as_millis(), self.now) };
+        let gateways = std::mem::take(&mut self.gateways);
+        *self = Self { notifier, gateways, ..Self::open(self.cluster.clone(), self.now.as_millis(), self.now) };
     }
 
     pub fn set_maintenance(&mut self, node: usize, is_out: bool) {
@@ -93,8 +118,9 @@ impl Page {
 
     pub fn pass(&mut self, seconds: u64) {
         for _ in 0..seconds {
-            self.cluster.book();
+            self.cluster.advance();
             self.poll();
+            self.run_gateways();
             self.run_core(self.now + SECOND);
             self.observe();
         }
@@ -109,7 +135,12 @@ impl Page {
     }
 
     fn poll(&mut self) {
-        let demand = Demand { is_visible: self.sight == Sight::Clear, ..self.demand.clone() };
+        let demand = Demand {
+            is_visible: self.sight == Sight::Clear,
+            has_records: self.demand.has_records || !self.gateways.is_empty(),
+            has_recorded_trouble: self.demand.has_recorded_trouble || self.history.open().next().is_some(),
+            ..self.demand.clone()
+        };
         for task in self.schedule.due(&self.monitor, demand, self.now) {
             self.tasks.push(task);
             match task {
@@ -119,20 +150,51 @@ impl Page {
                 }
                 Task::CheckAll => self.core.ask_for_round(self.now),
                 Task::Check(node) => self.probe(node),
+                Task::Records if !self.gateways.is_empty() => self.read_records(),
                 Task::Records | Task::Gateways | Task::Absences => {}
             }
             self.schedule.end(task, false, self.now);
         }
     }
 
+    fn run_gateways(&mut self) {
+        let first = (self.now.as_millis() / 1_000) as usize % self.cluster.nodes().len();
+        if let Some(gateway) = self.gateways.first_mut() {
+            gateway.book(&self.cluster, first, self.now);
+        }
+
+        let anywhere = self.gateways.iter().filter_map(Gateway::booked_at).max();
+        for gateway in &mut self.gateways {
+            gateway.check(&self.cluster, self.now);
+            gateway.review(&self.cluster, anywhere, self.now + SECOND / 4);
+            gateway.review(&self.cluster, anywhere, self.now + SECOND);
+        }
+    }
+
+    pub fn read_records(&mut self) {
+        let keys = keys(&self.cluster);
+        let now_ms = calendar_ms(self.now);
+        let mut replicas = vec![Replica::default(); self.gateways.len()];
+        for (replica, gateway) in replicas.iter_mut().zip(&self.gateways) {
+            replica.take_latest(gateway.publish(&keys), now_ms, now_ms..=now_ms);
+        }
+
+        let machines = Machines { ids: &keys, keys: &[], find_former: &|_| None };
+        self.history = History::of(&Vec::from_iter(&replicas), &machines);
+        let last_booking = replicas.iter().filter_map(Replica::last_booking).max();
+        self.monitor.handle(self.history.observations(&keys, last_booking, now_ms, self.now), self.now);
+    }
+
     fn ask(&mut self, node: usize) {
-        let (took, is_answered) = self.response(node);
-        let reply = match is_answered {
-            false => Reply::Silent,
-            true if self.cluster.has(node, Defect::Erring) => Reply::Failed,
-            true if self.cluster.is_terse => Reply::Unsupported,
-            true => Reply::Report(self.cluster.report(node, self.now)),
+        let effect = self.response(node, Request::Report);
+        let took = effect.took();
+        let reply = match effect {
+            Effect::Refuse | Effect::Hang => Reply::Silent,
+            Effect::Fail => Reply::Failed,
+            Effect::Delay(_) if self.cluster.is_terse => Reply::Unsupported,
+            Effect::Delay(_) => Reply::Report(self.cluster.report(node, self.now)),
         };
+        let is_answered = !matches!(reply, Reply::Silent);
         self.asked[node] = Some((self.now + took, Observation::Asked { node, took, reply }));
         self.requests += 1;
 
@@ -145,16 +207,8 @@ impl Page {
         self.core.ask_for_probe_of(node, self.now);
     }
 
-    /// Returns when a request to a node ends, and whether with an answer.
-    fn response(&self, node: usize) -> (Duration, bool) {
-        let has = |defect| self.cluster.has(node, defect);
-        if has(Defect::Killed) || has(Defect::Hidden) {
-            return (Duration::from_millis(1), false);
-        }
-        if has(Defect::Frozen) {
-            return (5 * SECOND, false);
-        }
-        (Duration::from_millis(if has(Defect::Late) { 1_200 } else { 10 }), true)
+    fn response(&self, node: usize, request: Request) -> Effect {
+        self.cluster.answer(node, request, 0, luck(self.now, 1_000 + self.requests))
     }
 
     fn run_core(&mut self, until: Timestamp) {
@@ -177,15 +231,14 @@ impl Page {
         match action {
             Action::StartProbe { probe, node, .. } => {
                 let node = self.core.index_of(node).expect("a listed node");
-                let (took, is_answered) = self.response(node);
-                let (reply, report) = match is_answered {
-                    true => (
-                        failover::Reply::Answer(Answer { status: 200, ..Answer::default() }),
-                        Some(self.cluster.health(node)),
-                    ),
-                    false => (failover::Reply::NetworkError, None),
+                let effect = self.response(node, Request::Check);
+                let answer = |status| failover::Reply::Answer(Answer { status, ..Answer::default() });
+                let (reply, report) = match effect {
+                    Effect::Delay(_) => (answer(200), Some(self.cluster.health(node))),
+                    Effect::Fail => (answer(500), None),
+                    Effect::Refuse | Effect::Hang => (failover::Reply::NetworkError, None),
                 };
-                self.arriving.push((self.now + took, Event::ProbeEnded { probe, reply, report }));
+                self.arriving.push((self.now + effect.took(), Event::ProbeEnded { probe, reply, report }));
                 self.requests += 1;
             }
             Action::StartControl { control } => {
@@ -220,6 +273,9 @@ impl Page {
         self.monitor.handle(facts.chain(replies).chain([Observation::Sight(self.sight)]), now);
 
         self.incidents.extend(confirmed(self.status()).into_iter().filter(|key| !before.contains(key)));
-        self.alerts.extend(self.notifier.poll(self.monitor.status(), self.delay, self.is_quiet, now));
+        if let Some(alert) = self.notifier.poll(self.monitor.status(), self.delay, self.is_quiet, now) {
+            self.alerts.push(alert);
+            self.alerted = now;
+        }
     }
 }

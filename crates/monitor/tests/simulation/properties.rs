@@ -5,7 +5,7 @@ use monitor::{Bookings, Fault, Key, Problem, Remainder, Sight};
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 
-use crate::cluster::{Cluster, Defect};
+use crate::cluster::{Cluster, Defect, LUCKY};
 use crate::page::Page;
 
 /// Two rounds of checks, and the hold times.
@@ -111,7 +111,7 @@ fn interrupt(page: &mut Page, (interlude, node): (Interlude, usize)) -> Timestam
 }
 
 fn bookings_are_as_said(page: &Page) -> Verdict {
-    let wrong = if page.cluster.books_without([]) { Bookings::No } else { Bookings::Yes };
+    let wrong = if page.cluster.books(LUCKY, []) { Bookings::No } else { Bookings::Yes };
     prop_assert_ne!(page.status().bookings, wrong, "1: {:?}", page.status().problems);
     Ok(())
 }
@@ -125,12 +125,12 @@ fn what_is_called_spare_can_be_stopped(page: &Page, story: &Story) -> Verdict {
         let stopped = || page.cluster.nodes().filter(move |node| set & (1 << node) != 0);
         let count = set.count_ones() as usize;
         if count <= may_fail || stopped().any(|node| without[node] >= Some(count - 1)) {
-            prop_assert!(page.cluster.books_without(stopped().chain(out.clone())), "2: {set:b} {:?}", status.problems);
+            prop_assert!(page.cluster.books(LUCKY, stopped().chain(out.clone())), "2: {set:b} {:?}", status.problems);
         }
     }
 
     for node in page.cluster.nodes().filter(|node| status.remainder(*node) == Some(Remainder::Unchanged)) {
-        let is_needed = page.cluster.books_without([]) && !page.cluster.books_without([node]);
+        let is_needed = page.cluster.books(LUCKY, []) && !page.cluster.books(LUCKY, [node]);
         prop_assert!(!is_needed, "2: {node} is needed {:?}", status.problems);
     }
     Ok(())
@@ -148,7 +148,7 @@ fn each_fault_is_reported_once_with_its_node(page: &Page, story: &Story) -> Verd
     }
 
     // Some faults show only beside a node that works.
-    let has_contrast = page.cluster.books_without([]) && page.cluster.nodes().any(|node| !involved.contains(&node));
+    let has_contrast = page.cluster.books(LUCKY, []) && page.cluster.nodes().any(|node| !involved.contains(&node));
     for fault @ &(node, defect) in &page.cluster.defects {
         let is_masked = |end: &usize| {
             involved.iter().filter(|other| *other == end).count() > 1 || status.nodes[*end].maintenance.is_some()
@@ -161,7 +161,7 @@ fn each_fault_is_reported_once_with_its_node(page: &Page, story: &Story) -> Verd
         let key =
             problem.ok_or_else(|| TestCaseError::fail(format!("3: {fault:?} is not in {:?}", status.problems)))?.key;
         prop_assert_eq!(page.incidents.iter().filter(|known| **known == key).count(), 1, "3: incidents of {:?}", key);
-        let alerts = told(page, key).0;
+        let alerts = page.told(key).0;
         prop_assert!(
             alerts == 1 || (alerts == 0 && story.interlude.0 == Interlude::Reload),
             "3: {alerts} alerts of {key:?}"
@@ -186,12 +186,6 @@ fn shows(problem: &Problem, node: usize, defect: Defect) -> bool {
     }
 }
 
-/// Returns how often the beginning and the end of a problem were told.
-fn told(page: &Page, key: Key) -> (usize, usize) {
-    let count = |problems: &[Problem]| problems.iter().filter(|problem| problem.key == key).count();
-    page.alerts.iter().fold((0, 0), |(began, ended), alert| (began + count(&alert.began), ended + count(&alert.ended)))
-}
-
 fn each_end_is_told_once(page: &mut Page, story: &Story) -> Verdict {
     for _ in 0..60 {
         page.pass(10);
@@ -202,7 +196,7 @@ fn each_end_is_told_once(page: &mut Page, story: &Story) -> Verdict {
     page.pass(32);
 
     for key in &page.incidents {
-        let (began, ended) = told(page, *key);
+        let (began, ended) = page.told(*key);
         // The beginning was told by the page before the reload.
         let is_inherited = story.interlude.0 == Interlude::Reload && ended == began + 1;
         prop_assert!(began == ended || is_inherited, "4: {key:?} began {began} and ended {ended} times");

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use monitor::{Contact, Fault, Key, NodeStatus, Problem, Status};
+use monitor::{Advice, Contact, Fault, Key, NodeStatus, Problem, Remedy, Status};
 
 use crate::node::{HEALTH_PATH, Node};
 
@@ -16,6 +16,8 @@ pub struct Log {
     nodes: BTreeMap<String, String>,
     /// The problems of no single node.
     others: BTreeMap<Key, String>,
+    /// What to do about them all.
+    advice: Vec<String>,
 }
 
 impl Log {
@@ -50,6 +52,14 @@ impl Log {
             }
             !is_over
         });
+
+        let mut advice = status.advice();
+        advice.retain(|advice| advice.problems.iter().all(|problem| problem.is_confirmed));
+        let advice: Vec<String> = advice.iter().map(|advice| remedy(advice, nodes)).collect();
+        if advice != self.advice && !advice.is_empty() {
+            tracing::warn!("To do: {}.", advice.join("; "));
+        }
+        self.advice = advice;
     }
 }
 
@@ -82,6 +92,7 @@ fn of_node(fault: Fault) -> Option<&'static str> {
     Some(match fault {
         Fault::Down(_) => "is down",
         Fault::Unreachable { .. } => "is reached by its peers, but not from here",
+        Fault::UnreachableLeader => "still leads, but cannot be reached",
         Fault::CutOff => NO_QUORUM,
         Fault::FailingCalls => "fails calls",
         Fault::Lagging { .. } => "is lagging behind",
@@ -109,6 +120,27 @@ fn of_cluster(problem: &Problem, status: &Status, nodes: &[Node]) -> Option<Stri
             Some(format!("The link between the nodes {} and {} is cut.", nodes[one].label, nodes[other].label))
         }
         _ => None,
+    }
+}
+
+fn remedy(advice: &Advice, nodes: &[Node]) -> String {
+    let labels: Vec<&str> = advice.nodes.iter().map(|node| nodes[*node].label.as_str()).collect();
+    let which = match labels[..] {
+        [] if advice.remedy == Remedy::Start => "the missing members".to_owned(),
+        [] => "the nodes".to_owned(),
+        [label] => format!("node {label}"),
+        _ => format!("nodes {}", labels.join(", ")),
+    };
+
+    match advice.remedy {
+        Remedy::Wait => "wait for the election".to_owned(),
+        Remedy::Stop => format!("stop {which}, or open its ports"),
+        Remedy::Start => format!("start {which}"),
+        Remedy::Restart => format!("restart {which}"),
+        Remedy::RepairLink => format!("check the network of {which}"),
+        Remedy::ReadLog => format!("read the log of {which}"),
+        Remedy::Unknown => format!("find the cause in the log and the network of {which}"),
+        Remedy::CorrectList => "correct the list of nodes".to_owned(),
     }
 }
 

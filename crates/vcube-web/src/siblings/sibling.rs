@@ -110,7 +110,9 @@ impl Sibling {
     pub async fn check(self, own: Arc<Lineup>, addresses: Arc<[NodeAddress]>) {
         let Ok(_checking) = self.checking.try_lock() else { return };
         let began = clock::now();
-        let Some(answer) = check::ask(&self.upstream, REPORT_PATH, HeaderMap::new()).await else { return };
+        let Some(answer) = check::ask(&self.upstream, REPORT_PATH, HeaderMap::new(), check::CHECK_TIMEOUT).await else {
+            return;
+        };
 
         let before = self.finding();
         let body = answer.as_ref().map_or(&Value::Null, Response::body);

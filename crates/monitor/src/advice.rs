@@ -1,0 +1,142 @@
+//! What to do about each problem. Advice is data: the page, alerts and the gateway's log only put it into words.
+
+use std::mem::discriminant;
+
+use failover::FailureReason;
+
+use crate::{Fault, Key, Problem, Status};
+
+/// The most useful comes first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Remedy {
+    /// The cluster is about to mend itself.
+    Wait,
+    Stop,
+    Start,
+    Restart,
+    /// Repair the network between the nodes, or on the way to the only one.
+    RepairLink,
+    ReadLog,
+    /// The cause has to be found first. That is better than a guess.
+    Unknown,
+    CorrectList,
+}
+
+impl Remedy {
+    /// Returns the name in test hooks.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Wait => "wait",
+            Self::Stop => "stop",
+            Self::Start => "start",
+            Self::Restart => "restart",
+            Self::RepairLink => "repair-link",
+            Self::ReadLog => "read-log",
+            Self::Unknown => "unknown",
+            Self::CorrectList => "correct-list",
+        }
+    }
+}
+
+/// One thing to do.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Advice {
+    pub remedy: Remedy,
+    /// Where to do it; none if it concerns the cluster as a whole.
+    pub nodes: Vec<usize>,
+    /// What it is for, all of one kind; none for nodes in maintenance, and between two stops of bookings.
+    pub problems: Vec<Problem>,
+}
+
+impl Status {
+    /// Returns what to do, in the order in which to do it. Nodes with the same fault and the same remedy share an entry.
+    pub fn advice(&self) -> Vec<Advice> {
+        let mut all: Vec<Advice> = Vec::new();
+        for problem in &self.problems {
+            let Some(remedy) = self.remedy(problem) else { continue };
+            match all.iter_mut().find(|advice| advice.remedy == remedy && is_alike(&advice.problems[0], problem)) {
+                Some(advice) => {
+                    advice.nodes.extend(problem.key.nodes());
+                    advice.problems.push(*problem);
+                }
+                None => all.push(Advice { remedy, nodes: problem.key.nodes(), problems: vec![*problem] }),
+            }
+        }
+        failover::sort::by_key(&mut all, |advice| advice.remedy);
+
+        if self.do_stops_recur && all.is_empty() {
+            all.push(Advice { remedy: Remedy::Unknown, nodes: Vec::new(), problems: Vec::new() });
+        }
+
+        // Somebody may be working on these machines, so they come last.
+        let out_of_service = self.nodes_where(|node| node.maintenance.is_some() && node.is_gone());
+        if self.is_stopped() && self.short_of_majority() > 0 && !out_of_service.is_empty() {
+            all.push(Advice { remedy: Remedy::Start, nodes: out_of_service, problems: Vec::new() });
+        }
+        all
+    }
+
+    /// Returns `None` for a problem that follows from others, or is the observer's own.
+    fn remedy(&self, problem: &Problem) -> Option<Remedy> {
+        Some(match (problem.key, problem.fault) {
+            (_, Fault::Offline { .. }) => return None,
+            (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
+            (_, Fault::Stopped) => return self.remedy_for_stop(problem),
+            (Key::Absent(node), fault) => self.remedy_for_absence(node, fault),
+            (_, Fault::Down(_) | Fault::UnlistedDown { .. }) => Remedy::Start,
+            (_, Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::CutOff | Fault::LinkCut { .. }) => {
+                Remedy::RepairLink
+            }
+            (_, Fault::FailingBookings { .. } | Fault::FailingCalls | Fault::Lagging { .. } | Fault::Slow(_)) => {
+                Remedy::ReadLog
+            }
+            (_, Fault::Unstable { .. }) => Remedy::Unknown,
+            (_, Fault::OtherCluster | Fault::SameAs(_)) => Remedy::CorrectList,
+        })
+    }
+
+    fn remedy_for_absence(&self, node: usize, fault: Fault) -> Remedy {
+        let status = &self.nodes[node];
+        match (fault, status.failure) {
+            // The others elect a leader as soon as it is silent, if they are enough.
+            (Fault::UnreachableLeader, _) if self.short_of_majority() == 0 => Remedy::Stop,
+            // Only the node itself answers like that. A proxy in its place says 502 to 504.
+            (_, Some(FailureReason::Status(500) | FailureReason::Malformed)) => Remedy::ReadLog,
+            (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
+            (_, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(504))) => {
+                // A silent node may still vote.
+                let has_nothing_to_lose =
+                    self.is_stopped() && self.answering() > 0 && self.problem(Key::Unstable(node)).is_none();
+                let is_harmless = has_nothing_to_lose || status.is_surely_missed || self.without(node).is_some();
+                if is_harmless { Remedy::Restart } else { Remedy::Unknown }
+            }
+            _ => Remedy::Start,
+        }
+    }
+
+    fn remedy_for_stop(&self, stop: &Problem) -> Option<Remedy> {
+        if stop.clearing_since.is_some() || self.awaits_election {
+            return Some(Remedy::Wait);
+        }
+
+        let answering = self.nodes_where(|node| node.contact.answers());
+        let do_all_fail_calls = answering.iter().all(|node| self.problem(Key::FailingCalls(*node)).is_some());
+        let explains_it = |problem: &Problem| match problem.fault {
+            Fault::Down(_) | Fault::UnlistedDown { .. } => self.short_of_majority() > 0,
+            Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::LinkCut { .. } => true,
+            Fault::FailingCalls => do_all_fail_calls,
+            _ => false,
+        };
+        let awaits_maintenance =
+            self.short_of_majority() > 0 && self.nodes.iter().any(|node| node.maintenance.is_some() && node.is_gone());
+        if awaits_maintenance || self.problems.iter().any(explains_it) {
+            return None;
+        }
+        Some(Remedy::Unknown)
+    }
+}
+
+fn is_alike(one: &Problem, other: &Problem) -> bool {
+    let is_of_pair = matches!(one.fault, Fault::LinkCut { .. } | Fault::SameAs(_));
+    !is_of_pair && discriminant(&one.fault) == discriminant(&other.fault)
+}

@@ -1,0 +1,226 @@
+//! What the attempts to book have experienced. Only a gateway sees them; a page has them from its record.
+//!
+//! Requests outrank checks: a node that passes its checks and fails bookings is not counted on. But some backends answer a
+//! taken seat with 500, so a node is blamed only in contrast to another that serves.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use failover::Timestamp;
+
+use crate::policy::{
+    ELECTS_WITHIN, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN, SERVED_IN_A_ROW, STABLE_AFTER,
+    TELLING_ATTEMPTS,
+};
+use crate::streak::Streak;
+use crate::{Bookings, Contact, Failures, Key, Leader, NodeStatus, Status};
+
+/// How many failed attempts wait to be served by another node.
+const MOST_REMEMBERED: usize = 256;
+
+/// An attempt to book that has ended at a node. One that is refused, as for a taken seat, says nothing and is left out.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Attempt {
+    /// The same for all attempts of one booking; `None` without an idempotency key.
+    pub booking: Option<u64>,
+    pub outcome: Outcome,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    Succeeded,
+    /// It was answered with a server error.
+    Failed,
+    /// Its client or the gateway has given up waiting.
+    Unanswered,
+}
+
+/// What follows from the attempts.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Experience {
+    pub failures: Option<Failures>,
+    /// When a booking last succeeded, unless so many have failed since that it proves nothing.
+    pub succeeded_at: Option<Timestamp>,
+    /// When an attempt last failed while nobody could book, unless one has succeeded since.
+    pub lost_at: Option<Timestamp>,
+    /// The nodes that fail bookings which others serve.
+    pub failing_nodes: BTreeSet<usize>,
+}
+
+/// A gateway's account of the attempts.
+#[derive(Debug, Default)]
+pub struct Ledger {
+    /// Those that no known problem explains, at whichever node.
+    streak: Streak,
+    /// Those at nodes that fail the gateway's own calls too.
+    explained: Streak,
+    /// The nodes that have failed an attempt lately.
+    suspects: BTreeMap<usize, Suspect>,
+    /// The bookings that have just failed, each with its node and its time.
+    unserved: VecDeque<(u64, usize, Timestamp)>,
+    succeeded_at: Option<Timestamp>,
+    lost_at: Option<Timestamp>,
+    /// The leader, and since when it is known.
+    leader: (Option<Leader>, Timestamp),
+}
+
+#[derive(Debug, Default)]
+struct Suspect {
+    streak: Streak,
+    /// How many bookings it has failed that another node has then served, and when the first and the last of them were.
+    contrasts: u32,
+    first: Timestamp,
+    last: Timestamp,
+    /// How many it has served since.
+    served: u32,
+    failed_at: Timestamp,
+    is_blamed: bool,
+}
+
+impl Ledger {
+    /// Continues failing bookings over a restart of the gateway, until one succeeds.
+    pub fn resumed(now: Timestamp) -> Self {
+        Self { streak: Streak::resumed(now), ..Self::default() }
+    }
+
+    /// Returns how many attempts in a row have failed here.
+    pub fn failed_in_a_row(&self) -> u32 {
+        self.streak.attempts()
+    }
+
+    /// Takes the attempts that have ended since the last call, each with its node.
+    pub fn count(&mut self, attempts: &[(usize, Attempt)], status: &Status, now: Timestamp) {
+        self.excuse(status, now);
+
+        for (node, attempt) in attempts.iter().filter(|(_, attempt)| attempt.outcome != Outcome::Succeeded) {
+            self.fail(*node, *attempt, status, now);
+        }
+        for (node, attempt) in attempts.iter().filter(|(_, attempt)| attempt.outcome == Outcome::Succeeded) {
+            self.succeed(*node, attempt.booking, now);
+        }
+    }
+
+    /// Records that a booking has succeeded at this time, through any gateway.
+    pub fn hear_of_success(&mut self, at: Timestamp) {
+        self.succeeded_at = self.succeeded_at.max(Some(at));
+        self.lost_at.take_if(|lost| *lost <= at);
+        self.streak.succeed(at);
+        self.explained.succeed(at);
+    }
+
+    /// Returns what follows. Travellers are spread over the gateways, whose failures in a row add up to `everywhere`.
+    pub fn review(&mut self, everywhere: u32, now: Timestamp) -> Experience {
+        self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
+
+        let mut failing_nodes = BTreeSet::new();
+        for (node, suspect) in &mut self.suspects {
+            suspect.review(self.succeeded_at, now);
+            if suspect.is_blamed {
+                failing_nodes.insert(*node);
+            }
+        }
+
+        let failures = self.streak.review(everywhere, now);
+        let is_outdated = self.explained.review(0, now).is_some();
+        let succeeded_at = self.succeeded_at.filter(|_| !is_outdated);
+        Experience { failures, succeeded_at, lost_at: self.lost_at, failing_nodes }
+    }
+
+    /// Attempts fail before their cause is found. This forgets those that a stop, an election or another problem explains.
+    fn excuse(&mut self, status: &Status, now: Timestamp) {
+        if status.is_stopped() {
+            self.streak.excuse();
+        }
+        if status.leader != self.leader.0 {
+            self.leader = (status.leader, now);
+        }
+
+        let is_electing = now.since(self.leader.1) < ELECTS_WITHIN;
+        let is_excused = |node: usize| is_electing || status.nodes.get(node).is_none_or(has_other_problem);
+        // A node that is restarted begins anew.
+        let is_gone = |node: usize| status.nodes.get(node).is_none_or(NodeStatus::is_gone);
+        self.suspects.retain(|node, suspect| !is_gone(*node) && (suspect.is_blamed || !is_excused(*node)));
+        self.unserved.retain(|(_, node, at)| now.since(*at) <= REPEATED_WITHIN && !is_excused(*node));
+    }
+
+    fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {
+        if status.bookings == Bookings::No {
+            self.lost_at = Some(now);
+        }
+
+        let answers = status.nodes.get(node).is_some_and(|node| node.contact.answers());
+        if status.is_stopped() || !answers || status.problem(Key::CutOff(node)).is_some() {
+            return;
+        }
+
+        let suspect = self.suspects.entry(node).or_default();
+        if status.problem(Key::FailingCalls(node)).is_some() && !suspect.is_blamed {
+            self.explained.fail(attempt.outcome, now);
+        } else {
+            self.streak.fail(attempt.outcome, now);
+        }
+
+        suspect.streak.fail(Outcome::Failed, now);
+        suspect.failed_at = now;
+
+        if let Some(booking) = attempt.booking {
+            if self.unserved.len() == MOST_REMEMBERED {
+                self.unserved.pop_front();
+            }
+            self.unserved.push_back((booking, node, now));
+        }
+    }
+
+    fn succeed(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
+        self.hear_of_success(now);
+        if let Some(suspect) = self.suspects.get_mut(&node) {
+            suspect.streak.succeed(now);
+            suspect.served += 1;
+        }
+
+        self.unserved.retain(|(unserved, failed_at, at)| {
+            let is_served = Some(*unserved) == booking;
+            if is_served && *failed_at != node {
+                self.suspects.entry(*failed_at).or_default().contrast(*at);
+            }
+            !is_served
+        });
+    }
+}
+
+impl Suspect {
+    fn contrast(&mut self, at: Timestamp) {
+        if self.contrasts == 0 {
+            self.first = at;
+        }
+        self.contrasts += 1;
+        self.last = self.last.max(at);
+        self.failed_at = self.failed_at.max(at);
+        self.served = 0;
+    }
+
+    /// A booking without a key is not repeated. For those, the contrast is that it fails all while one has `succeeded_at` another.
+    fn review(&mut self, succeeded_at: Option<Timestamp>, now: Timestamp) {
+        let fails_what_others_serve = self.contrasts >= TELLING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR;
+        let fails_all =
+            self.streak.review(0, now).is_some_and(|streak| succeeded_at > Some(streak.since + FAILING_FOR));
+        if fails_all {
+            self.served = 0;
+        }
+        self.is_blamed |= fails_what_others_serve || fails_all;
+    }
+
+    /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
+    fn is_cleared(&self, now: Timestamp) -> bool {
+        let calm_for = now.since(self.failed_at);
+        self.served >= SERVED_IN_A_ROW
+            || (self.served > 0 && calm_for >= STABLE_AFTER)
+            || calm_for >= FAILING_IS_FORGOTTEN_AFTER
+    }
+}
+
+fn has_other_problem(node: &NodeStatus) -> bool {
+    let explains_failures = |key| matches!(key, Key::CutOff(_) | Key::Lagging(_));
+    node.contact != Contact::Steady
+        || node.maintenance.is_some()
+        || node.problems.iter().any(|problem| explains_failures(problem.key))
+}

@@ -1,0 +1,421 @@
+//! What holds at every second of any story, on the page, at the gateways, in the alerts and in the record.
+//!
+//! 1. What is said about bookings is true.
+//! 2. What is called spare can be stopped, also in the further course of a fault that recurs.
+//! 3. No node is blamed that has no fault, and a lasting problem has one alert and one all-clear.
+//! 4. The first remedy makes nothing worse, and all of them restore bookings.
+//! 5. Without a fault there is no incident, no alert and no doubt.
+//! 6. The record has a stop of bookings only when there was one.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use failover::Timestamp;
+use monitor::{Advice, Bookings, Key, Remedy, Status};
+use proptest::prelude::*;
+use proptest::test_runner::{RngSeed, TestRunner};
+
+use crate::cluster::{Cluster, Defect, Effect, LUCKY, UNLUCKY};
+use crate::gateway::{Gateway, calendar_ms};
+use crate::page::Page;
+use crate::story::{Course, Fault, Story, stories};
+
+/// A statement may be this many seconds old: two rounds of a calm page, and the hold times.
+const SETTLES_WITHIN: u64 = 35;
+/// A fault has been seen to recur after this many times. A calm page misses some.
+const RECURS_AFTER: u64 = 5;
+/// The record dates a stop within this many seconds.
+const RECORDED_WITHIN: u64 = 6;
+const LASTS: u64 = 300;
+
+#[test]
+fn the_monitor_is_true_at_every_second_and_its_advice_works() {
+    check(300);
+}
+
+#[test]
+#[ignore = "takes minutes: cargo xtask test --long"]
+fn the_monitor_is_true_at_every_second_of_a_hundred_thousand_stories() {
+    check(100_000);
+}
+
+#[test]
+#[ignore]
+fn survey() {
+    use proptest::strategy::ValueTree;
+    let mut runner = TestRunner::deterministic();
+    let n: usize = std::env::var("N").unwrap().parse().unwrap();
+    let mut found = std::collections::BTreeMap::<String, Vec<(usize, String)>>::new();
+    for _ in 0..n {
+        let mut story = stories().new_tree(&mut runner).unwrap().current();
+        if let Err(mut e) = tell(&story) {
+            let mut i = 0;
+            while i < story.faults.len() {
+                let mut less = story.clone();
+                less.faults.remove(i);
+                match tell(&less) {
+                    Err(x) => {
+                        e = x;
+                        story = less;
+                    }
+                    Ok(()) => i += 1,
+                }
+            }
+            let text = e.to_string();
+            let class = text.split(": ").nth(1).unwrap_or("?").to_owned();
+            let faults: Vec<_> =
+                story.faults.iter().map(|f| format!("{}:{:?}@{} {:?}", f.node, f.defect, f.begins, f.course)).collect();
+            found.entry(class).or_default().push((
+                faults.len(),
+                format!(
+                    "n{} g{} m{} {} => {}",
+                    story.size,
+                    story.gateways,
+                    story.has_mistakes as u8,
+                    faults.join(" + "),
+                    text.splitn(3, ": ")
+                        .last()
+                        .unwrap()
+                        .split(" at crates")
+                        .next()
+                        .unwrap()
+                        .chars()
+                        .take(260)
+                        .collect::<String>()
+                ),
+            ));
+        }
+    }
+    for (class, mut all) in found {
+        println!("== {class}: {}", all.len());
+        all.sort_by_key(|one| one.0);
+        let k: usize = std::env::var("K").unwrap().parse().unwrap();
+        let step = (all.len() / k).max(1);
+        for one in all.iter().step_by(step).take(k) {
+            println!("{}", one.1);
+        }
+    }
+}
+
+fn check(cases: u32) {
+    let config = ProptestConfig { cases, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Default::default() };
+    let result = TestRunner::new(config).run(&stories(), |story| tell(&story));
+    assert!(result.is_ok(), "{result:?}");
+}
+
+type Verdict = Result<(), TestCaseError>;
+
+/// Whether a booking could succeed in one second, and whether every one would.
+#[derive(Clone, Copy)]
+struct Truth {
+    is_possible: bool,
+    is_certain: bool,
+}
+
+struct Trial<'a> {
+    story: &'a Story,
+    /// Those that have not been repaired.
+    faults: Vec<Fault>,
+    page: Page,
+    began: Timestamp,
+    /// The newest first.
+    truths: VecDeque<Truth>,
+    checked: BTreeSet<Vec<Claims>>,
+}
+
+/// How many nodes may fail, how many without each node, and the first remedy.
+type Claims = (Option<usize>, Vec<Option<usize>>, Option<(Remedy, Vec<usize>)>);
+
+fn tell(story: &Story) -> Verdict {
+    let mut trial = Trial::begin(story);
+    for _ in 0..LASTS {
+        trial.pass(1);
+        trial.bookings_are_as_said()?;
+        trial.alerts_are_true()?;
+        trial.no_innocent_node_is_blamed()?;
+        if trial.is_settled() && trial.has_news() {
+            trial.what_is_called_spare_can_be_stopped()?;
+            trial.the_first_remedy_makes_nothing_worse()?;
+        }
+        if story.faults.is_empty() {
+            trial.all_is_calm()?;
+        }
+    }
+
+    trial.stops_are_recorded_as_they_were()?;
+    trial.the_remedies_restore_bookings()?;
+    trial.all_ends_are_told()
+}
+
+impl<'a> Trial<'a> {
+    fn begin(story: &'a Story) -> Self {
+        let mut page = Page::open(Cluster::new(story.size), story.seed, Timestamp::from_millis(1_000));
+        page.gateways = (0..story.gateways).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+        page.pass(15);
+        Self {
+            story,
+            faults: story.faults.clone(),
+            began: page.now,
+            page,
+            truths: VecDeque::new(),
+            checked: BTreeSet::new(),
+        }
+    }
+
+    fn second(&self) -> u64 {
+        self.truths.len() as u64
+    }
+
+    fn pass(&mut self, seconds: u64) {
+        for _ in 0..seconds {
+            let second = self.second();
+            let Page { cluster, gateways, now, .. } = &mut self.page;
+            cluster.defects = self
+                .faults
+                .iter()
+                .filter(|fault| fault.is_active(second))
+                .map(|fault| (fault.node, fault.defect))
+                .collect();
+            self.truths
+                .push_front(Truth { is_possible: cluster.books(LUCKY, []), is_certain: cluster.books(UNLUCKY, []) });
+
+            if let Some(gateway) = gateways.first_mut().filter(|_| self.story.has_mistakes && second.is_multiple_of(3))
+            {
+                gateway.book_taken_seat(cluster, *now);
+            }
+            self.page.pass(1);
+        }
+    }
+
+    /// Returns whether this was so at some time of which a statement may still speak.
+    fn lately(&self, holds: impl Fn(&Truth) -> bool) -> bool {
+        self.second() < SETTLES_WITHIN || self.truths.iter().take(SETTLES_WITHIN as usize).any(holds)
+    }
+
+    /// Returns whether every fault has shown its course.
+    fn is_settled(&self) -> bool {
+        self.faults.iter().all(|fault| {
+            let shows_within = match fault.course {
+                Course::Lasting => 0,
+                Course::Passing(lasts) => lasts,
+                Course::Recurring { on, off } => RECURS_AFTER * (on + off),
+            };
+            self.second() >= fault.begins + shows_within + SETTLES_WITHIN
+        })
+    }
+
+    /// Returns whether anything is said that has not been checked yet. Trying every set of nodes takes long.
+    fn has_news(&mut self) -> bool {
+        let claims = |(_, status): (_, &Status)| {
+            let without: Vec<_> = self.page.cluster.nodes().map(|node| status.without(node)).collect();
+            let first = status.advice().into_iter().next().map(|advice| (advice.remedy, advice.nodes));
+            (status.may_fail(), without, first)
+        };
+        let claims = self.observers().map(claims).collect();
+        self.checked.insert(claims)
+    }
+
+    /// Returns the cluster with all faults that are there or will return.
+    fn at_its_worst(&self) -> Cluster {
+        let remaining = self.faults.iter().filter(|fault| !matches!(fault.course, Course::Passing(_)));
+        let mut cluster = self.page.cluster.clone();
+        cluster.defects = remaining.map(|fault| (fault.node, fault.defect)).collect();
+        cluster
+    }
+
+    /// Returns the page, and the gateway through which people book.
+    fn observers(&self) -> impl Iterator<Item = (&str, &Status)> {
+        [("page", self.page.status())]
+            .into_iter()
+            .chain(self.page.gateways.first().map(|first| ("gateway", first.status())))
+    }
+
+    fn describe(&self, status: &Status) -> String {
+        let problems: Vec<_> = status.problems.iter().map(|problem| (problem.key, problem.fault.as_str())).collect();
+        let contacts: Vec<_> = status.nodes.iter().map(|node| node.contact).collect();
+        format!("at {} s {:?} {problems:?} {contacts:?}", self.second(), status.bookings)
+    }
+
+    fn bookings_are_as_said(&self) -> Verdict {
+        for (who, status) in self.observers() {
+            let is_true = match status.bookings {
+                Bookings::Yes => self.lately(|truth| truth.is_possible),
+                Bookings::No if self.faults.iter().any(|fault| fault.looks_frozen(self.second())) => true,
+                Bookings::No => self.truths.iter().take(SETTLES_WITHIN as usize).any(|truth| !truth.is_certain),
+                Bookings::Unknown => true,
+            };
+            prop_assert!(is_true, "1 {who} {:?}: {}", status.bookings, self.describe(status));
+        }
+        Ok(())
+    }
+
+    fn alerts_are_true(&self) -> Verdict {
+        let is_of_bookings = |key: Key| matches!(key, Key::Stopped | Key::FailingBookings);
+        let Some(alert) = self.page.alerts.last().filter(|_| self.page.alerted == self.page.now) else { return Ok(()) };
+        if alert.ended.iter().any(|problem| is_of_bookings(problem.key)) {
+            let has_resumed = self.truths.iter().take(SETTLES_WITHIN as usize / 3).any(|truth| truth.is_possible);
+            let status = self.page.status();
+            prop_assert!(has_resumed && status.bookings != Bookings::No, "1 resumed: {}", self.describe(status));
+        }
+        Ok(())
+    }
+
+    fn no_innocent_node_is_blamed(&self) -> Verdict {
+        let is_involved = |node: &usize| self.story.faults.iter().any(|fault| fault.ends().contains(node));
+        for (who, status) in self.observers() {
+            for problem in status.problems.iter().filter(|problem| problem.is_confirmed) {
+                let nodes = problem.key.nodes();
+                let is_fair = nodes.is_empty() || nodes.iter().any(is_involved);
+                let is_merely_slow = matches!(problem.key, Key::Absent(node) if self.is_merely_slow(node));
+                prop_assert!(!is_merely_slow, "3 {who} slow: {}", self.describe(status));
+                prop_assert!(is_fair, "3 {who} innocent {}: {}", problem.fault.as_str(), self.describe(status));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether a node has answered every request in the time that clients wait.
+    fn is_merely_slow(&self, node: usize) -> bool {
+        let mut own = self.story.faults.iter().filter(|fault| fault.node == node);
+        own.all(|fault| matches!(fault.defect, Defect::Requests(_, Effect::Delay(_), _)))
+    }
+
+    fn what_is_called_spare_can_be_stopped(&self) -> Verdict {
+        let worst = self.at_its_worst();
+        for (who, status) in self.observers() {
+            let may_fail = status.may_fail().unwrap_or(0);
+            let without: Vec<_> = worst.nodes().map(|node| status.without(node)).collect();
+            for set in 1..1_u32 << self.story.size {
+                let stopped = || worst.nodes().filter(move |node| set & (1 << node) != 0);
+                let count = set.count_ones() as usize;
+                if count <= may_fail || stopped().any(|node| without[node] >= Some(count - 1)) {
+                    prop_assert!(worst.books(LUCKY, stopped()), "2 {who}: {set:b} {}", self.describe(status));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn the_first_remedy_makes_nothing_worse(&self) -> Verdict {
+        let status = self.page.status();
+        let Some(Advice { remedy: remedy @ (Remedy::Stop | Remedy::Restart), nodes, .. }) =
+            status.advice().into_iter().next()
+        else {
+            return Ok(());
+        };
+
+        let worst = self.at_its_worst();
+        let is_harmful = worst.books(UNLUCKY, []) && !worst.books(LUCKY, nodes.iter().copied());
+        prop_assert!(!is_harmful, "4 harm {remedy:?}: {nodes:?} {}", self.describe(status));
+        Ok(())
+    }
+
+    fn all_is_calm(&self) -> Verdict {
+        for (who, status) in self.observers() {
+            let expected = (Bookings::Yes, Some((self.story.size - 1) / 2), Vec::new());
+            prop_assert!(
+                (status.bookings, status.may_fail(), status.advice()) == expected,
+                "5 {who}: {}",
+                self.describe(status)
+            );
+        }
+        prop_assert!(
+            self.page.alerts.is_empty() && self.page.history.incidents.is_empty(),
+            "5 told: {:?}",
+            self.page.alerts
+        );
+        Ok(())
+    }
+
+    fn stops_are_recorded_as_they_were(&mut self) -> Verdict {
+        if self.story.gateways == 0 {
+            return Ok(());
+        }
+
+        self.page.read_records();
+        let truths: Vec<Truth> = self.truths.iter().rev().copied().collect();
+        let stops = || self.page.history.incidents.iter().filter(|incident| incident.kind.is_of_bookings());
+        for (second, around) in (RECORDED_WITHIN..).zip(truths.windows(2 * RECORDED_WITHIN as usize + 1)) {
+            let at_ms = calendar_ms(self.began) + second * 1_000;
+            let is_recorded = stops().any(|stop| stop.span().contains(&at_ms));
+            prop_assert!(!is_recorded || around.iter().any(|truth| !truth.is_certain), "6 invented: at {second} s");
+        }
+
+        // A stop that lasts until the end has had the time to be found.
+        let has_lasted = self.truths.iter().take(SETTLES_WITHIN as usize).all(|truth| !truth.is_possible);
+        prop_assert!(
+            !has_lasted || stops().any(|stop| stop.is_open()),
+            "6 missed: {}",
+            self.describe(self.page.gateways[0].status())
+        );
+        Ok(())
+    }
+
+    /// The operator follows the advice, waits, and follows what is advised then.
+    fn the_remedies_restore_bookings(&mut self) -> Verdict {
+        for _ in 0..8 {
+            if self.at_its_worst().books(LUCKY, []) {
+                return Ok(());
+            }
+
+            for _ in 0..SETTLES_WITHIN {
+                for advice in self.page.status().advice() {
+                    self.carry_out(&advice);
+                }
+                self.pass(1);
+            }
+        }
+
+        let status = self.page.status();
+        let advice: Vec<_> = status.advice().into_iter().map(|advice| (advice.remedy, advice.nodes)).collect();
+        Err(TestCaseError::fail(format!("4 no cure: {advice:?} {}", self.describe(status))))
+    }
+
+    /// A remedy mends only what it is meant for.
+    fn carry_out(&mut self, advice: &Advice) {
+        let is_named = |node: usize| advice.nodes.is_empty() || advice.nodes.contains(&node);
+        // Nothing tells these from a dead node. Whoever finds it running checks its network, as the manual says.
+        let leader = self.page.cluster.leader();
+        let looks_dead = |fault: &Fault| {
+            fault.is_on_the_way() && !(fault.defect == Defect::Firewalled && leader == Some(fault.node))
+        };
+        self.faults.retain(|fault| match advice.remedy {
+            Remedy::Start => !is_named(fault.node) || !(fault.defect == Defect::Killed || looks_dead(fault)),
+            Remedy::Restart => !is_named(fault.node) || fault.is_of_network(),
+            Remedy::ReadLog => !is_named(fault.node) || fault.is_of_network() || fault.defect == Defect::Killed,
+            Remedy::RepairLink => {
+                !(fault.ends().into_iter().any(is_named) && (fault.is_of_network() || fault.is_on_the_way()))
+            }
+            Remedy::Unknown => !fault.ends().into_iter().any(is_named),
+            Remedy::Stop | Remedy::CorrectList | Remedy::Wait => true,
+        });
+
+        if advice.remedy == Remedy::Stop {
+            let stop = |node: &usize| Fault { node: *node, defect: Defect::Killed, begins: 0, course: Course::Lasting };
+            self.faults.extend(advice.nodes.iter().map(stop));
+        }
+    }
+
+    fn all_ends_are_told(&mut self) -> Verdict {
+        self.faults.clear();
+        for _ in 0..60 {
+            self.pass(10);
+            if self.page.status().healthy() == self.story.size && self.page.status().problems.is_empty() {
+                break;
+            }
+        }
+        self.pass(2 * SETTLES_WITHIN);
+
+        let status = self.page.status();
+        let is_well = (status.bookings, status.may_fail()) == (Bookings::Yes, Some((self.story.size - 1) / 2));
+        prop_assert!(is_well && self.page.history.open().next().is_none(), "5 afterwards: {}", self.describe(status));
+        for key in &self.page.incidents {
+            let (began, ended) = self.page.told(*key);
+            prop_assert!(began == ended, "3 ends: {key:?} began {began} and ended {ended} times");
+
+            // It is known to recur only when it has returned twice. Every stop of bookings is news.
+            let most = 2 * self.story.faults.len();
+            prop_assert!(began <= most || key.nodes().is_empty(), "3 alerts: {key:?} was told {began} times");
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,183 @@
+//! A gateway in virtual time: the real monitor, ledger and recorder. Its clock is right; what a wrong one does to the record is
+//! a property of `vcube-web`.
+
+use failover::{Duration, FailureReason, HealthReport, Timestamp};
+use monitor::{Attempt, Ledger, Monitor, NodeFacts, Observation, Outcome, Reply, SILENT_FOR, Status};
+use status_record::{Agreement, Attempts, Entry, Incident, Kind, Moment, Positions, Recorder};
+
+use crate::cluster::{Cluster, Effect, Request};
+use crate::dice::luck;
+
+/// What all calendar clocks show when the virtual time begins.
+const EPOCH_MS: u64 = 1_800_000_000_000;
+
+pub fn calendar_ms(now: Timestamp) -> u64 {
+    EPOCH_MS + now.as_millis()
+}
+
+pub fn keys(cluster: &Cluster) -> Vec<String> {
+    cluster.nodes().map(|node| node.to_string()).collect()
+}
+
+pub struct Gateway {
+    number: usize,
+    monitor: Monitor,
+    ledger: Ledger,
+    recorder: Recorder,
+    nodes: Vec<Watched>,
+    /// The attempts to book, each with its end and its node.
+    attempts: Vec<(Timestamp, usize, Attempt)>,
+    booked_at: Option<Timestamp>,
+    ended: Vec<Incident>,
+}
+
+#[derive(Clone, Default)]
+struct Watched {
+    facts: NodeFacts,
+    /// The requests in progress, each with its beginning.
+    check: Option<(Timestamp, Effect, HealthReport)>,
+    report: Option<(Timestamp, Duration, Reply)>,
+}
+
+impl Gateway {
+    pub fn start(number: usize, cluster: &Cluster, now: Timestamp) -> Self {
+        Self {
+            number,
+            monitor: Monitor::new(cluster.nodes().len(), now),
+            ledger: Ledger::default(),
+            recorder: Recorder::new(calendar_ms(now)),
+            nodes: vec![Watched::default(); cluster.nodes().len()],
+            attempts: Vec::new(),
+            booked_at: None,
+            ended: Vec::new(),
+        }
+    }
+
+    pub fn status(&self) -> &Status {
+        self.monitor.status()
+    }
+
+    pub fn booked_at(&self) -> Option<Timestamp> {
+        self.booked_at
+    }
+
+    /// Passes on a booking with an idempotency key. Its client tries one node after the other, beginning with the `first`.
+    pub fn book(&mut self, cluster: &Cluster, first: usize, mut now: Timestamp) {
+        let booking = Some(now.as_millis());
+        for node in cluster.nodes().cycle().skip(first).take(cluster.nodes().len()) {
+            let effect = cluster.answer(node, Request::Booking, self.number, luck(now, node));
+            let outcome = match effect {
+                Effect::Delay(_) => Outcome::Succeeded,
+                Effect::Hang => Outcome::Unanswered,
+                Effect::Refuse | Effect::Fail => Outcome::Failed,
+            };
+
+            now = now + effect.took();
+            self.attempts.push((now, node, Attempt { booking, outcome }));
+            if outcome == Outcome::Succeeded {
+                return;
+            }
+        }
+    }
+
+    /// Passes on a booking of a taken seat, which some backends answer with 500 at every node.
+    pub fn book_taken_seat(&mut self, cluster: &Cluster, now: Timestamp) {
+        let attempt = Attempt { booking: Some(u64::MAX - now.as_millis()), outcome: Outcome::Failed };
+        self.attempts.extend(cluster.nodes().map(|node| (now, node, attempt)));
+    }
+
+    /// Begins the checks that are due.
+    pub fn check(&mut self, cluster: &Cluster, now: Timestamp) {
+        for (node, watched) in self.nodes.iter_mut().enumerate() {
+            let answer = |request| {
+                cluster.answer(node, request, self.number, luck(now, 10 * self.number + node + request as usize * 100))
+            };
+            watched.check.get_or_insert_with(|| (now, answer(Request::Check), cluster.health(node)));
+            watched.report.get_or_insert_with(|| {
+                let effect = answer(Request::Report);
+                let reply = match effect {
+                    Effect::Delay(_) => Reply::Report(cluster.report(node, now)),
+                    Effect::Fail => Reply::Failed,
+                    _ => Reply::Silent,
+                };
+                (now, effect.took(), reply)
+            });
+        }
+    }
+
+    /// Takes what has ended by `now`. A booking has succeeded `anywhere` at this time.
+    pub fn review(&mut self, cluster: &Cluster, anywhere: Option<Timestamp>, now: Timestamp) {
+        let ended: Vec<_> =
+            self.attempts.extract_if(.., |(at, ..)| *at <= now).map(|(_, node, one)| (node, one)).collect();
+        let failed = ended.iter().filter(|(_, attempt)| attempt.outcome != Outcome::Succeeded).count();
+        if failed < ended.len() {
+            self.booked_at = Some(now);
+        }
+        self.ledger.count(&ended, self.monitor.status(), now);
+        if let Some(at) = anywhere {
+            self.ledger.hear_of_success(at);
+        }
+
+        let experience = self.ledger.review(0, now);
+        let attempts = Attempts { failed: failed as u32, succeeded_at: anywhere.max(self.booked_at) };
+        let mut observations = vec![Observation::Bookings(experience)];
+        for (node, watched) in self.nodes.iter_mut().enumerate() {
+            watched.follow_check(now);
+            observations.push(Observation::Node(node, watched.facts));
+            if let Some((_, took, reply)) = watched.report.take_if(|(began, took, _)| *began + *took <= now) {
+                observations.push(Observation::Asked { node, took, reply });
+            }
+        }
+        self.monitor.handle(observations, now);
+        self.record(&keys(cluster), attempts, now);
+    }
+
+    fn record(&mut self, keys: &[String], attempts: Attempts, now: Timestamp) {
+        let run = Incident::new(Kind::Watched, keys.to_vec(), calendar_ms(now));
+        let changed = self.recorder.update(&Moment {
+            status: self.monitor.status(),
+            keys,
+            conditions: vec![Incident { clock: Some(Agreement::Agreed), ..run }],
+            is_undecided: &|_| false,
+            is_simulated: &|_| false,
+            attempts: Some(attempts),
+            now,
+            now_ms: calendar_ms(now),
+        });
+        self.ended.extend(changed.into_iter().filter(|incident| !incident.is_open()));
+    }
+
+    /// Returns its `/status.json`.
+    pub fn publish(&self, keys: &[String]) -> status_record::Page {
+        let positions = Positions::of(keys);
+        status_record::Page {
+            last_booking: self.booked_at.map(calendar_ms),
+            open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
+            ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),
+            ..status_record::Page::default()
+        }
+    }
+}
+
+impl Watched {
+    fn follow_check(&mut self, now: Timestamp) {
+        let Some((began, effect, health)) = &self.check else { return };
+        let ends = *began + effect.took();
+        if now < ends {
+            let waited_ms = now.since(*began).as_millis();
+            if waited_ms > 0 && waited_ms.is_multiple_of(SILENT_FOR.as_millis()) && !self.facts.is_slow() {
+                self.facts.record_check(Err(FailureReason::TimedOut), *began, now);
+            }
+            return;
+        }
+
+        let result = match effect {
+            Effect::Delay(_) => Ok(health),
+            Effect::Refuse => Err(FailureReason::Network),
+            Effect::Fail => Err(FailureReason::Status(500)),
+            Effect::Hang => Err(FailureReason::TimedOut),
+        };
+        self.facts.record_check(result, *began, ends);
+        self.check = None;
+    }
+}

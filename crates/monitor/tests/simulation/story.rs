@@ -1,0 +1,153 @@
+//! Faults that have a course. What a fault hits, what it does and how it goes on are drawn independently, so that the stories
+//! contain what nobody has thought of.
+
+use proptest::prelude::*;
+
+use crate::cluster::{Class, Defect, Effect};
+
+#[derive(Clone, Debug)]
+pub struct Story {
+    pub size: usize,
+    pub gateways: usize,
+    pub seed: u64,
+    pub faults: Vec<Fault>,
+    /// A traveller keeps trying a taken seat, which this backend answers with 500.
+    pub has_mistakes: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Fault {
+    pub node: usize,
+    pub defect: Defect,
+    /// The second of the story.
+    pub begins: u64,
+    pub course: Course,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Course {
+    Lasting,
+    /// It ends after so many seconds.
+    Passing(u64),
+    /// It is there and gone for so many seconds, again and again.
+    Recurring {
+        on: u64,
+        off: u64,
+    },
+}
+
+impl Fault {
+    pub fn is_active(&self, second: u64) -> bool {
+        let Some(age) = second.checked_sub(self.begins) else { return false };
+        match self.course {
+            Course::Lasting => true,
+            Course::Passing(lasts) => age < lasts,
+            Course::Recurring { on, off } => age % (on + off) < on,
+        }
+    }
+
+    fn recurs(&self) -> bool {
+        matches!(self.course, Course::Recurring { .. })
+    }
+
+    /// Returns whether its node has just become so slow that it cannot be told from a frozen one yet.
+    pub fn looks_frozen(&self, second: u64) -> bool {
+        let begins_at = |second: u64| self.is_active(second) && (second == 0 || !self.is_active(second - 1));
+        let is_very_slow = matches!(self.defect, Defect::Requests(Class::All, Effect::Delay(2_000..), _));
+        is_very_slow && (second.saturating_sub(10)..second).any(begins_at)
+    }
+
+    /// Returns the nodes that may rightly be named because of it.
+    pub fn ends(&self) -> Vec<usize> {
+        match self.defect {
+            Defect::CutFrom(peer) | Defect::CannotReach(peer) => vec![self.node, peer],
+            _ => vec![self.node],
+        }
+    }
+
+    /// Returns whether it keeps clients from the node, so that they cannot tell the node from the way to it.
+    pub fn is_on_the_way(&self) -> bool {
+        matches!(self.defect, Defect::Hidden | Defect::Firewalled | Defect::Requests(Class::All, ..))
+    }
+
+    /// Returns whether it is in the network, where nothing that is done to a process helps.
+    pub fn is_of_network(&self) -> bool {
+        use Defect::*;
+        matches!(self.defect, Isolated | Hidden | CutFrom(_) | CannotReach(_) | Firewalled | HiddenFrom(_))
+    }
+}
+
+pub fn stories() -> impl Strategy<Value = Story> {
+    (prop::sample::select(&[3, 3, 4, 5][..]), 0..=3_usize).prop_flat_map(|(size, gateways)| {
+        let faults = prop::collection::vec(fault(size, gateways), 0..=3);
+        let copies = prop::sample::select(vec![0, 0, 0, 1, size - 2, size - 1]);
+        (any::<u64>(), faults, copies, any::<bool>()).prop_map(move |(seed, mut faults, copies, has_mistakes)| {
+            // A bad release or a full disk hits several nodes alike.
+            if let Some(first) = faults.first().copied().filter(|first| first.ends().len() == 1) {
+                faults.extend((1..=copies).map(|distance| Fault { node: (first.node + distance) % size, ..first }));
+            }
+            // Two that recur at one node may cover each other's pauses, and a problem that lasts a minute counts as a new one.
+            for place in 1..faults.len() {
+                if faults[..place].iter().any(|earlier| earlier.node == faults[place].node && earlier.recurs())
+                    && faults[place].recurs()
+                {
+                    faults[place].course = Course::Lasting;
+                }
+            }
+            Story { size, gateways, seed, faults, has_mistakes }
+        })
+    })
+}
+
+fn fault(size: usize, gateways: usize) -> impl Strategy<Value = Fault> {
+    let course = prop_oneof![
+        3 => Just(Course::Lasting),
+        1 => (1..40_u64).prop_map(Course::Passing),
+        2 => (8..20_u64, 6..20_u64).prop_map(|(on, off)| Course::Recurring { on, off }),
+    ];
+    let target = (0..size, 1..size).prop_flat_map(move |(node, distance)| {
+        defect((node + distance) % size, gateways).prop_map(move |defect| (node, defect))
+    });
+    (target, 0..40_u64, course).prop_map(move |((node, defect), begins, course)| Fault {
+        node,
+        defect,
+        begins,
+        course: observable(course, defect, gateways),
+    })
+}
+
+/// Lengthens a recurring fault that would be over each time before anybody could have seen it.
+fn observable(course: Course, defect: Defect, gateways: usize) -> Course {
+    let Course::Recurring { on, off } = course else { return course };
+
+    // A lag is a problem from 5 s, and bookings are failing after 20 attempts. Without a gateway, a calm page looks every 10 s.
+    let shows_after = match defect {
+        Defect::Trailing => return Course::Lasting,
+        Defect::Stuck | Defect::Requests(Class::Bookings, ..) => 10,
+        _ => 0,
+    };
+    let looks_after = if gateways == 0 { 10 } else { 0 };
+    Course::Recurring { on: on + shows_after + looks_after, off }
+}
+
+fn defect(peer: usize, gateways: usize) -> impl Strategy<Value = Defect> {
+    use Defect::*;
+    let whole = vec![Killed, Frozen, Isolated, Stuck, Trailing, Hidden, Firewalled, CutFrom(peer), CannotReach(peer)];
+
+    // Without a gateway, nobody who watches sees a booking.
+    let classes = [Class::All, Class::Calls, Class::Bookings];
+    let class = prop::sample::select(classes[..if gateways > 0 { 3 } else { 2 }].to_vec());
+    let effect = prop_oneof![
+        Just(Effect::Refuse),
+        Just(Effect::Hang),
+        Just(Effect::Fail),
+        (600..4_500_u64).prop_map(Effect::Delay)
+    ];
+    let share = prop::sample::select(&[100, 100, 50][..]);
+
+    prop_oneof![
+        9 => prop::sample::select(whole),
+        8 => (class, effect, share).prop_map(|(class, effect, share)| Requests(class, effect, share)),
+        1 => Just(HiddenFrom(1)),
+    ]
+}

@@ -1,0 +1,59 @@
+//! What a page's monitor takes from the records of the gateways: what they see of bookings, and what lasts.
+
+use failover::{Duration, Timestamp};
+use monitor::{Experience, Failures, Observation, Recorded};
+
+use crate::{History, Kind, Positions};
+
+impl History {
+    /// Returns the observations for the monitor of the nodes with these `keys`. The browser's clock shows `browser_ms` `now`, and
+    /// showed `last_booking_ms` when a booking last succeeded.
+    pub fn observations(
+        &self,
+        keys: &[String],
+        last_booking_ms: Option<u64>,
+        browser_ms: u64,
+        now: Timestamp,
+    ) -> Vec<Observation> {
+        let now_ms = browser_ms.saturating_add_signed(self.ahead_ms);
+        let ago = |ms: u64| now.saturating_sub(Duration::from_millis(ms));
+        let positions = Positions::of(keys);
+
+        let mut recorded = Recorded::default();
+        let mut experience = Experience::default();
+        for incident in self.open() {
+            let nodes = positions.of_subject(incident);
+            match (incident.kind, &nodes[..]) {
+                (Kind::Down, _) => recorded.down.extend(nodes),
+                (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
+                (Kind::Unstable, _) => recorded.unstable.extend(nodes),
+                (Kind::Slow, _) => recorded.slow.extend(nodes),
+                (Kind::FailingCalls, _) => experience.failing_nodes.extend(nodes),
+                (Kind::LinkCut, &[one, other]) => recorded.cut_links.extend([(one.min(other), one.max(other))]),
+                (Kind::FailingBookings, _) => {
+                    let since = ago(incident.lasted_ms(now_ms));
+                    experience.failures = Some(Failures { since, attempts: incident.failed_attempts });
+                }
+                _ => {}
+            }
+        }
+
+        // The monitor's clock begins with the page, and that of a gateway may be a second ahead.
+        let since_opening = |age_ms: u64| now.as_millis().checked_sub(age_ms).map(Timestamp::from_millis);
+        if self.open().all(|incident| incident.kind != Kind::Stopped) {
+            experience.succeeded_at =
+                last_booking_ms.and_then(|at| since_opening((browser_ms + 1_000).saturating_sub(at)));
+        }
+
+        let problems = self.incidents.iter().filter(|one| !matches!(one.kind, Kind::Maintenance | Kind::Gateway));
+        let ends = problems.filter_map(|incident| now_ms.checked_sub(incident.ended?));
+        recorded.last_end = ends.min().and_then(since_opening);
+
+        let booked_ms = last_booking_ms.map(|at| at.saturating_add_signed(self.ahead_ms));
+        let costly = self.incidents.iter().filter(|one| one.kind == Kind::Stopped && one.failed_attempts > 0);
+        let stops = costly.filter(|stop| booked_ms <= Some(stop.began));
+        experience.lost_at = stops.filter_map(|stop| since_opening(now_ms.saturating_sub(stop.span().end))).max();
+
+        vec![Observation::Bookings(experience), Observation::Recorded(self.is_shared.then_some(recorded))]
+    }
+}
