@@ -71,7 +71,8 @@ fn streams_to(url: &str, held: &[String]) -> usize {
 /// Returns the nodes to watch beside the one that the shared stream comes from. The others are only checked.
 fn to_watch(nodes: &[Arc<str>], shared: Option<&Arc<str>>) -> Vec<Arc<str>> {
     let origin = |node: &Arc<str>| NodeUrl::from_normalized(&**node).origin().to_owned();
-    let mut streams: BTreeMap<String, usize> = shared.into_iter().map(|node| (origin(node), 1)).collect();
+    let mut streams: BTreeMap<String, usize> =
+        failover::sort::collect(shared.into_iter().map(|node| (origin(node), 1)));
     let others = nodes.iter().filter(|node| Some(*node) != shared);
     others
         .filter(|node| {

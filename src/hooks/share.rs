@@ -58,7 +58,7 @@ impl Drop for Share {
 /// matter. Tabs with different builds may obtain different names, and then read streams of their own.
 pub(super) fn cluster(nodes: &[Arc<str>]) -> u64 {
     let mut nodes: Vec<&str> = nodes.iter().map(|node| &**node).collect();
-    nodes.sort();
+    failover::sort::by(&mut nodes, Ord::cmp);
     let mut hasher = DefaultHasher::new();
     nodes.hash(&mut hasher);
     hasher.finish()

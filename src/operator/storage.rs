@@ -9,7 +9,7 @@ mod episodes;
 pub mod format;
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use leptos::prelude::*;
@@ -43,7 +43,7 @@ struct Tab {
     /// If the browser stores nothing, incidents last only as long as the page.
     database: Rc<Connection>,
     /// The beginnings of the incidents that have to be saved.
-    unsaved: BTreeSet<(u64, Part)>,
+    unsaved: VecDeque<(u64, Part)>,
     is_saving: bool,
     turn: Turn,
     lock: Option<Lock>,
@@ -64,7 +64,7 @@ impl Storage {
         let tab = Tab {
             channel: Channel::open(NAME),
             database: Rc::default(),
-            unsaved: BTreeSet::new(),
+            unsaved: VecDeque::new(),
             is_saving: false,
             turn: Turn::Idle,
             lock: None,
@@ -95,12 +95,12 @@ impl Storage {
             self.announce();
         }
 
-        self.update(|tab| tab.unsaved.extend(changes.stored.iter().map(|began| (*began, Part::Events))));
+        self.update(|tab| changes.stored.iter().for_each(|began| tab.queue(*began, Part::Events)));
         self.flush();
     }
 
     pub fn save_note(self, began: u64) {
-        self.update(|tab| tab.unsaved.insert((began, Part::Note)));
+        self.update(|tab| tab.queue(began, Part::Note));
         self.flush();
     }
 
@@ -170,9 +170,9 @@ impl Storage {
         self.update(|tab| tab.is_saving = true);
 
         spawn_local(async move {
-            let mut failed = BTreeSet::new();
+            let mut failed = Vec::new();
             let mut tried = 0;
-            while let Some((began, part)) = self.update(|tab| tab.unsaved.pop_first()).flatten() {
+            while let Some((began, part)) = self.update(|tab| tab.unsaved.pop_front()).flatten() {
                 tried += 1;
                 let find = |all: &Vec<Incident>| all.iter().find(|one| one.stored_as == Some(began)).cloned();
                 let incident = self.logbook.try_with_untracked(find).flatten();
@@ -180,7 +180,7 @@ impl Storage {
                     && database::put(&database, &incident, part).await.is_err()
                 {
                     // The storage may be full, or not available while the page is in the background.
-                    failed.insert((began, part));
+                    failed.push((began, part));
                 }
             }
 
@@ -189,7 +189,7 @@ impl Storage {
             }
             self.update(|tab| {
                 tab.is_saving = false;
-                tab.unsaved.append(&mut failed);
+                failed.into_iter().for_each(|(began, part)| tab.queue(began, part));
             });
         });
     }
@@ -210,6 +210,14 @@ impl Storage {
         for incident in gone.into_iter().flatten() {
             // If this fails, a later page deletes the incident.
             let _ = database::remove(&database, incident.began).await;
+        }
+    }
+}
+
+impl Tab {
+    fn queue(&mut self, began: u64, part: Part) {
+        if !self.unsaved.contains(&(began, part)) {
+            self.unsaved.push_back((began, part));
         }
     }
 }

@@ -35,6 +35,15 @@ fn rearrange<T>(items: &mut [T], mut order: Vec<usize>) {
     }
 }
 
+/// Collects into a `BTreeSet` or a `BTreeMap` by inserting. Their `collect` sorts first, with another copy of the stable sort for
+/// each type.
+#[doc(hidden)]
+pub fn collect<C: Default + Extend<T>, T>(items: impl IntoIterator<Item = T>) -> C {
+    let mut collection = C::default();
+    collection.extend(items);
+    collection
+}
+
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use failover::{Duration, FailureReason, Timestamp};
+use failover::{Duration, FailureReason, Timestamp, sort};
 
 use crate::evidence::{Claim, Evidence};
 use crate::policy::{ELECTS_WITHIN, HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
@@ -54,7 +54,7 @@ impl<'a> Diagnosis<'a> {
         diagnosis.quorum_seen = quorum_seen;
         diagnosis.failing_tests = diagnosis.find_failing_tests();
         diagnosis.failing_links =
-            diagnosis.failing_tests.iter().map(|(from, to)| (*from.min(to), *from.max(to))).collect();
+            sort::collect(diagnosis.failing_tests.iter().map(|(from, to)| (*from.min(to), *from.max(to))));
         diagnosis
     }
 

@@ -6,6 +6,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use failover::sort;
+
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::policy::TEST_TAKES;
@@ -135,9 +137,11 @@ impl Groups {
         // Of two equal sides, the one that misses fewer nodes comes first.
         let missed = |side: &[usize]| {
             let tests = side.iter().flat_map(|node| nodes[*node].tests());
-            tests.filter(|test| test.passed == Some(false)).map(|test| test.peer).collect::<BTreeSet<_>>().len()
+            let missed: BTreeSet<_> =
+                sort::collect(tests.filter(|test| test.passed == Some(false)).map(|test| test.peer));
+            missed.len()
         };
-        failover::sort::by_key(&mut sides, |side| (Reverse(side.len()), missed(side)));
+        sort::by_key(&mut sides, |side| (Reverse(side.len()), missed(side)));
         sides
     }
 

@@ -1,6 +1,6 @@
 //! The condition of the cluster, and the arithmetic of what can be spared.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use failover::{FailureReason, Maintenance};
 
@@ -294,15 +294,18 @@ impl Status {
     /// Returns the running nodes that bookings may need.
     pub fn indispensable(&self) -> Vec<usize> {
         let links = self.problems.iter().filter(|problem| matches!(problem.key, Key::Link(..)));
-        let at_cut_link: BTreeSet<usize> = links.flat_map(|problem| problem.key.nodes()).collect();
+        let at_cut_link: Vec<usize> = links.flat_map(|problem| problem.key.nodes()).collect();
 
         // The others differ only in being dependable, so one count serves for a thousand of them.
-        let mut known = BTreeMap::new();
+        let mut known = [None; 2];
         let may_any_run = self.has_unidentified_voter();
         let mut running = self.nodes_where(|node| node.votes || (may_any_run && node.contact == Contact::Lost));
         running.retain(|node| {
-            let kind = (self.nodes[*node].is_dependable, at_cut_link.get(node));
-            *known.entry(kind).or_insert_with(|| self.tolerance(&[*node]).is_none())
+            let is_needed = || self.tolerance(&[*node]).is_none();
+            if at_cut_link.contains(node) {
+                return is_needed();
+            }
+            *known[usize::from(self.nodes[*node].is_dependable)].get_or_insert_with(is_needed)
         });
         running
     }

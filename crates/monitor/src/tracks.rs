@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use failover::Timestamp;
+use failover::{Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::policy::RECURS_FROM;
@@ -112,7 +112,7 @@ impl Tracks {
         let is_explained = |node: usize| self.nodes[node].cut_off.is_found() || diagnosis.may_have_frozen(node, now);
         let is_own_problem =
             |link: &(usize, usize)| self.is_cut(*link) || !(is_explained(link.0) || is_explained(link.1));
-        let mut cut: BTreeSet<_> = diagnosis.failing_links.iter().copied().filter(is_own_problem).collect();
+        let mut cut: BTreeSet<_> = sort::collect(diagnosis.failing_links.iter().copied().filter(is_own_problem));
 
         let is_hidden = |link: &(usize, usize)| {
             let is_unexplained = |node: usize| self.nodes.get(node).is_some_and(|node| !node.explains_failed_tests());

@@ -9,7 +9,7 @@ pub struct Positions<'a>(BTreeMap<&'a str, usize>);
 
 impl<'a> Positions<'a> {
     pub fn of(keys: &'a [impl AsRef<str>]) -> Self {
-        Self(keys.iter().map(AsRef::as_ref).zip(0..).collect())
+        Self(failover::sort::collect(keys.iter().map(AsRef::as_ref).zip(0..)))
     }
 
     /// Returns the positions of the machines of an incident that are still in the list.

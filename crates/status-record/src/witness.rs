@@ -57,7 +57,7 @@ impl Witness {
             incidents.entry(incident.topic()).or_default().push(incident);
         }
 
-        let run = |run: Incident| Run { span: run.span(), nodes: run.subject.into_iter().collect() };
+        let run = |run: Incident| Run { span: run.span(), nodes: failover::sort::collect(run.subject) };
         Self {
             incidents,
             runs: runs.into_iter().map(run).collect(),

@@ -50,7 +50,7 @@ pub(super) async fn load(connection: &Connection) -> Result<Vec<Incident>, Error
 }
 
 /// A part of an incident. Different tabs may change the two parts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
     /// The operator's note.
     Note,

@@ -52,6 +52,6 @@ fn chosen(all: &[Incident], now_ms: u64) -> Vec<Key> {
     };
     let of_rank = |wanted| (0..all.len()).filter(move |place| rank(&all[*place]) == wanted);
     let mut places: Vec<usize> = (0..3).flat_map(of_rank).take(SHOWN.max(of_rank(0).count())).collect();
-    places.sort();
+    failover::sort::by(&mut places, Ord::cmp);
     open_first(places.into_iter().map(|place| &all[place]))
 }

@@ -25,7 +25,7 @@ pub fn indexes(incident: &Incident, urls: &[Arc<str>]) -> String {
 /// Returns the affected nodes. One that has left the list has its former name, or else its address.
 fn names(incident: &Incident, urls: &[Arc<str>]) -> String {
     let mut known = Positions::of(urls).of_subject(incident);
-    known.sort();
+    failover::sort::by(&mut known, Ord::cmp);
     if known.len() == incident.subject.len() {
         return with_article(&known);
     }
