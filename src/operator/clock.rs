@@ -24,7 +24,7 @@ impl ProblemClock {
     }
 
     /// Returns the condition of a node in words, and tracks the time if they contain one.
-    pub fn condition(self, node: &NodeStatus) -> String {
+    pub fn describe(self, node: &NodeStatus) -> String {
         condition(node, &|problem| self.lasted(problem))
     }
 

@@ -6,8 +6,9 @@
 //!                                        └─▶ words ─▶ rows, the summary, the title, alerts
 //! ```
 //!
-//! The crates `monitor` and `status-record` decide everything, also what to ask and when. The [`driver`] does it: it has the only
-//! timer, and with its [`storage`] it alone writes what is known. A page calls [`use_operator`], says what it displays, and reads.
+//! The checks and calls are those of `failover`, whose snapshots arrive through `store::cluster`. The crates `monitor` and
+//! `status-record` decide everything, also what to ask and when. The [`driver`] does it: it has the only timer, and with its
+//! [`storage`] it alone writes what is known. A page calls [`use_operator`], says what it displays, and reads.
 //!
 //! | module | contents |
 //! |---|---|

@@ -18,7 +18,8 @@ pub(crate) async fn ask(operator: Operator, index: usize, tell: &dyn Fn(Observat
     let Operator { api, cluster, .. } = operator;
     let Some(id) = cluster.node(index).map(|node| node.url) else { return ReportStatus::NotAsked };
     let asked = api.now();
-    let answer = api.cluster_report(index).await;
+    let (answer, took) = api.cluster_report(index).await;
+    let took = took.unwrap_or_else(|| api.now().since(asked));
 
     let mut has_quorum_changed = false;
     let status = change(operator, &id, |report| {
@@ -33,7 +34,7 @@ pub(crate) async fn ask(operator: Operator, index: usize, tell: &dyn Fn(Observat
     if cluster.nodes().with_untracked(Vec::len) <= MOST_ASKED
         && let Some(reply) = reply(operator, answer)
     {
-        tell(Observation::Asked { node: index, took: api.now().since(asked), reply });
+        tell(Observation::Asked { node: index, took, reply });
     }
 
     // The failover has to know too, so that the page does not display two opinions of the node.

@@ -112,7 +112,7 @@ fn entry(store: ClusterStore, controls: NodeControls, clock: ProblemClock, node:
     let name = Memo::new(move |_| node_name(index.get()));
     let role = Memo::new(move |_| {
         let text = monitor();
-        let mut words = vec![clock.condition(&status.read())];
+        let mut words = vec![clock.describe(&status.read())];
         words.extend((current.get() == Some(index.get())).then(|| text.in_use.to_owned()));
         words.extend((preferred.get() == Some(index.get())).then(|| text.preferred.to_owned()));
         words.join(" · ")

@@ -199,6 +199,12 @@ pub fn success_rate(successes: u64, failures: u64) -> Option<f64> {
     (total > 0).then(|| successes as f64 / total as f64)
 }
 
+/// Returns how long the last health check took that the node has passed. The browser times those itself, whereas the time of a
+/// call includes its work at the node, and all that the page did meanwhile.
+pub(crate) fn response_time(node: &NodeSnapshot) -> Option<Duration> {
+    node.checks.iter().rev().find_map(|check| check.result.ok())
+}
+
 /// Returns whether the last check is outdated, that is, older than three intervals.
 pub fn is_stale(since_last_check: Option<Duration>, interval: Duration) -> bool {
     since_last_check.is_some_and(|age| age > interval * 3)

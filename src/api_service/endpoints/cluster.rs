@@ -195,16 +195,19 @@ impl<T> NodeAnswer<T> {
 }
 
 impl ApiService {
-    /// Returns how the node at `index` assesses the others. Even a failed node is asked, and a failure does not
-    /// affect its state.
+    /// Returns how the node at `index` assesses the others, and how long that took if the browser has timed it. Even a failed
+    /// node is asked, and a failure does not affect its state.
     ///
-    /// # Errors
-    /// Returns [`ApiError::Cancelled`] when the list has no such node, and an error when the answer is not JSON.
-    pub(crate) async fn cluster_report(self, index: usize) -> Result<NodeAnswer<View>, ApiError> {
-        ask_for_body(self, index, VIEW).await?.and_then(|body| {
-            let view = View::parse(answer::json(&body, VIEW)?);
-            Ok(view.map_or(NodeAnswer::Unsupported, NodeAnswer::Yes))
-        })
+    /// The error is [`ApiError::Cancelled`] when the list has no such node, and another one when the answer is not JSON.
+    pub(crate) async fn cluster_report(self, index: usize) -> (Result<NodeAnswer<View>, ApiError>, Option<Duration>) {
+        let response = match own_response(self, index, VIEW).await {
+            Ok(response) => response,
+            Err(error) => return (Err(error), None),
+        };
+
+        let took = response.as_ref().and_then(Response::timed_by_browser);
+        let parse = |body| Ok(View::parse(answer::json(&body, VIEW)?).map_or(NodeAnswer::Unsupported, NodeAnswer::Yes));
+        (own_body(response).and_then(|answer| answer.and_then(parse)), took)
     }
 
     /// Returns the Raft status of the node at `index`.
@@ -295,17 +298,21 @@ pub(crate) async fn ask_node<T: DeserializeOwned>(
     index: usize,
     path: &str,
 ) -> Result<NodeAnswer<T>, ApiError> {
-    decoded(ask_for_body(api, index, path).await?, path)
+    decoded(own_body(own_response(api, index, path).await?)?, path)
 }
 
-async fn ask_for_body(api: ApiService, index: usize, path: &str) -> Result<NodeAnswer<Body>, ApiError> {
+/// Returns the response of the node itself; `None` also if a proxy has answered in its place.
+async fn own_response(api: ApiService, index: usize, path: &str) -> Result<Option<Response>, ApiError> {
     let mut response = response_of(api, index, api.client().get(path).public()).await?;
     // Many frameworks require credentials for everything.
     if response.as_ref().is_some_and(|response| matches!(response.status(), 401 | 403)) {
         response = response_of(api, index, api.client().get(path)).await?.or(response);
     }
+    Ok(response.filter(|response| !vcube::stands_in_for_node(response)))
+}
 
-    body_of(response.filter(|response| !vcube::stands_in_for_node(response))).map_err(|error| match error {
+fn own_body(response: Option<Response>) -> Result<NodeAnswer<Body>, ApiError> {
+    body_of(response).map_err(|error| match error {
         // The word of one node, which may be behind or of another cluster, does not end the session.
         ApiError::Unauthorized { message } => ApiError::Refused { status: 401, code: None, message },
         error => error,

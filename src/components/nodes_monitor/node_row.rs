@@ -26,7 +26,9 @@ use crate::operator::words::node::{excused, problem_names};
 use crate::routes::node_page;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::site_list::SiteList;
-use crate::words::{age, checks_summary, duration, identity_words, is_stale, node_name, reason, slower_than};
+use crate::words::{
+    age, checks_summary, duration, identity_words, is_stale, node_name, reason, response_time, slower_than,
+};
 
 /// The context shared by all rows.
 #[derive(Clone, Copy)]
@@ -225,7 +227,7 @@ fn condition(
     };
     let words = move || match service.get() {
         Some(service) => service.words.to_owned(),
-        None => clock.condition(&status.read()),
+        None => clock.describe(&status.read()),
     };
     let planned_for = move || {
         let reason = service.get().and_then(|_| controls.reason_of(index.get()))?;
@@ -256,7 +258,7 @@ fn condition(
 
 fn response(cells: &Cells) -> impl IntoView + use<> {
     // The last response of a node that is down says nothing about it.
-    let took = |node: &NodeSnapshot| match node.latency {
+    let took = |node: &NodeSnapshot| match response_time(node) {
         Some(latency) if !node.state.is_down() => duration(latency),
         _ => format::ABSENT.to_owned(),
     };

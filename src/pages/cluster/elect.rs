@@ -103,7 +103,7 @@ pub async fn elect(api: ApiService, index: usize) -> Result<NodeAnswer<Change>, 
 async fn look(api: ApiService, index: usize, answered: &Cell<Option<Timestamp>>) -> Change {
     let mut looks = Observations::new(api.now());
     loop {
-        if let Ok(NodeAnswer::Yes(view)) = api.cluster_report(index).await {
+        if let (Ok(NodeAnswer::Yes(view)), _) = api.cluster_report(index).await {
             let leads = view.leader.is_some() && view.leader == view.id;
             looks.look(api.now(), leads, view.leader.is_some(), view.term);
         }

@@ -30,7 +30,7 @@ use crate::operator::words::summary::{advice, advice_on_sole_tester};
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
 use crate::words::state::Presentation;
-use crate::words::{age, check_result, checks_summary, duration, node_name, reason, success_rate};
+use crate::words::{age, check_result, checks_summary, duration, node_name, reason, response_time, success_rate};
 
 /// A handle to the node that the page displays. It is `Copy`.
 #[derive(Clone, Copy)]
@@ -183,7 +183,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
             <p class="node-head-line">
                 <span class="node-state">
                     <Glyph outline=Signal::derive(move || status.with(appearance).outline()) />
-                    {move || clock.condition(&status.read())}
+                    {move || clock.describe(&status.read())}
                 </span>
                 {tag(is_current, |text| text.in_use)} {tag(is_preferred, |text| text.preferred)}
                 {tag(leads(true), |text| text.leader)} {tag(leads(false), |text| text.last_leader)}
@@ -277,7 +277,7 @@ fn figures_and_checks(subject: Subject) -> impl IntoView {
     let list = vec![
         (
             subject.text(|text| text.last_answer),
-            subject.displayed(|node| match node.latency {
+            subject.displayed(|node| match response_time(node) {
                 Some(latency) if !node.state.is_down() => duration(latency),
                 _ => dash(),
             }),

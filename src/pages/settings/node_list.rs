@@ -195,8 +195,7 @@ fn state(list: NodeList, url: String) -> impl IntoView {
         status.nodes.get(index).cloned()
     });
     let badge = move || status.read().as_ref().map_or(routing.get(), appearance).badge();
-    let words =
-        move || status.get().map_or_else(|| routing.get().word().to_owned(), |node| list.clock.condition(&node));
+    let words = move || status.get().map_or_else(|| routing.get().word().to_owned(), |node| list.clock.describe(&node));
     let tested = move || {
         list.tested.with(|tested| tested.as_ref().filter(|(node, _)| *node == url).map(|(_, words)| words.clone()))
     };

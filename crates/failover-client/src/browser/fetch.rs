@@ -1,24 +1,21 @@
 //! The browser's transport: `fetch` with an `AbortController`.
 
-use std::cell::OnceCell;
-
 use futures_util::future::LocalBoxFuture;
-use futures_util::stream::{self, Stream};
+use futures_util::stream::{self, Stream, StreamExt as _};
 use gloo_net::http;
 use js_sys::{Array, Promise, Uint8Array};
-use wasm_bindgen::closure::Closure;
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
-    AbortController, Headers, Performance, PerformanceEntry, ReadableStreamDefaultReader, RequestCache,
-    RequestCredentials, RequestInit, RequestMode, RequestRedirect,
+    AbortController, Headers, ReadableStreamDefaultReader, RequestCache, RequestCredentials, RequestInit, RequestMode,
+    RequestRedirect,
 };
 
-use super::runtime::performance;
+use super::timing::Stopwatch;
 use crate::http::response::REDIRECTED;
 use crate::http::{Cache, Incoming, Request, Transport, TransportError};
-use failover::{Duration, Unsendable};
+use failover::Unsendable;
 
 #[wasm_bindgen]
 extern "C" {
@@ -47,11 +44,9 @@ impl Transport for Fetch {
         Box::pin(async move {
             // Without a controller the request cannot be aborted, but it can still be sent.
             let guard = AbortOnDrop(AbortController::new().ok());
-            // Only requests that bypass the cache are measured: these include all health checks.
-            let measured_from =
-                performance().filter(|_| request.cache == Cache::Bypassed).map(|performance| performance.now());
             let sent = built(&request, guard.0.as_ref()).map_err(TransportError::Unsendable)?;
             let url = sent.url();
+            let stopwatch = Stopwatch::start(&request, &url);
             let answer = match fetched(sent).await {
                 Ok(answer) => answer,
                 Err(_) if request.may_be_withheld && responds(&url, guard.0.as_ref()).await => {
@@ -61,10 +56,14 @@ impl Transport for Fetch {
             };
             // A browser reports 0 for a redirect that it does not follow.
             let status = if answer.status() == 0 { REDIRECTED } else { answer.status() };
-            let mut incoming = Incoming::streaming(status, parts_of(&answer, guard));
+            let timed = stream::iter(stopwatch.clone()).filter_map(async |stopwatch| {
+                stopwatch.wait_for_timing().await;
+                None
+            });
+            let mut incoming = Incoming::streaming(status, parts_of(&answer, guard).chain(timed));
             incoming.head.headers = headers_of(answer);
             Ok(incoming.on_complete(move |response| {
-                response.took = measured_from.and_then(|began_ms| measured(&url, began_ms));
+                response.took = stopwatch.and_then(|stopwatch| stopwatch.timing());
             }))
         })
     }
@@ -114,36 +113,6 @@ async fn next_chunk(reader: &ReadableStreamDefaultReader) -> Result<Option<Uint8
     let read = JsFuture::from(reader.read()).await?;
     let value = js_sys::Reflect::get(&read, &JsValue::from_str("value"))?;
     Ok(value.dyn_into().ok())
-}
-
-thread_local! {
-    /// Lets the browser forget its measurements when it can keep no more. Until then, others on this page may read them.
-    static CLEAR_WHEN_FULL: OnceCell<Closure<dyn Fn()>> = const { OnceCell::new() };
-}
-
-fn clear_when_full(performance: &Performance) {
-    CLEAR_WHEN_FULL.with(|listener| {
-        listener.get_or_init(|| {
-            let clear = performance.clone();
-            let listener = Closure::<dyn Fn()>::new(move || clear.clear_resource_timings());
-            let callback = listener.as_ref().unchecked_ref();
-            // If this fails, the durations of later requests are measured by the page itself.
-            let _ = performance.add_event_listener_with_callback("resourcetimingbufferfull", callback);
-            listener
-        });
-    });
-}
-
-/// Returns the duration of the request to `url` that this page sent after `began_ms`, as measured by the browser.
-/// This excludes the time in which the page was too busy to process the response. `None` when the browser has no
-/// entry for it.
-fn measured(url: &str, began_ms: f64) -> Option<Duration> {
-    let performance = performance()?;
-    clear_when_full(&performance);
-    let entries = performance.get_entries_by_name(url);
-    let last = entries.get(entries.length().wrapping_sub(1)).dyn_into::<PerformanceEntry>().ok();
-    let last = last.filter(|entry| entry.start_time() >= began_ms);
-    last.map(|entry| Duration::from_micros((entry.duration() * 1_000.0) as u64))
 }
 
 /// Converts the request into the browser's type. gloo-net's builder is not used, because it writes a query anew.

@@ -37,6 +37,7 @@ mod fetch;
 pub mod local_network;
 mod runtime;
 pub mod stream;
+mod timing;
 
 use std::cell::Cell;
 use std::rc::Rc;

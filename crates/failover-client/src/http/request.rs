@@ -51,6 +51,7 @@ pub struct Request {
     pub(crate) max_body_bytes: usize,
     /// It only has to show that its node is alive, which a response that CORS withholds does too.
     pub(crate) may_be_withheld: bool,
+    pub(crate) is_health_check: bool,
     pub(crate) resend: Resend,
     pub(crate) conditional: Option<Conditional>,
     /// Called with 0 when the headers have arrived, and then with the size of each part of the body.
@@ -98,6 +99,7 @@ impl Request {
             cache: Cache::Bypassed,
             max_body_bytes: Self::MAX_BODY_BYTES,
             may_be_withheld: false,
+            is_health_check: false,
             resend: Resend::Read,
             conditional: None,
             progress: None,
@@ -107,7 +109,7 @@ impl Request {
     /// Creates a health check. With headers it needs a CORS preflight, whose cache [`Cache::Bypassed`] would bypass too.
     pub(crate) fn health_check(url: String, headers: Headers) -> Self {
         let cache = if headers.is_empty() { Cache::Bypassed } else { Cache::Confirmed };
-        Self { headers, cache, max_body_bytes: Self::MAX_HEALTH_BYTES, ..Self::get(url) }
+        Self { headers, cache, is_health_check: true, max_body_bytes: Self::MAX_HEALTH_BYTES, ..Self::get(url) }
     }
 
     /// Sends the request, and reads the response to its end.

@@ -144,6 +144,12 @@ impl Response {
         &self.source.trace
     }
 
+    /// Returns how long the last attempt took by the browser's own timing, which leaves out the time in which the page was busy.
+    #[doc(hidden)]
+    pub const fn timed_by_browser(&self) -> Option<Duration> {
+        self.took
+    }
+
     /// Returns how long the call took with all its attempts.
     pub fn elapsed(&self) -> Duration {
         self.source.elapsed

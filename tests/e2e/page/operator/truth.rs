@@ -107,7 +107,65 @@ async fn a_node_that_only_one_peer_tests_is_called_down_with_a_doubt_about_their
     afflict(&world, 2, "unreachable").await;
     world.cluster.cut(0, 2).unwrap();
     world.cluster.cut(2, 0).unwrap();
-    world.browser.wait_for_text(SITUATION, "which alone tests it").await;
+    world.browser.wait_for_element(&row(2, "[data-problems=down]")).await;
+    world.browser.click(&row(2, " [data-testid=node-link]")).await;
+    world.browser.wait_for_text("[data-testid=node-detail]", "which alone tests it").await;
+}
+
+fn remedy(kind: &str, node: usize) -> String {
+    format!("{SITUATION} [data-testid=remedy][data-kind={kind}][data-nodes='{node}']")
+}
+
+/// Regression test: the page said "Start" it, and found the stop after a minute.
+#[tokio::test]
+async fn a_leader_behind_a_firewall_is_to_be_stopped_and_that_restores_bookings() {
+    let (world, [leader, followers @ ..]) = on_call().await;
+    world.cluster.fault(leader, Fault::Refuse).await.unwrap();
+    for follower in followers {
+        world.cluster.cut(follower, leader).unwrap();
+    }
+    world.browser.wait_for_element(&format!("{}:first-child", remedy("stop", leader))).await;
+    world.browser.wait_for_element(&format!("{SITUATION}[data-bookings=no]")).await;
+
+    world.cluster.kill(leader).unwrap();
+    world.browser.wait_for_element(&format!("{SITUATION}[data-bookings=yes]")).await;
+    assert!(can_book(&world).await);
+}
+
+#[tokio::test]
+async fn a_dead_node_is_to_be_started_and_a_frozen_one_restarted_also_in_the_alerts() {
+    let (world, [_, dead, frozen]) = on_call().await;
+    afflict(&world, dead, "down").await;
+    world.browser.wait_for_text(&remedy("start", dead), &format!("Start node\u{a0}{dead}.")).await;
+    world.browser.wait_for("an alert", &format!("return told[0]?.includes('Start node\u{a0}{dead}.')")).await;
+
+    world.cluster.pause(frozen).unwrap();
+    world
+        .browser
+        .wait_for_element(&format!("{} + li[data-kind=restart][data-nodes='{frozen}']", remedy("start", dead)))
+        .await;
+}
+
+/// Regression test: a check that the browser timed at 8 ms was shown as 255.
+#[tokio::test]
+async fn the_response_of_a_node_is_as_the_browser_has_timed_it_although_the_page_is_busy() {
+    const WATCH: &str = "window.shown = []; window.timed = [];
+        new PerformanceObserver(list => timed.push(...list.getEntries())).observe({type: 'resource'});
+        new MutationObserver(() => document.querySelectorAll('[data-testid=node]').forEach(row => {
+            const [, number, unit] = row.querySelector('[data-testid=node-latency]')?.textContent.match(/([\\d.]+).(m?s)/) ?? [];
+            if (number) shown.push([row.dataset.nodeUrl, number * (unit === 's' ? 1000 : 1)]);
+        })).observe(document, {subtree: true, childList: true, characterData: true});";
+    const UNTIMED: &str = "shown.filter(([url, ms]) => !timed.some(entry =>
+        entry.name.startsWith(url + '/api/health') && Math.abs(entry.duration - ms) <= Math.max(20, ms / 20)))";
+
+    let (world, _) = on_call().await;
+    let browser = &world.browser;
+    browser.before_every_page(WATCH).await;
+    browser.devtools("Emulation.setCPUThrottlingRate", json!({ "rate": 4 })).await;
+    browser.reload().await;
+    browser.wait_for_element("[data-testid=stats][data-state=ready]").await;
+    browser.wait_for("a time for each node", "return new Set(shown.map(([url]) => url)).size === 3").await;
+    assert_eq!(browser.evaluate(UNTIMED).await, json!([]));
 }
 
 /// Regression test: the node was then called down, and one more was said to be spare.
