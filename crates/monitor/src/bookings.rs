@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use failover::Timestamp;
 
 use crate::policy::{
-    ELECTS_WITHIN, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN, SERVED_IN_A_ROW, STABLE_AFTER,
-    TELLING_ATTEMPTS,
+    ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN, SERVED_IN_A_ROW,
+    STABLE_AFTER, TELLING_ATTEMPTS,
 };
 use crate::streak::Streak;
 use crate::{Bookings, Contact, Failures, Key, Leader, NodeStatus, Status};
@@ -72,8 +72,11 @@ struct Suspect {
     last: Timestamp,
     /// How many it has served since.
     served: u32,
+    /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
     is_blamed: bool,
+    /// It has served bookings and failed others since it was blamed, so a few that it serves prove little.
+    has_relapsed: bool,
 }
 
 impl Ledger {
@@ -84,7 +87,7 @@ impl Ledger {
 
     /// Returns how many attempts in a row have failed here.
     pub fn failed_in_a_row(&self) -> u32 {
-        self.streak.attempts()
+        self.streak.attempts().saturating_add(self.explained.attempts())
     }
 
     /// Takes the attempts that have ended since the last call, each with its node.
@@ -120,7 +123,7 @@ impl Ledger {
         }
 
         let failures = self.streak.review(everywhere, now);
-        let is_outdated = self.explained.review(0, now).is_some();
+        let is_outdated = self.explained.review(everywhere, now).is_some() || everywhere >= FAILING_ATTEMPTS;
         let succeeded_at = self.succeeded_at.filter(|_| !is_outdated);
         Experience { failures, succeeded_at, lost_at: self.lost_at, failing_nodes }
     }
@@ -134,7 +137,7 @@ impl Ledger {
             self.leader = (status.leader, now);
         }
 
-        let is_electing = now.since(self.leader.1) < ELECTS_WITHIN;
+        let is_electing = !status.can_serve || now.since(self.leader.1) < ELECTS_WITHIN;
         let is_excused = |node: usize| is_electing || status.nodes.get(node).is_none_or(has_other_problem);
         // A node that is restarted begins anew.
         let is_gone = |node: usize| status.nodes.get(node).is_none_or(NodeStatus::is_gone);
@@ -160,7 +163,9 @@ impl Ledger {
         }
 
         suspect.streak.fail(Outcome::Failed, now);
-        suspect.failed_at = now;
+        if !suspect.is_blamed {
+            suspect.failed_at = now;
+        }
 
         if let Some(booking) = attempt.booking {
             if self.unserved.len() == MOST_REMEMBERED {
@@ -195,6 +200,7 @@ impl Suspect {
         self.contrasts += 1;
         self.last = self.last.max(at);
         self.failed_at = self.failed_at.max(at);
+        self.has_relapsed |= self.is_blamed && self.served > 0;
         self.served = 0;
     }
 
@@ -204,6 +210,7 @@ impl Suspect {
         let fails_all =
             self.streak.review(0, now).is_some_and(|streak| succeeded_at > Some(streak.since + FAILING_FOR));
         if fails_all {
+            self.failed_at = now;
             self.served = 0;
         }
         self.is_blamed |= fails_what_others_serve || fails_all;
@@ -212,7 +219,7 @@ impl Suspect {
     /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
     fn is_cleared(&self, now: Timestamp) -> bool {
         let calm_for = now.since(self.failed_at);
-        self.served >= SERVED_IN_A_ROW
+        (self.served >= SERVED_IN_A_ROW && !self.has_relapsed)
             || (self.served > 0 && calm_for >= STABLE_AFTER)
             || calm_for >= FAILING_IS_FORGOTTEN_AFTER
     }

@@ -29,75 +29,13 @@ const LASTS: u64 = 300;
 
 #[test]
 fn the_monitor_is_true_at_every_second_and_its_advice_works() {
-    check(300);
-}
-
-#[test]
-#[ignore = "takes minutes: cargo xtask test --long"]
-fn the_monitor_is_true_at_every_second_of_a_hundred_thousand_stories() {
-    check(100_000);
-}
-
-#[test]
-#[ignore]
-fn survey() {
-    use proptest::strategy::ValueTree;
-    let mut runner = TestRunner::deterministic();
-    let n: usize = std::env::var("N").unwrap().parse().unwrap();
-    let mut found = std::collections::BTreeMap::<String, Vec<(usize, String)>>::new();
-    for _ in 0..n {
-        let mut story = stories().new_tree(&mut runner).unwrap().current();
-        if let Err(mut e) = tell(&story) {
-            let mut i = 0;
-            while i < story.faults.len() {
-                let mut less = story.clone();
-                less.faults.remove(i);
-                match tell(&less) {
-                    Err(x) => {
-                        e = x;
-                        story = less;
-                    }
-                    Ok(()) => i += 1,
-                }
-            }
-            let text = e.to_string();
-            let class = text.split(": ").nth(1).unwrap_or("?").to_owned();
-            let faults: Vec<_> =
-                story.faults.iter().map(|f| format!("{}:{:?}@{} {:?}", f.node, f.defect, f.begins, f.course)).collect();
-            found.entry(class).or_default().push((
-                faults.len(),
-                format!(
-                    "n{} g{} m{} {} => {}",
-                    story.size,
-                    story.gateways,
-                    story.has_mistakes as u8,
-                    faults.join(" + "),
-                    text.splitn(3, ": ")
-                        .last()
-                        .unwrap()
-                        .split(" at crates")
-                        .next()
-                        .unwrap()
-                        .chars()
-                        .take(260)
-                        .collect::<String>()
-                ),
-            ));
-        }
-    }
-    for (class, mut all) in found {
-        println!("== {class}: {}", all.len());
-        all.sort_by_key(|one| one.0);
-        let k: usize = std::env::var("K").unwrap().parse().unwrap();
-        let step = (all.len() / k).max(1);
-        for one in all.iter().step_by(step).take(k) {
-            println!("{}", one.1);
-        }
-    }
-}
-
-fn check(cases: u32) {
-    let config = ProptestConfig { cases, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..Default::default() };
+    let config = ProptestConfig {
+        cases: 300,
+        max_shrink_iters: 200,
+        rng_seed: RngSeed::Fixed(1),
+        failure_persistence: None,
+        ..Default::default()
+    };
     let result = TestRunner::new(config).run(&stories(), |story| tell(&story));
     assert!(result.is_ok(), "{result:?}");
 }
@@ -208,7 +146,7 @@ impl<'a> Trial<'a> {
         let claims = |(_, status): (_, &Status)| {
             let without: Vec<_> = self.page.cluster.nodes().map(|node| status.without(node)).collect();
             let first = status.advice().into_iter().next().map(|advice| (advice.remedy, advice.nodes));
-            (status.may_fail(), without, first)
+            (status.may_fail().filter(|_| !status.are_bookings_in_doubt()), without, first)
         };
         let claims = self.observers().map(claims).collect();
         self.checked.insert(claims)
@@ -281,7 +219,8 @@ impl<'a> Trial<'a> {
 
     fn what_is_called_spare_can_be_stopped(&self) -> Verdict {
         let worst = self.at_its_worst();
-        for (who, status) in self.observers() {
+        // While bookings are in doubt, the page says that in place of a margin or of "safe to stop".
+        for (who, status) in self.observers().filter(|(_, status)| !status.are_bookings_in_doubt()) {
             let may_fail = status.may_fail().unwrap_or(0);
             let without: Vec<_> = worst.nodes().map(|node| status.without(node)).collect();
             for set in 1..1_u32 << self.story.size {

@@ -57,6 +57,10 @@ impl Gateway {
         self.monitor.status()
     }
 
+    pub fn failed_in_a_row(&self) -> u32 {
+        self.ledger.failed_in_a_row()
+    }
+
     pub fn booked_at(&self) -> Option<Timestamp> {
         self.booked_at
     }
@@ -105,8 +109,8 @@ impl Gateway {
         }
     }
 
-    /// Takes what has ended by `now`. A booking has succeeded `anywhere` at this time.
-    pub fn review(&mut self, cluster: &Cluster, anywhere: Option<Timestamp>, now: Timestamp) {
+    /// Takes what has ended by `now`. A booking has succeeded `anywhere` at this time, and so many have failed `everywhere`.
+    pub fn review(&mut self, cluster: &Cluster, anywhere: Option<Timestamp>, everywhere: u32, now: Timestamp) {
         let ended: Vec<_> =
             self.attempts.extract_if(.., |(at, ..)| *at <= now).map(|(_, node, one)| (node, one)).collect();
         let failed = ended.iter().filter(|(_, attempt)| attempt.outcome != Outcome::Succeeded).count();
@@ -118,7 +122,7 @@ impl Gateway {
             self.ledger.hear_of_success(at);
         }
 
-        let experience = self.ledger.review(0, now);
+        let experience = self.ledger.review(everywhere, now);
         let attempts = Attempts { failed: failed as u32, succeeded_at: anywhere.max(self.booked_at) };
         let mut observations = vec![Observation::Bookings(experience)];
         for (node, watched) in self.nodes.iter_mut().enumerate() {

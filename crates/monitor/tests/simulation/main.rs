@@ -10,5 +10,6 @@ mod gateway;
 mod network;
 mod page;
 mod properties;
+mod rules;
 mod schedule;
 mod story;

@@ -164,10 +164,11 @@ impl Page {
         }
 
         let anywhere = self.gateways.iter().filter_map(Gateway::booked_at).max();
+        let everywhere = self.gateways.iter().map(Gateway::failed_in_a_row).sum();
         for gateway in &mut self.gateways {
             gateway.check(&self.cluster, self.now);
-            gateway.review(&self.cluster, anywhere, self.now + SECOND / 4);
-            gateway.review(&self.cluster, anywhere, self.now + SECOND);
+            gateway.review(&self.cluster, anywhere, everywhere, self.now + SECOND / 4);
+            gateway.review(&self.cluster, anywhere, everywhere, self.now + SECOND);
         }
     }
 

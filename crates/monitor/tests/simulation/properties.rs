@@ -1,4 +1,5 @@
-//! What holds for any three faults, once the monitor has had time to settle.
+//! What holds for any three lasting faults in up to seven nodes, whatever the operator does meanwhile, once the monitor has had
+//! time to settle.
 
 use failover::Timestamp;
 use monitor::{Bookings, Fault, Key, Problem, Remainder, Sight};

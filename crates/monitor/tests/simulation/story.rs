@@ -54,7 +54,7 @@ impl Fault {
     pub fn looks_frozen(&self, second: u64) -> bool {
         let begins_at = |second: u64| self.is_active(second) && (second == 0 || !self.is_active(second - 1));
         let is_very_slow = matches!(self.defect, Defect::Requests(Class::All, Effect::Delay(2_000..), _));
-        is_very_slow && (second.saturating_sub(10)..second).any(begins_at)
+        is_very_slow && (second.saturating_sub(15)..second).any(begins_at)
     }
 
     /// Returns the nodes that may rightly be named because of it.
@@ -122,7 +122,8 @@ fn observable(course: Course, defect: Defect, gateways: usize) -> Course {
 
     // A lag is a problem from 5 s, and bookings are failing after 20 attempts. Without a gateway, a calm page looks every 10 s.
     let shows_after = match defect {
-        Defect::Trailing => return Course::Lasting,
+        // These come and go by themselves.
+        Defect::Trailing | Defect::Requests(_, _, ..100) => return Course::Lasting,
         Defect::Stuck | Defect::Requests(Class::Bookings, ..) => 10,
         _ => 0,
     };

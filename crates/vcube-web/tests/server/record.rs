@@ -101,6 +101,24 @@ async fn a_gateway_that_alone_reaches_no_node_is_recorded_by_the_others() {
     assert_eq!(entry.gateway, Some(format!("http://{other}")));
 }
 
+/// Regression test: with two such nodes of three, the third was called safe to stop.
+#[tokio::test]
+async fn a_node_that_fails_bookings_which_another_serves_fails_calls_and_the_log_says_what_to_do() {
+    let (failing, working) = (booking(500, json!({})).await, booking(201, json!({})).await);
+    let gateway = Running::start(&format!("--node http://{failing} --node http://{working}"));
+
+    let book_at_both = async || {
+        let key = now_ms().to_string();
+        for node in 0..2 {
+            gateway.ask(&format!("POST /node/{node}/reservations/"), &[("idempotency-key", &key)]).await;
+        }
+        open(&gateway, Kind::FailingCalls).await
+    };
+    assert_eq!(eventually("the blame", book_at_both).await.nodes, [0]);
+    gateway.wait_for_log("To do: read the log of node 0.").await;
+    assert_eq!(gateway.ask("GET /health", &[]).await.status, 200);
+}
+
 #[tokio::test]
 async fn bookings_still_count_as_failing_after_a_restart() {
     let folder = tempfile::tempdir().unwrap();

@@ -2,6 +2,8 @@
 
 pub mod night;
 
+use std::time::Duration;
+
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use reference_cluster::harness::ports::free_port;
 use reference_cluster::harness::proxy::{Fault, Proxy};
@@ -60,6 +62,25 @@ async fn failing_bookings_are_the_headline_an_incident_and_an_alert() {
     night.fail_bookings(false);
     browser.wait_for_element(&format!("{SITUATION}[data-bookings=yes]")).await;
     assert_eq!(browser.count("[data-testid=incident]").await, 1);
+}
+
+/// Regression test: the gateway recorded all three as down, and the page listed a stop below "Bookings continue".
+#[tokio::test]
+async fn nodes_that_answer_three_seconds_late_are_slow_for_the_gateway_and_the_page() {
+    let cluster = Cluster::start(ClusterOptions { with_proxies: true, ..ClusterOptions::default() }).await.unwrap();
+    let night = Night::begin(&cluster.urls()).await;
+    let browser = administrator(&night.site).await;
+    cluster.kill(2).unwrap();
+    for node in [0, 1] {
+        cluster.fault(node, Fault::Slow(Duration::from_secs(3))).await.unwrap();
+    }
+
+    night.wait_until("slow", 2).await;
+    for node in [0, 1] {
+        browser.wait_for_element(&row(node, "[data-problems=slow]")).await;
+    }
+    assert_eq!(reqwest::get(format!("{}/health", night.site)).await.unwrap().status(), 200);
+    assert_eq!(browser.count("[data-testid=incident][data-kind=stopped][data-open=true]").await, 0);
 }
 
 /// Regression test: the page said "Bookings continue. Nodes 1 and 2 are down."

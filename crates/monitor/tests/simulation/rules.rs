@@ -1,0 +1,137 @@
+//! An example of each rule, behind a gateway through which a traveller books every second. Node 0 leads.
+
+use failover::Timestamp;
+use monitor::{Attempt, Bookings, Key, Ledger, Outcome, Remedy};
+
+use crate::cluster::Defect::{self, *};
+use crate::cluster::{Class, Cluster, Effect};
+use crate::gateway::Gateway;
+use crate::page::Page;
+
+/// Returns a page some seconds after these defects began.
+fn after(seconds: u64, defects: &[(usize, Defect)]) -> Page {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+    page.pass(20);
+    page.cluster.defects.extend(defects);
+    page.pass(seconds);
+    page
+}
+
+fn problems(page: &Page) -> Vec<Key> {
+    page.status().problems.iter().map(|problem| problem.key).collect()
+}
+
+fn remedies(page: &Page) -> Vec<(Remedy, Vec<usize>)> {
+    page.status().advice().into_iter().map(|advice| (advice.remedy, advice.nodes)).collect()
+}
+
+const fn on_bookings(effect: Effect) -> Defect {
+    Requests(Class::Bookings, effect, 100)
+}
+
+#[test]
+fn nodes_that_fail_only_bookings_are_not_counted_on_and_do_not_change_the_health_of_the_gateway() {
+    let mut page = after(30, &[(0, on_bookings(Effect::Fail)), (1, on_bookings(Effect::Fail))]);
+    assert_eq!(problems(&page), [Key::FailingCalls(0), Key::FailingCalls(1)]);
+    assert_eq!((page.status().bookings, page.status().without(2)), (Bookings::Yes, None));
+
+    page.cluster.defects.push((2, on_bookings(Effect::Fail)));
+    page.pass(30);
+    assert_eq!((page.status().bookings, page.gateways[0].status().can_serve), (Bookings::No, true));
+}
+
+#[test]
+fn nodes_that_answer_in_the_time_that_pages_wait_are_slow_and_stop_nothing() {
+    let late = Requests(Class::All, Effect::Delay(3_000), 100);
+    let page = after(40, &[(2, Killed), (0, late), (1, late)]);
+    assert_eq!(problems(&page), [Key::Absent(2), Key::Slow(0), Key::Slow(1)]);
+    assert!(page.gateways[0].status().can_serve);
+    assert!(page.history.incidents.iter().all(|incident| !incident.kind.is_of_bookings()));
+}
+
+#[test]
+fn a_node_that_falls_ever_further_behind_is_one_incident() {
+    let page = after(200, &[(2, Trailing)]);
+    assert_eq!((problems(&page), &page.incidents[..]), (vec![Key::Lagging(2)], &[Key::Lagging(2)][..]));
+}
+
+#[test]
+fn a_leader_that_nobody_reaches_stops_bookings_and_is_to_be_stopped() {
+    let page = after(15, &[(0, Firewalled)]);
+    assert_eq!((page.status().bookings, remedies(&page)), (Bookings::No, vec![(Remedy::Stop, vec![0])]));
+    assert!(!page.gateways[0].status().can_serve);
+}
+
+#[test]
+fn bookings_that_hang_are_failing_and_have_not_resumed_when_a_stop_ends() {
+    let mut page = after(30, &[(2, Killed), (0, on_bookings(Effect::Hang)), (1, on_bookings(Effect::Hang))]);
+    assert_eq!(page.status().bookings, Bookings::No);
+
+    page.cluster.defects.extend([(0, Frozen), (1, Frozen)]);
+    page.pass(12);
+    page.cluster.defects.truncate(3);
+    page.pass(60);
+    assert_eq!((page.told(Key::Stopped).1, page.told(Key::FailingBookings)), (0, (1, 0)));
+}
+
+#[test]
+fn a_node_that_is_cut_off_again_and_again_is_not_counted_on_in_between() {
+    let mut page = after(0, &[]);
+    for cut in 1..=6 {
+        for second in 0..16 {
+            page.cluster.defects = if second < 6 { vec![(2, Isolated)] } else { Vec::new() };
+            page.pass(1);
+            assert!(cut <= 3 || page.status().without(1).is_none(), "{second} s after cut {cut}");
+        }
+    }
+    assert_eq!((problems(&page), page.told(Key::CutOff(2))), (vec![Key::Unstable(2)], (1, 0)));
+}
+
+#[test]
+fn a_dead_node_is_to_be_started_and_a_frozen_one_restarted_before_anything_else() {
+    let page = after(40, &[(0, Late), (1, Frozen), (2, Killed)]);
+    assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Restart, vec![1]), (Remedy::ReadLog, vec![0])]);
+}
+
+/// Returns the ledger after so many attempts without a key have failed at a node in each of the first seconds.
+fn failing(page: &Page, node: usize, seconds: u64, attempts: usize) -> Ledger {
+    let failures = vec![(node, Attempt { booking: None, outcome: Outcome::Failed }); attempts];
+    let mut ledger = Ledger::default();
+    ledger.count(&[], page.status(), Timestamp::ZERO);
+    for at in 1..=seconds {
+        ledger.count(&failures, page.status(), second(at));
+    }
+    ledger
+}
+
+const fn second(second: u64) -> Timestamp {
+    Timestamp::from_millis((10 + second) * 1_000)
+}
+
+#[test]
+fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
+    let page = after(30, &[(2, Killed)]);
+    assert_eq!(failing(&page, 0, 19, 1).review(0, second(20)).failures, None, "a traveller's mistakes");
+    assert_eq!(failing(&page, 0, 3, 500).review(0, second(20)).failures, None, "an election");
+    assert_eq!(failing(&page, 2, 20, 2).review(0, second(20)).failures, None, "a dead node");
+    assert_eq!(failing(&page, 0, 20, 2).review(0, second(700)).failures, None, "nobody has tried for long");
+    assert!(failing(&page, 0, 7, 1).review(21, second(8)).failures.is_some(), "spread over three gateways");
+
+    let mut ledger = failing(&page, 0, 20, 2);
+    ledger.hear_of_success(second(0));
+    let failures = ledger.review(0, second(20)).failures;
+    assert_eq!(failures.map(|found| (found.since, found.attempts)), Some((second(1), 40)));
+    ledger.hear_of_success(second(20));
+    assert_eq!(ledger.review(0, second(20)).failures, None);
+}
+
+#[test]
+fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_serves() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 20, 2);
+    assert_eq!(ledger.review(0, second(20)).failing_nodes, [].into());
+
+    ledger.count(&[(1, Attempt { booking: None, outcome: Outcome::Succeeded })], page.status(), second(21));
+    assert_eq!(ledger.review(0, second(21)).failing_nodes, [0].into());
+}
