@@ -44,7 +44,7 @@ impl Severity {
             Contact::Steady => Self::Ok,
         });
         let is_in_doubt = status.missing().iter().any(|node| status.nodes[*node].maintenance.is_none());
-        let recurring = status.do_stops_recur.then_some(Self::Degraded);
+        let recurring = status.stops_recur.then_some(Self::Degraded);
         problems
             .chain(nodes)
             .chain(recurring)

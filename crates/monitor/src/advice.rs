@@ -48,12 +48,29 @@ pub struct Advice {
     pub problems: Vec<Problem>,
 }
 
+/// What is the same for all problems. Counting it for each of a thousand nodes would block a page.
+#[derive(Clone, Copy)]
+struct Majority {
+    /// Enough nodes answer.
+    answers: bool,
+    /// Bookings need none of the nodes that have a problem.
+    is_dependable: bool,
+    /// Bookings have stopped, and a node is there to confirm it.
+    is_known_lost: bool,
+}
+
 impl Status {
     /// Returns what to do, in the order in which to do it. Nodes with the same fault and the same remedy share an entry.
     pub fn advice(&self) -> Vec<Advice> {
+        let majority = Majority {
+            answers: self.short_of_majority() == 0,
+            is_dependable: self.tolerance(&[]).is_some(),
+            is_known_lost: self.is_stopped() && self.answering() > 0,
+        };
+
         let mut all: Vec<Advice> = Vec::new();
         for problem in &self.problems {
-            let Some(remedy) = self.remedy(problem) else { continue };
+            let Some(remedy) = self.remedy(problem, majority) else { continue };
             match all.iter_mut().find(|advice| advice.remedy == remedy && is_alike(&advice.problems[0], problem)) {
                 Some(advice) => {
                     advice.nodes.extend(problem.key.nodes());
@@ -64,25 +81,25 @@ impl Status {
         }
         failover::sort::by_key(&mut all, |advice| advice.remedy);
 
-        if self.do_stops_recur && all.is_empty() {
+        if self.stops_recur && all.is_empty() {
             all.push(Advice { remedy: Remedy::Unknown, nodes: Vec::new(), problems: Vec::new() });
         }
 
         // Somebody may be working on these machines, so they come last.
         let out_of_service = self.nodes_where(|node| node.maintenance.is_some() && node.is_gone());
-        if self.is_stopped() && self.short_of_majority() > 0 && !out_of_service.is_empty() {
+        if self.is_stopped() && !majority.answers && !out_of_service.is_empty() {
             all.push(Advice { remedy: Remedy::Start, nodes: out_of_service, problems: Vec::new() });
         }
         all
     }
 
     /// Returns `None` for a problem that follows from others, or is the observer's own.
-    fn remedy(&self, problem: &Problem) -> Option<Remedy> {
+    fn remedy(&self, problem: &Problem, majority: Majority) -> Option<Remedy> {
         Some(match (problem.key, problem.fault) {
             (_, Fault::Offline { .. }) => return None,
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
-            (_, Fault::Stopped) => return self.remedy_for_stop(problem),
-            (Key::Absent(node), fault) => self.remedy_for_absence(node, fault),
+            (_, Fault::Stopped) => return self.remedy_for_stop(problem, majority),
+            (Key::Absent(node), fault) => self.remedy_for_absence(node, fault, majority),
             (_, Fault::Down(_) | Fault::UnlistedDown { .. }) => Remedy::Start,
             (_, Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::CutOff | Fault::LinkCut { .. }) => {
                 Remedy::RepairLink
@@ -95,26 +112,26 @@ impl Status {
         })
     }
 
-    fn remedy_for_absence(&self, node: usize, fault: Fault) -> Remedy {
+    fn remedy_for_absence(&self, node: usize, fault: Fault, majority: Majority) -> Remedy {
         let status = &self.nodes[node];
         match (fault, status.failure) {
             // The others elect a leader as soon as it is silent, if they are enough.
-            (Fault::UnreachableLeader, _) if self.short_of_majority() == 0 => Remedy::Stop,
+            (Fault::UnreachableLeader, _) if majority.answers => Remedy::Stop,
             // Only the node itself answers like that. A proxy in its place says 502 to 504.
             (_, Some(FailureReason::Status(500) | FailureReason::Malformed)) => Remedy::ReadLog,
             (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
             (_, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(504))) => {
                 // A silent node may still vote.
-                let has_nothing_to_lose =
-                    self.is_stopped() && self.answering() > 0 && self.problem(Key::Unstable(node)).is_none();
-                let is_harmless = has_nothing_to_lose || status.is_surely_missed || self.without(node).is_some();
+                let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();
+                let is_harmless =
+                    has_nothing_to_lose || status.is_surely_missed || (majority.is_dependable && status.is_member);
                 if is_harmless { Remedy::Restart } else { Remedy::Unknown }
             }
             _ => Remedy::Start,
         }
     }
 
-    fn remedy_for_stop(&self, stop: &Problem) -> Option<Remedy> {
+    fn remedy_for_stop(&self, stop: &Problem, majority: Majority) -> Option<Remedy> {
         if stop.clearing_since.is_some() || self.awaits_election {
             return Some(Remedy::Wait);
         }
@@ -122,13 +139,13 @@ impl Status {
         let answering = self.nodes_where(|node| node.contact.answers());
         let do_all_fail_calls = answering.iter().all(|node| self.problem(Key::FailingCalls(*node)).is_some());
         let explains_it = |problem: &Problem| match problem.fault {
-            Fault::Down(_) | Fault::UnlistedDown { .. } => self.short_of_majority() > 0,
+            Fault::Down(_) | Fault::UnlistedDown { .. } => !majority.answers,
             Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::LinkCut { .. } => true,
             Fault::FailingCalls => do_all_fail_calls,
             _ => false,
         };
         let awaits_maintenance =
-            self.short_of_majority() > 0 && self.nodes.iter().any(|node| node.maintenance.is_some() && node.is_gone());
+            !majority.answers && self.nodes.iter().any(|node| node.maintenance.is_some() && node.is_gone());
         if awaits_maintenance || self.problems.iter().any(explains_it) {
             return None;
         }

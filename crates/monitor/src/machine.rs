@@ -244,7 +244,7 @@ impl Monitor {
             problems,
             bookings,
             can_serve,
-            do_stops_recur: self.tracks.stopped.relapses.recurs() || self.tracks.failing_bookings.relapses.recurs(),
+            stops_recur: self.tracks.stopped.relapses.recurs() || self.tracks.failing_bookings.relapses.recurs(),
             awaits_booking: self.awaits_booking(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
@@ -309,21 +309,25 @@ impl Monitor {
         }
 
         // A problem that has just ended may return between two rounds of a calm page.
+        let is_trouble =
+            |(key, track): (Key, &Track)| track.is_recent() && !matches!(key, Key::Misconfigured(_) | Key::Offline);
         let ended_at_gateways = self.tracks.by_gateways.as_ref().and_then(|recorded| recorded.last_end);
-        let has_problem = self
-            .tracks
-            .all()
-            .any(|(key, track)| track.is_recent() && !matches!(key, Key::Misconfigured(_) | Key::Offline))
-            || ended_at_gateways.is_some_and(|at| self.handled.since(at) < STABLE_AFTER);
+        if self.tracks.all().any(is_trouble)
+            || ended_at_gateways.is_some_and(|at| self.handled.since(at) < STABLE_AFTER)
+        {
+            return Pace::Troubled;
+        }
+
         let doubts_stranger = |report: &PeerReport| report.strangers.iter().any(|member| member.is_up != Some(true));
         let has_symptom = |node: &Evidence| {
             node.has_failed_request()
+                || node.contact() == Contact::Irregular
                 || node.tests().iter().any(|test| test.passed != Some(true))
                 || node.report().is_some_and(doubts_stranger)
         };
         let are_bookings_in_doubt = bookings == Bookings::Unknown && diagnosis.reports_quorum();
         let are_all_checked = self.evidence.iter().all(|node| node.contact() != Contact::Unchecked);
-        if has_problem || (are_bookings_in_doubt && are_all_checked) || self.evidence.iter().any(has_symptom) {
+        if (are_bookings_in_doubt && are_all_checked) || self.evidence.iter().any(has_symptom) {
             return Pace::Troubled;
         }
 

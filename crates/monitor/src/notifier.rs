@@ -109,7 +109,9 @@ fn is_of_bookings(key: Key) -> bool {
 /// An all-clear needs evidence of its own. Bookings have not resumed because one obstacle has given way to another, and no
 /// problem of a node is over until that node answers steadily.
 fn may_last(key: Key, status: &Status) -> bool {
-    if is_of_bookings(key) && (status.bookings == Bookings::No || status.awaits_booking) {
+    if is_of_bookings(key)
+        && (status.bookings == Bookings::No || status.awaits_booking || status.are_bookings_in_doubt())
+    {
         return true;
     }
 

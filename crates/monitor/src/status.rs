@@ -133,7 +133,7 @@ pub struct Status {
     /// The checks show no reason against a booking at this moment. No hold time applies, and no client can change it.
     pub can_serve: bool,
     /// Bookings keep stopping or failing, so nothing can be spared in between.
-    pub do_stops_recur: bool,
+    pub stops_recur: bool,
     /// A stop has ended, and no booking has shown that yet.
     pub(crate) awaits_booking: bool,
     /// Bookings have stopped, but a majority has just returned and has not had the time to elect a leader.
@@ -312,8 +312,8 @@ impl Status {
 
     /// Whatever fails, a majority of dependable nodes has to remain, and among them one that can lead, because it reaches
     /// all others.
-    fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
-        if self.bookings == Bookings::No || self.do_stops_recur {
+    pub(crate) fn tolerance(&self, stopped: &[usize]) -> Option<usize> {
+        if self.bookings == Bookings::No || self.stops_recur {
             return None;
         }
 

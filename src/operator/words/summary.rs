@@ -159,7 +159,7 @@ pub fn margin(status: &Status) -> Option<String> {
     let are_all_down = are_all_gone
         && status.problems.iter().all(|problem| matches!(problem.fault, Fault::Down(_) | Fault::UnlistedDown { .. }));
     Some(match (status.may_fail()?, missing.is_empty()) {
-        (0, _) if status.do_stops_recur => evidence().next_may_stop.to_owned(),
+        (0, _) if status.stops_recur => evidence().next_may_stop.to_owned(),
         (0, true) if status.problems.is_empty() => text.none_may_fail.to_owned(),
         (0, _) if are_all_down && !status.has_unidentified_voter() => text.next_stops.to_owned(),
         (0, _) => with_needed(evidence().next_may_stop, status),
@@ -191,7 +191,7 @@ fn statements(status: &Status) -> Vec<String> {
     ];
 
     let mut sentences = name_problems(&status.problems);
-    if status.do_stops_recur && status.bookings != Bookings::No {
+    if status.stops_recur && status.bookings != Bookings::No {
         sentences.push(problems().stops_recur.to_owned());
     }
     sentences
