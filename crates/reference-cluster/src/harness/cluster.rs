@@ -10,7 +10,7 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
 use serde::Deserialize;
 use tempfile::TempDir;
 
@@ -492,6 +492,11 @@ impl Cluster {
         let child = process.child.as_ref().ok_or(ClusterError::NotRunning(i))?;
         let pid = Pid::from_raw(child.id().cast_signed()).ok_or(ClusterError::NotRunning(i))?;
         kill_process(pid, signal).map_err(|error| ClusterError::Signal { node: i, error })?;
+        if pauses {
+            // On a busy machine, its other threads go on answering until one has taken the signal.
+            let has_stopped = WaitIdOptions::STOPPED | WaitIdOptions::EXITED | WaitIdOptions::NOWAIT;
+            waitid(WaitId::Pid(pid), has_stopped).map_err(|error| ClusterError::Signal { node: i, error })?;
+        }
         process.paused = pauses;
         Ok(())
     }
