@@ -127,6 +127,17 @@ fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
 }
 
 #[test]
+fn three_bookings_that_hang_are_enough_because_no_mistake_causes_that() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    for at in [5, 10, 15] {
+        assert_eq!(ledger.review(0, second(at)).failures, None);
+        ledger.count(&[(0, Attempt { booking: None, outcome: Outcome::Unanswered })], page.status(), second(at));
+    }
+    assert!(ledger.review(0, second(15)).failures.is_some());
+}
+
+#[test]
 fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_serves() {
     let page = after(0, &[]);
     let mut ledger = failing(&page, 0, 20, 2);
