@@ -81,7 +81,7 @@ texts! {
         behind: Counted<1> =
             Counted { one: t("{0} entrée de retard"), many: t("{0} entrées de retard") },
             Counted { one: t("{0} entry behind"), many: t("{0} entries behind") };
-        relapses: Template<1> = t("instable\u{a0}: {0} incidents rapprochés"), t("unstable: failed {0} times in a row");
+        relapses: Template<1> = t("instable\u{a0}: {0} incidents rapprochés"), t("unstable: {0} incidents in quick succession");
         row_unreachable_leader = "injoignable, mais toujours leader", "unreachable, but still leads";
         takes: Template<1> = t("lent\u{a0}: {0}"), t("slow: {0}");
         row_failing = "ses requêtes échouent", "fails requests";

@@ -44,6 +44,8 @@ pub struct Experience {
     pub lost_at: Option<Timestamp>,
     /// The nodes that fail bookings which others serve.
     pub failing_nodes: BTreeSet<usize>,
+    /// The nodes that serve at present, but have failed again and again.
+    pub unstable_nodes: BTreeSet<usize>,
 }
 
 /// A gateway's account of the attempts.
@@ -75,7 +77,7 @@ struct Suspect {
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
     is_blamed: bool,
-    /// It has served bookings and failed others since it was blamed, so a few that it serves prove little.
+    /// It has served bookings and failed others since it was blamed, so it is unstable for a while after that.
     has_relapsed: bool,
 }
 
@@ -115,17 +117,20 @@ impl Ledger {
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
 
         let mut failing_nodes = BTreeSet::new();
+        let mut unstable_nodes = BTreeSet::new();
         for (node, suspect) in &mut self.suspects {
             suspect.review(self.succeeded_at, now);
             if suspect.is_blamed {
                 failing_nodes.insert(*node);
+            } else if suspect.has_relapsed {
+                unstable_nodes.insert(*node);
             }
         }
 
         let failures = self.streak.review(everywhere, now);
         let is_outdated = self.explained.review(everywhere, now).is_some() || everywhere >= FAILING_ATTEMPTS;
         let succeeded_at = self.succeeded_at.filter(|_| !is_outdated);
-        Experience { failures, succeeded_at, lost_at: self.lost_at, failing_nodes }
+        Experience { failures, succeeded_at, lost_at: self.lost_at, failing_nodes, unstable_nodes }
     }
 
     /// Attempts fail before their cause is found. This forgets those that a stop, an election or another problem explains.
@@ -141,7 +146,7 @@ impl Ledger {
         let is_excused = |node: usize| is_electing || status.nodes.get(node).is_none_or(has_other_problem);
         // A node that is restarted begins anew.
         let is_gone = |node: usize| status.nodes.get(node).is_none_or(NodeStatus::is_gone);
-        self.suspects.retain(|node, suspect| !is_gone(*node) && (suspect.is_blamed || !is_excused(*node)));
+        self.suspects.retain(|node, suspect| !is_gone(*node) && (suspect.is_known_to_fail() || !is_excused(*node)));
         self.unserved.retain(|(_, node, at)| now.since(*at) <= REPEATED_WITHIN && !is_excused(*node));
     }
 
@@ -163,7 +168,7 @@ impl Ledger {
         }
 
         suspect.streak.fail(Outcome::Failed, now);
-        if !suspect.is_blamed {
+        if !suspect.is_known_to_fail() {
             suspect.failed_at = now;
         }
 
@@ -177,14 +182,22 @@ impl Ledger {
 
     fn succeed(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
         self.hear_of_success(now);
+
+        // A node that has just been failing too is no contrast. The others may have recovered with it, without being asked.
+        let has_failed_too = self.suspects.get(&node).is_some_and(|suspect| suspect.streak.attempts() > 0);
+        if has_failed_too {
+            self.suspects
+                .values_mut()
+                .filter(|other| !other.is_blamed)
+                .for_each(|other| other.streak = Streak::default());
+        }
         if let Some(suspect) = self.suspects.get_mut(&node) {
-            suspect.streak.succeed(now);
-            suspect.served += 1;
+            suspect.serve(now);
         }
 
         self.unserved.retain(|(unserved, failed_at, at)| {
             let is_served = Some(*unserved) == booking;
-            if is_served && *failed_at != node {
+            if is_served && *failed_at != node && !has_failed_too {
                 self.suspects.entry(*failed_at).or_default().contrast(*at);
             }
             !is_served
@@ -204,16 +217,22 @@ impl Suspect {
         self.served = 0;
     }
 
+    fn serve(&mut self, now: Timestamp) {
+        self.streak.succeed(now);
+        self.served = self.served.saturating_add(1);
+    }
+
     /// A booking without a key is not repeated. For those, the contrast is that it fails all while one has `succeeded_at` another.
     fn review(&mut self, succeeded_at: Option<Timestamp>, now: Timestamp) {
-        let fails_what_others_serve = self.contrasts >= TELLING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR;
         let fails_all =
             self.streak.review(0, now).is_some_and(|streak| succeeded_at > Some(streak.since + FAILING_FOR));
         if fails_all {
             self.failed_at = now;
             self.served = 0;
         }
-        self.is_blamed |= fails_what_others_serve || fails_all;
+
+        let fails_what_others_serve = self.contrasts >= TELLING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR;
+        self.is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && self.served < SERVED_IN_A_ROW;
     }
 
     /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
@@ -222,6 +241,11 @@ impl Suspect {
         (self.served >= SERVED_IN_A_ROW && !self.has_relapsed)
             || (self.served > 0 && calm_for >= STABLE_AFTER)
             || calm_for >= FAILING_IS_FORGOTTEN_AFTER
+    }
+
+    /// Returns whether it has been found to fail, so that nothing excuses it any more.
+    fn is_known_to_fail(&self) -> bool {
+        self.is_blamed || self.has_relapsed
     }
 }
 

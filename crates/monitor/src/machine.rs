@@ -6,7 +6,7 @@ use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::policy::{
-    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN,
+    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FAILING_FOR,
     FAILURES_SHOW_WITHIN, FIRST_LOOK, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
@@ -177,11 +177,13 @@ impl Monitor {
 
     /// A stop follows from the checks alone, so that no client can change `/health`. What bookings show is `FailingBookings`.
     fn stop(&self, diagnosis: &Diagnosis<'_>) -> Finding {
-        diagnosis.stop(|node| {
-            let fails_only_bookings =
-                self.tracks.experience.failing_nodes.contains(&node) && self.evidence[node].fails_calls() != Some(true);
-            self.tracks.nodes[node].serves() || fails_only_bookings
-        })
+        diagnosis.stop(|node| self.serves_by_checks(node))
+    }
+
+    fn serves_by_checks(&self, node: usize) -> bool {
+        let fails_only_bookings =
+            self.tracks.experience.failing_nodes.contains(&node) && self.evidence[node].fails_calls() != Some(true);
+        self.tracks.nodes[node].serves() || fails_only_bookings
     }
 
     /// Returns whether attempts were lost in a stop, and none has succeeded since.
@@ -282,8 +284,12 @@ impl Monitor {
         let keeps_up = |node: usize| log_grows || self.tracks.nodes[node].lagging.problem().is_none();
         let keeping_up =
             (0..self.evidence.len()).filter(|node| self.votes(*node, diagnosis) && keeps_up(*node)).count();
+        // Nodes that fail some bookings may take others.
+        let has_just_booked =
+            self.tracks.experience.succeeded_at.is_some_and(|at| self.handled.since(at) <= FAILING_FOR);
         let takes_bookings = |node: usize| {
-            let serves = self.tracks.nodes[node].serves() && !self.evidence[node].has_erred();
+            let serves = if has_just_booked { self.serves_by_checks(node) } else { self.tracks.nodes[node].serves() };
+            let serves = serves && !self.evidence[node].has_erred();
             serves && diagnosis.is_in_quorum(node) == Some(true) && (log_grows || !diagnosis.has_hidden_leader(node))
         };
         if keeping_up + diagnosis.unlisted >= majority(diagnosis.size) && diagnosis.witnesses().any(takes_bookings) {

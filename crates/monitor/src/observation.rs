@@ -29,7 +29,6 @@ pub enum Observation {
 pub struct Recorded {
     pub down: BTreeSet<usize>,
     pub unreachable: BTreeSet<usize>,
-    pub unstable: BTreeSet<usize>,
     pub slow: BTreeSet<usize>,
     /// The lower position comes first.
     pub cut_links: BTreeSet<(usize, usize)>,

@@ -59,11 +59,9 @@ impl Tracks {
             finding => finding,
         };
         let seen = |finding| diagnosis.if_answering(node, finding);
-        let is_recorded = |nodes: fn(&Recorded) -> &BTreeSet<usize>| {
-            self.by_gateways.as_ref().is_some_and(|recorded| nodes(recorded).contains(&node))
-        };
-        let slowness = diagnosis.slowness(node, is_recorded(|recorded| &recorded.slow));
-        let recurs_at_gateways = is_recorded(|recorded| &recorded.unstable);
+        let is_slow_at_gateways = self.by_gateways.as_ref().is_some_and(|recorded| recorded.slow.contains(&node));
+        let slowness = diagnosis.slowness(node, is_slow_at_gateways);
+        let recurs_at_gateways = self.experience.unstable_nodes.contains(&node);
         let failing_calls = if self.experience.failing_nodes.contains(&node) {
             Finding::Certain(Fault::FailingCalls)
         } else {

@@ -26,7 +26,7 @@ impl History {
             match (incident.kind, &nodes[..]) {
                 (Kind::Down, _) => recorded.down.extend(nodes),
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
-                (Kind::Unstable, _) => recorded.unstable.extend(nodes),
+                (Kind::Unstable, _) => experience.unstable_nodes.extend(nodes),
                 (Kind::Slow, _) => recorded.slow.extend(nodes),
                 (Kind::FailingCalls, _) => experience.failing_nodes.extend(nodes),
                 (Kind::LinkCut, &[one, other]) => recorded.cut_links.extend([(one.min(other), one.max(other))]),

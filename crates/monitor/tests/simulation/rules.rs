@@ -137,6 +137,33 @@ fn three_bookings_that_hang_are_enough_because_no_mistake_causes_that() {
     assert!(ledger.review(0, second(15)).failures.is_some());
 }
 
+/// Regression test: the nodes that nobody had asked since were said to fail requests.
+#[test]
+fn a_failure_of_all_nodes_leaves_none_blamed_when_the_first_serves_again() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 1..100 {
+        let attempt = |node, outcome| (node, Attempt { booking: Some(at), outcome });
+        let attempts = match at % 14 {
+            0..8 => vec![attempt(0, Outcome::Failed), attempt(1, Outcome::Failed), attempt(2, Outcome::Failed)],
+            8 => vec![attempt(1, Outcome::Failed), attempt(0, Outcome::Succeeded)],
+            _ => vec![attempt(0, Outcome::Succeeded)],
+        };
+        ledger.count(&attempts, page.status(), second(at));
+        assert_eq!(ledger.review(0, second(at)).failing_nodes, [].into(), "after {at} s");
+    }
+}
+
+#[test]
+fn a_node_that_has_failed_some_bookings_and_serves_all_again_is_only_unstable() {
+    let mut page = after(60, &[(0, Requests(Class::Bookings, Effect::Fail, 50))]);
+    assert_eq!(problems(&page), [Key::FailingCalls(0)]);
+
+    page.cluster.defects.clear();
+    page.pass(45);
+    assert_eq!(problems(&page), [Key::Unstable(0)]);
+}
+
 #[test]
 fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_serves() {
     let page = after(0, &[]);

@@ -120,11 +120,12 @@ fn fault(size: usize, gateways: usize) -> impl Strategy<Value = Fault> {
 fn observable(course: Course, defect: Defect, gateways: usize) -> Course {
     let Course::Recurring { on, off } = course else { return course };
 
-    // A lag is a problem from 5 s, and bookings are failing after 20 attempts. Without a gateway, a calm page looks every 10 s.
+    // A lag is a problem from 5 s, bookings are failing after 20 attempts, and calls hang after two timeouts. Without a gateway,
+    // a calm page looks every 10 s.
     let shows_after = match defect {
         // These come and go by themselves.
         Defect::Trailing | Defect::Requests(_, _, ..100) => return Course::Lasting,
-        Defect::Stuck | Defect::Requests(Class::Bookings, ..) => 10,
+        Defect::Stuck | Defect::Requests(Class::Bookings, ..) | Defect::Requests(Class::Calls, Effect::Hang, _) => 10,
         _ => 0,
     };
     let looks_after = if gateways == 0 { 10 } else { 0 };
