@@ -6,7 +6,6 @@ pub mod scene;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-pub use monitor::PeerState;
 use monitor::{Listed, Mention, Names, USUAL_TEST_INTERVAL, is_own_test, outdated_after};
 
 use crate::api_service::endpoints::cluster::{ClusterView, PeerView};
@@ -18,6 +17,45 @@ use crate::config::topology;
 pub const CHECK_EVERY: Duration = Duration::from_secs(12);
 /// A node whose last report is older than this counts as unreachable: two and a half intervals.
 const REACHED_FOR: Duration = Duration::from_millis(2_500);
+
+/// The state of a node as assessed by a witness, that is, another node or the browser.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum PeerState {
+    #[default]
+    Unknown,
+    Correct,
+    /// The node did not answer the last test.
+    Suspect,
+    Faulty,
+}
+
+impl PeerState {
+    /// Returns the name in the contract, also used for `data-state`.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Unknown => "unknown",
+            Self::Correct => "correct",
+            Self::Suspect => "suspect",
+            Self::Faulty => "faulty",
+        }
+    }
+
+    /// Returns the browser's state that means the same, whose icon represents this one.
+    pub const fn as_node_state(self) -> NodeState {
+        match self {
+            Self::Correct => NodeState::Healthy,
+            Self::Suspect => NodeState::Suspect,
+            Self::Faulty => NodeState::Failed,
+            Self::Unknown => NodeState::Unknown,
+        }
+    }
+
+    /// Reads the word of a report.
+    pub(crate) fn of(word: Option<&str>) -> Self {
+        let known = [Self::Correct, Self::Suspect, Self::Faulty];
+        known.into_iter().find(|state| Some(state.as_str()) == word).unwrap_or_default()
+    }
+}
 
 /// How a witness obtained its opinion.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

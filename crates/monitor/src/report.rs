@@ -3,7 +3,7 @@
 //! Backends differ in their notation, so an id may be a number, and a number or a flag may be a text. A value that cannot be read
 //! counts as missing.
 
-use failover::{Duration, NodeState, Timestamp};
+use failover::{Duration, Timestamp};
 use serde_json::Value;
 
 use crate::policy::{USUAL_TEST_INTERVAL, outdated_after};
@@ -38,47 +38,6 @@ pub struct Peer {
     pub age_ms: Option<u64>,
     pub round_trip_ms: Option<f64>,
     pub clock_offset_ms: Option<f64>,
-}
-
-/// The state of a node as assessed by a witness, that is, another node or the browser.
-// The application has released this type.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum PeerState {
-    #[default]
-    Unknown,
-    Correct,
-    /// The node did not answer the last test.
-    Suspect,
-    Faulty,
-}
-
-impl PeerState {
-    /// Returns the name in the contract, also used for `data-state`.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Unknown => "unknown",
-            Self::Correct => "correct",
-            Self::Suspect => "suspect",
-            Self::Faulty => "faulty",
-        }
-    }
-
-    /// Returns the browser's state that means the same, whose icon represents this one.
-    pub const fn as_node_state(self) -> NodeState {
-        match self {
-            Self::Correct => NodeState::Healthy,
-            Self::Suspect => NodeState::Suspect,
-            Self::Faulty => NodeState::Failed,
-            Self::Unknown => NodeState::Unknown,
-        }
-    }
-
-    /// Reads the word of a report.
-    #[doc(hidden)]
-    pub fn of(word: Option<&str>) -> Self {
-        let known = [Self::Correct, Self::Suspect, Self::Faulty];
-        known.into_iter().find(|state| Some(state.as_str()) == word).unwrap_or_default()
-    }
 }
 
 /// Returns whether the `author` of a report has tested a peer itself. It may have heard of it more recently from another node.
@@ -150,10 +109,10 @@ impl Peer {
     }
 
     fn is_up(&self) -> Option<bool> {
-        match PeerState::of(self.state.as_deref()) {
-            PeerState::Correct => Some(true),
-            PeerState::Faulty => Some(false),
-            PeerState::Suspect | PeerState::Unknown => None,
+        match self.state.as_deref()? {
+            "correct" => Some(true),
+            "faulty" => Some(false),
+            _ => None,
         }
     }
 
@@ -168,7 +127,7 @@ impl Peer {
         answered: Timestamp,
         outdated_after: Duration,
     ) -> Option<PeerTest> {
-        let is_tested = PeerState::of(self.state.as_deref()) != PeerState::Unknown;
+        let is_tested = self.is_up().is_some() || self.state.as_deref() == Some("suspect");
         let age = Duration::from_millis(self.age_ms.filter(|_| is_tested)?);
         let passed = self.is_up().filter(|is_up| !is_up || age <= outdated_after);
 
