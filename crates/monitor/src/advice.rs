@@ -1,10 +1,8 @@
 //! What to do about each problem. Advice is data: the page, alerts and the gateway's log only put it into words.
 
-use std::mem::discriminant;
-
 use failover::FailureReason;
 
-use crate::{Fault, Key, Problem, Status};
+use crate::{Fault, Key, NodeStatus, Problem, Status};
 
 /// The most useful comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -71,7 +69,10 @@ impl Status {
         let mut all: Vec<Advice> = Vec::new();
         for problem in &self.problems {
             let Some(remedy) = self.remedy(problem, majority) else { continue };
-            match all.iter_mut().find(|advice| advice.remedy == remedy && is_alike(&advice.problems[0], problem)) {
+            match all
+                .iter_mut()
+                .find(|advice| advice.remedy == remedy && advice.problems[0].fault.is_alike(problem.fault))
+            {
                 Some(advice) => {
                     advice.nodes.extend(problem.key.nodes());
                     advice.problems.push(*problem);
@@ -86,7 +87,7 @@ impl Status {
         }
 
         // Somebody may be working on these machines, so they come last.
-        let out_of_service = self.nodes_where(|node| node.maintenance.is_some() && node.is_gone());
+        let out_of_service = self.nodes_where(is_stopped_for_maintenance);
         if self.is_stopped() && !majority.answers && !out_of_service.is_empty() {
             all.push(Advice { remedy: Remedy::Start, nodes: out_of_service, problems: Vec::new() });
         }
@@ -144,8 +145,7 @@ impl Status {
             Fault::FailingCalls => do_all_fail_calls,
             _ => false,
         };
-        let awaits_maintenance =
-            !majority.answers && self.nodes.iter().any(|node| node.maintenance.is_some() && node.is_gone());
+        let awaits_maintenance = !majority.answers && self.nodes.iter().any(is_stopped_for_maintenance);
         if awaits_maintenance || self.problems.iter().any(explains_it) {
             return None;
         }
@@ -153,7 +153,6 @@ impl Status {
     }
 }
 
-fn is_alike(one: &Problem, other: &Problem) -> bool {
-    let is_of_pair = matches!(one.fault, Fault::LinkCut { .. } | Fault::SameAs(_));
-    !is_of_pair && discriminant(&one.fault) == discriminant(&other.fault)
+fn is_stopped_for_maintenance(node: &NodeStatus) -> bool {
+    node.maintenance.is_some() && node.is_gone()
 }

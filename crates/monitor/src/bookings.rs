@@ -20,7 +20,7 @@ const MOST_REMEMBERED: usize = 256;
 /// An attempt to book that has ended at a node. One that is refused, as for a taken seat, says nothing and is left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Attempt {
-    /// The same for all attempts of one booking; `None` without an idempotency key.
+    /// Identifies the booking that it is an attempt of; `None` without an idempotency key.
     pub booking: Option<u64>,
     pub outcome: Outcome,
 }

@@ -69,12 +69,12 @@ pub const SLOW_FACTOR: u32 = 4;
 
 /// A node lags if it has not applied an entry this long after another one had committed it.
 pub const APPLIES_WITHIN: Duration = secs(5);
-/// It has caught up when it lacks no more than the cluster writes in this time.
+/// A lagging node has caught up when it lacks no more than the cluster writes in this time.
 pub const CAUGHT_UP_WITHIN: Duration = secs(2);
 /// The logs of two nodes are compared only if they were checked within this time.
 pub const CHECKED_TOGETHER: Duration = secs(1);
-/// A node that lacks more entries than this is behind, and cannot be asked to lead. The reference nodes have
-/// the same limit, and Consul's autopilot a similar one.
+/// A node that lacks more entries than this is behind, and cannot be asked to lead. The reference nodes use this
+/// limit too, and Consul's autopilot a similar one.
 pub const TRAILING_ENTRIES: u64 = 200;
 /// An old leader is reported when it has insisted for this time. It learns of a new one by the next message.
 pub const CLAIM_HOLDS: Duration = secs(3);
@@ -95,9 +95,9 @@ pub const BOOKING_COUNTS_FOR: Duration = secs(30);
 /// Bookings are failing after this many failed attempts in a row. Some backends answer a taken seat with 500, so it takes
 /// more than a traveller's mistakes.
 pub const FAILING_ATTEMPTS: u32 = 20;
-/// Fewer suffice if they went unanswered, or another node has then served the same bookings, because no mistake causes that.
+/// This many failed attempts suffice if they went unanswered, or another node has then served the same bookings, because no mistake causes that.
 pub const TELLING_ATTEMPTS: u32 = 3;
-/// They have to be spread over this time, which outlasts an election.
+/// Failed attempts have to be spread over this time, which outlasts an election.
 pub const FAILING_FOR: Duration = secs(5);
 /// A node that has failed bookings has recovered when it has served this many in a row.
 pub const SERVED_IN_A_ROW: u32 = 10;

@@ -105,6 +105,12 @@ pub enum Fault {
 }
 
 impl Fault {
+    /// Returns whether one sentence can name the nodes of both faults. A fault of a pair of nodes needs its own.
+    pub fn is_alike(self, other: Self) -> bool {
+        let is_of_pair = matches!(self, Self::LinkCut { .. } | Self::SameAs(_));
+        !is_of_pair && discriminant(&self) == discriminant(&other)
+    }
+
     /// Returns the name in test hooks and exports.
     pub const fn as_str(self) -> &'static str {
         match self {

@@ -12,7 +12,7 @@ pub struct Failures {
     pub attempts: u32,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 pub struct Streak {
     attempts: u32,
     unanswered: u32,

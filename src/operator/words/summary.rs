@@ -1,7 +1,5 @@
 //! The condition of the cluster in words: what it means for travellers, every node that has a problem, and what to do.
 
-use std::mem::discriminant;
-
 use monitor::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Sight, Status, Subject};
 
 use super::advice::is_in_title;
@@ -108,8 +106,7 @@ pub fn name_problems(all: &[Problem]) -> Vec<String> {
     for problem in
         all.iter().filter(|problem| problem.key.subject() != Subject::Cluster || problem.key == Key::UnlistedDown)
     {
-        let is_of_pair = matches!(problem.fault, Fault::LinkCut { .. } | Fault::SameAs(_));
-        match groups.iter_mut().find(|(fault, _)| !is_of_pair && discriminant(fault) == discriminant(&problem.fault)) {
+        match groups.iter_mut().find(|(fault, _)| fault.is_alike(problem.fault)) {
             Some((_, nodes)) => nodes.extend(problem.key.nodes()),
             None => groups.push((problem.fault, problem.key.nodes())),
         }
