@@ -1,9 +1,12 @@
-# Alerts for the metrics of vcube-web. Every gateway checks every node, and one that reaches a node is believed.
-# `critical` means that travellers are affected, and maintenance never silences it. An alert gives way to one that names its cause.
+# Alerts for the metrics of vcube-web. "What the alerts mean" in docs/operations.md has the first step for each one.
+# Every gateway checks every node, and a node counts as up if at least one gateway reaches it.
+# `critical` means that travellers are affected, so those alerts fire even while a node is out of service.
+# An alert is held back while another one names its cause.
 groups:
   - name: vcube
     rules:
-      # While no gateway reports, as during a restart of the only one, its last word counts, so that alerts go on.
+      # While no gateway has a result for the nodes, as during a restart of the only one, the last values of the past 2 min
+      # are used, so that an alert does not end and fire again.
       - record: vcube:node_up
         expr: >-
           max by (node, address) (vcube_node_up)
@@ -13,20 +16,21 @@ groups:
       - record: vcube:node_quorum
         expr: max by (node, address) (vcube_node_quorum)
 
-      # Gateways of earlier versions do not say so. Then a node has to have a quorum or, where none reports that, a majority
-      # has to be up.
+      # An older gateway has no metric vcube_bookings_stopped. Bookings then count as possible if a node has a quorum or, if no
+      # node reports its quorum, if more than half of the nodes are up.
       - record: vcube:bookings_possible
         expr: >-
           1 - (min(vcube_bookings_stopped) or min(last_over_time(vcube_bookings_stopped[2m])))
           or max(vcube:node_quorum) or (avg(vcube:node_up) > bool 0.5)
 
-      # A gateway that reaches no node has outdated knowledge. It counts only if there is no other, as during a restart.
+      # A gateway that reaches no node may not know which nodes are out of service, so it is ignored. If no other gateway
+      # reports, as during a restart, the last values of the past 5 min are used.
       - record: vcube:node_maintenance
         expr: >-
           max by (node, address) (vcube_node_maintenance unless on (instance) vcube_gateway_ready == 0)
           or max by (node, address) (last_over_time(vcube_node_maintenance[5m]))
 
-      # The next two have a sample only for a node that is affected.
+      # The next two rules have a sample only for a node that is affected.
       - record: vcube:node_unstable
         expr: >-
           max by (node, address) (round(increase(vcube_node_interruptions_total[10m]))) >= 3
@@ -94,7 +98,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} ({{ $labels.address }}) is lagging behind."
 
-      # Only while its checks pass: otherwise another alert has the cause.
+      # This fires only while the node passes its health checks. Otherwise another alert names the cause.
       - alert: VCubeNodeFailsCalls
         expr: >-
           sum by (node, address) (
@@ -124,7 +128,7 @@ groups:
         annotations:
           summary: "The gateway {{ $labels.instance }} is down."
 
-      # It runs, but its name, its public port or its certificate is wrong.
+      # The gateway runs, but its DNS name, its public port or its certificate is wrong.
       - alert: VCubeGatewayUnreachable
         expr: >-
           avg by (gateway) (vcube_sibling_up) <= 0.5
@@ -142,7 +146,8 @@ groups:
         annotations:
           summary: "The gateway {{ $labels.instance }} reaches no node: its /readyz says why."
 
-      # A machine that is cut off misses the others and is missed by them. VCubeNodeCutOff says that once.
+      # When a whole machine is cut off, its gateway loses the other nodes and the other gateways lose its node. This alert
+      # leaves that case to VCubeNodeCutOff, which reports it once.
       - alert: VCubeGatewayMissesNode
         expr: >-
           count by (node, address) (
