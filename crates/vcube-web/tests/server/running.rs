@@ -52,9 +52,9 @@ pub fn replaced(sample: &str, changes: &[(&str, String)]) -> String {
     })
 }
 
-/// Returns an address whose port was free a moment ago.
+/// Returns an address whose port no other test is given.
 pub fn free_address() -> SocketAddr {
-    std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap()
+    SocketAddr::from(([127, 0, 0, 1], reference_cluster::harness::ports::free_port().unwrap()))
 }
 
 impl Running {
