@@ -105,8 +105,10 @@ fn start(arguments: Arguments, site: Site) -> Result<(), Error> {
 /// Writes the log on a thread of its own, so that one that is full, closed or slow holds up no call.
 fn start_log() -> WorkerGuard {
     let (writer, guard) = NonBlockingBuilder::default().buffered_lines_limit(LOG_LINES).finish(io::stderr());
+    let log =
+        tracing_subscriber::fmt().with_writer(writer).with_target(false).with_ansi(false).log_internal_errors(false);
     // This fails only if there is a log already.
-    let _ = tracing_subscriber::fmt().with_writer(writer).with_target(false).log_internal_errors(false).try_init();
+    let _ = log.try_init();
     guard
 }
 
