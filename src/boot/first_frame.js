@@ -64,6 +64,8 @@
 
   function showForm(next) {
     frame.querySelector("#boot-login").hidden = false;
+    // Without HTTPS, browsers keep no offline copy of the page.
+    form.querySelector(".login-keep small").hidden = !isSecureContext;
     if (next) frame.querySelectorAll(".tab[href]").forEach((tab) => leadBack(tab, next));
 
     // When they fill in a form, Chromium sends no such event, Firefox a replacement, and extensions untrusted ones.

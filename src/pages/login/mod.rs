@@ -414,7 +414,8 @@ fn form_view(form: LoginForm) -> impl IntoView {
                     on:change=move |event| form.keeps.set(event_target_checked(&event))
                 />
                 <span>{move || keep().label}</span>
-                <small class="muted">{move || keep().hint}</small>
+                // Without HTTPS, browsers keep no offline copy of the page.
+                <small class="muted" hidden=!window().is_secure_context()>{move || keep().hint}</small>
             </label>
             {form_problem("login-error", error.into())}
             <button
