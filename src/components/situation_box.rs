@@ -13,7 +13,7 @@ use crate::i18n::situation::situation as texts;
 use crate::operator::clock::ProblemClock;
 use crate::operator::finding::{Finding, findings};
 use crate::operator::severity::Severity;
-use crate::operator::words::advice::{cause, remedy};
+use crate::operator::words::advice::{cause, remedy, shown};
 use crate::operator::words::matrix::sentences;
 use crate::operator::words::summary::{self, after_bookings, explanation, margin, tally};
 use crate::operator::{Operator, use_operator};
@@ -131,15 +131,13 @@ struct Line {
 /// Renders the advice, in the order in which it is to be carried out.
 fn remedies(operator: Operator) -> impl IntoView {
     let lines = operator.select(|now| {
-        // While nothing answers, the cause may be on this side.
-        let advice = if Severity::of(now) <= Severity::Unreachable { Vec::new() } else { now.advice() };
         let line = |advice: &Advice| Line {
             kind: advice.remedy.as_str(),
             nodes: advice.nodes.iter().map(usize::to_string).collect::<Vec<_>>().join(","),
             cause: cause(advice, now),
             remedy: remedy(advice, now),
         };
-        advice.iter().map(line).collect::<Vec<_>>()
+        shown(now).iter().map(line).collect::<Vec<_>>()
     });
 
     let item = |line: Line| {
@@ -213,7 +211,7 @@ impl Destination {
 
 /// Returns the address and the words of the link.
 fn way_out(now: &Status, store: ClusterStore, expert: bool) -> Option<(String, Destination)> {
-    let cause = *now.advice().first()?.problems.first()?;
+    let cause = *now.advice.first()?.problems.first()?;
     match cause.key {
         Key::Misconfigured(_) => Some((AppRoute::Settings.path().to_owned(), Destination::CheckList)),
         Key::Stopped | Key::CutOff(_) | Key::Link(..) if expert => None,

@@ -12,6 +12,12 @@ texts! {
         failing: Counted<1> =
             Counted { one: t("{0} échoue aux requêtes"), many: t("{0} échouent aux requêtes") },
             Counted { one: t("{0} fails requests"), many: t("{0} fail requests") };
+        failing_bookings: Counted<1> =
+            Counted { one: t("{0} échoue à des réservations"), many: t("{0} échouent à des réservations") },
+            Counted { one: t("{0} fails bookings"), many: t("{0} fail bookings") };
+        failing_checks: Counted<1> =
+            Counted { one: t("{0} échoue aux contrôles de santé"), many: t("{0} échouent aux contrôles de santé") },
+            Counted { one: t("{0} fails health checks"), many: t("{0} fail health checks") };
         unstable: Counted<1> =
             Counted { one: t("{0} est instable"), many: t("{0} sont instables") },
             Counted { one: t("{0} is unstable"), many: t("{0} are unstable") };
@@ -23,9 +29,9 @@ texts! {
         unreachable_leader: Template<1> =
             t("{0} est injoignable, mais reste leader"),
             t("{0} cannot be reached, but still leads");
-        unreachable_leader_advice =
-            "Ses messages sortent, donc aucun autre nœud n’est élu. Arrêtez-le, ou ouvrez ses ports.",
-            "Its heartbeats go out, so no other node is elected. Stop it, or open its ports.";
+        heartbeats_go_out =
+            "Ses messages sortent, donc aucun autre nœud n’est élu.",
+            "Its heartbeats go out, so no other node is elected.";
         several = "Plusieurs problèmes", "Several problems";
         stops_recur = "Des interruptions se répètent.", "Interruptions keep recurring.";
 
@@ -65,14 +71,11 @@ texts! {
         needed: Template<1> = t("N’arrêtez pas {0}."), t("Do not stop {0}.");
         start: Template<1> = t("Démarrez {0}."), t("Start {0}.");
         sole_tester: Template<2> =
-            t("Démarrez {0}, ou redémarrez-le s’il est bloqué. S’il fonctionne, vérifiez sa liaison avec {1}, le seul à le tester."),
-            t("Start {0}, or restart it if it hangs. If it works, check its link to {1}, which alone tests it.");
+            t("Si {0} fonctionne, vérifiez sa liaison avec {1}, le seul à le tester."),
+            t("If {0} works, check its link to {1}, which alone tests it.");
         one_still_runs =
             "Un nœud qui semble en panne répond encore aux autres\u{a0}: vérifiez lequel avant d’en redémarrer un.",
             "A node that seems down still answers its peers: check which before you restart one.";
-        gateway_advice =
-            "Les autres nœuds y ont accès\u{a0}: vérifiez le réseau de la passerelle ou, si la machine a été remplacée, son adresse dans la liste.",
-            "Other nodes still have contact: check the gateway’s network or, if the machine was replaced, its address in the list.";
         see_logs = "Consultez les journaux des nœuds.", "Look at the logs of the nodes.";
 
         /// What a row says. Value: its figure.
@@ -81,10 +84,12 @@ texts! {
         behind: Counted<1> =
             Counted { one: t("{0} entrée de retard"), many: t("{0} entrées de retard") },
             Counted { one: t("{0} entry behind"), many: t("{0} entries behind") };
-        relapses: Template<1> = t("instable\u{a0}: {0} incidents rapprochés"), t("unstable: {0} incidents in quick succession");
+        relapses: Template<1> = t("instable\u{a0}: {0} défaillances rapprochées"), t("unstable: {0} faults in quick succession");
         row_unreachable_leader = "injoignable, mais toujours leader", "unreachable, but still leads";
         takes: Template<1> = t("lent\u{a0}: {0}"), t("slow: {0}");
         row_failing = "ses requêtes échouent", "fails requests";
+        row_failing_bookings = "des réservations échouent", "fails bookings";
+        row_failing_checks = "ses contrôles de santé échouent", "fails health checks";
         row_from_here = "injoignable d’ici", "unreachable from here";
         row_by_gateway = "injoignable par la passerelle", "unreachable for the gateway";
         row_twice = "listé deux fois", "listed twice";
@@ -94,6 +99,8 @@ texts! {
         /// Incidents and alerts that have ended.
         was_lagging: Template<1> = t("{0} était en retard"), t("{0} was lagging behind");
         was_failing: Template<1> = t("{0} échouait aux requêtes"), t("{0} failed requests");
+        only_bookings = "seules les réservations", "only bookings";
+        only_checks = "seuls les contrôles de santé", "only health checks";
         was_unstable: Template<1> = t("{0} était instable"), t("{0} was unstable");
         was_unreachable: Template<1> = t("{0} était injoignable"), t("{0} was unreachable");
         is_unreachable: Template<1> = t("{0} est injoignable"), t("{0} is unreachable");
@@ -106,6 +113,14 @@ texts! {
         partly_watched = "en partie sans surveillance", "partly not watched";
         no_stop_seen = "aucun arrêt des réservations constaté", "no stop of bookings seen";
 
+        /// What has made a node unstable. Value: how often.
+        times_down: Template<1> = t("{0}\u{a0}× en panne"), t("{0}\u{a0}× down");
+        times_unreachable: Template<1> = t("{0}\u{a0}× injoignable"), t("{0}\u{a0}× unreachable");
+        times_cut_off: Template<1> = t("{0}\u{a0}× isolé"), t("{0}\u{a0}× cut off");
+        times_failing: Template<1> = t("{0}\u{a0}× en échec"), t("{0}\u{a0}× failing");
+        times_lagging: Template<1> = t("{0}\u{a0}× en retard"), t("{0}\u{a0}× lagging");
+        times_slow: Template<1> = t("{0}\u{a0}× lent"), t("{0}\u{a0}× slow");
+
         statistics = "Ce que ce navigateur a mesuré", "What this browser has measured";
     }
 }
@@ -113,7 +128,9 @@ texts! {
 texts! {
     /// What to do about a problem. The values are nodes, with the article that French requires.
     pub(crate) fn remedies() -> RemedyText {
-        wait = "Une majorité est revenue\u{a0}: attendez quelques secondes.", "A majority is back: wait a few seconds.";
+        wait =
+            "Attendez quelques secondes\u{a0}: les nœuds sont de nouveau assez nombreux pour reprendre.",
+            "Wait a few seconds: enough nodes are back for bookings to resume.";
         stop: Template<1> = t("Arrêtez {0}, ou ouvrez ses ports."), t("Stop {0}, or open its ports.");
         restart: Template<1> = t("Redémarrez {0}."), t("Restart {0}.");
         repair_way: Template<1> =

@@ -120,13 +120,11 @@ texts! {
             "Les deux répondent\u{a0}: le problème est entre eux.",
             "Both are running: the fault is between the two.";
         others_hear_it =
-            "Les autres nœuds y ont toujours accès\u{a0}: vérifiez le réseau ou la passerelle qui y mène ou, si la machine a été remplacée, son adresse dans la liste.",
-            "The other nodes still hear it: check the network or the gateway on the way to it or, if the machine was replaced, its address in the list.";
+            "Les autres nœuds y ont toujours accès. Si la machine a été remplacée, son adresse a peut-être changé.",
+            "The other nodes still hear it. If the machine was replaced, its address may have changed.";
         check_network = "Vérifiez le réseau entre les nœuds.", "Check the network between the nodes.";
-        not_used =
-            "Un autre cluster n’est pas utilisé. Vérifiez la liste des nœuds.",
-            "Another cluster is not used. Check the list of nodes.";
-        counted_once = "Il compte une seule fois. Vérifiez la liste des nœuds.", "It counts once. Check the list of nodes.";
+        not_used = "Un autre cluster n’est pas utilisé.", "Another cluster is not used.";
+        counted_once = "Il compte une seule fois.", "It counts once.";
         faster_ones = "Les requêtes vont à un nœud plus rapide.", "Requests go to a faster node.";
 
         find_cause = "Trouver la cause", "Find the cause";

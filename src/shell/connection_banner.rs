@@ -96,7 +96,7 @@ fn banner(cluster: ClusterStore, headline: Headline, lost: Memo<bool>) -> AnyVie
     let title = move || words.get().map_or_else(|| plain_title(cluster, orders.is_busy()).into(), |it| it.headline);
     let more = move || match kind.get() {
         Severity::Offline if !cluster.is_device_offline() => connection().local_fault_text.to_owned(),
-        _ => words.get().map(|words| words.health).unwrap_or_default(),
+        _ => words.get().map(|words| format!("{} {}", words.health, words.remedy)).unwrap_or_default(),
     };
     view! {
         <section class="banner" data-tone=move || kind.get().tone() aria-labelledby="situation-title" translate="no">

@@ -14,4 +14,6 @@ pub(crate) struct HeadlineWords {
     pub summary: String,
     pub headline: String,
     pub health: String,
+    /// The first thing to do, or nothing.
+    pub remedy: String,
 }

@@ -8,6 +8,7 @@ use crate::i18n::config::{config_text, language, unavailable_text};
 use crate::i18n::template::isolated;
 use crate::operator::clock::ProblemClock;
 use crate::operator::severity::Severity;
+use crate::operator::words::advice::{remedy, shown};
 use crate::operator::words::summary::{brief, tally, title};
 use crate::operator::{Operator, use_operator};
 use crate::store::notice::NoticeStore;
@@ -25,14 +26,19 @@ pub fn report_to_operator() {
     let words = operator.select(move |status| HeadlineWords {
         kind: Severity::of(status),
         summary: brief(status, current.get()),
-        headline: title(status, &|problem| clock.lasted(problem)),
+        headline: as_sentence(&title(status, &|problem| clock.lasted(problem))),
         health: tally(status),
+        remedy: shown(status).first().map(|advice| remedy(advice, status)).unwrap_or_default(),
     });
     announce_changes(operator, words, notices);
 
     let Headline(headline) = use_context().unwrap_or_default();
     Effect::new(move |_| headline.set(Some(words.get())));
     on_cleanup(move || drop(headline.try_set(None)));
+}
+
+fn as_sentence(title: &str) -> String {
+    if title.ends_with(['.', '…']) { title.to_owned() } else { format!("{title}.") }
 }
 
 /// Tells a screen reader when a problem begins or ends. Checking the nodes is no change.
@@ -46,7 +52,7 @@ fn announce_changes(operator: Operator, words: Memo<HeadlineWords>, notices: Not
         }
 
         let HeadlineWords { headline, health, .. } = words.get_untracked();
-        notices.announce_background(format!("{}. {health}", headline.trim_end_matches('.')));
+        notices.announce_background(format!("{headline} {health}"));
         kind == Severity::Ok
     });
 }

@@ -58,8 +58,8 @@ struct Majority {
 }
 
 impl Status {
-    /// Returns what to do, in the order in which to do it. Nodes with the same fault and the same remedy share an entry.
-    pub fn advice(&self) -> Vec<Advice> {
+    /// Works out what to do. Nodes with the same fault and the same remedy share an entry.
+    pub(crate) fn find_advice(&self) -> Vec<Advice> {
         let majority = Majority {
             answers: self.short_of_majority() == 0,
             is_dependable: self.tolerance(&[]).is_some(),
@@ -96,16 +96,18 @@ impl Status {
 
     /// Returns `None` for a problem that follows from others, or is the observer's own.
     fn remedy(&self, problem: &Problem, majority: Majority) -> Option<Remedy> {
+        let is_cut_off = |node: usize| self.problem(Key::CutOff(node)).is_some();
         Some(match (problem.key, problem.fault) {
             (_, Fault::Offline { .. }) => return None,
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
             (_, Fault::Stopped) => return self.remedy_for_stop(problem, majority),
+            (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,
             (Key::Absent(node), fault) => self.remedy_for_absence(node, fault, majority),
             (_, Fault::Down(_) | Fault::UnlistedDown { .. }) => Remedy::Start,
             (_, Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::CutOff | Fault::LinkCut { .. }) => {
                 Remedy::RepairLink
             }
-            (_, Fault::FailingBookings { .. } | Fault::FailingCalls | Fault::Lagging { .. } | Fault::Slow(_)) => {
+            (_, Fault::FailingBookings { .. } | Fault::FailingCalls(_) | Fault::Lagging { .. } | Fault::Slow(_)) => {
                 Remedy::ReadLog
             }
             (_, Fault::Unstable { .. }) => Remedy::Unknown,
@@ -142,7 +144,7 @@ impl Status {
         let explains_it = |problem: &Problem| match problem.fault {
             Fault::Down(_) | Fault::UnlistedDown { .. } => !majority.answers,
             Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::LinkCut { .. } => true,
-            Fault::FailingCalls => do_all_fail_calls,
+            Fault::FailingCalls(_) => do_all_fail_calls,
             _ => false,
         };
         let awaits_maintenance = !majority.answers && self.nodes.iter().any(is_stopped_for_maintenance);

@@ -11,8 +11,9 @@ use crate::policy::{
     ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN, SERVED_IN_A_ROW,
     STABLE_AFTER, TELLING_ATTEMPTS,
 };
+use crate::relapses::Relapses;
 use crate::streak::Streak;
-use crate::{Bookings, Contact, Failures, Key, Leader, NodeStatus, Status};
+use crate::{Bookings, Contact, Failing, Failures, Key, Leader, NodeStatus, Status};
 
 /// How many failed attempts wait to be served by another node.
 const MOST_REMEMBERED: usize = 256;
@@ -38,14 +39,23 @@ pub enum Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Experience {
     pub failures: Option<Failures>,
-    /// When a booking last succeeded, unless so many have failed since that it proves nothing.
+    /// When a booking last succeeded.
     pub succeeded_at: Option<Timestamp>,
+    /// So many attempts have failed since then that it proves nothing about the present.
+    pub is_success_outdated: bool,
     /// When an attempt last failed while nobody could book, unless one has succeeded since.
     pub lost_at: Option<Timestamp>,
-    /// The nodes that fail bookings which others serve.
-    pub failing_nodes: BTreeSet<usize>,
+    /// The nodes that fail bookings which others serve. A page also hears of those that fail a gateway's own requests.
+    pub failing_nodes: BTreeMap<usize, Failing>,
     /// The nodes that serve at present, but have failed again and again.
     pub unstable_nodes: BTreeSet<usize>,
+}
+
+impl Experience {
+    /// Returns when a booking last succeeded, if that says something about the present.
+    pub(crate) fn telling_success(&self) -> Option<Timestamp> {
+        self.succeeded_at.filter(|_| !self.is_success_outdated)
+    }
 }
 
 /// A gateway's account of the attempts.
@@ -53,7 +63,7 @@ pub struct Experience {
 pub struct Ledger {
     /// Those that no known problem explains, at whichever node.
     streak: Streak,
-    /// Those at nodes that fail the gateway's own calls too.
+    /// Those during a stop, and at nodes that fail the gateway's own calls too.
     explained: Streak,
     /// The nodes that have failed an attempt lately.
     suspects: BTreeMap<usize, Suspect>,
@@ -77,8 +87,8 @@ struct Suspect {
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
     is_blamed: bool,
-    /// It has served bookings and failed others since it was blamed, so it is unstable for a while after that.
-    has_relapsed: bool,
+    /// Each time that it fails again after serving is a relapse.
+    relapses: Relapses,
 }
 
 impl Ledger {
@@ -116,21 +126,21 @@ impl Ledger {
     pub fn review(&mut self, everywhere: u32, now: Timestamp) -> Experience {
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
 
-        let mut failing_nodes = BTreeSet::new();
+        let mut failing_nodes = BTreeMap::new();
         let mut unstable_nodes = BTreeSet::new();
         for (node, suspect) in &mut self.suspects {
             suspect.review(self.succeeded_at, now);
             if suspect.is_blamed {
-                failing_nodes.insert(*node);
-            } else if suspect.has_relapsed {
+                failing_nodes.insert(*node, Failing::Bookings);
+            } else if suspect.relapses.recurs() {
                 unstable_nodes.insert(*node);
             }
         }
 
         let failures = self.streak.review(everywhere, now);
-        let is_outdated = self.explained.review(everywhere, now).is_some() || everywhere >= FAILING_ATTEMPTS;
-        let succeeded_at = self.succeeded_at.filter(|_| !is_outdated);
-        Experience { failures, succeeded_at, lost_at: self.lost_at, failing_nodes, unstable_nodes }
+        let is_success_outdated = self.explained.review(everywhere, now).is_some() || everywhere >= FAILING_ATTEMPTS;
+        let Self { succeeded_at, lost_at, .. } = *self;
+        Experience { failures, succeeded_at, is_success_outdated, lost_at, failing_nodes, unstable_nodes }
     }
 
     /// Attempts fail before their cause is found. This forgets those that a stop, an election or another problem explains.
@@ -156,7 +166,12 @@ impl Ledger {
         }
 
         let answers = status.nodes.get(node).is_some_and(|node| node.contact.answers());
-        if status.is_stopped() || !answers || status.problem(Key::CutOff(node)).is_some() {
+        if status.is_stopped() {
+            // The other gateways may still go by a booking that preceded the stop.
+            self.explained.fail(attempt.outcome, now);
+            return;
+        }
+        if !answers || status.problem(Key::CutOff(node)).is_some() {
             return;
         }
 
@@ -213,7 +228,9 @@ impl Suspect {
         self.contrasts += 1;
         self.last = self.last.max(at);
         self.failed_at = self.failed_at.max(at);
-        self.has_relapsed |= self.is_blamed && self.served > 0;
+        if self.is_known_to_fail() && self.served > 0 {
+            self.relapses.begin(at, at);
+        }
         self.served = 0;
     }
 
@@ -232,20 +249,25 @@ impl Suspect {
         }
 
         let fails_what_others_serve = self.contrasts >= TELLING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR;
-        self.is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && self.served < SERVED_IN_A_ROW;
+        let is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && self.served < SERVED_IN_A_ROW;
+        self.relapses.review(now);
+        if is_blamed && !self.is_blamed {
+            self.relapses.begin(now, now);
+        }
+        self.is_blamed = is_blamed;
     }
 
     /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
     fn is_cleared(&self, now: Timestamp) -> bool {
         let calm_for = now.since(self.failed_at);
-        (self.served >= SERVED_IN_A_ROW && !self.has_relapsed)
+        (self.served >= SERVED_IN_A_ROW && !self.relapses.recurs())
             || (self.served > 0 && calm_for >= STABLE_AFTER)
             || calm_for >= FAILING_IS_FORGOTTEN_AFTER
     }
 
     /// Returns whether it has been found to fail, so that nothing excuses it any more.
     fn is_known_to_fail(&self) -> bool {
-        self.is_blamed || self.has_relapsed
+        self.is_blamed || self.relapses.recurs()
     }
 }
 

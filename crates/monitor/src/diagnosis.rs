@@ -9,7 +9,7 @@ use crate::policy::{ELECTS_WITHIN, HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_
 use crate::problem::Finding;
 use crate::status::majority;
 use crate::unlisted::Unlisted;
-use crate::{Contact, Fault, Leader, PeerReport};
+use crate::{Contact, Failing, Fault, Leader, PeerReport};
 
 pub struct Diagnosis<'a> {
     nodes: &'a [Evidence],
@@ -184,7 +184,12 @@ impl<'a> Diagnosis<'a> {
     }
 
     pub fn failing_calls(&self, node: usize) -> Finding {
-        self.nodes[node].fails_calls().map_or(Finding::Unknown, |fails| Finding::present_if(fails, Fault::FailingCalls))
+        let evidence = &self.nodes[node];
+        match evidence.fails_calls() {
+            Some(true) => Finding::Present(Fault::FailingCalls(Failing::Calls)),
+            Some(false) => Finding::present_if(evidence.fails_only_checks(), Fault::FailingCalls(Failing::Checks)),
+            None => Finding::Unknown,
+        }
     }
 
     /// If all nodes are slow, a page's own connection may be. It needs the word of a gateway, which `is_confirmed`.

@@ -3,10 +3,11 @@
 use failover::{Duration, NodeState, Timestamp};
 
 use crate::policy::{
-    APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, FAILED_REQUESTS, LATE_AGAIN_WITHIN, SILENCE_SHOWS_WITHIN,
-    SILENT_FOR, SLOW_FROM, TRAILING_ENTRIES,
+    AGAIN_WITHIN, APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, FAILED_CHECKS, FAILED_REQUESTS,
+    SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM, TRAILING_ENTRIES,
 };
 use crate::problem::Finding;
+use crate::relapses::Relapses;
 use crate::{Contact, Fault, NodeFacts, PeerReport, PeerTest, Reply};
 
 /// What a node last said about its place in Raft.
@@ -33,6 +34,10 @@ pub struct Evidence {
     served: Option<(Timestamp, Duration)>,
     /// When one was last served late.
     late_at: Option<Timestamp>,
+    /// A health check has failed since the last request for its report.
+    has_new_check_failure: bool,
+    /// When one last turned out to have failed between two reports that were served, and how many have.
+    lone_failures: Option<(Timestamp, u32)>,
     has_ever_served: bool,
     was_asked: bool,
     /// When it last replied in any way.
@@ -41,6 +46,8 @@ pub struct Evidence {
     has_erred: bool,
     /// When these requests began to fail, and how many have.
     failed: Option<(Timestamp, u32)>,
+    /// How often they have begun to fail while it passed its checks. Each time may be too short for a problem.
+    errors: Relapses,
     /// A log index that the node has yet to apply, and since when it is known to be committed.
     owed: Option<(u64, Timestamp)>,
     is_lagging: Option<bool>,
@@ -50,23 +57,35 @@ pub struct Evidence {
 
 impl Evidence {
     pub fn learn(&mut self, facts: NodeFacts) {
-        if facts.check.is_some_and(|check| check.result.is_err()) {
+        if let Some(check) = facts.check.filter(|check| check.result.is_err()) {
             self.failed = None;
+            self.has_new_check_failure |= self.facts.and_then(|known| known.check) != Some(check);
         }
         self.facts = Some(facts);
     }
 
-    /// Records a reply. Some backends answer an unknown route with an error, so one counts only if `any_has_served`.
+    /// Records a reply. Some backends answer an unknown route with an error, so one counts only if `any_has_served`. Without
+    /// CORS headers, that error looks like silence, except that it comes at once.
     pub fn hear(&mut self, reply: Reply, took: Duration, any_has_served: bool, now: Timestamp) {
         let is_failure = match reply {
             Reply::Failed => any_has_served,
-            Reply::Silent => self.has_ever_served,
+            Reply::Silent => self.has_ever_served || took >= SILENT_FOR,
             Reply::Report(_) | Reply::Unsupported => false,
         };
+        if is_failure && self.served.is_some() && self.contact == Contact::Steady && !self.is_planned() {
+            self.errors.begin(now, now);
+        }
         if is_failure {
             self.failed.get_or_insert((now, 0)).1 += 1;
         } else {
             self.failed = None;
+        }
+
+        let has_failed_check = std::mem::take(&mut self.has_new_check_failure);
+        if !matches!(reply, Reply::Report(_)) {
+            self.lone_failures = None;
+        } else if has_failed_check && self.report.is_some() && took < SLOW_FROM {
+            self.lone_failures = Some((now, self.lone_failures.map_or(1, |(_, count)| count + 1)));
         }
 
         self.served = matches!(reply, Reply::Report(_) | Reply::Unsupported).then_some((now, took));
@@ -90,6 +109,9 @@ impl Evidence {
 
     /// Decides whether the node answers.
     pub fn review_contact(&mut self, now: Timestamp) {
+        self.errors.review(now);
+        self.lone_failures.take_if(|(at, _)| now.since(*at) >= AGAIN_WITHIN);
+
         let contact = self.find_contact(now);
         if contact.answers() != self.contact.answers() {
             self.contact_since = now;
@@ -101,25 +123,39 @@ impl Evidence {
     fn find_contact(&self, now: Timestamp) -> Contact {
         let Some(facts) = &self.facts else { return Contact::Unchecked };
         let is_outdated = facts.check.map_or(Timestamp::ZERO, |check| check.at) < self.valid_from;
-        // A node that has been late may be so again, so only a request that goes unanswered shows that it is lost.
-        let was_late = self.late_at.is_some_and(|at| now.since(at) < LATE_AGAIN_WITHIN);
-        let answers_late = !facts.is_refused() && self.served.is_some_and(|(_, took)| took >= SLOW_FROM || was_late);
-        let has_just_served = !facts.is_refused() && self.served.is_some_and(|(at, _)| now.since(at) < SILENT_FOR);
 
         match facts.state {
             _ if is_outdated => Contact::Unchecked,
             NodeState::Unknown => Contact::Unchecked,
             NodeState::Healthy => Contact::Steady,
             NodeState::Recovering => Contact::Returning,
-            _ if facts.is_avoided_for_calls || answers_late => Contact::Irregular,
-            NodeState::Suspect if self.served.is_some_and(|(at, _)| at > facts.since) => Contact::Irregular,
-            _ if facts.state != NodeState::Suspect && has_just_served => Contact::Irregular,
+            _ if facts.is_avoided_for_calls || self.serves_despite_checks(facts, now) => Contact::Irregular,
             // "Reset" makes a failed node suspect, which does not bring it back.
             _ if self.contact == Contact::Lost => Contact::Lost,
             NodeState::Suspect => Contact::Doubtful,
+            // The next report shows whether it fails more than its checks.
+            _ if self.report.is_some() && facts.has_erred() => Contact::Doubtful,
             _ if facts.is_refused() || now.since(facts.since) >= SILENT_FOR => Contact::Lost,
             _ => Contact::Doubtful,
         }
+    }
+
+    /// Returns whether a node that fails its health checks serves the requests for its report.
+    fn serves_despite_checks(&self, facts: &NodeFacts, now: Timestamp) -> bool {
+        let Some((served_at, took)) = self.served else { return false };
+        if self.lone_failures.is_some() {
+            return true;
+        }
+
+        let is_recent =
+            if facts.state == NodeState::Suspect { served_at > facts.since } else { now.since(served_at) < SILENT_FOR };
+        if facts.is_refused() {
+            return is_recent && facts.state == NodeState::Suspect;
+        }
+
+        // A node that has been late may be so again, so only a request that goes unanswered shows that it is lost.
+        let was_late = self.late_at.is_some_and(|at| now.since(at) < AGAIN_WITHIN);
+        is_recent || was_late || took >= SLOW_FROM
     }
 
     /// Compares the node's log with the highest index that any node has `committed`.
@@ -248,8 +284,21 @@ impl Evidence {
         self.served.map(|(_, took)| took)
     }
 
+    pub fn errors(&self) -> Relapses {
+        self.errors
+    }
+
     pub fn has_failed_request(&self) -> bool {
         self.failed.is_some()
+    }
+
+    /// Returns whether a health check has just failed while it served other requests.
+    pub fn has_failed_check_alone(&self) -> bool {
+        self.lone_failures.is_some()
+    }
+
+    pub fn fails_only_checks(&self) -> bool {
+        self.lone_failures.is_some_and(|(_, count)| count >= FAILED_CHECKS)
     }
 
     /// Returns whether calls fail although health checks pass; `None` while that is being found out.

@@ -58,7 +58,7 @@ pub use pace::{Attention, Pace};
 pub use policy::{
     ANSWERS_WITHIN, ASK_CLOSELY, MOST_ASKED, RECONNECTS_WITHIN, SILENT_FOR, USUAL_TEST_INTERVAL, outdated_after,
 };
-pub use problem::{Fault, Key, Problem, Subject};
+pub use problem::{Failing, Fault, Key, Problem, Subject};
 pub use report::{Peer, View, is_own_test};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};
 pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};

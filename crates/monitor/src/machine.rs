@@ -112,8 +112,6 @@ impl Monitor {
 
     fn evaluate(&mut self, now: Timestamp) {
         self.evidence.iter_mut().for_each(|evidence| evidence.review_contact(now));
-        // An observer that reaches no node at all may be cut off itself, which makes none of them unstable.
-        let may_be_blind = self.evidence.len() > 1 && self.evidence.iter().all(|node| node.contact() == Contact::Lost);
 
         let logs = self.review_logs(now);
         let diagnosis = Diagnosis::new(&self.evidence);
@@ -126,8 +124,6 @@ impl Monitor {
             if self.evidence[node].is_planned() {
                 // If it is still absent after its maintenance, the problem begins then.
                 tracks.absent = Track::SEEN_ABSENT;
-            }
-            if may_be_blind || self.evidence[node].is_planned() {
                 tracks.forget_relapses();
             }
         }
@@ -138,6 +134,10 @@ impl Monitor {
         let stop = if self.proof(&diagnosis).is_some() { Finding::Absent } else { self.stop(&diagnosis) };
         if stop != Finding::Absent || now.since(self.sighted) >= FIRST_LOOK || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop, now);
+        }
+        if self.tracks.stopped.problem().is_some() && stop != Finding::Absent {
+            // What was written before a stop does not show that it is over.
+            self.progressed = None;
         }
         if matches!(stop, Finding::Certain(_)) {
             self.lacked_majority = Some(now);
@@ -177,13 +177,7 @@ impl Monitor {
 
     /// A stop follows from the checks alone, so that no client can change `/health`. What bookings show is `FailingBookings`.
     fn stop(&self, diagnosis: &Diagnosis<'_>) -> Finding {
-        diagnosis.stop(|node| self.serves_by_checks(node))
-    }
-
-    fn serves_by_checks(&self, node: usize) -> bool {
-        let fails_only_bookings =
-            self.tracks.experience.failing_nodes.contains(&node) && self.evidence[node].fails_calls() != Some(true);
-        self.tracks.nodes[node].serves() || fails_only_bookings
+        diagnosis.stop(|node| self.tracks.nodes[node].serves_observer())
     }
 
     /// Returns whether attempts were lost in a stop, and none has succeeded since.
@@ -194,7 +188,7 @@ impl Monitor {
     /// Returns when a booking has succeeded in spite of all that is wrong now. That outweighs what is inferred from silent or
     /// erring nodes, but not their own word about the majority.
     fn proof(&self, diagnosis: &Diagnosis<'_>) -> Option<Timestamp> {
-        let booked_at = self.tracks.experience.succeeded_at?;
+        let booked_at = self.tracks.experience.telling_success()?;
         let losses = self.evidence.iter().filter(|node| !node.contact().answers()).map(Evidence::contact_since);
         let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
         let last_failure = losses.chain(errors).fold(self.sighted, Timestamp::max);
@@ -240,10 +234,11 @@ impl Monitor {
 
         let has_just_returned = self.lacked_majority.is_some_and(|at| now.since(at) < ELECTS_WITHIN);
         let repeated = self.evidence.iter().filter_map(|node| node.facts()?.same_as).count();
-        Status {
+        let mut status = Status {
             total: nodes.len() - repeated,
             nodes,
             problems,
+            advice: Vec::new(),
             bookings,
             can_serve,
             stops_recur: self.tracks.stopped.relapses.recurs() || self.tracks.failing_bookings.relapses.recurs(),
@@ -261,7 +256,9 @@ impl Monitor {
             failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),
             is_complete,
-        }
+        };
+        status.advice = status.find_advice();
+        status
     }
 
     fn bookings(&self, diagnosis: &Diagnosis<'_>) -> Bookings {
@@ -286,9 +283,10 @@ impl Monitor {
             (0..self.evidence.len()).filter(|node| self.votes(*node, diagnosis) && keeps_up(*node)).count();
         // Nodes that fail some bookings may take others.
         let has_just_booked =
-            self.tracks.experience.succeeded_at.is_some_and(|at| self.handled.since(at) <= FAILING_FOR);
+            self.tracks.experience.telling_success().is_some_and(|at| self.handled.since(at) <= FAILING_FOR);
         let takes_bookings = |node: usize| {
-            let serves = if has_just_booked { self.serves_by_checks(node) } else { self.tracks.nodes[node].serves() };
+            let tracks = &self.tracks.nodes[node];
+            let serves = if has_just_booked { tracks.serves_observer() } else { tracks.serves() };
             let serves = serves && !self.evidence[node].has_erred();
             serves && diagnosis.is_in_quorum(node) == Some(true) && (log_grows || !diagnosis.has_hidden_leader(node))
         };
@@ -327,6 +325,8 @@ impl Monitor {
         let doubts_stranger = |report: &PeerReport| report.strangers.iter().any(|member| member.is_up != Some(true));
         let has_symptom = |node: &Evidence| {
             node.has_failed_request()
+                || node.errors().occurrences() > 0
+                || node.has_failed_check_alone()
                 || node.contact() == Contact::Irregular
                 || node.tests().iter().any(|test| test.passed != Some(true))
                 || node.report().is_some_and(doubts_stranger)
@@ -358,9 +358,12 @@ impl Monitor {
         let may_fail_calls = evidence.has_erred() && evidence.claim(node).quorum.is_some();
         let speaks_by_checks =
             pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
-        let has_yet_to_catch_up = tracks.occurrences() > 0 && evidence.is_log_unproven();
-        let has_open_question =
-            speaks_by_checks || has_yet_to_catch_up || tracks.lagging.is_recent() || evidence.fails_calls().is_none();
+        let has_yet_to_catch_up = tracks.relapses().occurrences() > 0 && evidence.is_log_unproven();
+        let has_open_question = speaks_by_checks
+            || evidence.has_failed_check_alone()
+            || has_yet_to_catch_up
+            || tracks.lagging.is_recent()
+            || evidence.fails_calls().is_none();
         NodeStatus {
             contact,
             problems,

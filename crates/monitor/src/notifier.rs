@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use failover::{Duration, Timestamp};
 
-use crate::policy::{OPENS_WITHIN, STABLE_AFTER, holds};
+use crate::policy::{ALL_CLEAR_AFTER, OPENS_WITHIN, STABLE_AFTER};
 use crate::{Bookings, Contact, Fault, Key, Problem, Sight, Status};
 
 /// The content of one notification.
@@ -42,6 +42,10 @@ impl Notifier {
     pub fn poll(&mut self, status: &Status, delay: Duration, is_quiet: bool, now: Timestamp) -> Option<Alert> {
         let mut alert = Alert::default();
         for problem in status.problems.iter().filter(|problem| is_news(problem, status)) {
+            if self.repeats_known_problem(problem.key) {
+                continue;
+            }
+
             let known = self.see(problem, now);
             if !known.is_told && !is_quiet && now.since(known.first_seen) + known.waited_before >= delay {
                 known.is_told = true;
@@ -50,13 +54,8 @@ impl Notifier {
         }
 
         self.known.retain(|key, known| {
-            if may_last(*key, status) {
-                known.last_seen = now;
-                return true;
-            }
-            let hold =
-                if known.problem.is_relapse && !key.nodes().is_empty() { STABLE_AFTER } else { holds(*key).all_clear };
-            if now.since(known.last_seen) < hold || (known.is_told && is_quiet) {
+            let may_return = now.since(known.last_seen) < all_clear_after(&known.problem);
+            if may_return || may_last(*key, status) || (known.is_told && is_quiet) {
                 return true;
             }
             if known.is_told {
@@ -74,6 +73,12 @@ impl Notifier {
         may_be_found || self.known.values().any(|known| !known.is_told)
     }
 
+    /// That a node is unstable is no news while the problem that comes and goes has had no all-clear.
+    fn repeats_known_problem(&self, key: Key) -> bool {
+        let is_of_same_node = |known: &Key| known.subject() == key.subject();
+        matches!(key, Key::Unstable(_)) && !self.known.contains_key(&key) && self.known.keys().any(is_of_same_node)
+    }
+
     fn see(&mut self, problem: &Problem, now: Timestamp) -> &mut Known {
         // Failing bookings are dated from the first attempt, which may be long before anybody could be told.
         let is_found_late = problem.key == Key::FailingBookings && now.since(self.started) >= OPENS_WITHIN;
@@ -84,11 +89,12 @@ impl Notifier {
         let known = self.known.entry(problem.key).or_insert(Known {
             problem: *problem,
             first_seen: problem.since,
-            last_seen: problem.since,
+            last_seen: now,
             waited_before: self.carried_over.filter(|_| is_inherited).unwrap_or_default(),
             is_told: is_inherited && self.carried_over.is_none(),
         });
         known.problem = *problem;
+        known.last_seen = now;
         known
     }
 }
@@ -100,6 +106,17 @@ fn is_news(problem: &Problem, status: &Status) -> bool {
         _ => status.sight == Sight::Clear,
     };
     is_seen && problem.is_confirmed && problem.clearing_since.is_none()
+}
+
+/// Returns for how long a problem has to be over before that is told.
+fn all_clear_after(problem: &Problem) -> Duration {
+    match problem.key {
+        Key::Offline => Duration::ZERO,
+        _ if problem.is_relapse => STABLE_AFTER,
+        // Somebody is waiting for this news.
+        Key::Stopped | Key::FailingBookings => Duration::ZERO,
+        _ => ALL_CLEAR_AFTER,
+    }
 }
 
 fn is_of_bookings(key: Key) -> bool {

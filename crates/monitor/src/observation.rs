@@ -209,6 +209,12 @@ impl NodeFacts {
         self.is_avoided_for_calls
     }
 
+    /// Returns whether the node itself has answered the last check with an error. A proxy in its place says 502 to 504.
+    pub(crate) fn has_erred(&self) -> bool {
+        let failure = self.check.and_then(|check| check.result.err());
+        matches!(failure, Some(FailureReason::Status(500) | FailureReason::Malformed))
+    }
+
     /// Returns whether the last check failed for a reason that waiting longer would not have changed.
     pub(crate) fn is_refused(&self) -> bool {
         let failure = self.check.and_then(|check| check.result.err());

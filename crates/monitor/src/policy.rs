@@ -14,22 +14,23 @@ pub struct Holds {
     pub begin: Duration,
     /// Until its absence ends the problem.
     pub end: Duration,
-    /// Until an operator is told of that end, so that a fault which comes and goes causes one alert.
-    pub all_clear: Duration,
 }
 
 pub const fn holds(key: Key) -> Holds {
-    let (begin, end, all_clear) = match key {
-        Key::Offline | Key::FailingBookings => (0, 0, 0),
-        Key::Stopped => (3, 2, 0),
-        Key::Absent(_) | Key::UnlistedDown | Key::Unstable(_) | Key::Misconfigured(_) => (0, 0, 3),
-        Key::Lagging(_) => (0, 3, 10),
-        Key::FailingCalls(_) => (2, 3, 10),
-        Key::Slow(_) => (5, 5, 10),
-        Key::CutOff(_) | Key::Link(..) => (3, 1, 30),
+    let (begin, end) = match key {
+        Key::Offline | Key::FailingBookings => (0, 0),
+        Key::Absent(_) | Key::UnlistedDown | Key::Unstable(_) | Key::Misconfigured(_) => (0, 0),
+        Key::Stopped => (3, 2),
+        Key::Lagging(_) => (0, 3),
+        Key::FailingCalls(_) => (2, 3),
+        Key::Slow(_) => (5, 5),
+        Key::CutOff(_) | Key::Link(..) => (3, 1),
     };
-    Holds { begin: secs(begin), end: secs(end), all_clear: secs(all_clear) }
+    Holds { begin: secs(begin), end: secs(end) }
 }
+
+/// The all-clear for a node or a link waits for this time, so that a fault which comes and goes causes one alert.
+pub const ALL_CLEAR_AFTER: Duration = secs(30);
 
 /// A problem is displayed at once, but recorded and alerted only at this age. It is then known whether it was planned.
 pub const CONFIRMED_AFTER: Duration = secs(1);
@@ -46,8 +47,8 @@ pub const ASLEEP_AFTER: Duration = secs(90);
 pub const SILENT_FOR: Duration = secs(2);
 /// A node that answers within this time is slow, and not down. It is how long pages wait by default.
 pub const ANSWERS_WITHIN: Duration = secs(5);
-/// For this time after a late answer, a node may be late again.
-pub const LATE_AGAIN_WITHIN: Duration = secs(20);
+/// For this time after a node has answered late, or has failed nothing but a health check, it may do so again.
+pub const AGAIN_WITHIN: Duration = secs(20);
 /// What follows from a node's silence is dated from its beginning, if it is found within this time.
 pub const SILENCE_SHOWS_WITHIN: Duration = secs(10);
 /// A majority that has returned needs this time to reconnect and to elect a leader.
@@ -82,6 +83,8 @@ pub const CLAIM_HOLDS: Duration = secs(3);
 /// A node fails calls after this many failed requests for its report, or if it is not used despite this many good checks.
 pub const FAILED_REQUESTS: u32 = 2;
 pub const CHECKS_IN_A_ROW: usize = 3;
+/// A node fails its health checks after this many that have failed while it served other requests.
+pub const FAILED_CHECKS: u32 = 3;
 
 /// A problem recurs when it has begun this often, with less than this time from each change to the next. Its node is then
 /// unstable, and its link counts as cut in between.

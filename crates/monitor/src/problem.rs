@@ -85,7 +85,7 @@ pub enum Fault {
     UnreachableLeader,
     /// The node answers, but has no contact with the majority.
     CutOff,
-    FailingCalls,
+    FailingCalls(Failing),
     Lagging {
         entries: u64,
     },
@@ -104,11 +104,27 @@ pub enum Fault {
     SameAs(usize),
 }
 
+/// Which of its requests a node fails.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Failing {
+    /// The observer's own, although it passes health checks.
+    Calls,
+    /// Only the attempts to book show the fault.
+    Bookings,
+    /// It fails health checks, and serves the observer's other requests.
+    Checks,
+    /// It fails the calls of a gateway, and serves those of this page.
+    CallsOfGateway,
+}
+
 impl Fault {
     /// Returns whether one sentence can name the nodes of both faults. A fault of a pair of nodes needs its own.
     pub fn is_alike(self, other: Self) -> bool {
-        let is_of_pair = matches!(self, Self::LinkCut { .. } | Self::SameAs(_));
-        !is_of_pair && discriminant(&self) == discriminant(&other)
+        match self {
+            Self::LinkCut { .. } | Self::SameAs(_) => false,
+            Self::FailingCalls(_) => self == other,
+            _ => discriminant(&self) == discriminant(&other),
+        }
     }
 
     /// Returns the name in test hooks and exports.
@@ -121,7 +137,7 @@ impl Fault {
             Self::UnlistedDown { .. } => "unlisted-down",
             Self::Unreachable { .. } | Self::UnreachableLeader => "unreachable",
             Self::CutOff => "cut-off",
-            Self::FailingCalls => "failing-calls",
+            Self::FailingCalls(_) => "failing-calls",
             Self::Lagging { .. } => "lagging",
             Self::Unstable { .. } => "unstable",
             Self::Slow(_) => "slow",
@@ -202,7 +218,7 @@ impl Track {
                 let has_held = finding == Finding::Certain(fault) || now.since(self.found_at) >= holds(key).begin;
                 if has_held && !self.is_active {
                     self.is_active = true;
-                    self.relapses.begin(now);
+                    self.relapses.begin(self.found.map_or(now, |problem| problem.since), now);
                 }
             }
         }

@@ -8,19 +8,28 @@ use crate::policy::{RECURS_FROM, STABLE_AFTER};
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Relapses {
     occurrences: u32,
+    /// When the first of these occurrences began.
+    first: Timestamp,
     changed: Timestamp,
 }
 
 impl Relapses {
-    pub const NONE: Self = Self { occurrences: 0, changed: Timestamp::ZERO };
+    pub const NONE: Self = Self { occurrences: 0, first: Timestamp::ZERO, changed: Timestamp::ZERO };
 
-    pub fn begin(&mut self, now: Timestamp) {
+    /// Counts an occurrence that has been seen `since` then.
+    pub fn begin(&mut self, since: Timestamp, now: Timestamp) {
+        if self.occurrences == 0 {
+            self.first = since;
+        }
         self.occurrences += 1;
         self.changed = now;
     }
 
     pub fn end(&mut self, now: Timestamp) {
-        self.occurrences = self.occurrences.max(1);
+        // One that has lasted for long is no longer counted, but may return like any other.
+        if self.occurrences == 0 {
+            self.begin(now, now);
+        }
         self.changed = now;
     }
 
@@ -34,8 +43,17 @@ impl Relapses {
         self.occurrences
     }
 
+    pub const fn or_more_frequent(self, other: Self) -> Self {
+        if other.occurrences > self.occurrences { other } else { self }
+    }
+
     /// Returns whether the problem has to be expected again.
     pub const fn recurs(self) -> bool {
         self.occurrences >= RECURS_FROM
+    }
+
+    /// Returns the first beginning of a problem that recurs.
+    pub fn recurs_since(self) -> Option<Timestamp> {
+        self.recurs().then_some(self.first)
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use failover::{FailureReason, Maintenance};
 
 use crate::policy::TRAILING_ENTRIES;
-use crate::{Fault, Key, Member, Network, Pace, Problem, Sight, Subject, TwoLeaders};
+use crate::{Advice, Fault, Key, Member, Network, Pace, Problem, Sight, Subject, TwoLeaders};
 
 pub const fn majority(size: usize) -> usize {
     size / 2 + 1
@@ -129,6 +129,8 @@ pub struct Status {
     pub nodes: Vec<NodeStatus>,
     /// Those of the cluster, of its nodes and of the links between them, the gravest first.
     pub problems: Vec<Problem>,
+    /// What to do about them, in the order in which to do it.
+    pub advice: Vec<Advice>,
     pub bookings: Bookings,
     /// The checks show no reason against a booking at this moment. No hold time applies, and no client can change it.
     pub can_serve: bool,
@@ -186,14 +188,15 @@ impl Status {
         has_looked && self.problem(key).is_none() && !is_undecided
     }
 
-    /// Returns the running peers that a node which is cut off has no link to. Cuts with a problem of their own are left out.
+    /// Returns the running peers that a node which is cut off has no link to.
     pub fn cut_off_from(&self, node: usize) -> Vec<usize> {
         if self.problem(Key::CutOff(node)).is_none() {
             return Vec::new();
         }
-        let is_part_of_it =
-            |one, other| self.failing_links.contains(&(one, other)) && self.problem(Key::Link(one, other)).is_none();
-        (0..self.nodes.len()).filter(|peer| is_part_of_it(node.min(*peer), node.max(*peer))).collect()
+
+        let is_cut =
+            |one, other| self.failing_links.contains(&(one, other)) || self.problem(Key::Link(one, other)).is_some();
+        (0..self.nodes.len()).filter(|peer| is_cut(node.min(*peer), node.max(*peer))).collect()
     }
 
     /// Returns the node that leads now.
@@ -261,9 +264,13 @@ impl Status {
         majority(self.size).saturating_sub(self.answering() + self.unlisted)
     }
 
-    /// Returns how many nodes may fail, whichever they are, without stopping bookings; `None` until all are checked.
+    /// Returns how many nodes may fail, whichever they are, without stopping bookings; `None` until all are checked, and while
+    /// bookings are in doubt.
     pub fn may_fail(&self) -> Option<usize> {
-        self.is_checked().then(|| self.tolerance(&[]).unwrap_or(0))
+        if !self.is_checked() || self.are_bookings_in_doubt() {
+            return None;
+        }
+        Some(self.tolerance(&[]).unwrap_or(0))
     }
 
     /// Returns how many more nodes may fail once `node` is stopped; `None` if bookings may need it.

@@ -8,7 +8,7 @@ use crate::diagnosis::Diagnosis;
 use crate::policy::RECURS_FROM;
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
-use crate::{Experience, Fault, Key, Recorded};
+use crate::{Experience, Failing, Fault, Key, Recorded};
 
 #[derive(Debug, Default)]
 pub struct Tracks {
@@ -62,10 +62,10 @@ impl Tracks {
         let is_slow_at_gateways = self.by_gateways.as_ref().is_some_and(|recorded| recorded.slow.contains(&node));
         let slowness = diagnosis.slowness(node, is_slow_at_gateways);
         let recurs_at_gateways = self.experience.unstable_nodes.contains(&node);
-        let failing_calls = if self.experience.failing_nodes.contains(&node) {
-            Finding::Certain(Fault::FailingCalls)
-        } else {
-            diagnosis.failing_calls(node)
+        let failing_calls = match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
+            (finding, None) => finding,
+            (Finding::Present(fault), Some(_)) => Finding::Certain(fault),
+            (_, Some(failing)) => Finding::Certain(Fault::FailingCalls(*failing)),
         };
 
         let tracks = &mut self.nodes[node];
@@ -76,9 +76,11 @@ impl Tracks {
         tracks.slow.update(Key::Slow(node), seen(slowness), now);
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
 
-        let occurrences = tracks.occurrences().max(if recurs_at_gateways { RECURS_FROM } else { 0 });
+        let relapses = tracks.relapses().or_more_frequent(diagnosis.evidence()[node].errors());
+        let occurrences = relapses.occurrences().max(if recurs_at_gateways { RECURS_FROM } else { 0 });
         let instability = Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences });
         tracks.unstable.update(Key::Unstable(node), instability, now);
+        tracks.unstable.backdate(relapses.recurs_since());
     }
 
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.
@@ -127,6 +129,7 @@ impl Tracks {
             let is_one_way = diagnosis.reaches(link.0, link.1) || diagnosis.reaches(link.1, link.0);
             let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut { is_one_way }) } else { otherwise };
             track.update(Key::Link(link.0, link.1), finding, now);
+            track.backdate(track.relapses.recurs_since());
         }
         self.links.retain(|_, track| track.is_recent());
     }
@@ -150,13 +153,11 @@ impl NodeTracks {
             .is_some_and(|problem| matches!(problem.fault, Fault::Unreachable { .. } | Fault::UnreachableLeader))
     }
 
-    /// Returns how often the most frequent of its problems has begun since it was last stable.
-    pub fn occurrences(&self) -> u32 {
+    /// Returns the relapses of the most frequent of its problems.
+    pub fn relapses(&self) -> Relapses {
         let Self { absent, cut_off, failing_calls, lagging, slow, unstable: _, misconfigured: _ } = self;
-        [absent, cut_off, failing_calls, lagging, slow]
-            .iter()
-            .map(|track| track.relapses.occurrences())
-            .fold(0, u32::max)
+        let all = [absent, cut_off, failing_calls, lagging, slow].map(|track| track.relapses);
+        all.into_iter().fold(Relapses::NONE, Relapses::or_more_frequent)
     }
 
     /// Gives the node a clean slate.
@@ -189,5 +190,10 @@ impl NodeTracks {
 
     pub fn serves(&self) -> bool {
         self.failing_calls.problem().is_none()
+    }
+
+    /// Returns whether it serves the observer's own calls, whatever becomes of bookings and health checks there.
+    pub fn serves_observer(&self) -> bool {
+        self.failing_calls.problem().is_none_or(|problem| problem.fault != Fault::FailingCalls(Failing::Calls))
     }
 }

@@ -65,7 +65,7 @@ pub struct Entry {
     /// The public origin of a lost gateway.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gateway: Option<String>,
-    /// Why a node was down, in the words of exports.
+    /// Why a node was down, or which of its requests it failed, in the words of exports.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
     /// The booking attempts that failed meanwhile. Pages repeat them, so they are not people.

@@ -6,12 +6,10 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::clock::middle;
-use crate::incident::Topic;
+use crate::incident::{TOLERANCE_MS, Topic};
 use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
 use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans};
 
-/// A browser and a gateway may date the same thing this far apart.
-const TOLERANCE_MS: u64 = 3_000;
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
 
 /// Its times are those of the middle one of the gateways' clocks.
@@ -135,23 +133,24 @@ impl History {
 fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident> {
     let accounts: Vec<&Incident> =
         witnesses.iter().filter_map(|witness| witness.incidents.get(topic)).flatten().collect();
-    let refuted = |is_lasting| -> Spans {
-        let all = witnesses.iter().flat_map(|witness| witness.refutes(topic, is_lasting).iter().collect::<Vec<_>>());
-        // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
-        all.collect::<Spans>().iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
-    };
-    let times = |holds: fn(&Incident) -> bool| -> Spans {
-        accounts.iter().filter(|one| holds(one)).map(|one| one.span()).collect()
-    };
-
-    let past = times(|one| !one.is_open()).without(&refuted(false));
-    let lasting = times(Incident::is_open).without(&refuted(true));
+    // The refutations are the same for all accounts that name the same nodes.
+    let mut groups: BTreeMap<(&[String], bool), Vec<Range<u64>>> = BTreeMap::new();
     // Where records cannot be aligned, an incident stays.
-    let uncertain = times(|one| one.is_time_uncertain);
+    let mut seen = Vec::new();
+    for account in &accounts {
+        if account.is_time_uncertain {
+            seen.push(account.span());
+        } else {
+            groups.entry((&account.subject, account.is_open())).or_default().push(account.span());
+        }
+    }
+    for ((nodes, is_lasting), spans) in groups {
+        let refuted = refutations(topic, nodes, is_lasting, witnesses);
+        seen.extend(spans.into_iter().collect::<Spans>().without(&refuted).iter());
+    }
 
     let next_watched = |from: u64| watched.within(from..OPEN).next().map_or(OPEN, |span| span.start);
-    let seen = past.iter().chain(lasting.iter()).chain(uncertain.iter());
-    let spans: Spans = seen.map(|span| span.start..next_watched(span.end)).collect();
+    let spans: Spans = seen.into_iter().map(|span| span.start..next_watched(span.end)).collect();
     let spans: Vec<_> = spans.iter().collect();
 
     let mut parts = vec![Vec::new(); spans.len()];
@@ -162,6 +161,18 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
         }
     }
     spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched)).collect()
+}
+
+/// Returns when any gateway knows better than one that has recorded `topic` about these `nodes`.
+fn refutations(topic: &Topic, nodes: &[String], is_lasting: bool, witnesses: &[Witness]) -> Spans {
+    let mut all = Vec::new();
+    for witness in witnesses {
+        all.extend(witness.refutes(topic, nodes, is_lasting).iter());
+    }
+
+    // Clocks and checks are not exact, so a moment's contradiction must not split an incident.
+    let all: Spans = all.into_iter().collect();
+    all.iter().filter(|span| span.end - span.start >= SHORTEST_REFUTATION_MS).collect()
 }
 
 /// Returns the incident that lasted for `span`, from the gateways' accounts of it.

@@ -3,10 +3,16 @@
 use std::ops::Range;
 
 use failover::FailureReason;
-use monitor::{Fault, Key, RECONNECTS_WITHIN};
+use monitor::{Failing, Fault, Key, RECONNECTS_WITHIN};
 use serde::{Deserialize, Serialize};
 
 use crate::{Agreement, OPEN};
+
+/// A browser and a gateway may date the same thing this far apart.
+pub(crate) const TOLERANCE_MS: u64 = 3_000;
+/// The causes of a node that fails only some kind of requests.
+pub(crate) const ONLY_BOOKINGS: &str = "only-bookings";
+pub(crate) const ONLY_CHECKS: &str = "only-health-checks";
 
 /// What an incident is about. The names are those of `/status.json`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -51,7 +57,7 @@ impl Kind {
             Fault::UnlistedDown { .. } => Self::UnlistedDown,
             Fault::Unreachable { .. } | Fault::UnreachableLeader => Self::Unreachable,
             Fault::CutOff => Self::CutOff,
-            Fault::FailingCalls => Self::FailingCalls,
+            Fault::FailingCalls(_) => Self::FailingCalls,
             Fault::Lagging { .. } => Self::Lagging,
             Fault::Unstable { .. } => Self::Unstable,
             Fault::Slow(_) => Self::Slow,
@@ -93,6 +99,11 @@ impl Kind {
         matches!(self, Self::Stopped | Self::FailingBookings | Self::UnlistedDown | Self::Network | Self::Unwatched)
     }
 
+    /// Returns whether it makes a node unstable when it comes and goes.
+    const fn may_recur(self) -> bool {
+        matches!(self, Self::Down | Self::Unreachable | Self::CutOff | Self::FailingCalls | Self::Lagging | Self::Slow)
+    }
+
     /// Returns whether it is the condition of each node that it names.
     pub const fn is_of_node(self) -> bool {
         !self.is_of_cluster() && !matches!(self, Self::LinkCut | Self::Gateway)
@@ -111,7 +122,7 @@ pub struct Incident {
     pub end: Option<End>,
     /// When each node was affected. Without any, all were for the whole time.
     pub periods: Vec<Period>,
-    /// Why a node was down, in the words of exports.
+    /// Why a node was down, or which of its requests it failed, in the words of exports.
     pub cause: Option<String>,
     pub source: Source,
 
@@ -240,9 +251,29 @@ impl Incident {
         (self.source == Source::Gateways && self.kind.is_of_bookings()).then_some(self.failed_attempts)
     }
 
+    /// Returns which requests its node has failed, as a page has to understand the record of a gateway.
+    pub fn failing(&self) -> Failing {
+        match self.cause.as_deref() {
+            Some(ONLY_BOOKINGS) => Failing::Bookings,
+            Some(ONLY_CHECKS) => Failing::Checks,
+            _ => Failing::CallsOfGateway,
+        }
+    }
+
     /// Returns whether it is of this kind, and about all these machines.
     pub fn is_about(&self, kind: Kind, machines: &[String]) -> bool {
         self.kind == kind && (kind.is_of_cluster() || machines.iter().all(|machine| self.subject.contains(machine)))
+    }
+
+    /// Returns whether it is one occurrence of a problem that comes and goes, for which `other` stands as a whole.
+    pub(crate) fn is_occurrence_of(&self, other: &Self) -> bool {
+        let comes_and_goes = match other.kind {
+            Kind::Unstable => self.kind.may_recur(),
+            Kind::LinkCut => self.kind == Kind::LinkCut && self.ended.is_some() && self.ended != other.ended,
+            _ => false,
+        };
+        let is_within = self.began + TOLERANCE_MS >= other.began && self.span().end <= other.span().end;
+        comes_and_goes && is_within && self.subject == other.subject
     }
 
     /// Moves it to another clock.

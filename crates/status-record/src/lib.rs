@@ -14,6 +14,7 @@
 //! | `format` | `/status.json`, in which a gateway publishes them |
 //! | `replica` | what a browser has loaded of that |
 //! | `witness`, `history` | the merge of all records |
+//! | `recurrence` | what is listed of a problem that comes and goes |
 //! | `observations` | what a page's monitor takes from it |
 //!
 //! This crate is pure, and internal to the programs of this repository. Times are in milliseconds since 1970.
@@ -25,6 +26,7 @@ mod incident;
 mod observations;
 mod positions;
 mod recorder;
+mod recurrence;
 mod replica;
 mod spans;
 mod witness;
@@ -35,5 +37,6 @@ pub use history::History;
 pub use incident::{End, Impact, Incident, Kind, Outage, Period, Requests, Source, cause_of};
 pub use positions::Positions;
 pub use recorder::{Attempts, Moment, Recorder};
+pub use recurrence::{listed, occurrences};
 pub use replica::{Machines, Replica};
 pub use spans::{OPEN, Spans};

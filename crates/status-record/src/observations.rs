@@ -28,7 +28,7 @@ impl History {
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
                 (Kind::Unstable, _) => experience.unstable_nodes.extend(nodes),
                 (Kind::Slow, _) => recorded.slow.extend(nodes),
-                (Kind::FailingCalls, _) => experience.failing_nodes.extend(nodes),
+                (Kind::FailingCalls, &[node]) => experience.failing_nodes.extend([(node, incident.failing())]),
                 (Kind::LinkCut, &[one, other]) => recorded.cut_links.extend([(one.min(other), one.max(other))]),
                 (Kind::FailingBookings, _) => {
                     let since = ago(incident.lasted_ms(now_ms));
@@ -40,10 +40,8 @@ impl History {
 
         // The monitor's clock begins with the page, and that of a gateway may be a second ahead.
         let since_opening = |age_ms: u64| now.as_millis().checked_sub(age_ms).map(Timestamp::from_millis);
-        if self.open().all(|incident| incident.kind != Kind::Stopped) {
-            experience.succeeded_at =
-                last_booking_ms.and_then(|at| since_opening((browser_ms + 1_000).saturating_sub(at)));
-        }
+        experience.succeeded_at = last_booking_ms.and_then(|at| since_opening((browser_ms + 1_000).saturating_sub(at)));
+        experience.is_success_outdated = self.open().any(|incident| incident.kind == Kind::Stopped);
 
         let problems = self.incidents.iter().filter(|one| !matches!(one.kind, Kind::Maintenance | Kind::Gateway));
         let ends = problems.filter_map(|incident| now_ms.checked_sub(incident.ended?));

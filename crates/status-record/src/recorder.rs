@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use failover::Timestamp;
-use monitor::{Contact, Fault, Key, Problem, Sight, Status};
+use monitor::{ANSWERS_WITHIN, Contact, Failing, Fault, Key, Problem, Sight, Status};
 
-use crate::incident::Topic;
+use crate::incident::{ONLY_BOOKINGS, ONLY_CHECKS, Topic};
 use crate::witness::FINDS_ALL_WITHIN_MS;
 use crate::{Agreement, End, Impact, Incident, Kind, Positions, cause_of};
 
@@ -70,6 +70,8 @@ struct Open {
     incident: Incident,
     /// When it ceased to be found. It may still come back.
     cleared: Option<u64>,
+    /// Of a stop: when bookings began to succeed again, while the checks were still waiting for their answers.
+    resumed: Option<u64>,
     /// The observer has seen it since it last was blind, and so will see its end.
     is_in_sight: bool,
 }
@@ -90,7 +92,7 @@ impl Recorder {
     pub fn resume(open: impl IntoIterator<Item = Incident>) -> Self {
         let mut recorder = Self::default();
         for incident in open {
-            recorder.open.insert(incident.topic(), Open { incident, cleared: None, is_in_sight: false });
+            recorder.open.insert(incident.topic(), Open { incident, cleared: None, resumed: None, is_in_sight: false });
         }
         recorder
     }
@@ -109,7 +111,9 @@ impl Recorder {
         for open in self.open.values_mut() {
             open.incident.shift(by_ms);
             open.incident.clock = open.incident.clock.and(Some(Agreement::Unconfirmed));
-            open.cleared = open.cleared.map(|at| at.saturating_add_signed(by_ms));
+            for at in open.cleared.iter_mut().chain(&mut open.resumed) {
+                *at = at.saturating_add_signed(by_ms);
+            }
         }
     }
 
@@ -153,7 +157,7 @@ impl Recorder {
         for (topic, new) in found.into_iter().filter(|(_, new)| new.may_begin) {
             let incident = Incident { failed_attempts: self.failures_of(&new.incident), ..new.incident };
             changed.push(incident.clone());
-            self.open.insert(topic, Open { incident, cleared: new.cleared, is_in_sight: true });
+            self.open.insert(topic, Open { incident, cleared: new.cleared, resumed: None, is_in_sight: true });
         }
 
         ended.append(&mut changed);
@@ -217,6 +221,8 @@ impl Recorder {
 
         let cause = match problem.recorded_as {
             Fault::Down(reason) => reason.map(cause_of),
+            Fault::FailingCalls(Failing::Bookings) => Some(ONLY_BOOKINGS.to_owned()),
+            Fault::FailingCalls(Failing::Checks) => Some(ONLY_CHECKS.to_owned()),
             _ => None,
         };
         Incident { cause, ..Incident::new(kind, subject, began) }
@@ -262,7 +268,7 @@ impl Recorder {
         }
 
         let has_recovered = key.nodes().iter().all(|node| status.nodes[*node].contact.answers());
-        Some((cleared, has_recovered.then_some(End::Recovered)))
+        Some((open.resumed.unwrap_or(cleared).min(cleared), has_recovered.then_some(End::Recovered)))
     }
 }
 
@@ -292,6 +298,13 @@ impl Open {
         known.announced = new.announced.or(known.announced);
         known.by = new.by.or(known.by.take());
         known.reason = new.reason.or(known.reason.take());
+
+        if known.kind == Kind::Stopped && found.cleared.is_none() {
+            let earliest =
+                (known.began + UNDER_WAY_MS).max(moment.now_ms.saturating_sub(ANSWERS_WITHIN.as_millis() as u64));
+            let mut bookings = self.resumed.into_iter().chain(moment.booked_ms());
+            self.resumed = bookings.find(|at| *at >= earliest);
+        }
 
         let is_in_spite_of = known.kind.is_listed() && !known.kind.is_of_bookings() && found.cleared.is_none();
         if is_in_spite_of && moment.booked_ms() >= Some(known.began + UNDER_WAY_MS) {

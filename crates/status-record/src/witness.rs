@@ -67,8 +67,9 @@ impl Witness {
         }
     }
 
-    /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault.
-    pub fn refutes(&self, topic: &Topic, is_lasting: bool) -> Spans {
+    /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. For a stop,
+    /// the other has `missed` these nodes.
+    pub fn refutes(&self, topic: &Topic, missed: &[String], is_lasting: bool) -> Spans {
         let (kind, subject) = topic;
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],
@@ -82,10 +83,22 @@ impl Witness {
         let topics = hidden_by.iter().map(|kind| (*kind, nodes.to_vec())).chain([topic.clone()]);
         let seen = topics.filter_map(|topic| self.incidents.get(&topic)).flatten().map(Incident::span);
         let without_them = self.runs.iter().filter(|run| !nodes.iter().all(|node| run.nodes.contains(node)));
-        let silent: Spans = seen.chain(without_them.map(|run| run.span.clone())).collect();
+        let mut silent: Vec<_> = seen.chain(without_them.map(|run| run.span.clone())).collect();
+        if *kind == Kind::Stopped {
+            silent.extend(self.misses_others_than(missed));
+        }
 
         let attentive = self.attentive.iter().chain(self.attentive_now.iter().filter(|_| is_lasting));
-        attentive.collect::<Spans>().without(&silent)
+        attentive.collect::<Spans>().without(&silent.into_iter().collect())
+    }
+
+    /// Returns when it has not reached a node other than these. It may then have overlooked a stop that only that node reported.
+    fn misses_others_than(&self, nodes: &[String]) -> impl Iterator<Item = Range<u64>> {
+        let is_absence_of_other = |(kind, subject): &Topic| {
+            matches!(kind, Kind::Down | Kind::Unreachable) && subject.iter().any(|node| !nodes.contains(node))
+        };
+        let absences = self.incidents.iter().filter(move |(topic, _)| is_absence_of_other(topic));
+        absences.flat_map(|(_, incidents)| incidents).map(Incident::span)
     }
 }
 

@@ -54,7 +54,7 @@ pub async fn ask(
         Err(Failure::Unreachable { cause, detail }) => {
             Some(Err(Fault { public: cause.words().into(), detail, reason: FailureReason::Network }))
         }
-        Err(Failure::Silent) => Some(Err(Fault::of_silence())),
+        Err(Failure::Silent) => Some(Err(Fault::of_silence(limit))),
         Err(_) => None,
     }
 }
@@ -65,8 +65,8 @@ impl Fault {
         Self { public: text.clone(), detail: text, reason }
     }
 
-    pub fn of_silence() -> Self {
-        Self::new(FailureReason::TimedOut, format!("no answer within {} s", CHECK_TIMEOUT.as_secs()))
+    pub fn of_silence(waited: Duration) -> Self {
+        Self::new(FailureReason::TimedOut, format!("no answer within {} s", waited.as_secs()))
     }
 
     pub fn of_status(path: &str, status: StatusCode) -> Self {

@@ -166,7 +166,7 @@ impl Node {
             match timeout(CHECK_TIMEOUT, &mut request).await {
                 Ok(answer) => break answer,
                 Err(_) if locked(&self.health).facts.is_slow() => {}
-                Err(_) => self.record(Err(Fault::of_silence()), began),
+                Err(_) => self.record(Err(Fault::of_silence(CHECK_TIMEOUT)), began),
             }
         };
         if let Some(answer) = answer {

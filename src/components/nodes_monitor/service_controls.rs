@@ -46,6 +46,8 @@ pub(super) struct ServiceControls {
     notices: NoticeStore,
     writes: Mutation,
     asked: RwSignal<Option<Asked>>,
+    /// The nodes that bookings may need.
+    needed: Memo<Vec<usize>>,
     /// What is typed as the reason. It stays after a refusal.
     reason: RwSignal<String>,
 }
@@ -54,12 +56,13 @@ impl ServiceControls {
     pub fn new() -> Self {
         let (cluster, asked) = (expect_context::<ClusterStore>(), RwSignal::new(None));
         cluster.on_list_change(move || asked.set(None));
-        let (api, notices) = (expect_context(), expect_context());
+        let operator = expect_context::<Operator>();
         Self {
-            api,
+            api: expect_context(),
             cluster,
-            operator: expect_context(),
-            notices,
+            operator,
+            notices: expect_context(),
+            needed: operator.select(|status| if status.is_checked() { status.indispensable() } else { Vec::new() }),
             writes: Mutation::new(),
             asked,
             reason: RwSignal::default(),
@@ -103,6 +106,12 @@ impl ServiceControls {
         self.operator.status().without(index)
     }
 
+    /// Returns why the node at `index` cannot be taken out of service now; `None` if it can.
+    pub fn obstacle(self, index: usize) -> Option<String> {
+        let is_needed = self.needed.read().contains(&index) && !self.cluster.is_out_of_service(index);
+        is_needed.then(|| self.refusal(index))
+    }
+
     /// Returns why the cluster needs the node at `index`, with the others that this browser knows to be missing.
     fn refusal(self, index: usize) -> String {
         let (text, mut others) = (maintenance(), self.operator.status().missing());
@@ -124,7 +133,7 @@ impl ServiceControls {
         let asked = Asked { index, takes_out, is_by_file: self.is_by_file(&node.url) };
         // Without its id, there is nothing to confirm, but a node that is needed is still refused.
         let is_named = untrack(|| self.operator.id_in_cluster(index)).is_some();
-        let is_needed = untrack(|| self.operator.status().indispensable().contains(&index));
+        let is_needed = self.needed.read_untracked().contains(&index);
         if takes_out && (is_named || is_needed) || asked.is_by_file {
             self.asked.set(Some(asked))
         } else {

@@ -7,6 +7,12 @@ use super::with_article;
 use crate::i18n::problems::{problems, remedies};
 use crate::i18n::record::record;
 use crate::i18n::situation::situation;
+use crate::operator::severity::Severity;
+
+/// Returns the advice to display. While nothing answers, there is none, because the cause may be on this side.
+pub fn shown(status: &Status) -> &[Advice] {
+    if Severity::of(status) <= Severity::Unreachable { &[] } else { &status.advice }
+}
 
 /// Returns what a line is about; `None` if the title says it.
 pub fn cause(advice: &Advice, status: &Status) -> Option<String> {
@@ -22,7 +28,13 @@ pub fn cause(advice: &Advice, status: &Status) -> Option<String> {
 /// Returns whether the title names what is wrong with the nodes, which it does if that is one thing and people can book.
 pub fn is_in_title(status: &Status) -> bool {
     let is_of_bookings = |fault| matches!(fault, Fault::Stopped | Fault::FailingBookings { .. });
-    status.advice().len() <= 1 && !status.problems.iter().any(|problem| is_of_bookings(problem.fault))
+    status.advice.len() <= 1 && !status.problems.iter().any(|problem| is_of_bookings(problem.fault))
+}
+
+/// Returns the remedies for the problems of one node.
+pub fn remedies_of(node: usize, status: &Status) -> Vec<String> {
+    let concerning = shown(status).iter().filter(|advice| advice.nodes.contains(&node));
+    concerning.map(|advice| remedy(advice, status)).collect()
 }
 
 /// Returns what to do, as a sentence that can stand alone.

@@ -84,7 +84,7 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
 
     let is_news =
         |advice: &&Advice| advice.problems.iter().any(|problem| alert.began.iter().any(|new| new.key == problem.key));
-    sentences.extend(status.advice().iter().filter(is_news).map(|advice| remedy(advice, status)));
+    sentences.extend(status.advice.iter().filter(is_news).map(|advice| remedy(advice, status)));
 
     let news = sentences.join(" ");
     if alert.ended.iter().any(|problem| problem.key == Key::Stopped) { news } else { after_bookings(status, &news) }

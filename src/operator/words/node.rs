@@ -1,6 +1,6 @@
 //! The condition of one node in words, for every place that shows it.
 
-use monitor::{Contact, Fault, NodeStatus, Problem};
+use monitor::{Contact, Failing, Fault, NodeStatus, Problem};
 
 use crate::api_service::failover::{Maintenance, NodeState};
 use crate::i18n::maintenance::maintenance;
@@ -58,7 +58,9 @@ fn describe(problem: &Problem, lasted: &dyn Fn(&Problem) -> String) -> String {
         Fault::Unreachable { by_gateway: false } => text.row_from_here.to_owned(),
         Fault::UnreachableLeader => text.row_unreachable_leader.to_owned(),
         Fault::CutOff => maintenance().cut_off.to_owned(),
-        Fault::FailingCalls => text.row_failing.to_owned(),
+        Fault::FailingCalls(Failing::Calls | Failing::CallsOfGateway) => text.row_failing.to_owned(),
+        Fault::FailingCalls(Failing::Bookings) => text.row_failing_bookings.to_owned(),
+        Fault::FailingCalls(Failing::Checks) => text.row_failing_checks.to_owned(),
         Fault::Lagging { entries } => text.behind.of(entries as usize).number(entries),
         Fault::Unstable { occurrences } => text.relapses.number(occurrences.into()),
         Fault::Slow(latency) => text.takes.fill([&duration(latency)]),

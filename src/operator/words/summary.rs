@@ -1,6 +1,6 @@
 //! The condition of the cluster in words: what it means for travellers, every node that has a problem, and what to do.
 
-use monitor::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Sight, Status, Subject};
+use monitor::{Bookings, Contact, Failing, Fault, Key, NodeStatus, Problem, Sight, Status, Subject};
 
 use super::advice::is_in_title;
 use super::{names, with_article};
@@ -48,7 +48,8 @@ pub fn tally(status: &Status) -> String {
     if Severity::of(status) <= Severity::Stopped {
         return texts().reached.fill([&count(status.answering()), &total]);
     }
-    if !status.reports_quorum {
+    // "0 of 3 nodes are healthy" would seem to contradict bookings that continue.
+    if !status.reports_quorum || status.working() == 0 {
         return problems().answering.fill([&count(status.answering()), &total]);
     }
     // What is said next about failures counts the nodes that are coming back too.
@@ -114,26 +115,19 @@ pub fn name_problems(all: &[Problem]) -> Vec<String> {
     groups.iter().map(|(fault, nodes)| statement(*fault, nodes) + ".").collect()
 }
 
-/// Returns what an operator can do about a fault, or has to know, for the page of its node.
-pub fn advice(fault: Fault) -> Option<&'static str> {
-    let text = texts();
+/// Returns what the page of a node adds to the remedy for a fault.
+pub fn background(fault: Fault) -> Option<&'static str> {
     match fault {
-        Fault::Unreachable { by_gateway: true } => Some(problems().gateway_advice),
-        Fault::Unreachable { by_gateway: false } => Some(text.others_hear_it),
-        Fault::CutOff | Fault::LinkCut { .. } => Some(text.check_network),
-        Fault::FailingBookings { .. } | Fault::FailingCalls | Fault::Lagging { .. } | Fault::Unstable { .. } => {
-            Some(problems().see_logs)
-        }
-        Fault::UnreachableLeader => Some(problems().unreachable_leader_advice),
-        Fault::UnlistedDown { .. } => Some(problems().unlisted_advice),
-        Fault::OtherCluster => Some(text.not_used),
-        Fault::SameAs(_) => Some(text.counted_once),
-        Fault::Down(_) | Fault::Slow(_) | Fault::Offline { .. } | Fault::Stopped => None,
+        Fault::Unreachable { .. } => Some(texts().others_hear_it),
+        Fault::UnreachableLeader => Some(problems().heartbeats_go_out),
+        Fault::OtherCluster => Some(texts().not_used),
+        Fault::SameAs(_) => Some(texts().counted_once),
+        _ => None,
     }
 }
 
-/// Returns what to do about a node that is down on the word of one peer.
-pub fn advice_on_sole_tester(index: usize, node: &NodeStatus) -> Option<String> {
+/// Returns what to consider about a node that is down on the word of one peer.
+pub fn doubt_about_sole_tester(index: usize, node: &NodeStatus) -> Option<String> {
     let tester = node.sole_tester.filter(|_| is_down(node))?;
     Some(problems().sole_tester.fill([&with_article(&[index]), &with_article(&[tester])]))
 }
@@ -167,7 +161,7 @@ pub fn margin(status: &Status) -> Option<String> {
 }
 
 fn with_needed(sentence: &str, status: &Status) -> String {
-    let needed = if status.may_fail() == Some(0) { status.indispensable() } else { Vec::new() };
+    let needed = if status.is_checked() { status.indispensable() } else { Vec::new() };
     if needed.is_empty() {
         return sentence.to_owned();
     }
@@ -208,7 +202,9 @@ pub(super) fn statement(fault: Fault, nodes: &[usize]) -> String {
         Fault::Unreachable { by_gateway: false } => about(text.from_here, nodes),
         Fault::UnreachableLeader => problems().unreachable_leader.sentence([&with_article(nodes)]),
         Fault::CutOff => about(text.apart, nodes),
-        Fault::FailingCalls => about(problems().failing, nodes),
+        Fault::FailingCalls(Failing::Calls | Failing::CallsOfGateway) => about(problems().failing, nodes),
+        Fault::FailingCalls(Failing::Bookings) => about(problems().failing_bookings, nodes),
+        Fault::FailingCalls(Failing::Checks) => about(problems().failing_checks, nodes),
         Fault::Lagging { .. } => about(problems().lagging, nodes),
         Fault::Unstable { .. } => about(problems().unstable, nodes),
         Fault::Slow(_) => about(text.slow, nodes),

@@ -1,7 +1,7 @@
 //! The latest incidents in one line each.
 
 use leptos::prelude::*;
-use status_record::Incident;
+use status_record::{Incident, listed};
 
 use super::incidents::entry::{Entry, Key};
 use super::incidents::{open_first, sources};
@@ -17,7 +17,7 @@ const DAY_MS: u64 = 24 * 3_600_000;
 pub(super) fn latest_incidents() -> impl IntoView {
     let operator = use_operator();
     let all = operator.incidents();
-    let keys = Memo::new(move |_| chosen(&all.read(), operator.now_ms()));
+    let keys = Memo::new(move |_| chosen(&listed(&all.read()), operator.now_ms()));
     let none = Memo::new(move |_| keys.with(Vec::is_empty));
     let shown = move || keys.get();
     let tick = use_now(1_000);
@@ -44,14 +44,14 @@ pub(super) fn latest_incidents() -> impl IntoView {
 }
 
 /// Returns all that is open, then what travellers have recently noticed, and the latest others as far as there is room.
-fn chosen(all: &[Incident], now_ms: u64) -> Vec<Key> {
+fn chosen(all: &[&Incident], now_ms: u64) -> Vec<Key> {
     let rank = |one: &Incident| match one.ended {
         None => 0,
         Some(ended_ms) if one.kind.is_of_bookings() && now_ms.saturating_sub(ended_ms) < DAY_MS => 1,
         Some(_) => 2,
     };
-    let of_rank = |wanted| (0..all.len()).filter(move |place| rank(&all[*place]) == wanted);
+    let of_rank = |wanted| (0..all.len()).filter(move |place| rank(all[*place]) == wanted);
     let mut places: Vec<usize> = (0..3).flat_map(of_rank).take(SHOWN.max(of_rank(0).count())).collect();
     failover::sort::by(&mut places, Ord::cmp);
-    open_first(places.into_iter().map(|place| &all[place]))
+    open_first(places.into_iter().map(|place| all[place]))
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use monitor::Focus;
+use monitor::{Contact, Focus};
 
 use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Duration, Timestamp};
@@ -25,8 +25,9 @@ use crate::i18n::problems::problems;
 use crate::operator::Operator;
 use crate::operator::clock::ProblemClock;
 use crate::operator::use_operator;
+use crate::operator::words::advice::remedies_of;
 use crate::operator::words::node::{appearance, problem_names};
-use crate::operator::words::summary::{advice, advice_on_sole_tester};
+use crate::operator::words::summary::{background, doubt_about_sole_tester};
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
 use crate::words::state::Presentation;
@@ -97,6 +98,8 @@ pub fn node_detail(handle: NodeHandle) -> impl IntoView {
         Some(view! { <q class="maintenance-reason" data-testid="maintenance-reason" dir="auto">{reason}</q> })
     };
     let is_out = Memo::new(move |_| store.is_out_of_service(index.get()));
+    let is_lost =
+        operator.select(move |status| status.nodes.get(index.get()).is_some_and(|node| node.contact == Contact::Lost));
     view! {
         {head(subject, controls)}
         {move || if is_out.get() {
@@ -108,7 +111,8 @@ pub fn node_detail(handle: NodeHandle) -> impl IntoView {
         } else {
             view! { {super::cause::cause(subject)} {super::diagnosis::diagnosis(subject)} }.into_any()
         }}
-        {super::own_report::own_report(subject)}
+        // A node that does not answer has nothing to say about itself.
+        {move || (!is_lost.get()).then(|| super::own_report::own_report(subject).into_any())}
         <details class="why node-statistics" data-testid="node-statistics">
             <summary>{|| problems().statistics}</summary>
             {super::opinions::opinions(subject)}
@@ -154,8 +158,10 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
     });
     let next_step = move || {
         let status = status.read();
-        let of_fault = status.problems.iter().find_map(|problem| advice(problem.fault));
-        advice_on_sole_tester(index.get(), &status).or(of_fault.map(str::to_owned))
+        let mut sentences = remedies_of(index.get(), &operator.status());
+        sentences.extend(status.problems.iter().find_map(|problem| background(problem.fault)).map(str::to_owned));
+        sentences.extend(doubt_about_sole_tester(index.get(), &status));
+        (!sentences.is_empty()).then(|| sentences.join(" "))
     };
     let since_words = Signal::derive(move || {
         let since_ms = since_ms.get();

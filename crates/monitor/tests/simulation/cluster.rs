@@ -34,6 +34,7 @@ pub enum Defect {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Class {
     All,
+    Checks,
     /// All but health checks.
     Calls,
     Bookings,
@@ -60,6 +61,7 @@ impl Class {
     fn includes(self, request: Request) -> bool {
         match self {
             Self::All => true,
+            Self::Checks => request == Request::Check,
             Self::Calls => request != Request::Check,
             Self::Bookings => request == Request::Booking,
         }

@@ -24,15 +24,30 @@ const SETTLES_WITHIN: u64 = 35;
 /// A fault has been seen to recur after this many times. A calm page misses some.
 const RECURS_AFTER: u64 = 5;
 /// The record dates a stop within this many seconds.
-const RECORDED_WITHIN: u64 = 6;
-const LASTS: u64 = 300;
+const RECORDED_WITHIN: u64 = 3;
+/// A story goes on for this many seconds after its faults have shown their course. That outlasts all that is remembered.
+const GOES_ON: u64 = 70;
 
 #[test]
 fn the_monitor_is_true_at_every_second_and_its_advice_works() {
+    check(1, 300);
+}
+
+#[test]
+#[ignore = "takes minutes: cargo xtask test --long"]
+fn the_monitor_is_true_in_a_hundred_thousand_stories() {
+    std::thread::scope(|scope| {
+        for seed in 1..=4 {
+            scope.spawn(move || check(seed, 25_000));
+        }
+    });
+}
+
+fn check(seed: u64, cases: u32) {
     let config = ProptestConfig {
-        cases: 300,
+        cases,
         max_shrink_iters: 200,
-        rng_seed: RngSeed::Fixed(1),
+        rng_seed: RngSeed::Fixed(seed),
         failure_persistence: None,
         ..Default::default()
     };
@@ -54,6 +69,7 @@ struct Trial<'a> {
     /// Those that have not been repaired.
     faults: Vec<Fault>,
     page: Page,
+    colleague: Option<Page>,
     began: Timestamp,
     /// The newest first.
     truths: VecDeque<Truth>,
@@ -65,12 +81,12 @@ type Claims = (Option<usize>, Vec<Option<usize>>, Option<(Remedy, Vec<usize>)>);
 
 fn tell(story: &Story) -> Verdict {
     let mut trial = Trial::begin(story);
-    for _ in 0..LASTS {
+    while trial.second() < trial.settles_at() + GOES_ON {
         trial.pass(1);
         trial.bookings_are_as_said()?;
         trial.alerts_are_true()?;
         trial.no_innocent_node_is_blamed()?;
-        if trial.is_settled() && trial.has_news() {
+        if trial.second() >= trial.settles_at() && trial.has_news() {
             trial.what_is_called_spare_can_be_stopped()?;
             trial.the_first_remedy_makes_nothing_worse()?;
         }
@@ -94,6 +110,7 @@ impl<'a> Trial<'a> {
             faults: story.faults.clone(),
             began: page.now,
             page,
+            colleague: None,
             truths: VecDeque::new(),
             checked: BTreeSet::new(),
         }
@@ -120,7 +137,14 @@ impl<'a> Trial<'a> {
             {
                 gateway.book_taken_seat(cluster, *now);
             }
+            if self.story.colleague_opens == Some(second) {
+                self.colleague = Some(Page::open(cluster.clone(), !self.story.seed, *now));
+            }
+
             self.page.pass(1);
+            if let Some(colleague) = &mut self.colleague {
+                colleague.pass_beside(&mut self.page);
+            }
         }
     }
 
@@ -129,24 +153,23 @@ impl<'a> Trial<'a> {
         self.second() < SETTLES_WITHIN || self.truths.iter().take(SETTLES_WITHIN as usize).any(holds)
     }
 
-    /// Returns whether every fault has shown its course.
-    fn is_settled(&self) -> bool {
-        self.faults.iter().all(|fault| {
-            let shows_within = match fault.course {
-                Course::Lasting => 0,
-                Course::Passing(lasts) => lasts,
-                Course::Recurring { on, off } => RECURS_AFTER * (on + off),
-            };
-            self.second() >= fault.begins + shows_within + SETTLES_WITHIN
-        })
+    /// Returns the second at which every fault has shown its course to every page.
+    fn settles_at(&self) -> u64 {
+        let watched_from = self.story.colleague_opens.unwrap_or(0);
+        let shown_at = |fault: &Fault| match fault.course {
+            Course::Lasting => fault.begins.max(watched_from),
+            Course::Passing(lasts) => (fault.begins + lasts).max(watched_from),
+            Course::Recurring { on, off } => fault.begins.max(watched_from) + RECURS_AFTER * (on + off),
+        };
+        self.story.faults.iter().map(shown_at).fold(watched_from, u64::max) + SETTLES_WITHIN
     }
 
     /// Returns whether anything is said that has not been checked yet. Trying every set of nodes takes long.
     fn has_news(&mut self) -> bool {
         let claims = |(_, status): (_, &Status)| {
             let without: Vec<_> = self.page.cluster.nodes().map(|node| status.without(node)).collect();
-            let first = status.advice().into_iter().next().map(|advice| (advice.remedy, advice.nodes));
-            (status.may_fail().filter(|_| !status.are_bookings_in_doubt()), without, first)
+            let first = status.advice.first().map(|advice| (advice.remedy, advice.nodes.clone()));
+            (status.may_fail(), without, first)
         };
         let claims = self.observers().map(claims).collect();
         self.checked.insert(claims)
@@ -160,11 +183,11 @@ impl<'a> Trial<'a> {
         cluster
     }
 
-    /// Returns the page, and the gateway through which people book.
+    /// Returns the pages, and the gateway through which people book.
     fn observers(&self) -> impl Iterator<Item = (&str, &Status)> {
-        [("page", self.page.status())]
-            .into_iter()
-            .chain(self.page.gateways.first().map(|first| ("gateway", first.status())))
+        let colleague = self.colleague.as_ref().map(|page| ("colleague", page.status()));
+        let gateway = self.page.gateways.first().map(|first| ("gateway", first.status()));
+        [("page", self.page.status())].into_iter().chain(colleague).chain(gateway)
     }
 
     fn describe(&self, status: &Status) -> String {
@@ -175,9 +198,10 @@ impl<'a> Trial<'a> {
 
     fn bookings_are_as_said(&self) -> Verdict {
         for (who, status) in self.observers() {
+            let watched_from = self.story.colleague_opens.filter(|_| who == "colleague").unwrap_or(0);
             let is_true = match status.bookings {
                 Bookings::Yes => self.lately(|truth| truth.is_possible),
-                Bookings::No if self.faults.iter().any(|fault| fault.looks_frozen(self.second())) => true,
+                Bookings::No if self.faults.iter().any(|fault| fault.looks_down(watched_from, self.second())) => true,
                 Bookings::No => self.truths.iter().take(SETTLES_WITHIN as usize).any(|truth| !truth.is_certain),
                 Bookings::Unknown => true,
             };
@@ -219,7 +243,7 @@ impl<'a> Trial<'a> {
 
     fn what_is_called_spare_can_be_stopped(&self) -> Verdict {
         let worst = self.at_its_worst();
-        // While bookings are in doubt, the page says that in place of a margin or of "safe to stop".
+        // While bookings are in doubt, there is no margin, and no node is "safe to stop".
         for (who, status) in self.observers().filter(|(_, status)| !status.are_bookings_in_doubt()) {
             let may_fail = status.may_fail().unwrap_or(0);
             let without: Vec<_> = worst.nodes().map(|node| status.without(node)).collect();
@@ -235,24 +259,22 @@ impl<'a> Trial<'a> {
     }
 
     fn the_first_remedy_makes_nothing_worse(&self) -> Verdict {
-        let status = self.page.status();
-        let Some(Advice { remedy: remedy @ (Remedy::Stop | Remedy::Restart), nodes, .. }) =
-            status.advice().into_iter().next()
-        else {
-            return Ok(());
-        };
-
         let worst = self.at_its_worst();
-        let is_harmful = worst.books(UNLUCKY, []) && !worst.books(LUCKY, nodes.iter().copied());
-        prop_assert!(!is_harmful, "4 harm {remedy:?}: {nodes:?} {}", self.describe(status));
+        for (who, status) in self.observers() {
+            if let Some(Advice { remedy: remedy @ (Remedy::Stop | Remedy::Restart), nodes, .. }) = status.advice.first()
+            {
+                let is_harmful = worst.books(UNLUCKY, []) && !worst.books(LUCKY, nodes.iter().copied());
+                prop_assert!(!is_harmful, "4 {who} harm {remedy:?}: {nodes:?} {}", self.describe(status));
+            }
+        }
         Ok(())
     }
 
     fn all_is_calm(&self) -> Verdict {
-        for (who, status) in self.observers() {
-            let expected = (Bookings::Yes, Some((self.story.size - 1) / 2), Vec::new());
+        for (who, status) in self.observers().filter(|(_, status)| status.is_checked()) {
+            let expected = (Bookings::Yes, Some((self.story.size - 1) / 2), 0);
             prop_assert!(
-                (status.bookings, status.may_fail(), status.advice()) == expected,
+                (status.bookings, status.may_fail(), status.advice.len()) == expected,
                 "5 {who}: {}",
                 self.describe(status)
             );
@@ -297,7 +319,7 @@ impl<'a> Trial<'a> {
             }
 
             for _ in 0..SETTLES_WITHIN {
-                for advice in self.page.status().advice() {
+                for advice in self.page.status().advice.clone() {
                     self.carry_out(&advice);
                 }
                 self.pass(1);
@@ -305,7 +327,7 @@ impl<'a> Trial<'a> {
         }
 
         let status = self.page.status();
-        let advice: Vec<_> = status.advice().into_iter().map(|advice| (advice.remedy, advice.nodes)).collect();
+        let advice: Vec<_> = status.advice.iter().map(|advice| (advice.remedy, &advice.nodes)).collect();
         Err(TestCaseError::fail(format!("4 no cure: {advice:?} {}", self.describe(status))))
     }
 
@@ -351,9 +373,12 @@ impl<'a> Trial<'a> {
             let (began, ended) = self.page.told(*key);
             prop_assert!(began == ended, "3 ends: {key:?} began {began} and ended {ended} times");
 
-            // It is known to recur only when it has returned twice. Every stop of bookings is news.
-            let most = 2 * self.story.faults.len();
-            prop_assert!(began <= most || key.nodes().is_empty(), "3 alerts: {key:?} was told {began} times");
+            // That bookings have resumed is told at once, so a stop that returns is news a second time.
+            let alerts = |fault: &Fault| {
+                if key.nodes().is_empty() || fault.pauses_for_long(self.story.gateways) { 2 } else { 1 }
+            };
+            let most: usize = self.story.faults.iter().map(alerts).sum();
+            prop_assert!(began <= most, "3 alerts {}: {key:?} was told {began} times", key.nodes().len());
         }
         Ok(())
     }

@@ -1,12 +1,15 @@
 //! A gateway in virtual time: the real monitor, ledger and recorder. Its clock is right; what a wrong one does to the record is
 //! a property of `vcube-web`.
 
+use std::collections::VecDeque;
+
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{Attempt, Ledger, Monitor, NodeFacts, Observation, Outcome, Reply, SILENT_FOR, Status};
 use status_record::{Agreement, Attempts, Entry, Incident, Kind, Moment, Positions, Recorder};
 
 use crate::cluster::{Cluster, Effect, Request};
 use crate::dice::luck;
+use crate::page::SECOND;
 
 /// What all calendar clocks show when the virtual time begins.
 const EPOCH_MS: u64 = 1_800_000_000_000;
@@ -25,10 +28,19 @@ pub struct Gateway {
     ledger: Ledger,
     recorder: Recorder,
     nodes: Vec<Watched>,
+    clients: Vec<Client>,
     /// The attempts to book, each with its end and its node.
     attempts: Vec<(Timestamp, usize, Attempt)>,
     booked_at: Option<Timestamp>,
     ended: Vec<Incident>,
+}
+
+/// A booking in progress.
+struct Client {
+    booking: u64,
+    /// Those that it has yet to try.
+    nodes: VecDeque<usize>,
+    next_attempt: Timestamp,
 }
 
 #[derive(Clone, Default)]
@@ -47,6 +59,7 @@ impl Gateway {
             ledger: Ledger::default(),
             recorder: Recorder::new(calendar_ms(now)),
             nodes: vec![Watched::default(); cluster.nodes().len()],
+            clients: Vec::new(),
             attempts: Vec::new(),
             booked_at: None,
             ended: Vec::new(),
@@ -65,23 +78,31 @@ impl Gateway {
         self.booked_at
     }
 
-    /// Passes on a booking with an idempotency key. Its client tries one node after the other, beginning with the `first`.
-    pub fn book(&mut self, cluster: &Cluster, first: usize, mut now: Timestamp) {
-        let booking = Some(now.as_millis());
-        for node in cluster.nodes().cycle().skip(first).take(cluster.nodes().len()) {
-            let effect = cluster.answer(node, Request::Booking, self.number, luck(now, node));
-            let outcome = match effect {
-                Effect::Delay(_) => Outcome::Succeeded,
-                Effect::Hang => Outcome::Unanswered,
-                Effect::Refuse | Effect::Fail => Outcome::Failed,
-            };
+    /// Passes on a booking with an idempotency key, and the earlier ones that are repeated in this second. A client tries one node
+    /// after the other, beginning with the `first`.
+    pub fn book(&mut self, cluster: &Cluster, first: usize, now: Timestamp) {
+        let nodes = cluster.nodes().cycle().skip(first).take(cluster.nodes().len()).collect();
+        self.clients.push(Client { booking: now.as_millis(), nodes, next_attempt: now });
 
-            now = now + effect.took();
-            self.attempts.push((now, node, Attempt { booking, outcome }));
-            if outcome == Outcome::Succeeded {
-                return;
+        for client in &mut self.clients {
+            while client.next_attempt < now + SECOND
+                && let Some(node) = client.nodes.pop_front()
+            {
+                let effect = cluster.answer(node, Request::Booking, self.number, luck(client.next_attempt, node));
+                let outcome = match effect {
+                    Effect::Delay(_) => Outcome::Succeeded,
+                    Effect::Hang => Outcome::Unanswered,
+                    Effect::Refuse | Effect::Fail => Outcome::Failed,
+                };
+
+                client.next_attempt = client.next_attempt + effect.took();
+                self.attempts.push((client.next_attempt, node, Attempt { booking: Some(client.booking), outcome }));
+                if outcome == Outcome::Succeeded {
+                    client.nodes.clear();
+                }
             }
         }
+        self.clients.retain(|client| !client.nodes.is_empty());
     }
 
     /// Passes on a booking of a taken seat, which some backends answer with 500 at every node.

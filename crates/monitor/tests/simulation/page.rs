@@ -12,7 +12,7 @@ use crate::cluster::{Cluster, Effect, Request};
 use crate::dice::luck;
 use crate::gateway::{Gateway, calendar_ms, keys};
 
-const SECOND: Duration = Duration::from_secs(1);
+pub const SECOND: Duration = Duration::from_secs(1);
 
 pub struct Page {
     pub cluster: Cluster,
@@ -124,6 +124,16 @@ impl Page {
             self.run_core(self.now + SECOND);
             self.observe();
         }
+    }
+
+    /// Lets a second pass in which `first`, another page, has moved the cluster and the gateways along.
+    pub fn pass_beside(&mut self, first: &mut Self) {
+        self.cluster = first.cluster.clone();
+        self.gateways = std::mem::take(&mut first.gateways);
+        self.poll();
+        self.run_core(self.now + SECOND);
+        self.observe();
+        first.gateways = std::mem::take(&mut self.gateways);
     }
 
     pub fn pass_until(&mut self, holds: impl Fn(&Status) -> bool) {

@@ -181,7 +181,7 @@ fn shows(problem: &Problem, node: usize, defect: Defect) -> bool {
         | (Defect::Isolated, Fault::CutOff)
         | (Defect::Stuck, Fault::Lagging { .. })
         | (Defect::Late, Fault::Slow(_))
-        | (Defect::Erring, Fault::FailingCalls)
+        | (Defect::Erring, Fault::FailingCalls(_))
         | (Defect::Hidden, Fault::Unreachable { .. }) => problem.key.nodes() == [node],
         _ => false,
     }
@@ -194,7 +194,7 @@ fn each_end_is_told_once(page: &mut Page, story: &Story) -> Verdict {
             break;
         }
     }
-    page.pass(32);
+    page.pass(62);
 
     for key in &page.incidents {
         let (began, ended) = page.told(*key);

@@ -1,11 +1,12 @@
 //! An example of each rule, behind a gateway through which a traveller books every second. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Attempt, Bookings, Key, Ledger, Outcome, Remedy};
+use monitor::{Attempt, Bookings, Failing, Fault, Key, Ledger, Outcome, Remedy};
+use status_record::Kind;
 
 use crate::cluster::Defect::{self, *};
 use crate::cluster::{Class, Cluster, Effect};
-use crate::gateway::Gateway;
+use crate::gateway::{Gateway, calendar_ms};
 use crate::page::Page;
 
 /// Returns a page some seconds after these defects began.
@@ -23,7 +24,7 @@ fn problems(page: &Page) -> Vec<Key> {
 }
 
 fn remedies(page: &Page) -> Vec<(Remedy, Vec<usize>)> {
-    page.status().advice().into_iter().map(|advice| (advice.remedy, advice.nodes)).collect()
+    page.status().advice.iter().map(|advice| (advice.remedy, advice.nodes.clone())).collect()
 }
 
 const fn on_bookings(effect: Effect) -> Defect {
@@ -92,6 +93,79 @@ fn a_node_that_is_cut_off_again_and_again_is_not_counted_on_in_between() {
 fn a_dead_node_is_to_be_started_and_a_frozen_one_restarted_before_anything_else() {
     let page = after(40, &[(0, Late), (1, Frozen), (2, Killed)]);
     assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Restart, vec![1]), (Remedy::ReadLog, vec![0])]);
+}
+
+#[test]
+fn the_node_that_holds_a_majority_of_five_together_freezes_and_is_to_be_restarted() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+    page.cluster.defects.extend([(1, CutFrom(2)), (3, Isolated), (4, Isolated)]);
+    page.pass(40);
+
+    let frozen_ms = calendar_ms(page.now);
+    page.cluster.defects.push((0, Frozen));
+    page.pass(20);
+    let stop = page.history.open().find(|incident| incident.kind == Kind::Stopped).expect("a stop");
+    assert!(stop.began.abs_diff(frozen_ms) <= 3_000, "{} for {frozen_ms}", stop.began);
+    assert_eq!(remedies(&page)[0], (Remedy::Restart, vec![0]));
+}
+
+#[test]
+fn nodes_that_fail_only_their_health_checks_are_not_down_and_stop_nothing() {
+    for effect in [Effect::Fail, Effect::Hang] {
+        let page = after(60, &[0, 1, 2].map(|node| (node, Requests(Class::Checks, effect, 100))));
+        let faults: Vec<Fault> = page.status().problems.iter().map(|problem| problem.fault).collect();
+        assert_eq!(faults, [Fault::FailingCalls(Failing::Checks); 3], "{effect:?}");
+        assert_eq!(page.status().bookings, Bookings::Yes, "{effect:?}");
+        assert!(page.incidents.iter().all(|key| matches!(key, Key::FailingCalls(_))), "{:?}", page.incidents);
+    }
+}
+
+/// Regression test: only a node that had once served this page could fail its calls.
+#[test]
+fn a_page_that_opens_while_calls_hang_does_not_count_on_that_node() {
+    let mut page = after(0, &[(2, Requests(Class::Calls, Effect::Hang, 100))]);
+    page.gateways.clear();
+    page.reload();
+    page.pass(20);
+    assert_eq!(problems(&page), [Key::FailingCalls(2)]);
+}
+
+#[test]
+fn a_node_that_fails_every_other_call_is_not_counted_on_also_without_a_gateway() {
+    let mut page = after(0, &[(2, Requests(Class::Calls, Effect::Fail, 50))]);
+    page.gateways.clear();
+    page.pass(60);
+    for _ in 0..120 {
+        page.pass(1);
+        assert_eq!(page.status().without(1), None);
+    }
+}
+
+#[test]
+fn a_cut_that_separates_a_follower_from_the_leader_has_one_remedy() {
+    let mut page = after(30, &[(1, CutFrom(2))]);
+    page.cluster.elect(1);
+    page.pass(30);
+    assert_eq!((remedies(&page), page.status().cut_off_from(2)), (vec![(Remedy::RepairLink, vec![2])], vec![1]));
+}
+
+#[test]
+fn a_fault_that_comes_and_goes_is_listed_once_and_told_once() {
+    for (defect, kind) in [(Killed, Kind::Unstable), (Isolated, Kind::Unstable), (CutFrom(1), Kind::LinkCut)] {
+        let mut page = after(0, &[]);
+        for _ in 0..5 {
+            page.cluster.defects = vec![(2, defect)];
+            page.pass(12);
+            page.cluster.defects.clear();
+            page.pass(15);
+        }
+        page.pass(400);
+
+        let listed: Vec<Kind> = status_record::listed(&page.history.incidents).iter().map(|one| one.kind).collect();
+        let told: Vec<_> = page.alerts.iter().map(|alert| (alert.began.len(), alert.ended.len())).collect();
+        assert_eq!((listed, told), (vec![kind], vec![(1, 0), (0, 1)]), "{defect:?}");
+    }
 }
 
 /// Returns the ledger after so many attempts without a key have failed at a node in each of the first seconds.
@@ -171,5 +245,5 @@ fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_ser
     assert_eq!(ledger.review(0, second(20)).failing_nodes, [].into());
 
     ledger.count(&[(1, Attempt { booking: None, outcome: Outcome::Succeeded })], page.status(), second(21));
-    assert_eq!(ledger.review(0, second(21)).failing_nodes, [0].into());
+    assert_eq!(ledger.review(0, second(21)).failing_nodes, [(0, Failing::Bookings)].into());
 }

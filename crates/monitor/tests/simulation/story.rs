@@ -13,6 +13,8 @@ pub struct Story {
     pub faults: Vec<Fault>,
     /// A traveller keeps trying a taken seat, which this backend answers with 500.
     pub has_mistakes: bool,
+    /// The second at which a colleague opens a second page, if one does.
+    pub colleague_opens: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,11 +52,20 @@ impl Fault {
         matches!(self.course, Course::Recurring { .. })
     }
 
-    /// Returns whether its node has just become so slow that it cannot be told from a frozen one yet.
-    pub fn looks_frozen(&self, second: u64) -> bool {
-        let begins_at = |second: u64| self.is_active(second) && (second == 0 || !self.is_active(second - 1));
-        let is_very_slow = matches!(self.defect, Defect::Requests(Class::All, Effect::Delay(2_000..), _));
-        is_very_slow && (second.saturating_sub(15)..second).any(begins_at)
+    /// Returns whether its node cannot be told from a frozen or a dead one yet, by somebody who has `watched_from` this second on.
+    pub fn looks_down(&self, watched_from: u64, second: u64) -> bool {
+        let begins_at = |second: u64| self.is_active(second) && (second == watched_from || !self.is_active(second - 1));
+        let is_misleading = matches!(
+            self.defect,
+            Defect::Requests(Class::All, Effect::Delay(2_000..), _)
+                | Defect::Requests(Class::Checks, Effect::Refuse, _)
+        );
+        is_misleading && (second.saturating_sub(15).max(watched_from)..second).any(begins_at)
+    }
+
+    /// Returns whether it may seem to be gone for longer than an all-clear waits.
+    pub fn pauses_for_long(&self, gateways: usize) -> bool {
+        gateways == 0 && self.recurs() && matches!(self.defect, Defect::Stuck | Defect::Requests(_, Effect::Hang, _))
     }
 
     /// Returns the nodes that may rightly be named because of it.
@@ -67,7 +78,7 @@ impl Fault {
 
     /// Returns whether it keeps clients from the node, so that they cannot tell the node from the way to it.
     pub fn is_on_the_way(&self) -> bool {
-        matches!(self.defect, Defect::Hidden | Defect::Firewalled | Defect::Requests(Class::All, ..))
+        matches!(self.defect, Defect::Hidden | Defect::Firewalled | Defect::Requests(Class::All | Class::Checks, ..))
     }
 
     /// Returns whether it is in the network, where nothing that is done to a process helps.
@@ -81,7 +92,10 @@ pub fn stories() -> impl Strategy<Value = Story> {
     (prop::sample::select(&[3, 3, 4, 5][..]), 0..=3_usize).prop_flat_map(|(size, gateways)| {
         let faults = prop::collection::vec(fault(size, gateways), 0..=3);
         let copies = prop::sample::select(vec![0, 0, 0, 1, size - 2, size - 1]);
-        (any::<u64>(), faults, copies, any::<bool>()).prop_map(move |(seed, mut faults, copies, has_mistakes)| {
+        let people = (any::<bool>(), prop::option::weighted(0.25, 0..90_u64));
+        (any::<u64>(), faults, copies, people).prop_map(move |(seed, mut faults, copies, people)| {
+            let (has_mistakes, colleague_opens) = people;
+
             // A bad release or a full disk hits several nodes alike.
             if let Some(first) = faults.first().copied().filter(|first| first.ends().len() == 1) {
                 faults.extend((1..=copies).map(|distance| Fault { node: (first.node + distance) % size, ..first }));
@@ -94,7 +108,7 @@ pub fn stories() -> impl Strategy<Value = Story> {
                     faults[place].course = Course::Lasting;
                 }
             }
-            Story { size, gateways, seed, faults, has_mistakes }
+            Story { size, gateways, seed, faults, has_mistakes, colleague_opens }
         })
     })
 }
@@ -137,8 +151,8 @@ fn defect(peer: usize, gateways: usize) -> impl Strategy<Value = Defect> {
     let whole = vec![Killed, Frozen, Isolated, Stuck, Trailing, Hidden, Firewalled, CutFrom(peer), CannotReach(peer)];
 
     // Without a gateway, nobody who watches sees a booking.
-    let classes = [Class::All, Class::Calls, Class::Bookings];
-    let class = prop::sample::select(classes[..if gateways > 0 { 3 } else { 2 }].to_vec());
+    let classes = [Class::All, Class::Checks, Class::Calls, Class::Bookings];
+    let class = prop::sample::select(classes[..if gateways > 0 { 4 } else { 3 }].to_vec());
     let effect = prop_oneof![
         Just(Effect::Refuse),
         Just(Effect::Hang),

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use monitor::{Advice, Contact, Fault, Key, NodeStatus, Problem, Remedy, Status};
+use monitor::{Advice, Contact, Failing, Fault, Key, NodeStatus, Problem, Remedy, Status};
 
 use crate::node::{HEALTH_PATH, Node};
 
@@ -53,9 +53,9 @@ impl Log {
             !is_over
         });
 
-        let mut advice = status.advice();
-        advice.retain(|advice| advice.problems.iter().all(|problem| problem.is_confirmed));
-        let advice: Vec<String> = advice.iter().map(|advice| remedy(advice, nodes)).collect();
+        let confirmed =
+            status.advice.iter().filter(|advice| advice.problems.iter().all(|problem| problem.is_confirmed));
+        let advice: Vec<String> = confirmed.map(|advice| remedy(advice, nodes)).collect();
         if advice != self.advice && !advice.is_empty() {
             tracing::warn!("To do: {}.", advice.join("; "));
         }
@@ -94,7 +94,9 @@ fn of_node(fault: Fault) -> Option<&'static str> {
         Fault::Unreachable { .. } => "is reached by its peers, but not from here",
         Fault::UnreachableLeader => "still leads, but cannot be reached",
         Fault::CutOff => NO_QUORUM,
-        Fault::FailingCalls => "fails calls",
+        Fault::FailingCalls(Failing::Bookings) => "fails bookings",
+        Fault::FailingCalls(Failing::Checks) => "fails its health checks, but serves calls",
+        Fault::FailingCalls(Failing::Calls | Failing::CallsOfGateway) => "fails calls",
         Fault::Lagging { .. } => "is lagging behind",
         Fault::Unstable { .. } => "is unstable",
         Fault::Slow(_) => "is slow",

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use status_record::{End, Impact, Incident, Kind, Positions, Requests, Source};
+use monitor::Failing;
+use status_record::{End, Impact, Incident, Kind, Positions, Requests, Source, occurrences};
 
 use crate::api_service::failover::Duration;
 use crate::config::topology;
@@ -75,6 +76,28 @@ pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
     parts.join(" · ")
 }
 
+/// Returns how often an unstable node had each kind of problem, as "down 5 times". These are not listed one by one.
+pub fn recurring(unstable: &Incident, all: &[Incident]) -> Vec<String> {
+    let text = problems();
+    let kinds = [
+        (Kind::Down, text.times_down),
+        (Kind::Unreachable, text.times_unreachable),
+        (Kind::CutOff, text.times_cut_off),
+        (Kind::FailingCalls, text.times_failing),
+        (Kind::Lagging, text.times_lagging),
+        (Kind::Slow, text.times_slow),
+    ];
+
+    let mut parts = Vec::new();
+    for (kind, words) in kinds {
+        let times = occurrences(unstable, all).filter(|one| one.kind == kind).count();
+        if times > 0 {
+            parts.push(words.number(times as u64));
+        }
+    }
+    parts
+}
+
 fn attempts(failed: u32) -> String {
     if failed == 0 {
         return record().no_attempt_failed.to_owned();
@@ -89,10 +112,14 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     let Requests { moved, failed, longest_ms } = incident.requests;
     let mut facts = Vec::new();
     if let Some(cause) = &incident.cause {
-        // The usual words list what a browser cannot tell apart.
-        let cause =
-            if is_shared && cause == "network" { record().no_connection.to_owned() } else { reason_of_word(cause) };
-        facts.push(format!("{}{cause}", chart().lead.fill([text.cause])));
+        let lead = chart().lead.fill([text.cause]);
+        facts.push(match incident.failing() {
+            Failing::Bookings => problems().only_bookings.to_owned(),
+            Failing::Checks => problems().only_checks.to_owned(),
+            // The usual words list what a browser cannot tell apart.
+            _ if is_shared && cause == "network" => lead + record().no_connection,
+            _ => lead + &reason_of_word(cause),
+        });
     }
     if moved > 0 {
         facts.push(text.moved.of(moved as usize).number(u64::from(moved)));
