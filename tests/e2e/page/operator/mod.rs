@@ -1,6 +1,7 @@
 //! Tests the tasks of an operator during failures of the cluster.
 
-pub mod calm;
+pub mod advice;
+mod calm;
 pub mod cluster_page;
 pub mod drill;
 pub mod identity;

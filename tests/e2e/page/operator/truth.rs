@@ -11,10 +11,10 @@ use super::maintenance::{ALERTS, row};
 use crate::support::browser::Look;
 use crate::support::world::World;
 
-const SITUATION: &str = "main [data-testid=situation]";
+pub const SITUATION: &str = "main [data-testid=situation]";
 
 /// Returns the page of an administrator, and the nodes with the leader first.
-async fn on_call() -> (World, [usize; 3]) {
+pub async fn on_call() -> (World, [usize; 3]) {
     let election_ms = Some((900, 1_800));
     let options = ClusterOptions { with_proxies: true, with_links: true, election_ms, ..ClusterOptions::default() };
     let world = World::with(options, Look { language: "en", ..Look::default() }).await;
@@ -45,7 +45,7 @@ async fn afflict(world: &World, node: usize, problem: &str) {
     world.browser.wait_for_element(&row(node, &format!("[data-problems='{problem}']"))).await;
 }
 
-async fn can_book(world: &World) -> bool {
+pub async fn can_book(world: &World) -> bool {
     for url in world.cluster.urls() {
         let client = Client::with_timeout(url, Duration::from_secs(4)).unwrap();
         if let Ok(client) = client.login_demo("user").await
