@@ -2,6 +2,7 @@
 //! produces, so that two spellings of one address are equal.
 
 use std::fmt;
+use std::sync::Arc;
 
 use failover::NodeUrl;
 
@@ -70,40 +71,61 @@ pub fn node_url(text: &str) -> Result<NodeUrl, UrlProblem> {
     if text.contains(['?', '#']) {
         return Err(UrlProblem::Query);
     }
-    if text.starts_with('/') && !text.starts_with("//") {
-        let (_, path) = parts(text).ok_or(UrlProblem::Character)?;
-        let path = path.trim_end_matches('/');
-        // `/..//a` is a path here, but would refer to another host once a path is appended to it.
-        return match path {
-            "" => Ok(NodeUrl::from_normalized("/")),
-            _ if path.starts_with("//") => Err(UrlProblem::Scheme),
-            _ => Ok(NodeUrl::from_normalized(path)),
-        };
+
+    let is_path = text.starts_with('/') && !text.starts_with("//");
+    if is_path { parse_path(text) } else { parse_absolute_url(text) }
+}
+
+/// Returns the normalised form of the base URL that a node has named; `None` if it is invalid.
+pub(crate) fn normalized(text: &str) -> Option<Arc<str>> {
+    let url = node_url(text).ok()?;
+    Some(Arc::from(url.as_str()))
+}
+
+fn parse_path(text: &str) -> Result<NodeUrl, UrlProblem> {
+    let (_, path) = origin_and_path(text).ok_or(UrlProblem::Character)?;
+    let path = path.trim_end_matches('/');
+
+    // `/..//a` is a path here, but would refer to another host once a path is appended to it.
+    if path.starts_with("//") {
+        return Err(UrlProblem::Scheme);
     }
+
+    Ok(NodeUrl::from_normalized(if path.is_empty() { "/" } else { path }))
+}
+
+fn parse_absolute_url(text: &str) -> Result<NodeUrl, UrlProblem> {
     let authority = authority_of(text).ok_or(UrlProblem::Scheme)?;
     if authority.contains('@') {
         return Err(UrlProblem::Credentials);
     }
+
     let (host, port) = split_port(authority);
     if host.is_empty() || host == "[]" {
         return Err(UrlProblem::NoHost);
     }
-    // `URL` accepts port 0, which no server can have, and does not say why it rejects an address.
-    if port.is_some_and(|port| !port.is_empty() && port.parse::<u16>().is_ok_and(|port| port == 0)) {
+    // `URL` accepts port 0, which no server can have.
+    if port.is_some_and(|port| port.parse::<u16>() == Ok(0)) {
         return Err(UrlProblem::Port);
     }
-    let Some((origin, path)) = parts(text) else {
-        if authority.starts_with('[') && !authority.contains(']') {
-            return Err(UrlProblem::Host);
-        }
-        let is_port = |port: &str| port.bytes().all(|byte| byte.is_ascii_digit()) && port.parse::<u16>().is_ok();
-        return Err(if port.is_none_or(is_port) { UrlProblem::Host } else { UrlProblem::Port });
+
+    let Some((origin, path)) = origin_and_path(text) else {
+        // `URL` does not say why it rejects an address.
+        let has_unclosed_bracket = authority.starts_with('[') && !authority.contains(']');
+        let is_host_wrong = has_unclosed_bracket || port.is_none_or(is_port_number);
+        return Err(if is_host_wrong { UrlProblem::Host } else { UrlProblem::Port });
     };
+
     // Chromium accepts a host that contains a space, encodes it, and then never sends a request.
     if origin.contains('%') {
         return Err(UrlProblem::Host);
     }
+
     Ok(NodeUrl::from_normalized(format!("{origin}{}", path.trim_end_matches('/'))))
+}
+
+fn is_port_number(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_digit()) && text.parse::<u16>().is_ok()
 }
 
 /// Returns the form of a host name in requests: in lower case and without accents; `None` for a text that is no name.
@@ -111,7 +133,8 @@ pub fn host_of(name: &str) -> Option<String> {
     if name.is_empty() || name.chars().any(|c| c.is_whitespace() || c.is_control() || "/\\?#@:%[]".contains(c)) {
         return None;
     }
-    let (origin, _) = parts(&format!("http://{name}"))?;
+
+    let (origin, _) = origin_and_path(&format!("http://{name}"))?;
     origin.strip_prefix("http://").map(str::to_owned)
 }
 
@@ -127,7 +150,7 @@ pub fn is_origin(url: &NodeUrl) -> bool {
 }
 
 /// Returns `path` with exactly one `/` at its beginning, so that it can name no other host.
-pub(crate) fn rooted(path: &str) -> String {
+pub(crate) fn with_leading_slash(path: &str) -> String {
     format!("/{}", path.trim_start_matches(['/', '\\']))
 }
 
@@ -137,26 +160,31 @@ pub fn path_segment(text: &str) -> String {
     if matches!(text, "." | "..") {
         return format!("{text}%20");
     }
-    encoded(text)
+    percent_encode(text)
 }
 
 /// Returns why a browser would request another address than `path` below the base URL of a node, if it would.
 pub(crate) fn path_problem(path: &str) -> Option<&'static str> {
     let segments = path.split('?').next().unwrap_or_default();
-    let is_dots = |segment: &str| matches!(&*segment.to_ascii_lowercase().replace("%2e", "."), "." | "..");
+
     if path.contains('#') {
         Some("a browser does not send # and what follows it: write it as %23")
     } else if path.contains(|c: char| c.is_ascii_control()) || path.ends_with(' ') || segments.contains('\\') {
         Some("a browser drops or replaces control characters, backslashes and a final space: percent-encode them")
-    } else if path.starts_with("//") || segments.split('/').any(is_dots) {
+    } else if path.starts_with("//") || segments.split('/').any(is_dot_segment) {
         Some("a browser resolves // at the beginning, . and .. to another address")
     } else {
         None
     }
 }
 
+fn is_dot_segment(segment: &str) -> bool {
+    let decoded = segment.to_ascii_lowercase().replace("%2e", ".");
+    decoded == "." || decoded == ".."
+}
+
 /// Percent-encodes everything in `text` that has a meaning in a URL.
-pub(crate) fn encoded(text: &str) -> String {
+pub(crate) fn percent_encode(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for byte in text.bytes() {
         match byte {
@@ -170,8 +198,11 @@ pub(crate) fn encoded(text: &str) -> String {
 /// Returns the part between the scheme and the path; `None` for schemes other than http and https.
 fn authority_of(text: &str) -> Option<&str> {
     let (scheme, rest) = text.split_once("://")?;
-    let known = ["http", "https"].iter().any(|known| known.eq_ignore_ascii_case(scheme));
-    known.then(|| rest.split('/').next().unwrap_or_default())
+    if !scheme.eq_ignore_ascii_case("http") && !scheme.eq_ignore_ascii_case("https") {
+        return None;
+    }
+
+    rest.split('/').next()
 }
 
 /// Splits an authority into the host and the text after its colon.
@@ -186,14 +217,14 @@ fn split_port(authority: &str) -> (&str, Option<&str>) {
 
 /// Returns origin and path of `text`, as parsed by the browser.
 #[cfg(target_arch = "wasm32")]
-fn parts(text: &str) -> Option<(String, String)> {
+fn origin_and_path(text: &str) -> Option<(String, String)> {
     let url = web_sys::Url::new_with_base(text, OWN_ORIGIN).ok()?;
     Some((url.origin(), url.pathname()))
 }
 
 /// Returns origin and path of `text`, parsed by the same standard as in a browser.
 #[cfg(not(target_arch = "wasm32"))]
-fn parts(text: &str) -> Option<(String, String)> {
+fn origin_and_path(text: &str) -> Option<(String, String)> {
     let url = url::Url::parse(OWN_ORIGIN).ok()?.join(text).ok()?;
     Some((url.origin().ascii_serialization(), url.path().to_owned()))
 }
@@ -236,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_normal_stays_as_it_is() {
+    fn a_normalised_url_is_unchanged() {
         for text in
             ["/", "/node/0", "http://[::1]:8081", "http://xn--bcher-kva.example/%C3%A9", "https://a.example/api"]
         {
@@ -245,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn a_path_is_asked_of_the_node_and_never_of_another_host() {
+    fn at_appends_a_path_without_changing_the_host() {
         assert_eq!(at("http://a:1", "/api/health"), "http://a:1/api/health");
         assert_eq!(at("/node/1", "/api/health"), "/node/1/api/health");
         assert_eq!(at("/", "/api/health"), "/api/health");

@@ -20,7 +20,7 @@ pub struct Builder {
     nodes: Vec<NodeUrl>,
     gateways: Vec<String>,
     policy: Policy,
-    rules: HeaderRules,
+    header_rules: HeaderRules,
     pub(crate) protocol: Protocol,
     origin_check_path: Rc<str>,
     idempotency_keys: Option<bool>,
@@ -67,11 +67,16 @@ impl Client {
     /// # Errors
     /// Returns an error for an empty list and for the first entry that is no such address.
     pub fn builder(nodes: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Builder, BuildError> {
-        let nodes = nodes.into_iter().enumerate().map(|(index, text)| {
-            address::node_url(text.as_ref()).map_err(|problem| BuildError::Address { index, problem })
-        });
-        let nodes: Vec<NodeUrl> = nodes.collect::<Result<_, _>>()?;
-        if nodes.is_empty() { Err(BuildError::NoNodes) } else { Ok(Builder::new(nodes)) }
+        let mut urls = Vec::new();
+        for (index, text) in nodes.into_iter().enumerate() {
+            let url = address::node_url(text.as_ref()).map_err(|problem| BuildError::Address { index, problem })?;
+            urls.push(url);
+        }
+
+        if urls.is_empty() {
+            return Err(BuildError::NoNodes);
+        }
+        Ok(Builder::new(urls))
     }
 }
 
@@ -83,7 +88,7 @@ impl Builder {
             nodes,
             gateways: Vec::new(),
             policy: Policy::default(),
-            rules: HeaderRules { legacy_identity: Some(false), extra: ExtraHeaders::default() },
+            header_rules: HeaderRules { legacy_identity: Some(false), extra: ExtraHeaders::default() },
             protocol: default_protocol(),
             origin_check_path: "/".into(),
             idempotency_keys: None,
@@ -92,21 +97,27 @@ impl Builder {
         }
     }
 
-    /// Names origins that each forward the nodes whose addresses are paths. Node N is reached through gateway N modulo their
-    /// number, and through another while that one does not respond to `GET /healthz`. They receive the user's token.
+    /// Names origins that each forward the nodes whose addresses are paths. Node N is reached through gateway N modulo
+    /// their number, and through another while that one does not respond to `GET /healthz`. They receive the user's
+    /// token.
     ///
     /// # Errors
     /// Returns an error for the first entry that is not an origin.
     pub fn gateways(self, origins: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, BuildError> {
-        let gateways = origins.into_iter().enumerate().map(|(index, text)| {
-            let url = address::node_url(text.as_ref()).ok().filter(address::is_origin);
-            url.map(|url| url.to_string()).ok_or(BuildError::Gateway { index })
-        });
-        Ok(Self { gateways: gateways.collect::<Result<_, _>>()?, ..self })
+        let mut gateways = Vec::new();
+        for (index, text) in origins.into_iter().enumerate() {
+            match address::node_url(text.as_ref()) {
+                Ok(url) if address::is_origin(&url) => gateways.push(url.to_string()),
+                _ => return Err(BuildError::Gateway { index }),
+            }
+        }
+
+        Ok(Self { gateways, ..self })
     }
 
-    /// Sets for how long a node may be silent before an attempt is given up, and the deadlines of calls with it. The default
-    /// is 5 s. [`RequestBuilder::timeout`](crate::RequestBuilder::timeout) limits one call.
+    /// Sets for how long a node may be silent before one attempt is given up. The default is 5 s. The deadlines of
+    /// whole calls grow with it: a read has twice as long but at least 10 s, and a write three times as long but at
+    /// least 15 s. [`RequestBuilder::timeout`](crate::RequestBuilder::timeout) sets the deadline of one call.
     pub fn timeout(self, timeout: Duration) -> Self {
         Self { policy: self.policy.with_attempt_timeout(timeout), ..self }
     }
@@ -116,16 +127,16 @@ impl Builder {
         Self { policy, ..self }
     }
 
-    /// Sets what the cluster's responses and health checks mean. By default, responses are judged by their status alone, and
-    /// the nodes are checked at `/api/health`, where even a 404 without the headers of CORS shows that one is alive, and a
-    /// report of VCube-Raft is understood.
+    /// Sets what the cluster's responses and health checks mean. By default, responses are judged by their status
+    /// alone, and the nodes are checked at `/api/health`. There, a health report of VCube-Raft is understood, and even
+    /// a 404 without CORS headers shows that the node is alive.
     pub fn protocol(self, protocol: Protocol) -> Self {
         Self { protocol, ..self }
     }
 
     /// Sets the [health check](Protocol::health_check) of the protocol.
-    pub fn health_check(self, path: &str, judge: impl Fn(&Response) -> Health + 'static) -> Self {
-        Self { protocol: self.protocol.health_check(path, judge), ..self }
+    pub fn health_check(self, path: &str, classify: impl Fn(&Response) -> Health + 'static) -> Self {
+        Self { protocol: self.protocol.health_check(path, classify), ..self }
     }
 
     /// Sets how the protocol [classifies](Protocol::classify) responses.
@@ -136,7 +147,7 @@ impl Builder {
     /// Sets the path on the page's own origin that is requested when no node answers. Any response, even a 404, shows that
     /// the fault is not with this device. The default is `/`; a small file is cheaper.
     pub fn origin_check_path(mut self, path: &str) -> Self {
-        self.origin_check_path = address::rooted(path).into();
+        self.origin_check_path = address::with_leading_slash(path).into();
         self
     }
 
@@ -145,14 +156,14 @@ impl Builder {
     /// # Errors
     /// Returns why a page cannot send it.
     pub fn header(self, name: &str, value: &str) -> Result<Self, HeaderProblem> {
-        let headers = self.rules.extra.and(name, value)?;
+        let headers = self.header_rules.extra.with_header(name, value)?;
         Ok(self.headers(headers))
     }
 
     /// Replaces the headers of [`Builder::header`].
     #[doc(hidden)]
     pub fn headers(mut self, headers: ExtraHeaders) -> Self {
-        self.rules.extra = headers;
+        self.header_rules.extra = headers;
         self
     }
 
@@ -160,12 +171,12 @@ impl Builder {
     /// default is `Some(false)`.
     #[doc(hidden)]
     pub fn identity_headers(mut self, choice: Option<bool>) -> Self {
-        self.rules.legacy_identity = choice;
+        self.header_rules.legacy_identity = choice;
         self
     }
 
-    /// Sets whether the nodes honour `Idempotency-Key`. If they do, every write is given one, and may be sent again. With the
-    /// default, `None`, they do if a health report of VCube-Raft says so.
+    /// Sets whether the nodes honour `Idempotency-Key`. If they do, every write is given one, and may be sent again.
+    /// With the default, `None`, they do if a health report of VCube-Raft says so.
     pub fn idempotency_keys(self, choice: Option<bool>) -> Self {
         Self { idempotency_keys: choice, ..self }
     }
@@ -191,12 +202,14 @@ impl Builder {
     #[cfg(feature = "browser")]
     pub fn build(self) -> Client {
         use crate::browser::{self, Fetch, Page};
+
         if !cfg!(target_arch = "wasm32") {
             return browser::without_browser(self);
         }
+
         let client = self.build_with(Fetch, Page::default());
         browser::follow_network(&client);
-        browser::follow_visibility(&client);
+        browser::subscribe_to_visibility(&client);
         client
     }
 
@@ -213,7 +226,8 @@ impl Builder {
     #[doc(hidden)]
     pub fn build_idle(self, transport: Rc<dyn Transport>, runtime: Rc<dyn Runtime>, seed: u64) -> Client {
         let core = Failover::new(&self.nodes, self.policy, seed, runtime.now());
-        let driver = Driver::create(core, transport, runtime, self.rules, self.protocol, self.origin_check_path);
+        let driver = Driver::create(core, transport, runtime, self.header_rules, self.protocol, self.origin_check_path);
+
         driver.gateways().configure(&self.gateways, self.nodes.iter().map(Route::from).collect());
         Client::new(driver, self.idempotency_keys, self.event_ids, self.session_check)
     }
@@ -221,8 +235,8 @@ impl Builder {
 
 /// Returns the protocol of a client that is given none.
 fn default_protocol() -> Protocol {
-    let Protocol { health_path, health, .. } = Protocol::vcube_raft();
-    Protocol { health_path, health, ..Protocol::http() }
+    let Protocol { health_path, classify_health, .. } = Protocol::vcube_raft();
+    Protocol { health_path, classify_health, ..Protocol::http() }
 }
 
 #[cfg(test)]
@@ -230,7 +244,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wrong_list_of_nodes_is_refused_with_the_place_and_without_the_text() {
+    fn an_invalid_node_list_is_rejected_with_the_index_and_without_the_address() {
         let refused = |nodes: &[&str]| Client::builder(nodes).err().map(|error| error.to_string());
         assert_eq!(refused(&["http://a", "/node/1"]), None);
         assert_eq!(refused(&[]).as_deref(), Some("the list of nodes is empty: name at least one"));

@@ -22,7 +22,7 @@ pub enum Access {
 /// How a write is protected against being applied twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Repeat {
-    /// Applying the write twice has the same effect as applying it once.
+    /// The write is idempotent: applying it twice has the same effect as applying it once.
     Harmless,
     /// The write is applied at most once with an idempotency key that the backend honours. Without one it is sent
     /// only once.
@@ -40,32 +40,32 @@ pub(crate) struct CallRequest {
     pub headers: Headers,
     pub body: Option<Rc<[u8]>>,
     pub protocol: Protocol,
-    /// Whether it changes nothing.
+    /// Whether the request changes nothing.
     pub is_read: bool,
     pub access: Access,
     pub repeat: Repeat,
     pub idempotency_key: Option<Arc<str>>,
     pub target: Target,
-    /// Prefer any other node to this one.
+    /// A node that is used only if no other one can serve the request.
     pub avoid: Option<NodeId>,
-    /// The time for all attempts together, in place of the policy's.
+    /// The deadline for all attempts together, which replaces that of the policy.
     pub timeout: Option<Duration>,
     pub max_body_bytes: usize,
-    /// Returns whether a 2xx is one of the node, and not for example the page of a proxy.
+    /// Returns whether a 2xx comes from the node, and is not, for example, the page of a proxy.
     pub validate: Option<fn(&Response) -> bool>,
-    /// Servers may count every attempt against the user.
+    /// Whether servers may count every attempt against the user.
     pub is_rate_limited: bool,
-    /// It normally takes seconds, or waits on purpose.
+    /// Whether the call normally takes seconds, or its node waits on purpose.
     pub is_slow: bool,
-    /// It is not sent while no node answers.
+    /// Whether the call is so unimportant that it is not sent while no node responds.
     pub is_background: bool,
-    /// The call ends with the headers of a success, and its caller reads the body.
+    /// Whether the call ends with the headers of a success, so that its caller reads the body.
     pub is_streamed: bool,
 }
 
 impl CallRequest {
     /// Returns whether the request may carry a token or a password, which holds for all but a public read.
-    pub fn may_be_secret(&self) -> bool {
+    pub fn may_carry_credentials(&self) -> bool {
         !self.is_read || self.access != Access::Public
     }
 
@@ -94,6 +94,7 @@ impl CallRequest {
         }
     }
 
+    /// Returns whether, and on what condition, the request may be sent more than once.
     pub fn replay(&self) -> Replay {
         match (self.repeat, &self.idempotency_key) {
             (Repeat::Harmless, None) => Replay::Repeatable,
@@ -102,17 +103,21 @@ impl CallRequest {
         }
     }
 
-    /// Returns what the failover core has to know. `has_headers` says whether the request carries any in the end.
-    pub fn spec(&self, has_headers: bool) -> CallSpec {
+    /// Describes the call to the core. `has_headers` says whether its attempts carry any header, including the client's
+    /// own.
+    pub fn to_spec(&self, has_headers: bool) -> CallSpec {
+        // A request that must not be sent twice must not be hedged either.
+        let may_be_hedged = self.is_read && self.repeat != Repeat::Never;
+        let needs_preflight = has_headers || !matches!(&*self.method, "GET" | "HEAD" | "POST");
+
         CallSpec {
             replay: self.replay(),
             target: self.target,
-            // What must not be sent twice must not be hedged either.
-            read: self.is_read && self.repeat != Repeat::Never,
+            read: may_be_hedged,
             sparing: self.is_rate_limited,
             slow: self.is_slow,
             background: self.is_background,
-            with_headers: has_headers || !matches!(&*self.method, "GET" | "HEAD" | "POST"),
+            with_headers: needs_preflight,
             avoid: self.avoid,
             deadline: None,
         }

@@ -7,11 +7,11 @@ use std::rc::Rc;
 use failover::{ClusterSnapshot, Duration, Entry, Event, Failover, NodeId, NodeUrl, Timestamp};
 use futures_util::future::LocalBoxFuture;
 
-use crate::driver::{Caller, Driver, Identity, Subscription, is_for};
+use crate::driver::{Driver, Identity, Subscription, is_for};
 use crate::gateways::{Route, Sighting};
 use crate::pending::PendingWrites;
 
-/// Returns a path that this user may always read.
+/// A function that returns a path which this user may always read.
 pub(crate) type SessionCheck = fn(&Identity) -> String;
 
 /// A client of one cluster, created by [`Client::builder`]. Clones refer to the same client. It checks the nodes for as
@@ -19,19 +19,21 @@ pub(crate) type SessionCheck = fn(&Identity) -> String;
 ///
 /// Nodes are named by their index in the list, counted from 0.
 #[derive(Clone)]
-pub struct Client(pub(crate) Rc<State>);
+pub struct Client(pub(crate) Rc<ClientState>);
 
-pub(crate) struct State {
+pub(crate) struct ClientState {
     pub driver: Driver,
+    /// Whether the nodes honour idempotency keys; `None` leaves that to their health reports.
     pub idempotency_keys: Option<bool>,
+    /// Whether all nodes give an event the same id; `None` leaves that to their health reports.
     pub event_ids: Option<bool>,
     pub session_check: Option<SessionCheck>,
     pub pending: RefCell<PendingWrites>,
     /// The node that issued the present token, if known.
-    pub issuer: Cell<Option<NodeId>>,
+    pub token_issuer: Cell<Option<NodeId>>,
     /// Whether a node has accepted the present identity.
     pub identity_was_accepted: Cell<bool>,
-    /// Whether these nodes serve public data only to those who say who they are.
+    /// Whether these nodes require a token even for public data.
     pub requires_identity: Cell<bool>,
     /// `false` if the client was built for a browser where there is none.
     pub has_transport: Cell<bool>,
@@ -44,13 +46,13 @@ impl Client {
         event_ids: Option<bool>,
         session_check: Option<SessionCheck>,
     ) -> Self {
-        Self(Rc::new(State {
+        Self(Rc::new(ClientState {
             driver,
             idempotency_keys,
             event_ids,
             session_check,
             pending: RefCell::default(),
-            issuer: Cell::new(None),
+            token_issuer: Cell::new(None),
             identity_was_accepted: Cell::new(false),
             requires_identity: Cell::new(false),
             has_transport: Cell::new(true),
@@ -113,13 +115,14 @@ impl Client {
     /// be confirmed by a second one.
     #[doc(hidden)]
     pub fn set_token_issuer(&self, node: NodeId) {
-        self.0.issuer.set(Some(node));
+        self.0.token_issuer.set(Some(node));
     }
 
-    /// Returns a function that says whether the user who is signed in now still is, for work that takes several steps.
+    /// Returns a function that says whether the present user is still signed in, for work that takes several steps.
     #[doc(hidden)]
     pub fn same_user(&self) -> impl Fn() -> bool + use<> {
-        let (driver, caller): (_, Caller) = (self.0.driver.clone(), self.0.driver.caller());
+        let driver = self.0.driver.clone();
+        let caller = driver.caller();
         move || is_for(&driver.caller(), &caller, false)
     }
 
@@ -137,7 +140,7 @@ impl Client {
     /// Returns the origins of the [gateways](crate::Builder::gateways) that do not respond. While this device is offline,
     /// these are all of them.
     pub fn unreachable_gateways(&self) -> Vec<String> {
-        self.0.driver.gateways().down()
+        self.0.driver.gateways().down_origins()
     }
 
     /// Names the gateways after the client was built, by normalised origins, and the nodes in the order of the site.
@@ -146,23 +149,25 @@ impl Client {
         self.use_routes(origins, nodes.iter().map(Route::from).collect());
     }
 
-    /// Names the gateways, and the way to each node. Both may change while requests are in flight.
+    /// Sets the gateways and the route to each node. Both may change while requests are in flight.
     #[doc(hidden)]
     pub fn use_routes(&self, origins: &[String], routes: Vec<Route>) {
         self.0.driver.gateways().configure(origins, routes);
     }
 
-    /// Calls `listener`, in place of an earlier one, for every response in which a gateway says which list of nodes it has.
+    /// Calls `listener` for every response in which a gateway reports the version of its list of nodes. It replaces an
+    /// earlier listener.
     #[doc(hidden)]
     pub fn on_sighting(&self, listener: impl Fn(Sighting<'_>) + 'static) {
         self.0.driver.gateways().on_sighting(Rc::new(listener));
     }
 
-    /// Begins or ends a time in which the list of nodes may be outdated. Meanwhile only health checks and public reads are
-    /// sent. Other calls and streams wait, and their deadlines begin afterwards.
+    /// Pauses or resumes the requests that may carry a token or a password, for a time in which the list of nodes may
+    /// be outdated. Meanwhile only health checks and public reads are sent. Other calls and streams wait, and their
+    /// deadlines begin afterwards.
     #[doc(hidden)]
     pub fn hold_secrets(&self, holds: bool) {
-        self.0.driver.hold_secrets(holds);
+        self.0.driver.set_credential_gate_closed(holds);
     }
 
     /// Reports that the page became visible or hidden.
@@ -181,8 +186,7 @@ impl Client {
     /// arrived at `heard`. The node becomes suspect and is checked immediately.
     #[doc(hidden)]
     pub fn stream_lost(&self, url: &str, heard: Timestamp) {
-        let node = self.0.driver.read(|core, _| core.find(url).and_then(|(index, ..)| core.node_at(index)));
-        if let Some(node) = node {
+        if let Some(node) = self.0.driver.node_with_url(url) {
             self.0.driver.event(Event::StreamLost { node, heard });
         }
     }

@@ -17,39 +17,43 @@ pub(crate) struct ReadKey {
     path: Rc<str>,
     headers: Headers,
     /// The address of the function that validates the response.
-    validation: Option<usize>,
+    validator: Option<usize>,
     max_body_bytes: usize,
     generation: u64,
-    /// The newest log index that the page had shown. The answer to a read from before a newer state was shown may be older
-    /// than that state.
-    shown: u64,
+    /// The newest log index that the page had seen. A read that began before the page saw a newer state may return an
+    /// older one.
+    seen_index: u64,
 }
 
 /// The reads in flight that others may join.
 #[derive(Debug, Default)]
-pub(crate) struct SharedReads {
+pub(crate) struct Coalescer {
     in_flight: Vec<(ReadKey, CallId)>,
+    /// Increases whenever results may have changed, so that later keys differ from all earlier ones.
     generation: u64,
 }
 
-impl SharedReads {
+impl Coalescer {
     /// Returns the key of a read that can be shared; `None` for every other request.
-    pub fn key(&self, request: &CallRequest, shown: u64) -> Option<ReadKey> {
-        let is_usual = request.avoid.is_none() && request.timeout.is_none() && !request.is_streamed;
-        let is_personal_get = &*request.method == "GET" && request.access == Access::Authenticated;
-        let shared = is_usual && is_personal_get && request.protocol.conventions.shares_reads();
-        shared.then(|| ReadKey {
+    pub fn key(&self, request: &CallRequest, seen_index: u64) -> Option<ReadKey> {
+        let has_own_options = request.avoid.is_some() || request.timeout.is_some() || request.is_streamed;
+        let is_authenticated_get = &*request.method == "GET" && request.access == Access::Authenticated;
+        if has_own_options || !is_authenticated_get || !request.protocol.hooks.coalesces_reads() {
+            return None;
+        }
+
+        Some(ReadKey {
             path: Rc::clone(&request.path),
             headers: request.headers.clone(),
-            validation: request.validate.map(|validate| validate as usize),
+            validator: request.validate.map(|validate| validate as usize),
             max_body_bytes: request.max_body_bytes,
             generation: self.generation,
-            shown,
+            seen_index,
         })
     }
 
     /// Prevents later reads from joining those in flight, because the result may change now.
-    pub fn changed(&mut self) {
+    pub fn invalidate(&mut self) {
         self.generation += 1;
     }
 
@@ -57,11 +61,11 @@ impl SharedReads {
         self.in_flight.iter().find(|(known, _)| known == key).map(|(_, call)| *call)
     }
 
-    pub fn began(&mut self, key: ReadKey, call: CallId) {
+    pub fn insert(&mut self, key: ReadKey, call: CallId) {
         self.in_flight.push((key, call));
     }
 
-    pub fn ended(&mut self, key: &ReadKey) {
+    pub fn remove(&mut self, key: &ReadKey) {
         self.in_flight.retain(|(known, _)| known != key);
     }
 }

@@ -14,7 +14,7 @@ pub struct Error(pub(crate) Box<Details>);
 #[derive(Clone)]
 pub(crate) struct Details {
     pub kind: ErrorKind,
-    /// Why the core has ended the call; `None` if it has chosen `response` as the answer.
+    /// Why the core has ended the call; `None` if it has chosen `response` as the result.
     pub failure: Option<CallFailure>,
     pub response: Option<Response>,
     pub may_have_applied: bool,
@@ -22,7 +22,7 @@ pub(crate) struct Details {
     pub is_repeatable: bool,
     pub trace: Trace,
     pub elapsed: Duration,
-    why: Option<Rc<str>>,
+    detail: Option<Rc<str>>,
 }
 
 /// The kind of an [`Error`]. It does not say whether a write was applied: [`Error::may_have_applied`] does.
@@ -62,10 +62,10 @@ impl Error {
 
     /// Returns whether the call was a write that may have been applied, or may still be.
     ///
-    /// This is `false` only if nothing was sent, or if every attempt has a response which proves the contrary: a 4xx, or one
-    /// that is classified as [`Unavailable`](crate::Classification::Unavailable) or
-    /// [`NotLeader`](crate::Classification::NotLeader). A 5xx proves nothing, and neither does a refused connection, which a
-    /// browser does not tell from one that broke after the request.
+    /// This is `false` only if nothing was sent, or if every attempt has a response which proves the contrary: a 4xx,
+    /// or one that is classified as [`Unavailable`](crate::Classification::Unavailable) or
+    /// [`NotLeader`](crate::Classification::NotLeader). A 5xx proves nothing, and neither does a refused connection,
+    /// which a browser does not tell from one that broke after the request.
     pub fn may_have_applied(&self) -> bool {
         self.0.may_have_applied
     }
@@ -84,48 +84,62 @@ impl Error {
             is_repeatable: true,
             trace: Trace::new(),
             elapsed: Duration::ZERO,
-            why: None,
+            detail: None,
         }))
     }
 
-    pub(crate) fn unsendable(what: Unsendable, why: impl Into<Rc<str>>) -> Self {
-        Self::of_failure(CallFailure::Unsendable(what), Trace::new(), Duration::ZERO).because(why)
+    pub(crate) fn unsendable(what: Unsendable, detail: impl Into<Rc<str>>) -> Self {
+        Self::from_failure(CallFailure::Unsendable(what), Trace::new(), Duration::ZERO).with_detail(detail)
     }
 
     /// Creates the error for a response that has ended its call.
-    pub(crate) fn of_response(kind: ErrorKind, response: Response) -> Self {
-        let (mut error, source) = (Self::new(kind), &response.source);
-        (error.0.may_have_applied, error.0.elapsed) = (source.may_have_applied, source.elapsed);
-        (error.0.trace, error.0.response) = (source.trace.clone(), Some(response));
+    pub(crate) fn from_response(kind: ErrorKind, response: Response) -> Self {
+        let mut error = Self::new(kind);
+        error.0.may_have_applied = response.call.may_have_applied;
+        error.0.elapsed = response.call.elapsed;
+        error.0.trace = response.call.trace.clone();
+        error.0.response = Some(response);
         error
     }
 
-    pub(crate) fn of_failure(failure: CallFailure, trace: Trace, elapsed: Duration) -> Self {
-        let kind = match (&failure, trace.last().and_then(|step| step.reason)) {
-            (CallFailure::Unsendable(_), _) => ErrorKind::Unsendable,
-            (CallFailure::NoLeader, _) => ErrorKind::NoLeader,
-            (CallFailure::TimedOut, _) => ErrorKind::TimedOut,
-            (CallFailure::OutcomeUnknown { .. }, Some(FailureReason::Status(_) | FailureReason::Draining)) => {
-                ErrorKind::Status
-            }
-            (CallFailure::OutcomeUnknown { .. }, reason) if reason != Some(FailureReason::Network) => {
-                ErrorKind::TimedOut
-            }
+    /// Creates the error for a call that the core has ended without choosing a response.
+    pub(crate) fn from_failure(failure: CallFailure, trace: Trace, elapsed: Duration) -> Self {
+        let last_reason = trace.last().and_then(|step| step.reason);
+        let kind = match failure {
+            CallFailure::Unsendable(_) => ErrorKind::Unsendable,
+            CallFailure::NoLeader => ErrorKind::NoLeader,
+            CallFailure::TimedOut => ErrorKind::TimedOut,
+            CallFailure::OutcomeUnknown { .. } => match last_reason {
+                Some(FailureReason::Status(_) | FailureReason::Draining) => ErrorKind::Status,
+                Some(FailureReason::Network) => ErrorKind::Unreachable,
+                _ => ErrorKind::TimedOut,
+            },
             _ => ErrorKind::Unreachable,
         };
+
         let mut error = Self::new(kind);
-        (error.0.failure, error.0.trace, error.0.elapsed) = (Some(failure), trace, elapsed);
+        error.0.failure = Some(failure);
+        error.0.trace = trace;
+        error.0.elapsed = elapsed;
         error
     }
 
-    pub(crate) fn because(mut self, why: impl Into<Rc<str>>) -> Self {
-        self.0.why = Some(why.into());
+    pub(crate) fn with_detail(mut self, detail: impl Into<Rc<str>>) -> Self {
+        self.0.detail = Some(detail.into());
         self
     }
 
     /// Returns the response with which the call has ended, as opposed to one of an earlier attempt.
-    pub(crate) fn answer(&self) -> Option<&Response> {
-        self.response().filter(|_| self.0.failure.is_none())
+    pub(crate) fn final_response(&self) -> Option<&Response> {
+        if self.0.failure.is_some() { None } else { self.response() }
+    }
+}
+
+/// Returns the response with which a call has ended, whether it counts as a result or as an error.
+pub(crate) fn final_response(result: &Result<Response, Error>) -> Option<&Response> {
+    match result {
+        Ok(response) => Some(response),
+        Err(error) => error.final_response(),
     }
 }
 
@@ -134,7 +148,8 @@ impl std::error::Error for Error {}
 /// An English description, without the values of headers and without bodies.
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Details { kind, failure, response, may_have_applied, trace, elapsed, why, .. } = &*self.0;
+        let Details { kind, failure, response, may_have_applied, trace, elapsed, detail, .. } = &*self.0;
+
         match (kind, failure) {
             (_, Some(CallFailure::NoNodes)) => f.write_str("the list of nodes is empty"),
             (_, Some(CallFailure::Withheld)) => {
@@ -159,8 +174,9 @@ impl fmt::Display for Error {
             (ErrorKind::Interrupted, _) => f.write_str("the stream was interrupted"),
             (ErrorKind::Cancelled, _) => f.write_str("the user has signed out"),
         }?;
-        if let Some(why) = why {
-            write!(f, ": {why}")?;
+
+        if let Some(detail) = detail {
+            write!(f, ": {detail}")?;
         }
         if let Some(response) = response {
             write!(f, " (status {} from {})", response.status(), response.node())?;

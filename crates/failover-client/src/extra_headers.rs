@@ -5,7 +5,7 @@ use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::http::is_token;
+use crate::http::is_http_token;
 
 /// The names and values of the headers. `Debug` shows only the names, because a value may be a secret that must not
 /// appear in logs and exports.
@@ -91,7 +91,7 @@ const FORBIDDEN: [&str; 26] = [
 ];
 
 /// Headers that the application sets itself on some calls.
-const OWN: [&str; 10] = [
+const RESERVED: [&str; 10] = [
     "accept",
     "authorization",
     "cache-control",
@@ -110,24 +110,34 @@ impl ExtraHeaders {
     /// # Errors
     /// Returns the name of each rejected header with the reason.
     pub fn new(headers: impl IntoIterator<Item = (String, String)>) -> Result<Self, Vec<(String, HeaderProblem)>> {
-        let (mut taken, mut problems) = (Self::default(), Vec::new());
+        let mut accepted = Self::default();
+        let mut problems = Vec::new();
+
         for (name, value) in headers {
-            let is_own = name.eq_ignore_ascii_case("authorization");
-            match if is_own { Err(HeaderProblem::Own) } else { taken.and(&name, &value) } {
-                Ok(more) => taken = more,
+            if name.eq_ignore_ascii_case("authorization") {
+                problems.push((name, HeaderProblem::Own));
+                continue;
+            }
+
+            match accepted.with_header(&name, &value) {
+                Ok(extended) => accepted = extended,
                 Err(problem) => problems.push((name, problem)),
             }
         }
-        if problems.is_empty() { Ok(taken) } else { Err(problems) }
+
+        if problems.is_empty() { Ok(accepted) } else { Err(problems) }
     }
 
     /// Returns these headers and one more.
-    pub(crate) fn and(&self, name: &str, value: &str) -> Result<Self, HeaderProblem> {
-        let twice = self.0.iter().any(|(known, _)| known.eq_ignore_ascii_case(name));
-        match problem_of(name, value).or_else(|| twice.then_some(HeaderProblem::Twice)) {
-            Some(problem) => Err(problem),
-            None => Ok(Self(self.0.iter().cloned().chain([(name.into(), value.into())]).collect())),
+    pub(crate) fn with_header(&self, name: &str, value: &str) -> Result<Self, HeaderProblem> {
+        if let Some(problem) = header_problem(name, value) {
+            return Err(problem);
         }
+        if self.0.iter().any(|(known, _)| known.eq_ignore_ascii_case(name)) {
+            return Err(HeaderProblem::Twice);
+        }
+
+        Ok(Self(self.0.iter().cloned().chain([(name.into(), value.into())]).collect()))
     }
 
     /// Returns whether there is no header.
@@ -136,48 +146,50 @@ impl ExtraHeaders {
     }
 
     /// Returns the headers in the form that a request needs.
-    pub(crate) fn of_request(&self) -> impl Iterator<Item = (Rc<str>, Rc<str>)> {
+    pub(crate) fn pairs(&self) -> impl Iterator<Item = (Rc<str>, Rc<str>)> {
         self.0.iter().map(|(name, value)| (Rc::from(&**name), Rc::from(&**value)))
     }
 }
 
 /// Returns whether `text` is valid as a header value without encoding.
 pub fn is_header_value(text: &str) -> bool {
-    let is_held = |letter: char| matches!(letter, ' '..='~' | '\u{a0}'..='\u{ff}');
-    text.chars().all(is_held) && text.trim() == text
+    let is_printable_latin_1 = text.chars().all(|letter| matches!(letter, ' '..='~' | '\u{a0}'..='\u{ff}'));
+    is_printable_latin_1 && text.trim() == text
 }
 
-/// Returns whether a browser would drop the header from a request without a word.
+/// Returns whether a browser would silently drop the header from a request.
 pub(crate) fn is_forbidden(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     FORBIDDEN.contains(&&*lower) || lower.starts_with("proxy-") || lower.starts_with("sec-")
 }
 
-fn problem_of(name: &str, value: &str) -> Option<HeaderProblem> {
-    if !is_token(name) {
+fn header_problem(name: &str, value: &str) -> Option<HeaderProblem> {
+    if !is_http_token(name) {
         return Some(HeaderProblem::Name);
     }
     if is_forbidden(name) {
         return Some(HeaderProblem::Forbidden);
     }
     // A token that is no Bearer token may be the same for all requests.
-    if OWN.contains(&&*name.to_ascii_lowercase()) && !name.eq_ignore_ascii_case("authorization") {
+    if RESERVED.contains(&&*name.to_ascii_lowercase()) && !name.eq_ignore_ascii_case("authorization") {
         return Some(HeaderProblem::Own);
     }
-    let is_value = !value.is_empty() && value.len() <= MAX_CHARS && is_header_value(value);
-    (!is_value).then_some(HeaderProblem::Value)
+    if value.is_empty() || value.len() > MAX_CHARS || !is_header_value(value) {
+        return Some(HeaderProblem::Value);
+    }
+    None
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn made(headers: &[(&str, &str)]) -> Result<ExtraHeaders, Vec<(String, HeaderProblem)>> {
+    fn parse(headers: &[(&str, &str)]) -> Result<ExtraHeaders, Vec<(String, HeaderProblem)>> {
         ExtraHeaders::new(headers.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())))
     }
 
     #[test]
-    fn names_that_browsers_keep_or_that_the_application_sets_are_refused_in_any_case() {
+    fn forbidden_and_reserved_names_are_rejected_in_any_case() {
         use HeaderProblem::{Forbidden, Name, Own};
         let cases = [
             ("Cookie", Forbidden),
@@ -193,24 +205,24 @@ mod tests {
             ("", Name),
         ];
         for (name, problem) in cases {
-            assert_eq!(made(&[(name, "v")]), Err(vec![(name.to_owned(), problem)]), "{name}");
+            assert_eq!(parse(&[(name, "v")]), Err(vec![(name.to_owned(), problem)]), "{name}");
         }
-        assert!(made(&[("X-Api-Key", "k-1"), ("x-tenant", "Société")]).is_ok());
+        assert!(parse(&[("X-Api-Key", "k-1"), ("x-tenant", "Société")]).is_ok());
     }
 
     #[test]
-    fn a_value_that_no_header_holds_and_a_name_that_comes_twice_are_refused_and_all_is_said_at_once() {
+    fn invalid_values_and_duplicate_names_are_all_reported() {
         for value in ["", " a", "a\nb", "a\u{0}", "ł", &"x".repeat(4_097)] {
-            assert_eq!(made(&[("X-Key", value)]), Err(vec![("X-Key".to_owned(), HeaderProblem::Value)]), "{value:?}");
+            assert_eq!(parse(&[("X-Key", value)]), Err(vec![("X-Key".to_owned(), HeaderProblem::Value)]), "{value:?}");
         }
-        let found = made(&[("X-Key", "a"), ("x-key", "b"), ("Host", "c")]);
+        let found = parse(&[("X-Key", "a"), ("x-key", "b"), ("Host", "c")]);
         let expected = vec![("x-key".to_owned(), HeaderProblem::Twice), ("Host".to_owned(), HeaderProblem::Forbidden)];
         assert_eq!(found, Err(expected));
     }
 
     #[test]
-    fn what_is_printed_of_them_holds_no_value() {
-        let headers = made(&[("X-Api-Key", "secret")]).unwrap_or_default();
+    fn debug_output_omits_the_values() {
+        let headers = parse(&[("X-Api-Key", "secret")]).unwrap_or_default();
         assert_eq!(format!("{headers:?}"), r#"["X-Api-Key"]"#);
     }
 }

@@ -1,4 +1,4 @@
-//! The layers below [`Client`](crate::Client), which the VCube-Raft frontend uses and offers.
+//! The layers below [`Client`](crate::Client), under the paths by which the VCube-Raft frontend uses and re-exports them.
 #![allow(missing_docs, deprecated)]
 
 pub mod address {
@@ -83,5 +83,5 @@ pub mod transport {
 
 pub mod trial {
     pub use crate::compat::internal::trial::*;
-    pub use crate::trial::NodeTest;
+    pub use crate::node_test::NodeTest;
 }

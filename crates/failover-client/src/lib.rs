@@ -1,15 +1,61 @@
 #![doc = include_str!("../README.md")]
 //!
-//! # Code map
+//! # The way of one request
 //!
-//! A request goes from `request_builder` to `calls` (its key and its user) and to the `driver`, which asks [`failover`] (the
-//! pure rules) where to send it. Each attempt passes through the `drill`s, the `gateways` and the `conditional` reads to the
-//! one method of [`http::Transport`]. All this knows only HTTP: what a response means, the driver asks the [`Protocol`], of
-//! which `vcube` is one.
+//! A *call* is one read or write that the application wants done, and an *attempt* sends it to one node. A *probe* is a
+//! health check. The *core* is the state machine [`failover::Failover`], which makes every decision and does no I/O.
+//! The *driver* does the I/O for it.
 //!
-//! `lines` reads a response as a stream. `sse` parses event streams, `listening` monitors them, and `stream_route` selects
-//! their node. `members` follows a cluster's own list of nodes. `compat` keeps the interface of earlier releases. Only `browser` and, for the browser's `URL`, `address` use
-//! browser APIs.
+//! 1. `request_builder.rs` describes the call as a `CallRequest` (`call.rs`).
+//! 2. `execute.rs` adds the idempotency key, stores a write until it has a response, and passes the call to the [`Protocol`].
+//!    That of VCube-Raft, in `vcube/session.rs`, has a second node confirm a doubtful 401.
+//! 3. `driver/calls.rs` submits the call to the core, and waits for its result.
+//! 4. `driver/event_loop.rs` performs the core's actions, and wakes the core at its next deadline.
+//! 5. `driver/attempts.rs` sends each attempt that the core starts, and reports its response to the core.
+//! 6. On its way out, an attempt passes simulated failures (`drill/`), the choice of a gateway (`gateways/`) and the `ETag`
+//!    cache (`conditional.rs`). It ends at the [`http::Transport`], which in a page is `browser/fetch.rs`.
+//! 7. `driver/results.rs` turns the attempt that the core has chosen into the caller's response or [`Error`].
+//!
+//! ## When the node of a read hangs
+//!
+//! The attempt reports nothing, so the driver's timer is what wakes the core. These are the default times.
+//!
+//! | after | the core | the driver |
+//! |---|---|---|
+//! | the node's usual response time, 50 ms to 1 s | hedges the read: it starts an attempt at a second node | sends it (`Action::StartAttempt`) |
+//! | the first response of either node | completes the call, and keeps the other attempt for up to 2 s to learn about its node | returns that response (`Action::Complete`) |
+//! | 400 to 800 ms of silence | suspects the node, sends the calls that still wait for it elsewhere, and probes it | sends the probe (`Action::StartProbe`) |
+//! | 1 s without a response to the probe | marks the node as failed, and probes it again with backoff | aborts the probe (`Action::AbortProbe`) |
+//! | 5 s of silence, if no other node has responded | gives the attempt up, and tries another node | aborts the `fetch` (`Action::AbortAttempt`) |
+//! | 10 s without a response from any node | fails the call at its deadline | returns an [`Error`] (`Action::Complete`) |
+//!
+//! ## Names from the core
+//!
+//! | name | meaning |
+//! |---|---|
+//! | `Answer` | the summary of a response that the core decides by: its status, `Retry-After`, log index and so on |
+//! | `Reply` | the end of an attempt or a probe: an `Answer`, or a network error |
+//! | `Check` | the result of a probe |
+//! | control | a request to the page's own origin, which shows whether this device has a network |
+//! | foreign node | a listed node that reports another cluster, and so must not receive the user's token |
+//! | read index | the newest log index that the page has seen, which a node must have applied to serve a read |
+//! | trial read | a recent read that is repeated at a node to find out whether it serves again |
+//!
+//! # The other modules
+//!
+//! | module | what it does |
+//! |---|---|
+//! | `builder`, `client`, `operator` | create the client, and offer its state and the operator's controls |
+//! | `coalesce` | lets identical concurrent reads share one call |
+//! | `pending`, `writes` | keep writes without a response across a reload |
+//! | `lines` | reads a response line by line |
+//! | `sse`, `listening`, `stream_route` | parse an event stream, track its heartbeats, and select its node |
+//! | `members` | keeps the list of nodes equal to the cluster's own |
+//! | `node_test` | tests a node before it is added to the list |
+//! | `address`, `extra_headers`, `retry_after` | validate and parse addresses and headers |
+//! | `compat` | keeps the interface of earlier releases |
+//!
+//! Only `browser` and, for the browser's `URL`, `address` use browser APIs.
 
 #![warn(missing_docs)]
 #![cfg_attr(not(feature = "browser"), allow(dead_code, reason = "streams need a browser"))]
@@ -19,7 +65,6 @@ mod address;
 mod browser;
 mod builder;
 mod call;
-mod calls;
 mod client;
 mod coalesce;
 mod compat;
@@ -27,6 +72,7 @@ mod conditional;
 mod drill;
 mod driver;
 mod error;
+mod execute;
 mod extra_headers;
 mod gateways;
 pub mod http;
@@ -35,6 +81,7 @@ pub mod internal;
 mod lines;
 mod listening;
 mod members;
+mod node_test;
 mod operator;
 mod pending;
 mod protocol;
@@ -44,7 +91,6 @@ mod sse;
 mod stream_route;
 #[cfg(not(target_arch = "wasm32"))]
 mod testing;
-mod trial;
 #[doc(hidden)]
 pub mod vcube;
 mod writes;

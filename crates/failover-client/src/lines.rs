@@ -4,25 +4,25 @@ use std::fmt;
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll};
 
-use failover::{Duration, NodeState, Timestamp};
+use failover::{Duration, FailureReason, NodeState, Timestamp};
 use futures_util::future::{Either, LocalBoxFuture, select};
 use futures_util::stream::{self, LocalBoxStream, Stream, StreamExt as _};
 
-use crate::driver::{Caller, Socket, is_for};
-use crate::http::{Parts, Response};
+use crate::driver::{Caller, ConnectionPermit, is_for};
+use crate::http::{Chunks, Response};
 use crate::{Client, Error, ErrorKind};
 
 /// How often a silent stream looks at the state of its node.
-const EXAMINED: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// After this silence the node is checked, because nothing else tells a quiet stream from a node that hangs.
-const QUIET: Duration = Duration::from_secs(2);
+const PROBE_AFTER_SILENCE: Duration = Duration::from_secs(2);
 
 /// The lines of a response that goes on, without their line ends. Dropping it closes the connection.
 ///
-/// The request moves between nodes until one begins to respond. From then on only the caller knows where to continue, so a
-/// stream does not reopen by itself. Its last item is an error if it could not be opened, if its status is not 2xx, if it
-/// breaks off, or if its node fails; a node that hangs is noticed within about four seconds. A line that was cut off is never
-/// returned.
+/// The request moves between nodes until one begins to respond. From then on only the caller knows where to continue,
+/// so a stream does not reopen by itself. Its last item is an error if it could not be opened, if its status is not
+/// 2xx, if it breaks off, or if its node fails; a node that hangs is noticed within about four seconds. A line that was
+/// cut off is never returned.
 #[must_use = "nothing is sent until a line is awaited"]
 pub struct Lines(LocalBoxStream<'static, Result<String, Error>>);
 
@@ -32,22 +32,15 @@ impl Lines {
         self.0.next().await
     }
 
-    pub(crate) fn new(client: Client, opening: LocalBoxFuture<'static, Result<Response, Error>>, most: usize) -> Self {
+    pub(crate) fn new(
+        client: Client,
+        response: LocalBoxFuture<'static, Result<Response, Error>>,
+        max_line_bytes: usize,
+    ) -> Self {
         let caller = client.0.driver.caller();
-        let opening: LocalBoxFuture<'static, _> =
-            Box::pin(async move { Reader::new(client, caller, opening.await?, most) });
-        let lines = stream::unfold(Some(Either::Left(opening)), async |state| {
-            let mut reader = match state? {
-                Either::Left(opening) => match opening.await {
-                    Ok(reader) => reader,
-                    Err(error) => return Some((Err(error), None)),
-                },
-                Either::Right(reader) => reader,
-            };
-            let line = reader.next_line().await.transpose()?;
-            let rest = line.is_ok().then_some(Either::Right(reader));
-            Some((line, rest))
-        });
+        let opening = Box::pin(async move { Reader::new(client, caller, response.await?, max_line_bytes) });
+
+        let lines = stream::unfold(State::Opening(opening), State::advance);
         Self(lines.fuse().boxed_local())
     }
 }
@@ -66,98 +59,169 @@ impl fmt::Debug for Lines {
     }
 }
 
+enum State {
+    Opening(LocalBoxFuture<'static, Result<Reader, Error>>),
+    Open(Box<Reader>),
+    /// An error was returned, which is the last item.
+    Failed,
+}
+
+impl State {
+    /// Returns the next item and the state after it; `None` at the end.
+    async fn advance(self) -> Option<(Result<String, Error>, Self)> {
+        let mut reader = match self {
+            Self::Opening(opening) => match opening.await {
+                Ok(reader) => Box::new(reader),
+                Err(error) => return Some((Err(error), Self::Failed)),
+            },
+            Self::Open(reader) => reader,
+            Self::Failed => return None,
+        };
+
+        match reader.next_line().await {
+            Ok(Some(line)) => Some((Ok(line), Self::Open(reader))),
+            Ok(None) => None,
+            Err(error) => Some((Err(error), Self::Failed)),
+        }
+    }
+}
+
 /// An open response.
 struct Reader {
     client: Client,
     caller: Caller,
     response: Response,
-    /// `None` after its end.
-    parts: Option<Parts>,
+    /// The rest of the body; `None` after its end.
+    chunks: Option<Chunks>,
     buffer: Vec<u8>,
-    /// Where the next line begins in the buffer, and up to where it is known to have no end.
-    start: usize,
-    searched: usize,
-    most: usize,
-    opened: Timestamp,
-    _socket: Option<Socket>,
+    /// Where the next line begins in the buffer.
+    line_start: usize,
+    /// Up to where the buffer is known to contain no end of that line.
+    searched_to: usize,
+    max_line_bytes: usize,
+    opened_at: Timestamp,
+    _permit: Option<ConnectionPermit>,
 }
 
 impl Reader {
-    fn new(client: Client, caller: Caller, response: Response, most: usize) -> Result<Self, Error> {
+    fn new(client: Client, caller: Caller, response: Response, max_line_bytes: usize) -> Result<Self, Error> {
         if !response.is_success() {
-            return Err(Error::of_response(ErrorKind::Status, response));
+            return Err(Error::from_response(ErrorKind::Status, response));
         }
-        let _socket = response.node_id().and_then(|node| Socket::take(&client.0.driver, node));
-        let (parts, buffer, opened) = (response.payload.unread.take(), response.bytes().to_vec(), client.now());
-        Ok(Self { client, caller, response, parts, buffer, start: 0, searched: 0, most, opened, _socket })
+
+        let permit = response.node_id().and_then(|node| ConnectionPermit::acquire(&client.0.driver, node));
+        Ok(Self {
+            chunks: response.payload.remaining_chunks.take(),
+            buffer: response.bytes().to_vec(),
+            line_start: 0,
+            searched_to: 0,
+            max_line_bytes,
+            opened_at: client.now(),
+            client,
+            caller,
+            response,
+            _permit: permit,
+        })
     }
 
     async fn next_line(&mut self) -> Result<Option<String>, Error> {
         loop {
-            self.check_session()?;
-            let end = self.buffer[self.searched..].iter().position(|byte| *byte == b'\n').map(|at| self.searched + at);
-            let line = &self.buffer[self.start..end.unwrap_or(self.buffer.len())];
-            if line.len() > self.most {
-                return Err(self.error(ErrorKind::TooLarge));
+            if self.has_signed_out() {
+                return Err(Error::new(ErrorKind::Cancelled));
             }
-            if end.is_some() || (self.parts.is_none() && !line.is_empty()) {
-                let line = String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(line)).into_owned();
-                self.start = end.map_or(self.buffer.len(), |end| end + 1);
-                self.searched = self.start;
+            if let Some(line) = self.take_buffered_line()? {
                 return Ok(Some(line));
             }
-            let Some(mut parts) = self.parts.take() else { return Ok(None) };
-            self.buffer.drain(..std::mem::take(&mut self.start));
-            self.searched = self.buffer.len();
-            let heard = self.client.now();
-            match select(parts.next(), pin!(self.watch_node())).await {
-                Either::Left((Some(Ok(part)), _)) => self.buffer.extend(part),
-                Either::Left((None, _)) => continue,
-                Either::Left((Some(Err(_)), _)) => {
-                    self.client.stream_lost(self.response.node(), heard);
-                    return Err(self.error(ErrorKind::Interrupted).because("its connection broke"));
-                }
-                Either::Right((error, _)) => return Err(error),
-            }
-            self.parts = Some(parts);
+
+            let Some(chunks) = self.chunks.take() else { return Ok(None) };
+            self.read_chunk(chunks).await?;
         }
     }
 
-    /// Returns a future that resolves when the node of a silent stream has failed, or the user has signed out.
-    fn watch_node(&self) -> impl Future<Output = Error> + use<> {
-        let (client, caller, response) = (self.client.clone(), self.caller.clone(), self.response.clone());
-        let (opened, failed) = (self.opened, self.error(ErrorKind::Interrupted).because("its node has failed"));
-        async move {
-            let mut checked = client.now();
-            loop {
-                client.0.driver.sleep(EXAMINED).await;
-                if !is_for(&client.0.driver.caller(), &caller, false) {
-                    return Error::new(ErrorKind::Cancelled);
-                }
-                let Some((index, state, since)) = client.find(response.node()) else { return failed };
-                if state == NodeState::Failed && since > opened {
-                    return failed;
-                }
-                if client.now().since(checked) >= QUIET {
-                    let check = client.probe_node(index).await.ok().flatten();
-                    // A node that was down already when it began to respond has to respond at least.
-                    if check.is_some_and(|check| check.result == Err(failover::FailureReason::TimedOut))
-                        && state.is_down()
-                    {
-                        return failed;
-                    }
-                    checked = client.now();
-                }
+    /// Takes the next complete line from the buffer. After the end of the response, the last line needs no line end.
+    fn take_buffered_line(&mut self) -> Result<Option<String>, Error> {
+        let line_feed = self.buffer[self.searched_to..].iter().position(|byte| *byte == b'\n');
+        let (line_end, next_line_start) = match line_feed {
+            Some(offset) => (self.searched_to + offset, self.searched_to + offset + 1),
+            None => (self.buffer.len(), self.buffer.len()),
+        };
+
+        let line = &self.buffer[self.line_start..line_end];
+        if line.len() > self.max_line_bytes {
+            return Err(self.error(ErrorKind::TooLarge));
+        }
+
+        let is_last_line = self.chunks.is_none() && !line.is_empty();
+        if line_feed.is_none() && !is_last_line {
+            return Ok(None);
+        }
+
+        let line = String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(line)).into_owned();
+        self.line_start = next_line_start;
+        self.searched_to = next_line_start;
+        Ok(Some(line))
+    }
+
+    /// Appends the next of `chunks` to the buffer, and keeps the rest unless the response has ended.
+    async fn read_chunk(&mut self, mut chunks: Chunks) -> Result<(), Error> {
+        self.buffer.drain(..self.line_start);
+        self.line_start = 0;
+        self.searched_to = self.buffer.len();
+
+        let last_heard = self.client.now();
+        let next = match select(chunks.next(), pin!(self.wait_for_failure())).await {
+            Either::Left((next, _)) => next,
+            Either::Right((error, _)) => return Err(error),
+        };
+
+        match next {
+            Some(Ok(chunk)) => {
+                self.buffer.extend(chunk);
+                self.chunks = Some(chunks);
+                Ok(())
             }
+            Some(Err(_)) => {
+                self.client.stream_lost(self.response.node(), last_heard);
+                Err(self.error(ErrorKind::Interrupted).with_detail("its connection broke"))
+            }
+            None => Ok(()),
         }
     }
 
-    fn check_session(&self) -> Result<(), Error> {
-        let is_own = is_for(&self.client.0.driver.caller(), &self.caller, false);
-        if is_own { Ok(()) } else { Err(Error::new(ErrorKind::Cancelled)) }
+    /// Resolves when the node of a silent stream has failed, or the user has signed out.
+    async fn wait_for_failure(&self) -> Error {
+        let mut probed_at = self.client.now();
+        loop {
+            self.client.sleep(POLL_INTERVAL).await;
+            if self.has_signed_out() {
+                return Error::new(ErrorKind::Cancelled);
+            }
+
+            let Some((index, state, state_since)) = self.client.find(self.response.node()) else { break };
+            if state == NodeState::Failed && state_since > self.opened_at {
+                break;
+            }
+            if self.client.now().since(probed_at) < PROBE_AFTER_SILENCE {
+                continue;
+            }
+
+            // A node that already counted as down when the stream was opened is left only if its probe times out.
+            let check = self.client.probe_node(index).await.ok().flatten();
+            let has_timed_out = check.is_some_and(|check| check.result == Err(FailureReason::TimedOut));
+            if has_timed_out && state.is_down() {
+                break;
+            }
+            probed_at = self.client.now();
+        }
+
+        self.error(ErrorKind::Interrupted).with_detail("its node has failed")
+    }
+
+    fn has_signed_out(&self) -> bool {
+        !is_for(&self.client.0.driver.caller(), &self.caller, false)
     }
 
     fn error(&self, kind: ErrorKind) -> Error {
-        Error::of_response(kind, self.response.clone())
+        Error::from_response(kind, self.response.clone())
     }
 }

@@ -1,22 +1,21 @@
-//! The state of an open event stream, derived from the data received and from the time without any.
+//! Tracks the heartbeats and the silence of an open event stream.
 //!
-//! A stream that has shown no rhythm of heartbeats moves after 16 s, then after twice as long each time, up to four
-//! minutes.
+//! A stream without regular heartbeats moves after 16 s, then after twice as long each time, up to four minutes.
 
 use crate::sse::{self, HEARTBEAT, Item, Parser, Silence, SseEvent};
 use failover::{Duration, Timestamp};
 
 /// The interval at which an open stream is checked.
-const WATCH: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A timer that fires later than this was delayed together with the whole page, which slept or was busy. The silence
 /// in that time is not conclusive.
-const LATE: Duration = Duration::from_secs(2);
+const MAX_TIMER_DELAY: Duration = Duration::from_secs(2);
 
 /// The longest interval between heartbeats that is expected. Whoever sends them less often relies on something else.
 const MAX_HEARTBEAT: Duration = Duration::from_secs(30);
 
-/// The state of one open stream.
+/// The parser and the heartbeat tracking of one open stream.
 #[derive(Debug)]
 pub struct Listening {
     parser: Parser,
@@ -24,7 +23,7 @@ pub struct Listening {
     /// The start of the present silence, excluding time for which the node is not to blame.
     silent_since: Timestamp,
     /// The interval between heartbeats that the node promises.
-    promised: Option<Duration>,
+    promised_interval: Option<Duration>,
     last_heartbeat: Option<Timestamp>,
     /// The interval between heartbeats, once it is known.
     interval: Option<Duration>,
@@ -33,13 +32,13 @@ pub struct Listening {
 
 impl Listening {
     /// Creates the state of a stream that was opened at `now`. The interval between heartbeats is measured, unless the
-    /// node has `promised` one.
-    pub fn new(now: Timestamp, promised: Option<Duration>) -> Self {
+    /// node has promised one.
+    pub fn new(now: Timestamp, promised_interval: Option<Duration>) -> Self {
         Self {
             parser: Parser::default(),
             last_heard: now,
             silent_since: now,
-            promised,
+            promised_interval,
             last_heartbeat: None,
             interval: None,
             received: false,
@@ -50,7 +49,10 @@ impl Listening {
     pub fn feed(&mut self, bytes: &[u8], now: Timestamp) -> Vec<SseEvent> {
         // A silence that ended by itself was normal.
         self.interval = self.interval.map(|interval| interval.max(now.since(self.silent_since)));
-        (self.last_heard, self.silent_since, self.received) = (now, now, true);
+        self.last_heard = now;
+        self.silent_since = now;
+        self.received = true;
+
         let mut events = Vec::new();
         for item in self.parser.feed(bytes) {
             match item {
@@ -63,23 +65,32 @@ impl Listening {
 
     /// Derives the interval from the shortest time between two heartbeats, because events may take the place of one.
     fn heartbeat(&mut self, now: Timestamp) {
-        let before = self.last_heartbeat.replace(now);
-        // Several that arrive together were held back on their way.
-        let measured = before.map(|before| now.since(before)).filter(|between| *between >= WATCH);
-        let measured = measured.map(|between| between.clamp(HEARTBEAT, MAX_HEARTBEAT));
-        self.interval = self.interval.or(self.promised).into_iter().chain(measured).min();
+        let previous = self.last_heartbeat.replace(now);
+        self.interval = self.interval.or(self.promised_interval);
+
+        let Some(previous) = previous else { return };
+        let measured = now.since(previous);
+        // Heartbeats that arrive together were buffered on their way.
+        if measured < POLL_INTERVAL {
+            return;
+        }
+
+        let measured = measured.clamp(HEARTBEAT, MAX_HEARTBEAT);
+        self.interval = Some(self.interval.unwrap_or(measured).min(measured));
     }
 
     /// Returns how long to wait for more bytes before calling [`Listening::woken`].
     pub fn wait(&self, now: Timestamp) -> Duration {
-        let until_silence =
-            self.interval.map(|interval| (self.silent_since + sse::suspicious_after(interval)).since(now));
-        until_silence.filter(|until| *until > Duration::ZERO).map_or(WATCH, |until| WATCH.min(until))
+        let Some(interval) = self.interval else { return POLL_INTERVAL };
+
+        let suspicious_at = self.silent_since + sse::suspicious_after(interval);
+        if suspicious_at > now { suspicious_at.since(now).min(POLL_INTERVAL) } else { POLL_INTERVAL }
     }
 
-    /// Handles the end of a wait in which nothing was received. The wait began at `began` and was to last `wait`.
+    /// Handles the end of a wait in which nothing was received. The wait began at `began` and was to last `wait`. If it
+    /// has lasted much longer, the page was asleep or busy, and the silence is counted from `now`.
     pub fn woken(&mut self, began: Timestamp, wait: Duration, now: Timestamp) {
-        if now.since(began + wait) > LATE {
+        if now.since(began + wait) > MAX_TIMER_DELAY {
             self.silent_since = now;
         }
     }
@@ -89,9 +100,10 @@ impl Listening {
         sse::silence(now.since(self.silent_since), self.interval)
     }
 
-    /// Returns the length of the present silence if the stream has sent something, but too little to show its rhythm.
-    pub(crate) fn silence_without_rhythm(&self, now: Timestamp) -> Option<Duration> {
-        (self.received && self.interval.is_none()).then(|| now.since(self.silent_since))
+    /// Returns the length of the present silence if the stream has sent something, but too little to show the interval
+    /// between its heartbeats.
+    pub(crate) fn silence_without_heartbeats(&self, now: Timestamp) -> Option<Duration> {
+        if self.received && self.interval.is_none() { Some(now.since(self.silent_since)) } else { None }
     }
 
     /// Returns when the last bytes were received, or when the stream was opened if there were none.
@@ -149,17 +161,17 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_has_no_rhythm_after_one_heartbeat_one_event_or_half_a_line() {
+    fn the_interval_is_unknown_after_one_heartbeat_one_event_or_half_a_line() {
         for first in [BEAT, b"data: 1\n\n", b"dat"] {
             let mut listening = Listening::new(at(0), None);
-            assert_eq!(listening.silence_without_rhythm(at(1_000)), None);
+            assert_eq!(listening.silence_without_heartbeats(at(1_000)), None);
             listening.feed(first, at(1_000));
-            assert_eq!(listening.silence_without_rhythm(at(17_000)), Some(Duration::from_secs(16)));
+            assert_eq!(listening.silence_without_heartbeats(at(17_000)), Some(Duration::from_secs(16)));
         }
     }
 
     #[test]
-    fn the_last_wait_ends_when_silence_begins_to_mean_something() {
+    fn the_last_wait_ends_when_the_silence_becomes_suspicious() {
         let mut listening = Listening::new(at(0), Some(HEARTBEAT));
         listening.feed(BEAT, at(0));
         assert_eq!(listening.wait(at(0)), Duration::from_secs(1));
@@ -168,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_that_slept_hears_no_silence_in_that() {
+    fn the_time_in_which_the_page_slept_does_not_count_as_silence() {
         let mut listening = Listening::new(at(0), Some(HEARTBEAT));
         listening.feed(BEAT, at(0));
         listening.woken(at(0), Duration::from_secs(1), at(60_000));

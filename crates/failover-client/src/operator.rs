@@ -80,8 +80,10 @@ impl Client {
 
     /// Checks one node and returns the result; `None` when the list was edited meanwhile.
     pub async fn probe_node(&self, index: usize) -> Result<Option<Check>, SwitchError> {
-        let (node, nodes) = self.0.driver.read(|core, now| (core.node_at(index), core.snapshot(now).nodes.len()));
-        let node = node.ok_or(SwitchError::OutOfRange { index, nodes })?;
+        let Some(node) = self.0.driver.read(|core, _| core.node_at(index)) else {
+            return Err(SwitchError::OutOfRange { index, nodes: self.snapshot().nodes.len() });
+        };
+
         self.0.driver.command(|core, now| core.ask_for_probe_of(index, now));
         Ok(self.0.driver.checks_of([node]).await)
     }
@@ -91,24 +93,21 @@ impl Client {
         self.0.driver.read(|core, _| core.find(url))
     }
 
-    /// Returns whether the node at `url` has reported its features and event ids are not among them.
-    pub(crate) fn gives_no_event_ids(&self, url: &str) -> bool {
-        self.event_ids_of(url) == Some(false)
-    }
-
     /// Returns whether the events of the node at `url` have ids; `None` if it has not reported its features.
-    pub(crate) fn event_ids_of(&self, url: &str) -> Option<bool> {
-        let features = |core: &Failover| {
-            let (index, ..) = core.find(url)?;
-            core.reported_features_of(core.node_at(index)?)
-        };
-        self.0.event_ids.or_else(|| self.0.driver.read(|core, _| features(core)).map(|features| features.event_id))
+    pub(crate) fn has_event_ids(&self, url: &str) -> Option<bool> {
+        if let Some(configured) = self.0.event_ids {
+            return Some(configured);
+        }
+
+        let node = self.0.driver.node_with_url(url)?;
+        let features = self.0.driver.read(|core, _| core.reported_features_of(node))?;
+        Some(features.event_id)
     }
 
     /// Returns the interval between heartbeats that the node at `url` promises; `None` for one that has not reported that
     /// it implements the streams of the contract.
-    pub(crate) fn heartbeats_of(&self, url: &str) -> Option<Duration> {
-        self.event_ids_of(url).filter(|has_ids| *has_ids).map(|_| HEARTBEAT)
+    pub(crate) fn promised_heartbeat_interval(&self, url: &str) -> Option<Duration> {
+        if self.has_event_ids(url)? { Some(HEARTBEAT) } else { None }
     }
 
     /// Simulates a failure of the node for this page only, for a time from [`Drill::SHORTEST`] to [`Drill::LONGEST`].
@@ -119,20 +118,21 @@ impl Client {
         if !(Drill::SHORTEST..=Drill::LONGEST).contains(&length) {
             return Err(DrillError::Length { asked: length });
         }
+
         let began = self.now();
         let nodes = self.snapshot().nodes;
         let node = nodes.get(index).ok_or(DrillError::OutOfRange { index, nodes: nodes.len() })?;
-        let drilled = self.0.driver.drills().active(began);
-        let is_drilled = drilled.iter().any(|drill| drill.url == node.url);
-        if !node.state.usable() && !is_drilled {
+
+        let active_drills = self.0.driver.drills().active(began);
+        if !node.state.usable() && !is_drilled(node, &active_drills) {
             return Err(DrillError::Failed);
         }
-        let well = |url: &str| !drilled.iter().any(|drill| *drill.url == *url);
-        let can_serve =
-            |other: &&NodeSnapshot| other.url != node.url && other.state.usable() && !other.foreign && well(&other.url);
-        if nodes.iter().find(can_serve).is_none() {
+
+        let has_alternative = nodes.iter().any(|other| other.url != node.url && can_serve(other, &active_drills));
+        if !has_alternative {
             return Err(DrillError::NoOther);
         }
+
         let drill = Drill { url: Arc::clone(&node.url), kind, began, until: began + length };
         let listed = nodes.iter().map(|node| Arc::clone(&node.url));
         self.0.driver.change_drills(|drills| drills.begin(drill.clone(), listed));
@@ -155,7 +155,16 @@ impl Client {
     }
 }
 
-/// What the operator's pages of the VCube-Raft frontend need besides. Each method is that of [`Failover`] with the same name.
+fn is_drilled(node: &NodeSnapshot, active_drills: &[Drill]) -> bool {
+    active_drills.iter().any(|drill| drill.url == node.url)
+}
+
+fn can_serve(node: &NodeSnapshot, active_drills: &[Drill]) -> bool {
+    node.state.usable() && !node.foreign && !is_drilled(node, active_drills)
+}
+
+/// Further methods for the operator's pages of the VCube-Raft frontend. Each method is that of [`Failover`] with the
+/// same name.
 #[doc(hidden)]
 impl Client {
     pub fn set_list(&self, entries: &[ListEntry]) {

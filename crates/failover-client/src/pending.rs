@@ -2,7 +2,8 @@
 //! idempotency key.
 //!
 //! Only authenticated writes with an idempotency key are stored. Without a key they could not be repeated safely, and
-//! the bodies of public writes contain passwords. The stored form has room for a JSON body and for no header. Each write belongs to the user who made it.
+//! the bodies of public writes contain passwords. The stored form has room for a JSON body, but for no other
+//! header than its `Content-Type`. Each write belongs to the user who made it.
 
 use std::collections::BTreeSet;
 
@@ -11,18 +12,19 @@ use serde_json::Value;
 
 use crate::Protocol;
 use crate::call::{Access, CallRequest, Repeat};
-use crate::http::is_token;
+use crate::http::is_http_token;
 use crate::vcube::decode;
 
 /// Maximum number of stored writes. No user has more in progress at once.
-const MAX_KEPT: usize = 20;
+const MAX_WRITES: usize = 20;
 
 /// How long a write can be repeated, in milliseconds: one hour. A node that has forgotten the key would apply the
 /// write a second time (the reference cluster remembers keys for a day), and users who return later look at the
 /// present state anyway.
-const OFFERED_FOR_MS: f64 = 3_600_000.0;
+const MAX_AGE_MS: f64 = 3_600_000.0;
 
-const JSON: (&str, &str) = ("Content-Type", "application/json");
+const CONTENT_TYPE: &str = "Content-Type";
+const JSON: &str = "application/json";
 
 /// A write that was sent but not answered.
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
@@ -43,16 +45,28 @@ pub struct PendingWrite {
 
 impl PendingWrite {
     /// Creates the pending write for a `request` of `user`, if it can be stored.
-    pub(crate) fn of_call(request: &CallRequest, user: &str, now_ms: f64) -> Option<Self> {
+    pub(crate) fn from_call(request: &CallRequest, user: &str, now_ms: f64) -> Option<Self> {
+        if request.access != Access::Authenticated || request.repeat != Repeat::NeedsKey {
+            return None;
+        }
+
         let key = request.idempotency_key.as_deref()?;
-        let body = request.body.as_deref().map(std::str::from_utf8).transpose().ok()?;
-        let is_whole = match (body, &request.headers[..]) {
-            (None, []) => true,
-            (_, [(name, value)]) => name.eq_ignore_ascii_case(JSON.0) && value.starts_with(JSON.1),
+        let body = match request.body.as_deref() {
+            Some(bytes) => Some(std::str::from_utf8(bytes).ok()?),
+            None => None,
+        };
+
+        let fits_stored_form = match &request.headers[..] {
+            [] => body.is_none(),
+            [(name, value)] => name.eq_ignore_ascii_case(CONTENT_TYPE) && value.starts_with(JSON),
             _ => false,
         };
-        let kept = is_whole && request.access == Access::Authenticated && request.repeat == Repeat::NeedsKey;
-        kept.then(|| Self {
+
+        if !fits_stored_form {
+            return None;
+        }
+
+        Some(Self {
             user: user.to_owned(),
             key: key.to_owned(),
             method: request.method.to_string(),
@@ -65,7 +79,7 @@ impl PendingWrite {
     /// Returns whether the write may still be repeated. The absolute difference is used so that setting the clock
     /// back does not extend the time.
     fn is_recent(&self, now_ms: f64) -> bool {
-        (now_ms - self.since_ms).abs() <= OFFERED_FOR_MS
+        (now_ms - self.since_ms).abs() <= MAX_AGE_MS
     }
 
     fn is_same_action(&self, other: &Self) -> bool {
@@ -73,14 +87,18 @@ impl PendingWrite {
     }
 
     /// Creates the request that repeats this write with its original key; `None` when the stored data is not a write.
-    pub(crate) fn call(&self, protocol: Protocol) -> Option<CallRequest> {
-        let request = CallRequest {
-            headers: self.body.iter().map(|_| (JSON.0.into(), JSON.1.into())).collect(),
-            body: self.body.as_ref().map(|body| body.as_bytes().into()),
-            idempotency_key: Some(self.key.as_str().into()),
-            ..CallRequest::new(&self.method, &self.path, protocol)
-        };
-        (is_token(&self.method) && !request.is_read && self.path.starts_with('/')).then_some(request)
+    pub(crate) fn to_call(&self, protocol: Protocol) -> Option<CallRequest> {
+        let mut request = CallRequest::new(&self.method, &self.path, protocol);
+        if !is_http_token(&self.method) || request.is_read || !self.path.starts_with('/') {
+            return None;
+        }
+
+        request.idempotency_key = Some(self.key.as_str().into());
+        if let Some(body) = &self.body {
+            request.headers.push((CONTENT_TYPE.into(), JSON.into()));
+            request.body = Some(body.as_bytes().into());
+        }
+        Some(request)
     }
 }
 
@@ -105,22 +123,31 @@ impl PendingWrites {
     /// Loads the writes from `store`, and keeps them there from now on. Data that cannot be parsed and writes that
     /// are too old are ignored.
     pub fn keep_in(&mut self, store: Box<dyn WriteStore>, now_ms: f64) {
-        let kept: Vec<Value> = store.load().and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
-        let kept = kept.into_iter().filter_map(|entry| decode::from_value::<PendingWrite>(&entry).ok());
-        let new = kept.filter(|kept| kept.is_recent(now_ms) && !self.writes.iter().any(|write| write.key == kept.key));
-        self.writes.extend(new.collect::<Vec<_>>());
+        let entries: Vec<Value> = store.load().and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
+
+        let mut loaded = Vec::new();
+        for entry in &entries {
+            let Ok(write) = decode::from_value::<PendingWrite>(entry) else { continue };
+            if write.is_recent(now_ms) && !self.contains(&write.key) {
+                loaded.push(write);
+            }
+        }
+
+        self.writes.extend(loaded);
         self.store = Some(store);
     }
 
     /// Adds a write that is about to be sent.
     pub fn began(&mut self, write: PendingWrite) {
         self.in_flight.insert(write.key.clone());
-        if self.writes.iter().any(|known| known.key == write.key) {
+        if self.contains(&write.key) {
             return;
         }
-        if self.writes.len() == MAX_KEPT {
+
+        if self.writes.len() == MAX_WRITES {
             self.writes.remove(0);
         }
+
         self.writes.push(write);
         self.save();
     }
@@ -130,8 +157,8 @@ impl PendingWrites {
         self.in_flight.remove(key);
     }
 
-    /// Removes a write that the cluster has refused. Earlier attempts at the same action remain, because one of them may have
-    /// succeeded.
+    /// Removes a write that the cluster has refused. Earlier attempts at the same action remain, because one of them
+    /// may have succeeded.
     pub fn refused(&mut self, key: &str) {
         self.remove(key);
         self.save();
@@ -145,10 +172,14 @@ impl PendingWrites {
         self.save();
     }
 
+    fn contains(&self, key: &str) -> bool {
+        self.writes.iter().any(|write| write.key == key)
+    }
+
     fn remove(&mut self, key: &str) -> Option<PendingWrite> {
         self.in_flight.remove(key);
-        let place = self.writes.iter().position(|write| write.key == key)?;
-        Some(self.writes.remove(place))
+        let index = self.writes.iter().position(|write| write.key == key)?;
+        Some(self.writes.remove(index))
     }
 
     /// Returns the writes of `user` that may be repeated, oldest first.
@@ -192,7 +223,7 @@ mod tests {
 
     fn order(key: &str) -> CallRequest {
         CallRequest {
-            headers: vec![(JSON.0.into(), JSON.1.into())],
+            headers: vec![(CONTENT_TYPE.into(), JSON.into())],
             body: Some(b"{}".as_slice().into()),
             idempotency_key: Some(key.into()),
             ..CallRequest::new("POST", "/orders", Protocol::http())
@@ -212,13 +243,13 @@ mod tests {
         let mut before = loaded_again(&memory, 5.0);
         ["k1", "k2"]
             .iter()
-            .filter_map(|key| PendingWrite::of_call(&order(key), "ana", 5.0))
+            .filter_map(|key| PendingWrite::from_call(&order(key), "ana", 5.0))
             .for_each(|write| before.began(write));
         before.ended("k1");
 
         let after = loaded_again(&memory, 6.0).of("ana", 6.0);
         assert_eq!(after.len(), 1);
-        let Some(again) = after[0].call(Protocol::http()) else { panic!("a POST") };
+        let Some(again) = after[0].to_call(Protocol::http()) else { panic!("a POST") };
         assert_eq!((again.idempotency_key.as_deref(), &*again.path), (Some("k2"), "/orders"));
         assert_eq!(again.body.as_deref(), Some(b"{}".as_slice()));
     }
@@ -228,7 +259,7 @@ mod tests {
     fn a_write_that_was_made_again_with_another_key_is_not_offered_any_more() {
         let memory = Memory::default();
         let mut writes = loaded_again(&memory, 0.0);
-        let kept = |key, user| PendingWrite::of_call(&order(key), user, 0.0);
+        let kept = |key, user| PendingWrite::from_call(&order(key), user, 0.0);
         kept("k1", "ana").into_iter().chain(kept("k2", "bob")).for_each(|write| writes.began(write));
         let mut writes = loaded_again(&memory, 1.0);
         kept("k3", "ana").into_iter().chain(kept("k4", "ana")).for_each(|write| writes.began(write));
@@ -241,7 +272,7 @@ mod tests {
     #[test]
     fn a_refusal_says_nothing_of_an_earlier_attempt_at_the_same_action() {
         let mut writes = PendingWrites::default();
-        let kept = |key| PendingWrite::of_call(&order(key), "ana", 0.0);
+        let kept = |key| PendingWrite::from_call(&order(key), "ana", 0.0);
         kept("k1").into_iter().for_each(|write| writes.began(write));
         writes.unanswered("k1");
         kept("k2").into_iter().for_each(|write| writes.began(write));
@@ -256,7 +287,7 @@ mod tests {
         let memory = Memory::default();
         let mut writes = loaded_again(&memory, 0.0);
         for (key, user) in [("k1", "ana"), ("k2", "bob")] {
-            PendingWrite::of_call(&order(key), user, 0.0).into_iter().for_each(|write| writes.began(write));
+            PendingWrite::from_call(&order(key), user, 0.0).into_iter().for_each(|write| writes.began(write));
         }
         let keys =
             |user| loaded_again(&memory, 1.0).of(user, 1.0).into_iter().map(|write| write.key).collect::<Vec<_>>();
@@ -267,8 +298,8 @@ mod tests {
     fn a_write_that_its_cluster_may_have_forgotten_is_not_offered_any_more() {
         let memory = Memory::default();
         let mut writes = loaded_again(&memory, 0.0);
-        PendingWrite::of_call(&order("k"), "ana", 0.0).into_iter().for_each(|write| writes.began(write));
-        for (now_ms, offered) in [(OFFERED_FOR_MS, 1), (OFFERED_FOR_MS + 1.0, 0), (-OFFERED_FOR_MS - 1.0, 0)] {
+        PendingWrite::from_call(&order("k"), "ana", 0.0).into_iter().for_each(|write| writes.began(write));
+        for (now_ms, offered) in [(MAX_AGE_MS, 1), (MAX_AGE_MS + 1.0, 0), (-MAX_AGE_MS - 1.0, 0)] {
             assert_eq!(writes.of("ana", now_ms).len(), offered, "{now_ms}");
             assert_eq!(loaded_again(&memory, now_ms).of("ana", 0.0).len(), offered, "{now_ms}");
         }
@@ -277,7 +308,7 @@ mod tests {
     #[test]
     fn a_write_is_under_way_until_nobody_waits_for_it() {
         let mut writes = PendingWrites::default();
-        PendingWrite::of_call(&order("k"), "ana", 0.0).into_iter().for_each(|write| writes.began(write));
+        PendingWrite::from_call(&order("k"), "ana", 0.0).into_iter().for_each(|write| writes.began(write));
         assert!(writes.is_under_way("k"));
         writes.unanswered("k");
         assert!(!writes.is_under_way("k"));
@@ -286,13 +317,13 @@ mod tests {
 
     #[test]
     fn passwords_and_writes_without_a_key_are_not_kept() {
-        assert_eq!(PendingWrite::of_call(&CallRequest { access: Access::Public, ..order("k") }, "ana", 0.0), None);
+        assert_eq!(PendingWrite::from_call(&CallRequest { access: Access::Public, ..order("k") }, "ana", 0.0), None);
         let bare = CallRequest::new("POST", "/x", Protocol::http());
-        assert_eq!(PendingWrite::of_call(&bare, "ana", 0.0), None);
+        assert_eq!(PendingWrite::from_call(&bare, "ana", 0.0), None);
     }
 
     #[test]
-    fn a_store_full_of_nonsense_counts_as_empty_and_so_does_a_write_of_nobody() {
+    fn invalid_entries_and_writes_without_a_user_are_not_loaded() {
         let nobodys = r#"{"key":"k","method":"POST","path":"/x","body":null,"since_ms":0.0}"#;
         let memory = Memory(Rc::new(RefCell::new(Some(format!(r#"[{{"key":7}},null,[],{nobodys}]"#)))));
         assert!(loaded_again(&memory, 0.0).writes.is_empty());

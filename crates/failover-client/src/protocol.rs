@@ -17,15 +17,15 @@ use crate::{Client, Error, address};
 #[must_use]
 pub struct Protocol {
     pub(crate) health_path: Rc<str>,
-    pub(crate) health: Rc<JudgeHealth>,
-    /// Nobody has said that the nodes have this path, so their 404 may come without the headers of CORS.
-    pub(crate) is_path_guessed: bool,
+    pub(crate) classify_health: Rc<ClassifyHealth>,
+    /// Whether nobody has said that the nodes have `health_path`, so that they may respond with a 404 without CORS headers.
+    pub(crate) is_health_path_guessed: bool,
     pub(crate) classify: Rc<dyn Fn(&Response) -> Answer>,
-    pub(crate) conventions: &'static dyn Conventions,
+    pub(crate) hooks: &'static dyn ProtocolHooks,
 }
 
 /// Evaluates the response to a health check, given whether its node has sent a report before.
-type JudgeHealth = dyn Fn(&Response, bool) -> (Answer, Option<HealthReport>);
+type ClassifyHealth = dyn Fn(&Response, bool) -> (Answer, Option<HealthReport>);
 
 /// What a health check says about its node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,14 +50,14 @@ pub enum Health {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Classification {
-    /// The status decides: 2xx, 304 and 4xx are final, except for 425 and 429. After anything else, another node is asked if
-    /// the request may be repeated, and a write may have been applied.
+    /// The status decides: 2xx, 304 and 4xx are final, except for 425 and 429. After anything else, another node is
+    /// asked if the request may be repeated, and a write may have been applied.
     ByStatus,
     /// The response is the result of the call, whatever its status.
     Final,
     /// The node has failed to serve the request, as with a 500: a write may have been applied.
     Failed,
-    /// The node has applied nothing, and is left alone for a while. Even a write goes to another one.
+    /// The node has applied nothing, and is avoided for a while. Even a write goes to another one.
     Unavailable {
         /// For how long; `None` takes `Retry-After`, or else about two seconds.
         retry_after: Option<Duration>,
@@ -69,11 +69,12 @@ pub enum Classification {
     },
 }
 
-/// What a cluster expects of its clients beyond HTTP. By default nothing.
-pub(crate) trait Conventions {
+/// The points at which a protocol adds to plain HTTP. The defaults add nothing.
+pub(crate) trait ProtocolHooks {
     /// Makes a call, and any others that are needed to interpret its response.
     ///
-    /// Each goes to `Driver::send`, which applies the timeout and chooses the nodes. VCube-Raft's version is `vcube::session::send`.
+    /// Each of them goes to `Driver::send`, which fails over between the nodes. VCube-Raft's version is
+    /// `vcube::session::send`.
     fn send<'a>(
         &self,
         client: &'a Client,
@@ -83,45 +84,52 @@ pub(crate) trait Conventions {
         Box::pin(client.0.driver.send(request, caller.clone()))
     }
 
-    /// Completes an attempt of a read. `min_index` is the log index that its node has to have applied.
+    /// Adds to the HTTP request for an attempt of a read. `min_index` is the log index that its node has to have applied.
     fn prepare_read(&self, _request: &mut Request, _call: &CallRequest, _min_index: Option<u64>) {}
 
     /// Returns whether the response says that its node is in maintenance.
-    fn marks_maintenance(&self, _response: &Response) -> bool {
+    fn is_in_maintenance(&self, _response: &Response) -> bool {
         false
     }
 
     /// Returns the ids of the nodes that the response to a health check lists as being in maintenance.
-    fn lists_maintenance(&self, _response: &Response) -> Option<Vec<Arc<str>>> {
+    fn maintenance_ids(&self, _response: &Response) -> Option<Vec<Arc<str>>> {
         None
     }
 
-    /// Returns whether a read may join an equal one that is on its way, whose result may be a moment older than itself.
-    fn shares_reads(&self) -> bool {
+    /// Returns whether a read may join an identical one in flight, whose result may be a moment older than its own
+    /// would be.
+    fn coalesces_reads(&self) -> bool {
         false
     }
 }
 
-struct OnlyHttp;
+struct PlainHttp;
 
-impl Conventions for OnlyHttp {}
+impl ProtocolHooks for PlainHttp {}
 
 impl Protocol {
     /// Returns the protocol that knows only HTTP, with health checks at `/health`.
     pub fn http() -> Self {
         Self {
             health_path: "/health".into(),
-            is_path_guessed: true,
-            health: Rc::new(|response, has_reported| Health::ByStatus.evaluate(response, has_reported)),
+            is_health_path_guessed: true,
+            classify_health: Rc::new(|response, has_reported| Health::ByStatus.evaluate(response, has_reported)),
             classify: Rc::new(|response| Classification::ByStatus.evaluate(response)),
-            conventions: &OnlyHttp,
+            hooks: &PlainHttp,
         }
     }
 
-    /// Checks the nodes with a GET of `path`, whose response `judge` interprets. A node without a response is unwell.
-    pub fn health_check(self, path: &str, judge: impl Fn(&Response) -> Health + 'static) -> Self {
-        let health = move |response: &Response, has_reported| judge(response).evaluate(response, has_reported);
-        Self { health_path: address::rooted(path).into(), health: Rc::new(health), is_path_guessed: false, ..self }
+    /// Checks the nodes with a GET of `path`, whose response `classify` interprets. A node without a response is unwell.
+    pub fn health_check(self, path: &str, classify: impl Fn(&Response) -> Health + 'static) -> Self {
+        let classify_health =
+            move |response: &Response, has_reported| classify(response).evaluate(response, has_reported);
+        Self {
+            health_path: address::with_leading_slash(path).into(),
+            classify_health: Rc::new(classify_health),
+            is_health_path_guessed: false,
+            ..self
+        }
     }
 
     /// Lets `classify` decide what each response to a call means.
@@ -143,37 +151,43 @@ pub(crate) fn by_status(response: &Response) -> Answer {
 
 impl Health {
     fn evaluate(self, response: &Response, has_reported: bool) -> (Answer, Option<HealthReport>) {
-        // A node that has never reported anything needs no report to take that back.
-        let nothing_special = has_reported.then(HealthReport::default);
+        // An empty report clears what the node has reported before. A node that has never reported anything needs none.
+        let empty_report = if has_reported { Some(HealthReport::default()) } else { None };
+
         let (status, report) = match self {
-            Self::ByStatus => (response.status, nothing_special.filter(|_| response.is_success())),
-            Self::Well => (200, nothing_special),
+            Self::ByStatus if response.is_success() => (response.status, empty_report),
+            Self::ByStatus => (response.status, None),
+            Self::Well => (200, empty_report),
             Self::Leader { term } => {
                 (200, Some(HealthReport { role: Some(Role::Leader), term: Some(term), ..HealthReport::default() }))
             }
             Self::ReadsOnly => (200, Some(HealthReport { quorum: Some(false), ..HealthReport::default() })),
-            Self::Unwell => (if response.status >= 500 { response.status } else { 503 }, None),
+            Self::Unwell if response.status >= 500 => (response.status, None),
+            Self::Unwell => (503, None),
         };
+
         (Answer { status, ..by_status(response) }, report)
     }
 }
 
 impl Classification {
-    /// Returns the answer that has this meaning for the core, whose table of outcomes goes by statuses.
+    /// Expresses this classification as the status that has the same meaning for the core, whose rules go by statuses.
     fn evaluate(self, response: &Response) -> Answer {
         let answer = by_status(response);
-        let of_node = |status| Answer { status, author: Author::Node, ..answer.clone() };
+        let from_node = Answer { author: Author::Node, ..answer.clone() };
+
         match self {
-            Self::ByStatus | Self::Final if response.status == 304 => of_node(200),
+            Self::ByStatus | Self::Final if response.status == 304 => Answer { status: 200, ..from_node },
             Self::ByStatus => answer,
-            Self::Final => of_node(if response.is_success() { 200 } else { 400 }),
+            Self::Final if response.is_success() => Answer { status: 200, ..from_node },
+            Self::Final => Answer { status: 400, ..from_node },
             Self::Failed => Answer { status: 500, retry_after: None, ..answer },
             Self::Unavailable { retry_after } => {
-                Answer { retry_after: retry_after.or(answer.retry_after), ..of_node(503) }
+                Answer { status: 503, retry_after: retry_after.or(answer.retry_after), ..from_node }
             }
             Self::NotLeader { leader } => {
-                let leader_url = leader.and_then(|url| address::node_url(&url).ok()).map(|url| Arc::from(url.as_str()));
-                Answer { not_leader: true, leader_url, ..of_node(503) }
+                let leader_url = leader.as_deref().and_then(address::normalized);
+                Answer { status: 503, not_leader: true, leader_url, ..from_node }
             }
         }
     }

@@ -3,7 +3,6 @@
 //! Nothing else is standard. A decimal fraction is accepted nevertheless, and a value that cannot be parsed is
 //! treated as missing. A malformed value therefore never means "retry immediately".
 
-use std::borrow::Cow;
 use std::time::{Duration, UNIX_EPOCH};
 
 /// The average length of a year in the Gregorian calendar, in seconds.
@@ -14,53 +13,65 @@ const WEEKDAYS: [&str; 7] = ["Monday", "Tuesday", "Wednesday", "Thursday", "Frid
 /// Parses the value of the header. `now_ms` is the wall clock in milliseconds since 1970. A date in the past means no
 /// wait.
 pub fn parse(value: &str, now_ms: f64) -> Option<Duration> {
-    // Only the characters that HTTP defines as white space.
+    // HTTP defines only these characters as white space.
     let value = value.trim_matches([' ', '\t']);
-    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    // A number with too many digits means an unlimited wait.
-    let number = |text: &str| text.parse::<u64>().unwrap_or(u64::MAX);
-    if is_number(value) {
-        return Some(Duration::from_secs(number(value)));
+    if is_digits(value) {
+        return Some(Duration::from_secs(parse_seconds(value)));
     }
+
     if let Some((whole, fraction)) = value.split_once('.')
-        && is_number(whole)
-        && is_number(fraction)
+        && is_digits(whole)
+        && is_digits(fraction)
     {
-        // Rounded up, because a server that sends fractions does not count in whole seconds. This also applies to
-        // "2.0".
-        let up = u64::from(fraction.bytes().any(|digit| digit != b'0'));
-        return Some(Duration::from_secs(number(whole).saturating_add(up)));
+        // A fraction is rounded up, so that the wait is never shorter than the server has asked for.
+        let has_fraction = fraction.bytes().any(|digit| digit != b'0');
+        return Some(Duration::from_secs(parse_seconds(whole).saturating_add(u64::from(has_fraction))));
     }
+
     let now = Duration::try_from_secs_f64(now_ms / 1_000.0).ok()?;
-    Some(since_1970(value, now)?.saturating_sub(now))
+    Some(parse_date(value, now)?.saturating_sub(now))
 }
 
-/// Parses an HTTP date with the `httpdate` package, and adds what it lacks: two-digit years, which depend on the
-/// clock, and leap seconds.
-fn since_1970(date: &str, now: Duration) -> Option<Duration> {
-    let date = with_whole_year(date, now);
-    let (date, leap) = match date.split_once("23:59:60") {
-        Some((day, rest)) => (Cow::Owned(format!("{day}23:59:59{rest}")), Duration::from_secs(1)),
-        None => (date, Duration::ZERO),
-    };
-    let at = httpdate::parse_http_date(&date).ok()?.duration_since(UNIX_EPOCH).ok()?;
-    Some(at + leap)
+fn is_digits(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// Completes the two-digit year of the obsolete format. A date more than fifty years in the future is taken to be in
-/// the past.
-fn with_whole_year(date: &str, now: Duration) -> Cow<'_, str> {
-    let whole = || {
-        let (weekday, rest) = date.split_once(", ").filter(|(weekday, _)| WEEKDAYS.contains(weekday))?;
-        let (day, rest) = rest.split_once('-')?;
-        let (month, rest) = rest.split_once('-')?;
-        let two_digits = |year: &str| year.len() == 2 && year.bytes().all(|byte| byte.is_ascii_digit());
-        let (year, time) = rest.split_once(' ').filter(|(year, _)| two_digits(year))?;
-        let first = (1_970 + now.as_secs() / YEAR_S).saturating_sub(49);
-        let year = first + (year.parse::<u64>().ok()? + 100 - first % 100) % 100;
-        Some(format!("{}, {day} {month} {year} {time}", &weekday[..3]))
-    };
-    whole().map_or(Cow::Borrowed(date), Cow::Owned)
+/// Parses digits. A number with too many of them means an unlimited wait.
+fn parse_seconds(digits: &str) -> u64 {
+    digits.parse().unwrap_or(u64::MAX)
+}
+
+/// Parses an HTTP date as the time since 1970. This adds to the `httpdate` package what is missing there: two-digit
+/// years, which depend on the clock, and leap seconds.
+fn parse_date(date: &str, now: Duration) -> Option<Duration> {
+    let mut date = expand_two_digit_year(date, now).unwrap_or_else(|| date.to_owned());
+
+    let mut leap_second = Duration::ZERO;
+    if let Some((day, rest)) = date.split_once("23:59:60") {
+        date = format!("{day}23:59:59{rest}");
+        leap_second = Duration::from_secs(1);
+    }
+
+    let since_1970 = httpdate::parse_http_date(&date).ok()?.duration_since(UNIX_EPOCH).ok()?;
+    Some(since_1970 + leap_second)
+}
+
+/// Rewrites a date of the obsolete format with a two-digit year; `None` for any other format. A date more than fifty
+/// years in the future is taken to be in the past.
+fn expand_two_digit_year(date: &str, now: Duration) -> Option<String> {
+    let (weekday, rest) = date.split_once(", ")?;
+    let (day, rest) = rest.split_once('-')?;
+    let (month, rest) = rest.split_once('-')?;
+    let (year, time) = rest.split_once(' ')?;
+    if !WEEKDAYS.contains(&weekday) || year.len() != 2 || !is_digits(year) {
+        return None;
+    }
+
+    let current_year = 1_970 + now.as_secs() / YEAR_S;
+    let earliest_year = current_year.saturating_sub(49);
+    let two_digits: u64 = year.parse().ok()?;
+    let year = earliest_year + (two_digits + 100 - earliest_year % 100) % 100;
+    Some(format!("{}, {day} {month} {year} {time}", &weekday[..3]))
 }
 
 #[cfg(test)]
@@ -95,7 +106,7 @@ mod tests {
 
     /// Regression test: the year was taken for 1976, so that the weekday did not match and the header was ignored.
     #[test]
-    fn two_digits_of_a_year_are_read_by_the_clock() {
+    fn the_century_of_a_two_digit_year_depends_on_the_clock() {
         let in_2026 = 1_774_000_000_000.0;
         let wait = |date| parse(date, in_2026).map(|asked| asked.as_secs() / YEAR_S);
         assert_eq!(wait("Thursday, 06-Aug-76 08:49:37 GMT"), Some(50));
@@ -111,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn everything_else_is_as_if_it_were_not_there() {
+    fn a_malformed_value_counts_as_missing() {
         let malformed = [
             "",
             " ",

@@ -17,25 +17,25 @@ pub const SILENCE: Duration = Duration::from_secs(6);
 pub const MAX_SILENCE: Duration = Duration::from_secs(15);
 
 /// The silence that makes a node suspect, in intervals between heartbeats.
-const SUSPICIOUS: f64 = 1.2;
+const SUSPICIOUS_AFTER_HEARTBEATS: f64 = 1.2;
 
 /// The silence after which the stream moves to another node even though its node answers health checks, because a proxy
 /// is holding it back. In intervals between heartbeats.
-const DEAD: f64 = 3.0;
+const DEAD_AFTER_HEARTBEATS: f64 = 3.0;
 
 /// The maximum delay before the first reconnection, in milliseconds. It is randomised, because a node that dies has
 /// many listeners.
-const FIRST_DELAY_MS: f64 = 2_000.0;
+const INITIAL_BACKOFF_MS: f64 = 2_000.0;
 
 /// The maximum delay before any reconnection, in milliseconds.
-const LAST_DELAY_MS: f64 = 15_000.0;
+const MAX_BACKOFF_MS: f64 = 15_000.0;
 
 /// A connection that lasted this long and delivered data counts as successful.
-const HELD: Duration = Duration::from_secs(10);
+const STABLE_AFTER: Duration = Duration::from_secs(10);
 
 /// Maximum length of a line or an event in bytes. A longer one does not belong to the contract and is dropped, which
 /// bounds the memory.
-const LONGEST: usize = 1 << 20;
+const MAX_EVENT_BYTES: usize = 1 << 20;
 
 /// One event of a stream.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
@@ -62,13 +62,15 @@ pub enum Item {
 pub struct Parser {
     line: Vec<u8>,
     /// The last byte was a carriage return. A following line feed belongs to the same line end.
-    after_return: bool,
-    begun: bool,
-    too_long: bool,
+    after_carriage_return: bool,
+    is_past_first_line: bool,
+    is_too_long: bool,
     name: String,
     data: String,
     has_data: bool,
+    /// The last `id:` that was read, even if its event is incomplete.
     id: Option<String>,
+    /// The value of `id` at the end of the last complete event.
     position: Option<String>,
 }
 
@@ -83,17 +85,17 @@ impl Parser {
         let mut items = Vec::new();
         for &byte in bytes {
             match byte {
-                b'\n' if self.after_return => self.after_return = false,
+                b'\n' if self.after_carriage_return => self.after_carriage_return = false,
                 b'\n' | b'\r' => {
-                    self.after_return = byte == b'\r';
+                    self.after_carriage_return = byte == b'\r';
                     items.extend(self.end_of_line());
                 }
                 _ => {
-                    self.after_return = false;
-                    if self.line.len() < LONGEST {
+                    self.after_carriage_return = false;
+                    if self.line.len() < MAX_EVENT_BYTES {
                         self.line.push(byte);
                     } else {
-                        self.too_long = true;
+                        self.is_too_long = true;
                     }
                 }
             }
@@ -105,17 +107,21 @@ impl Parser {
         let bytes = std::mem::take(&mut self.line);
         let text = String::from_utf8_lossy(&bytes);
         let mut line: &str = &text;
-        if !std::mem::replace(&mut self.begun, true) {
+        if !self.is_past_first_line {
+            self.is_past_first_line = true;
             line = line.strip_prefix('\u{feff}').unwrap_or(line);
         }
+
         if line.is_empty() {
             return self.end_of_event();
         }
+
         let (field, value) = match line.split_once(':') {
             Some(("", _)) => return Some(Item::Heartbeat),
             Some((field, value)) => (field, value.strip_prefix(' ').unwrap_or(value)),
             None => (line, ""),
         };
+
         match field {
             "event" => value.clone_into(&mut self.name),
             "data" => self.add_data(value),
@@ -127,26 +133,33 @@ impl Parser {
     }
 
     fn add_data(&mut self, value: &str) {
-        if self.data.len() + value.len() > LONGEST {
-            self.too_long = true;
+        if self.data.len() + value.len() > MAX_EVENT_BYTES {
+            self.is_too_long = true;
             return;
         }
+
         if self.has_data {
             self.data.push('\n');
         }
+
         self.data.push_str(value);
         self.has_data = true;
     }
 
     fn end_of_event(&mut self) -> Option<Item> {
-        let (name, data) = (std::mem::take(&mut self.name), std::mem::take(&mut self.data));
+        let name = std::mem::take(&mut self.name);
+        let data = std::mem::take(&mut self.data);
         let has_data = std::mem::take(&mut self.has_data);
+        let is_too_long = std::mem::take(&mut self.is_too_long);
         if self.position != self.id {
             self.position.clone_from(&self.id);
         }
-        if std::mem::take(&mut self.too_long) || !(has_data || name == GAP) {
+
+        let is_empty = !has_data && name != GAP;
+        if is_too_long || is_empty {
             return None;
         }
+
         let name = if name.is_empty() { "message".to_owned() } else { name };
         // An empty id resets the previous one.
         let id = self.id.clone().filter(|id| !id.is_empty());
@@ -165,7 +178,7 @@ pub struct Resume {
     opened: bool,
 }
 
-/// How an event relates to those received before.
+/// Whether an event is new, a duplicate, or the notice of a gap.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Novelty {
     /// It has not been received before.
@@ -180,8 +193,9 @@ impl Resume {
     /// Returns the value for `Last-Event-ID`; `None` for an id that a browser would reject or send as different
     /// bytes.
     pub fn last_id(&self) -> Option<&str> {
-        let is_held = |letter: char| matches!(letter, ' '..='~');
-        self.last.as_deref().filter(|id| id.chars().all(is_held))
+        let id = self.last.as_deref()?;
+        let is_printable_ascii = id.chars().all(|letter| matches!(letter, ' '..='~'));
+        if is_printable_ascii { Some(id) } else { None }
     }
 
     /// Records that a connection was opened. Returns whether there was one before.
@@ -213,17 +227,19 @@ impl Resume {
         }
     }
 
-    /// Processes an event.
+    /// Advances the position to an event, and returns whether it is new.
     pub fn see(&mut self, event: &SseEvent) -> Novelty {
         if event.name == GAP {
             // The events that follow a gap continue from the position that the node reports.
             self.last.clone_from(&event.id);
             return Novelty::Gap;
         }
+
         let Some(id) = &event.id else { return Novelty::New };
         if self.last.as_ref().is_some_and(|last| !is_after(id, last)) {
             return Novelty::Again;
         }
+
         self.last = Some(id.clone());
         Novelty::New
     }
@@ -245,18 +261,20 @@ pub struct Backoff {
 }
 
 impl Backoff {
-    /// Returns the delay after a connection that lasted for `held`. `received` says whether it delivered anything,
-    /// including heartbeats, and `chance` is a uniform random number from 0 to 1.
-    pub fn after(&mut self, held: Duration, received: bool, chance: f64) -> Duration {
-        if held >= HELD && received {
+    /// Returns the delay after a connection that lasted for `lasted`. `received` says whether it delivered anything,
+    /// including heartbeats, and `jitter` is a uniform random number from 0 to 1.
+    pub fn after(&mut self, lasted: Duration, received: bool, jitter: f64) -> Duration {
+        if lasted >= STABLE_AFTER && received {
             self.failures = 0;
         }
+
         let delay = if self.failures == 0 {
-            FIRST_DELAY_MS * chance
+            INITIAL_BACKOFF_MS * jitter
         } else {
-            let doubled = FIRST_DELAY_MS * f64::from(1_u32 << self.failures.min(5));
-            doubled.min(LAST_DELAY_MS) * (0.5 + 0.5 * chance)
+            let doubled = INITIAL_BACKOFF_MS * f64::from(1_u32 << self.failures.min(5));
+            doubled.min(MAX_BACKOFF_MS) * (0.5 + 0.5 * jitter)
         };
+
         self.failures += 1;
         Duration::from_millis(delay as u64)
     }
@@ -275,13 +293,13 @@ pub enum Silence {
 
 /// Returns the silence that makes a node suspect if its heartbeats have this `interval`.
 pub fn suspicious_after(interval: Duration) -> Duration {
-    interval.mul_f64(SUSPICIOUS)
+    interval.mul_f64(SUSPICIOUS_AFTER_HEARTBEATS)
 }
 
 /// Evaluates the silence on a stream. It has no meaning while the `interval` between heartbeats is unknown.
 pub fn silence(silent: Duration, interval: Option<Duration>) -> Silence {
     match interval {
-        Some(interval) if silent >= interval.mul_f64(DEAD) => Silence::Dead,
+        Some(interval) if silent >= interval.mul_f64(DEAD_AFTER_HEARTBEATS) => Silence::Dead,
         Some(interval) if silent >= suspicious_after(interval) => Silence::Suspicious,
         _ => Silence::No,
     }
@@ -321,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn it_does_not_matter_where_the_network_cuts() {
+    fn the_parser_gives_the_same_items_for_any_chunk_size() {
         let text = "event: é\r\ndata: ‹œuf›\r\nid: 3\r\n\r\n: beat\r\r";
         let whole = events(text);
         assert_eq!(whole.len(), 2);
@@ -333,19 +351,19 @@ mod tests {
     }
 
     #[test]
-    fn an_event_without_end_takes_no_memory_without_end() {
+    fn an_endless_event_is_dropped_and_its_memory_is_bounded() {
         let mut parser = Parser::default();
         parser.feed(b"data: ");
         for _ in 0..40 {
             assert_eq!(parser.feed(&[b'x'; 65_536]), []);
         }
-        assert!(parser.line.len() <= LONGEST);
+        assert!(parser.line.len() <= MAX_EVENT_BYTES);
         assert_eq!(parser.feed(b"\n\n"), [], "a truncated event is not dispatched");
         assert_eq!(parser.feed(b"data: y\n\n"), [Item::Event(event("message", None, "y"))]);
     }
 
     #[test]
-    fn a_stream_that_moves_shows_nothing_twice() {
+    fn resume_drops_duplicates_after_a_failover() {
         let mut resume = Resume::default();
         let seen: Vec<Novelty> =
             ["5", "6", "5", "6", "7", "10"].iter().map(|id| resume.see(&event("message", Some(id), ""))).collect();
@@ -368,7 +386,7 @@ mod tests {
 
     /// Regression test: the stream could not be opened again until a reload.
     #[test]
-    fn an_id_that_no_header_holds_is_not_sent() {
+    fn an_id_that_is_no_valid_header_value_is_not_sent() {
         let mut resume = Resume::default();
         for id in ["☃", "é"] {
             assert_eq!(resume.see(&event("message", Some(id), "")), Novelty::New);
@@ -379,8 +397,9 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_goes_on_from_an_id_that_came_without_an_event_and_from_none_that_was_taken_back() {
-        let (mut parser, mut resume) = (Parser::default(), Resume::default());
+    fn resume_uses_an_id_without_an_event_and_is_reset_by_an_empty_id() {
+        let mut parser = Parser::default();
+        let mut resume = Resume::default();
         let mut feed = |text: &str| {
             parser.feed(text.as_bytes());
             resume.reached(parser.position());
@@ -405,13 +424,13 @@ mod tests {
     }
 
     #[test]
-    fn waits_grow_until_a_connection_held_and_brought_something() {
+    fn the_backoff_grows_until_a_connection_lasts_and_delivers_data() {
         let mut backoff = Backoff::default();
         let short = Duration::from_secs(1);
         let waits: Vec<u128> = (0..6).map(|_| backoff.after(short, true, 1.0).as_millis()).collect();
         assert_eq!(waits, [2_000, 4_000, 8_000, 15_000, 15_000, 15_000]);
-        assert_eq!(backoff.after(HELD, false, 0.0), Duration::from_millis(7_500), "it held but sent nothing");
-        assert_eq!(backoff.after(HELD, true, 0.25), Duration::from_millis(500));
+        assert_eq!(backoff.after(STABLE_AFTER, false, 0.0), Duration::from_millis(7_500), "it held but sent nothing");
+        assert_eq!(backoff.after(STABLE_AFTER, true, 0.25), Duration::from_millis(500));
     }
 
     #[test]

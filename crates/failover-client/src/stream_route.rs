@@ -6,24 +6,25 @@ use std::sync::Arc;
 use crate::sse;
 use failover::{ClusterSnapshot, Duration, NodeState};
 
-/// A stream that has delivered nothing for this long is held back by a proxy, unless this is the case on all nodes: a
-/// node sends its first bytes immediately, and a heartbeat after five seconds.
+/// The timeout for the first byte of a stream. A node sends its first bytes immediately, and a heartbeat after five
+/// seconds, so a stream that has delivered nothing for this long is buffered by a proxy, unless this is the case on all
+/// nodes.
 pub const FIRST_BYTE: Duration = Duration::from_secs(7);
 
 /// The limit for nodes that have not reported the feature `event-id`. Frameworks may send nothing before the first event or
 /// comment, and one comment every 15 seconds is what the HTML standard advises.
-const FIRST_BYTE_OF_FRAMEWORKS: Duration = Duration::from_secs(17);
+const FIRST_BYTE_WITHOUT_EVENT_IDS: Duration = Duration::from_secs(17);
 
-/// The silence after which a stream whose rhythm is unknown is left: just longer than those 15 seconds. It doubles each
-/// time, at most this often, because the backend may send no heartbeats at all.
-const QUIET: Duration = Duration::from_secs(16);
-const QUIET_DOUBLINGS: u32 = 4;
+/// The silence after which a stream without regular heartbeats moves to another node: just longer than those 15 seconds.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(16);
+/// How often that timeout doubles. It does so each time it expires, because the backend may send no heartbeats at all.
+const MAX_IDLE_DOUBLINGS: u32 = 4;
 
 /// The time after which all nodes are asked again when none of them offers the stream. The cluster may be in the
 /// middle of a rolling upgrade.
 pub const ASKED_AGAIN: Duration = Duration::from_secs(60);
 
-/// The meaning of the response headers to a request for a stream.
+/// What the status and the headers of the response to a request for a stream mean.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Head {
     /// The response is a stream.
@@ -45,96 +46,125 @@ impl Head {
     }
 }
 
+/// How suitable a node is for a stream, from the best to the worst. A node is *avoided* if the last connection has
+/// failed there, or if one has delivered nothing.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    CurrentAndUsable,
+    Usable,
+    CurrentButAvoided,
+    /// The node is not usable, but has not failed either.
+    InDoubt,
+    CurrentButUnusable,
+    Failed,
+    Avoided,
+}
+
 /// What is known about the nodes with regard to one stream.
 #[derive(Debug, Default)]
 pub struct StreamRoute {
     /// The node on which the last connection failed.
-    failed: Option<Arc<str>>,
+    last_failed: Option<Arc<str>>,
     /// Nodes that do not offer the stream.
-    without: BTreeSet<Arc<str>>,
+    not_offered: BTreeSet<Arc<str>>,
     /// Nodes on which the stream was opened but delivered nothing.
-    mute: BTreeSet<Arc<str>>,
-    /// How often a stream of unknown rhythm was left for its silence.
-    left_quiet: u32,
+    silent: BTreeSet<Arc<str>>,
+    /// How often the idle timeout has expired.
+    idle_timeouts: u32,
 }
 
 impl StreamRoute {
-    /// Returns the node on which to open the stream: the node in use, otherwise the first usable one. If possible it
+    /// Returns the node on which to open the stream: the current node, otherwise the first usable one. If possible it
     /// avoids the node where the stream has just failed and nodes that delivered nothing. Returns `None` when no node
     /// of this cluster may offer the stream.
     pub fn choose(&self, snapshot: &ClusterSnapshot) -> Option<usize> {
-        let all = || (0..snapshot.nodes.len()).filter(|index| self.may_have_it(snapshot, *index));
-        let current = snapshot.current.filter(|index| all().any(|known| known == *index));
-        let state = |index: &usize| snapshot.nodes[*index].state;
-        let usable = |index: &usize| state(index).usable();
-        let other = |index: &usize| {
-            let url = &*snapshot.nodes[*index].url;
-            self.failed.as_deref() != Some(url) && !self.mute.contains(url)
-        };
-        current
-            .filter(other)
-            .filter(usable)
-            .or_else(|| all().find(|index| other(index) && usable(index)))
-            .or_else(|| current.filter(usable))
-            .or_else(|| all().find(|index| other(index) && state(index) != NodeState::Failed))
-            .or(current)
-            .or_else(|| all().find(other))
-            .or_else(|| all().next())
+        let candidates = (0..snapshot.nodes.len()).filter(|index| self.may_offer_stream(snapshot, *index));
+        candidates.min_by_key(|index| self.rank(snapshot, *index))
     }
 
-    fn may_have_it(&self, snapshot: &ClusterSnapshot, index: usize) -> bool {
+    fn rank(&self, snapshot: &ClusterSnapshot, index: usize) -> Rank {
         let node = &snapshot.nodes[index];
-        !node.foreign && !self.without.contains(&*node.url)
+        let is_current = snapshot.current == Some(index);
+        let is_usable = node.state.usable();
+        let is_avoided = self.last_failed.as_ref() == Some(&node.url) || self.silent.contains(&*node.url);
+
+        if is_usable && !is_avoided {
+            if is_current { Rank::CurrentAndUsable } else { Rank::Usable }
+        } else if is_usable && is_current {
+            Rank::CurrentButAvoided
+        } else if !is_avoided && node.state != NodeState::Failed {
+            Rank::InDoubt
+        } else if is_current {
+            Rank::CurrentButUnusable
+        } else if !is_avoided {
+            Rank::Failed
+        } else {
+            Rank::Avoided
+        }
+    }
+
+    fn may_offer_stream(&self, snapshot: &ClusterSnapshot, index: usize) -> bool {
+        let node = &snapshot.nodes[index];
+        !node.foreign && !self.not_offered.contains(&*node.url)
     }
 
     /// Records that the connection to `url` broke off or could not be established.
     pub fn failed_at(&mut self, url: Arc<str>) {
-        self.failed = Some(url);
+        self.last_failed = Some(url);
     }
 
     /// Records that the node at `url` does not offer the stream.
     pub fn not_offered_at(&mut self, url: Arc<str>) {
-        self.without.insert(url);
+        self.not_offered.insert(url);
     }
 
     /// Returns whether no node of this cluster offers the stream.
     pub fn nobody_offers_it(&self, snapshot: &ClusterSnapshot) -> bool {
         let mut ours = snapshot.nodes.iter().filter(|node| !node.foreign).peekable();
-        ours.peek().is_some() && ours.all(|node| self.without.contains(&*node.url))
+        ours.peek().is_some() && ours.all(|node| self.not_offered.contains(&*node.url))
     }
 
     /// Allows every node to be asked for the stream again.
     pub fn ask_all_again(&mut self) {
-        self.without.clear();
+        self.not_offered.clear();
     }
 
-    /// Returns whether a stream from `url` that has delivered nothing for `held` should move to another node. It
-    /// stays if every other node was just as silent, because nothing can be gained.
-    pub fn leaves_mute(&mut self, snapshot: &ClusterSnapshot, url: &Arc<str>, held: Duration) -> bool {
+    /// Applies the timeout for the first byte: returns whether a stream from `url` that has delivered nothing for
+    /// `waited` should move to another node. It stays if every other node was just as silent, because nothing can be
+    /// gained.
+    pub fn leaves_mute(&mut self, snapshot: &ClusterSnapshot, url: &Arc<str>, waited: Duration) -> bool {
         let node = snapshot.nodes.iter().find(|node| node.url == *url);
-        let follows_contract =
-            node.and_then(|node| node.health.as_ref()).is_some_and(|health| health.features.event_id);
-        if held < if follows_contract { FIRST_BYTE } else { FIRST_BYTE_OF_FRAMEWORKS } {
+        let health = node.and_then(|node| node.health.as_ref());
+        let has_event_ids = health.is_some_and(|health| health.features.event_id);
+        let timeout = if has_event_ids { FIRST_BYTE } else { FIRST_BYTE_WITHOUT_EVENT_IDS };
+        if waited < timeout {
             return false;
         }
-        self.mute.insert(Arc::clone(url));
-        let speaks = |index: usize| {
-            let node = &snapshot.nodes[index];
-            self.may_have_it(snapshot, index) && node.state.usable() && !self.mute.contains(&*node.url)
-        };
-        (0..snapshot.nodes.len()).any(speaks)
+
+        self.silent.insert(Arc::clone(url));
+        (0..snapshot.nodes.len()).any(|index| self.may_deliver(snapshot, index))
     }
 
-    /// Returns whether a stream of unknown rhythm that has been `silent` for this long is left. That blames no node.
-    pub(crate) fn leaves_quiet(&mut self, silent: Duration) -> bool {
-        let leaves = silent >= QUIET * (1 << self.left_quiet.min(QUIET_DOUBLINGS));
-        self.left_quiet += u32::from(leaves);
-        leaves
+    fn may_deliver(&self, snapshot: &ClusterSnapshot, index: usize) -> bool {
+        let node = &snapshot.nodes[index];
+        self.may_offer_stream(snapshot, index) && node.state.usable() && !self.silent.contains(&*node.url)
+    }
+
+    /// Applies the idle timeout: returns whether a stream without regular heartbeats should move after this `silence`. That
+    /// blames no node.
+    pub(crate) fn leaves_idle(&mut self, silence: Duration) -> bool {
+        let doublings = self.idle_timeouts.min(MAX_IDLE_DOUBLINGS);
+        if silence < IDLE_TIMEOUT * (1 << doublings) {
+            return false;
+        }
+
+        self.idle_timeouts += 1;
+        true
     }
 
     /// Records that the node at `url` has sent data.
     pub fn heard_from(&mut self, url: &str) {
-        self.mute.remove(url);
+        self.silent.remove(url);
     }
 }
 
@@ -144,9 +174,9 @@ mod tests {
     use failover::{Failover, Features, HealthReport, NodeUrl, Policy, Timestamp};
 
     #[test]
-    fn a_stream_without_a_rhythm_is_left_when_it_falls_silent_and_ever_later_on_a_quiet_backend() {
+    fn the_idle_timeout_of_a_stream_without_heartbeats_doubles_up_to_a_limit() {
         let mut route = StreamRoute::default();
-        let mut left_after = || (1..).find(|seconds| route.leaves_quiet(Duration::from_secs(*seconds)));
+        let mut left_after = || (1..).find(|seconds| route.leaves_idle(Duration::from_secs(*seconds)));
         assert_eq!([(); 6].map(|()| left_after()), [16, 32, 64, 128, 256, 256].map(Some));
     }
 
@@ -156,7 +186,7 @@ mod tests {
     }
 
     fn after_failure_at(url: &str) -> StreamRoute {
-        StreamRoute { failed: Some(url.into()), ..StreamRoute::default() }
+        StreamRoute { last_failed: Some(url.into()), ..StreamRoute::default() }
     }
 
     #[test]
@@ -204,7 +234,7 @@ mod tests {
 
     /// Regression test: a buffering proxy forwarded the headers, but no data.
     #[test]
-    fn a_stream_that_brings_nothing_is_left_for_a_node_that_may_bring_something() {
+    fn a_stream_without_a_first_byte_moves_unless_all_nodes_were_silent() {
         let mut snapshot = snapshot(&["http://a", "http://b"]);
         let [a, b]: [Arc<str>; 2] = ["http://a".into(), "http://b".into()];
         snapshot.current = Some(0);

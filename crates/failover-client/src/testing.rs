@@ -16,7 +16,7 @@ use crate::http::Runtime;
 /// The wall clock at the beginning, in milliseconds since 1970.
 const WALL_CLOCK_MS: f64 = 1_700_000_000_000.0;
 /// The virtual time after which [`VirtualTime::run`] gives up.
-const LONGEST_RUN: Duration = Duration::from_secs(3_600);
+const MAX_RUN_TIME: Duration = Duration::from_secs(3_600);
 
 /// A [`Runtime`] whose time passes only when it is told to, and then at once. Its random numbers are 1, 2, 3 and so on.
 /// Clones refer to the same clock.
@@ -28,7 +28,7 @@ struct Shared {
     spawner: LocalSpawner,
     now: Cell<Timestamp>,
     timers: RefCell<BTreeMap<(Timestamp, u64), Option<Waker>>>,
-    timers_set: Cell<u64>,
+    next_timer_id: Cell<u64>,
     random: Cell<u128>,
 }
 
@@ -40,7 +40,7 @@ impl Default for VirtualTime {
             pool: RefCell::new(pool),
             now: Cell::new(Timestamp::ZERO),
             timers: RefCell::default(),
-            timers_set: Cell::new(0),
+            next_timer_id: Cell::new(0),
             random: Cell::new(0),
         }))
     }
@@ -49,28 +49,33 @@ impl Default for VirtualTime {
 impl VirtualTime {
     /// Lets time pass until `task` has ended, and returns its result; `None` if it has not ended after a virtual hour.
     pub fn run<T: 'static>(&self, task: impl Future<Output = T> + 'static) -> Option<T> {
-        let (result, end) = (Rc::new(Cell::new(None)), self.now() + LONGEST_RUN);
+        let deadline = self.now() + MAX_RUN_TIME;
+        let result = Rc::new(Cell::new(None));
         let slot = Rc::clone(&result);
         self.spawn(Box::pin(async move { slot.set(Some(task.await)) }));
+
         loop {
             self.0.pool.borrow_mut().run_until_stalled();
             if let Some(result) = result.take() {
                 return Some(result);
             }
-            if !self.fire_next_timer(end) {
+            if !self.has_timer_due_by(deadline) {
                 return None;
             }
+            self.fire_next_timer();
         }
     }
 
     /// Lets `duration` pass. Every timer fires at its own time.
     pub fn advance(&self, duration: Duration) {
-        let end = self.now() + duration;
+        let deadline = self.now() + duration;
         self.0.pool.borrow_mut().run_until_stalled();
-        while self.fire_next_timer(end) {
+
+        while self.has_timer_due_by(deadline) {
+            self.fire_next_timer();
             self.0.pool.borrow_mut().run_until_stalled();
         }
-        self.0.now.set(end);
+        self.0.now.set(deadline);
     }
 
     /// Returns the number of timers that have neither fired nor been dropped, for tests that look for leaks.
@@ -78,14 +83,19 @@ impl VirtualTime {
         self.0.timers.borrow().len()
     }
 
-    /// Moves on to the next timer, unless it comes after `end`. Returns whether there was one.
-    fn fire_next_timer(&self, end: Timestamp) -> bool {
-        let next =
-            self.0.timers.borrow_mut().first_entry().filter(|first| first.key().0 <= end).map(|it| it.remove_entry());
-        let Some(((at, _), waker)) = next else { return false };
-        self.0.now.set(self.now().max(at));
-        waker.into_iter().for_each(Waker::wake);
-        true
+    /// Returns whether a timer fires at `deadline` or before.
+    fn has_timer_due_by(&self, deadline: Timestamp) -> bool {
+        self.0.timers.borrow().first_key_value().is_some_and(|((fires_at, _), _)| *fires_at <= deadline)
+    }
+
+    /// Moves the clock on to the next timer, and fires it.
+    fn fire_next_timer(&self) {
+        let Some(((fires_at, _), waker)) = self.0.timers.borrow_mut().pop_first() else { return };
+
+        self.0.now.set(self.now().max(fires_at));
+        if let Some(waker) = waker {
+            waker.wake();
+        }
     }
 }
 
@@ -99,7 +109,10 @@ impl Runtime for VirtualTime {
     }
 
     fn sleep(&self, duration: Duration) -> LocalBoxFuture<'static, ()> {
-        let key = (self.now() + duration, self.0.timers_set.replace(self.0.timers_set.get() + 1));
+        let id = self.0.next_timer_id.get();
+        self.0.next_timer_id.set(id + 1);
+
+        let key = (self.now() + duration, id);
         self.0.timers.borrow_mut().insert(key, None);
         Box::pin(Sleep { time: self.clone(), key })
     }
@@ -127,6 +140,7 @@ impl Future for Sleep {
         if self.time.now() >= self.key.0 {
             return Poll::Ready(());
         }
+
         self.time.0.timers.borrow_mut().insert(self.key, Some(context.waker().clone()));
         Poll::Pending
     }

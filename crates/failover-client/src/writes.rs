@@ -19,7 +19,9 @@ impl Client {
 
     /// Returns those of the [`Client::pending_writes`] that no caller waits for any more.
     pub fn unfinished_writes(&self) -> Vec<PendingWrite> {
-        self.pending_writes().into_iter().filter(|write| !self.0.pending.borrow().is_under_way(&write.key)).collect()
+        let mut writes = self.pending_writes();
+        writes.retain(|write| !self.0.pending.borrow().is_under_way(&write.key));
+        writes
     }
 
     /// Sends a pending write again with its original idempotency key. It is applied once, however often it is sent.
@@ -28,15 +30,22 @@ impl Client {
     /// Returns the errors of any other write, including a rejection with the server's message, and
     /// [`ApiError::Cancelled`] when the stored data is not a write or belongs to another user.
     pub async fn resume_write(&self, write: &PendingWrite) -> Result<(), ApiError> {
-        if self.0.driver.caller().is_none_or(|caller| caller.user_id != write.user) {
+        let is_own_write = self.0.driver.caller().is_some_and(|caller| caller.user_id == write.user);
+        if !is_own_write {
             return Err(ApiError::Cancelled);
         }
-        let Some(request) = write.call(Protocol::vcube_raft()) else {
+
+        let Some(request) = write.to_call(Protocol::vcube_raft()) else {
             self.discard_write(&write.key);
             return Err(ApiError::Cancelled);
         };
+
         let request = CallRequest { validate: Some(vcube::is_no_page), ..request };
-        vcube::refusal(&self.execute(request, self.0.driver.caller()).await?).map_or(Ok(()), Err)
+        let response = self.execute(request, self.0.driver.caller()).await?;
+        match vcube::refusal(&response) {
+            Some(refusal) => Err(refusal),
+            None => Ok(()),
+        }
     }
 
     /// Discards a pending write that the user no longer wants.

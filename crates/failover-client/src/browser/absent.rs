@@ -8,15 +8,15 @@ use crate::{Builder, Client};
 
 /// Returns a client that sends nothing, and whose calls say why.
 pub(crate) fn without_browser(builder: Builder) -> Client {
-    let client = builder.build_with(|_| async { Err(TransportError::Unsendable(Unsendable::Request)) }, Stopped);
+    let client = builder.build_with(|_| async { Err(TransportError::Unsendable(Unsendable::Request)) }, StoppedClock);
     client.0.has_transport.set(false);
     client
 }
 
 /// A clock that stands still. A task runs at once, as far as it gets without waiting.
-struct Stopped;
+struct StoppedClock;
 
-impl Runtime for Stopped {
+impl Runtime for StoppedClock {
     fn now(&self) -> Timestamp {
         Timestamp::ZERO
     }

@@ -18,52 +18,59 @@ pub enum Permission {
     Denied,
 }
 
-/// How close an address is to the browser. A page needs the permission for addresses that are closer than its own.
+/// The address space of a host, from the farthest to the closest. A page needs the permission for hosts that are closer
+/// than its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Closeness {
-    Internet,
-    LocalNetwork,
-    ThisDevice,
+enum AddressSpace {
+    Public,
+    Local,
+    Loopback,
 }
 
-impl Closeness {
-    /// Derives the closeness from a host. A name that is resolved to a local address cannot be recognised.
+impl AddressSpace {
+    /// Derives the address space from a host. A name that is resolved to a local address cannot be recognised.
     fn of(host: &str) -> Self {
         let Ok(address) = host.trim_matches(['[', ']']).parse::<IpAddr>() else {
             return match host.rsplit('.').next() {
-                Some("localhost") => Self::ThisDevice,
-                Some("local") => Self::LocalNetwork,
-                _ => Self::Internet,
+                Some("localhost") => Self::Loopback,
+                Some("local") => Self::Local,
+                _ => Self::Public,
             };
         };
+
+        if address.is_loopback() {
+            return Self::Loopback;
+        }
+
         let is_local = match address {
             IpAddr::V4(address) => address.is_private() || address.is_link_local(),
             IpAddr::V6(address) => address.is_unique_local() || address.is_unicast_link_local(),
         };
-        match address.is_loopback() {
-            true => Self::ThisDevice,
-            false if is_local => Self::LocalNetwork,
-            false => Self::Internet,
-        }
+
+        if is_local { Self::Local } else { Self::Public }
     }
 }
 
 /// Returns the permission that this page has for the node at `url`; `None` if it needs none.
 pub async fn permission_for(url: &str) -> Option<Permission> {
     let window = web_sys::window()?;
-    let own = window.location().hostname().ok()?;
-    let node = web_sys::Url::new_with_base(url, &window.location().href().ok()?).ok()?.hostname();
-    let node = Closeness::of(&node);
-    if node <= Closeness::of(&own) {
+    let page_host = window.location().hostname().ok()?;
+    let page_url = window.location().href().ok()?;
+    let node_host = web_sys::Url::new_with_base(url, &page_url).ok()?.hostname();
+
+    let node_space = AddressSpace::of(&node_host);
+    if node_space <= AddressSpace::of(&page_host) {
         return None;
     }
+
     let permissions = Reflect::get(&window.navigator(), &"permissions".into()).ok()?;
-    let name = if node == Closeness::ThisDevice { "loopback-network" } else { "local-network" };
+    let name = if node_space == AddressSpace::Loopback { "loopback-network" } else { "local-network" };
     // Chromium 142 to 144 have one permission for both. Other browsers know none of these names.
-    let state = match state_of(&permissions, name).await {
+    let state = match permission_state(&permissions, name).await {
         Some(state) => state,
-        None => state_of(&permissions, "local-network-access").await?,
+        None => permission_state(&permissions, "local-network-access").await?,
     };
+
     match state.as_str() {
         "granted" => Some(Permission::Granted),
         "denied" => Some(Permission::Denied),
@@ -72,12 +79,13 @@ pub async fn permission_for(url: &str) -> Option<Permission> {
 }
 
 /// Returns the state of the permission `name`; `None` if the browser does not know it.
-async fn state_of(permissions: &JsValue, name: &str) -> Option<String> {
+async fn permission_state(permissions: &JsValue, name: &str) -> Option<String> {
     let query: Function = Reflect::get(permissions, &"query".into()).ok()?.dyn_into().ok()?;
-    let wanted = Object::new();
-    Reflect::set(&wanted, &"name".into(), &name.into()).ok()?;
-    let asked: Promise = query.call1(permissions, &wanted).ok()?.dyn_into().ok()?;
-    let status = JsFuture::from(asked).await.ok()?;
+    let descriptor = Object::new();
+    Reflect::set(&descriptor, &"name".into(), &name.into()).ok()?;
+
+    let promise: Promise = query.call1(permissions, &descriptor).ok()?.dyn_into().ok()?;
+    let status = JsFuture::from(promise).await.ok()?;
     Reflect::get(&status, &"state".into()).ok()?.as_string()
 }
 
@@ -88,13 +96,10 @@ mod tests {
     #[test]
     fn addresses_are_recognised_as_local_in_every_notation() {
         let all = |hosts: &[&str], expected| {
-            hosts.iter().for_each(|host| assert_eq!(Closeness::of(host), expected, "{host}"))
+            hosts.iter().for_each(|host| assert_eq!(AddressSpace::of(host), expected, "{host}"))
         };
-        all(&["localhost", "a.localhost", "127.0.0.1", "[::1]"], Closeness::ThisDevice);
-        all(
-            &["10.0.0.10", "192.168.1.2", "169.254.1.1", "[fd00::1]", "[fe80::1]", "node.local"],
-            Closeness::LocalNetwork,
-        );
-        all(&["booking.example", "203.0.113.5", "[2001:db8::1]", "localhost.example"], Closeness::Internet);
+        all(&["localhost", "a.localhost", "127.0.0.1", "[::1]"], AddressSpace::Loopback);
+        all(&["10.0.0.10", "192.168.1.2", "169.254.1.1", "[fd00::1]", "[fe80::1]", "node.local"], AddressSpace::Local);
+        all(&["booking.example", "203.0.113.5", "[2001:db8::1]", "localhost.example"], AddressSpace::Public);
     }
 }

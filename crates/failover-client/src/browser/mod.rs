@@ -53,7 +53,7 @@ pub use fetch::{AbortOnDrop, Fetch, fetched, whole_body};
 pub use runtime::Page;
 
 use crate::http::Runtime;
-use crate::trial::{self, NodeTest};
+use crate::node_test::{self, NodeTest};
 use crate::{Client, WriteStore};
 use failover::{Duration, NodeUrl};
 
@@ -64,6 +64,7 @@ pub fn follow_network(client: &Client) {
     if is_online == Some(JsValue::FALSE) {
         client.set_online(false);
     }
+
     let scope: web_sys::EventTarget = js_sys::global().unchecked_into();
     for (event, online) in [("online", true), ("offline", false)] {
         let client = client.clone();
@@ -74,13 +75,15 @@ pub fn follow_network(client: &Client) {
 }
 
 /// Tells the client whether the page is visible, for the lifetime of the page.
-pub(crate) fn follow_visibility(client: &Client) {
+pub(crate) fn subscribe_to_visibility(client: &Client) {
     let Some(document) = web_sys::window().and_then(|window| window.document()) else { return };
     if document.hidden() {
         client.set_visible(false);
     }
-    let (client, watched) = (client.clone(), document.clone());
-    let listener = Closure::<dyn Fn()>::new(move || client.set_visible(!watched.hidden())).into_js_value();
+
+    let client = client.clone();
+    let observed_document = document.clone();
+    let listener = Closure::<dyn Fn()>::new(move || client.set_visible(!observed_document.hidden())).into_js_value();
     // Without the listener, a hidden page goes on checking the nodes.
     let _ = document.add_event_listener_with_callback("visibilitychange", listener.unchecked_ref());
 }
@@ -109,7 +112,7 @@ impl WriteStore for SessionStore {
 
 /// Tests a node that is not in the list, with a single health check that takes at most `timeout`.
 pub async fn test_node(url: &NodeUrl, timeout: Duration) -> NodeTest {
-    trial::test_node(&Fetch, &Page::default(), url, timeout).await
+    node_test::test_node(&Fetch, &Page::default(), url, timeout).await
 }
 
 /// Waits for `pause_ms` milliseconds.
@@ -136,27 +139,38 @@ pub enum Reach {
 /// The page's own security policy may forbid the request, which the browser reports by an event.
 pub async fn reach(url: String, timeout: Duration) -> Reach {
     let is_forbidden = Rc::new(Cell::new(false));
-    let listener = {
-        let (is_forbidden, url) = (Rc::clone(&is_forbidden), url.clone());
-        Closure::<dyn Fn(SecurityPolicyViolationEvent)>::new(move |event: SecurityPolicyViolationEvent| {
-            // Some browsers report only the origin.
-            let blocked = event.blocked_uri();
-            let is_it = !blocked.is_empty() && url.starts_with(blocked.trim_end_matches('/'));
-            is_forbidden.set(is_forbidden.get() || is_it);
-        })
-    };
-    let (window, callback) = (web_sys::window(), listener.as_ref().unchecked_ref());
-    // Without the listener, the result is less precise.
-    let _ = window.as_ref().map(|window| window.add_event_listener_with_callback(VIOLATION, callback));
-    let reached = reach_unless_forbidden(&url, timeout).await;
-    let _ = window.as_ref().map(|window| window.remove_event_listener_with_callback(VIOLATION, callback));
-    if is_forbidden.get() { Reach::Forbidden } else { reached }
+    let listener = violation_listener(url.clone(), Rc::clone(&is_forbidden));
+    let callback = listener.as_ref().unchecked_ref();
+
+    let window = web_sys::window();
+    if let Some(window) = &window {
+        // Without the listener, the result is less precise.
+        let _ = window.add_event_listener_with_callback(CSP_VIOLATION, callback);
+    }
+
+    let result = request_without_cors(&url, timeout).await;
+    if let Some(window) = &window {
+        let _ = window.remove_event_listener_with_callback(CSP_VIOLATION, callback);
+    }
+
+    if is_forbidden.get() { Reach::Forbidden } else { result }
+}
+
+/// Returns a listener that sets `is_forbidden` when the page's security policy blocks `url`.
+fn violation_listener(url: String, is_forbidden: Rc<Cell<bool>>) -> Closure<dyn Fn(SecurityPolicyViolationEvent)> {
+    Closure::new(move |event: SecurityPolicyViolationEvent| {
+        // Some browsers report only the origin.
+        let blocked = event.blocked_uri();
+        if !blocked.is_empty() && url.starts_with(blocked.trim_end_matches('/')) {
+            is_forbidden.set(true);
+        }
+    })
 }
 
 /// The event that reports a violation of the page's security policy.
-const VIOLATION: &str = "securitypolicyviolation";
+const CSP_VIOLATION: &str = "securitypolicyviolation";
 
-async fn reach_unless_forbidden(url: &str, timeout: Duration) -> Reach {
+async fn request_without_cors(url: &str, timeout: Duration) -> Reach {
     let guard = AbortOnDrop(AbortController::new().ok());
     // A `no-cors` request has to follow redirects.
     let request = RequestBuilder::new(url)
@@ -166,6 +180,7 @@ async fn reach_unless_forbidden(url: &str, timeout: Duration) -> Reach {
         .redirect(RequestRedirect::Follow)
         .build();
     let Ok(request) = request else { return Reach::Nothing };
+
     match select(Box::pin(fetched(request)), Page::default().sleep(timeout)).await {
         Either::Left((Ok(_), _)) => Reach::Answers,
         Either::Left((Err(_), _)) => Reach::Nothing,

@@ -34,7 +34,10 @@ impl Default for Page {
 
 impl Page {
     fn monotonic_ms(&self) -> f64 {
-        self.performance.as_ref().map_or_else(js_sys::Date::now, web_sys::Performance::now)
+        match &self.performance {
+            Some(performance) => performance.now(),
+            None => js_sys::Date::now(),
+        }
     }
 }
 
@@ -59,15 +62,23 @@ impl Runtime for Page {
     }
 
     fn random(&self) -> u128 {
-        let mut bytes = [0_u8; 16];
-        let filled = global("crypto")
-            .and_then(|crypto| crypto.dyn_into::<web_sys::Crypto>().ok())
-            .is_some_and(|crypto| crypto.get_random_values_with_u8_array(&mut bytes).is_ok());
-        if filled {
-            return u128::from_le_bytes(bytes);
-        }
-        // Without `crypto`, 104 bits of `Math.random` are still unique enough for a key that is used for minutes.
-        let word = || (js_sys::Math::random() * f64::from(1_u32 << 26)) as u128;
-        (0..4).fold(0, |bits, _| (bits << 26) | word())
+        crypto_random().unwrap_or_else(math_random)
     }
+}
+
+fn crypto_random() -> Option<u128> {
+    let crypto: web_sys::Crypto = global("crypto")?.dyn_into().ok()?;
+    let mut bytes = [0_u8; 16];
+    crypto.get_random_values_with_u8_array(&mut bytes).ok()?;
+    Some(u128::from_le_bytes(bytes))
+}
+
+/// Returns 104 bits of `Math.random`. Without `crypto`, they are still unique enough for a key that is used for minutes.
+fn math_random() -> u128 {
+    let mut bits = 0;
+    for _ in 0..4 {
+        let word = (js_sys::Math::random() * f64::from(1_u32 << 26)) as u128;
+        bits = (bits << 26) | word;
+    }
+    bits
 }

@@ -13,47 +13,61 @@ use web_sys::{MessageChannel, Performance, PerformanceEntry};
 use super::runtime::performance;
 use crate::http::{Cache, Request};
 
-/// Up to these times, the page's own timing is good enough: for a health check, whose time is displayed, and for a read.
-const CHECK_TOLERANCE_MS: f64 = 15.0;
+/// Up to this duration, the page's own timing is good enough for a probe, whose duration is displayed.
+const PROBE_TOLERANCE_MS: f64 = 15.0;
+/// Up to this duration, the page's own timing is good enough for a read.
 const READ_TOLERANCE_MS: f64 = 400.0;
 /// For how many turns of the event loop a timing is awaited. A browser may have none.
-const MOST_TURNS: usize = 8;
+const MAX_TURNS: usize = 8;
 
 #[derive(Clone)]
 pub(super) struct Stopwatch {
     performance: Performance,
     url: String,
-    began_ms: f64,
+    started_ms: f64,
     tolerance_ms: f64,
 }
 
 impl Stopwatch {
     /// Returns `None` for a request that a cache may answer.
     pub fn start(request: &Request, url: &str) -> Option<Self> {
-        let performance = performance().filter(|_| request.is_health_check || request.cache == Cache::Bypassed)?;
-        let tolerance_ms = if request.is_health_check { CHECK_TOLERANCE_MS } else { READ_TOLERANCE_MS };
-        Some(Self { began_ms: performance.now(), performance, url: url.to_owned(), tolerance_ms })
+        if !request.is_health_check && request.cache != Cache::Bypassed {
+            return None;
+        }
+
+        let performance = performance()?;
+        let tolerance_ms = if request.is_health_check { PROBE_TOLERANCE_MS } else { READ_TOLERANCE_MS };
+        Some(Self { started_ms: performance.now(), performance, url: url.to_owned(), tolerance_ms })
     }
 
-    /// Chromium adds the timing in a task of its own, which on a busy page runs after the end of the body has been read.
+    /// Waits until the browser has recorded the timing. Chromium does so in a task of its own, which on a busy page
+    /// runs after the end of the body has been read.
     pub async fn wait_for_timing(&self) {
-        if self.performance.now() - self.began_ms <= self.tolerance_ms {
+        if self.performance.now() - self.started_ms <= self.tolerance_ms {
             return;
         }
 
-        for _ in 0..MOST_TURNS {
-            if self.timing().is_some() || next_turn().await.is_err() {
+        for _ in 0..MAX_TURNS {
+            if self.timing().is_some() {
                 return;
             }
+
+            let Ok(()) = next_turn().await else { return };
         }
     }
 
     /// Returns `None` when the browser has no timing of this request.
     pub fn timing(&self) -> Option<Duration> {
         clear_when_full(&self.performance);
+
         let entries = self.performance.get_entries_by_name(&self.url);
         let last: PerformanceEntry = entries.get(entries.length().wrapping_sub(1)).dyn_into().ok()?;
-        (last.start_time() >= self.began_ms).then(|| Duration::from_micros((last.duration() * 1_000.0) as u64))
+        if last.start_time() < self.started_ms {
+            // The entry is that of an earlier request for the same URL.
+            return None;
+        }
+
+        Some(Duration::from_micros((last.duration() * 1_000.0) as u64))
     }
 }
 
@@ -62,6 +76,7 @@ async fn next_turn() -> Result<(), JsValue> {
     let channel = MessageChannel::new()?;
     let message = Promise::new(&mut |resolve, _| channel.port1().set_onmessage(Some(&resolve)));
     channel.port2().post_message(&JsValue::NULL)?;
+
     JsFuture::from(message).await?;
     channel.port1().close();
     Ok(())

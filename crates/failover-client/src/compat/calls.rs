@@ -7,9 +7,10 @@ use serde::de::DeserializeOwned;
 
 use super::internal::answer::refusal;
 use super::request::{Access, ApiRequest, Expected, Repeat};
-use super::transport::{FromEarlier, Method, Response, Runtime, Transport, TransportError};
+use super::transport::{LegacyTransport, Method, Response, Runtime, Transport, TransportError};
 use crate::call::CallRequest;
 use crate::driver::{Caller, Driver, HeaderRules};
+use crate::error::final_response;
 use crate::vcube::answer::json;
 use crate::vcube::decode;
 use crate::{ApiError, Builder, Call, Client, Error, PendingWrite, Protocol, RequestBuilder, address, http, vcube};
@@ -32,9 +33,14 @@ pub struct Delivered {
 impl Delivered {
     /// Returns the response with which a call has ended, whatever its status.
     fn of(result: &Result<http::Response, Error>) -> Option<Self> {
-        let response = result.as_ref().map_or_else(Error::answer, Some)?;
-        let (trace, waited, stale) = (response.attempts().to_vec(), response.elapsed(), response.is_stale());
-        Some(Self { response: response.into(), node: response.node_id()?, trace, waited, stale })
+        let response = final_response(result)?;
+        Some(Self {
+            response: response.into(),
+            node: response.node_id()?,
+            trace: response.attempts().to_vec(),
+            waited: response.elapsed(),
+            stale: response.is_stale(),
+        })
     }
 }
 
@@ -54,7 +60,10 @@ impl Client {
     /// Sends `request` to any node that can answer it. A 4xx counts as delivered.
     pub fn fetch_with_failover(&self, request: ApiRequest) -> Call<Delivered> {
         let sending = self.request_from(request).send();
-        Box::pin(async move { Delivered::of(&Ok(vcube::delivered(sending.await)?)).ok_or(ApiError::Cancelled) })
+        Box::pin(async move {
+            let response = vcube::delivered(sending.await)?;
+            Delivered::of(&Ok(response)).ok_or(ApiError::Cancelled)
+        })
     }
 
     /// Begins the request that `request` describes.
@@ -75,13 +84,17 @@ impl Client {
     /// Sends `request` and returns the answer without parsing it. A write may be answered with a text or an empty body.
     pub async fn send(&self, request: ApiRequest) -> Result<Delivered, ApiError> {
         let needs_no_json = request.method != Method::Get && request.expected == Expected::Json;
-        self.accepted(if needs_no_json { request.any_text() } else { request }).await
+        let request = if needs_no_json { request.any_text() } else { request };
+        self.accepted(request).await
     }
 
     /// Sends `request` exactly as it is, and turns a refusal into an error.
     pub async fn accepted(&self, request: ApiRequest) -> Result<Delivered, ApiError> {
         let delivered = self.fetch_with_failover(request).await?;
-        refusal(&delivered.response).map_or(Ok(delivered), Err)
+        match refusal(&delivered.response) {
+            Some(refusal) => Err(refusal),
+            None => Ok(delivered),
+        }
     }
 
     /// Returns the driver, which gives access to the whole failover core.
@@ -94,30 +107,33 @@ impl Client {
 impl Builder {
     /// Sets the path of the health checks, and keeps what their responses mean.
     pub fn health_path(mut self, path: &str) -> Self {
-        self.protocol.health_path = address::rooted(path).into();
+        self.protocol.health_path = address::with_leading_slash(path).into();
         self
     }
 
     /// Creates the client on any transport and clock. `seed` determines every random choice of the failover core.
     pub fn build_on(self, transport: Box<dyn Transport>, runtime: Box<dyn Runtime>, seed: u64) -> Client {
-        self.build_idle(Rc::new(FromEarlier(transport.into())), runtime.into(), seed)
+        self.build_idle(Rc::new(LegacyTransport(transport.into())), runtime.into(), seed)
     }
 }
 
 impl Driver {
     /// Creates a driver for `core`. Its first health checks start with the first event.
     pub fn new(core: Failover, transport: Box<dyn Transport>, runtime: Box<dyn Runtime>, rules: HeaderRules) -> Self {
-        let transport = Rc::new(FromEarlier(transport.into()));
+        let transport = Rc::new(LegacyTransport(transport.into()));
         Self::create(core, transport, runtime.into(), rules, Protocol::vcube_raft(), "/".into())
     }
 
     /// Sends `request` on behalf of `caller` to any node that can answer it. Dropping the future cancels the call.
     pub async fn call(&self, request: ApiRequest, caller: Caller) -> Result<Delivered, Option<Failed>> {
         let result = self.send(request.into(), caller).await;
-        Delivered::of(&result).ok_or_else(|| {
-            let error = result.err()?.0;
-            Some(Failed { failure: error.failure?, trace: error.trace, waited: error.elapsed })
-        })
+        if let Some(delivered) = Delivered::of(&result) {
+            return Ok(delivered);
+        }
+
+        let Err(Error(details)) = result else { return Err(None) };
+        let Some(failure) = details.failure else { return Err(None) };
+        Err(Some(Failed { failure, trace: details.trace, waited: details.elapsed }))
     }
 
     /// Sends a read without a token to the node at `base`, whatever its state. Returns `None` when there is no answer in
@@ -137,6 +153,7 @@ impl Driver {
         if self.is_foreign(base) {
             return None;
         }
+
         self.send_once(base, CallRequest { timeout: Some(limit), ..request.clone().into() }).await
     }
 
@@ -145,6 +162,7 @@ impl Driver {
             Ok(response) => return Some(Ok((&response).into())),
             Err(error) => error,
         };
+
         match &error.0.failure {
             None => error.response().map(|response| Ok(response.into())),
             Some(CallFailure::TimedOut) => None,
@@ -158,12 +176,17 @@ impl Driver {
 impl PendingWrite {
     /// Creates the pending write for a `request` of `user`, if it can be stored.
     pub fn of(request: &ApiRequest, user: &str, now_ms: f64) -> Option<Self> {
-        Self::of_call(&ApiRequest { headers: Vec::new(), ..request.clone() }.into(), user, now_ms)
+        Self::from_call(&ApiRequest { headers: Vec::new(), ..request.clone() }.into(), user, now_ms)
     }
 
     /// Creates the request that repeats this write with its original key; `None` when the stored data is not a write.
     pub fn request(&self) -> Option<ApiRequest> {
-        let method = Method::parse(&self.method).filter(|_| self.call(Protocol::http()).is_some())?;
+        let method = Method::parse(&self.method)?;
+        let is_write = self.to_call(Protocol::http()).is_some();
+        if !is_write {
+            return None;
+        }
+
         let request = ApiRequest::write(method, &*self.path, self.body.clone(), Repeat::NeedsKey);
         Some(ApiRequest { idempotency_key: Some(self.key.as_str().into()), ..request })
     }

@@ -1,8 +1,8 @@
-//! What [`crate::internal`] has only for earlier releases.
+//! The items that [`crate::internal`] offers only for the sake of earlier releases.
 #![allow(missing_docs, deprecated)]
 
 #[cfg(feature = "browser")]
-crate::compat::transport::earlier_transport!(crate::browser::Fetch, |fetch| fetch);
+crate::compat::transport::impl_legacy_transport!(crate::browser::Fetch, |fetch| fetch);
 
 pub mod answer {
     use crate::compat::transport::Response;
@@ -20,7 +20,7 @@ pub mod answer {
 pub mod drill {
     use std::rc::Rc;
 
-    use crate::compat::transport::{FromEarlier, earlier_transport};
+    use crate::compat::transport::{LegacyTransport, impl_legacy_transport};
     use crate::compat::transport::{Runtime, Transport};
     use crate::drill::{DrillTransport, Drills};
 
@@ -29,11 +29,11 @@ pub mod drill {
 
     impl FaultInjectingTransport {
         pub fn new(transport: Rc<dyn Transport>, drills: Rc<Drills>, runtime: Rc<dyn Runtime>) -> Self {
-            Self(DrillTransport { transport: Rc::new(FromEarlier(transport)), drills, runtime })
+            Self(DrillTransport { transport: Rc::new(LegacyTransport(transport)), drills, runtime })
         }
     }
 
-    earlier_transport!(FaultInjectingTransport, |transport| &transport.0);
+    impl_legacy_transport!(FaultInjectingTransport, |transport| &transport.0);
 }
 
 pub mod trial {
@@ -41,7 +41,7 @@ pub mod trial {
 
     use crate::compat::transport::{Request, Runtime, Transport};
     use crate::http;
-    use crate::trial::NodeTest;
+    use crate::node_test::NodeTest;
 
     pub async fn test_node(
         transport: &dyn Transport,
@@ -50,6 +50,7 @@ pub mod trial {
         timeout: Duration,
     ) -> NodeTest {
         let sending = transport.send(Request::health(url.as_str()));
-        crate::trial::judge(Box::pin(async { Ok(http::Response::from(&sending.await?)) }), runtime, timeout).await
+        let response = Box::pin(async { Ok(http::Response::from(&sending.await?)) });
+        crate::node_test::evaluate(response, runtime, timeout).await
     }
 }

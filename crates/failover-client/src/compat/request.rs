@@ -7,7 +7,7 @@ use failover::{NodeId, Target};
 
 use super::transport::Method;
 use crate::call::CallRequest;
-use crate::http::header_in;
+use crate::http::find_header;
 use crate::{Protocol, vcube};
 
 pub use crate::call::{Access, Repeat};
@@ -40,7 +40,7 @@ pub struct ApiRequest {
     pub repeat: Repeat,
     /// Which nodes can serve the request.
     pub target: Target,
-    /// Whether servers may count every attempt against the user.
+    /// Whether the request is rate-limited: servers may count every attempt against the user.
     #[doc(hidden)]
     pub sparing: bool,
     /// Whether the call normally takes seconds.
@@ -121,29 +121,30 @@ impl ApiRequest {
 
 impl From<ApiRequest> for CallRequest {
     /// Such a request has always been read by the rules of VCube-Raft, whatever the client was built with.
-    fn from(earlier: ApiRequest) -> Self {
-        let mut headers = earlier.headers;
-        if earlier.body.is_some() && header_in(&headers, "Content-Type").is_none() {
+    fn from(legacy: ApiRequest) -> Self {
+        let mut headers = legacy.headers;
+        if legacy.body.is_some() && find_header(&headers, "Content-Type").is_none() {
             headers.push(("Content-Type".into(), "application/json".into()));
         }
+
         Self {
             headers,
-            body: earlier.body.map(|body| body.as_bytes().into()),
-            is_read: earlier.method == Method::Get,
-            access: earlier.access,
-            repeat: earlier.repeat,
-            target: earlier.target,
-            is_rate_limited: earlier.sparing,
-            is_slow: earlier.slow,
-            is_background: earlier.background,
-            idempotency_key: earlier.idempotency_key,
-            avoid: earlier.avoid,
-            validate: match earlier.expected {
+            body: legacy.body.map(|body| body.as_bytes().into()),
+            is_read: legacy.method == Method::Get,
+            access: legacy.access,
+            repeat: legacy.repeat,
+            target: legacy.target,
+            is_rate_limited: legacy.sparing,
+            is_slow: legacy.slow,
+            is_background: legacy.background,
+            idempotency_key: legacy.idempotency_key,
+            avoid: legacy.avoid,
+            validate: match legacy.expected {
                 Expected::Json => Some(vcube::is_json),
                 Expected::NoPage => Some(vcube::is_no_page),
                 Expected::Anything => None,
             },
-            ..Self::new(earlier.method.as_str(), &earlier.path, Protocol::vcube_raft())
+            ..Self::new(legacy.method.as_str(), &legacy.path, Protocol::vcube_raft())
         }
     }
 }

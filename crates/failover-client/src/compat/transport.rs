@@ -152,14 +152,14 @@ pub trait Transport {
 }
 
 /// Lets the client send through a transport of the earlier kind, which knows text and four methods.
-pub(super) struct FromEarlier(pub Rc<dyn Transport>);
+pub(super) struct LegacyTransport(pub Rc<dyn Transport>);
 
-impl http::Transport for FromEarlier {
+impl http::Transport for LegacyTransport {
     fn send(&self, request: http::Request) -> LocalBoxFuture<'static, Result<http::Incoming, TransportError>> {
-        let body = request.body().map(|bytes| std::str::from_utf8(bytes).map(Rc::from)).transpose();
-        let (Some(method), Ok(body)) = (Method::parse(request.method()), body) else {
+        let Some((method, body)) = method_and_text_body(&request) else {
             return Box::pin(async { Err(TransportError::Unsendable(Unsendable::Request)) });
         };
+
         let http::Request { url, headers, cache, max_body_bytes, progress, .. } = request;
         let request = Request { method, url, headers, body, cache, body_at_most: max_body_bytes };
         let sending = match progress {
@@ -169,16 +169,26 @@ impl http::Transport for FromEarlier {
                 self.0.send_for_tag(request, Box::new(move || progress(0)), on_bytes)
             }
         };
-        Box::pin(sending.map_ok(|(response, tag)| {
+
+        Box::pin(sending.map_ok(|(response, etag)| {
             let mut response = http::Response::from(&response);
-            response.headers.extend(tag.map(|tag| ("ETag".into(), tag.into())));
+            response.headers.extend(etag.map(|etag| ("ETag".into(), etag.into())));
             http::Incoming::from(response)
         }))
     }
 }
 
+/// Returns `None` for a request that a transport of the earlier kind cannot send.
+fn method_and_text_body(request: &http::Request) -> Option<(Method, Option<Rc<str>>)> {
+    let method = Method::parse(request.method())?;
+    let Some(bytes) = request.body() else { return Some((method, None)) };
+
+    let text = std::str::from_utf8(bytes).ok()?;
+    Some((method, Some(text.into())))
+}
+
 /// Implements [`Transport`] for a type, with the [`http::Transport`] that `$inner` finds in it.
-macro_rules! earlier_transport {
+macro_rules! impl_legacy_transport {
     ($type:ty, $inner:expr) => {
         const _: () = {
             use std::rc::Rc;
@@ -220,7 +230,7 @@ macro_rules! earlier_transport {
     };
 }
 
-pub(super) use earlier_transport;
+pub(super) use impl_legacy_transport;
 
 pub(crate) fn send_through(
     transport: &dyn http::Transport,
@@ -229,10 +239,14 @@ pub(crate) fn send_through(
     on_bytes: Rc<dyn Fn(usize)>,
 ) -> LocalBoxFuture<'static, Result<(Response, Option<String>), TransportError>> {
     let on_headers = Cell::new(Some(on_headers));
-    let progress = move |bytes| match bytes {
-        0 => on_headers.take().into_iter().for_each(|tell| tell()),
-        _ => on_bytes(bytes),
+    let progress = move |bytes| {
+        if bytes > 0 {
+            on_bytes(bytes);
+        } else if let Some(on_headers) = on_headers.take() {
+            on_headers();
+        }
     };
+
     let request = http::Request {
         method: request.method.as_str().into(),
         headers: request.headers,
@@ -243,8 +257,12 @@ pub(crate) fn send_through(
         progress: Some(Rc::new(progress)),
         ..http::Request::get(request.url)
     };
-    let receiving = request.exchange(transport);
-    Box::pin(receiving.map_ok(|response| (Response::from(&response), response.header("ETag").map(str::to_owned))))
+
+    let receiving = request.send_and_read(transport);
+    Box::pin(receiving.map_ok(|response| {
+        let etag = response.header("ETag").map(str::to_owned);
+        (Response::from(&response), etag)
+    }))
 }
 
 impl From<&http::Response> for Response {
@@ -261,16 +279,25 @@ impl From<&http::Response> for Response {
 }
 
 impl From<&Response> for http::Response {
-    fn from(earlier: &Response) -> Self {
-        let payload = match &earlier.body {
+    fn from(legacy: &Response) -> Self {
+        let payload = match &legacy.body {
             Body::TooLong => http::Payload::too_large(),
             body => http::Payload::new(body.to_string().into_bytes()),
         };
-        payload.parsed(|_| earlier.body.clone());
-        let index = earlier.raft_index.map(|index| (vcube::LOG_INDEX.into(), index.to_string().into()));
-        let cacheable = earlier.kept.then(|| ("Cache-Control".into(), "max-age=1".into()));
-        let mut response = Self::new(earlier.status, index.into_iter().chain(cacheable).collect(), payload);
-        (response.retry_after, response.took) = (earlier.retry_after, earlier.took);
+
+        payload.parsed(|_| legacy.body.clone());
+
+        let mut headers = http::Headers::new();
+        if let Some(index) = legacy.raft_index {
+            headers.push((vcube::LOG_INDEX.into(), index.to_string().into()));
+        }
+        if legacy.kept {
+            headers.push(("Cache-Control".into(), "max-age=1".into()));
+        }
+
+        let mut response = Self::new(legacy.status, headers, payload);
+        response.retry_after = legacy.retry_after;
+        response.took = legacy.took;
         response
     }
 }

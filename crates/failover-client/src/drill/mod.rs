@@ -127,16 +127,23 @@ pub struct DrillImpact {
 struct Entry {
     drill: Drill,
     /// Base URLs of other nodes whose paths are below this node's. Requests to them are not affected.
-    below: Vec<Arc<str>>,
+    nested_urls: Vec<Arc<str>>,
     impact: DrillImpact,
+}
+
+impl Entry {
+    fn affects(&self, url: &str) -> bool {
+        is_under(url, &self.drill.url) && !self.nested_urls.iter().any(|nested| is_under(url, nested))
+    }
 }
 
 impl Drills {
     /// Starts `drill`, replacing any drill of the same node. `listed` are the base URLs of all nodes.
     pub fn begin(&self, drill: Drill, listed: impl Iterator<Item = Arc<str>>) {
         self.0.borrow_mut().retain(|entry| entry.drill.url != drill.url);
-        let below = listed.filter(|other| *other != drill.url && is_under(other, &drill.url)).collect();
-        self.0.borrow_mut().push(Entry { drill, below, impact: DrillImpact::default() });
+
+        let nested_urls = listed.filter(|other| *other != drill.url && is_under(other, &drill.url)).collect();
+        self.0.borrow_mut().push(Entry { drill, nested_urls, impact: DrillImpact::default() });
     }
 
     /// Ends the drill of the node at `url`, if there is one.
@@ -155,10 +162,14 @@ impl Drills {
 
     /// Records a call that ended at `now` after `waited`, with these attempts.
     pub fn call_ended(&self, trace: &Trace, waited: Duration, failed: bool, now: Timestamp) {
+        let submitted_at = now.saturating_sub(waited);
+
         for Entry { drill, impact, .. } in self.0.borrow_mut().iter_mut() {
-            let submitted = now.saturating_sub(waited);
-            let meant = |at: Timestamp| drill.began <= at && at < drill.until;
-            if trace.iter().any(|step| step.node == drill.url && meant(submitted + step.started_after)) {
+            let period = drill.began..drill.until;
+            let was_affected = trace
+                .iter()
+                .any(|step| step.node == drill.url && period.contains(&(submitted_at + step.started_after)));
+            if was_affected {
                 impact.calls += 1;
                 impact.failed += u32::from(failed);
                 impact.longest = impact.longest.max(Some(waited));
@@ -179,11 +190,8 @@ impl Drills {
     /// Returns how a request to `url` fails at `now`; `None` when no drill affects it.
     pub fn of_request(&self, url: &str, now: Timestamp) -> Option<DrillKind> {
         let entries = self.0.borrow();
-        let meant = |entry: &&Entry| {
-            let Entry { drill, below, .. } = entry;
-            now < drill.until && is_under(url, &drill.url) && !below.iter().any(|other| is_under(url, other))
-        };
-        entries.iter().find(meant).map(|entry| entry.drill.kind)
+        let entry = entries.iter().find(|entry| now < entry.drill.until && entry.affects(url))?;
+        Some(entry.drill.kind)
     }
 }
 
@@ -200,25 +208,32 @@ pub(crate) struct DrillTransport {
     pub runtime: Rc<dyn Runtime>,
 }
 
+impl DrillTransport {
+    fn send_slowly(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
+        let sending = self.transport.send(Request { progress: None, ..request });
+        let runtime = Rc::clone(&self.runtime);
+
+        Box::pin(async move {
+            let result = sending.await;
+            runtime.sleep(DrillKind::DELAY).await;
+
+            let incoming = result?;
+            Ok(incoming.on_complete(|response| response.took = response.took.map(|took| took + DrillKind::DELAY)))
+        })
+    }
+}
+
 impl Transport for DrillTransport {
     fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
         const ERROR: &str = r#"{"error":"drill","message":"This node fails in a drill"}"#;
+
         match self.drills.of_request(&request.url, self.runtime.now()) {
             None => self.transport.send(request),
             Some(DrillKind::Dead) => Box::pin(async { Err(TransportError::Network) }),
             Some(DrillKind::Hung) => Box::pin(std::future::pending()),
             Some(DrillKind::Status500) => Box::pin(async { Ok(Incoming::new(500, ERROR)) }),
             Some(DrillKind::Status503) => Box::pin(async { Ok(Incoming::new(503, ERROR)) }),
-            Some(DrillKind::Slow) => {
-                let (sending, runtime) =
-                    (self.transport.send(Request { progress: None, ..request }), Rc::clone(&self.runtime));
-                Box::pin(async move {
-                    let result = sending.await;
-                    runtime.sleep(DrillKind::DELAY).await;
-                    Ok(result?
-                        .on_complete(|response| response.took = response.took.map(|took| took + DrillKind::DELAY)))
-                })
-            }
+            Some(DrillKind::Slow) => self.send_slowly(request),
         }
     }
 }
@@ -240,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn a_drill_is_of_its_node_alone_also_where_one_base_lies_below_the_other() {
+    fn a_drill_affects_only_its_node_even_if_base_urls_are_nested() {
         let drills = drills(&["http://a", "http://a/node/1", "http://a:81"]);
         let of = |url| drills.of_request(url, Timestamp::ZERO);
         assert_eq!(of("http://a/api/health"), Some(DrillKind::Dead));
@@ -266,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn every_kind_has_a_word_of_its_own() {
+    fn parse_is_the_inverse_of_as_str() {
         for kind in DrillKind::ALL {
             assert_eq!(DrillKind::parse(kind.as_str()), Some(kind));
         }

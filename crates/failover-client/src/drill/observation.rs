@@ -25,7 +25,7 @@ pub struct Observation {
     pub back_after: Option<Duration>,
     /// The effect on calls.
     pub impact: DrillImpact,
-    usable: bool,
+    is_node_usable: bool,
 }
 
 impl Observation {
@@ -39,7 +39,7 @@ impl Observation {
             ended: None,
             back_after: None,
             impact: DrillImpact::default(),
-            usable: true,
+            is_node_usable: true,
         }
     }
 
@@ -48,29 +48,31 @@ impl Observation {
         if entry.at < self.drill.began {
             return;
         }
-        let (url, after) = (&self.drill.url, entry.at.since(self.drill.began));
+
+        let url = &self.drill.url;
+        let elapsed = entry.at.since(self.drill.began);
         match &entry.event {
             JournalEvent::NodeChanged { node, to, .. } if node == url => {
-                self.usable = to.usable();
-                if !self.usable {
-                    self.noticed(after);
+                self.is_node_usable = to.usable();
+                if !self.is_node_usable {
+                    self.record_detection(elapsed);
                 } else if let Some(ended) = self.ended {
                     self.back_after.get_or_insert(entry.at.since(ended));
                 }
             }
             JournalEvent::FoundSlow { node, .. } | JournalEvent::LowSuccessRate { node, .. } if node == url => {
-                self.noticed(after);
+                self.record_detection(elapsed);
             }
             JournalEvent::CurrentChanged { from, .. } if from == url && self.ended.is_none() => {
-                self.moved_after.get_or_insert(after);
+                self.moved_after.get_or_insert(elapsed);
             }
             _ => {}
         }
     }
 
-    fn noticed(&mut self, after: Duration) {
+    fn record_detection(&mut self, elapsed: Duration) {
         if self.ended.is_none() {
-            self.detected_after.get_or_insert(after);
+            self.detected_after.get_or_insert(elapsed);
         }
     }
 
@@ -82,7 +84,7 @@ impl Observation {
 
     /// Returns whether the observation is complete: the drill has ended, and the node is usable again.
     pub fn is_complete(&self) -> bool {
-        self.ended.is_some() && self.usable
+        self.ended.is_some() && self.is_node_usable
     }
 }
 
@@ -96,26 +98,27 @@ mod tests {
     const URL: &str = "http://a";
 
     fn observation() -> Observation {
-        let (began, until) = (Timestamp::from_millis(1_000), Timestamp::from_millis(31_000));
+        let began = Timestamp::from_millis(1_000);
+        let until = Timestamp::from_millis(31_000);
         Observation::new(Drill { url: URL.into(), kind: DrillKind::Dead, began, until }, 0)
     }
 
-    fn line(ms: u64, event: JournalEvent) -> Entry {
+    fn entry(ms: u64, event: JournalEvent) -> Entry {
         Entry { sequence: 0, at: Timestamp::from_millis(ms), event }
     }
 
     fn changed(ms: u64, node: &str, to: NodeState) -> Entry {
         let reason = Some(FailureReason::Network);
-        line(ms, JournalEvent::NodeChanged { node: node.into(), from: NodeState::Unknown, to, reason })
+        entry(ms, JournalEvent::NodeChanged { node: node.into(), from: NodeState::Unknown, to, reason })
     }
 
     fn moved(ms: u64, from: &str) -> Entry {
         let to = "http://b".into();
-        line(ms, JournalEvent::CurrentChanged { from: from.into(), to, by: Actor::Automatic, waited: None })
+        entry(ms, JournalEvent::CurrentChanged { from: from.into(), to, by: Actor::Automatic, waited: None })
     }
 
     #[test]
-    fn a_drill_is_detected_moved_from_and_come_back_from() {
+    fn an_observation_times_detection_failover_and_recovery() {
         let mut seen = observation();
         for entry in [
             changed(900, URL, NodeState::Suspect),
@@ -140,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn what_happens_after_its_end_is_not_what_the_drill_brought_about() {
+    fn an_observation_ignores_failures_after_the_end_of_its_drill() {
         let mut seen = observation();
         seen.end(Timestamp::from_millis(11_000), DrillImpact::default());
         assert!(seen.is_complete(), "the node remained usable throughout");

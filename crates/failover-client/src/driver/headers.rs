@@ -6,7 +6,7 @@ use std::rc::Rc;
 use crate::address::path_segment;
 use crate::call::{Access, CallRequest};
 use crate::extra_headers::{ExtraHeaders, is_header_value};
-use crate::http::{Headers, header_in};
+use crate::http::{Headers, find_header};
 
 /// The identity of the signed-in user. Its `Debug` output omits the token, to keep it out of logs.
 #[derive(Clone, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub struct Identity {
 
 impl Identity {
     /// Returns the header with the token, if there is one.
-    pub(super) fn bearer(&self) -> Option<(Rc<str>, Rc<str>)> {
+    pub(super) fn authorization_header(&self) -> Option<(Rc<str>, Rc<str>)> {
         self.token.as_ref().map(|token| ("Authorization".into(), format!("Bearer {token}").into()))
     }
 }
@@ -44,24 +44,37 @@ pub struct HeaderRules {
 
 impl HeaderRules {
     /// Returns `X-User-Id` and `X-User-Role` for `identity`, or nothing when the token is sufficient.
-    pub(super) fn caller(&self, identity: Option<&Identity>) -> Vec<(Rc<str>, Rc<str>)> {
-        let named = |identity: &&Identity| self.legacy_identity.unwrap_or(identity.token.is_none());
-        identity.filter(named).map_or_else(Vec::new, |identity| {
-            vec![
-                ("X-User-Id".into(), header_value(&identity.user_id).into()),
-                ("X-User-Role".into(), identity.role.as_str().into()),
-            ]
-        })
+    pub(super) fn legacy_identity_headers(&self, identity: Option<&Identity>) -> Headers {
+        let Some(identity) = identity else { return Vec::new() };
+        let is_enabled = self.legacy_identity.unwrap_or(identity.token.is_none());
+        if !is_enabled {
+            return Vec::new();
+        }
+
+        vec![
+            ("X-User-Id".into(), header_value(&identity.user_id).into()),
+            ("X-User-Role".into(), identity.role.as_str().into()),
+        ]
     }
 
     /// Returns the headers of `request` on behalf of `identity`: its own, followed by those of the client with other names.
     pub(super) fn headers(&self, request: &CallRequest, identity: Option<&Identity>) -> Headers {
-        let bearer = identity.filter(|_| request.access == Access::Authenticated).and_then(Identity::bearer);
-        let key = request.idempotency_key.as_deref().map(|key| ("Idempotency-Key".into(), key.into()));
-        let caller = self.caller(identity.filter(|_| sends_identity(request)));
+        let mut client_headers = Headers::new();
+        if request.access == Access::Authenticated {
+            client_headers.extend(identity.and_then(Identity::authorization_header));
+        }
+        if let Some(key) = request.idempotency_key.as_deref() {
+            client_headers.push(("Idempotency-Key".into(), key.into()));
+        }
+        if sends_identity(request) {
+            client_headers.extend(self.legacy_identity_headers(identity));
+        }
+
+        client_headers.extend(self.extra.pairs());
+
         let mut headers = request.headers.clone();
-        for (name, value) in bearer.into_iter().chain(key).chain(caller).chain(self.extra.of_request()) {
-            if header_in(&headers, &name).is_none() {
+        for (name, value) in client_headers {
+            if find_header(&headers, &name).is_none() {
                 headers.push((name, value));
             }
         }
@@ -98,7 +111,7 @@ mod tests {
     /// Regression test: a backend that issues no tokens rejected every request without the caller's identity,
     /// including public reads. This caused a loop of logins and 401 responses.
     #[test]
-    fn a_login_without_a_token_says_who_asks_with_every_call_unless_it_is_forbidden() {
+    fn a_session_without_a_token_sends_identity_headers_unless_they_are_turned_off() {
         let own = CallRequest::new("GET", "/orders", Protocol::vcube_raft());
         let public = CallRequest { access: Access::Public, ..own.clone() };
         let login = CallRequest {
@@ -118,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_header_holds_latin_letters_and_all_else_is_percent_encoded() {
+    fn header_value_percent_encodes_all_but_latin_1() {
         assert_eq!(["u-7", "José", "a b"].map(header_value), ["u-7", "José", "a b"]);
         assert_eq!(["Łukasz", "a\nb", " a"].map(header_value), ["%C5%81ukasz", "a%0Ab", "%20a"]);
     }

@@ -10,26 +10,27 @@ type Listener = Rc<dyn Fn()>;
 #[derive(Default)]
 pub(super) struct Listeners {
     listeners: RefCell<Vec<(u64, Listener)>>,
-    next: Cell<u64>,
+    next_id: Cell<u64>,
     /// The revision of the last notification.
     revision: Cell<u64>,
 }
 
 impl Listeners {
     /// Calls `listener` after every change, until the subscription is dropped.
-    pub fn add(self: &Rc<Self>, listener: Listener) -> Subscription {
-        let id = self.next.get();
-        self.next.set(id + 1);
+    pub fn subscribe(self: &Rc<Self>, listener: Listener) -> Subscription {
+        let id = self.next_id.get();
+        self.next_id.set(id + 1);
+
         self.listeners.borrow_mut().push((id, listener));
         Subscription { listeners: Rc::clone(self), id }
     }
 
     /// Notifies all listeners, unless `revision` is the one of the last notification.
-    pub fn notify(&self, revision: u64) {
-        if self.revision.replace(revision) == revision {
-            return;
+    pub fn notify_if_changed(&self, revision: u64) {
+        let previous = self.revision.replace(revision);
+        if revision != previous {
+            self.notify_all();
         }
-        self.notify_all();
     }
 
     /// Notifies all listeners unconditionally.

@@ -9,14 +9,15 @@ use crate::call::CallRequest;
 use crate::http::Response;
 use crate::{Error, ErrorKind, retry_after};
 
-/// The response to one attempt, with its meaning.
-pub(super) struct Received {
+/// The response to one attempt, with its classification.
+pub(super) struct AttemptResponse {
     pub attempt: AttemptId,
     pub response: Response,
+    /// The summary of the response that the core decides by.
     pub answer: Answer,
 }
 
-impl Received {
+impl AttemptResponse {
     fn outcome(&self) -> Outcome {
         Outcome::of(&Reply::Answer(self.answer.clone()))
     }
@@ -26,8 +27,21 @@ impl Received {
         self.outcome() == Outcome::Delivered
     }
 
-    /// Returns whether the response proves that its request was not applied. A status that the protocol declares final, such
-    /// as 500, does not.
+    /// Returns the kind of error with which the response ends its call; `None` if the caller receives it as `Ok`.
+    fn error_kind(&self) -> Option<ErrorKind> {
+        if self.response.is_success() && self.response.payload.is_too_large {
+            Some(ErrorKind::TooLarge)
+        } else if self.is_final() {
+            None
+        } else if self.answer.malformed {
+            Some(ErrorKind::InvalidBody)
+        } else {
+            Some(ErrorKind::Status)
+        }
+    }
+
+    /// Returns whether the response proves that its request was not applied. A status that the protocol declares final,
+    /// such as 500, does not.
     fn proves_nothing_applied(&self) -> bool {
         if self.is_final() {
             (400..500).contains(&self.response.status)
@@ -38,85 +52,121 @@ impl Received {
 }
 
 impl Driver {
-    /// Reads `Retry-After`, which may be a date.
-    pub(super) fn read_retry_after(&self, response: &mut Response) {
-        let asked = response.header("Retry-After").filter(|_| response.status >= 400);
-        let asked = asked.and_then(|text| retry_after::parse(text, self.0.runtime.wall_clock_ms()));
-        response.retry_after = response.retry_after.or(asked);
-    }
-
-    /// Finds out what a response to `request` means.
-    pub(super) fn receive(&self, request: &CallRequest, attempt: AttemptId, mut response: Response) -> Received {
-        self.read_retry_after(&mut response);
-        response.source.path = Some(Rc::clone(&request.path));
-        let mut answer = (request.protocol.classify)(&response);
-        // No other node would give a shorter response.
-        let is_checked = response.is_success() && !response.payload.is_too_large;
-        answer.malformed = is_checked && request.validate.is_some_and(|is_valid| !is_valid(&response));
-        Received { attempt, response, answer }
-    }
-
+    /// Sends the result of a call to everybody who waits for it.
     pub(super) fn complete(&self, call: CallId, completion: Completion) {
-        let Some(waiting) = self.take_call(call) else { return };
-        let Completion { result, trace, waited } = &completion;
-        let answer = chosen(&waiting.answers, result);
-        self.remember_read(&waiting, answer, trace);
-        if waiting.is_trial() {
+        let Some(pending) = self.remove_call(call) else { return };
+        let chosen = chosen_response(&pending.responses, &completion.result);
+
+        self.update_trial_reads(&pending, chosen, &completion.trace);
+        if pending.is_trial_read() {
             return;
         }
-        self.drills().call_ended(trace, *waited, matches!(result, CallResult::Failed(_)), self.0.runtime.now());
-        let index = answer.and_then(|received| received.answer.raft_index);
-        let result = result_of(&waiting.request, &waiting.answers, completion);
-        for waiter in waiting.waiters {
+
+        let has_failed = matches!(completion.result, CallResult::Failed(_));
+        self.drills().call_ended(&completion.trace, completion.waited, has_failed, self.0.runtime.now());
+
+        let log_index = chosen.and_then(|chosen| chosen.answer.raft_index);
+        let result = call_result(&pending.request, &pending.responses, completion);
+        for waiter in pending.waiters {
             let mut result = result.clone();
-            if let Ok(Response { source, .. }) = &mut result {
-                let lacks_quorum = source.node.is_some_and(|node| self.0.core.borrow().may_be_outdated(node));
-                source.is_stale = self.0.read_index.borrow().is_older(index, waiter.shown)
-                    || (waiting.request.is_read && lacks_quorum);
+            if let Ok(response) = &mut result {
+                let is_behind = self.0.read_index.borrow().is_older(log_index, waiter.seen_index);
+                let has_no_quorum = response.call.node.is_some_and(|node| self.0.core.borrow().may_be_outdated(node));
+                response.call.is_stale = is_behind || (pending.request.is_read && has_no_quorum);
             }
+
             // An error means that the caller has just gone.
             let _ = waiter.sender.send(result);
         }
     }
+
+    /// Has the protocol say what a response to `request` means.
+    pub(super) fn classify(
+        &self,
+        request: &CallRequest,
+        attempt: AttemptId,
+        mut response: Response,
+    ) -> AttemptResponse {
+        self.parse_retry_after(&mut response);
+        response.call.path = Some(Rc::clone(&request.path));
+
+        let mut answer = (request.protocol.classify)(&response);
+        // A body that is too large does not count as malformed, because no other node would send a shorter one.
+        let needs_validation = response.is_success() && !response.payload.is_too_large;
+        answer.malformed = needs_validation && request.validate.is_some_and(|is_valid| !is_valid(&response));
+        AttemptResponse { attempt, response, answer }
+    }
+
+    /// Sets `retry_after` from the header of an error response. That needs the wall clock, because the header may be a
+    /// date.
+    pub(super) fn parse_retry_after(&self, response: &mut Response) {
+        if response.status < 400 || response.retry_after.is_some() {
+            return;
+        }
+
+        if let Some(value) = response.header("Retry-After") {
+            response.retry_after = retry_after::parse(value, self.0.runtime.wall_clock_ms());
+        }
+    }
 }
 
-fn chosen<'a>(answers: &'a [Received], result: &CallResult) -> Option<&'a Received> {
-    answers.iter().find(|received| *result == CallResult::Answered { attempt: received.attempt })
-}
-
-/// Returns the result of a call that has ended so, after these responses.
-pub(super) fn result_of(
+/// Returns what the caller receives for a call that has had these `responses`, and that the core has ended with
+/// `completion`.
+pub(super) fn call_result(
     request: &CallRequest,
-    answers: &[Received],
+    responses: &[AttemptResponse],
     completion: Completion,
 ) -> Result<Response, Error> {
-    let Completion { result, trace, waited } = completion;
-    // This is the one definition of whether a write may have been applied.
-    let is_disproved = |step: &TraceStep| {
-        answers.iter().any(|received| received.attempt == step.attempt && received.proves_nothing_applied())
-    };
-    let was_sent = !matches!(result, CallResult::Failed(CallFailure::Unsendable(_)));
-    let may_have_applied = !request.is_read && was_sent && !trace.iter().all(is_disproved);
-    let completed = |received: &Received| {
-        let mut response = received.response.clone();
-        let source = &mut response.source;
-        (source.trace, source.elapsed, source.may_have_applied) = (trace.clone(), waited, may_have_applied);
-        response
-    };
-    let mut error = match chosen(answers, &result) {
-        Some(received) if received.response.is_success() && received.response.payload.is_too_large => {
-            Error::of_response(ErrorKind::TooLarge, completed(received))
+    let may_have_applied = may_have_applied(request, responses, &completion);
+
+    let mut error = match chosen_response(responses, &completion.result) {
+        Some(chosen) => {
+            let response = with_call_info(chosen, &completion, may_have_applied);
+            let Some(kind) = chosen.error_kind() else { return Ok(response) };
+            Error::from_response(kind, response)
         }
-        Some(received) if received.is_final() => return Ok(completed(received)),
-        Some(received) if received.answer.malformed => Error::of_response(ErrorKind::InvalidBody, completed(received)),
-        Some(received) => Error::of_response(ErrorKind::Status, completed(received)),
         None => {
-            let failure = if let CallResult::Failed(failure) = result { failure } else { CallFailure::Unreachable };
-            let mut error = Error::of_failure(failure, trace.clone(), waited);
-            (error.0.response, error.0.may_have_applied) = (answers.last().map(completed), may_have_applied);
+            let last_response = responses.last().map(|last| with_call_info(last, &completion, may_have_applied));
+            let failure = match completion.result {
+                CallResult::Failed(failure) => failure,
+                CallResult::Answered { .. } => CallFailure::Unreachable,
+            };
+
+            let mut error = Error::from_failure(failure, completion.trace, completion.waited);
+            error.0.response = last_response;
+            error.0.may_have_applied = may_have_applied;
             error
         }
     };
+
     error.0.is_repeatable = request.replay() == Replay::Repeatable;
     Err(error)
+}
+
+/// Returns the response with which the core has ended the call; `None` if the call has failed without one.
+fn chosen_response<'a>(responses: &'a [AttemptResponse], result: &CallResult) -> Option<&'a AttemptResponse> {
+    responses.iter().find(|response| *result == CallResult::Answered { attempt: response.attempt })
+}
+
+/// Returns whether the call is a write with an attempt that may have been applied. This is the only definition of that.
+fn may_have_applied(request: &CallRequest, responses: &[AttemptResponse], completion: &Completion) -> bool {
+    let was_never_sent = matches!(completion.result, CallResult::Failed(CallFailure::Unsendable(_)));
+    if request.is_read || was_never_sent {
+        return false;
+    }
+
+    !completion.trace.iter().all(|step| is_proven_unapplied(step, responses))
+}
+
+fn is_proven_unapplied(step: &TraceStep, responses: &[AttemptResponse]) -> bool {
+    responses.iter().any(|response| response.attempt == step.attempt && response.proves_nothing_applied())
+}
+
+/// Returns the response of an attempt, with what is known about the whole call.
+fn with_call_info(attempt: &AttemptResponse, completion: &Completion, may_have_applied: bool) -> Response {
+    let mut response = attempt.response.clone();
+    response.call.trace = completion.trace.clone();
+    response.call.elapsed = completion.waited;
+    response.call.may_have_applied = may_have_applied;
+    response
 }

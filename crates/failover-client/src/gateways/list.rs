@@ -1,29 +1,34 @@
-//! What is known about each gateway, and which one a request takes. The time is passed in.
+//! The state of each gateway, and the order in which a request tries them. Nothing here reads a clock.
 
 use std::rc::Rc;
 
 use failover::{Duration, Timestamp};
 
-/// The least time that a gateway may be silent before it is checked, and that its check may take before the others are
-/// checked too. Both waits together stay below the 400 ms after which the failover core suspects a silent node.
-const MIN_PATIENCE: Duration = Duration::from_millis(100);
-/// On a slow network, those waits are this multiple of the round trip, up to a limit that keeps both within a second.
-const PATIENCE_FACTOR: u32 = 2;
-const MAX_PATIENCE: Duration = Duration::from_millis(500);
-/// While requests are sent, a gateway that is down or full is checked this often, and one that carries none of them that often.
-const RECHECK_DOWN: Duration = Duration::from_secs(1);
-const RECHECK_IDLE: Duration = Duration::from_secs(30);
+/// The least time that a gateway may be silent before it is probed, and that its probe may take before the others are
+/// probed too. Both waits together stay below the 400 ms after which the failover core suspects a silent node.
+const MIN_SILENCE_LIMIT: Duration = Duration::from_millis(100);
+/// On a slow network, each of those waits lasts this many round trips.
+const SILENCE_LIMIT_ROUND_TRIPS: u32 = 2;
+/// The upper limit for each of those waits, which keeps both within a second.
+const MAX_SILENCE_LIMIT: Duration = Duration::from_millis(500);
 
-/// The state of a gateway.
+/// How often a gateway that is down or full is probed while requests are sent.
+const PROBE_INTERVAL_WHEN_DOWN: Duration = Duration::from_secs(1);
+/// How often a gateway that carries none of those requests is probed.
+const PROBE_INTERVAL_WHEN_IDLE: Duration = Duration::from_secs(30);
+
+/// The id of the page's own origin, which is the last resort.
+const OWN_ORIGIN: usize = 0;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum State {
+pub(super) enum GatewayState {
     /// It responds, or has not been tried yet.
     Up,
-    /// Its check is still waiting, whereas another gateway has responded. Requests go around it.
+    /// Its probe is still waiting, whereas another gateway has responded. Requests go around it.
     Bypassed,
     /// It has said that it is full. A browser shows its refusal of a preflight like a dead node, so requests go around it.
     Busy,
-    /// Its check has failed.
+    /// Its probe has failed.
     Down,
 }
 
@@ -31,47 +36,64 @@ pub(super) enum State {
 struct Gateway {
     /// Empty for the page's own origin.
     origin: Rc<str>,
-    state: State,
-    heard: Option<Timestamp>,
-    /// When its last check ended, or when the list was made.
-    checked: Timestamp,
-    check_took: Option<Duration>,
-    is_checking: bool,
+    state: GatewayState,
+    last_response_at: Option<Timestamp>,
+    /// When its last probe ended, or when it was added to the list.
+    last_probe_at: Timestamp,
+    /// The duration of its last probe that had a response.
+    round_trip: Option<Duration>,
+    is_probing: bool,
 }
 
-/// The page's own origin, which is the last resort.
-const OWN: usize = 0;
+impl Gateway {
+    /// Returns whether the state is too old to rely on.
+    fn is_due_for_probe(&self, now: Timestamp) -> bool {
+        let updated_at = match self.last_response_at {
+            Some(last_response_at) => last_response_at.max(self.last_probe_at),
+            None => self.last_probe_at,
+        };
 
-/// The gateways. Each has a number that stays when the list changes, because requests in flight refer to it.
+        let interval = match self.state {
+            GatewayState::Down | GatewayState::Busy => PROBE_INTERVAL_WHEN_DOWN,
+            GatewayState::Up | GatewayState::Bypassed => PROBE_INTERVAL_WHEN_IDLE,
+        };
+
+        now.since(updated_at) >= interval
+    }
+}
+
+/// The gateways. Each has an id that stays when the list changes, because requests in flight refer to it.
 #[derive(Debug, Default)]
 pub(super) struct GatewayList {
-    /// The page's own origin, and every gateway that was ever listed. Empty until one is.
+    /// The page's own origin, and every gateway that was ever listed, by id. Empty until one is listed.
     gateways: Vec<Gateway>,
-    /// The numbers of those that are listed now, in the order of the site.
+    /// The ids of those that are listed now, in the order of the site.
     listed: Vec<usize>,
 }
 
 impl GatewayList {
     /// Replaces the list. A gateway that was listed before keeps its state.
     pub fn set(&mut self, origins: &[String], now: Timestamp) {
+        // The page's own origin is added first, so that its id is `OWN_ORIGIN`.
         if !origins.is_empty() {
-            self.number_of("", now);
+            self.find_or_add("", now);
         }
-        self.listed = origins.iter().map(|origin| self.number_of(origin, now)).collect();
+
+        self.listed = origins.iter().map(|origin| self.find_or_add(origin, now)).collect();
     }
 
-    fn number_of(&mut self, origin: &str, now: Timestamp) -> usize {
-        if let Some(known) = self.gateways.iter().position(|gateway| *gateway.origin == *origin) {
-            return known;
+    fn find_or_add(&mut self, origin: &str, now: Timestamp) -> usize {
+        if let Some(id) = self.gateways.iter().position(|gateway| *gateway.origin == *origin) {
+            return id;
         }
 
         self.gateways.push(Gateway {
             origin: origin.into(),
-            state: State::Up,
-            heard: None,
-            checked: now,
-            check_took: None,
-            is_checking: false,
+            state: GatewayState::Up,
+            last_response_at: None,
+            last_probe_at: now,
+            round_trip: None,
+            is_probing: false,
         });
         self.gateways.len() - 1
     }
@@ -80,25 +102,28 @@ impl GatewayList {
         self.listed.is_empty()
     }
 
-    /// Returns whether the site lists this gateway now. The page's own origin is none of those.
+    /// Returns whether the site lists this gateway now. The page's own origin is never listed.
     pub fn is_listed(&self, gateway: usize) -> bool {
         self.listed.contains(&gateway)
     }
 
-    /// Returns every gateway in the order in which a request to the node at `position` tries them. Node N begins at gateway N
-    /// modulo their number, so that one gateway that hangs delays no more than one node that hangs.
+    /// Returns every gateway in the order in which a request to the node at `position` tries them. Node N begins at
+    /// gateway N modulo their number, so that one gateway that hangs delays no more than one node that hangs.
     pub fn order_for(&self, position: usize) -> Vec<usize> {
         let count = self.listed.len();
-        (0..count).map(|step| self.listed[(position + step) % count]).chain([OWN]).collect()
+        (0..count).map(|step| self.listed[(position + step) % count]).chain([OWN_ORIGIN]).collect()
     }
 
     /// Returns the first of `gateways` that is up.
     pub fn first_up(&self, gateways: &[usize]) -> Option<usize> {
-        gateways.iter().copied().find(|gateway| self.state(*gateway) == State::Up)
+        gateways.iter().copied().find(|gateway| self.is_up(*gateway))
     }
 
-    /// Returns whether any gateway is up.
-    pub fn has_route(&self) -> bool {
+    pub fn is_up(&self, gateway: usize) -> bool {
+        self.state(gateway) == GatewayState::Up
+    }
+
+    pub fn is_any_up(&self) -> bool {
         self.first_up(&self.order_for(0)).is_some()
     }
 
@@ -106,81 +131,78 @@ impl GatewayList {
         Rc::clone(&self.gateways[gateway].origin)
     }
 
-    pub fn state(&self, gateway: usize) -> State {
+    pub fn state(&self, gateway: usize) -> GatewayState {
         self.gateways[gateway].state
     }
 
-    pub fn is_checking(&self, gateway: usize) -> bool {
-        self.gateways[gateway].is_checking
+    pub fn is_probing(&self, gateway: usize) -> bool {
+        self.gateways[gateway].is_probing
     }
 
-    /// Returns how long a gateway may be silent before that means something. The fastest one shows what the network needs.
-    pub fn patience(&self) -> Duration {
-        let round_trip = self.gateways.iter().filter_map(|gateway| gateway.check_took).min().unwrap_or_default();
-        (round_trip * PATIENCE_FACTOR).clamp(MIN_PATIENCE, MAX_PATIENCE)
+    /// Returns how long a gateway may be silent before it is suspected. The fastest gateway shows what the network needs.
+    pub fn silence_limit(&self) -> Duration {
+        let round_trip = self.gateways.iter().filter_map(|gateway| gateway.round_trip).min().unwrap_or_default();
+        (round_trip * SILENCE_LIMIT_ROUND_TRIPS).clamp(MIN_SILENCE_LIMIT, MAX_SILENCE_LIMIT)
     }
 
-    pub fn was_heard_after(&self, gateway: usize, at: Timestamp) -> bool {
-        self.gateways[gateway].heard.is_some_and(|heard| heard > at)
+    pub fn responded_after(&self, gateway: usize, at: Timestamp) -> bool {
+        self.gateways[gateway].last_response_at.is_some_and(|last_response_at| last_response_at > at)
     }
 
     /// Returns whether any other gateway has responded after `at`.
-    pub fn another_was_heard_after(&self, gateway: usize, at: Timestamp) -> bool {
-        (0..self.gateways.len()).any(|other| other != gateway && self.was_heard_after(other, at))
+    pub fn another_responded_after(&self, gateway: usize, at: Timestamp) -> bool {
+        (0..self.gateways.len()).any(|other| other != gateway && self.responded_after(other, at))
     }
 
     /// Returns the gateways whose state is too old to rely on.
-    pub fn due(&self, now: Timestamp) -> Vec<usize> {
-        let is_due = |index: &usize| {
-            let gateway = &self.gateways[*index];
-            let age = now.since(gateway.heard.map_or(gateway.checked, |heard| heard.max(gateway.checked)));
-            age >= if matches!(gateway.state, State::Down | State::Busy) { RECHECK_DOWN } else { RECHECK_IDLE }
-        };
+    pub fn due_for_probe(&self, now: Timestamp) -> Vec<usize> {
+        let mut due = self.listed.clone();
         // The page's own origin matters only while no gateway is up.
-        let own = (!self.is_empty() && self.first_up(&self.listed).is_none()).then_some(OWN);
-        self.listed.iter().copied().chain(own).filter(is_due).collect()
+        if !self.is_empty() && self.first_up(&self.listed).is_none() {
+            due.push(OWN_ORIGIN);
+        }
+
+        due.retain(|gateway| self.gateways[*gateway].is_due_for_probe(now));
+        due
     }
 
     /// Returns the listed gateways that are down.
     pub fn down(&self) -> impl Iterator<Item = usize> {
-        self.listed.iter().copied().filter(|gateway| self.state(*gateway) == State::Down)
+        self.listed.iter().copied().filter(|gateway| self.state(*gateway) == GatewayState::Down)
     }
 
-    /// Returns whether the gateway is down and its last check is the one that ended at `ended`.
-    pub fn is_down_since_check_at(&self, gateway: usize, ended: Timestamp) -> bool {
-        self.state(gateway) == State::Down && self.gateways[gateway].checked == ended
+    /// Returns whether the gateway is down and its last probe is the one that ended at `ended_at`.
+    pub fn is_down_since_probe_at(&self, gateway: usize, ended_at: Timestamp) -> bool {
+        self.state(gateway) == GatewayState::Down && self.gateways[gateway].last_probe_at == ended_at
     }
 
-    /// Records a response of the gateway, whatever its status.
-    pub fn heard(&mut self, gateway: usize, now: Timestamp) {
+    /// Records a response of the gateway to a request, and the state that it shows.
+    pub fn record_response(&mut self, gateway: usize, state: GatewayState, now: Timestamp) {
         let gateway = &mut self.gateways[gateway];
-        (gateway.state, gateway.heard) = (State::Up, Some(now));
+        gateway.state = state;
+        gateway.last_response_at = Some(now);
     }
 
-    /// Records that the gateway has refused a request because it is full.
-    pub fn found_busy(&mut self, gateway: usize, now: Timestamp) {
-        let gateway = &mut self.gateways[gateway];
-        (gateway.state, gateway.heard) = (State::Busy, Some(now));
+    pub fn begin_probe(&mut self, gateway: usize) {
+        self.gateways[gateway].is_probing = true;
     }
 
-    /// Records that a check begins. Returns `false` if one is in flight already.
-    pub fn begin_check(&mut self, gateway: usize) -> bool {
-        !std::mem::replace(&mut self.gateways[gateway].is_checking, true)
-    }
-
-    /// Records that the check which `began` is overtaken by another gateway.
-    pub fn bypass(&mut self, gateway: usize, began: Timestamp) {
-        if self.state(gateway) == State::Up && !self.was_heard_after(gateway, began) {
-            self.gateways[gateway].state = State::Bypassed;
+    /// Lets requests go around the gateway, unless it has responded since its probe started.
+    pub fn bypass(&mut self, gateway: usize, probe_started_at: Timestamp) {
+        if self.is_up(gateway) && !self.responded_after(gateway, probe_started_at) {
+            self.gateways[gateway].state = GatewayState::Bypassed;
         }
     }
 
-    /// Records the end of the check which `began`.
-    pub fn end_check(&mut self, gateway: usize, began: Timestamp, state: State, now: Timestamp) {
+    pub fn end_probe(&mut self, gateway: usize, started_at: Timestamp, state: GatewayState, now: Timestamp) {
         let gateway = &mut self.gateways[gateway];
-        (gateway.is_checking, gateway.checked, gateway.state) = (false, now, state);
-        if state != State::Down {
-            (gateway.heard, gateway.check_took) = (Some(now), Some(now.since(began)));
+        gateway.is_probing = false;
+        gateway.last_probe_at = now;
+        gateway.state = state;
+
+        if state != GatewayState::Down {
+            gateway.last_response_at = Some(now);
+            gateway.round_trip = Some(now.since(started_at));
         }
     }
 }

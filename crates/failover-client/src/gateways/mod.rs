@@ -1,10 +1,12 @@
-//! Gateways are routes to the nodes, below the failover core, which goes on seeing nodes.
+//! Chooses the gateway through which a request reaches its node. This happens below the failover core, which sees only
+//! nodes.
 //!
-//! A node whose address is a path is reached through one of several origins. When a request fails or waits, its gateway is
-//! asked for a sign of life. If there is one, the node is the cause and the core is told. If there is none, the request
-//! goes through another gateway, and the core learns nothing, so that it blames no node.
+//! A node whose address is a path is reached through one of several origins. When a request fails or is slow, its
+//! gateway is probed. If the gateway responds, the node is the cause, and the failure goes on to the core. If it does
+//! not, the request goes through another gateway, and the core learns nothing, so that it blames no node.
 //!
-//! Before that, `routes` gives a request the present address of its node.
+//! `routes` gives a request the present address of its node, `transport` sends it, `list` keeps the state of each
+//! gateway, and this file probes them.
 
 mod list;
 mod routes;
@@ -20,20 +22,28 @@ use futures_util::future::{Either, select};
 
 use crate::address;
 use crate::http::{Request, Runtime, Transport};
-use list::{GatewayList, State};
+use list::{GatewayList, GatewayState};
 use routes::Routes;
 pub use routes::{Route, Sighting};
-use transport::OwnAnswer;
+use transport::GatewayError;
 
-/// What is requested to check a gateway. Any status is a sign of life, unless the gateway says that it is full.
-pub(crate) const CHECK_PATH: &str = "/healthz";
-/// Timeout of a check, longer than the round trip of a slow mobile line. It only decides when a gateway is reported: requests
-/// go around it much earlier.
-const CHECK_TIMEOUT: Duration = Duration::from_millis(2_500);
-/// How often a gateway that is down is checked while no requests are sent.
-const RECHECK: Duration = Duration::from_secs(10);
+/// The path at which a gateway is probed. Any status shows that it is up, unless the gateway says that it is full.
+pub(crate) const PROBE_PATH: &str = "/healthz";
+/// The timeout of a probe, which is longer than the round trip of a slow mobile connection. It only decides when a
+/// gateway is reported as down: requests go around it much earlier.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(2_500);
+/// How often a gateway that is down is probed while no requests are sent.
+const BACKGROUND_PROBE_INTERVAL: Duration = Duration::from_secs(10);
 
 type SightingListener = Rc<dyn Fn(Sighting<'_>)>;
+
+/// Why a gateway is probed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ProbeReason {
+    /// A request depends on the result. If the probe is slow, the others are probed too, because on a slow network all are.
+    Request,
+    Routine,
+}
 
 /// A handle to the gateways. Clones refer to the same ones.
 #[derive(Clone)]
@@ -46,7 +56,7 @@ struct Shared {
     routes: RefCell<Routes>,
     on_sighting: RefCell<Option<SightingListener>>,
     /// The tasks that wait for the next change of the list.
-    waiting: RefCell<Vec<oneshot::Sender<()>>>,
+    waiters: RefCell<Vec<oneshot::Sender<()>>>,
     /// Called when a gateway is found to be down, and when it is back.
     on_change: Box<dyn Fn()>,
 }
@@ -59,18 +69,18 @@ impl Gateways {
             list: RefCell::default(),
             routes: RefCell::default(),
             on_sighting: RefCell::default(),
-            waiting: RefCell::default(),
+            waiters: RefCell::default(),
             on_change,
         }))
     }
 
-    /// Names the gateways, and the nodes in the order of the site. Requests in flight end as they have begun.
+    /// Sets the gateways, and the routes to the nodes in the order of the site. Requests in flight are not affected.
     pub fn configure(&self, origins: &[String], routes: Vec<Route>) {
         self.0.routes.borrow_mut().set(routes);
         self.update(|list| list.set(origins, self.now()));
     }
 
-    /// Calls `listener` for every response in which a gateway says which list of nodes it has.
+    /// Calls `listener` for every response in which a gateway reports the version of its list of nodes.
     pub fn on_sighting(&self, listener: SightingListener) {
         self.0.on_sighting.replace(Some(listener));
     }
@@ -80,104 +90,125 @@ impl Gateways {
     }
 
     /// Returns the origins of the gateways that are down.
-    pub fn down(&self) -> Vec<String> {
+    pub fn down_origins(&self) -> Vec<String> {
         self.read(|list| list.down().map(|gateway| list.origin(gateway).to_string()).collect())
     }
 
-    /// Checks the gateway, and returns whether it responds and has room.
-    pub async fn responds(&self, gateway: usize) -> bool {
-        self.check(gateway, true);
-        self.until(|list| !list.is_checking(gateway) || list.state(gateway) != State::Up && list.has_route()).await;
-        self.read(|list| list.state(gateway) == State::Up)
+    /// Probes the gateway, and returns whether it responds and has room.
+    pub async fn probe(&self, gateway: usize) -> bool {
+        self.start_probe(gateway, ProbeReason::Request);
+
+        // The end of the probe is not awaited once the gateway has an alternative that is known to be better.
+        self.wait_until(|list| !list.is_probing(gateway) || (!list.is_up(gateway) && list.is_any_up())).await;
+        self.read(|list| list.is_up(gateway))
     }
 
     /// Resolves when the gateway is down while another one is up.
-    pub async fn lost(&self, gateway: usize) {
-        self.until(|list| list.state(gateway) == State::Down && list.has_route()).await;
+    pub async fn wait_until_down(&self, gateway: usize) {
+        self.wait_until(|list| list.state(gateway) == GatewayState::Down && list.is_any_up()).await;
     }
 
-    /// Checks the gateway if it stays silent from now on. This outlasts the request, which the core may soon cancel.
-    fn expect_response(&self, gateway: usize) {
-        let (gateways, began) = (self.clone(), self.now());
-        let patience = self.0.runtime.sleep(self.read(GatewayList::patience));
+    /// Probes the gateway if it stays silent from now on. The timer outlasts the request, which the core may soon cancel.
+    fn probe_if_silent(&self, gateway: usize) {
+        let gateways = self.clone();
+        let sent_at = self.now();
+        let timer = self.0.runtime.sleep(self.read(GatewayList::silence_limit));
+
         self.0.runtime.spawn(Box::pin(async move {
-            patience.await;
-            if !gateways.read(|list| list.was_heard_after(gateway, began)) {
-                gateways.check(gateway, true);
+            timer.await;
+            if !gateways.read(|list| list.responded_after(gateway, sent_at)) {
+                gateways.start_probe(gateway, ProbeReason::Request);
             }
         }));
     }
 
-    fn check_due(&self) {
-        self.read(|list| list.due(self.now())).into_iter().for_each(|gateway| self.check(gateway, false));
-    }
-
-    /// Starts a check unless one is in flight. If it is late, `compare` checks the others too: on a slow network, all are.
-    fn check(&self, gateway: usize, compare: bool) {
-        if self.0.list.borrow_mut().begin_check(gateway) {
-            self.0.runtime.spawn(Box::pin(self.clone().run_check(gateway, compare)));
+    fn start_routine_probes(&self, gateways: Vec<usize>) {
+        for gateway in gateways {
+            self.start_probe(gateway, ProbeReason::Routine);
         }
     }
 
-    async fn run_check(self, gateway: usize, compare: bool) {
-        let (began, origin) = (self.now(), self.read(|list| list.origin(gateway)));
-        let request = Request::health_check(address::at(&origin, CHECK_PATH), Vec::new());
-        let expires = async {
-            select(pin!(self.bypass_when_overtaken(gateway, began, compare)), self.0.runtime.sleep(CHECK_TIMEOUT))
-                .await;
+    /// Starts a probe unless one is in flight.
+    fn start_probe(&self, gateway: usize, reason: ProbeReason) {
+        if self.read(|list| list.is_probing(gateway)) {
+            return;
+        }
+
+        self.0.list.borrow_mut().begin_probe(gateway);
+        self.0.runtime.spawn(Box::pin(self.clone().run_probe(gateway, reason)));
+    }
+
+    async fn run_probe(self, gateway: usize, reason: ProbeReason) {
+        let started_at = self.now();
+        let origin = self.read(|list| list.origin(gateway));
+        let request = Request::health_check(address::at(&origin, PROBE_PATH), Vec::new());
+
+        let timeout = async {
+            let bypass = pin!(self.bypass_if_slower_than_others(gateway, started_at, reason));
+            select(bypass, self.0.runtime.sleep(PROBE_TIMEOUT)).await;
         };
-        let state = match select(request.exchange(&*self.0.transport), pin!(expires)).await {
-            Either::Left((Ok(response), _)) if OwnAnswer::of(&response) == Some(OwnAnswer::Busy) => State::Busy,
-            Either::Left((Ok(_), _)) => State::Up,
-            _ => State::Down,
+
+        let state = match select(request.send_and_read(&*self.0.transport), pin!(timeout)).await {
+            Either::Left((Ok(response), _)) if GatewayError::of(&response) == Some(GatewayError::Busy) => {
+                GatewayState::Busy
+            }
+            Either::Left((Ok(_), _)) => GatewayState::Up,
+            _ => GatewayState::Down,
         };
-        let ended = self.now();
-        self.update(|list| list.end_check(gateway, began, state, ended));
-        if state == State::Down && self.read(|list| list.is_listed(gateway)) {
-            self.0.runtime.sleep(RECHECK).await;
-            if self.read(|list| list.is_down_since_check_at(gateway, ended)) {
-                self.check(gateway, false);
+
+        let ended_at = self.now();
+        self.update(|list| list.end_probe(gateway, started_at, state, ended_at));
+
+        if state == GatewayState::Down && self.read(|list| list.is_listed(gateway)) {
+            self.0.runtime.sleep(BACKGROUND_PROBE_INTERVAL).await;
+            if self.read(|list| list.is_down_since_probe_at(gateway, ended_at)) {
+                self.start_probe(gateway, ProbeReason::Routine);
             }
         }
     }
 
-    /// Lets requests go around the gateway once its check is late and another one has responded. Never ends.
-    async fn bypass_when_overtaken(&self, gateway: usize, began: Timestamp, compare: bool) {
-        self.0.runtime.sleep(self.read(GatewayList::patience)).await;
-        let late = self.now();
-        if compare {
-            self.read(|list| list.order_for(0)).into_iter().for_each(|other| self.check(other, false));
+    /// Lets requests go around the gateway once its probe is overdue and another gateway has responded. Never ends.
+    async fn bypass_if_slower_than_others(&self, gateway: usize, probe_started_at: Timestamp, reason: ProbeReason) {
+        self.0.runtime.sleep(self.read(GatewayList::silence_limit)).await;
+        let overdue_at = self.now();
+
+        if reason == ProbeReason::Request {
+            let all = self.read(|list| list.order_for(0));
+            self.start_routine_probes(all);
         }
-        self.until(|list| list.another_was_heard_after(gateway, late)).await;
-        self.update(|list| list.bypass(gateway, began));
+
+        self.wait_until(|list| list.another_responded_after(gateway, overdue_at)).await;
+        self.update(|list| list.bypass(gateway, probe_started_at));
         std::future::pending().await
     }
 
-    fn heard(&self, gateway: usize) {
-        self.update(|list| list.heard(gateway, self.now()));
-    }
-
+    /// Changes the list, and tells those who wait for that.
     fn update(&self, change: impl FnOnce(&mut GatewayList)) {
-        let down = |list: &GatewayList| list.down().count();
-        let before = self.read(down);
+        let down_before = self.down_count();
         change(&mut self.0.list.borrow_mut());
         // Dropping the senders wakes the tasks.
-        drop(self.0.waiting.take());
-        let after = self.read(down);
-        if after < before {
-            // The fault may have been that of this device's network.
-            self.read(|list| list.down().collect::<Vec<_>>()).into_iter().for_each(|other| self.check(other, false));
+        drop(self.0.waiters.take());
+        let down_after = self.down_count();
+
+        if down_after < down_before {
+            // The fault may have been that of this device's network, in which case the others are back too.
+            let still_down = self.read(|list| list.down().collect());
+            self.start_routine_probes(still_down);
         }
-        if after != before {
+        if down_after != down_before {
             (self.0.on_change)();
         }
     }
 
-    async fn until(&self, condition: impl Fn(&GatewayList) -> bool) {
+    fn down_count(&self) -> usize {
+        self.0.list.borrow().down().count()
+    }
+
+    async fn wait_until(&self, condition: impl Fn(&GatewayList) -> bool) {
         while !self.read(&condition) {
             let (sender, changed) = oneshot::channel();
-            self.0.waiting.borrow_mut().retain(|waiting| !waiting.is_canceled());
-            self.0.waiting.borrow_mut().push(sender);
+            self.0.waiters.borrow_mut().retain(|waiter| !waiter.is_canceled());
+            self.0.waiters.borrow_mut().push(sender);
             let _ = changed.await;
         }
     }

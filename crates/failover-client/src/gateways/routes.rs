@@ -1,5 +1,5 @@
-//! Where each node is at present. The core knows a machine by one URL for good, whereas a site may give it another address,
-//! and give its old one to another machine.
+//! The present address of each node. The core knows a machine by one URL for good, whereas a site may give it another
+//! address, and give its old one to another machine.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +14,11 @@ const KEY_PARAMETER: &str = "node-key";
 /// The way to one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Route {
-    /// What the core calls the node.
+    /// The URL by which the core knows the node.
     pub url: NodeUrl,
     /// Where its requests go.
     pub address: NodeUrl,
-    /// What the gateways call it, if they have said so.
+    /// The name by which the gateways know the node, if they have reported one.
     pub key: Option<String>,
 }
 
@@ -28,12 +28,12 @@ impl From<&NodeUrl> for Route {
     }
 }
 
-/// What a response says about the list of the gateway that it has come through.
+/// What a response says about the list of nodes of the gateway that it has come through.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Sighting<'a> {
-    /// It differs between two lists.
+    /// The version of that list, which differs between two lists.
     pub edition: &'a str,
-    /// The node that the request was meant for, if that list lacks it.
+    /// The node that the request was meant for, if it is missing from that list.
     pub missing: Option<&'a str>,
 }
 
@@ -43,53 +43,65 @@ pub(super) struct Destination {
     pub url: String,
     /// The position of its node in the list of the site; 0 for a request to something else.
     pub position: usize,
-    /// What the core calls that node.
+    /// The URL by which the core knows that node.
     pub node: Option<NodeUrl>,
     /// Whether `url` has the key of that node, which a gateway may refuse.
     pub has_key: bool,
 }
 
-/// Every node that ever had a route, by what its URLs begin with.
+/// Every node that ever had a route, by the prefix of its URLs.
 #[derive(Debug, Default)]
-pub(super) struct Routes(BTreeMap<String, Known>);
+pub(super) struct Routes(BTreeMap<String, RouteEntry>);
 
 #[derive(Debug)]
-struct Known {
+struct RouteEntry {
     route: Route,
     position: usize,
-    /// It has left the list, and its address leads to another machine now.
+    /// Whether the node has left the list, and its address leads to another machine now.
     is_superseded: bool,
 }
 
 impl Routes {
     /// Replaces the routes. A node that has left keeps its own for the requests that are under way.
     pub fn set(&mut self, routes: Vec<Route>) {
-        for known in self.0.values_mut() {
-            known.is_superseded |= routes.iter().any(|route| route.address == known.route.address);
+        for entry in self.0.values_mut() {
+            entry.is_superseded |= routes.iter().any(|route| route.address == entry.route.address);
         }
 
         for (position, route) in routes.into_iter().enumerate() {
-            self.0.insert(address::at(route.url.as_str(), ""), Known { route, position, is_superseded: false });
+            self.0.insert(address::at(route.url.as_str(), ""), RouteEntry { route, position, is_superseded: false });
         }
     }
 
     /// Returns where a request to `url` goes; `None` if it would reach another machine than it is meant for.
     pub fn resolve(&self, url: &str) -> Option<Destination> {
-        // One base may begin with another, so the longest one counts.
-        let known = url.rmatch_indices('/').find_map(|(end, _)| Some((self.0.get(&url[..end])?, &url[end..])));
-        let Some((Known { route, position, is_superseded }, call)) = known else {
+        let Some((RouteEntry { route, position, is_superseded }, path)) = self.longest_match(url) else {
             return Some(Destination { url: url.to_owned(), position: 0, node: None, has_key: false });
         };
+
         if *is_superseded {
             return None;
         }
 
-        let mut url = address::at(route.address.as_str(), call);
+        let mut url = address::at(route.address.as_str(), path);
         if let Some(key) = &route.key {
-            let separator = if call.contains('?') { '&' } else { '?' };
-            url = format!("{url}{separator}{KEY_PARAMETER}={}", address::encoded(key));
+            let separator = if path.contains('?') { '&' } else { '?' };
+            url = format!("{url}{separator}{KEY_PARAMETER}={}", address::percent_encode(key));
         }
+
         Some(Destination { url, position: *position, node: Some(route.url.clone()), has_key: route.key.is_some() })
+    }
+
+    /// Returns the node that `url` belongs to, and the rest of the URL. One base may begin with another, so the longest
+    /// one counts.
+    fn longest_match<'a>(&self, url: &'a str) -> Option<(&RouteEntry, &'a str)> {
+        for (slash, _) in url.rmatch_indices('/') {
+            let (base, path) = url.split_at(slash);
+            if let Some(entry) = self.0.get(base) {
+                return Some((entry, path));
+            }
+        }
+        None
     }
 }
 

@@ -6,29 +6,29 @@ use std::rc::Rc;
 use futures_util::future::{Either, LocalBoxFuture, select};
 use serde_json::Value;
 
-use super::list::{GatewayList, State};
+use super::list::GatewayState;
 use super::routes::Destination;
 use super::{Gateways, Sighting};
 use crate::http::{Incoming, Request, Resend, Response, Transport, TransportError};
 
-/// The header with the edition of a gateway's list of nodes.
-const EDITION_HEADER: &str = "X-Node-List";
+/// The header with the version of a gateway's list of nodes.
+const LIST_VERSION_HEADER: &str = "X-Node-List";
 
 /// How often a request is sent again to one address at which a gateway does not list its node.
-const MOST_REPEATS: u32 = 4;
+const MAX_RESENDS: u32 = 4;
 
-/// What a gateway may answer in place of a node.
+/// An error with which a gateway responds in place of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum OwnAnswer {
+pub(super) enum GatewayError {
     /// It is full, and has not passed the request on.
     Busy,
-    /// Its list lacks the node, so it has not passed the request on.
+    /// The node is missing from its list, so it has not passed the request on.
     NotListed,
     /// Its connection to the node has failed, which may be the fault of either.
     NodeUnreachable,
 }
 
-impl OwnAnswer {
+impl GatewayError {
     pub fn of(response: &Response) -> Option<Self> {
         if !matches!(response.status, 502 | 503) {
             return None;
@@ -44,6 +44,37 @@ impl OwnAnswer {
     }
 }
 
+/// How the sending of a request through one gateway has ended.
+enum Forwarding {
+    /// There is a response, either of the node or with the gateway's own error.
+    Responded(Incoming, Option<GatewayError>),
+    Failed(TransportError),
+    /// The request was cancelled, because its gateway is no longer up whereas another one is.
+    Abandoned,
+}
+
+impl Forwarding {
+    /// Returns whether the gateway has said that it has not passed the request on.
+    fn was_rejected(&self) -> bool {
+        matches!(self, Self::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed)))
+    }
+
+    /// Returns what the core receives. `may_have_been_applied` says whether an earlier copy of a write may have reached
+    /// the node.
+    fn into_result(self, may_have_been_applied: bool) -> Result<Incoming, TransportError> {
+        match self {
+            Self::Responded(incoming, Some(GatewayError::NodeUnreachable)) => Ok(incoming),
+            // A refusal says nothing about the earlier copy, so the core has to apply its rules for a lost write.
+            Self::Responded(incoming, _) if may_have_been_applied && incoming.head.status >= 300 => {
+                Err(TransportError::Network)
+            }
+            Self::Responded(incoming, _) => Ok(incoming),
+            Self::Failed(error) => Err(error),
+            Self::Abandoned => Err(TransportError::Network),
+        }
+    }
+}
+
 impl Gateways {
     /// Returns where a request goes; `None` if its machine can no longer be reached.
     fn destination_of(&self, request: &Request) -> Option<Destination> {
@@ -51,71 +82,108 @@ impl Gateways {
     }
 
     /// Returns whether a request goes through one of several gateways.
-    fn carry(&self, destination: &Destination) -> bool {
+    fn needs_gateway(&self, destination: &Destination) -> bool {
         destination.url.starts_with('/') && self.are_configured()
     }
 
-    /// Sends a request through the first gateway that responds, is not full and lists the node. If that one cannot reach the
-    /// node, a second one is asked. Also returns the gateway that was tried last; `None` for a request that needs none.
+    /// Sends a request through the first gateway that responds, is not full and lists the node. If that one cannot
+    /// reach the node, a second one is asked. Also returns the gateway that was tried last; `None` for a request that
+    /// needs none.
     pub async fn route(
         &self,
         request: Request,
         transport: Rc<dyn Transport>,
     ) -> (Result<Incoming, TransportError>, Option<usize>) {
         let Some(destination) = self.destination_of(&request) else { return (Err(TransportError::Network), None) };
-        if !self.carry(&destination) {
+        if !self.needs_gateway(&destination) {
             return (self.send_directly(request, destination, transport).await, None);
         }
-        self.check_due();
+
+        let due = self.read(|list| list.due_for_probe(self.now()));
+        self.start_routine_probes(due);
+
+        let may_resend = request.resend != Resend::Never;
         let mut untried = self.read(|list| list.order_for(destination.position));
-        let may_move = request.resend != Resend::Never;
-        let (mut result, mut last, mut own_answer) = (Err(TransportError::Network), None, None);
-        // `was_resent` says whether an earlier copy may have reached the node.
-        let (mut wants_second_opinion, mut was_resent) = (may_move, false);
-        // A gateway that is down is tried last, because it may be back.
-        while let Some(gateway) = self.read(|list| list.first_up(&untried)).or(untried.first().copied()) {
+        let mut may_confirm_unreachable = may_resend;
+        let mut may_have_reached_node = false;
+        let mut last_gateway = None;
+        let mut last_forwarding = Forwarding::Abandoned;
+
+        while let Some(gateway) = self.next_gateway(&untried) {
             untried.retain(|other| *other != gateway);
-            if !may_move && !self.responds(gateway).await && !untried.is_empty() {
-                continue;
-            }
-            let sending = pin!(self.send_through(gateway, &request, &destination, &*transport));
-            let should_move =
-                |list: &GatewayList| may_move && list.state(gateway) != State::Up && list.first_up(&untried).is_some();
-            let ended = match select(sending, pin!(self.until(should_move))).await {
-                Either::Left((result, _)) => Some(result),
-                Either::Right(_) => None,
-            };
-            own_answer = ended.as_ref().and_then(|result| result.as_ref().ok()?.1);
-            let ended = ended.map(|result| result.map(|(incoming, _)| incoming));
-            let goes_on = match (&ended, own_answer) {
-                (_, Some(OwnAnswer::Busy | OwnAnswer::NotListed)) => true,
-                (_, Some(OwnAnswer::NodeUnreachable)) => {
-                    // The page's own origin, which comes last, may be this very gateway.
-                    let has_another =
-                        self.read(|list| list.first_up(&untried).is_some_and(|next| list.is_listed(next)));
-                    std::mem::take(&mut wants_second_opinion) && has_another
+            if !may_resend {
+                let is_up = self.probe(gateway).await;
+                if !is_up && !untried.is_empty() {
+                    continue;
                 }
-                (Some(Ok(_) | Err(TransportError::Unsendable(_))), None) => false,
-                (Some(Err(_)), None) => !self.responds(gateway).await && may_move,
-                (None, None) => true,
+            }
+
+            let forwarding = self.forward(gateway, &untried, &request, &destination, &*transport).await;
+            let tries_next_gateway = match &forwarding {
+                Forwarding::Responded(_, None) | Forwarding::Failed(TransportError::Unsendable(_)) => false,
+                Forwarding::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed))
+                | Forwarding::Abandoned => true,
+                // The fault may be that of either, so one other gateway is asked.
+                Forwarding::Responded(_, Some(GatewayError::NodeUnreachable)) => {
+                    let needs_confirmation = may_confirm_unreachable && self.has_listed_alternative(&untried);
+                    may_confirm_unreachable = false;
+                    needs_confirmation
+                }
+                // If the gateway is up, the failure is that of the node.
+                Forwarding::Failed(_) => {
+                    let is_up = self.probe(gateway).await;
+                    !is_up && may_resend
+                }
             };
-            (result, last) = (ended.unwrap_or(Err(TransportError::Network)), Some(gateway));
-            if !goes_on {
+
+            last_gateway = Some(gateway);
+            last_forwarding = forwarding;
+            if !tries_next_gateway {
                 break;
             }
-            was_resent |= !matches!(own_answer, Some(OwnAnswer::Busy | OwnAnswer::NotListed));
+
+            may_have_reached_node |= !last_forwarding.was_rejected();
         }
-        // A refusal says nothing about the first copy, so the core has to apply its rules for a lost write.
-        let is_refused = result.as_ref().is_ok_and(|incoming| incoming.head.status >= 300);
-        if was_resent && is_refused && request.resend != Resend::Read && own_answer != Some(OwnAnswer::NodeUnreachable)
-        {
-            result = Err(TransportError::Network);
-        }
-        (result, last)
+
+        let is_write = request.resend != Resend::Read;
+        (last_forwarding.into_result(is_write && may_have_reached_node), last_gateway)
     }
 
-    /// Sends the request to the address of its node, now and not when the future is first polled. Behind a load balancer, that
-    /// is several gateways, so a request that one does not pass on is sent again.
+    /// Returns the first of the `untried` gateways that is up. One that is down is tried last, because it may be back.
+    fn next_gateway(&self, untried: &[usize]) -> Option<usize> {
+        self.read(|list| list.first_up(untried)).or(untried.first().copied())
+    }
+
+    /// Returns whether the next gateway is up and listed. The page's own origin, which comes last, does not count,
+    /// because it may be the very gateway that was just tried.
+    fn has_listed_alternative(&self, untried: &[usize]) -> bool {
+        self.read(|list| list.first_up(untried).is_some_and(|next| list.is_listed(next)))
+    }
+
+    /// Sends the request through one gateway. If it may be sent again, it is abandoned as soon as one of the `untried`
+    /// gateways is up whereas this one is not.
+    async fn forward(
+        &self,
+        gateway: usize,
+        untried: &[usize],
+        request: &Request,
+        destination: &Destination,
+        transport: &dyn Transport,
+    ) -> Forwarding {
+        let may_resend = request.resend != Resend::Never;
+        let sending = pin!(self.send_through(gateway, request, destination, transport));
+        let better_gateway =
+            pin!(self.wait_until(|list| may_resend && !list.is_up(gateway) && list.first_up(untried).is_some()));
+
+        match select(sending, better_gateway).await {
+            Either::Left((Ok((incoming, gateway_error)), _)) => Forwarding::Responded(incoming, gateway_error),
+            Either::Left((Err(error), _)) => Forwarding::Failed(error),
+            Either::Right(_) => Forwarding::Abandoned,
+        }
+    }
+
+    /// Sends the request to the address of its node, at once and not when the future is first polled. Behind a load
+    /// balancer, that address is several gateways, so a request that one of them does not pass on is sent again.
     fn send_directly(
         &self,
         request: Request,
@@ -125,60 +193,65 @@ impl Gateways {
         let gateways = self.clone();
         let request = Request { url: destination.url.clone(), ..request };
         let max_body_bytes = request.max_body_bytes;
-        // Only a request with a key can be refused.
-        let copy = destination.has_key.then(|| request.clone());
+        // A gateway can only find a node missing from its list if the request names the node's key.
+        let copy = if destination.has_key { Some(request.clone()) } else { None };
         let mut sending = transport.send(request);
 
         Box::pin(async move {
-            let mut repeats = 0;
+            let mut resends = 0;
             loop {
                 let mut incoming = sending.await?;
-                let mut own_answer = None;
-                if incoming.head.status == 503 && incoming.head.header(EDITION_HEADER).is_some() {
+                let mut gateway_error = None;
+                if incoming.head.status == 503 && incoming.head.header(LIST_VERSION_HEADER).is_some() {
                     incoming = incoming.read(max_body_bytes, None).await?.into();
-                    own_answer = OwnAnswer::of(&incoming.head);
+                    gateway_error = GatewayError::of(&incoming.head);
                 }
-                gateways.report_sighting(&incoming.head, own_answer, &destination);
+                gateways.report_list_version(&incoming.head, gateway_error, &destination);
 
-                let is_repeated = own_answer == Some(OwnAnswer::NotListed) && repeats < MOST_REPEATS;
-                let Some(request) = copy.as_ref().filter(|_| is_repeated) else { return Ok(incoming) };
-                repeats += 1;
+                if gateway_error != Some(GatewayError::NotListed) || resends == MAX_RESENDS {
+                    return Ok(incoming);
+                }
+                let Some(request) = &copy else { return Ok(incoming) };
+
+                resends += 1;
                 sending = transport.send(request.clone());
             }
         })
     }
 
-    /// Sends the request through one gateway. A response that may be the gateway's own is read to its end, and returned with
-    /// what it says.
+    /// Sends the request through one gateway. A response that may be the gateway's own is read to its end, and returned
+    /// with what it says.
     async fn send_through(
         &self,
         gateway: usize,
         request: &Request,
         destination: &Destination,
         transport: &dyn Transport,
-    ) -> Result<(Incoming, Option<OwnAnswer>), TransportError> {
-        self.expect_response(gateway);
+    ) -> Result<(Incoming, Option<GatewayError>), TransportError> {
+        self.probe_if_silent(gateway);
+
         let url = format!("{}{}", self.read(|list| list.origin(gateway)), destination.url);
         let mut incoming = transport.send(Request { url, ..request.clone() }).await?;
         if matches!(incoming.head.status, 502 | 503) {
             incoming = incoming.read(request.max_body_bytes, None).await?.into();
         }
 
-        let own_answer = OwnAnswer::of(&incoming.head);
-        match own_answer {
-            Some(OwnAnswer::Busy) => self.update(|list| list.found_busy(gateway, self.now())),
-            _ => self.heard(gateway),
-        }
-        self.report_sighting(&incoming.head, own_answer, destination);
-        Ok((incoming, own_answer))
+        let gateway_error = GatewayError::of(&incoming.head);
+        let state = if gateway_error == Some(GatewayError::Busy) { GatewayState::Busy } else { GatewayState::Up };
+        self.update(|list| list.record_response(gateway, state, self.now()));
+
+        self.report_list_version(&incoming.head, gateway_error, destination);
+        Ok((incoming, gateway_error))
     }
 
-    fn report_sighting(&self, response: &Response, own_answer: Option<OwnAnswer>, destination: &Destination) {
-        let Some(edition) = response.header(EDITION_HEADER) else { return };
+    fn report_list_version(&self, response: &Response, gateway_error: Option<GatewayError>, destination: &Destination) {
+        let Some(edition) = response.header(LIST_VERSION_HEADER) else { return };
         let Some(listener) = self.0.on_sighting.borrow().clone() else { return };
 
-        let is_missing = own_answer == Some(OwnAnswer::NotListed);
-        let missing = destination.node.as_ref().filter(|_| is_missing).map(|node| node.as_str());
+        let missing = match (gateway_error, &destination.node) {
+            (Some(GatewayError::NotListed), Some(node)) => Some(node.as_str()),
+            _ => None,
+        };
         listener(Sighting { edition, missing });
     }
 }
@@ -186,7 +259,9 @@ impl Gateways {
 /// Sends requests to paths through the gateways, and all others directly.
 impl Transport for Gateways {
     fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
-        if let Some(destination) = self.destination_of(&request).filter(|destination| !self.carry(destination)) {
+        if let Some(destination) = self.destination_of(&request)
+            && !self.needs_gateway(&destination)
+        {
             return self.send_directly(request, destination, Rc::clone(&self.0.transport));
         }
 

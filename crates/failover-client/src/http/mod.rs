@@ -14,7 +14,7 @@ pub use transport::{Incoming, Runtime, Transport, TransportError};
 
 pub(crate) use request::{Conditional, Resend};
 pub(crate) use response::Payload;
-pub(crate) use transport::Parts;
+pub(crate) use transport::Chunks;
 
 #[doc(hidden)]
 pub use request::Cache;
@@ -23,11 +23,11 @@ pub use request::Cache;
 pub(crate) type Headers = Vec<(Rc<str>, Rc<str>)>;
 
 /// Returns the value of the first header with this name, in any case.
-pub(crate) fn header_in<'a>(headers: &'a Headers, name: &str) -> Option<&'a str> {
+pub(crate) fn find_header<'a>(headers: &'a Headers, name: &str) -> Option<&'a str> {
     headers.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| &**value)
 }
 
 /// Returns whether `text` may be a method or the name of a header.
-pub(crate) fn is_token(text: &str) -> bool {
+pub(crate) fn is_http_token(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte))
 }

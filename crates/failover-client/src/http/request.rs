@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use futures_util::future::LocalBoxFuture;
 
-use super::{Headers, Response, Transport, TransportError, header_in};
+use super::{Headers, Response, Transport, TransportError, find_header};
 
 /// How a request uses the browser's HTTP cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,21 +22,24 @@ pub enum Cache {
 /// Whether a request that may have reached its node can be sent through another gateway.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Resend {
+    /// The request is a read, which is always safe to repeat.
     Read,
-    /// It is a write with an idempotency key.
+    /// The request is a write with an idempotency key.
     Keyed,
-    /// It cannot, so the gateway is checked before the request is entrusted to it.
+    /// The request must not be repeated, so a gateway is probed before the request is sent through it.
     Never,
 }
 
 /// Allows a read to be made conditional (`If-None-Match`).
 #[derive(Clone)]
 pub(crate) struct Conditional {
-    /// The address and the headers on which the content depends.
-    pub resource: (String, Headers),
-    /// Returns whether a copy of the response saves more than it costs. The flag says that it is from another origin, where
-    /// each conditional request needs a preflight.
-    pub is_worth_a_copy: fn(&Response, bool) -> bool,
+    /// The URL without the minimum log index, on which the content does not depend.
+    pub url: String,
+    /// The headers on which the content depends.
+    pub headers: Headers,
+    /// Returns whether caching the response saves more than it costs. The flag says that it is from another origin,
+    /// where each conditional request needs a preflight.
+    pub is_worth_caching: fn(&Response, bool) -> bool,
 }
 
 /// One HTTP request to one node, as a [`Transport`] receives it. `Debug` omits the headers and the body, which may hold
@@ -49,12 +52,13 @@ pub struct Request {
     pub(crate) body: Option<Rc<[u8]>>,
     pub(crate) cache: Cache,
     pub(crate) max_body_bytes: usize,
-    /// It only has to show that its node is alive, which a response that CORS withholds does too.
-    pub(crate) may_be_withheld: bool,
+    /// Whether the request only has to show that its node is alive, which even a response that CORS hides from the page
+    /// does.
+    pub(crate) accepts_opaque_response: bool,
     pub(crate) is_health_check: bool,
     pub(crate) resend: Resend,
     pub(crate) conditional: Option<Conditional>,
-    /// Called with 0 when the headers have arrived, and then with the size of each part of the body.
+    /// Called with 0 when the headers have arrived, and then with the size of each chunk of the body.
     pub(crate) progress: Option<Rc<dyn Fn(usize)>>,
 }
 
@@ -76,7 +80,7 @@ impl Request {
 
     /// Returns the value of the first header with this name, in any case.
     pub fn header(&self, name: &str) -> Option<&str> {
-        header_in(&self.headers, name)
+        find_header(&self.headers, name)
     }
 
     /// Returns the name and the value of each header.
@@ -98,7 +102,7 @@ impl Request {
             body: None,
             cache: Cache::Bypassed,
             max_body_bytes: Self::MAX_BODY_BYTES,
-            may_be_withheld: false,
+            accepts_opaque_response: false,
             is_health_check: false,
             resend: Resend::Read,
             conditional: None,
@@ -113,13 +117,15 @@ impl Request {
     }
 
     /// Sends the request, and reads the response to its end.
-    pub(crate) fn exchange(
+    pub(crate) fn send_and_read(
         self,
         transport: &dyn Transport,
     ) -> LocalBoxFuture<'static, Result<Response, TransportError>> {
-        let (most, progress) = (self.max_body_bytes, self.progress.clone());
+        let max_body_bytes = self.max_body_bytes;
+        let progress = self.progress.clone();
+
         let sending = transport.send(self);
-        Box::pin(async move { sending.await?.read(most, progress).await })
+        Box::pin(async move { sending.await?.read(max_body_bytes, progress).await })
     }
 }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use failover::{Duration, NodeId, Trace, TraceStep};
 use serde::de::DeserializeOwned;
 
-use super::{Headers, Parts, header_in};
+use super::{Chunks, Headers, find_header};
 use crate::error::{Error, ErrorKind};
 
 /// The status that stands for every redirect, because browsers hide which one it was.
@@ -22,10 +22,10 @@ const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 #[derive(Default)]
 pub(crate) struct Payload {
     bytes: Vec<u8>,
-    /// It exceeded the limit of its request, and was discarded.
+    /// Whether the body exceeded the limit of its request, and was discarded.
     pub is_too_large: bool,
     /// What is still to arrive, if the caller reads the body as a stream.
-    pub unread: Cell<Option<Parts>>,
+    pub remaining_chunks: Cell<Option<Chunks>>,
     parsed: OnceCell<Box<dyn Any>>,
 }
 
@@ -38,17 +38,21 @@ impl Payload {
         Rc::new(Self { is_too_large: true, ..Self::default() })
     }
 
-    fn without_mark(&self) -> &[u8] {
+    fn without_byte_order_mark(&self) -> &[u8] {
         self.bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&self.bytes)
     }
 
     pub fn text(&self) -> Cow<'_, str> {
-        String::from_utf8_lossy(self.without_mark())
+        String::from_utf8_lossy(self.without_byte_order_mark())
     }
 
     /// Returns the result of `parse`, which is remembered so that classifying a response and using it parse it once.
     pub fn parsed<T: Clone + 'static>(&self, parse: impl Fn(&Self) -> T) -> T {
-        self.parsed.get_or_init(|| Box::new(parse(self))).downcast_ref().cloned().unwrap_or_else(|| parse(self))
+        let cached = self.parsed.get_or_init(|| Box::new(parse(self)));
+        match cached.downcast_ref::<T>() {
+            Some(value) => value.clone(),
+            None => parse(self),
+        }
     }
 }
 
@@ -62,25 +66,25 @@ pub struct Response {
     pub(crate) retry_after: Option<Duration>,
     /// The time from the request to the end of the response, if the transport measured it.
     pub(crate) took: Option<Duration>,
-    pub(crate) source: Source,
+    pub(crate) call: CallInfo,
 }
 
-/// The call that a response answers.
+/// What is known about the call that a response belongs to.
 #[derive(Clone, Default)]
-pub(crate) struct Source {
+pub(crate) struct CallInfo {
     pub node: Option<NodeId>,
     pub node_url: Option<Arc<str>>,
     pub path: Option<Rc<str>>,
     pub trace: Trace,
     pub elapsed: Duration,
     pub is_stale: bool,
-    /// The call is a write, and this response confirms it or some attempt does not prove the contrary.
+    /// Whether the call is a write that this response confirms, or that some attempt may have applied.
     pub may_have_applied: bool,
 }
 
 impl Response {
     pub(crate) fn new(status: u16, headers: Headers, payload: Rc<Payload>) -> Self {
-        Self { status, headers, payload, retry_after: None, took: None, source: Source::default() }
+        Self { status, headers, payload, retry_after: None, took: None, call: CallInfo::default() }
     }
 
     /// Returns the status. A redirect is never followed and always appears as 302, because browsers hide which one it was.
@@ -96,7 +100,7 @@ impl Response {
     /// Returns the value of the header with this name, in any case. From another origin, a browser shows only the headers
     /// that the node lists in `Access-Control-Expose-Headers`, and a few such as `Content-Type`.
     pub fn header(&self, name: &str) -> Option<&str> {
-        header_in(&self.headers, name)
+        find_header(&self.headers, name)
     }
 
     /// Returns the name and the value of each header.
@@ -119,11 +123,15 @@ impl Response {
     /// # Errors
     /// Returns [`ErrorKind::InvalidBody`], whose message names the field.
     pub fn json<T: DeserializeOwned>(&self) -> Result<T, Error> {
-        let invalid = |why: String| Error::of_response(ErrorKind::InvalidBody, self.clone()).because(why);
-        let mut json = serde_json::Deserializer::from_slice(self.payload.without_mark());
-        let value = serde_path_to_error::deserialize(&mut json).map_err(|error| invalid(error.to_string()))?;
-        json.end().map_err(|error| invalid(error.to_string()))?;
+        let mut json = serde_json::Deserializer::from_slice(self.payload.without_byte_order_mark());
+        let value =
+            serde_path_to_error::deserialize(&mut json).map_err(|error| self.invalid_body(error.to_string()))?;
+        json.end().map_err(|error| self.invalid_body(error.to_string()))?;
         Ok(value)
+    }
+
+    fn invalid_body(&self, detail: String) -> Error {
+        Error::from_response(ErrorKind::InvalidBody, self.clone()).with_detail(detail)
     }
 
     /// Returns this response unless its status is 400 or more.
@@ -131,20 +139,21 @@ impl Response {
     /// # Errors
     /// Returns [`ErrorKind::Status`] with this response.
     pub fn error_for_status(self) -> Result<Self, Error> {
-        if self.status < 400 { Ok(self) } else { Err(Error::of_response(ErrorKind::Status, self)) }
+        if self.status < 400 { Ok(self) } else { Err(Error::from_response(ErrorKind::Status, self)) }
     }
 
     /// Returns the base URL of the node that sent the response.
     pub fn node(&self) -> &str {
-        self.source.node_url.as_deref().unwrap_or_default()
+        self.call.node_url.as_deref().unwrap_or_default()
     }
 
     /// Returns every attempt of the call, in the order in which they began.
     pub fn attempts(&self) -> &[TraceStep] {
-        &self.source.trace
+        &self.call.trace
     }
 
-    /// Returns how long the last attempt took by the browser's own timing, which leaves out the time in which the page was busy.
+    /// Returns how long the last attempt took by the browser's own timing, which leaves out the time in which the page
+    /// was busy.
     #[doc(hidden)]
     pub const fn timed_by_browser(&self) -> Option<Duration> {
         self.took
@@ -152,34 +161,38 @@ impl Response {
 
     /// Returns how long the call took with all its attempts.
     pub fn elapsed(&self) -> Duration {
-        self.source.elapsed
+        self.call.elapsed
     }
 
     /// Returns whether the response may be outdated: its node [serves reads only](crate::Health::ReadsOnly), or is behind
     /// what this client has already seen. No better node was left.
     pub fn is_stale(&self) -> bool {
-        self.source.is_stale
+        self.call.is_stale
     }
 
     /// Returns the node's id in the failover core, which stays valid when the list is edited.
     #[doc(hidden)]
     pub fn node_id(&self) -> Option<NodeId> {
-        self.source.node
+        self.call.node
     }
 
     /// Returns the path and the query that were requested.
     #[doc(hidden)]
     pub fn path(&self) -> &str {
-        self.source.path.as_deref().unwrap_or_default()
+        self.call.path.as_deref().unwrap_or_default()
     }
 
     /// Returns whether a cache may reuse the response without revalidation, either for an explicit time or for a fraction
     /// of its age.
     pub(crate) fn is_cacheable(&self) -> bool {
         let directives = self.header("Cache-Control").unwrap_or_default().to_ascii_lowercase();
-        let forbids = |directive: &str| matches!(directive.trim(), "no-store" | "no-cache" | "max-age=0");
-        let has_age = ["Expires", "Last-Modified"].into_iter().any(|name| self.header(name).is_some());
-        !directives.split(',').any(forbids) && (directives.contains("max-age") || has_age)
+        let forbids_reuse =
+            directives.split(',').any(|directive| matches!(directive.trim(), "no-store" | "no-cache" | "max-age=0"));
+        if forbids_reuse {
+            return false;
+        }
+
+        directives.contains("max-age") || self.header("Expires").is_some() || self.header("Last-Modified").is_some()
     }
 }
 

@@ -8,12 +8,13 @@ use futures_util::stream::{LocalBoxStream, Stream, StreamExt as _};
 
 use super::{Payload, Request, Response};
 
-/// The parts of a body as they arrive.
-pub(crate) type Parts = LocalBoxStream<'static, Result<Vec<u8>, TransportError>>;
+/// The chunks of a body as they arrive.
+pub(crate) type Chunks = LocalBoxStream<'static, Result<Vec<u8>, TransportError>>;
 
-type Finisher = Box<dyn FnOnce(&mut Response)>;
+type CompletionHook = Box<dyn FnOnce(&mut Response)>;
 
-/// Sends requests. In a browser this is `fetch`; a test gives its own to [`Builder::build_with`](crate::Builder::build_with).
+/// Sends requests. In a browser this is `fetch`; a test gives its own to
+/// [`Builder::build_with`](crate::Builder::build_with).
 ///
 /// A function from a [`Request`] to a future of the result is a transport.
 pub trait Transport {
@@ -38,8 +39,8 @@ where
 pub struct Incoming {
     pub(crate) head: Response,
     /// `None` if the body is in `head` already.
-    pub(crate) parts: Option<Parts>,
-    finishers: Vec<Finisher>,
+    pub(crate) chunks: Option<Chunks>,
+    completion_hooks: Vec<CompletionHook>,
 }
 
 impl Incoming {
@@ -48,9 +49,9 @@ impl Incoming {
         Response::new(status, Vec::new(), Payload::new(body.into())).into()
     }
 
-    /// Creates a response whose body arrives in parts.
-    pub fn streaming(status: u16, parts: impl Stream<Item = Result<Vec<u8>, TransportError>> + 'static) -> Self {
-        Self { parts: Some(parts.boxed_local()), ..Self::new(status, Vec::new()) }
+    /// Creates a response whose body arrives in chunks.
+    pub fn streaming(status: u16, chunks: impl Stream<Item = Result<Vec<u8>, TransportError>> + 'static) -> Self {
+        Self { chunks: Some(chunks.boxed_local()), ..Self::new(status, Vec::new()) }
     }
 
     /// Adds a header.
@@ -60,52 +61,63 @@ impl Incoming {
         self
     }
 
-    /// Lets `finish` see or change the response once it is complete.
-    pub(crate) fn on_complete(mut self, finish: impl FnOnce(&mut Response) + 'static) -> Self {
-        self.finishers.push(Box::new(finish));
+    /// Lets `hook` see or change the response once it is complete.
+    pub(crate) fn on_complete(mut self, hook: impl FnOnce(&mut Response) + 'static) -> Self {
+        self.completion_hooks.push(Box::new(hook));
         self
     }
 
-    /// Reads the body to its end, or until it exceeds `most` bytes. See [`Request::progress`].
+    /// Reads the body to its end, or until it exceeds `max_bytes`. See [`Request::progress`].
     pub(crate) async fn read(
         self,
-        most: usize,
+        max_bytes: usize,
         progress: Option<Rc<dyn Fn(usize)>>,
     ) -> Result<Response, TransportError> {
-        let Self { head: mut response, parts, finishers } = self;
-        let report = |bytes| progress.iter().for_each(|progress| progress(bytes));
-        let mut is_too_large = response.bytes().len() > most;
-        if let Some(mut parts) = parts {
-            report(0);
-            let mut bytes = Vec::new();
-            while let Some(part) = parts.next().await {
-                let part = part.map_err(|_| TransportError::Truncated)?;
-                is_too_large = bytes.len().saturating_add(part.len()) > most;
-                if is_too_large {
-                    break;
-                }
-                bytes.extend_from_slice(&part);
-                report(part.len());
-            }
-            response.payload = Payload::new(bytes);
-        }
-        if is_too_large {
+        let Self { head: mut response, chunks, completion_hooks } = self;
+
+        if let Some(chunks) = chunks {
+            response.payload = read_chunks(chunks, max_bytes, progress.as_deref()).await?;
+        } else if response.bytes().len() > max_bytes {
             response.payload = Payload::too_large();
         }
-        finishers.into_iter().for_each(|finish| finish(&mut response));
+
+        for hook in completion_hooks {
+            hook(&mut response);
+        }
         Ok(response)
     }
 
     /// Returns the response with its body left to be read as a stream.
-    pub(crate) fn unread(self) -> Response {
-        self.head.payload.unread.set(self.parts);
+    pub(crate) fn into_streaming_response(self) -> Response {
+        self.head.payload.remaining_chunks.set(self.chunks);
         self.head
     }
 }
 
+async fn read_chunks(
+    mut chunks: Chunks,
+    max_bytes: usize,
+    progress: Option<&dyn Fn(usize)>,
+) -> Result<Rc<Payload>, TransportError> {
+    let report_progress = progress.unwrap_or(&|_| {});
+    report_progress(0);
+
+    let mut bytes = Vec::new();
+    while let Some(chunk) = chunks.next().await {
+        let chunk = chunk.map_err(|_| TransportError::Truncated)?;
+        if bytes.len().saturating_add(chunk.len()) > max_bytes {
+            return Ok(Payload::too_large());
+        }
+
+        bytes.extend_from_slice(&chunk);
+        report_progress(chunk.len());
+    }
+    Ok(Payload::new(bytes))
+}
+
 impl From<Response> for Incoming {
     fn from(head: Response) -> Self {
-        Self { head, parts: None, finishers: Vec::new() }
+        Self { head, chunks: None, completion_hooks: Vec::new() }
     }
 }
 

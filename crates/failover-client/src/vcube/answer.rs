@@ -15,7 +15,7 @@ use crate::protocol::by_status;
 use failover::{Answer, Author, Features, HealthReport, Role};
 
 /// The message of the older backend when a write reaches a node that is not the leader.
-const OLDER_NOT_LEADER: &str = "This node is not the leader";
+const LEGACY_NOT_LEADER_MESSAGE: &str = "This node is not the leader";
 
 /// The body of an error response.
 #[derive(Debug, Default, Deserialize)]
@@ -71,8 +71,40 @@ struct HealthBody {
     version: Option<String>,
 }
 
-/// How Spring refuses a request whose `Origin` is not on the list of the backend (`DefaultCorsProcessor`). Behind a proxy on
-/// the page's own origin, the page receives this text.
+impl HealthBody {
+    fn into_report(self) -> HealthReport {
+        let features = Features {
+            idempotency_key: self.has_feature("idempotency-key"),
+            min_index: self.has_feature("min-index"),
+            event_id: self.has_feature("event-id"),
+            account: self.has_feature("account"),
+        };
+
+        HealthReport {
+            role: self.role.as_deref().and_then(parse_role),
+            term: self.term,
+            leader_id: reported_name(self.leader_id),
+            node_id: reported_name(self.node_id),
+            commit_index: self.commit_index,
+            last_applied: self.last_applied,
+            quorum: self.quorum,
+            features,
+            cluster_id: reported_name(self.cluster_id),
+            version: reported_name(self.version),
+        }
+    }
+
+    fn has_feature(&self, feature: &str) -> bool {
+        self.features.iter().flatten().any(|name| name == feature)
+    }
+}
+
+fn parse_role(name: &str) -> Option<Role> {
+    Role::ALL.into_iter().find(|role| role.as_str().eq_ignore_ascii_case(name))
+}
+
+/// How Spring refuses a request whose `Origin` is not on the list of the backend (`DefaultCorsProcessor`). Behind a
+/// proxy on the page's own origin, the page receives this text.
 const ORIGIN_REFUSED: &str = "Invalid CORS request";
 
 /// The code of [`ApiError::Refused`] for such a response.
@@ -82,64 +114,88 @@ impl ErrorBody {
     /// Returns the error code if it has the form of the contract's codes, such as `not_found`. Decisions based on a
     /// code must not be triggered by the "Not Found" of a framework that lacks the route.
     fn code(&self) -> Option<&str> {
-        let is_code = |code: &str| code.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
-        self.error.as_deref().filter(|code| !code.is_empty() && is_code(code))
+        let code = self.error.as_deref()?;
+        let is_snake_case = !code.is_empty() && code.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_');
+        if is_snake_case { Some(code) } else { None }
     }
 
-    fn refused(self, status: u16) -> ApiError {
-        // Beside such a list, the message only says how long it is.
+    fn into_refusal(self, status: u16) -> ApiError {
         let lists = [&self.errors, &self.field_errors, &self.violations];
-        let by_field = lists.into_iter().flatten().flat_map(complaints).collect::<Vec<_>>().join("\n");
-        let texts = [Some(by_field.as_str()), self.message.as_deref(), self.detail.as_deref()];
+        let field_messages = lists.into_iter().flatten().flat_map(validation_messages).collect::<Vec<_>>().join("\n");
+
+        // The list comes first, because beside it the general message only says how long the list is.
+        let texts = [Some(field_messages.as_str()), self.message.as_deref(), self.detail.as_deref()];
         let message = texts.into_iter().flatten().find(|text| !text.trim().is_empty());
-        let message = message.map(|message| bounded(message.to_owned()));
+
+        let message = message.map(|message| truncate(message.to_owned()));
         ApiError::Refused { status, code: self.code().map(str::to_owned), message }
     }
 }
 
 /// Returns one line for each entry of a list of validation errors: `field: message`, or the message alone. The rejected
 /// value is left out, because it may be a password.
-fn complaints(list: &Value) -> Vec<String> {
-    fn first_text<'a>(entry: &'a Value, names: &[&str]) -> Option<&'a str> {
-        names.iter().find_map(|name| entry.get(name)?.as_str())
-    }
-    let line = |field: Option<&str>, entry: &Value| {
-        let message = entry.as_str().or_else(|| first_text(entry, &["defaultMessage", "message", "detail"]))?;
-        let message = message.split_whitespace().collect::<Vec<_>>().join(" ");
-        // A field may be named by its path: `request.email`, `#/email`.
-        let field = field.and_then(|path| path.rsplit(['.', '/']).next()).filter(|field| !field.is_empty());
-        let label = field.map(|field| format!("{field}{AFTER_FIELD}")).unwrap_or_default();
-        (!message.is_empty()).then(|| label + &message)
-    };
+fn validation_messages(list: &Value) -> Vec<String> {
+    let mut messages = Vec::new();
     match list {
         Value::Array(entries) => {
-            entries.iter().filter_map(|entry| line(first_text(entry, &["field", "pointer"]), entry)).collect()
+            for entry in entries {
+                let field = first_text(entry, &["field", "pointer"]);
+                messages.extend(validation_message(field, entry));
+            }
         }
         Value::Object(fields) => {
-            fields.iter().filter_map(|(field, said)| line(Some(field), said.get(0).unwrap_or(said))).collect()
+            for (field, entries) in fields {
+                let first_entry = entries.get(0).unwrap_or(entries);
+                messages.extend(validation_message(Some(field), first_entry));
+            }
         }
-        _ => Vec::new(),
+        _ => {}
+    }
+    messages
+}
+
+fn validation_message(field: Option<&str>, entry: &Value) -> Option<String> {
+    let message = match entry.as_str() {
+        Some(message) => message,
+        None => first_text(entry, &["defaultMessage", "message", "detail"])?,
+    };
+
+    let message = message.split_whitespace().collect::<Vec<_>>().join(" ");
+    if message.is_empty() {
+        return None;
+    }
+
+    // A field may be named by its path: `request.email`, `#/email`.
+    match field.and_then(|path| path.rsplit(['.', '/']).next()) {
+        None | Some("") => Some(message),
+        Some(field) => Some(format!("{field}{FIELD_SEPARATOR}{message}")),
     }
 }
 
+/// Returns the first of these fields of `entry` that is a text.
+fn first_text<'a>(entry: &'a Value, names: &[&str]) -> Option<&'a str> {
+    names.iter().find_map(|name| entry.get(name)?.as_str())
+}
+
 /// What separates the name of a field from its message.
-const AFTER_FIELD: &str = ": ";
+const FIELD_SEPARATOR: &str = ": ";
 
 /// Returns what a node has said about one field of a request that it refused. `field` is the name in the request's JSON.
 pub fn about_field<'a>(error: &'a ApiError, field: &str) -> Option<&'a str> {
     let ApiError::Refused { message: Some(message), .. } = error else { return None };
-    message.lines().find_map(|line| line.strip_prefix(field)?.strip_prefix(AFTER_FIELD))
+    message.lines().find_map(|line| line.strip_prefix(field)?.strip_prefix(FIELD_SEPARATOR))
 }
 
 /// Maximum length of a node's message in characters. It is kept in notices, in the monitor and in exports.
 const MAX_TEXT_CHARS: usize = 300;
 
 /// Returns a name that a node reports for itself, another node or its cluster; `None` for a blank text.
-fn name(text: Option<String>) -> Option<Arc<str>> {
-    text.filter(|text| !text.trim().is_empty()).map(|text| Arc::from(bounded(text)))
+fn reported_name(text: Option<String>) -> Option<Arc<str>> {
+    let text = text?;
+    if text.trim().is_empty() { None } else { Some(Arc::from(truncate(text))) }
 }
 
-fn bounded(text: String) -> String {
+fn truncate(text: String) -> String {
     match text.char_indices().nth(MAX_TEXT_CHARS) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text,
@@ -148,45 +204,46 @@ fn bounded(text: String) -> String {
 
 /// Parses a body in which every field is optional. A body that is not a JSON object yields the default, which is not
 /// an error, because the status is decisive.
-fn parsed<T: DeserializeOwned + Default>(body: &Body) -> T {
+fn parse_or_default<T: DeserializeOwned + Default>(body: &Body) -> T {
     let Body::Json(value) = body else { return T::default() };
     decode::from_value(value).unwrap_or_default()
 }
 
 /// Converts a response into the form that the core evaluates.
-pub(super) fn of_call(response: &Response) -> Answer {
+pub(super) fn classify_response(response: &Response) -> Answer {
+    let status = response.status;
     let mut answer = Answer { raft_index: log_index(response), ..by_status(response) };
-    match response.status {
-        409 | 421 | 429 | 500..=599 => {
-            let whole = body(response);
-            answer.author = author(&whole);
-            let body: ErrorBody = parsed(&whole);
-            let code = body.code();
-            answer.key_in_progress = response.status == 409 && code == Some("key_in_progress");
-            answer.not_leader = (matches!(response.status, 421 | 503) && code == Some("not_leader"))
-                || (response.status >= 500 && names_no_leader(&whole));
-            if answer.not_leader {
-                let url = body.leader_url.and_then(|url| address::node_url(&url).ok());
-                answer.leader_url = url.map(|url| Arc::from(url.as_str()));
-                answer.leader_id = name(body.leader_id);
-            }
-        }
-        _ => {}
+    if !matches!(status, 409 | 421 | 429 | 500..=599) {
+        return answer;
+    }
+
+    let body = body(response);
+    let error: ErrorBody = parse_or_default(&body);
+    answer.author = author(&body);
+    answer.key_in_progress = status == 409 && error.code() == Some("key_in_progress");
+
+    let has_not_leader_code = matches!(status, 421 | 503) && error.code() == Some("not_leader");
+    answer.not_leader = has_not_leader_code || (status >= 500 && has_legacy_not_leader_message(&body));
+    if answer.not_leader {
+        answer.leader_url = error.leader_url.as_deref().and_then(address::normalized);
+        answer.leader_id = reported_name(error.leader_id);
     }
     answer
 }
 
 /// Evaluates a health check. A web page comes from a proxy, not from the node, and so does a text after a full report.
-pub(super) fn of_health_check(response: &Response, has_reported: bool) -> (Answer, Option<HealthReport>) {
-    let answer = Answer { malformed: response.is_success() && !is_no_page(response), ..of_call(response) };
-    let is_news = !has_reported || !matches!(body(response), Body::Other(_));
-    (answer, health_report(response).filter(|_| is_news))
+pub(super) fn classify_health_check(response: &Response, has_reported: bool) -> (Answer, Option<HealthReport>) {
+    let answer = Answer { malformed: response.is_success() && !is_no_page(response), ..classify_response(response) };
+
+    let is_text_after_report = has_reported && matches!(body(response), Body::Other(_));
+    let report = if is_text_after_report { None } else { health_report(response) };
+    (answer, report)
 }
 
 /// Returns who has written an error response.
 pub(crate) fn author(body: &Body) -> Author {
     match body {
-        Body::Json(_) if parsed::<ErrorBody>(body).code().is_some() => Author::Node,
+        Body::Json(_) if parse_or_default::<ErrorBody>(body).code().is_some() => Author::Node,
         Body::Json(value) if value.is_object() => Author::Framework,
         _ => Author::Unknown,
     }
@@ -198,18 +255,19 @@ pub fn stands_in_for_node(response: &Response) -> bool {
 }
 
 /// Returns whether the older backend's message occurs anywhere in the body, however its framework has wrapped it.
-fn names_no_leader(body: &Body) -> bool {
-    fn within(value: &Value) -> bool {
+fn has_legacy_not_leader_message(body: &Body) -> bool {
+    fn occurs_in(value: &Value) -> bool {
         match value {
-            Value::String(text) => text.contains(OLDER_NOT_LEADER),
-            Value::Array(entries) => entries.iter().any(within),
-            Value::Object(fields) => fields.values().any(within),
+            Value::String(text) => text.contains(LEGACY_NOT_LEADER_MESSAGE),
+            Value::Array(entries) => entries.iter().any(occurs_in),
+            Value::Object(fields) => fields.values().any(occurs_in),
             _ => false,
         }
     }
+
     match body {
-        Body::Json(value) => within(value),
-        Body::Other(text) => text.contains(OLDER_NOT_LEADER),
+        Body::Json(value) => occurs_in(value),
+        Body::Other(text) => text.contains(LEGACY_NOT_LEADER_MESSAGE),
         Body::LongList(_) | Body::TooLong => false,
     }
 }
@@ -217,20 +275,20 @@ fn names_no_leader(body: &Body) -> bool {
 /// Returns the error to show to the user; `None` for a success. The older backend rejects some requests with status
 /// 200 and a body with `success: false` and a message.
 pub fn refusal(response: &Response) -> Option<ApiError> {
-    let whole = body(response);
+    let body = body(response);
     match response.status {
         status @ 200..=299 => {
-            let body: ErrorBody = parsed(&whole);
-            (body.success == Some(false)).then(|| body.refused(status))
+            let error: ErrorBody = parse_or_default(&body);
+            if error.success == Some(false) { Some(error.into_refusal(status)) } else { None }
         }
-        401 => Some(ApiError::Unauthorized { message: parsed::<ErrorBody>(&whole).message.map(bounded) }),
+        401 => Some(ApiError::Unauthorized { message: parse_or_default::<ErrorBody>(&body).message.map(truncate) }),
         429 => Some(ApiError::Throttled { wait: response.retry_after }),
         503 if response.retry_after.is_some() => Some(ApiError::Throttled { wait: response.retry_after }),
         status @ (300..=399 | 500..=599) => Some(ApiError::Server { status }),
-        403 if matches!(&whole, Body::Other(text) if text.contains(ORIGIN_REFUSED)) => {
+        403 if matches!(&body, Body::Other(text) if text.contains(ORIGIN_REFUSED)) => {
             Some(ApiError::Refused { status: 403, code: Some(ORIGIN_NOT_ALLOWED.to_owned()), message: None })
         }
-        status => Some(parsed::<ErrorBody>(&whole).refused(status)),
+        status => Some(parse_or_default::<ErrorBody>(&body).into_refusal(status)),
     }
 }
 
@@ -239,51 +297,35 @@ pub fn refusal(response: &Response) -> Option<ApiError> {
 /// # Errors
 /// Returns why the body is not JSON.
 pub fn json<'a>(body: &'a Body, path: &str) -> Result<&'a Value, ApiError> {
-    body.json()
-        .ok_or_else(|| if matches!(body, Body::TooLong) { ApiError::too_long(path) } else { ApiError::not_json(path) })
+    match body.json() {
+        Some(value) => Ok(value),
+        None if matches!(body, Body::TooLong) => Err(ApiError::too_long(path)),
+        None => Err(ApiError::not_json(path)),
+    }
 }
 
 /// Returns the health report of a healthy node. The older backend sends only `{"status":"UP"}` or an unreadable body.
 /// That yields an empty report and is not a failure.
 pub(crate) fn health_report(response: &Response) -> Option<HealthReport> {
-    if !(200..300).contains(&response.status) {
+    if !response.is_success() {
         return None;
     }
-    let whole = body(response);
-    match &whole {
-        Body::Json(_) => {}
-        // The page of a proxy, or of a site that answers every path.
-        Body::Other(text) if text.trim_start().starts_with('<') => return None,
-        Body::LongList(_) | Body::TooLong => return None,
-        Body::Other(_) => return Some(HealthReport::default()),
+
+    let body = body(response);
+    match &body {
+        Body::Json(_) => Some(parse_or_default::<HealthBody>(&body).into_report()),
+        // This is the page of a proxy, or of a site that answers every path.
+        Body::Other(text) if text.trim_start().starts_with('<') => None,
+        Body::Other(_) => Some(HealthReport::default()),
+        Body::LongList(_) | Body::TooLong => None,
     }
-    let body: HealthBody = parsed(&whole);
-    let features = body.features.unwrap_or_default();
-    let named = |feature: &str| features.iter().any(|name| name == feature);
-    Some(HealthReport {
-        role: body.role.and_then(|name| Role::ALL.into_iter().find(|role| role.as_str().eq_ignore_ascii_case(&name))),
-        term: body.term,
-        leader_id: name(body.leader_id),
-        node_id: name(body.node_id),
-        commit_index: body.commit_index,
-        last_applied: body.last_applied,
-        quorum: body.quorum,
-        features: Features {
-            idempotency_key: named("idempotency-key"),
-            min_index: named("min-index"),
-            event_id: named("event-id"),
-            account: named("account"),
-        },
-        cluster_id: name(body.cluster_id),
-        version: name(body.version),
-    })
 }
 
 /// Returns the ids that a health report lists as being in maintenance; `None` if it has no such list.
-pub(super) fn in_maintenance(response: &Response) -> Option<Vec<Arc<str>>> {
+pub(super) fn maintenance_ids(response: &Response) -> Option<Vec<Arc<str>>> {
     let Body::Json(report) = body(response) else { return None };
     let ids = report.get("maintenance")?.as_array()?.iter();
-    Some(ids.filter_map(|id| name(decode::from_value(id).ok())).collect())
+    Some(ids.filter_map(|id| reported_name(decode::from_value(id).ok())).collect())
 }
 
 #[cfg(test)]
@@ -291,28 +333,28 @@ mod tests {
     use super::*;
 
     fn response(status: u16, body: &str) -> Response {
-        crate::http::Incoming::new(status, body).unread()
+        crate::http::Incoming::new(status, body).into_streaming_response()
     }
 
-    fn classed(status: u16, body: &str) -> Answer {
-        of_call(&response(status, body))
+    fn classify(status: u16, body: &str) -> Answer {
+        classify_response(&response(status, body))
     }
 
     #[test]
     fn all_three_ways_of_not_being_the_leader_are_understood() {
-        let hinted = classed(503, r#"{"error":"not_leader","leaderId":2,"leaderUrl":"http://LOCALHOST:8082/"}"#);
+        let hinted = classify(503, r#"{"error":"not_leader","leaderId":2,"leaderUrl":"http://LOCALHOST:8082/"}"#);
         assert!(hinted.not_leader);
         assert_eq!(hinted.leader_url.as_deref(), Some("http://localhost:8082"));
         assert_eq!(hinted.leader_id.as_deref(), Some("2"));
-        assert!(classed(421, r#"{"error":"not_leader"}"#).not_leader);
-        assert!(classed(500, "java.lang.IllegalStateException: This node is not the leader").not_leader);
-        assert!(!classed(503, r#"{"error":"draining"}"#).not_leader);
+        assert!(classify(421, r#"{"error":"not_leader"}"#).not_leader);
+        assert!(classify(500, "java.lang.IllegalStateException: This node is not the leader").not_leader);
+        assert!(!classify(503, r#"{"error":"draining"}"#).not_leader);
     }
 
     /// Regression test: the page that Varnish sends for any failed request proved that a booking was not applied.
     #[test]
     fn a_response_belongs_to_the_node_only_if_it_names_a_code_of_the_contract() {
-        let author = |body: &str| classed(503, body).author;
+        let author = |body: &str| classify(503, body).author;
         assert_eq!(author(r#"{"error":"no_leader","message":"…"}"#), Author::Node);
         let spring = r#"{"timestamp":1,"status":503,"error":"Service Unavailable","path":"/reservations/"}"#;
         let problem = r#"{"type":"about:blank","title":"Service Unavailable","status":503}"#;
@@ -367,7 +409,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_kept_of_a_text_of_a_node_has_an_end() {
+    fn the_texts_of_a_node_are_truncated() {
         let long = "é".repeat(100_000);
         let body = format!(r#"{{"clusterId":"{long}","version":"1","error":"x","message":"{long}"}}"#);
         let response = |status| response(status, &body);
@@ -391,7 +433,7 @@ mod tests {
     }
 
     #[test]
-    fn a_success_that_says_it_is_none_is_a_refusal_in_the_words_of_the_server() {
+    fn a_2xx_with_success_false_is_a_refusal_with_the_message_of_the_server() {
         let refused = |body: &str| refusal(&response(200, body));
         let message = Some("password too short".to_owned());
         let expected = Some(ApiError::Refused { status: 200, code: None, message });
@@ -412,10 +454,10 @@ mod tests {
     }
 
     #[test]
-    fn the_older_words_are_found_in_whatever_a_framework_puts_around_them() {
-        assert!(classed(500, r#"{"status":500,"message":"java.x: This node is not the leader"}"#).not_leader);
-        assert!(classed(503, r#"{"errors":[{"detail":"This node is not the leader."}]}"#).not_leader);
-        assert!(!classed(500, r#"{"message":"This node is the leader"}"#).not_leader);
+    fn the_legacy_not_leader_message_is_found_anywhere_in_a_body() {
+        assert!(classify(500, r#"{"status":500,"message":"java.x: This node is not the leader"}"#).not_leader);
+        assert!(classify(503, r#"{"errors":[{"detail":"This node is not the leader."}]}"#).not_leader);
+        assert!(!classify(500, r#"{"message":"This node is the leader"}"#).not_leader);
     }
 
     fn invalid(body: &str) -> ApiError {

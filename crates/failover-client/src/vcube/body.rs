@@ -44,7 +44,11 @@ impl From<&str> for Body {
         if let Some(list) = LongList::of(text) {
             return Self::LongList(Arc::new(list));
         }
-        lenient::parse(text).map_or_else(|_| Self::Other(text.into()), |value| Self::Json(Arc::new(value)))
+
+        match lenient::parse(text) {
+            Ok(value) => Self::Json(Arc::new(value)),
+            Err(_) => Self::Other(text.into()),
+        }
     }
 }
 
@@ -71,16 +75,17 @@ pub fn body(response: &Response) -> Body {
     if response.status() == 204 {
         return Body::Json(Arc::new(Value::Null));
     }
+
     response.payload.parsed(|payload| if payload.is_too_large { Body::TooLong } else { Body::from(&*payload.text()) })
 }
 
-/// Returns whether the body is JSON. No other node would give a shorter one than one that is too long.
+/// Returns whether the body is JSON. One that is too long passes too, because no other node would send a shorter one.
 pub fn is_json(response: &Response) -> bool {
     !matches!(body(response), Body::Other(_))
 }
 
-/// Returns whether the body is JSON, a text or empty. A web page comes from a proxy, and does not show that the node has
-/// processed the request.
+/// Returns whether the body is anything but HTML: JSON, a text or empty. A web page comes from a proxy, and does not
+/// show that the node has processed the request.
 pub fn is_no_page(response: &Response) -> bool {
     !matches!(body(response), Body::Other(text) if text.trim_start().starts_with('<'))
 }

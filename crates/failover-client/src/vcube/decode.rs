@@ -22,8 +22,8 @@ pub struct DecodeError {
 impl DecodeError {
     /// Prefixes the path with `outer`, which is an index such as `[2]` or the name of a field.
     pub fn within(self, outer: &str) -> Self {
-        let joint = if self.path.is_empty() || self.path.starts_with('[') { "" } else { "." };
-        Self { path: format!("{outer}{joint}{}", self.path), ..self }
+        let separator = if self.path.is_empty() || self.path.starts_with('[') { "" } else { "." };
+        Self { path: format!("{outer}{separator}{}", self.path), ..self }
     }
 }
 
@@ -52,8 +52,10 @@ pub fn from_value<T: DeserializeOwned>(value: &Value) -> Result<T, DecodeError> 
 /// # Errors
 /// Returns an error when `text` is not JSON or does not match `T`.
 pub fn from_text<T: DeserializeOwned>(text: &str) -> Result<T, DecodeError> {
-    let not_json = |error| DecodeError { path: String::new(), why: format!("not JSON: {error}") };
-    from_value(&lenient::parse(text).map_err(not_json)?)
+    match lenient::parse(text) {
+        Ok(value) => from_value(&value),
+        Err(error) => Err(DecodeError { path: String::new(), why: format!("not JSON: {error}") }),
+    }
 }
 
 #[cfg(test)]
@@ -72,14 +74,14 @@ mod tests {
     }
 
     #[test]
-    fn a_type_is_read_field_by_field_whatever_else_is_there() {
+    fn from_value_ignores_unknown_fields() {
         let value = json!([{ "thingId": 7, "price": 12.5, "unknown": { "x": [null] }, "part": { "thingId": 8, "price": null } }]);
         let part = Some(Box::new(Thing { thing_id: 8, price: None, part: None }));
         assert_eq!(from_value(&value), Ok(vec![Thing { thing_id: 7, price: Some(12.5), part }]));
     }
 
     #[test]
-    fn what_is_no_such_type_says_why_and_where() {
+    fn a_decode_error_names_the_field_and_the_reason() {
         let why =
             |value: Value| from_value::<Vec<Thing>>(&value).err().map(|error| error.to_string()).unwrap_or_default();
         assert_eq!(why(json!({})), "{…}, where a list was expected");
@@ -93,13 +95,13 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_is_no_json_says_where() {
+    fn a_syntax_error_names_its_position() {
         let error = from_text::<Thing>("{\"thingId\":").err().map(|error| error.to_string()).unwrap_or_default();
         assert!(error.contains("line 1 column 11"), "{error}");
     }
 
     #[test]
-    fn a_reason_is_no_longer_than_a_person_reads() {
+    fn the_reason_of_a_decode_error_is_truncated() {
         let error = from_value::<Thing>(&json!({ "thingId": "x".repeat(1_000_000) })).err().unwrap_or_default();
         assert_eq!((error.path.as_str(), error.why.chars().count()), ("thingId", MAX_REASON_CHARS));
     }

@@ -29,7 +29,8 @@ pub enum ApiError {
     OutcomeUnknown { node: Option<Arc<str>> },
     /// 401: wrong credentials at login, or an expired session for any other call.
     Unauthorized { message: Option<String> },
-    /// Another 4xx, or a 2xx whose body has `"success": false`, with the node's own message. `message` must be displayed as text, never as HTML.
+    /// Another 4xx, or a 2xx whose body has `"success": false`, with the node's own message. `message` must be
+    /// displayed as text, never as HTML.
     Refused { status: u16, code: Option<String>, message: Option<String> },
     /// A 5xx or a redirect, also after the retries.
     Server { status: u16 },
@@ -91,19 +92,8 @@ impl ApiError {
 
 impl From<Error> for ApiError {
     fn from(error: Error) -> Self {
-        let Some(failure) = error.0.failure.clone() else {
-            let Some(response) = error.response() else { return Self::Cancelled };
-            // A 500 with a code of the contract is the node's own account of what happened.
-            let is_unexplained = response.status() == 500 && answer::author(&body(response)) != Author::Node;
-            return match error.kind() {
-                ErrorKind::InvalidBody => Self::not_json(response.path()),
-                ErrorKind::TooLarge => Self::too_long(response.path()),
-                _ if is_unexplained && error.may_have_applied() && !error.0.is_repeatable => {
-                    Self::OutcomeUnknown { node: Some(response.node().into()) }
-                }
-                _ => answer::refusal(response).unwrap_or(Self::Server { status: response.status() }),
-            };
-        };
+        let Some(failure) = error.0.failure.clone() else { return from_final_response(&error) };
+
         match failure {
             CallFailure::NoNodes => Self::NoNodes,
             CallFailure::RequiredNode { node } => Self::RequiredNode { node },
@@ -116,6 +106,22 @@ impl From<Error> for ApiError {
                 Self::Unreachable { tried: u32::try_from(error.attempts().len()).unwrap_or(u32::MAX) }
             }
         }
+    }
+}
+
+/// Converts the error of a call that has ended with a response, or that was cancelled.
+fn from_final_response(error: &Error) -> ApiError {
+    let Some(response) = error.response() else { return ApiError::Cancelled };
+
+    // A 500 with a code of the contract is the node's own account of what happened.
+    let is_unexplained = response.status() == 500 && answer::author(&body(response)) != Author::Node;
+    let is_outcome_unknown = is_unexplained && error.may_have_applied() && !error.0.is_repeatable;
+
+    match error.kind() {
+        ErrorKind::InvalidBody => ApiError::not_json(response.path()),
+        ErrorKind::TooLarge => ApiError::too_long(response.path()),
+        _ if is_outcome_unknown => ApiError::OutcomeUnknown { node: Some(response.node().into()) },
+        _ => answer::refusal(response).unwrap_or(ApiError::Server { status: response.status() }),
     }
 }
 

@@ -21,45 +21,59 @@ use serde::de::value::{MapDeserializer, SeqDeserializer};
 use serde::de::{DeserializeOwned, Deserializer, Error as _, IntoDeserializer, Visitor};
 use serde_json::{Error, Number, Value};
 
-/// Parses JSON. Half a character in a text becomes U+FFFD: a backend that cuts a name after a number of UTF-16 units may cut
-/// an emoji in two, and writes `\ud83d`. `serde_json` would reject the whole list for it.
+/// Parses JSON. Half a character in a text becomes U+FFFD: a backend that cuts a name after a number of UTF-16 units
+/// may cut an emoji in two, and writes `\ud83d`. `serde_json` would reject the whole list for it.
 ///
 /// # Errors
 /// Returns an error for a text that is not JSON.
 pub fn parse(text: &str) -> Result<Value, Error> {
-    serde_json::from_str(text).or_else(|error| match whole_characters(text) {
+    let error = match serde_json::from_str(text) {
+        Ok(value) => return Ok(value),
+        Err(error) => error,
+    };
+
+    match replace_lone_surrogates(text) {
         Some(repaired) => serde_json::from_str(&repaired),
         None => Err(error),
-    })
+    }
 }
 
 /// Replaces every escaped surrogate that belongs to no pair; `None` if there is none.
-fn whole_characters(text: &str) -> Option<String> {
-    let surrogate = |at: usize| {
-        let digits = text.get(at..at + 6)?.strip_prefix("\\u")?;
-        u16::from_str_radix(digits, 16).ok().filter(|unit| (0xd800..0xe000).contains(unit))
-    };
+fn replace_lone_surrogates(text: &str) -> Option<String> {
     let mut repaired = String::new();
-    let (mut copied, mut at) = (0, 0);
-    while let Some(next) = text[at..].find('\\') {
-        at += next;
-        match (surrogate(at), surrogate(at + 6)) {
-            // An escaped character, which may be a backslash.
-            (None, _) => at += text[at + 1..].chars().next().map_or(1, |escaped| 1 + escaped.len_utf8()),
-            (Some(0xd800..0xdc00), Some(0xdc00..)) => at += 12,
+    let mut copied_to = 0;
+    let mut at = 0;
+
+    while let Some(next_backslash) = text[at..].find('\\') {
+        at += next_backslash;
+        match (surrogate_at(text, at), surrogate_at(text, at + ESCAPE_LEN)) {
+            // Any other escaped character is skipped, because it may be a backslash.
+            (None, _) => at += 1 + text[at + 1..].chars().next().map_or(0, char::len_utf8),
+            (Some(0xd800..0xdc00), Some(0xdc00..)) => at += 2 * ESCAPE_LEN,
             (Some(_), _) => {
-                repaired.push_str(&text[copied..at]);
+                repaired.push_str(&text[copied_to..at]);
                 repaired.push_str("\\ufffd");
-                at += 6;
-                copied = at;
+                at += ESCAPE_LEN;
+                copied_to = at;
             }
         }
     }
-    (copied > 0).then(|| repaired + &text[copied..])
+
+    if copied_to == 0 { None } else { Some(repaired + &text[copied_to..]) }
+}
+
+/// The length of an escape such as `\ud83d`.
+const ESCAPE_LEN: usize = 6;
+
+/// Returns the UTF-16 surrogate whose escape begins at byte `at`, if there is one.
+fn surrogate_at(text: &str, at: usize) -> Option<u16> {
+    let digits = text.get(at..at + ESCAPE_LEN)?.strip_prefix("\\u")?;
+    let unit = u16::from_str_radix(digits, 16).ok()?;
+    if (0xd800..0xe000).contains(&unit) { Some(unit) } else { None }
 }
 
 /// The limit up to which a float represents every integer exactly.
-const EXACT: f64 = 9_007_199_254_740_992.0;
+const MAX_EXACT_INTEGER: f64 = 9_007_199_254_740_992.0;
 
 /// A deserializer for parsed JSON that applies the table in this module's documentation.
 #[derive(Clone, Copy, Debug)]
@@ -75,9 +89,14 @@ fn number(value: &Value) -> Option<Number> {
 }
 
 /// Converts a float without a fractional part to an integer.
-fn whole(number: Number) -> Number {
-    let float = number.as_f64().filter(|float| number.is_f64() && float.fract() == 0.0 && float.abs() <= EXACT);
-    float.map_or(number, |float| if float < 0.0 { Number::from(float as i64) } else { Number::from(float as u64) })
+fn to_integer(number: Number) -> Number {
+    let Some(float) = number.as_f64() else { return number };
+    let is_whole_float = number.is_f64() && float.fract() == 0.0 && float.abs() <= MAX_EXACT_INTEGER;
+    if !is_whole_float {
+        return number;
+    }
+
+    if float < 0.0 { Number::from(float as i64) } else { Number::from(float as u64) }
 }
 
 impl<'de> Lenient<'de> {
@@ -90,7 +109,7 @@ impl<'de> Lenient<'de> {
 
     fn visit_text<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
         match self.0 {
-            Value::Number(number) => visitor.visit_string(whole(number.clone()).to_string()),
+            Value::Number(number) => visitor.visit_string(to_integer(number.clone()).to_string()),
             _ => self.deserialize_any(visitor),
         }
     }
@@ -126,8 +145,8 @@ impl<'de> Deserializer<'de> for Lenient<'de> {
         }
     }
 
-    numbers! { whole => deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 deserialize_i128 }
-    numbers! { whole => deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128 }
+    numbers! { to_integer => deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 deserialize_i128 }
+    numbers! { to_integer => deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128 }
     numbers! { |number| number => deserialize_f32 deserialize_f64 }
     texts! { deserialize_char deserialize_str deserialize_string deserialize_identifier }
 
@@ -207,8 +226,8 @@ impl<'de> Deserializer<'de> for Key<'de> {
         visitor.visit_borrowed_str(self.0)
     }
 
-    numbers! { whole => deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 deserialize_i128 }
-    numbers! { whole => deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128 }
+    numbers! { to_integer => deserialize_i8 deserialize_i16 deserialize_i32 deserialize_i64 deserialize_i128 }
+    numbers! { to_integer => deserialize_u8 deserialize_u16 deserialize_u32 deserialize_u64 deserialize_u128 }
 
     fn deserialize_newtype_struct<V: Visitor<'de>>(self, _: &'static str, visitor: V) -> Result<V::Value, Error> {
         visitor.visit_newtype_struct(self)
@@ -355,9 +374,10 @@ mod tests {
         assert_eq!(read(json!({ "price": "NaN" })), Ok(Everything::default()));
     }
 
-    /// Regression test: one name that ended in half an emoji made the whole list unreadable, which healthy nodes were blamed for.
+    /// Regression test: one name that ended in half an emoji made the whole list unreadable, which healthy nodes were
+    /// blamed for.
     #[test]
-    fn half_a_character_costs_one_character() {
+    fn a_lone_surrogate_becomes_a_replacement_character() {
         let name = |text: &str| parse(text).ok().and_then(|value| Some(value[0].as_str()?.to_owned()));
         assert_eq!(name(r#"["Bus \ud83d"]"#).as_deref(), Some("Bus \u{fffd}"));
         assert_eq!(name(r#"["\uDE8C\ud83d\ude8c\ud83dé"]"#).as_deref(), Some("\u{fffd}🚌\u{fffd}é"));
@@ -372,7 +392,7 @@ mod tests {
     }
 
     #[test]
-    fn what_nothing_is_decided_on_may_be_anything() {
+    fn or_none_turns_an_unreadable_value_into_none() {
         let term = |value: Value| read(json!({ "term": value })).map(|read| read.term);
         assert_eq!((term(json!("7")), term(json!("seven")), term(json!([7]))), (Ok(Some(7)), Ok(None), Ok(None)));
     }

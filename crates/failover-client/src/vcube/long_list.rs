@@ -24,7 +24,9 @@ impl LongList {
         if text.len() < MIN_BYTES {
             return None;
         }
-        Some(Self { entries: serde_json::from_str(text).ok()?, whole: OnceLock::new() })
+
+        let entries = serde_json::from_str(text).ok()?;
+        Some(Self { entries, whole: OnceLock::new() })
     }
 
     /// Returns the JSON of each entry.

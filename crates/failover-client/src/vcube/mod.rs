@@ -1,5 +1,5 @@
-//! The contract of VCube-Raft, as a [`Protocol`]: its error codes and health reports (`answer`), its log indexes, its sessions
-//! (`session`), and JSON that is read with tolerance (`body`, `decode`, `lenient`).
+//! The contract of VCube-Raft, as a [`Protocol`]: its error codes and health reports (`answer`), its log indexes, its
+//! sessions (`session`), and JSON that is read with tolerance (`body`, `decode`, `lenient`).
 
 pub(crate) mod answer;
 mod body;
@@ -20,7 +20,7 @@ pub use body::{Body, body, is_json, is_no_page};
 use crate::call::{Access, CallRequest};
 use crate::driver::Caller;
 use crate::http::{Conditional, Request, Response};
-use crate::protocol::Conventions;
+use crate::protocol::ProtocolHooks;
 use crate::{ApiError, Client, Error, ErrorKind, Protocol};
 
 /// The future of a call. Dropping it cancels the call.
@@ -29,7 +29,7 @@ pub type Call<T> = LocalBoxFuture<'static, Result<T, ApiError>>;
 pub(crate) const HEALTH_PATH: &str = "/api/health";
 /// The header with the log index that a node had applied.
 pub(crate) const LOG_INDEX: &str = "X-Raft-Index";
-/// The header with which a node, or its gateway, asks to be left.
+/// The header with which a node, or its gateway, says that the node is in maintenance.
 const MAINTENANCE: &str = "X-Node-Maintenance";
 
 impl Protocol {
@@ -38,10 +38,10 @@ impl Protocol {
     pub fn vcube_raft() -> Self {
         Self {
             health_path: HEALTH_PATH.into(),
-            is_path_guessed: false,
-            health: Rc::new(answer::of_health_check),
-            classify: Rc::new(answer::of_call),
-            conventions: &VcubeRaft,
+            is_health_path_guessed: false,
+            classify_health: Rc::new(answer::classify_health_check),
+            classify: Rc::new(answer::classify_response),
+            hooks: &VcubeRaft,
         }
     }
 }
@@ -56,17 +56,22 @@ pub fn log_index(response: &Response) -> Option<u64> {
 /// # Errors
 /// Returns every other error of the call.
 pub fn delivered(result: Result<Response, Error>) -> Result<Response, ApiError> {
-    result.or_else(|error| match error.answer() {
+    let error = match result {
+        Ok(response) => return Ok(response),
+        Err(error) => error,
+    };
+
+    match error.final_response() {
         Some(response) if (400..500).contains(&response.status) || error.kind() == ErrorKind::TooLarge => {
             Ok(response.clone())
         }
         _ => Err(error.into()),
-    })
+    }
 }
 
 struct VcubeRaft;
 
-impl Conventions for VcubeRaft {
+impl ProtocolHooks for VcubeRaft {
     fn send<'a>(
         &self,
         client: &'a Client,
@@ -78,33 +83,34 @@ impl Conventions for VcubeRaft {
 
     fn prepare_read(&self, request: &mut Request, call: &CallRequest, min_index: Option<u64>) {
         if request.method() == "GET" && !call.is_streamed && request.header("If-None-Match").is_none() {
-            let resource = (request.url.clone(), request.headers.clone());
-            request.conditional = Some(Conditional { resource, is_worth_a_copy });
+            request.conditional =
+                Some(Conditional { url: request.url.clone(), headers: request.headers.clone(), is_worth_caching });
         }
+
         let Some(index) = min_index else { return };
         if call.access == Access::Authenticated {
             request.headers.push(("X-Raft-Min-Index".into(), index.to_string().into()));
         } else {
             // A header would need a preflight.
-            let joint = if request.url.contains('?') { '&' } else { '?' };
-            request.url.push_str(&format!("{joint}minIndex={index}"));
+            let separator = if request.url.contains('?') { '&' } else { '?' };
+            request.url.push_str(&format!("{separator}minIndex={index}"));
         }
     }
 
-    fn marks_maintenance(&self, response: &Response) -> bool {
+    fn is_in_maintenance(&self, response: &Response) -> bool {
         response.header(MAINTENANCE).is_some_and(|value| value.eq_ignore_ascii_case("true"))
     }
 
-    fn lists_maintenance(&self, response: &Response) -> Option<Vec<Arc<str>>> {
-        answer::in_maintenance(response)
+    fn maintenance_ids(&self, response: &Response) -> Option<Vec<Arc<str>>> {
+        answer::maintenance_ids(response)
     }
 
-    fn shares_reads(&self) -> bool {
+    fn coalesces_reads(&self) -> bool {
         true
     }
 }
 
-fn is_worth_a_copy(response: &Response, is_of_other_origin: bool) -> bool {
+fn is_worth_caching(response: &Response, is_of_other_origin: bool) -> bool {
     match body(response) {
         Body::LongList(_) => true,
         Body::Json(value) => value.is_array() && !is_of_other_origin,

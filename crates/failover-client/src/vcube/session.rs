@@ -3,9 +3,10 @@
 //! A node that has fallen behind, or that lost its keys in a restart, may reject a valid token. A 401 is therefore
 //! accepted only from the node that issued the token, or when a second node confirms it.
 //!
-//! Frameworks confuse the two refusals: some answer 403 to an expired session, and some answer 401 to a write in a valid one
-//! when any other error has occurred, because the page of the error requires a login. Without a code of the contract, such a
-//! refusal ends the session only if the user is refused even what that user may always read (`Builder::session_check`).
+//! Frameworks confuse the two refusals: some answer 403 to an expired session, and some answer 401 to a write in a
+//! valid one when any other error has occurred, because the page of the error requires a login. Without a code of the
+//! contract, such a refusal ends the session only if the user is refused even what that user may always read
+//! (`Builder::session_check`).
 //!
 //! Many frameworks also require credentials for everything, so a public read that is refused is repeated with them.
 
@@ -17,89 +18,137 @@ use crate::driver::Caller;
 use crate::http::Response;
 use crate::{Client, Error};
 
-/// Makes a call, and others for as long as a refusal is in doubt.
+/// Makes a call, and further ones for as long as a refusal is in doubt.
 pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Caller) -> Result<Response, Error> {
-    let state = &client.0;
     let has_token = caller.as_ref().is_some_and(|caller| caller.token.is_some());
     let may_add_token = request.access == Access::Public && request.is_read && has_token;
-    if may_add_token && state.requires_identity.get() {
+    if may_add_token && client.0.requires_identity.get() {
         request.access = Access::Authenticated;
     }
-    let (avoid, began, timeout) = (request.avoid, client.now(), request.timeout);
-    let (mut is_second_opinion, mut may_have_applied) = (false, false);
-    let mut response = loop {
-        request.timeout = timeout.map(|timeout| timeout.saturating_sub(client.now().since(began)));
-        let mut response = state.driver.send(request.clone(), caller.clone()).await.map_err(|mut error| {
-            error.0.may_have_applied |= may_have_applied;
-            error
-        })?;
-        may_have_applied |= response.source.may_have_applied;
-        response.source.may_have_applied = may_have_applied;
-        if !is_second_opinion && needs_second_opinion(client, &request, &response) {
-            (request.avoid, is_second_opinion) = (response.node_id(), true);
-        } else if may_add_token && request.access == Access::Public && is_refusal(response.status) {
-            (request.access, request.avoid, is_second_opinion) = (Access::Authenticated, avoid, false);
-        } else {
-            break response;
-        }
-    };
+
+    let mut response = send_until_conclusive(client, &mut request, caller, may_add_token).await?;
     if request.access != Access::Authenticated {
         return Ok(response);
     }
+
     let may_be_confused = response.status == 403 || (response.status == 401 && !request.is_read);
-    if may_be_confused
-        && !is_of_node(&response)
-        && let Some(is_signed_out) = is_signed_out(client, &request, caller, &response).await
-    {
-        response.status = if is_signed_out { 401 } else { 403 };
+    if may_be_confused && !has_contract_code(&response) {
+        match has_session_ended(client, &request, caller, &response).await {
+            Some(true) => response.status = 401,
+            Some(false) => response.status = 403,
+            None => {}
+        }
     }
     if !may_add_token {
         return Ok(response);
     }
-    let response = client.check_session(caller, Ok(response))?;
-    state.requires_identity.set(!is_refusal(response.status));
+
+    // This is a public read that was sent with the token. If that has helped, later ones carry it from the start.
+    let response = client.cancel_if_signed_out(caller, Ok(response))?;
+    client.0.requires_identity.set(!is_auth_error(response.status));
     Ok(response)
 }
 
-/// Returns whether another node has to confirm a 401, or a refusal that may come from a reverse proxy whose node is down: it
-/// names no code of the contract, and the node has never reported its health, but others have.
-fn needs_second_opinion(client: &Client, request: &CallRequest, response: &Response) -> bool {
-    let Some(node) = response.node_id().filter(|_| matches!(response.status, 401 | 403 | 404)) else { return false };
-    let (nodes, is_silent) = client
-        .0
-        .driver
-        .read(|core, _| (core.len(), core.reported_features_of(node).is_none() && core.features().is_some()));
-    let rejects_token = request.access == Access::Authenticated && response.status == 401;
-    (rejects_token && !is_final(client.0.issuer.get(), node, nodes)) || (is_silent && !is_of_node(response))
+/// Sends `request`. A doubtful refusal is confirmed at another node, and a public read that is refused is repeated with
+/// the token if `may_add_token`. Afterwards `request` is the one that was sent last.
+async fn send_until_conclusive(
+    client: &Client,
+    request: &mut CallRequest,
+    caller: &Caller,
+    may_add_token: bool,
+) -> Result<Response, Error> {
+    let started_at = client.now();
+    let total_timeout = request.timeout;
+    let originally_avoided = request.avoid;
+    let mut is_confirmation = false;
+    let mut may_have_applied = false;
+
+    loop {
+        request.timeout = total_timeout.map(|timeout| timeout.saturating_sub(client.now().since(started_at)));
+        let mut response = match client.0.driver.send(request.clone(), caller.clone()).await {
+            Ok(response) => response,
+            Err(mut error) => {
+                error.0.may_have_applied |= may_have_applied;
+                return Err(error);
+            }
+        };
+
+        may_have_applied |= response.call.may_have_applied;
+        response.call.may_have_applied = may_have_applied;
+
+        if !is_confirmation && needs_confirmation(client, request, &response) {
+            request.avoid = response.node_id();
+            is_confirmation = true;
+        } else if may_add_token && request.access == Access::Public && is_auth_error(response.status) {
+            request.access = Access::Authenticated;
+            request.avoid = originally_avoided;
+            is_confirmation = false;
+        } else {
+            return Ok(response);
+        }
+    }
 }
 
-fn is_of_node(response: &Response) -> bool {
+/// Returns whether another node has to confirm a 401, or a refusal that may come from a reverse proxy whose node is
+/// down: it names no code of the contract, and the node has never reported its health, but others have.
+fn needs_confirmation(client: &Client, request: &CallRequest, response: &Response) -> bool {
+    if !matches!(response.status, 401 | 403 | 404) {
+        return false;
+    }
+
+    let Some(node) = response.node_id() else { return false };
+
+    let driver = &client.0.driver;
+    let node_count = driver.read(|core, _| core.len());
+    let rejects_token = request.access == Access::Authenticated && response.status == 401;
+    if rejects_token && !is_401_final(client.0.token_issuer.get(), node, node_count) {
+        return true;
+    }
+
+    let has_never_reported = driver.read(|core, _| core.reported_features_of(node).is_none());
+    let others_have_reported = client.features().is_some();
+    has_never_reported && others_have_reported && !has_contract_code(response)
+}
+
+/// Returns whether an error response has a code of the contract, which shows that the node itself has written it.
+fn has_contract_code(response: &Response) -> bool {
     answer::author(&body(response)) == Author::Node
 }
 
-/// Returns whether the session check is refused as well, after a `refusal` without a reason; `None` if there is no telling.
-async fn is_signed_out(client: &Client, refused: &CallRequest, caller: &Caller, refusal: &Response) -> Option<bool> {
-    let path = client.0.session_check.as_ref()?(caller.as_ref()?);
+/// Requests what the user may always read, and returns whether that is refused as well; `None` if there is no telling.
+async fn has_session_ended(
+    client: &Client,
+    refused: &CallRequest,
+    caller: &Caller,
+    refusal: &Response,
+) -> Option<bool> {
+    let path_for = client.0.session_check?;
+    let path = path_for(caller.as_ref()?);
     let read = CallRequest {
         avoid: refusal.node_id(),
         validate: Some(super::is_json),
         timeout: refused.timeout,
         ..CallRequest::new("GET", &path, refused.protocol.clone())
     };
-    match client.0.driver.send(read, caller.clone()).await.ok()?.status {
-        200..=299 => Some(false),
-        status => is_refusal(status).then_some(true),
+
+    let response = client.0.driver.send(read, caller.clone()).await.ok()?;
+    if response.is_success() {
+        Some(false)
+    } else if is_auth_error(response.status) {
+        Some(true)
+    } else {
+        None
     }
 }
 
 /// Returns whether a response with this status refuses the caller.
-pub(crate) const fn is_refusal(status: u16) -> bool {
+pub(crate) const fn is_auth_error(status: u16) -> bool {
     matches!(status, 401 | 403)
 }
 
-/// Returns whether a 401 from `from` is accepted without a second opinion. `issuer` is unknown after a reload.
-fn is_final(issuer: Option<NodeId>, from: NodeId, nodes: usize) -> bool {
-    nodes < 2 || issuer == Some(from)
+/// Returns whether a 401 from `node` is accepted without confirmation. `issuer` is unknown after a reload.
+fn is_401_final(issuer: Option<NodeId>, node: NodeId, node_count: usize) -> bool {
+    node_count < 2 || issuer == Some(node)
 }
 
 #[cfg(test)]
@@ -108,13 +157,13 @@ mod tests {
     use failover::{Failover, NodeUrl, Policy, Timestamp};
 
     #[test]
-    fn only_the_issuer_and_a_single_node_are_believed_at_once() {
+    fn a_401_is_final_only_from_the_issuer_of_the_token_or_the_only_node() {
         let urls: Vec<NodeUrl> = ["http://a", "http://b"].iter().map(|url| NodeUrl::from_normalized(*url)).collect();
         let core = Failover::new(&urls, Policy::default(), 1, Timestamp::ZERO);
         let (Some(a), Some(b)) = (core.node_at(0), core.node_at(1)) else { panic!("two nodes") };
-        assert!(is_final(Some(a), a, 2));
-        assert!(!is_final(Some(a), b, 2));
-        assert!(!is_final(None, b, 2));
-        assert!(is_final(None, b, 1));
+        assert!(is_401_final(Some(a), a, 2));
+        assert!(!is_401_final(Some(a), b, 2));
+        assert!(!is_401_final(None, b, 2));
+        assert!(is_401_final(None, b, 1));
     }
 }

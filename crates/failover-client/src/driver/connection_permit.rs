@@ -6,21 +6,21 @@ use super::Driver;
 
 /// Reserves one of the few connections that a browser opens per origin, until it is dropped. The failover core sends
 /// correspondingly fewer requests to that origin.
-pub(crate) struct Socket {
+pub(crate) struct ConnectionPermit {
     driver: Driver,
-    /// Returned to the core on drop.
+    /// The core's record of the stream, which is returned to it on drop.
     stream: Option<OpenStream>,
 }
 
-impl Socket {
+impl ConnectionPermit {
     /// Returns `None` if the node has left the list.
-    pub fn take(driver: &Driver, node: NodeId) -> Option<Self> {
+    pub fn acquire(driver: &Driver, node: NodeId) -> Option<Self> {
         let stream = driver.command(|core, _| core.stream_opened(node))?;
         Some(Self { driver: driver.clone(), stream: Some(stream) })
     }
 }
 
-impl Drop for Socket {
+impl Drop for ConnectionPermit {
     fn drop(&mut self) {
         if let Some(stream) = self.stream.take() {
             self.driver.command(|core, now| core.stream_closed(stream, now));

@@ -32,27 +32,29 @@ pub(crate) async fn test_node(
     timeout: Duration,
 ) -> NodeTest {
     let request = Request::health_check(address::at(url.as_str(), HEALTH_PATH), Vec::new());
-    judge(request.exchange(transport), runtime, timeout).await
+    evaluate(request.send_and_read(transport), runtime, timeout).await
 }
 
 /// Waits for the response to a test, and evaluates it.
-pub(crate) async fn judge(
-    receiving: LocalBoxFuture<'static, Result<Response, TransportError>>,
+pub(crate) async fn evaluate(
+    response_future: LocalBoxFuture<'static, Result<Response, TransportError>>,
     runtime: &dyn Runtime,
     timeout: Duration,
 ) -> NodeTest {
-    let started = runtime.now();
-    let result = match select(receiving, runtime.sleep(timeout)).await {
+    let started_at = runtime.now();
+    let result = match select(response_future, runtime.sleep(timeout)).await {
         Either::Left((result, _)) => result,
         Either::Right(_) => return NodeTest::TimedOut { waited: timeout },
     };
+
     let Ok(response) = result else { return NodeTest::NoAnswer };
-    if !(200..300).contains(&response.status) {
+    if !response.is_success() {
         return NodeTest::Answered { status: response.status };
     }
+
     let report = answer::health_report(&response).unwrap_or_default();
     let cluster_id = report.cluster_id.map(|id| Arc::from(&*id));
-    NodeTest::Healthy { took: runtime.now().since(started), cluster_id, role: report.role }
+    NodeTest::Healthy { took: runtime.now().since(started_at), cluster_id, role: report.role }
 }
 
 #[cfg(test)]
@@ -66,9 +68,9 @@ mod tests {
     use failover::Timestamp;
 
     /// A transport that answers immediately or never, and a runtime whose timers fire immediately.
-    struct Scene(Option<Result<Response, TransportError>>);
+    struct Stub(Option<Result<Response, TransportError>>);
 
-    impl Transport for Scene {
+    impl Transport for Stub {
         fn send(&self, request: Request) -> LocalBoxFuture<'static, Result<Incoming, TransportError>> {
             assert_eq!((request.url.as_str(), request.headers.len()), ("http://a/api/health", 0));
             match self.0.clone() {
@@ -78,7 +80,7 @@ mod tests {
         }
     }
 
-    impl Runtime for Scene {
+    impl Runtime for Stub {
         fn now(&self) -> Timestamp {
             Timestamp::from_micros(0)
         }
@@ -99,17 +101,17 @@ mod tests {
     }
 
     fn tested(answer: Option<Result<Response, TransportError>>) -> Option<NodeTest> {
-        let scene = Scene(answer);
+        let stub = Stub(answer);
         let url = NodeUrl::from_normalized("http://a");
-        test_node(&scene, &scene, &url, Duration::from_secs(1)).now_or_never()
+        test_node(&stub, &stub, &url, Duration::from_secs(1)).now_or_never()
     }
 
     fn response(status: u16, body: &str) -> Option<Result<Response, TransportError>> {
-        Some(Ok(Incoming::new(status, body).unread()))
+        Some(Ok(Incoming::new(status, body).into_streaming_response()))
     }
 
     #[test]
-    fn a_test_tells_a_node_from_a_stranger_and_from_nobody() {
+    fn test_node_tells_a_node_from_another_server_and_from_no_response() {
         let healthy = |cluster_id: Option<&str>, role| {
             Some(NodeTest::Healthy { took: Duration::ZERO, cluster_id: cluster_id.map(Arc::from), role })
         };
