@@ -9,10 +9,10 @@ use super::ApiService;
 /// The idempotency key of a user action. It is kept until the outcome is known, so that pressing the button again
 /// meanwhile repeats the same action.
 #[derive(Clone, Default)]
-pub struct ActionKey(Option<OpenAction>);
+pub struct ActionKey(Option<UnsettledAction>);
 
 #[derive(Clone)]
-struct OpenAction {
+struct UnsettledAction {
     /// The content to be written, as JSON.
     content: String,
     key: Arc<str>,
@@ -22,15 +22,21 @@ impl ActionKey {
     /// Returns the key of the action that writes `content`: the present one while its outcome is unknown, otherwise a
     /// new one. Different content is a different action, because nodes reject a key that is reused with another body.
     pub fn key_for(&mut self, content: &impl Serialize, api: ApiService) -> Arc<str> {
-        self.key_or(content, || api.client().new_idempotency_key())
+        self.key_or_else(content, || api.client().new_idempotency_key())
     }
 
-    fn key_or(&mut self, content: &impl Serialize, new_key: impl FnOnce() -> Arc<str>) -> Arc<str> {
+    fn key_or_else(&mut self, content: &impl Serialize, new_key: impl FnOnce() -> Arc<str>) -> Arc<str> {
         // Content that cannot be serialised cannot be recognised again, so each attempt is an action of its own.
         let Ok(content) = serde_json::to_string(content) else { return new_key() };
-        let open = self.0.take().filter(|action| action.content == content);
-        let action = open.unwrap_or_else(|| OpenAction { content, key: new_key() });
-        Arc::clone(&self.0.insert(action).key)
+        if let Some(action) = &self.0
+            && action.content == content
+        {
+            return Arc::clone(&action.key);
+        }
+
+        let key = new_key();
+        self.0 = Some(UnsettledAction { content, key: Arc::clone(&key) });
+        key
     }
 
     /// Records that the outcome is known: the next press is a new action.
@@ -53,10 +59,10 @@ mod tests {
             Arc::from(made.get().to_string())
         };
         let mut action = ActionKey::default();
-        assert_eq!(&*action.key_or(&"seat 1", new_key), "1");
-        assert_eq!(&*action.key_or(&"seat 1", new_key), "1", "a retry with an unknown outcome keeps its key");
-        assert_eq!(&*action.key_or(&"seat 2", new_key), "2", "different content is a different action");
+        assert_eq!(&*action.key_or_else(&"seat 1", new_key), "1");
+        assert_eq!(&*action.key_or_else(&"seat 1", new_key), "1", "a retry with an unknown outcome keeps its key");
+        assert_eq!(&*action.key_or_else(&"seat 2", new_key), "2", "different content is a different action");
         action.settled();
-        assert_eq!(&*action.key_or(&"seat 2", new_key), "3", "the same content after the outcome is a new action");
+        assert_eq!(&*action.key_or_else(&"seat 2", new_key), "3", "the same content after the outcome is a new action");
     }
 }

@@ -19,14 +19,15 @@ impl ApiService {
         self.client().lists_maintenance()
     }
 
-    /// Returns whether the nodes report any feature of the contract, and so follow it, for instance in which lists are public.
+    /// Returns whether the nodes report any feature of the contract. Such nodes follow the contract, for instance in
+    /// which lists are public.
     pub(super) fn reports_features(self) -> bool {
         self.client().features().unwrap_or_default() != Features::default()
     }
 
-    /// Returns whether lists of vehicles contain their free seats. Such a backend also names the changes of these lists,
-    /// filters reservations and tells passengers of changes. Only a list with entries shows this; until one has arrived, it is
-    /// assumed of nodes that report features.
+    /// Returns whether lists of vehicles contain their free seats. Such a backend also names the changes of these
+    /// lists, filters reservations and tells passengers of changes. Only a list with entries shows this; until one has
+    /// arrived, it is assumed of nodes that report features.
     pub(crate) fn has_seat_counts(self) -> bool {
         self.service().has_seat_counts.get().unwrap_or_else(|| self.reports_features())
     }

@@ -12,14 +12,18 @@ use super::address;
 pub fn for_node(text: &str) -> String {
     let visible = text.replace(is_invisible, "");
     let text = visible.trim();
-    let converted = text.rsplit_once('@').filter(|(_, domain)| !domain.is_ascii()).and_then(|(name, domain)| {
-        let host = address::host_of(domain)?;
-        Some(format!("{name}@{host}"))
-    });
-    converted.unwrap_or_else(|| text.to_owned())
+
+    if let Some((name, domain)) = text.rsplit_once('@')
+        && !domain.is_ascii()
+        && let Some(host) = address::host_of(domain)
+    {
+        return format!("{name}@{host}");
+    }
+    text.to_owned()
 }
 
-/// Returns whether `c` is a control character, or one that only guides hyphenation, joining, direction or the choice of a glyph.
+/// Returns whether `c` is a control character, or one that only guides hyphenation, joining, direction or the choice of
+/// a glyph.
 fn is_invisible(c: char) -> bool {
     c.is_control()
         || matches!(c, '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{180e}' | '\u{feff}')

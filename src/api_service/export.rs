@@ -36,6 +36,13 @@ struct ExportedList {
     first: String,
 }
 
+impl ExportedList {
+    fn of(path: &str, unreadable: &Unreadable) -> Self {
+        let Unreadable { count, total, first } = unreadable;
+        Self { path: path.to_owned(), count: *count, total: *total, first: first.to_string() }
+    }
+}
+
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct ExportedCounters {
@@ -87,7 +94,7 @@ struct ExportedNode {
 }
 
 impl ExportedNode {
-    fn of(node: &NodeSnapshot, time: impl Fn(Timestamp) -> u64) -> Self {
+    fn of(node: &NodeSnapshot, to_epoch_ms: impl Fn(Timestamp) -> u64) -> Self {
         Self {
             index: node.index,
             url: node.url.to_string(),
@@ -99,8 +106,8 @@ impl ExportedNode {
             p99_ms: node.p99.map(millis),
             lately_p95_ms: node.lately.p95.map(millis),
             lately_success_percent: node.lately.success_percent,
-            last_checked: node.last_checked.map(&time),
-            last_seen: node.last_seen.map(&time),
+            last_checked: node.last_checked.map(&to_epoch_ms),
+            last_seen: node.last_seen.map(&to_epoch_ms),
             successes: node.successes,
             failures: node.failures,
             slower_than: node.slower.map(|slower| slower.than),
@@ -121,7 +128,7 @@ pub struct ExportedEvent {
 impl ExportedEvent {
     /// Converts a journal entry. `wall_clock` converts the core's time to milliseconds since 1970.
     pub fn of(entry: &Entry, wall_clock: &dyn Fn(Timestamp) -> f64) -> Self {
-        let time = whole(wall_clock(entry.at));
+        let time = round_millis(wall_clock(entry.at));
         Self { sequence: entry.sequence, time, kind: entry.event.kind(), details: details(&entry.event) }
     }
 }
@@ -134,24 +141,21 @@ pub fn journal_json(
     unreadable: &[(String, Unreadable)],
     wall_clock: &dyn Fn(Timestamp) -> f64,
 ) -> String {
-    let list = |(path, unreadable): &(String, Unreadable)| {
-        let Unreadable { count, total, first } = unreadable;
-        ExportedList { path: path.clone(), count: *count, total: *total, first: first.to_string() }
-    };
-    let time = |at| whole(wall_clock(at));
+    let to_epoch_ms = |at| round_millis(wall_clock(at));
     let export = Export {
-        exported_at: time(snapshot.taken_at),
+        exported_at: to_epoch_ms(snapshot.taken_at),
         current: snapshot.current,
         preferred: snapshot.preferred,
         leader: snapshot.leader,
-        nodes: snapshot.nodes.iter().map(|node| ExportedNode::of(node, time)).collect(),
+        nodes: snapshot.nodes.iter().map(|node| ExportedNode::of(node, to_epoch_ms)).collect(),
         events: entries.iter().map(|entry| ExportedEvent::of(entry, wall_clock)).collect(),
         counters: (&snapshot.counters).into(),
-        local_fault_since: snapshot.local_fault.map(time),
-        unreadable: unreadable.iter().map(list).collect(),
+        local_fault_since: snapshot.local_fault.map(to_epoch_ms),
+        unreadable: unreadable.iter().map(|(path, unreadable)| ExportedList::of(path, unreadable)).collect(),
         online: snapshot.online,
         required: snapshot.required.map(|required| required.index),
     };
+
     // Serialisation cannot fail, because every key is a string.
     serde_json::to_string(&export).unwrap_or_default()
 }
@@ -162,7 +166,7 @@ fn millis(duration: Duration) -> u64 {
 }
 
 /// Rounds a wall-clock time to whole milliseconds.
-fn whole(millis: f64) -> u64 {
+fn round_millis(millis: f64) -> u64 {
     millis.round() as u64
 }
 
@@ -176,6 +180,7 @@ pub fn reason_of(word: &str) -> Option<FailureReason> {
     if let Some(status) = word.strip_prefix("status-") {
         return status.parse().ok().map(FailureReason::Status);
     }
+
     let all = [
         FailureReason::Network,
         FailureReason::TimedOut,

@@ -2,13 +2,19 @@
 //!
 //! # The way of one request
 //!
-//! 1. A page calls a typed method, such as `api.seats(id)`.
-//! 2. That method, in [`endpoints`], describes the request: `client.get(path).public()`.
-//! 3. `calls` sends it, turns a refusal into an [`ApiError`], and parses the body.
-//! 4. [`failover_client`] adds the token and the idempotency key, and asks the rules in [`failover`] which node to try, when to
-//!    try a second one, and when to give up: by default after 5 s of silence. They are in `crates/failover/src/calls`:
-//!    `choice.rs` and `attempts.rs`.
-//! 5. Each attempt is one `fetch`, which is aborted once nobody waits for it: `crates/failover-client/src/browser/fetch.rs`.
+//! 1. A page calls a typed method, such as `api.seats(id)` in `endpoints/fleet.rs`.
+//! 2. That method describes the request: `client.get(path).public()`.
+//! 3. `calls.rs` passes it to [`failover_client`], whose `lib.rs` continues this list file by file. The client adds the token
+//!    and the idempotency key. Its name for a request with all its attempts is a *call*.
+//! 4. The state machine in [`failover`] decides which node to try, when to try another one, and when to give up. Those rules are
+//!    in `crates/failover/src/calls`.
+//! 5. Each attempt is one `fetch` from one node: `crates/failover-client/src/browser/fetch.rs`.
+//! 6. Back in `calls.rs`, a refusal becomes an [`ApiError`], and the body of a success is decoded.
+//!
+//! A node that hangs does not make a read wait for a timeout. After the node's usual response time, at most 1 s, the
+//! read is *hedged*: it is also sent to a second node, and the first response wins. By default, one *attempt* is given
+//! up after 5 s of silence. The request as a whole fails at its *deadline*, which is 10 s for a read and 15 s for a
+//! write, and later while a response keeps arriving. `docs/timeouts.md` lists every limit.
 //!
 //! ```no_run
 //! use std::time::Duration;
@@ -24,8 +30,8 @@
 //! # Ok(()) }
 //! ```
 //!
-//! [`ApiService`] begins with that client and the other methods of the React frontend. The event streams are in [`browser::stream`], and the
-//! journal of failures is saved by [`export`].
+//! [`ApiService`] offers that client and the other methods of the React frontend. The event streams are in
+//! [`browser::stream`], and [`export`] saves the journal of failures.
 
 pub mod action;
 mod backend;
@@ -68,7 +74,7 @@ pub use site_config::Options;
 pub(crate) use backend::needs_upgrade;
 use endpoints::auth::UserRole;
 use endpoints::listed::{Unreadable, UnreadableLists};
-use endpoints::offers::FollowedLists;
+use endpoints::offers::ListCache;
 use endpoints::wire::path_part;
 use new_password::NewPassword;
 use prefetch::Prefetched;
@@ -82,11 +88,13 @@ struct Service {
     client: Client,
     prefetched: Cell<Option<Prefetched>>,
     new_password: Cell<Option<NewPassword>>,
-    followed: RefCell<FollowedLists>,
-    /// Held while a list of vehicles is on its way.
-    loading_vehicles: Mutex<()>,
+    /// The lists of vehicles whose changes can be requested.
+    vehicle_lists: RefCell<ListCache>,
+    /// Held while a list of vehicles is being requested, so that only one such request is in flight.
+    vehicles_lock: Mutex<()>,
     /// Whether the last list of vehicles that had entries contained their free seats.
     has_seat_counts: Cell<Option<bool>>,
+    /// The lists that could be decoded only in part.
     unreadable: RefCell<UnreadableLists>,
     unreadable_listeners: RefCell<Vec<UnreadableListener>>,
 }
@@ -165,17 +173,19 @@ impl ApiService {
             .headers(options.headers)
             .identity_headers(options.legacy_identity_headers)
             .idempotency_keys(options.idempotency_keys)
-            .session_check(own_list);
+            .session_check(session_check_path);
+
         let service = Rc::new(Service {
             client: finish(builder, options.seed),
             prefetched: Cell::new(None),
             new_password: Cell::new(None),
-            followed: RefCell::default(),
-            loading_vehicles: Mutex::default(),
+            vehicle_lists: RefCell::default(),
+            vehicles_lock: Mutex::default(),
             has_seat_counts: Cell::new(None),
             unreadable: RefCell::default(),
             unreadable_listeners: RefCell::default(),
         });
+
         SERVICES.with_borrow_mut(|services| {
             services.push(service);
             Self(services.len() - 1)
@@ -189,10 +199,12 @@ impl ApiService {
     /// Exports the journal and the state of every node as JSON. The export contains no token, because the core never
     /// receives one.
     pub fn export_journal(self) -> String {
+        let snapshot = self.client().snapshot();
+        let entries = self.client().journal_since(0);
+
         let service = self.service();
-        let (snapshot, unreadable) = (self.client().snapshot(), service.unreadable.borrow());
-        let wall_clock = |at| self.wall_clock_ms(at);
-        export::journal_json(&self.client().journal_since(0), &snapshot, unreadable.lists(), &wall_clock)
+        let unreadable = service.unreadable.borrow();
+        export::journal_json(&entries, &snapshot, unreadable.lists(), &|at| self.wall_clock_ms(at))
     }
 
     /// Returns the present time on the clock that snapshots use.
@@ -208,13 +220,13 @@ impl ApiService {
     /// Sets the identity for new calls, or `None` after logout. Calls in flight keep the identity with which they
     /// were submitted.
     pub fn identify(self, identity: Option<Identity>) {
-        self.service().followed.take();
+        self.service().vehicle_lists.take();
         self.client().set_identity(identity);
     }
 }
 
-/// Returns the path of a list that the contract grants to this user.
-fn own_list(Identity { role, user_id, .. }: &Identity) -> String {
+/// Returns the path of a list that the contract grants to this user. If even that is refused, the session has ended.
+fn session_check_path(Identity { role, user_id, .. }: &Identity) -> String {
     match UserRole::parse(role) {
         Some(UserRole::Admin) => "/api/admin/users".to_owned(),
         Some(UserRole::Provider) => "/reservations/".to_owned(),

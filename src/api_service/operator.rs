@@ -12,7 +12,8 @@ impl ApiService {
         service.client.set_nodes(nodes);
     }
 
-    /// Replaces the list of nodes like [`ApiService::set_nodes`], by machines that may have moved.
+    /// Replaces the list of nodes like [`ApiService::set_nodes`], with entries for machines whose addresses may have
+    /// changed.
     pub(crate) fn set_list(self, nodes: &[ListEntry]) {
         let service = self.service();
         service.prefetched.set(None);

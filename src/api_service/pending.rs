@@ -8,10 +8,10 @@ use super::lenient;
 pub use crate::compat::pending::PendingWrites;
 pub use failover_client::{PendingWrite, WriteStore};
 
-/// A store in which every write names its user.
-pub(crate) struct WithUsers(pub Box<dyn WriteStore>);
+/// A store that adds the user to each write that an earlier version has stored without one.
+pub(crate) struct MigratingStore(pub Box<dyn WriteStore>);
 
-impl WriteStore for WithUsers {
+impl WriteStore for MigratingStore {
     fn load(&self) -> Option<String> {
         let mut writes: Vec<Value> = serde_json::from_str(&self.0.load()?).ok()?;
         for write in writes.iter_mut().filter_map(Value::as_object_mut) {

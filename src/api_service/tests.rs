@@ -1,5 +1,5 @@
-//! Lists converge: seeded properties of a page that follows the departures, and of its stored tickets, while nodes lag, fail
-//! and are restored from a backup.
+//! Lists converge: seeded properties of a page that follows the departures, and of its stored tickets, while nodes lag,
+//! fail and are restored from a backup.
 
 #![cfg(test)]
 
@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 
 use super::endpoints::offers::MAX_AGE;
 use super::failover::{NodeUrl, Policy};
-use super::lag::Displayed;
+use super::lag::DisplayedIndex;
 use super::{ApiService, ExtraHeaders, Options};
 
 const NODES: usize = 3;
@@ -52,14 +52,14 @@ struct Cluster {
     cut_at: [Option<usize>; NODES],
     is_dead: [bool; NODES],
     /// Has a clone for each request for the list that is on its way.
-    under_way: Rc<()>,
-    most_under_way: usize,
+    in_flight: Rc<()>,
+    max_in_flight: usize,
 }
 
 impl Cluster {
     fn begin_list(&mut self) -> Rc<()> {
-        self.most_under_way = self.most_under_way.max(Rc::strong_count(&self.under_way));
-        Rc::clone(&self.under_way)
+        self.max_in_flight = self.max_in_flight.max(Rc::strong_count(&self.in_flight));
+        Rc::clone(&self.in_flight)
     }
 
     fn leader(&self) -> Option<usize> {
@@ -80,6 +80,7 @@ impl Cluster {
         let number = |name: &str| url.split_once(name)?.1.split('&').next()?.parse::<usize>().ok();
         let list = self.list_at(index);
         let offer = |(id, name)| json!({ "id": id, "name": name, "providerId": "p", "freeSeats": 4 });
+
         let (status, body): (u16, Value) = match number("changedSince=").filter(|since| *since <= index) {
             _ if url.contains("/health") => {
                 let role = if leader == Some(node) { "LEADER" } else { "FOLLOWER" };
@@ -97,6 +98,7 @@ impl Cluster {
             }
             None => (200, list.iter().map(offer).collect()),
         };
+
         Incoming::new(status, body.to_string()).header("X-Raft-Index", &index.to_string())
     }
 }
@@ -106,7 +108,7 @@ struct Page {
     time: VirtualTime,
     cluster: Rc<RefCell<Cluster>>,
     api: ApiService,
-    position: Displayed,
+    position: DisplayedIndex,
     shown: List,
     /// Whether the page says that the nodes are behind.
     is_outdated: bool,
@@ -114,48 +116,57 @@ struct Page {
 
 impl Page {
     fn open() -> Self {
-        let (time, cluster) = (VirtualTime::default(), Rc::new(RefCell::new(Cluster::default())));
-        let (clock, nodes) = (time.clone(), Rc::clone(&cluster));
+        let time = VirtualTime::default();
+        let cluster = Rc::new(RefCell::new(Cluster::default()));
+
+        let clock = time.clone();
+        let nodes = Rc::clone(&cluster);
         let network = move |request: Request| {
-            let (clock, cluster) = (clock.clone(), Rc::clone(&nodes));
+            let clock = clock.clone();
+            let cluster = Rc::clone(&nodes);
             async move {
                 let node = request.url().strip_prefix("http://n").and_then(|rest| rest[..1].parse::<usize>().ok());
                 let Some(node) = node else { return Ok(Incoming::new(200, "{}")) };
                 if cluster.borrow().is_dead[node] {
                     return Err(TransportError::Network);
                 }
-                let _under_way = request.url().contains("vehicles").then(|| cluster.borrow_mut().begin_list());
+                let _in_flight = request.url().contains("vehicles").then(|| cluster.borrow_mut().begin_list());
                 clock.sleep(Duration::from_millis(5)).await;
                 Ok(cluster.borrow().answer(node, request.url()))
             }
         };
+
         let nodes = (0..NODES).map(|node| NodeUrl::from_normalized(format!("http://n{node}"))).collect();
-        let (policy, headers) = (Policy::default(), ExtraHeaders::default());
+        let policy = Policy::default();
+        let headers = ExtraHeaders::default();
         let options =
             Options { nodes, policy, legacy_identity_headers: None, headers, idempotency_keys: None, seed: 3 };
         let api = ApiService::with_transport(options, network, time.clone());
+
         api.client().start_checks();
         time.advance(POLL);
-        Self { time, cluster, api, position: Displayed::default(), shown: List::new(), is_outdated: false }
+        Self { time, cluster, api, position: DisplayedIndex::default(), shown: List::new(), is_outdated: false }
     }
 
     /// Requests the list, for two parts of the page at once, and waits until it is due again.
     fn poll(&mut self) {
-        self.cluster.borrow_mut().most_under_way = 0;
+        self.cluster.borrow_mut().max_in_flight = 0;
+
         // The failover itself repeats a recent read at a node that it has doubts about.
-        let is_whole = self.api.client().snapshot().healthy() == NODES;
+        let are_all_healthy = self.api.client().snapshot().healthy() == NODES;
         if let Some((_, Ok(listed))) = self.time.run(join(self.api.vehicles(), self.api.vehicles()))
-            && self.position.is_replaced_by(self.api, listed.outdated)
+            && self.position.accept_response(self.api, listed.outdated)
         {
             self.is_outdated = listed.outdated;
             self.shown =
                 listed.entries.into_iter().map(|vehicle| (vehicle.id.parse().unwrap(), vehicle.name)).collect();
         }
-        assert!(!is_whole || self.cluster.borrow().most_under_way <= 1, "the list was on its way twice");
+
+        assert!(!are_all_healthy || self.cluster.borrow().max_in_flight <= 1, "the list was on its way twice");
         self.time.advance(POLL);
     }
 
-    fn take(&mut self, step: &Step) {
+    fn apply(&mut self, step: &Step) {
         let mut cluster = self.cluster.borrow_mut();
         match *step {
             Step::Write(id, stays) if cluster.leader().is_some() => {
@@ -189,8 +200,8 @@ impl Page {
     }
 
     /// Heals every node, and follows the list for this long.
-    fn stay_calm(&mut self, time: Duration) {
-        (0..NODES).for_each(|node| self.take(&Step::Heal(node)));
+    fn heal_and_poll(&mut self, time: Duration) {
+        (0..NODES).for_each(|node| self.apply(&Step::Heal(node)));
         (0..time.as_secs() / POLL.as_secs()).for_each(|_| self.poll());
     }
 }
@@ -213,40 +224,45 @@ proptest! {
 
     #[test]
     fn while_nodes_lag_and_fail_a_list_never_goes_back_and_is_current_after_a_calm_minute(steps in steps(0)) {
-        let (mut page, mut oldest) = (Page::open(), 0);
+        let mut page = Page::open();
+        let mut oldest = 0;
+
         for step in &steps {
-            page.take(step);
+            page.apply(step);
             let cluster = page.cluster.borrow();
             let at = (oldest..=cluster.log.len()).find(|index| cluster.list_at(*index) == page.shown);
             prop_assert!(at.is_some(), "{:?} is no state since {oldest}", page.shown);
             oldest = at.unwrap();
         }
-        page.stay_calm(SETTLED);
+
+        page.heal_and_poll(SETTLED);
         prop_assert_eq!(page.truth(), page.shown);
     }
 
     #[test]
     fn after_any_restores_a_list_is_that_of_the_cluster_within_the_longest_age_of_a_list(steps in steps(2)) {
         let mut page = Page::open();
-        steps.iter().for_each(|step| page.take(step));
-        page.stay_calm(SETTLED);
+        steps.iter().for_each(|step| page.apply(step));
+        page.heal_and_poll(SETTLED);
         prop_assert!(!page.is_outdated);
-        page.stay_calm(MAX_AGE);
+        page.heal_and_poll(MAX_AGE);
         prop_assert_eq!(page.truth(), page.shown);
     }
 
     #[test]
-    fn what_was_stored_yields_to_a_calm_cluster_and_to_no_node_that_lags(steps in steps(1), later in steps(0)) {
+    fn stored_data_is_replaced_after_a_restore_but_not_by_a_node_that_lags(steps in steps(1), later in steps(0)) {
         let mut page = Page::open();
-        steps.iter().for_each(|step| page.take(step));
-        page.stay_calm(SETTLED);
+        steps.iter().for_each(|step| page.apply(step));
+        page.heal_and_poll(SETTLED);
         let stored = page.cluster.borrow().log.len() as u64;
+
         for step in &later {
-            page.take(step);
+            page.apply(step);
             prop_assert!((0..stored).all(|older| page.api.lags(older, stored)), "after {step:?}");
         }
-        page.take(&Step::Restore(100));
-        page.stay_calm(SETTLED);
+
+        page.apply(&Step::Restore(100));
+        page.heal_and_poll(SETTLED);
         prop_assert!(!page.api.lags(0, stored));
     }
 }
@@ -255,11 +271,12 @@ proptest! {
 #[test]
 fn a_page_that_was_away_during_a_restore_displays_the_new_list_at_once() {
     let mut page = Page::open();
-    (0..10).for_each(|id| page.take(&Step::Write(id, true)));
+    (0..10).for_each(|id| page.apply(&Step::Write(id, true)));
     page.poll();
-    page.take(&Step::Restore(7));
-    (10..17).chain([0; 9]).for_each(|id| page.take(&Step::Write(id, true)));
-    page.take(&Step::Away(60));
+
+    page.apply(&Step::Restore(7));
+    (10..17).chain([0; 9]).for_each(|id| page.apply(&Step::Write(id, true)));
+    page.apply(&Step::Away(60));
     page.poll();
     assert_eq!(page.truth(), page.shown);
 }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use futures_util::FutureExt;
 use serde::de::DeserializeOwned;
 
-use crate::api_service::calls::Answer;
-use crate::api_service::calls::load;
+use crate::api_service::calls::fetch_json;
+use crate::api_service::calls::send;
 use crate::api_service::drill::{Drill, DrillError, DrillImpact, DrillKind};
 use crate::api_service::endpoints::cluster::{ClockReading, ClusterView, NodeAnswer, VIEW, ask_node};
 use crate::api_service::endpoints::fleet::Vehicle;
@@ -58,7 +58,7 @@ impl ApiService {
 
     pub fn fetch_list<T: DeserializeOwned + 'static>(self, request: ApiRequest) -> Call<Listed<T>> {
         let request = self.client().request_from(request);
-        Box::pin(async move { self.read_list(&Answer::to(request).await?, decode::from_value).await })
+        Box::pin(async move { self.decode_list(&send(request).await?, decode::from_value).await })
     }
 
     pub async fn node_clock(
@@ -71,11 +71,11 @@ impl ApiService {
     }
 
     pub async fn reserve(self, reservation: NewReservation, key: &Arc<str>) -> Result<Reservation, ApiError> {
-        self.reserve_on(reservation, None, self.repeats_writes().then_some(key)).await
+        self.reserve_with_terms(reservation, None, self.repeats_writes().then_some(key)).await
     }
 
     pub fn take_prefetched_vehicles(self) -> Option<Vec<Vehicle>> {
-        let listed: Listed<Vehicle> = self.take_prefetched().now_or_never()??.read().ok()?;
+        let listed: Listed<Vehicle> = self.take_prefetched().now_or_never()??.decode().ok()?;
         Some(listed.entries)
     }
 
@@ -94,7 +94,7 @@ impl ApiService {
 
     /// Returns the metrics of the leader.
     pub fn dashboard_metrics(self) -> Call<DashboardMetrics> {
-        load(self.client().get("/api/metrics/dashboard").public().target(Target::Leader))
+        fetch_json(self.client().get("/api/metrics/dashboard").public().target(Target::Leader))
     }
 
     pub fn start_checks(self) {

@@ -1,6 +1,6 @@
 //! The list of pending writes, for programs that keep one of their own.
 
-use crate::api_service::pending::{PendingWrite, WithUsers, WriteStore};
+use crate::api_service::pending::{MigratingStore, PendingWrite, WriteStore};
 
 /// The client's list of pending writes, for programs that keep one of their own. It also reads the earlier form.
 #[derive(Default)]
@@ -8,7 +8,7 @@ pub struct PendingWrites(failover_client::internal::pending::PendingWrites);
 
 impl PendingWrites {
     pub fn keep_in(&mut self, store: Box<dyn WriteStore>, now_ms: f64) {
-        self.0.keep_in(Box::new(WithUsers(store)), now_ms);
+        self.0.keep_in(Box::new(MigratingStore(store)), now_ms);
     }
 
     pub fn began(&mut self, write: PendingWrite) {

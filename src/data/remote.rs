@@ -9,7 +9,7 @@ use leptos::prelude::*;
 
 use super::Query;
 use crate::api_service::endpoints::listed::{Partial, Unreadable};
-use crate::api_service::lag::Displayed;
+use crate::api_service::lag::DisplayedIndex;
 use crate::api_service::{ApiError, ApiService, Call};
 use crate::hooks::{Polling, use_polling_paced};
 use crate::reactive::Notify;
@@ -66,7 +66,7 @@ pub struct RequestState {
     outdated: RwSignal<bool>,
     polling: Polling,
     restarted: StoredValue<Notify, LocalStorage>,
-    displayed: StoredValue<Displayed>,
+    displayed: StoredValue<DisplayedIndex>,
 }
 
 impl<T: Send + Sync> Clone for Remote<T> {
@@ -146,7 +146,7 @@ impl<T: Send + Sync> Remote<T> {
         self.request.error.set(None);
         self.request.unreadable.set(Vec::new());
         self.request.outdated.set(false);
-        self.request.displayed.set_value(Displayed::default());
+        self.request.displayed.set_value(DisplayedIndex::default());
         self.request.restarted.with_value(Notify::notify);
         self.refresh();
     }
@@ -167,7 +167,7 @@ impl RequestState {
         let (error, since) = (RwSignal::new(None), RwSignal::new(None));
         let (unreadable, outdated) = (RwSignal::new(Vec::new()), RwSignal::new(false));
         let freshness = Memo::new(move |_| Freshness::of(has_value(), error.with(Option::is_some)));
-        let (restarted, displayed) = (Notify::default(), StoredValue::new(Displayed::default()));
+        let (restarted, displayed) = (Notify::default(), StoredValue::new(DisplayedIndex::default()));
         let restarts = StoredValue::new_local(restarted.clone());
         let next_pause_ms = move || pause(error.with_untracked(Option::is_none)).as_millis() as u32;
         let polling = use_polling_paced(Signal::stored(0), next_pause_ms, move || {
@@ -177,7 +177,7 @@ impl RequestState {
                 let Either::Left((result, _)) = select(asked, pin!(restarted.notified())).await else { return };
                 match session.checked(result) {
                     Ok(answer) => {
-                        if displayed.write_value().is_replaced_by(api, answer.outdated) {
+                        if displayed.write_value().accept_response(api, answer.outdated) {
                             (answer.value)();
                             set_if_changed(unreadable, answer.unreadable);
                             since.set(Some(js_sys::Date::now()));

@@ -115,7 +115,8 @@ fn ratio(results: &TestResults) -> Option<f64> {
 impl Objective {
     /// Returns the measurement and what follows from it.
     fn judged(&self, results: Option<&TestResults>) -> (Option<f64>, Verdict) {
-        let measured = results.filter(|results| results.saw_it_all() && !results.is_empty()).and_then(self.measure);
+        let measured =
+            results.filter(|results| results.has_observed_its_end() && !results.is_empty()).and_then(self.measure);
         let was_disturbed = results.is_some_and(TestResults::was_disturbed);
         let verdict = match measured {
             None => Verdict::NotMeasured,
@@ -144,7 +145,7 @@ fn targets() -> impl IntoView {
     let api = expect_context::<ApiService>();
     let said = move || {
         let of = |(results, is_running): &(Option<TestResults>, bool)| {
-            let results = results.as_ref().filter(|all| all.says_something())?;
+            let results = results.as_ref().filter(|all| all.has_outcome())?;
             Some(sentence(results, *is_running, &events_at(api, results, &[])))
         };
         last.value().with(|last| last.as_ref().and_then(of))

@@ -12,34 +12,42 @@ use super::Runtime;
 use super::client::{self, AbortOnDrop, fetched, whole_body};
 
 pub(crate) enum StatusAnswer {
-    /// With the time on the gateway's clock, unless a proxy has removed it.
+    /// A page of the record, with the time on the gateway's clock unless a proxy has removed that header.
     Page(Page, Option<u64>),
     /// The server keeps no record that this version can read.
     Unsupported,
+    /// There was no usable response in time.
     Silent,
 }
 
 /// Requests the latest page, or the one `before` an entry. The browser revalidates its copy with the `ETag`.
 pub(crate) async fn gateway_status(origin: &str, before: Option<u64>, timeout: Duration) -> StatusAnswer {
-    let query = before.map(|number| format!("?before={number}")).unwrap_or_default();
-    let guard = AbortOnDrop(AbortController::new().ok());
-    let asked = async {
-        let signal = guard.0.as_ref().map(AbortController::signal);
-        let request = RequestBuilder::new(&format!("{origin}{PATH}{query}"));
-        let answer =
-            fetched(request.cache(RequestCache::NoCache).abort_signal(signal.as_ref()).build().ok()?).await.ok()?;
-        if !matches!(answer.status(), 200 | 404) {
-            return None;
-        }
-
-        let clock_ms = answer.headers().get(CLOCK_HEADER).and_then(|ms| ms.parse().ok());
-        Some(match serde_json::from_slice::<Page>(&whole_body(&answer).await?) {
-            Ok(page) if page.format == FORMAT => StatusAnswer::Page(page, clock_ms),
-            _ => StatusAnswer::Unsupported,
-        })
+    let url = match before {
+        Some(number) => format!("{origin}{PATH}?before={number}"),
+        None => format!("{origin}{PATH}"),
     };
-    match select(pin!(asked), client::Page::default().sleep(timeout)).await {
+
+    let abort_guard = AbortOnDrop(AbortController::new().ok());
+    let fetching = pin!(fetch_status(&url, abort_guard.0.as_ref()));
+    match select(fetching, client::Page::default().sleep(timeout)).await {
         Either::Left((Some(answer), _)) => answer,
         _ => StatusAnswer::Silent,
+    }
+}
+
+/// Returns `None` if there is no complete response with status 200 or 404.
+async fn fetch_status(url: &str, controller: Option<&AbortController>) -> Option<StatusAnswer> {
+    let signal = controller.map(AbortController::signal);
+    let request = RequestBuilder::new(url).cache(RequestCache::NoCache).abort_signal(signal.as_ref()).build().ok()?;
+    let response = fetched(request).await.ok()?;
+    if !matches!(response.status(), 200 | 404) {
+        return None;
+    }
+
+    let clock_ms = response.headers().get(CLOCK_HEADER).and_then(|ms| ms.parse().ok());
+    let body = whole_body(&response).await?;
+    match serde_json::from_slice::<Page>(&body) {
+        Ok(page) if page.format == FORMAT => Some(StatusAnswer::Page(page, clock_ms)),
+        _ => Some(StatusAnswer::Unsupported),
     }
 }

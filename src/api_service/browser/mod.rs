@@ -26,6 +26,7 @@ pub fn connect(options: impl FnOnce(u64) -> Options) -> ApiService {
     let page = Page::default();
     let seed = page.random() as u64;
     let api = ApiService::with_transport(options(seed), Fetch, page);
+
     api.keep_writes_in(Box::new(client::SessionStore(PENDING_WRITES)));
     client::follow_network(&api.client());
     api
@@ -36,6 +37,7 @@ pub fn url_beside_application(name: &str) -> String {
     let document = web_sys::window().and_then(|window| window.document());
     let link = document.and_then(|document| document.query_selector("link[rel=modulepreload]").ok().flatten());
     let application = link.and_then(|link| link.get_attribute("href")).unwrap_or_default();
+
     let folder = application.rsplit_once('/').map_or("", |(folder, _)| folder);
     format!("{folder}/{name}")
 }

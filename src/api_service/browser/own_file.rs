@@ -23,43 +23,62 @@ pub async fn own_file(
     cache: RequestCache,
     timeout: Duration,
 ) -> Option<(u16, Vec<u8>)> {
-    fetch(RequestBuilder::new(path).cache(cache), early, timeout).await
+    fetch_with_timeout(RequestBuilder::new(path).cache(cache), early, timeout).await
 }
 
-/// Fetches a JSON file like [`own_file`], with a conditional request if the browser has a copy. By its `Accept`, the service
-/// worker knows that only the answer of the host will do.
+/// Fetches a JSON file like [`own_file`], with a conditional request if the browser has a copy. By its `Accept`, the
+/// service worker knows that only the answer of the host will do.
 pub(crate) async fn own_json(path: &str, timeout: Duration) -> Option<(u16, Vec<u8>)> {
-    fetch(RequestBuilder::new(path).cache(RequestCache::NoCache).header("Accept", "application/json"), None, timeout)
-        .await
+    let request = RequestBuilder::new(path).cache(RequestCache::NoCache).header("Accept", "application/json");
+    fetch_with_timeout(request, None, timeout).await
 }
 
-/// Returns the status and the content of a response whose promise the page's inline script has stored in the window property
-/// `name`; `None` if there is none.
+/// Returns the status and the content of a response whose promise the page's inline script has stored in the window
+/// property `name`; `None` if there is none.
 pub(crate) async fn stored_file(name: &str) -> Option<(u16, Vec<u8>)> {
-    let answer: Response = JsFuture::from(asked_early(name)?).await.ok()?.dyn_into::<web_sys::Response>().ok()?.into();
-    Some((answer.status(), whole_body(&answer).await?))
+    let response = await_response(take_early_promise(name)?).await?;
+    status_and_body(&response).await
 }
 
-async fn fetch(request: RequestBuilder, early: Option<&str>, timeout: Duration) -> Option<(u16, Vec<u8>)> {
-    let guard = AbortOnDrop(AbortController::new().ok());
-    let asked = async {
-        let answer = match early.and_then(asked_early) {
-            Some(promise) => JsFuture::from(promise).await.ok()?.dyn_into::<web_sys::Response>().ok()?.into(),
-            None => {
-                let signal = guard.0.as_ref().map(AbortController::signal);
-                fetched(request.abort_signal(signal.as_ref()).build().ok()?).await.ok()?
-            }
-        };
-        if answer.redirected() && !is_of_own_origin(&answer.url()) {
-            return None;
-        }
-        let status = answer.status();
-        whole_body(&answer).await.map(|content| (status, content))
-    };
-    match select(pin!(asked), Page::default().sleep(timeout)).await {
-        Either::Left((answer, _)) => answer,
+async fn fetch_with_timeout(request: RequestBuilder, early: Option<&str>, timeout: Duration) -> Option<(u16, Vec<u8>)> {
+    let abort_guard = AbortOnDrop(AbortController::new().ok());
+    let fetching = pin!(fetch_file(request, early, abort_guard.0.as_ref()));
+
+    match select(fetching, Page::default().sleep(timeout)).await {
+        Either::Left((file, _)) => file,
         Either::Right(_) => None,
     }
+}
+
+async fn fetch_file(
+    request: RequestBuilder,
+    early: Option<&str>,
+    controller: Option<&AbortController>,
+) -> Option<(u16, Vec<u8>)> {
+    let response = match early.and_then(take_early_promise) {
+        Some(promise) => await_response(promise).await?,
+        None => {
+            let signal = controller.map(AbortController::signal);
+            let request = request.abort_signal(signal.as_ref()).build().ok()?;
+            fetched(request).await.ok()?
+        }
+    };
+
+    if response.redirected() && !is_of_own_origin(&response.url()) {
+        return None;
+    }
+    status_and_body(&response).await
+}
+
+async fn await_response(promise: Promise) -> Option<Response> {
+    let value = JsFuture::from(promise).await.ok()?;
+    let response: web_sys::Response = value.dyn_into().ok()?;
+    Some(response.into())
+}
+
+async fn status_and_body(response: &Response) -> Option<(u16, Vec<u8>)> {
+    let body = whole_body(response).await?;
+    Some((response.status(), body))
 }
 
 fn is_of_own_origin(url: &str) -> bool {
@@ -68,9 +87,11 @@ fn is_of_own_origin(url: &str) -> bool {
 }
 
 /// Takes the promise that the page's inline script has stored on the window under `name`.
-fn asked_early(name: &str) -> Option<Promise> {
-    let (window, name) = (web_sys::window()?, JsValue::from_str(name));
+fn take_early_promise(name: &str) -> Option<Promise> {
+    let window = web_sys::window()?;
+    let name = JsValue::from_str(name);
     let promise = js_sys::Reflect::get(&window, &name).ok()?.dyn_into().ok()?;
+
     // Deletion fails only for a non-configurable property. The browser would then reject a second attempt to read the
     // response.
     let _ = js_sys::Reflect::delete_property(&window, &name);

@@ -1,13 +1,14 @@
-//! The caller's own account, which is optional: a node lists the feature `account`. And temporary passwords, which are optional too.
+//! The caller's own account, and temporary passwords. Both are optional; a node that has the former lists the feature
+//! `account`.
 
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::super::calls::{Answer, as_json, load, submit};
-use super::super::{ApiError, ApiService, Call, email, lenient};
 use super::admin::User;
 use super::listed::Listed;
 use super::wire::path_part;
+use crate::api_service::calls::{expect_json, fetch_json, send, send_ignoring_body};
+use crate::api_service::{ApiError, ApiService, Call, email, lenient};
 
 /// The account of the signed-in user.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
@@ -26,14 +27,14 @@ pub struct AccountChange {
 
 /// An account in the administrator's list.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Holder {
+pub(crate) struct ListedAccount {
     pub user: User,
     /// `None` if the backend has no temporary passwords.
     pub has_temporary_password: Option<bool>,
 }
 
-impl<'de> Deserialize<'de> for Holder {
-    /// Flattening would lose the tolerance of the decoder.
+impl<'de> Deserialize<'de> for ListedAccount {
+    /// Repeats the fields of [`User`], because serde reads a flattened struct without the tolerance of the decoder.
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         #[derive(Deserialize)]
         #[serde(rename_all = "camelCase")]
@@ -45,21 +46,23 @@ impl<'de> Deserialize<'de> for Holder {
             #[serde(default, deserialize_with = "lenient::or_none")]
             has_temporary_password: Option<bool>,
         }
+
         let Fields { id, email, name, role, has_temporary_password } = Fields::deserialize(deserializer)?;
         Ok(Self { user: User { id, email, name, role }, has_temporary_password })
     }
 }
 
-impl Holder {
+impl ListedAccount {
     /// Returns what the owner signs in with.
     pub fn address(&self) -> String {
-        self.user.email.clone().or_else(|| self.user.id.clone()).unwrap_or_default()
+        let address = self.user.email.as_ref().or(self.user.id.as_ref());
+        address.cloned().unwrap_or_default()
     }
 }
 
 /// A node's answer to a new password.
 #[derive(Deserialize)]
-struct PasswordAnswer {
+struct PasswordBody {
     token: Option<String>,
 }
 
@@ -68,13 +71,13 @@ const PASSWORD: &str = "/api/auth/password";
 
 impl ApiService {
     pub fn own_account(self) -> Call<OwnAccount> {
-        load(self.client().get(ACCOUNT))
+        fetch_json(self.client().get(ACCOUNT))
     }
 
     /// # Errors
     /// Returns [`ApiError::Refused`] with the node's message for a value that it does not accept.
     pub async fn change_account(self, change: &AccountChange) -> Result<OwnAccount, ApiError> {
-        load(self.client().put(ACCOUNT).json(change).idempotent()).await
+        fetch_json(self.client().put(ACCOUNT).json(change).idempotent()).await
     }
 
     /// Changes the password, which ends every token that was issued before. Returns the token that replaces the caller's.
@@ -85,24 +88,24 @@ impl ApiService {
         let body = json!({ "currentPassword": current, "newPassword": new });
         // Unlike other writes, it is not stored until it is answered, because it contains passwords.
         let request = self.client().post(PASSWORD).json(&body).idempotent();
-        let answer = self.setting_password(None, Answer::to(as_json(request))).await?;
-        let issuer = answer.node;
-        let PasswordAnswer { token } = answer.read()?;
+        let response = self.record_password_change(None, send(expect_json(request))).await?;
+
+        let PasswordBody { token } = response.decode()?;
         if token.is_some() {
-            self.token_issued_by(issuer);
+            self.record_token_issuer(response.node);
         }
         Ok(token)
     }
 
-    pub(crate) fn holders(self) -> Call<Listed<Holder>> {
-        self.load_list(self.client().get(super::admin::USERS))
+    pub(crate) fn listed_accounts(self) -> Call<Listed<ListedAccount>> {
+        self.fetch_json_list(self.client().get(super::admin::USERS))
     }
 
     /// Gives another account a password that its owner has to replace, and ends its sessions. For administrators.
     pub async fn give_temporary_password(self, account: &str, password: &str) -> Result<(), ApiError> {
         let path = format!("{}/{}/temporary-password", super::admin::USERS, path_part(account));
         let request = self.client().put(&path).json(&json!({ "temporaryPassword": password })).idempotent();
-        self.setting_password(None, submit(request)).await
+        self.record_password_change(None, send_ignoring_body(request)).await
     }
 
     /// # Errors
@@ -112,6 +115,6 @@ impl ApiService {
         let body = json!({ "email": address, "temporaryPassword": temporary, "newPassword": new });
         let request =
             self.client().post("/api/auth/temporary-password").json(&body).public().idempotent().rate_limited();
-        self.setting_password(Some((&address, new)), submit(request)).await
+        self.record_password_change(Some((&address, new)), send_ignoring_body(request)).await
     }
 }

@@ -3,12 +3,12 @@
 use futures_util::future::{join4, try_join_all};
 use serde::Deserialize;
 
-use super::super::calls::load;
-use super::super::{ApiError, ApiService, Call, lenient};
 use super::auth::UserRole;
 use super::fleet::{Provider, Vehicle};
 use super::listed::Listed;
 use super::reservations::Reservation;
+use crate::api_service::calls::fetch_json;
+use crate::api_service::{ApiError, ApiService, Call, lenient};
 
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
@@ -36,25 +36,31 @@ impl AdminStats {
         reservations: Option<&[Reservation]>,
         vehicles: Option<&[Vehicle]>,
     ) -> Option<Self> {
-        let of_role = |users: &[User], role: UserRole| {
-            let is_it = |user: &&User| user.role.as_deref().and_then(UserRole::parse) == Some(role);
-            users.iter().filter(is_it).count() as u64
+        let total_providers = match providers {
+            Some(providers) => Some(providers.len() as u64),
+            None => users.map(|users| count_with_role(users, UserRole::Provider)),
         };
+
         let held = reservations.map(|all| all.iter().filter(|reservation| reservation.holds()).count() as u64);
         let seats = vehicles.map(|all| all.iter().map(|vehicle| u64::from(vehicle.capacity)).sum::<u64>());
+
         let stats = Self {
-            total_users: users.map(|users| of_role(users, UserRole::User)),
-            total_providers: providers
-                .map(|providers| providers.len() as u64)
-                .or_else(|| users.map(|users| of_role(users, UserRole::Provider))),
+            total_users: users.map(|users| count_with_role(users, UserRole::User)),
+            total_providers,
             total_reservations: reservations.map(|all| all.len() as u64),
             total_seats: seats,
             available_seats: seats.zip(held).map(|(seats, held)| seats.saturating_sub(held)),
             average_processing_time: None,
             counted: true,
         };
-        (stats != Self { counted: true, ..Self::default() }).then_some(stats)
+
+        let is_empty = stats == Self { counted: true, ..Self::default() };
+        if is_empty { None } else { Some(stats) }
     }
+}
+
+fn count_with_role(users: &[User], role: UserRole) -> u64 {
+    users.iter().filter(|user| user.role.as_deref().and_then(UserRole::parse) == Some(role)).count() as u64
 }
 
 #[derive(Clone, Debug, Deserialize, PartialEq)]
@@ -81,13 +87,13 @@ const MAX_PROVIDERS_ASKED: usize = 50;
 
 impl ApiService {
     pub fn users(self) -> Call<Listed<User>> {
-        self.load_list(self.client().get(USERS))
+        self.fetch_json_list(self.client().get(USERS))
     }
 
     /// Returns the server's statistics or, if it provides none, those derived from its lists.
     pub fn admin_stats(self) -> Call<AdminStats> {
         Box::pin(async move {
-            match load(self.client().get("/api/admin/stats")).await {
+            match fetch_json(self.client().get("/api/admin/stats")).await {
                 Err(error @ ApiError::Refused { status: 404 | 405, .. }) => self.counted_stats().await.ok_or(error),
                 answer => answer,
             }
@@ -95,29 +101,32 @@ impl ApiService {
     }
 
     async fn counted_stats(self) -> Option<AdminStats> {
-        let lists = join4(self.users(), self.providers(), self.reservations(), self.reservation_metrics());
-        let (users, providers, reservations, metrics) = lists.await;
-        let (users, providers, reservations) = (users.ok(), providers.ok(), reservations.ok());
+        let requests = join4(self.users(), self.providers(), self.reservations(), self.reservation_metrics());
+        let (users, providers, reservations, metrics) = requests.await;
+        let users = users.ok().map(|list| list.entries);
+        let providers = providers.ok().map(|list| list.entries);
+        let reservations = reservations.ok().map(|list| list.entries);
+
         let vehicles = match &providers {
-            Some(providers) if providers.entries.len() <= MAX_PROVIDERS_ASKED => {
-                try_join_all(providers.entries.iter().map(|provider| self.vehicles_of(&provider.id))).await.ok()
-            }
+            Some(providers) if providers.len() <= MAX_PROVIDERS_ASKED => self.vehicles_of_all(providers).await,
             _ => None,
         };
-        let vehicles: Option<Vec<Vehicle>> =
-            vehicles.map(|lists| lists.into_iter().flat_map(|list| list.entries).collect());
-        let counted = AdminStats::counted(
-            users.as_ref().map(|list| list.entries.as_slice()),
-            providers.as_ref().map(|list| list.entries.as_slice()),
-            reservations.as_ref().map(|list| list.entries.as_slice()),
-            vehicles.as_deref(),
-        )?;
+
+        let counted =
+            AdminStats::counted(users.as_deref(), providers.as_deref(), reservations.as_deref(), vehicles.as_deref())?;
         let average_processing_time = metrics.ok().and_then(|metrics| metrics.average_processing_time_ms);
         Some(AdminStats { average_processing_time, ..counted })
     }
 
+    /// Returns the vehicles of all these providers; `None` if the list of one of them cannot be had.
+    async fn vehicles_of_all(self, providers: &[Provider]) -> Option<Vec<Vehicle>> {
+        let requests = providers.iter().map(|provider| self.vehicles_of(&provider.id));
+        let lists = try_join_all(requests).await.ok()?;
+        Some(lists.into_iter().flat_map(|list| list.entries).collect())
+    }
+
     pub fn top_providers(self) -> Call<Listed<TopProvider>> {
-        self.load_list(self.client().get("/api/admin/charts/top-providers"))
+        self.fetch_json_list(self.client().get("/api/admin/charts/top-providers"))
     }
 }
 
@@ -125,16 +134,16 @@ impl ApiService {
 mod tests {
     use serde_json::json;
 
-    use super::super::super::decode::from_value;
     use super::*;
+    use crate::api_service::decode::from_value;
 
-    /// Regression test: a server without `/api/admin/stats` caused an error.
     #[test]
-    fn fewer_than_no_free_seats_are_unknown_and_do_not_hide_the_other_figures() {
+    fn a_negative_number_of_free_seats_is_unknown_and_does_not_hide_the_other_figures() {
         let stats: AdminStats = serde_json::from_str(r#"{"totalSeats": 40, "availableSeats": -12}"#).unwrap();
         assert_eq!((stats.total_seats, stats.available_seats), (Some(40), None));
     }
 
+    /// Regression test: a server without `/api/admin/stats` caused an error.
     #[test]
     fn figures_that_a_server_does_not_have_are_counted_from_the_lists_that_it_has() {
         let users: Vec<User> =

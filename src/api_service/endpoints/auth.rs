@@ -8,8 +8,8 @@ use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize, Serializer};
 use serde_json::json;
 
-use super::super::calls::{Answer, as_json, as_text};
-use super::super::{ApiError, ApiService, decode, email};
+use crate::api_service::calls::{expect_json, expect_no_html, send};
+use crate::api_service::{ApiError, ApiService, email};
 
 /// A user's role, which determines what the user may do. Parsed without regard to case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl fmt::Debug for Login {
 /// A node's answer to a login.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct LoginAnswer {
+struct LoginBody {
     #[expect(dead_code, reason = "read only to reject values that are not booleans")]
     success: Option<bool>,
     role: Option<UserRole>,
@@ -102,7 +102,7 @@ pub struct ProviderRegistration {
 }
 
 #[derive(Deserialize)]
-struct RegistrationAnswer {
+struct RegistrationBody {
     #[expect(dead_code, reason = "read only to reject values that are not booleans")]
     success: Option<bool>,
 }
@@ -120,27 +120,30 @@ impl ApiService {
     /// login with status 200 and gives the reason as a text, which is returned as [`ApiError::Refused`].
     pub async fn login(self, email: &str, password: &str) -> Result<Login, ApiError> {
         let address = email::for_node(email);
-        let mut answer = self.login_as(&address, password).await;
+        let mut result = self.login_once(&address, password).await;
 
-        for pause in self.take_login_pauses(&address, password) {
-            if !is_wrong(&answer) {
+        for delay in self.take_login_retry_delays(&address, password) {
+            if !has_wrong_credentials(&result) {
                 break;
             }
-            self.client().sleep(*pause).await;
-            answer = self.login_as(&address, password).await;
+
+            self.client().sleep(*delay).await;
+            result = self.login_once(&address, password).await;
         }
 
-        if is_wrong(&answer) && address != email.trim() {
-            return self.login_as(email.trim(), password).await;
+        if has_wrong_credentials(&result) && address != email.trim() {
+            return self.login_once(email.trim(), password).await;
         }
-        answer
+        result
     }
 
-    async fn login_as(self, email: &str, password: &str) -> Result<Login, ApiError> {
+    async fn login_once(self, email: &str, password: &str) -> Result<Login, ApiError> {
         let request = self.client().post(LOGIN).json(&json!({ "email": email, "password": password }));
         // Every node can verify a password, and too many wrong ones lock an account.
         let request = request.public().idempotent().target(self.login_target()).rate_limited();
-        let answer = match Answer::to(as_json(request)).await {
+
+        let response = match send(expect_json(request)).await {
+            Ok(response) => response,
             // Some frameworks answer 403 to a wrong password.
             Err(
                 ApiError::Refused { status: 200..=299, message: None, .. }
@@ -148,19 +151,19 @@ impl ApiService {
             ) => {
                 return Err(ApiError::Unauthorized { message: None });
             }
-            answer => answer?,
+            Err(error) => return Err(error),
         };
-        let issuer = answer.node;
-        let answer: LoginAnswer = answer.read()?;
-        let missing = |field: &str| ApiError::Decode { path: LOGIN.into(), detail: format!("missing field `{field}`") };
-        let role = answer.role.ok_or_else(|| missing("role"))?;
-        let user_id = answer.user_id.ok_or_else(|| missing("userId"))?;
-        self.token_issued_by(issuer);
-        Ok(Login { role, user_id, user_name: answer.user_name, token: answer.token })
+
+        let body: LoginBody = response.decode()?;
+        let role = body.role.ok_or_else(|| missing_login_field("role"))?;
+        let user_id = body.user_id.ok_or_else(|| missing_login_field("userId"))?;
+
+        self.record_token_issuer(response.node);
+        Ok(Login { role, user_id, user_name: body.user_name, token: body.token })
     }
 
     /// Creates an account. Where the nodes honour `key`, repeating the request creates it only once (see
-    /// [`super::super::ActionKey`]).
+    /// [`ActionKey`](crate::api_service::ActionKey)).
     ///
     /// # Errors
     /// Returns [`ApiError::Refused`] with status 409 when the e-mail address is already registered, and with another
@@ -169,7 +172,7 @@ impl ApiService {
     pub async fn register_user(self, registration: UserRegistration, key: &Arc<str>) -> Result<(), ApiError> {
         let registration = UserRegistration { email: email::for_node(&registration.email), ..registration };
         let write = self.register(self.client().post(REGISTER_USER).json(&registration), key);
-        self.setting_password(Some((&registration.email, &registration.password)), write).await
+        self.record_password_change(Some((&registration.email, &registration.password)), write).await
     }
 
     /// Creates the account of a provider.
@@ -179,20 +182,26 @@ impl ApiService {
     pub async fn register_provider(self, registration: ProviderRegistration, key: &Arc<str>) -> Result<(), ApiError> {
         let registration = ProviderRegistration { email: email::for_node(&registration.email), ..registration };
         let write = self.register(self.client().post(REGISTER_PROVIDER).json(&registration), key);
-        self.setting_password(Some((&registration.email, &registration.password)), write).await
+        self.record_password_change(Some((&registration.email, &registration.password)), write).await
     }
 
     async fn register(self, request: RequestBuilder, key: &str) -> Result<(), ApiError> {
-        let answer = Answer::to(as_text(self.keyed(request.public(), key))).await?;
-        let body = answer.body.json().filter(|body| !body.is_null());
-        match body.map(decode::from_value::<RegistrationAnswer>) {
-            Some(Err(error)) => Err(ApiError::unreadable(&answer.path, &error)),
-            Some(Ok(_)) | None => Ok(()),
+        let request = self.with_idempotency_key(request.public(), key);
+        let response = send(expect_no_html(request)).await?;
+
+        // A text or an empty body will do, but JSON has to follow the contract.
+        if response.body.json().is_some_and(|json| !json.is_null()) {
+            response.decode::<RegistrationBody>()?;
         }
+        Ok(())
     }
 }
 
+fn missing_login_field(field: &str) -> ApiError {
+    ApiError::Decode { path: LOGIN.into(), detail: format!("missing field `{field}`") }
+}
+
 /// Returns whether a node has found the address or the password wrong.
-fn is_wrong(answer: &Result<Login, ApiError>) -> bool {
-    matches!(answer, Err(ApiError::Unauthorized { .. } | ApiError::Refused { status: 200..=299, .. }))
+fn has_wrong_credentials(result: &Result<Login, ApiError>) -> bool {
+    matches!(result, Err(ApiError::Unauthorized { .. } | ApiError::Refused { status: 200..=299, .. }))
 }

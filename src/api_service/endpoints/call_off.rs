@@ -2,12 +2,12 @@
 
 use serde_json::json;
 
-use super::super::calls::submit;
-use super::super::{ApiError, ApiService};
 use super::fleet::vehicle_path;
 use super::listed::Listed;
-use super::removal::PAUSES;
+use super::removal::VERIFY_DELAYS;
 use super::tickets::Ticket;
+use crate::api_service::calls::send_ignoring_body;
+use crate::api_service::{ApiError, ApiService};
 
 /// The maximum length of a reason in the contract.
 pub(crate) const MAX_REASON_CHARS: usize = 200;
@@ -24,8 +24,8 @@ pub(crate) enum CalledOff {
 }
 
 impl ApiService {
-    /// Calls a departure off. A backend that ignores the reason only ends the sale: then the seats are cancelled one by one,
-    /// and `progress` receives how many of how many. Calling this again finishes what an earlier call has left.
+    /// Calls a departure off. A backend that ignores the reason only ends the sale: then the seats are cancelled one by
+    /// one, and `progress` receives how many of how many. Calling this again finishes what an earlier call has left.
     ///
     /// # Errors
     /// Returns the error of the first step that fails. The sale may have ended, and seats may remain booked.
@@ -37,30 +37,32 @@ impl ApiService {
     ) -> Result<CalledOff, ApiError> {
         let body = json!({ "callOff": { "reason": reason } });
         let path = vehicle_path(id, "/unpublish");
-        submit(self.client().post(&path).json(&body).idempotent()).await?;
-        let tickets = self.present_reservations(id).await?;
+        send_ignoring_body(self.client().post(&path).json(&body).idempotent()).await?;
+
+        let tickets = self.up_to_date_reservations(id).await?;
         let held: Vec<&Ticket> = tickets.iter().filter(|ticket| ticket.reservation.holds()).collect();
         for (done, ticket) in held.iter().enumerate() {
             progress(done, held.len());
             self.cancel_reservation(&ticket.reservation.id, None).await?;
         }
-        let has_reason =
-            |ticket: &Ticket| ticket.called_off.as_ref().is_some_and(|it| it.reason.as_deref() == Some(reason));
-        Ok(match (held.is_empty(), tickets.iter().any(has_reason)) {
-            (false, _) => CalledOff::WithoutReason,
-            (true, true) => CalledOff::WithReason,
-            (true, false) => CalledOff::WithoutPassengers,
-        })
+
+        if !held.is_empty() {
+            return Ok(CalledOff::WithoutReason);
+        }
+
+        let mut call_offs = tickets.iter().filter_map(|ticket| ticket.called_off.as_ref());
+        let has_reason = call_offs.any(|call_off| call_off.reason.as_deref() == Some(reason));
+        Ok(if has_reason { CalledOff::WithReason } else { CalledOff::WithoutPassengers })
     }
 
     /// Returns all reservations of a vehicle, from a node that is not known to be behind.
-    async fn present_reservations(self, vehicle_id: &str) -> Result<Vec<Ticket>, ApiError> {
-        for pause in PAUSES {
-            self.client().sleep(pause).await;
+    async fn up_to_date_reservations(self, vehicle_id: &str) -> Result<Vec<Ticket>, ApiError> {
+        for delay in VERIFY_DELAYS {
+            self.client().sleep(delay).await;
             match self.reservations_of_vehicle(vehicle_id).await? {
                 // An entry that cannot be read may hold a seat.
-                Listed { unreadable: Some(left_out), .. } => {
-                    return Err(ApiError::unreadable("/reservations/", &left_out.first));
+                Listed { unreadable: Some(unreadable), .. } => {
+                    return Err(ApiError::unreadable("/reservations/", &unreadable.first));
                 }
                 Listed { outdated: true, .. } => {}
                 Listed { entries, .. } => return Ok(entries),

@@ -9,20 +9,20 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use super::super::failover::{Duration, NodeSnapshot};
-use super::super::lenient::{or_default, or_none};
-use super::super::{ApiError, ApiService, answer, decode};
 use super::metrics::RaftMetrics;
+use crate::api_service::failover::{Duration, NodeSnapshot};
+use crate::api_service::lenient::{or_default, or_none};
+use crate::api_service::{ApiError, ApiService, answer, decode};
 use crate::time::{IsoTime, Moment, zone};
 
 pub(crate) const VIEW: &str = "/api/cluster/view";
 
 /// Time limit for the request to become the leader. A node answers it once it leads, which takes the previous
 /// leader's lease and an election.
-const ELECT_LIMIT: Duration = Duration::from_secs(10);
+const ELECT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Time limit for a request for a node's clock reading.
-const CLOCK_LIMIT: Duration = Duration::from_secs(2);
+const CLOCK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// One node's assessment of every other node (an extension of the contract).
 // `monitor::View` reads the answers. `Deserialize` was released for other programs.
@@ -136,11 +136,11 @@ pub struct ClockReading {
     /// How far the node's clock is ahead of this device's, in milliseconds; `None` if the node does not report the
     /// time.
     pub ahead_ms: Option<f64>,
-    /// What the response says about the node's part in Raft.
+    /// What the response says about the node's role in Raft.
     pub raft: Option<RaftPart>,
 }
 
-/// A node's part in Raft, according to its metrics. Older backends report it only there.
+/// A node's role and term in Raft, according to its metrics. Older backends report them only there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RaftPart {
     pub term: u64,
@@ -195,19 +195,19 @@ impl<T> NodeAnswer<T> {
 }
 
 impl ApiService {
-    /// Returns how the node at `index` assesses the others, and how long that took if the browser has timed it. Even a failed
-    /// node is asked, and a failure does not affect its state.
+    /// Returns how the node at `index` assesses the others, and how long that took if the browser has timed it. Even a
+    /// failed node is asked, and a failure does not affect its state.
     ///
     /// The error is [`ApiError::Cancelled`] when the list has no such node, and another one when the answer is not JSON.
     pub(crate) async fn cluster_report(self, index: usize) -> (Result<NodeAnswer<View>, ApiError>, Option<Duration>) {
-        let response = match own_response(self, index, VIEW).await {
+        let response = match get_from_node(self, index, VIEW).await {
             Ok(response) => response,
             Err(error) => return (Err(error), None),
         };
 
         let took = response.as_ref().and_then(Response::timed_by_browser);
-        let parse = |body| Ok(View::parse(answer::json(&body, VIEW)?).map_or(NodeAnswer::Unsupported, NodeAnswer::Yes));
-        (own_body(response).and_then(|answer| answer.and_then(parse)), took)
+        let view = body_keeping_session(response).and_then(|answer| answer.and_then(parse_view));
+        (view, took)
     }
 
     /// Returns the Raft status of the node at `index`.
@@ -228,7 +228,10 @@ impl ApiService {
     /// rejection.
     pub async fn elect(self, index: usize) -> Result<NodeAnswer<Elected>, ApiError> {
         let path = "/api/cluster/elect";
-        read(response_of(self, index, self.client().post(path).timeout(ELECT_LIMIT)).await?, path)
+        let request = self.client().post(path).timeout(ELECT_TIMEOUT);
+
+        let response = send_to_node(self, index, request).await?;
+        decode_answer(body_of(response)?, path)
     }
 
     /// Reads the clock of the node at `index`. As in NTP, half of the round-trip time is subtracted. `signed` also
@@ -244,36 +247,44 @@ impl ApiService {
         question: usize,
         signed: bool,
     ) -> Result<(NodeAnswer<ClockReading>, bool), ApiError> {
-        let path = format!("/api/metrics/raft/current?question={question}");
-        let request = self.client().get(&path).timeout(CLOCK_LIMIT);
         if node_at(self, index)?.foreign {
             return Ok((NodeAnswer::Silent, false));
         }
-        let asked = self.now();
-        let response = response_of(self, index, if signed { request } else { request.public() }).await?;
-        let took = self.now().since(asked);
+
+        let path = format!("/api/metrics/raft/current?question={question}");
+        let mut request = self.client().get(&path).timeout(CLOCK_TIMEOUT);
+        if !signed {
+            request = request.public();
+        }
+
+        let sent_at = self.now();
+        let response = send_to_node(self, index, request).await?;
+        let took = self.now().since(sent_at);
         if response.as_ref().is_some_and(vcube::stands_in_for_node) {
             return Err(ApiError::Unreachable { tried: 1 });
         }
+
         let body = response.as_ref().map(vcube::body);
-        let is_guessed = body.as_ref().and_then(|body| body.json()?.get("timestamp")).is_some_and(is_zone_guessed);
-        let answer = read::<RaftMetrics>(response, &path)?;
-        let halfway_ms = self.wall_clock_ms(asked) + took.as_secs_f64() * 500.0;
-        let reading = match answer {
-            NodeAnswer::Yes(metrics) => {
-                let ahead_ms = metrics.timestamp.map(|at| at.0 - halfway_ms);
-                NodeAnswer::Yes(ClockReading { took, ahead_ms, raft: RaftPart::of(&metrics) })
-            }
-            NodeAnswer::Unsupported => NodeAnswer::Unsupported,
-            NodeAnswer::Silent => NodeAnswer::Silent,
-        };
+        let timestamp = body.as_ref().and_then(|body| body.json()?.get("timestamp"));
+        let is_guessed = timestamp.is_some_and(is_zone_guessed);
+
+        let metrics: NodeAnswer<RaftMetrics> = decode_answer(body_of(response)?, &path)?;
+        let halfway_ms = self.wall_clock_ms(sent_at) + took.as_secs_f64() * 500.0;
+        let reading = metrics.map(|metrics| {
+            let ahead_ms = metrics.timestamp.map(|at| at.0 - halfway_ms);
+            ClockReading { took, ahead_ms, raft: RaftPart::of(&metrics) }
+        });
         Ok((reading, is_guessed))
     }
 
     /// Returns the `cause` that a gateway names in place of the node at `index`; `None` if it names none.
     pub(crate) async fn gateway_cause(self, index: usize) -> Result<Option<String>, ApiError> {
-        let response = response_of(self, index, self.client().get("/api/health").public()).await?;
-        Ok(response.and_then(|response| Some(vcube::body(&response).json()?.get("cause")?.as_str()?.to_owned())))
+        let response = send_to_node(self, index, self.client().get("/api/health").public()).await?;
+        let Some(response) = response else { return Ok(None) };
+
+        let body = vcube::body(&response);
+        let cause = body.json().and_then(|json| json["cause"].as_str());
+        Ok(cause.map(str::to_owned))
     }
 }
 
@@ -288,9 +299,14 @@ fn node_at(api: ApiService, index: usize) -> Result<NodeSnapshot, ApiError> {
 }
 
 /// Sends `request` to the node at `index` only. Returns its response, whatever the status; `None` if there is none.
-async fn response_of(api: ApiService, index: usize, request: RequestBuilder) -> Result<Option<Response>, ApiError> {
+async fn send_to_node(api: ApiService, index: usize, request: RequestBuilder) -> Result<Option<Response>, ApiError> {
+    // This fails if the list has no such node.
     node_at(api, index)?;
-    Ok(request.node(index).send().await.map_or_else(|error| error.response().cloned(), Some))
+
+    match request.node(index).send().await {
+        Ok(response) => Ok(Some(response)),
+        Err(error) => Ok(error.response().cloned()),
+    }
 }
 
 pub(crate) async fn ask_node<T: DeserializeOwned>(
@@ -298,32 +314,40 @@ pub(crate) async fn ask_node<T: DeserializeOwned>(
     index: usize,
     path: &str,
 ) -> Result<NodeAnswer<T>, ApiError> {
-    decoded(own_body(own_response(api, index, path).await?)?, path)
+    let response = get_from_node(api, index, path).await?;
+    let body = body_keeping_session(response)?;
+    decode_answer(body, path)
 }
 
 /// Returns the response of the node itself; `None` also if a proxy has answered in its place.
-async fn own_response(api: ApiService, index: usize, path: &str) -> Result<Option<Response>, ApiError> {
-    let mut response = response_of(api, index, api.client().get(path).public()).await?;
+async fn get_from_node(api: ApiService, index: usize, path: &str) -> Result<Option<Response>, ApiError> {
+    let mut response = send_to_node(api, index, api.client().get(path).public()).await?;
     // Many frameworks require credentials for everything.
     if response.as_ref().is_some_and(|response| matches!(response.status(), 401 | 403)) {
-        response = response_of(api, index, api.client().get(path)).await?.or(response);
+        let with_token = send_to_node(api, index, api.client().get(path)).await?;
+        response = with_token.or(response);
     }
+
     Ok(response.filter(|response| !vcube::stands_in_for_node(response)))
 }
 
-fn own_body(response: Option<Response>) -> Result<NodeAnswer<Body>, ApiError> {
-    body_of(response).map_err(|error| match error {
-        // The word of one node, which may be behind or of another cluster, does not end the session.
-        ApiError::Unauthorized { message } => ApiError::Refused { status: 401, code: None, message },
-        error => error,
-    })
+/// Returns the result of [`body_of`], but with a 401 as an ordinary refusal. The 401 of a single node, which may be
+/// behind or of another cluster, does not end the session.
+fn body_keeping_session(response: Option<Response>) -> Result<NodeAnswer<Body>, ApiError> {
+    match body_of(response) {
+        Err(ApiError::Unauthorized { message }) => Err(ApiError::Refused { status: 401, code: None, message }),
+        result => result,
+    }
 }
 
-/// Parses a node's answer from `path`; a `response` of `None` means that there was no answer.
-fn read<T: DeserializeOwned>(response: Option<Response>, path: &str) -> Result<NodeAnswer<T>, ApiError> {
-    decoded(body_of(response)?, path)
+fn parse_view(body: Body) -> Result<NodeAnswer<View>, ApiError> {
+    match View::parse(answer::json(&body, VIEW)?) {
+        Some(view) => Ok(NodeAnswer::Yes(view)),
+        None => Ok(NodeAnswer::Unsupported),
+    }
 }
 
+/// Returns the body of a node's response; a `response` of `None` means that there was none.
 fn body_of(response: Option<Response>) -> Result<NodeAnswer<Body>, ApiError> {
     let Some(response) = response else { return Ok(NodeAnswer::Silent) };
     if matches!(response.status(), 404 | 405) {
@@ -336,7 +360,7 @@ fn body_of(response: Option<Response>) -> Result<NodeAnswer<Body>, ApiError> {
     }
 }
 
-fn decoded<T: DeserializeOwned>(answer: NodeAnswer<Body>, path: &str) -> Result<NodeAnswer<T>, ApiError> {
+fn decode_answer<T: DeserializeOwned>(answer: NodeAnswer<Body>, path: &str) -> Result<NodeAnswer<T>, ApiError> {
     answer.and_then(|body| {
         let value = answer::json(&body, path)?;
         decode::from_value(value).map(NodeAnswer::Yes).map_err(|error| ApiError::unreadable(path, &error))

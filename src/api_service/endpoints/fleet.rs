@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::super::calls::{load, submit};
-use super::super::{ApiError, ApiService, Call, lenient};
 use super::listed::Listed;
 use super::offers::vehicles_in;
 use super::removal::Removal;
 use super::wire::{self, WireTime};
+use crate::api_service::calls::{fetch_json, send_ignoring_body};
+use crate::api_service::{ApiError, ApiService, Call, lenient};
 use crate::time::Moment;
 
 #[derive(Clone, Debug, Deserialize, PartialEq, Serialize)]
@@ -135,7 +135,7 @@ impl Vehicle {
 
 impl ApiService {
     pub fn providers(self) -> Call<Listed<Provider>> {
-        self.load_list(self.client().get("/api/integrated/providers").public())
+        self.fetch_json_list(self.client().get("/api/integrated/providers").public())
     }
 
     pub fn vehicles(self) -> Call<Listed<Vehicle>> {
@@ -145,7 +145,7 @@ impl ApiService {
     /// Returns a vehicle that the caller offers or has reserved. The request is authenticated, because the vehicle may
     /// not be published.
     pub fn own_vehicle(self, id: &str) -> Call<Vehicle> {
-        load(self.client().get(&vehicle_path(id, "")))
+        fetch_json(self.client().get(&vehicle_path(id, "")))
     }
 
     /// Returns every vehicle of a provider, published or not.
@@ -155,7 +155,7 @@ impl ApiService {
     }
 
     pub fn seats(self, vehicle_id: &str) -> Call<Listed<Seat>> {
-        self.load_list(self.client().get(&vehicle_path(vehicle_id, "/seats")).public())
+        self.fetch_json_list(self.client().get(&vehicle_path(vehicle_id, "/seats")).public())
     }
 
     /// Returns the number of free seats, as an addition to a list of vehicles: it is not requested while no node answers.
@@ -164,7 +164,8 @@ impl ApiService {
     /// Returns [`ApiError::Decode`] also when only some of the seats can be parsed.
     pub async fn free_seats(self, vehicle_id: &str) -> Result<usize, ApiError> {
         let path = vehicle_path(vehicle_id, "/seats");
-        let seats: Listed<Seat> = self.load_list(self.client().get(&path).public().background()).await?;
+        let seats: Listed<Seat> = self.fetch_json_list(self.client().get(&path).public().background()).await?;
+
         match seats.unreadable {
             Some(unreadable) => Err(ApiError::unreadable(&path, &unreadable.first)),
             None => Ok(seats.entries.iter().filter(|seat| seat.available).count()),
@@ -173,18 +174,19 @@ impl ApiService {
 
     /// Returns the seats of a vehicle like [`ApiService::own_vehicle`].
     pub fn own_seats(self, vehicle_id: &str) -> Call<Listed<Seat>> {
-        self.load_list(self.client().get(&vehicle_path(vehicle_id, "/seats")))
+        self.fetch_json_list(self.client().get(&vehicle_path(vehicle_id, "/seats")))
     }
 
     /// Creates a vehicle with its seats, published only if the fields say so. Where the nodes honour `key`, repeating
-    /// the request creates it only once (see [`super::super::ActionKey`]). The contract does not define the body of
-    /// the answer, so it is not read.
+    /// the request creates it only once (see [`ActionKey`](crate::api_service::ActionKey)). The contract does not
+    /// define the body of the answer, so it is not read.
     ///
     /// # Errors
     /// Returns [`ApiError::Refused`] with the node's message, or [`ApiError::OutcomeUnknown`] when it is unknown
     /// whether the vehicle was created.
     pub async fn create_vehicle(self, fields: &VehicleFields, key: &Arc<str>) -> Result<(), ApiError> {
-        submit(self.keyed(self.client().post(VEHICLES).json(fields), key)).await
+        let request = self.client().post(VEHICLES).json(fields);
+        send_ignoring_body(self.with_idempotency_key(request, key)).await
     }
 
     /// Changes a vehicle of the caller. The idempotency key prevents a late repeat from undoing a more recent change.
@@ -193,7 +195,8 @@ impl ApiService {
     /// Returns the errors of [`ApiService::create_vehicle`], and status 409 when the change would remove a reserved
     /// seat.
     pub async fn update_vehicle(self, id: &str, fields: &VehicleFields, key: &Arc<str>) -> Result<(), ApiError> {
-        submit(self.keyed(self.client().put(&vehicle_path(id, "")).json(fields), key)).await
+        let request = self.client().put(&vehicle_path(id, "")).json(fields);
+        send_ignoring_body(self.with_idempotency_key(request, key)).await
     }
 
     /// Deletes a vehicle of `provider_id`.
@@ -202,14 +205,18 @@ impl ApiService {
     /// Returns [`ApiError::Refused`] with status 409 when a seat is reserved, and with 404 or 405 and no code when
     /// the backend does not support deletion.
     pub async fn delete_vehicle(self, id: &str, provider_id: &str) -> Result<Removal, ApiError> {
-        let result = submit(self.client().delete(&vehicle_path(id, "")).idempotent()).await;
-        let is_it = |listed: &Vehicle| listed.id == id;
-        self.removed(result, async || self.vehicles_of(provider_id).await.ok()?.has(is_it)).await
+        let result = send_ignoring_body(self.client().delete(&vehicle_path(id, "")).idempotent()).await;
+
+        let is_listed = async || {
+            let vehicles = self.vehicles_of(provider_id).await.ok()?;
+            vehicles.has(|listed| listed.id == id)
+        };
+        self.verify_removal(result, is_listed).await
     }
 
     /// Publishes or unpublishes a vehicle.
     pub async fn set_vehicle_published(self, id: &str, published: bool) -> Result<(), ApiError> {
         let path = vehicle_path(id, if published { "/publish" } else { "/unpublish" });
-        submit(self.client().post(&path).idempotent()).await
+        send_ignoring_body(self.client().post(&path).idempotent()).await
     }
 }

@@ -4,7 +4,7 @@ use serde::Deserialize;
 use serde::de::{DeserializeOwned, Deserializer};
 use serde_json::Value;
 
-use super::super::decode::{self, DecodeError};
+use crate::api_service::decode::{self, DecodeError};
 
 /// A list received from a node. An entry that cannot be parsed is omitted and counted, so that one malformed
 /// departure does not hide the others.
@@ -46,11 +46,12 @@ impl<T> Listed<T> {
 
     /// Adds the entry at `index` of a list with `total` entries, or counts it as unreadable.
     pub(crate) fn push(&mut self, entry: Result<T, DecodeError>, index: usize, total: usize) {
-        match entry {
-            Ok(entry) => self.entries.push(entry),
-            Err(error) => {
-                let first = || Unreadable { count: 0, total, first: error.within(&format!("[{index}]")) };
-                self.unreadable.get_or_insert_with(first).count += 1;
+        match (entry, &mut self.unreadable) {
+            (Ok(entry), _) => self.entries.push(entry),
+            (Err(_), Some(unreadable)) => unreadable.count += 1,
+            (Err(error), None) => {
+                let first = error.within(&format!("[{index}]"));
+                self.unreadable = Some(Unreadable { count: 1, total, first });
             }
         }
     }
@@ -64,22 +65,23 @@ impl<'de, T: DeserializeOwned> Deserialize<'de> for Listed<T> {
 }
 
 impl<T> Listed<T> {
-    /// Returns whether the list contains an entry for which `is_it` is true; `None` when that is uncertain, because the
+    /// Returns whether the list contains an entry for which `predicate` is true; `None` when that is uncertain, because the
     /// list is incomplete or outdated.
-    pub fn has(&self, is_it: impl FnMut(&T) -> bool) -> Option<bool> {
-        let found = self.entries.iter().any(is_it);
-        (!self.outdated && (found || self.unreadable.is_none())).then_some(found)
+    pub fn has(&self, predicate: impl FnMut(&T) -> bool) -> Option<bool> {
+        let is_found = self.entries.iter().any(predicate);
+        let may_be_omitted = !is_found && self.unreadable.is_some();
+        if self.outdated || may_be_omitted { None } else { Some(is_found) }
     }
 
-    /// Converts the entries with `make` and keeps what is known about the list.
-    pub fn map<U>(self, make: impl FnOnce(Vec<T>) -> U) -> Partial<U> {
+    /// Converts the entries with `convert` and keeps what is known about the list.
+    pub fn map<U>(self, convert: impl FnOnce(Vec<T>) -> U) -> Partial<U> {
         let (entries, list) = self.split();
-        list.map(|()| make(entries))
+        list.map(|()| convert(entries))
     }
 
-    /// Returns this list with the entries that `make` derives from its own.
-    pub(crate) fn with_entries<U>(self, make: impl FnOnce(Vec<T>) -> Vec<U>) -> Listed<U> {
-        Listed { entries: make(self.entries), unreadable: self.unreadable, outdated: self.outdated }
+    /// Returns this list with the entries that `convert` derives from its own.
+    pub(crate) fn with_entries<U>(self, convert: impl FnOnce(Vec<T>) -> Vec<U>) -> Listed<U> {
+        Listed { entries: convert(self.entries), unreadable: self.unreadable, outdated: self.outdated }
     }
 
     /// Separates the entries from what is known about the list.
@@ -113,13 +115,13 @@ impl<T> Partial<T> {
     }
 
     /// Converts the value and keeps what is known about the lists.
-    pub fn map<U>(self, make: impl FnOnce(T) -> U) -> Partial<U> {
-        Partial { value: make(self.value), unreadable: self.unreadable, outdated: self.outdated }
+    pub fn map<U>(self, convert: impl FnOnce(T) -> U) -> Partial<U> {
+        Partial { value: convert(self.value), unreadable: self.unreadable, outdated: self.outdated }
     }
 }
 
 /// Maximum number of lists to keep. The number of possible paths is unlimited, because they contain ids.
-const MAX_KEPT: usize = 20;
+const MAX_LISTS: usize = 20;
 
 /// The lists whose last answer could be parsed only in part, by path.
 #[derive(Debug, Default)]
@@ -128,13 +130,22 @@ pub struct UnreadableLists(Vec<(String, Unreadable)>);
 impl UnreadableLists {
     /// Records the result for the list at `path`. Returns whether it differs from the previous one.
     pub fn note(&mut self, path: &str, unreadable: Option<&Unreadable>) -> bool {
-        let known = self.0.iter().position(|(known, _)| known == path).map(|place| self.0.remove(place));
-        let Some(unreadable) = unreadable else { return known.is_some() };
-        if self.0.len() == MAX_KEPT {
-            self.0.remove(0);
+        let previous = self.remove(path);
+
+        if let Some(unreadable) = unreadable {
+            if self.0.len() == MAX_LISTS {
+                self.0.remove(0);
+            }
+
+            self.0.push((path.to_owned(), unreadable.clone()));
         }
-        self.0.push((path.to_owned(), unreadable.clone()));
-        known.is_none_or(|(_, known)| known != *unreadable)
+        previous.as_ref() != unreadable
+    }
+
+    fn remove(&mut self, path: &str) -> Option<Unreadable> {
+        let index = self.0.iter().position(|(known, _)| known == path)?;
+        let (_, unreadable) = self.0.remove(index);
+        Some(unreadable)
     }
 
     /// Returns the lists; the one received last is at the end.
@@ -169,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_that_is_well_says_nothing_of_itself_and_null_is_an_empty_one() {
+    fn a_valid_list_has_nothing_unreadable_and_null_is_an_empty_one() {
         assert_eq!(
             read(json!([{ "id": 1 }])),
             Ok(Listed { entries: vec![Thing { id: 1 }], unreadable: None, outdated: false })
@@ -178,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_made_of_a_list_goes_with_what_is_left_out_and_several_lists_are_told_apart() {
+    fn map_keeps_the_unreadable_entries_and_of_names_their_list() {
         let made = read(json!([{ "id": 1 }, {}, { "id": 2 }])).map(|listed| listed.map(|things| things.len()));
         let Ok(Partial { value: 2, unreadable, .. }) = made else { panic!("{made:?}") };
         let [unreadable] = &unreadable[..] else { panic!("{unreadable:?}") };
@@ -188,13 +199,13 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_list_is_an_error_of_the_whole() {
+    fn a_value_that_is_no_list_is_an_error() {
         let error = read(json!({ "content": [] })).err().unwrap_or_default();
         assert_eq!(error.to_string(), "{…}, where a list was expected");
     }
 
     #[test]
-    fn a_list_is_news_when_it_is_first_read_in_part_when_that_changes_and_when_it_is_well_again() {
+    fn note_reports_each_change_of_the_unreadable_entries() {
         let some = |count| Unreadable { count, total: 3, first: DecodeError::default() };
         let mut lists = UnreadableLists::default();
         assert!(!lists.note("/a", None));
@@ -203,6 +214,6 @@ mod tests {
         assert_eq!(lists.lists().iter().map(|(path, _)| path.as_str()).collect::<Vec<_>>(), ["/a", "/b"]);
         assert!(lists.note("/a", None) && lists.lists().len() == 1);
         assert!((0..100).all(|number| lists.note(&number.to_string(), Some(&some(1)))));
-        assert_eq!(lists.lists().len(), MAX_KEPT);
+        assert_eq!(lists.lists().len(), MAX_LISTS);
     }
 }

@@ -3,9 +3,9 @@
 use serde::Deserialize;
 use serde_json::json;
 
-use super::super::calls::load;
-use super::super::{ApiService, Call, lenient};
 use super::wire;
+use crate::api_service::calls::fetch_json;
+use crate::api_service::{ApiService, Call, lenient};
 use crate::time::Moment;
 
 const MAINTENANCE: &str = "/api/cluster/maintenance";
@@ -51,39 +51,46 @@ impl Absence {
     /// Returns what the administrator wrote for the others, within the contract's limit.
     pub(crate) fn reason(&self) -> Option<String> {
         let reason = self.reason.as_deref()?.trim();
-        (!reason.is_empty()).then(|| reason.chars().take(MAX_REASON_CHARS).collect())
+        if reason.is_empty() { None } else { Some(reason.chars().take(MAX_REASON_CHARS).collect()) }
     }
 
-    /// A state that this version does not know promises nothing.
+    /// Returns the state of the maintenance. One that this version does not know counts as `Leaving`, which promises
+    /// nothing.
     pub fn progress(&self) -> Progress {
-        let known = [Progress::Ready, Progress::Returning].into_iter().find(|one| one.as_str() == self.state);
+        let known = [Progress::Ready, Progress::Returning].into_iter().find(|progress| progress.as_str() == self.state);
         known.unwrap_or(Progress::Leaving)
     }
 }
 
+/// The nodes that are in maintenance.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 #[non_exhaustive]
 pub struct Absences {
     pub nodes: Vec<Absence>,
 }
 
+fn maintenance_path(node_id: &str) -> String {
+    format!("{MAINTENANCE}/{}", wire::path_part(node_id))
+}
+
 impl ApiService {
+    /// Returns the nodes that are in maintenance.
     pub fn absences(self) -> Call<Absences> {
         // The node waits for the others, so its response time says nothing about it.
-        load(self.client().get(MAINTENANCE).background())
+        fetch_json(self.client().get(MAINTENANCE).background())
     }
 
     /// Takes the node with this id out of service. The cluster refuses with 409 if that would cost the majority.
     pub fn begin_maintenance(self, node_id: &str) -> Call<Absences> {
-        load(self.client().put(&format!("{MAINTENANCE}/{}", wire::path_part(node_id))).idempotent())
+        fetch_json(self.client().put(&maintenance_path(node_id)).idempotent())
     }
 
     pub(crate) fn begin_maintenance_because(self, node_id: &str, reason: &str) -> Call<Absences> {
-        let request = self.client().put(&format!("{MAINTENANCE}/{}", wire::path_part(node_id)));
-        load(request.json(&json!({ "reason": reason })).idempotent())
+        let request = self.client().put(&maintenance_path(node_id));
+        fetch_json(request.json(&json!({ "reason": reason })).idempotent())
     }
 
     pub fn end_maintenance(self, node_id: &str) -> Call<Absences> {
-        load(self.client().delete(&format!("{MAINTENANCE}/{}", wire::path_part(node_id))).idempotent())
+        fetch_json(self.client().delete(&maintenance_path(node_id)).idempotent())
     }
 }

@@ -2,8 +2,8 @@
 
 use serde::Deserialize;
 
-use super::super::calls::load;
-use super::super::{ApiService, Call, Target, lenient};
+use crate::api_service::calls::fetch_json;
+use crate::api_service::{ApiService, Call, Target, lenient};
 use crate::time::Moment;
 
 /// Raft metrics, as counted by the node that answered.
@@ -46,11 +46,11 @@ pub struct DashboardMetrics {
 
 impl ApiService {
     pub fn raft_metrics(self) -> Call<RaftMetrics> {
-        load(self.client().get("/api/metrics/raft/current").public())
+        fetch_json(self.client().get("/api/metrics/raft/current").public())
     }
 
     /// Returns the metrics of the leader. A follower counts the reservations that it forwards only as redirected.
     pub fn reservation_metrics(self) -> Call<ReservationMetrics> {
-        load(self.client().get("/api/metrics/reservations/current").public().target(Target::Leader))
+        fetch_json(self.client().get("/api/metrics/reservations/current").public().target(Target::Leader))
     }
 }

@@ -12,18 +12,18 @@ use failover_client::RequestBuilder;
 use failover_client::vcube::Body;
 use serde_json::Value;
 
-use super::super::calls::{Answer, as_json};
-use super::super::decode::DecodeError;
-use super::super::{ApiError, ApiService, Call, Timestamp, decode};
 use super::fleet::{VEHICLES, Vehicle};
 use super::listed::Listed;
 use super::tickets::CallOff;
 use super::wire;
+use crate::api_service::calls::{ApiResponse, expect_json, send};
+use crate::api_service::decode::DecodeError;
+use crate::api_service::{ApiError, ApiService, Call, Timestamp, decode};
 
 /// No list is used for longer without being loaded whole.
 pub(crate) const MAX_AGE: Duration = Duration::from_secs(600);
-/// A list whose changes were not received for this long is loaded whole: the log may have gone back and passed its index again.
-/// An open page asks at least every 30 s.
+/// A list whose changes were not received for this long is loaded whole: the log may have gone back and passed its
+/// index again. An open page asks at least every 30 s.
 const MAX_GAP: Duration = Duration::from_secs(60);
 
 /// A vehicle in a list. An optional field that cannot be parsed counts as missing.
@@ -41,11 +41,10 @@ impl Offer {
     }
 
     fn read(entry: &Value) -> Result<Self, DecodeError> {
-        let optional = |name| entry.get(name).filter(|value| !value.is_null());
         Ok(Self {
             vehicle: decode::from_value(entry)?,
-            free_seats: optional("freeSeats").and_then(|count| decode::from_value(count).ok()),
-            called_off: optional("calledOff").and_then(|call_off| decode::from_value(call_off).ok()),
+            free_seats: decode::from_value(&entry["freeSeats"]).ok(),
+            called_off: decode::from_value(&entry["calledOff"]).ok(),
         })
     }
 }
@@ -61,7 +60,7 @@ pub(crate) fn vehicles_in(offers: Vec<Offer>) -> Vec<Vehicle> {
 }
 
 /// A list as it was at a log index.
-struct Followed {
+struct CachedList {
     path: Rc<str>,
     index: u64,
     offers: Vec<Offer>,
@@ -71,21 +70,25 @@ struct Followed {
     confirmed_at: Cell<Timestamp>,
 }
 
+impl CachedList {
+    fn is_recent(&self, now: Timestamp) -> bool {
+        now.since(self.loaded_at) < MAX_AGE && now.since(self.confirmed_at.get()) < MAX_GAP
+    }
+}
+
 /// The lists of the present session whose changes can be requested.
 #[derive(Default)]
-pub(crate) struct FollowedLists(Vec<Rc<Followed>>);
+pub(crate) struct ListCache(Vec<Rc<CachedList>>);
 
-impl FollowedLists {
-    fn find(&self, path: &str, now: Timestamp) -> Option<Rc<Followed>> {
-        let is_recent =
-            |list: &&Rc<Followed>| now.since(list.loaded_at) < MAX_AGE && now.since(list.confirmed_at.get()) < MAX_GAP;
-        self.0.iter().filter(is_recent).find(|list| *list.path == *path).cloned()
+impl ListCache {
+    fn find(&self, path: &str, now: Timestamp) -> Option<Rc<CachedList>> {
+        self.0.iter().find(|list| *list.path == *path && list.is_recent(now)).cloned()
     }
 }
 
 /// Returns `offers` with the changes that a node has named; `None` if the whole list is needed, because a vehicle has left
 /// it or the changes cannot be parsed.
-fn changed(offers: &[Offer], changes: &Value) -> Option<Vec<Offer>> {
+fn apply_changes(offers: &[Offer], changes: &Value) -> Option<Vec<Offer>> {
     let mut offers = offers.to_vec();
     for entry in changes.get("changed")?.as_array()? {
         let new = Offer::read(entry).ok()?;
@@ -94,7 +97,9 @@ fn changed(offers: &[Offer], changes: &Value) -> Option<Vec<Offer>> {
             None => offers.push(new),
         }
     }
-    (changes.get("count")?.as_u64()? == offers.len() as u64).then_some(offers)
+
+    let count = changes.get("count")?.as_u64()?;
+    if count == offers.len() as u64 { Some(offers) } else { None }
 }
 
 impl ApiService {
@@ -109,60 +114,88 @@ impl ApiService {
         Box::pin(self.load_offers(path.into(), |request| request))
     }
 
-    /// Waits until no list of vehicles is on its way, and its caller has received it.
-    pub(crate) async fn vehicles_arrived(self) {
-        drop(self.service().loading_vehicles.lock().await);
+    /// Waits until no request for a list of vehicles is in flight, and the caller of the last one has received it.
+    pub(crate) async fn wait_for_vehicles(self) {
+        drop(self.service().vehicles_lock.lock().await);
         self.yield_now().await;
     }
 
-    /// Reads the list at `path`, or only its changes if it is known. `access` says who may read it.
+    /// Reads the list at `path`, or only its changes if it is cached. `access` says who may read it.
     async fn load_offers(
         self,
         path: Rc<str>,
         access: fn(RequestBuilder) -> RequestBuilder,
     ) -> Result<Listed<Offer>, ApiError> {
         let service = self.service();
-        let _turn = service.loading_vehicles.lock().await;
-        let whole = as_json(access(self.client().get(&path)));
+        let _guard = service.vehicles_lock.lock().await;
+
+        let whole_list = expect_json(access(self.client().get(&path)));
         let prefetched = if *path == *VEHICLES { self.take_prefetched().await } else { None };
-        let known = service.followed.borrow().find(&path, self.now());
-        let mut answer = match (prefetched, &known) {
-            (Some(answer), _) => answer,
-            (None, Some(known)) => Answer::to(whole.clone().query("changedSince", known.index)).await?,
-            (None, None) => Answer::to(whole.clone()).await?,
+        let cached = service.vehicle_lists.borrow().find(&path, self.now());
+        let mut response = match (prefetched, &cached) {
+            (Some(response), _) => response,
+            (None, Some(cached)) => send(whole_list.clone().query("changedSince", cached.index)).await?,
+            (None, None) => send(whole_list.clone()).await?,
         };
-        if let (Some(known), Body::Json(changes)) = (known, &answer.body)
+
+        // Changes are an object. A backend that ignores the query responds with the whole list.
+        if let Some(cached) = cached
+            && let Body::Json(changes) = &response.body
             && changes.is_object()
         {
-            let has_gone_back = answer.index.is_some_and(|index| index < known.index);
-            if let Some(entries) = changed(&known.offers, changes).filter(|_| !has_gone_back) {
-                let listed = Listed { entries, unreadable: None, outdated: answer.outdated };
-                known.confirmed_at.set(self.now());
-                // While the list stays the same, so does the address, whose preflight a browser remembers.
-                if changes["changed"].get(0).is_some() {
-                    self.remember(&path, answer.index, &listed, known.loaded_at);
-                }
+            let updated = self.update_cached_list(&cached, changes, &response);
+            if let Some(listed) = updated {
                 return Ok(listed);
             }
-            answer = Answer::to(whole).await?;
+            response = send(whole_list).await?;
         }
-        answer.path = Rc::clone(&path);
-        let listed = self.read_list(&answer, Offer::read).await?;
-        self.remember(&path, answer.index, &listed, self.now());
+
+        response.path = Rc::clone(&path);
+        let listed = self.decode_list(&response, Offer::read).await?;
+        self.cache_list(&path, response.log_index, &listed, self.now());
         Ok(listed)
     }
 
-    /// Remembers the list at `path` as it is at `index`, if it is complete and its backend can name changes.
-    fn remember(self, path: &Rc<str>, index: Option<u64>, listed: &Listed<Offer>, loaded_at: Timestamp) {
-        let (service, offers) = (self.service(), &listed.entries);
+    /// Applies the `changes` in a response to a cached list, and returns the result; `None` if the whole list is needed.
+    fn update_cached_list(self, cached: &CachedList, changes: &Value, response: &ApiResponse) -> Option<Listed<Offer>> {
+        let has_log_gone_back = response.log_index.is_some_and(|index| index < cached.index);
+        if has_log_gone_back {
+            return None;
+        }
+
+        let entries = apply_changes(&cached.offers, changes)?;
+        let listed = Listed { entries, unreadable: None, outdated: response.is_outdated };
+        cached.confirmed_at.set(self.now());
+
+        // While the list stays the same, its index is kept, and with it the URL, whose preflight a browser has cached.
+        let has_changed = changes["changed"].get(0).is_some();
+        if has_changed {
+            self.cache_list(&cached.path, response.log_index, &listed, cached.loaded_at);
+        }
+        Some(listed)
+    }
+
+    /// Caches the list at `path` as it is at `index`, if it is complete and its backend can name changes.
+    fn cache_list(self, path: &Rc<str>, index: Option<u64>, listed: &Listed<Offer>, loaded_at: Timestamp) {
+        let service = self.service();
+        let offers = &listed.entries;
         if !offers.is_empty() {
             service.has_seat_counts.set(Some(offers.iter().all(|offer| offer.free_seats.is_some())));
         }
-        let lists = &mut service.followed.borrow_mut().0;
+
+        let lists = &mut service.vehicle_lists.borrow_mut().0;
         lists.retain(|list| list.path != *path);
-        if let Some(index) = index.filter(|_| listed.unreadable.is_none() && self.has_seat_counts()) {
-            let (path, offers, confirmed_at) = (Rc::clone(path), offers.clone(), Cell::new(self.now()));
-            lists.push(Rc::new(Followed { path, index, offers, loaded_at, confirmed_at }));
+
+        let Some(index) = index else { return };
+        if listed.unreadable.is_none() && self.has_seat_counts() {
+            let confirmed_at = Cell::new(self.now());
+            lists.push(Rc::new(CachedList {
+                path: Rc::clone(path),
+                index,
+                offers: offers.clone(),
+                loaded_at,
+                confirmed_at,
+            }));
         }
     }
 }

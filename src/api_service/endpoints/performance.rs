@@ -6,11 +6,11 @@ mod results;
 
 use failover_client::RequestBuilder;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
-use super::super::calls::{Answer, as_json, submit};
-use super::super::{ApiError, ApiService, lenient};
-pub(crate) use bookings::{BookedSecond, Bookings, EarlyEnd, Period, Spread, TestEvent};
+use crate::api_service::calls::{ApiResponse, expect_json, send, send_ignoring_body};
+use crate::api_service::{ApiError, ApiService, lenient};
+pub(crate) use bookings::{BookedSecond, Bookings, Distribution, EarlyEnd, Period, TestEvent};
 pub use results::{GuessedUnits, Measure, Rate, TestResults};
 
 const ROOT: &str = "/api/performance-test/";
@@ -48,14 +48,25 @@ impl TestConfiguration {
     /// Converts the configuration to the contract's JSON. Whole numbers are written without a decimal point, as
     /// backends expect for counts.
     pub fn to_json(&self) -> Value {
-        let written = |number: f64| {
-            if number.fract() == 0.0 && number.abs() < 1e15 { Value::from(number as i64) } else { Value::from(number) }
-        };
-        let numbers = NUMBERS.iter().zip(self.numbers);
-        let numbers = numbers.filter_map(|(name, number)| Some(((*name).to_owned(), written(number?))));
-        let switches = SWITCHES.iter().zip(self.switches).filter(|(_, on)| *on);
-        numbers.chain(switches.map(|(name, _)| ((*name).to_owned(), Value::Bool(true)))).collect()
+        let mut fields = Map::new();
+        for (name, number) in NUMBERS.into_iter().zip(self.numbers) {
+            if let Some(number) = number {
+                fields.insert(name.to_owned(), json_number(number));
+            }
+        }
+
+        for (name, is_on) in SWITCHES.into_iter().zip(self.switches) {
+            if is_on {
+                fields.insert(name.to_owned(), Value::Bool(true));
+            }
+        }
+        Value::Object(fields)
     }
+}
+
+fn json_number(number: f64) -> Value {
+    let is_whole = number.fract() == 0.0 && number.abs() < 1e15;
+    if is_whole { Value::from(number as i64) } else { Value::from(number) }
 }
 
 /// The state of the present or last test.
@@ -97,18 +108,22 @@ impl From<StatusBody> for TestStatus {
 fn says_running(word: &str) -> Option<bool> {
     const RUNNING: [&str; 4] = ["RUNNING", "IN_PROGRESS", "STARTED", "ACTIVE"];
     const NOT_RUNNING: [&str; 7] = ["IDLE", "COMPLETED", "FINISHED", "STOPPED", "DONE", "NONE", "FAILED"];
-    let is = |known: &&str| known.eq_ignore_ascii_case(word.trim());
-    if RUNNING.iter().any(is) {
-        return Some(true);
+
+    let word = word.trim().to_ascii_uppercase();
+    if RUNNING.contains(&word.as_str()) {
+        Some(true)
+    } else if NOT_RUNNING.contains(&word.as_str()) {
+        Some(false)
+    } else {
+        None
     }
-    NOT_RUNNING.iter().any(is).then_some(false)
 }
 
 impl ApiService {
     /// # Errors
     /// Returns [`ApiError::Refused`] with status 409 when a test is already running.
     pub async fn run_test(self, configuration: &TestConfiguration) -> Result<(), ApiError> {
-        submit(self.command("run", Some(configuration))).await
+        send_ignoring_body(self.test_command("run", Some(configuration))).await
     }
 
     /// Starts a short test of the size given by `configuration`.
@@ -121,59 +136,64 @@ impl ApiService {
 
     pub(crate) async fn run_preset(self, name: &str, configuration: &TestConfiguration) -> Result<(), ApiError> {
         let [providers, seats, nodes, users, ..] = configuration.numbers.map(Option::unwrap_or_default);
-        let sized = format!("{name}?providers={providers}&seatsPerProvider={seats}&nodes={nodes}&users={users}");
-        submit(self.command(&sized, None)).await
+        let name_with_query =
+            format!("{name}?providers={providers}&seatsPerProvider={seats}&nodes={nodes}&users={users}");
+        send_ignoring_body(self.test_command(&name_with_query, None)).await
     }
 
     pub async fn stop_test(self) -> Result<(), ApiError> {
-        submit(self.command("stop", None).idempotent()).await
+        send_ignoring_body(self.test_command("stop", None).idempotent()).await
     }
 
     pub async fn test_status(self) -> Result<TestStatus, ApiError> {
-        self.ask("status").await?.read()
+        self.get_test_resource("status").await?.decode()
     }
 
     /// Returns the status, and how many seconds ago the load of the test began if the backend says so.
     pub(crate) async fn timed_test_status(self) -> Result<(TestStatus, Option<f64>), ApiError> {
-        let answer = self.ask("status").await?;
-        Ok((answer.read()?, answer.json()?["elapsed"].as_f64()))
+        let response = self.get_test_resource("status").await?;
+        Ok((response.decode()?, response.json()?["elapsed"].as_f64()))
     }
 
     /// Returns the results of the running or the last test; `None` when there was none.
     pub async fn test_results(self) -> Result<Option<TestResults>, ApiError> {
-        let answer = match self.ask(RESULTS).await {
+        let response = match self.get_test_resource(RESULTS).await {
             Err(ApiError::Refused { status: 404, .. }) => return Ok(None),
-            answer => answer?,
+            response => response?,
         };
-        if answer.json()?.is_null() {
+
+        let json = response.json()?;
+        if json.is_null() {
             return Ok(None);
         }
-        let results = TestResults::read(Value::clone(answer.json()?));
-        let results = results.map_err(|error| ApiError::unreadable(&answer.path, &error))?;
-        Ok(Some(results).filter(|results| results.test_id.is_some() || !results.is_empty()))
+
+        let results = TestResults::read(json.clone()).map_err(|error| ApiError::unreadable(&response.path, &error))?;
+        let has_run = results.test_id.is_some() || !results.is_empty();
+        Ok(if has_run { Some(results) } else { None })
     }
 
     /// Starts to create subscriptions, independently of any test.
     pub async fn start_subscriptions(self, configuration: &TestConfiguration) -> Result<(), ApiError> {
-        submit(self.command("subscriptions/start", Some(configuration)).idempotent()).await
+        send_ignoring_body(self.test_command("subscriptions/start", Some(configuration)).idempotent()).await
     }
 
     pub async fn stop_subscriptions(self) -> Result<(), ApiError> {
-        submit(self.command("subscriptions/stop", None).idempotent()).await
+        send_ignoring_body(self.test_command("subscriptions/stop", None).idempotent()).await
     }
 
     /// Returns whether subscriptions are being created; `None` for a backend without this feature.
     pub async fn subscriptions_active(self) -> Option<bool> {
-        self.ask("subscriptions/metrics").await.ok()?.json().ok()?["active"].as_bool()
+        let response = self.get_test_resource("subscriptions/metrics").await.ok()?;
+        response.json().ok()?["active"].as_bool()
     }
 
-    async fn ask(self, what: &str) -> Result<Answer, ApiError> {
-        Answer::to(as_json(self.client().get(&format!("{ROOT}{what}")))).await
+    async fn get_test_resource(self, name: &str) -> Result<ApiResponse, ApiError> {
+        send(expect_json(self.client().get(&format!("{ROOT}{name}")))).await
     }
 
-    fn command(self, what: &str, body: Option<&TestConfiguration>) -> RequestBuilder {
+    fn test_command(self, name: &str, body: Option<&TestConfiguration>) -> RequestBuilder {
         // A node may create the providers and seats of a test before it answers.
-        let request = self.client().post(&format!("{ROOT}{what}")).slow();
+        let request = self.client().post(&format!("{ROOT}{name}")).slow();
         match body {
             Some(configuration) => request.json(&configuration.to_json()),
             None => request,
@@ -185,8 +205,8 @@ impl ApiService {
 mod tests {
     use serde_json::json;
 
-    use super::super::super::decode;
     use super::*;
+    use crate::api_service::decode;
 
     #[test]
     fn a_status_has_two_names_for_running_or_a_word_and_may_say_nothing() {

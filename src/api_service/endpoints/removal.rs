@@ -1,8 +1,8 @@
 //! The result of a removal. It is verified before it is reported, because a server without the route answers 404 too,
 //! and some servers claim to have removed what they still list.
 
-use super::super::failover::Duration;
-use super::super::{ApiError, ApiService};
+use crate::api_service::failover::Duration;
+use crate::api_service::{ApiError, ApiService};
 
 /// The result of a removal that the cluster did not reject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,8 +15,10 @@ pub enum Removal {
     StillListed,
 }
 
-/// The pauses before each check of a list: the node that answers may be behind the one that applied the change.
-pub(super) const PAUSES: [Duration; 3] = [Duration::ZERO, Duration::from_millis(500), Duration::from_millis(1_500)];
+/// The delays before each look at a list that should show a change. The node that responds may be behind the one that
+/// has applied it.
+pub(super) const VERIFY_DELAYS: [Duration; 3] =
+    [Duration::ZERO, Duration::from_millis(500), Duration::from_millis(1_500)];
 
 impl ApiService {
     /// Determines the result of a removal that was answered with `result`. `is_listed` returns whether the item still
@@ -24,19 +26,20 @@ impl ApiService {
     ///
     /// # Errors
     /// Returns the error, unless it is a 404 or a lost response and the item is no longer listed.
-    pub(super) async fn removed(
+    pub(super) async fn verify_removal(
         self,
         result: Result<(), ApiError>,
         is_listed: impl AsyncFn() -> Option<bool>,
     ) -> Result<Removal, ApiError> {
         if let Err(error) = result {
-            return self.removed_despite(error, is_listed).await;
+            return self.verify_failed_removal(error, is_listed).await;
         }
+
         let is_same_user = self.client().same_user();
         // If the item is not listed, or if that cannot be verified, the answer is accepted.
-        let gone = self.is_gone_from_the_list(is_listed).await;
-        concerns_user(is_same_user())?;
-        Ok(if gone { Removal::Done } else { Removal::StillListed })
+        let is_gone = self.wait_until_unlisted(is_listed).await;
+        cancel_unless_same_user(is_same_user())?;
+        Ok(if is_gone { Removal::Done } else { Removal::StillListed })
     }
 
     /// Determines whether the item is gone although the removal failed with `error`: [`Removal::GoneBefore`] when
@@ -44,7 +47,7 @@ impl ApiService {
     ///
     /// # Errors
     /// Returns `error` when the item still exists or may do so.
-    pub(super) async fn removed_despite(
+    pub(super) async fn verify_failed_removal(
         self,
         error: ApiError,
         is_listed: impl AsyncFn() -> Option<bool>,
@@ -56,21 +59,21 @@ impl ApiService {
             ApiError::OutcomeUnknown { .. } | ApiError::TimedOut { .. } => Removal::Done,
             _ => return Err(error),
         };
+
         // The contract's own error code is accepted unless the list contradicts it. A 404 without a code may also mean that
         // the route does not exist.
-        let gone = if error.is_gone() {
-            self.is_gone_from_the_list(is_listed).await
-        } else {
-            is_listed().await == Some(false)
-        };
-        concerns_user(is_same_user())?;
-        if gone { Ok(removal) } else { Err(error) }
+        let is_gone =
+            if error.is_gone() { self.wait_until_unlisted(is_listed).await } else { is_listed().await == Some(false) };
+        cancel_unless_same_user(is_same_user())?;
+        if is_gone { Ok(removal) } else { Err(error) }
     }
 
-    async fn is_gone_from_the_list(self, is_listed: impl AsyncFn() -> Option<bool>) -> bool {
-        for pause in PAUSES {
-            self.client().sleep(pause).await;
-            if is_listed().await != Some(true) {
+    /// Returns `false` if the item is still listed after all [`VERIFY_DELAYS`].
+    async fn wait_until_unlisted(self, is_listed: impl AsyncFn() -> Option<bool>) -> bool {
+        for delay in VERIFY_DELAYS {
+            self.client().sleep(delay).await;
+            let listed = is_listed().await;
+            if listed != Some(true) {
                 return true;
             }
         }
@@ -79,6 +82,6 @@ impl ApiService {
 }
 
 /// Returns [`ApiError::Cancelled`] if the user has signed out, because the result concerns nobody else.
-fn concerns_user(is_same_user: bool) -> Result<(), ApiError> {
+fn cancel_unless_same_user(is_same_user: bool) -> Result<(), ApiError> {
     if is_same_user { Ok(()) } else { Err(ApiError::Cancelled) }
 }

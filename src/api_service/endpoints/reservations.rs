@@ -4,14 +4,15 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use failover_client::RequestBuilder;
+use failover_client::vcube::Body;
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::super::calls::{Answer, as_text, submit};
-use super::super::{ApiError, ApiService, Call, decode, lenient};
 use super::listed::Listed;
-use super::removal::{PAUSES, Removal};
+use super::removal::{Removal, VERIFY_DELAYS};
 use super::tickets::Terms;
 use super::wire;
+use crate::api_service::calls::{expect_no_html, send, send_ignoring_body};
+use crate::api_service::{ApiError, ApiService, Call, decode, lenient};
 use crate::time::Moment;
 
 /// The status of a reservation.
@@ -54,8 +55,11 @@ impl ReservationStatus {
 impl From<String> for ReservationStatus {
     fn from(word: String) -> Self {
         let known = [Self::Committed, Self::Pending, Self::Rejected, Self::Cancelled];
-        let known = known.into_iter().find(|status| status.as_str().eq_ignore_ascii_case(word.trim()));
-        known.unwrap_or_else(|| Self::Other(word.trim().chars().take(Self::MAX_WORD_CHARS).collect()))
+        let word = word.trim();
+        match known.into_iter().find(|status| status.as_str().eq_ignore_ascii_case(word)) {
+            Some(status) => status,
+            None => Self::Other(word.chars().take(Self::MAX_WORD_CHARS).collect()),
+        }
     }
 }
 
@@ -86,13 +90,19 @@ pub struct Reservation {
 impl Reservation {
     /// Returns the name of the passenger, or the id of the account where the backend has no names.
     pub fn passenger(&self) -> &str {
-        self.passenger_name.as_deref().map(str::trim).filter(|name| !name.is_empty()).unwrap_or(&self.user_id)
+        match self.passenger_name.as_deref().map(str::trim) {
+            None | Some("") => &self.user_id,
+            Some(name) => name,
+        }
     }
 
     /// Orders reservations by their age. Those without a time come last.
     pub(crate) fn newer_first(&self, other: &Self) -> Ordering {
-        let time = |reservation: &Self| reservation.created_at.map_or(0.0, |at| at.0);
-        time(other).total_cmp(&time(self)).then_with(|| other.id.cmp(&self.id))
+        other.created_at_ms().total_cmp(&self.created_at_ms()).then_with(|| other.id.cmp(&self.id))
+    }
+
+    fn created_at_ms(&self) -> f64 {
+        self.created_at.map_or(0.0, |at| at.0)
     }
 
     /// Returns whether it is a reservation of this seat. Some backends number the seats of every vehicle from 1.
@@ -136,11 +146,23 @@ pub(super) fn path_of_user(user_id: &str) -> String {
     format!("/reservations/byUser/{}", wire::path_part(user_id))
 }
 
+/// Decodes the reservation in the successful response to a booking.
+fn reservation_in(body: &Body) -> Result<Reservation, ApiError> {
+    let Some(json) = body.json() else { return Err(ApiError::OutcomeUnknown { node: None }) };
+
+    match decode::from_value(json) {
+        Ok(reservation) => Ok(reservation),
+        // A body without an id is not a reservation, so its format does not matter.
+        Err(_) if json.get("id").is_none() => Err(ApiError::OutcomeUnknown { node: None }),
+        Err(error) => Err(ApiError::unreadable(RESERVATIONS, &error)),
+    }
+}
+
 impl ApiService {
-    /// Books a seat once, on the `expected` terms if there are any. Without a `key` there is a single attempt. If a successful
-    /// response does not contain the reservation, it is looked up in the user's list. The request carries `key`
-    /// whatever the nodes have reported since the page was loaded.
-    pub(crate) async fn reserve_on(
+    /// Books a seat once, on the `expected` terms if there are any. Without a `key` there is a single attempt. If a
+    /// successful response does not contain the reservation, it is looked up in the user's list. The request carries
+    /// `key` whatever the nodes have reported since the page was loaded.
+    pub(crate) async fn reserve_with_terms(
         self,
         reservation: NewReservation,
         expected: Option<Terms<'_>>,
@@ -150,26 +172,21 @@ impl ApiService {
         if let Some(key) = key {
             request = request.idempotency_key(key);
         }
-        let unreadable = match Answer::to(as_text(request)).await {
-            Ok(answer) => {
-                let made = answer.body.json();
-                match made.map(decode::from_value) {
-                    Some(Ok(made)) => return Ok(made),
-                    // A body without an id is not a reservation, so its format does not matter.
-                    Some(Err(error)) => {
-                        made.filter(|made| made.get("id").is_some()).map(|_| ApiError::unreadable(RESERVATIONS, &error))
-                    }
-                    None => None,
-                }
-            }
+
+        let error_if_not_found = match send(expect_no_html(request)).await {
+            Ok(response) => match reservation_in(&response.body) {
+                Ok(booked) => return Ok(booked),
+                Err(error) => error,
+            },
             // The response was an HTML page, but the node may have applied the request nevertheless.
-            Err(error @ ApiError::Decode { .. }) => Some(error),
+            Err(error @ ApiError::Decode { .. }) => error,
             Err(error) => return Err(error),
         };
+
         match self.find_booked(&reservation).await {
             Ok(Some(booked)) => Ok(booked),
             Err(ApiError::Cancelled) => Err(ApiError::Cancelled),
-            Ok(None) | Err(_) => Err(unreadable.unwrap_or(ApiError::OutcomeUnknown { node: None })),
+            Ok(None) | Err(_) => Err(error_if_not_found),
         }
     }
 
@@ -180,40 +197,47 @@ impl ApiService {
     /// Returns the last error if the list was never received, and [`ApiError::Cancelled`] when the user has signed out,
     /// because the result concerns nobody else.
     pub async fn find_booked(self, wanted: &NewReservation) -> Result<Option<Reservation>, ApiError> {
-        let is_it = |made: &Reservation| made.is_of(&wanted.vehicle_id, &wanted.seat_id) && made.holds();
-        let mut found = Ok(None);
-        for pause in PAUSES {
-            self.client().sleep(pause).await;
+        let mut result = Ok(None);
+        for delay in VERIFY_DELAYS {
+            self.client().sleep(delay).await;
+
             match self.reservations_of(&wanted.user_id).await {
-                Err(ApiError::Cancelled) => return Err(ApiError::Cancelled),
-                Err(error) => found = found.and(Err(error)),
                 Ok(listed) => {
-                    found = Ok(listed.entries.into_iter().find(is_it));
-                    if matches!(found, Ok(Some(_))) {
-                        return found;
+                    let mut reservations = listed.entries.into_iter();
+                    let booked =
+                        reservations.find(|listed| listed.is_of(&wanted.vehicle_id, &wanted.seat_id) && listed.holds());
+                    if booked.is_some() {
+                        return Ok(booked);
                     }
+                    result = Ok(None);
                 }
+                Err(ApiError::Cancelled) => return Err(ApiError::Cancelled),
+                Err(error) if result.is_ok() => result = Err(error),
+                Err(_) => {}
             }
         }
-        found
+        result
     }
 
     pub fn reservations_of(self, user_id: &str) -> Call<Listed<Reservation>> {
-        self.load_list(self.client().get(&path_of_user(user_id)))
+        self.fetch_json_list(self.client().get(&path_of_user(user_id)))
     }
 
     /// Returns all reservations for the role ADMIN, and those for the caller's own vehicles for PROVIDER.
     pub fn reservations(self) -> Call<Listed<Reservation>> {
-        self.load_list(self.client().get(RESERVATIONS))
+        self.fetch_json_list(self.client().get(RESERVATIONS))
     }
 
-    fn deletion(self, id: &str) -> RequestBuilder {
+    fn delete_request(self, id: &str) -> RequestBuilder {
         self.client().delete(&format!("/reservations/{}", wire::path_part(id))).idempotent()
     }
 
     /// Returns the reservations of `user`, or all that the caller may see.
-    fn reservations_seen(self, user: Option<&str>) -> Call<Listed<Reservation>> {
-        user.map_or_else(|| self.reservations(), |user| self.reservations_of(user))
+    fn visible_reservations(self, user: Option<&str>) -> Call<Listed<Reservation>> {
+        match user {
+            Some(user) => self.reservations_of(user),
+            None => self.reservations(),
+        }
     }
 
     /// Cancels a reservation and frees its seat. `user` selects the list that is used for verification; `None`
@@ -224,18 +248,23 @@ impl ApiService {
     /// Returns [`ApiError::Refused`] with status 404 or 405 and no code when the backend supports neither.
     pub async fn cancel_reservation(self, id: &str, user: Option<&str>) -> Result<Removal, ApiError> {
         let path = format!("/reservations/{}/cancel", wire::path_part(id));
-        let is_it = |listed: &Reservation| listed.id == id && listed.holds();
-        let is_held = async || self.reservations_seen(user).await.ok()?.has(is_it);
-        let Err(error) = submit(self.client().put(&path).idempotent()).await else {
-            return Ok(Removal::Done);
+        let result = send_ignoring_body(self.client().put(&path).idempotent()).await;
+        let Err(error) = result else { return Ok(Removal::Done) };
+
+        let is_held = async || {
+            let reservations = self.visible_reservations(user).await.ok()?;
+            reservations.has(|listed| listed.id == id && listed.holds())
         };
-        let no_route = match self.removed_despite(error, &is_held).await {
+
+        let cancel_unsupported = match self.verify_failed_removal(error, &is_held).await {
             Err(error @ ApiError::Refused { status: 404 | 405, code: None, .. }) => error,
             result => return result,
         };
+
         // Some backends keep a deleted reservation in the list as cancelled, so only the seat counts.
-        match self.removed(submit(self.deletion(id)).await, &is_held).await {
-            Ok(Removal::StillListed) => Err(no_route),
+        let result = send_ignoring_body(self.delete_request(id)).await;
+        match self.verify_removal(result, &is_held).await {
+            Ok(Removal::StillListed) => Err(cancel_unsupported),
             result => result,
         }
     }
@@ -246,9 +275,13 @@ impl ApiService {
     /// # Errors
     /// Returns [`ApiError::Refused`] with status 404 or 405 and no code when the backend does not support deletion.
     pub async fn delete_reservation(self, id: &str, user: Option<&str>) -> Result<Removal, ApiError> {
-        let result = submit(self.deletion(id)).await;
-        let is_it = |listed: &Reservation| listed.id == id;
-        self.removed(result, async || self.reservations_seen(user).await.ok()?.has(is_it)).await
+        let result = send_ignoring_body(self.delete_request(id)).await;
+
+        let is_listed = async || {
+            let reservations = self.visible_reservations(user).await.ok()?;
+            reservations.has(|listed| listed.id == id)
+        };
+        self.verify_removal(result, is_listed).await
     }
 }
 

@@ -4,10 +4,10 @@ use futures_util::future::join_all;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
-use super::super::calls::{Answer, as_json};
-use super::super::decode::{self, DecodeError};
-use super::super::{ApiError, ApiService, Target};
 use super::listed::Listed;
+use crate::api_service::calls::{expect_json, send};
+use crate::api_service::decode::{self, DecodeError};
+use crate::api_service::{ApiError, ApiService, Target};
 use crate::time::Moment;
 
 /// A time series of the contract.
@@ -86,11 +86,12 @@ struct Point {
 /// # Errors
 /// Returns an error when `value` is neither a list nor an object with hours of the day.
 pub fn read_series(value: &Value) -> Result<Listed<Sample>, DecodeError> {
-    if let Some(hours) =
-        value.as_object().filter(|hours| hours.is_empty() || hours.keys().any(|name| hour_of(name).is_some()))
+    if let Some(hours) = value.as_object()
+        && (hours.is_empty() || hours.keys().any(|name| hour_of(name).is_some()))
     {
         return Ok(read_hours(hours));
     }
+
     let entries: Vec<Value> = decode::from_value(value)?;
     let mut samples = Listed::read(&entries, read_sample);
     samples.entries.sort_by(|one, other| one.at.total_cmp(&other.at));
@@ -105,13 +106,23 @@ fn hour_of(name: &str) -> Option<u8> {
 /// Parses the 24 hours. An hour that cannot be parsed is kept without a value. Some backends omit the hours without any
 /// reservation.
 fn read_hours(hours: &Map<String, Value>) -> Listed<Sample> {
-    let omitted = || if hours.is_empty() { Value::Null } else { Value::from(0) };
-    let of_hour = |hour: u8| hours.iter().find(|(name, _)| hour_of(name) == Some(hour)).map(|(_, value)| value.clone());
-    let all: Vec<Value> = (0..24).map(|hour| of_hour(hour).unwrap_or_else(omitted)).collect();
-    let unreadable = Listed::read(&all, |_, value| decode::from_value::<Option<f64>>(value)).unreadable;
-    let value = |value: &Value| decode::from_value(value).unwrap_or_default();
-    let samples = all.iter().enumerate().map(|(hour, hours)| Sample { at: hour as f64, value: value(hours) });
-    Listed { entries: samples.collect(), unreadable, outdated: false }
+    let values: Vec<Value> = (0..24).map(|hour| value_of_hour(hours, hour)).collect();
+    let unreadable = Listed::read(&values, |_, value| decode::from_value::<Option<f64>>(value)).unreadable;
+
+    let mut entries = Vec::new();
+    for (hour, value) in values.iter().enumerate() {
+        entries.push(Sample { at: hour as f64, value: decode::from_value(value).unwrap_or_default() });
+    }
+
+    Listed { entries, unreadable, outdated: false }
+}
+
+fn value_of_hour(hours: &Map<String, Value>, hour: u8) -> Value {
+    match hours.iter().find(|(name, _)| hour_of(name) == Some(hour)) {
+        Some((_, value)) => value.clone(),
+        None if hours.is_empty() => Value::Null,
+        None => Value::from(0),
+    }
 }
 
 fn read_sample(index: usize, entry: &Value) -> Result<Sample, DecodeError> {
@@ -119,16 +130,22 @@ fn read_sample(index: usize, entry: &Value) -> Result<Sample, DecodeError> {
         let Point { timestamp, value } = decode::from_value(entry)?;
         return Ok(Sample { at: timestamp.0, value });
     }
+
     Ok(Sample { at: index as f64 + 1.0, value: decode::from_value(entry)? })
 }
 
 impl ApiService {
     /// Returns the series, oldest sample first.
     pub async fn series(self, series: Series) -> Result<Listed<Sample>, ApiError> {
-        let request = self.client().get(series.path()).target(series.target());
-        let answer = Answer::to(as_json(if series.is_public() { request.public() } else { request })).await?;
-        let listed = read_series(answer.json()?).map_err(|error| ApiError::unreadable(series.path(), &error))?;
-        self.note_unreadable(series.path(), listed.unreadable.as_ref());
+        let mut request = self.client().get(series.path()).target(series.target());
+        if series.is_public() {
+            request = request.public();
+        }
+
+        let response = send(expect_json(request)).await?;
+
+        let listed = read_series(response.json()?).map_err(|error| ApiError::unreadable(series.path(), &error))?;
+        self.record_unreadable(series.path(), listed.unreadable.as_ref());
         Ok(listed)
     }
 
@@ -192,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_series_is_an_error_of_the_whole() {
+    fn a_value_that_is_no_series_is_an_error() {
         let error = read_series(&json!(7)).err().map(|error| error.to_string()).unwrap_or_default();
         assert!(error.contains("a list"), "{error}");
     }

@@ -3,13 +3,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::super::calls::{Answer, as_json};
-use super::super::{ApiError, ApiService, Call, decode, lenient};
 use super::auth::UserRole;
 use super::fleet::{Provider, Vehicle};
 use super::listed::Listed;
 use super::reservations::{RESERVATIONS, Reservation, ReservationStatus, path_of_user};
 use super::wire::{WireTime, path_part};
+use crate::api_service::calls::{expect_json, send};
+use crate::api_service::{ApiError, ApiService, Call, decode, lenient};
 use crate::time::Moment;
 
 /// A reservation with its optional fields. One that cannot be parsed counts as missing.
@@ -34,7 +34,8 @@ pub(crate) struct CallOff {
     pub reason: Option<String>,
 }
 
-/// Repeats the fields of [`Reservation`], because serde reads a flattened struct strictly, and without the path of an error.
+/// Repeats the fields of [`Reservation`], because serde reads a flattened struct strictly, and without the path of an
+/// error.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct TicketBody {
@@ -112,22 +113,28 @@ impl Vehicle {
 impl Provider {
     /// Returns the name of the company, or else that of its contact.
     pub(crate) fn display_name(&self) -> Option<&str> {
-        self.company_name.as_deref().or(self.name.as_deref()).filter(|name| !name.trim().is_empty())
+        let name = self.company_name.as_deref().or(self.name.as_deref())?;
+        if name.trim().is_empty() { None } else { Some(name) }
     }
 }
 
 impl ApiService {
-    /// Returns the reservations of a user with their optional fields, and the log index of that list if the node reports it.
+    /// Returns the reservations of a user with their optional fields, and the log index of that list if the node
+    /// reports it.
     pub(crate) async fn tickets_of(self, user_id: &str) -> Result<(Listed<Ticket>, Option<u64>), ApiError> {
-        let answer = Answer::to(as_json(self.client().get(&path_of_user(user_id)))).await?;
-        Ok((self.read_list(&answer, decode::from_value).await?, answer.index))
+        let request = self.client().get(&path_of_user(user_id));
+        let response = send(expect_json(request)).await?;
+
+        let tickets = self.decode_list(&response, decode::from_value).await?;
+        Ok((tickets, response.log_index))
     }
 
     /// Returns those of the [`ApiService::reservations`] that are for one vehicle, also if the backend ignores the query.
     pub(crate) fn reservations_of_vehicle(self, vehicle_id: &str) -> Call<Listed<Ticket>> {
-        let (path, id) = (format!("{RESERVATIONS}?vehicleId={}", path_part(vehicle_id)), vehicle_id.to_owned());
+        let path = format!("{RESERVATIONS}?vehicleId={}", path_part(vehicle_id));
+        let id = vehicle_id.to_owned();
         Box::pin(async move {
-            let mut listed: Listed<Ticket> = self.load_list(self.client().get(&path)).await?;
+            let mut listed: Listed<Ticket> = self.fetch_json_list(self.client().get(&path)).await?;
             listed.entries.retain(|ticket| ticket.reservation.vehicle_id == id);
             Ok(listed)
         })
@@ -137,7 +144,7 @@ impl ApiService {
     pub(crate) fn latest_reservations(self, limit: usize) -> Call<Listed<Ticket>> {
         let path = format!("{RESERVATIONS}?limit={limit}");
         Box::pin(async move {
-            let mut listed: Listed<Ticket> = self.load_list(self.client().get(&path)).await?;
+            let mut listed: Listed<Ticket> = self.fetch_json_list(self.client().get(&path)).await?;
             failover::sort::by(&mut listed.entries, |a, b| a.reservation.newer_first(&b.reservation));
             listed.entries.truncate(limit);
             Ok(listed)

@@ -37,15 +37,9 @@ impl WireTime {
     /// Returns the moment that is meant; `None` for free text.
     pub fn moment(&self) -> Option<Moment> {
         match self {
-            Self::Number(number) => of_number(number.as_f64()?),
-            Self::Text(text) => Moment::parse(text).or_else(|| of_number(number_in(text)?.as_f64()?)),
-            Self::Parts(parts) => {
-                let [year, month, day, time @ ..] = parts.as_slice() else { return None };
-                let part = |place: usize| time.get(place).copied().unwrap_or_default();
-                let (hour, minute, second, nanosecond) = (part(0), part(1), part(2), part(3));
-                let date = format!("{year:04}-{month:02}-{day:02}");
-                Moment::parse(&format!("{date}T{hour:02}:{minute:02}:{second:02}.{nanosecond:09}"))
-            }
+            Self::Number(number) => moment_from_number(number.as_f64()?),
+            Self::Text(text) => moment_from_text(text),
+            Self::Parts(components) => moment_from_components(components),
         }
     }
 
@@ -53,27 +47,43 @@ impl WireTime {
     #[must_use]
     pub fn with(&self, at: Moment) -> Self {
         match self {
-            Self::Number(number) => Self::Number(like_number(number, at)),
+            Self::Number(number) => Self::Number(number_in_unit_of(number, at)),
             Self::Text(text) => match (IsoTime::parse(text), number_in(text)) {
                 (Some(form), _) => Self::Text(form.write(at)),
-                (None, Some(number)) => Self::Text(like_number(&number, at).to_string()),
+                (None, Some(number)) => Self::Text(number_in_unit_of(&number, at).to_string()),
                 (None, None) => Self::of(at),
             },
             Self::Parts(_) => Self::Parts(at.local().components()),
         }
     }
 
-    /// Returns whether a node stored `sent` as this time, but without its zone. Java's `LocalDateTime` drops the `Z` of
-    /// a moment in UTC without a word, so that clocks ahead of UTC show too early a time.
+    /// Returns whether a node stored `sent` as this time, but without its zone. Java's `LocalDateTime` silently drops
+    /// the `Z` of a moment in UTC, so that clocks ahead of UTC show too early a time.
     pub fn lost_the_zone_of(&self, sent: &Self) -> bool {
-        let clocks = |time: &Self| match time {
-            Self::Text(text) => IsoTime::parse(text).map(|time| (time.has_no_zone(), time.local())),
-            Self::Parts(_) => time.moment().map(|at| (true, at.local())),
-            Self::Number(_) => None,
-        };
-        let (Some((true, stored)), Some((false, sent_clocks))) = (clocks(self), clocks(sent)) else { return false };
-        stored.to_string() == sent_clocks.to_string() && self.moment() != sent.moment()
+        let Some(stored_reading) = self.local_reading() else { return false };
+        let Some(sent_reading) = sent.local_reading() else { return false };
+
+        let is_zone_dropped = sent_reading.has_zone && !stored_reading.has_zone;
+        is_zone_dropped && stored_reading.text == sent_reading.text && self.moment() != sent.moment()
     }
+
+    /// Returns `None` for a number and for free text.
+    fn local_reading(&self) -> Option<LocalReading> {
+        match self {
+            Self::Text(text) => {
+                let time = IsoTime::parse(text)?;
+                Some(LocalReading { text: time.local().to_string(), has_zone: !time.has_no_zone() })
+            }
+            Self::Parts(_) => Some(LocalReading { text: self.moment()?.local().to_string(), has_zone: false }),
+            Self::Number(_) => None,
+        }
+    }
+}
+
+/// The date and the time of day as they are written, and whether a zone follows them.
+struct LocalReading {
+    text: String,
+    has_zone: bool,
 }
 
 impl Display for WireTime {
@@ -82,7 +92,10 @@ impl Display for WireTime {
         match self {
             Self::Number(number) => number.fmt(f),
             Self::Text(text) => f.write_str(text.trim()),
-            Self::Parts(_) => self.moment().map_or(Ok(()), |at| at.local().fmt(f)),
+            Self::Parts(_) => match self.moment() {
+                Some(at) => at.local().fmt(f),
+                None => Ok(()),
+            },
         }
     }
 }
@@ -97,19 +110,38 @@ const DIGITS_OF_SECONDS: usize = 10;
 
 fn number_in(text: &str) -> Option<Number> {
     let text = text.trim();
-    text.parse().ok().filter(|_| text.len() >= DIGITS_OF_SECONDS)
+    if text.len() < DIGITS_OF_SECONDS { None } else { text.parse().ok() }
 }
 
-fn of_number(number: f64) -> Option<Moment> {
+fn moment_from_text(text: &str) -> Option<Moment> {
+    if let Some(moment) = Moment::parse(text) {
+        return Some(moment);
+    }
+
+    moment_from_number(number_in(text)?.as_f64()?)
+}
+
+fn moment_from_components(components: &[u32]) -> Option<Moment> {
+    let [year, month, day, time @ ..] = components else { return None };
+    let [hour, minute, second, nanosecond] = std::array::from_fn(|index| time.get(index).copied().unwrap_or(0));
+
+    let date = format!("{year:04}-{month:02}-{day:02}");
+    Moment::parse(&format!("{date}T{hour:02}:{minute:02}:{second:02}.{nanosecond:09}"))
+}
+
+fn moment_from_number(number: f64) -> Option<Moment> {
     Moment::of_millis(if SECONDS.contains(&number) { number * 1_000.0 } else { number })
 }
 
 /// Writes a moment in the unit of `form`.
-fn like_number(form: &Number, at: Moment) -> Number {
+fn number_in_unit_of(form: &Number, at: Moment) -> Number {
     let is_seconds = form.as_f64().is_some_and(|number| SECONDS.contains(&number));
     let value = if is_seconds { at.0 / 1_000.0 } else { at.0 };
-    let fraction = Number::from_f64(value).filter(|_| form.is_f64());
-    fraction.unwrap_or_else(|| Number::from(value.floor() as i64))
+
+    match Number::from_f64(value) {
+        Some(fraction) if form.is_f64() => fraction,
+        _ => Number::from(value.floor() as i64),
+    }
 }
 
 impl<'de> Deserialize<'de> for Moment {
@@ -135,8 +167,8 @@ pub fn path_part(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::super::super::decode::{self, DecodeError};
     use super::*;
+    use crate::api_service::decode::{self, DecodeError};
 
     use crate::time::zone;
 
@@ -229,13 +261,13 @@ mod tests {
     }
 
     #[test]
-    fn a_time_that_is_none_says_what_was_expected() {
+    fn an_invalid_time_says_what_was_expected() {
         let error = read("\"soon\"").map_err(|error| error.to_string());
         assert!(error.is_err_and(|text| text.contains("an ISO 8601 time")));
     }
 
     #[test]
-    fn an_id_cannot_leave_its_place_in_a_path() {
+    fn path_part_encodes_what_would_change_the_path() {
         assert_eq!(path_part("../a b?c#d"), "..%2Fa%20b%3Fc%23d");
         assert_eq!(path_part(".."), "..%20");
     }

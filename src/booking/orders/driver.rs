@@ -149,8 +149,10 @@ impl Orders {
             Action::ReadTerms => Event::TermsRead(self.on_offer(&request.seen?.id).await.map(|now| now.map(Box::new))),
             Action::Send(key, wanted) => {
                 let result = match request.is_keyed {
-                    true => self.api.reserve_on(wanted, request.seen.as_ref().map(Vehicle::terms), Some(&key)).await,
-                    false => self.api.reserve_on(wanted, None, None).await,
+                    true => {
+                        self.api.reserve_with_terms(wanted, request.seen.as_ref().map(Vehicle::terms), Some(&key)).await
+                    }
+                    false => self.api.reserve_with_terms(wanted, None, None).await,
                 };
                 Event::Answered(key, self.session.checked(result))
             }

@@ -102,7 +102,7 @@ impl Loader {
     }
 
     async fn look_up_vehicles(self, trips: &mut [Trip], records: &Records, offers: impl Fn() -> Option<Vec<Vehicle>>) {
-        self.api.vehicles_arrived().await;
+        self.api.wait_for_vehicles().await;
         self.vehicles.look_up(self.api, trips.iter().map(|trip| trip.vehicle_id.as_str()).collect(), offers()).await;
         for trip in trips.iter_mut() {
             trip.vehicle = self.vehicles.get(&trip.vehicle_id).or(trip.vehicle.take());

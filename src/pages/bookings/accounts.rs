@@ -5,7 +5,7 @@ use std::time::Duration;
 use leptos::prelude::*;
 
 use super::temporary_password::TemporaryPassword;
-use crate::api_service::endpoints::accounts::Holder;
+use crate::api_service::endpoints::accounts::ListedAccount;
 use crate::api_service::endpoints::auth::UserRole;
 use crate::components::disclosure::toggling;
 use crate::components::plain::plain;
@@ -36,7 +36,8 @@ pub fn accounts() -> impl IntoView {
 }
 
 fn section() -> impl IntoView {
-    let remote = Query::of_lists(|api| async move { Ok(api.holders().await?.map(each_once)) }).every(PAUSE).start();
+    let remote =
+        Query::of_lists(|api| async move { Ok(api.listed_accounts().await?.map(each_once)) }).every(PAUSE).start();
     let password = TemporaryPassword::new(Mutation::new().refreshes(move || remote.refresh()));
     let excerpt = Excerpt::new(ROWS);
     let typed = RwSignal::new(String::new());
@@ -45,25 +46,31 @@ fn section() -> impl IntoView {
     let rows = move || found.with(|found| excerpt.of(found));
     let shown = |value: &Option<String>| value.clone().unwrap_or_else(|| format::ABSENT.to_owned());
     let has_passwords = Memo::new(move |_| {
-        remote.value().with(|all| all.iter().flatten().any(|holder| holder.has_temporary_password.is_some()))
+        remote.value().with(|all| all.iter().flatten().any(|account| account.has_temporary_password.is_some()))
     });
     let columns = move || {
         let mut columns = vec![
-            Column::name(move || admin().account_name, move |Holder { user, .. }: &Holder| shown(&user.name)),
-            Column::text(move || admin().account_email, move |Holder { user, .. }: &Holder| shown(&user.email)),
+            Column::name(
+                move || admin().account_name,
+                move |ListedAccount { user, .. }: &ListedAccount| shown(&user.name),
+            ),
+            Column::text(
+                move || admin().account_email,
+                move |ListedAccount { user, .. }: &ListedAccount| shown(&user.email),
+            ),
             Column::text(
                 move || admin().account_role,
-                move |Holder { user, .. }: &Holder| {
+                move |ListedAccount { user, .. }: &ListedAccount| {
                     let role = user.role.as_deref().and_then(UserRole::parse);
                     role.map_or_else(|| shown(&user.role), |role| (common().role)(role).to_owned())
                 },
             ),
         ];
         let title = view! { <span class="visually-hidden">{|| temporary().column}</span> };
-        columns.extend(has_passwords.get().then(|| Column::controls(title, move |holder| password.button(holder))));
+        columns.extend(has_passwords.get().then(|| Column::controls(title, move |account| password.button(account))));
         columns
     };
-    let row = |_: Signal<Holder>, cells: AnyView| view! { <tr data-testid="account">{cells}</tr> }.into_any();
+    let row = |_: Signal<ListedAccount>, cells: AnyView| view! { <tr data-testid="account">{cells}</tr> }.into_any();
     let content = view! {
         <p>
             <input
@@ -87,21 +94,21 @@ fn section() -> impl IntoView {
 }
 
 /// Returns the accounts whose name or address contains `typed`, whatever its case and accents.
-fn matching(all: &[Holder], typed: &str) -> Vec<Holder> {
+fn matching(all: &[ListedAccount], typed: &str) -> Vec<ListedAccount> {
     let typed = plain(typed);
     let has_it = |text: &Option<String>| plain(text.as_deref().unwrap_or_default()).contains(typed.trim());
-    all.iter().filter(|Holder { user, .. }| has_it(&user.name) || has_it(&user.email)).cloned().collect()
+    all.iter().filter(|ListedAccount { user, .. }| has_it(&user.name) || has_it(&user.email)).cloned().collect()
 }
 
 type Identity = Result<String, [Option<String>; 3]>;
 
 /// Returns what identifies an account. One without an id is identified by all other fields.
-fn identity(Holder { user, .. }: &Holder) -> Identity {
+fn identity(ListedAccount { user, .. }: &ListedAccount) -> Identity {
     user.id.clone().ok_or_else(|| [user.email.clone(), user.name.clone(), user.role.clone()])
 }
 
 /// Removes duplicate accounts, which a node may send.
-fn each_once(users: Vec<Holder>) -> Vec<Holder> {
+fn each_once(users: Vec<ListedAccount>) -> Vec<ListedAccount> {
     unique_by(users, identity)
 }
 
@@ -112,7 +119,7 @@ mod tests {
 
     #[test]
     fn an_account_that_a_node_sends_twice_is_one_row() {
-        let user = |id: Option<&str>, name: &str| Holder {
+        let user = |id: Option<&str>, name: &str| ListedAccount {
             has_temporary_password: None,
             user: User { id: id.map(str::to_owned), name: Some(name.to_owned()), ..User::default() },
         };

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::api_service::ApiService;
-use crate::api_service::endpoints::accounts::Holder;
+use crate::api_service::endpoints::accounts::ListedAccount;
 use crate::components::dialog::{Dialog, notice_dialog};
 use crate::data::{Failure, Mutation};
 use crate::i18n::account::temporary;
@@ -17,7 +17,7 @@ use crate::store::notice::NoticeStore;
 pub struct TemporaryPassword {
     session: Session,
     writes: Mutation,
-    asked: RwSignal<Option<Holder>>,
+    asked: RwSignal<Option<ListedAccount>>,
     unread: UnreadPasswords,
 }
 
@@ -27,21 +27,21 @@ impl TemporaryPassword {
     }
 
     /// Renders the button of an account, if the backend has the feature. Administrators change their own in the settings.
-    pub fn button(self, holder: Signal<Holder>) -> impl IntoView {
-        let id = holder.with_untracked(|holder| holder.has_temporary_password.and(holder.user.id.clone()));
+    pub fn button(self, account: Signal<ListedAccount>) -> impl IntoView {
+        let id = account.with_untracked(|account| account.has_temporary_password.and(account.user.id.clone()));
         id.filter(|id| self.session.user_id().as_ref() != Some(id)).map(|id| {
             view! {
                 <button
                     type="button"
                     class="btn btn-small btn-quiet"
                     data-testid="temporary-password"
-                    aria-label=move || format!("{} – {}", temporary().give, holder.with(Holder::address))
+                    aria-label=move || format!("{} – {}", temporary().give, account.with(ListedAccount::address))
                     aria-busy=move || self.writes.is_pending(&id).then_some("true")
-                    on:click=move |_| self.asked.set(Some(holder.get_untracked()))
+                    on:click=move |_| self.asked.set(Some(account.get_untracked()))
                 >
                     {|| temporary().give}
                 </button>
-                <span class="row-note" hidden=move || holder.with(|holder| holder.has_temporary_password != Some(true))>
+                <span class="row-note" hidden=move || account.with(|account| account.has_temporary_password != Some(true))>
                     {|| temporary().not_replaced}
                 </span>
             }
@@ -49,9 +49,9 @@ impl TemporaryPassword {
     }
 
     fn give(self, api: ApiService, notices: NoticeStore) {
-        let Some(holder) = self.asked.try_update(Option::take).flatten() else { return };
+        let Some(account) = self.asked.try_update(Option::take).flatten() else { return };
         let (Some(id), Ok(random)) =
-            (holder.user.id.clone(), u128::from_str_radix(&api.client().new_idempotency_key(), 16))
+            (account.user.id.clone(), u128::from_str_radix(&api.client().new_idempotency_key(), 16))
         else {
             return;
         };
@@ -60,8 +60,8 @@ impl TemporaryPassword {
         let call = async move { api.give_temporary_password(&id, &password).await.map(|()| password) };
         self.writes.run(&key, call, move |result| match result {
             _ if self.session.user_id() != administrator => {}
-            Ok(password) => self.unread.add(Issued { address: holder.address(), password }),
-            Err(Failure::Unknown(_)) => notices.error(temporary().unknown.fill([&holder.address()])),
+            Ok(password) => self.unread.add(Issued { address: account.address(), password }),
+            Err(Failure::Unknown(_)) => notices.error(temporary().unknown.fill([&account.address()])),
             Err(failure) => notices.error(error_text(failure.error())),
         });
     }
@@ -69,7 +69,7 @@ impl TemporaryPassword {
     pub fn confirmation(self) -> impl IntoView {
         let asked = self.asked;
         let (api, notices) = (expect_context::<ApiService>(), expect_context::<NoticeStore>());
-        let whose = move || asked.get().as_ref().map(Holder::address).unwrap_or_default();
+        let whose = move || asked.get().as_ref().map(ListedAccount::address).unwrap_or_default();
         view! {
             <Dialog
                 open=Signal::derive(move || asked.with(Option::is_some))

@@ -56,7 +56,7 @@ pub fn quick_test() -> Option<AnyView> {
     let said = move || {
         let of = |known: &Progress| {
             // The figures of a running test may be old. Its own page says so.
-            let results = known.results.as_ref().filter(|all| all.says_something() && !running.get())?;
+            let results = known.results.as_ref().filter(|all| all.has_outcome() && !running.get())?;
             Some(sentence(results, false, &events_at(api, results, &[])))
         };
         progress.value().with(|known| known.as_ref().and_then(of))

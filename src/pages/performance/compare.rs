@@ -70,7 +70,7 @@ fn change(a: &Figure, b: &Figure) -> String {
 }
 
 fn end(run: &TestResults) -> &'static str {
-    match (run.saw_it_all(), run.early_end().is_some() || run.completed == Some(false)) {
+    match (run.has_observed_its_end(), run.early_end().is_some() || run.completed == Some(false)) {
         (false, _) => result().end_unseen,
         (true, true) => result().end_early,
         (true, false) => result().end_completed,
@@ -100,7 +100,7 @@ fn figures(runs: [&TestResults; 2]) -> Vec<Row> {
     let row = |(a, b): (&Figure, &Figure)| {
         let is_unsure = [a, b].iter().any(|figure| figure.is_unsure && figure.value.is_some());
         // The figures of a run that was cut short are too good.
-        let is_comparable = runs.iter().all(|run| run.saw_it_all());
+        let is_comparable = runs.iter().all(|run| run.has_observed_its_end());
         let change = if is_comparable { change(a, b) } else { format::ABSENT.to_owned() };
         Some(Row { change, is_unsure, ..Row::of(&a.name, [a.written(), b.written()])? })
     };
@@ -195,7 +195,7 @@ pub fn compare(state: Performance) -> impl IntoView {
             // That no booking was lost is half of the answer, and equal rows are left out.
             let made = move || {
                 runs[place].with(|run| {
-                    let all = run.as_ref().filter(|run| run.saw_it_all())?.bookings()?;
+                    let all = run.as_ref().filter(|run| run.has_observed_its_end())?.bookings()?;
                     Some(format!(
                         " · {}",
                         result().made.fill([&format::integer(all.booked), &format::integer(all.requested)])

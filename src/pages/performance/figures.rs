@@ -1,7 +1,7 @@
 //! The figures of a result, each with a name that says what it is taken over. Pure.
 
 use super::history::failure_rate;
-use crate::api_service::endpoints::performance::{Bookings, Measure, Rate, Spread, TestResults};
+use crate::api_service::endpoints::performance::{Bookings, Distribution, Measure, Rate, TestResults};
 use crate::api_service::failover::Duration;
 use crate::components::chart::geometry::{Summary, percentile};
 use crate::i18n::format;
@@ -118,7 +118,8 @@ pub fn overran(results: &TestResults) -> Option<f64> {
 }
 
 pub fn booked_per_second(results: &TestResults) -> Option<f64> {
-    let seconds = overran(results).or(results.duration).filter(|seconds| *seconds > 0.0 && results.saw_it_all())?;
+    let seconds =
+        overran(results).or(results.duration).filter(|seconds| *seconds > 0.0 && results.has_observed_its_end())?;
     Some(results.bookings()?.booked as f64 / seconds)
 }
 
@@ -147,7 +148,7 @@ pub fn timed(results: &TestResults, bookings: Option<&Bookings>) -> [Timed; 3] {
             Timed { name, figures: [0, 1, 2].map(figure) }
         });
     };
-    let of = |name: &'static str, spread: Option<Spread>| {
+    let of = |name: &'static str, spread: Option<Distribution>| {
         let value = |at: usize| spread.map(|spread| [spread.p50, spread.p99, spread.max][at]);
         let figure = |at: usize| Figure::new(format!("{name}, {}", headings[at]), value(at), Unit::Milliseconds);
         Timed { name, figures: [0, 1, 2].map(figure) }

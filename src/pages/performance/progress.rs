@@ -154,7 +154,7 @@ fn silence(state: Performance) -> AnyView {
 pub fn progress(state: Performance) -> impl IntoView {
     let running =
         Memo::new(move |_| state.progress.value().with(|known| known.as_ref().is_some_and(Progress::is_running)));
-    let results: Results = Memo::new(move |_| state.with_results(|all| all.says_something().then(|| all.clone())));
+    let results: Results = Memo::new(move |_| state.with_results(|all| all.has_outcome().then(|| all.clone())));
     let has_results = Memo::new(move |_| results.with(Option::is_some));
     let has_bookings = Memo::new(move |_| results.with(|all| all.as_ref().and_then(TestResults::bookings).is_some()));
     let events = Memo::new(move |_| {

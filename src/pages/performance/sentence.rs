@@ -14,8 +14,8 @@ pub(crate) fn sentence(results: &TestResults, is_running: bool, events: &[Event]
     let lasted = results.duration.map_or_else(|| format::ABSENT.to_owned(), |duration| Unit::Seconds.written(duration));
     let mut sentences = Vec::new();
     match results.early_end() {
-        Some(EarlyEnd::CutShort) => return text.cut_short.fill([&lasted]),
-        Some(EarlyEnd::CouldNotRun) => return text.could_not_run.to_owned(),
+        Some(EarlyEnd::Aborted) => return text.cut_short.fill([&lasted]),
+        Some(EarlyEnd::Failed) => return text.could_not_run.to_owned(),
         Some(EarlyEnd::Stopped) => sentences.push(text.stopped.fill([&lasted])),
         None if !is_running && results.completed == Some(false) => sentences.push(text.ended_early.fill([&lasted])),
         None => {}

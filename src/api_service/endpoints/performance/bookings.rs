@@ -3,7 +3,7 @@
 
 use serde::Deserialize;
 
-use super::super::super::lenient;
+use crate::api_service::lenient;
 
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
@@ -18,11 +18,11 @@ pub(crate) struct Bookings {
     pub pending: u64,
     /// Over the bookings that were made, each from when it was due.
     #[serde(default, deserialize_with = "lenient::or_none")]
-    pub time_ms: Option<Spread>,
+    pub time_ms: Option<Distribution>,
     #[serde(default, deserialize_with = "lenient::or_none")]
-    pub consensus_ms: Option<Spread>,
+    pub consensus_ms: Option<Distribution>,
     #[serde(default, deserialize_with = "lenient::or_none")]
-    pub causal_ms: Option<Spread>,
+    pub causal_ms: Option<Distribution>,
     #[serde(default, deserialize_with = "lenient::or_none")]
     pub longest_pause: Option<Period>,
     #[serde(default, deserialize_with = "lenient::or_default")]
@@ -34,15 +34,25 @@ pub(crate) struct Bookings {
 impl Bookings {
     /// Returns whether only the node that ran the test stood still in `pause`, so that others may have booked meanwhile.
     pub(super) fn has_paused_alone(&self, pause: Period) -> bool {
-        let overlap = |event: &TestEvent| event.until.unwrap_or(event.at).min(pause.to) - event.at.max(pause.from);
-        let mut within = self.events.iter().filter(|event| overlap(event) >= 0.0);
-        let is_cause = |event: &TestEvent| overlap(event) >= pause.seconds() / 2.0;
-        within.clone().any(is_cause) && within.all(|event| event.kind == "stall")
+        let mut is_explained_by_stall = false;
+        for event in &self.events {
+            let overlap = event.overlap_with(pause);
+            if overlap < 0.0 {
+                continue;
+            }
+            if event.kind != "stall" {
+                return false;
+            }
+
+            is_explained_by_stall |= overlap >= pause.seconds() / 2.0;
+        }
+        is_explained_by_stall
     }
 }
 
+/// The distribution of a duration, in milliseconds.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq)]
-pub(crate) struct Spread {
+pub(crate) struct Distribution {
     pub mean: f64,
     pub p50: f64,
     pub p99: f64,
@@ -80,21 +90,30 @@ pub(crate) struct TestEvent {
     pub previous: Option<String>,
 }
 
+impl TestEvent {
+    /// Returns for how many seconds the event and `period` overlap. The result is negative if they are apart.
+    fn overlap_with(&self, period: Period) -> f64 {
+        let end = self.until.unwrap_or(self.at);
+        end.min(period.to) - self.at.max(period.from)
+    }
+}
+
 /// Why a test has ended before its time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum EarlyEnd {
     Stopped,
     /// Its node has failed, so nobody has seen what became of the bookings.
-    CutShort,
-    CouldNotRun,
+    Aborted,
+    /// The test could not be run.
+    Failed,
 }
 
 impl EarlyEnd {
     pub(super) fn of(phase: &str) -> Option<Self> {
         match phase {
             "stopped" => Some(Self::Stopped),
-            "aborted" => Some(Self::CutShort),
-            "failed" => Some(Self::CouldNotRun),
+            "aborted" => Some(Self::Aborted),
+            "failed" => Some(Self::Failed),
             _ => None,
         }
     }

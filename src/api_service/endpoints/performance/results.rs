@@ -4,10 +4,10 @@ use serde::Deserialize;
 use serde::de::{Deserializer, Error as _};
 use serde_json::Value;
 
-use super::super::super::decode::{self, DecodeError};
-use super::super::super::lenient;
 use super::super::listed::{Listed, Unreadable};
 use super::bookings::{Bookings, EarlyEnd};
+use crate::api_service::decode::{self, DecodeError};
+use crate::api_service::lenient;
 
 /// A series that a test measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -82,7 +82,7 @@ pub struct TestResults {
     pub unsure: GuessedUnits,
     series: [Vec<f64>; 3],
     /// Which series were received as a single number.
-    single: [bool; 3],
+    is_single: [bool; 3],
     /// The parts of the series that could not be parsed.
     unreadable: Vec<Unreadable>,
     /// Percentages, except the last, which is a count.
@@ -101,54 +101,51 @@ impl TestResults {
     /// # Errors
     /// Returns the name of the field that violates the contract.
     pub fn read(raw: Value) -> Result<Self, DecodeError> {
-        let Head { test_id, completed, duration, configuration, metrics, phase, node, bookings } =
-            decode::from_value(&raw)?;
-        let older: Measured = decode::from_value(&raw)?;
-        let newer = metrics.unwrap_or_default();
-        let one = |newer: Option<Numbers>, older: Option<Numbers>| newer.or(older).unwrap_or_default();
-        let mut measured = [
-            one(newer.vcube_latency, older.vcube_latency),
-            one(newer.raft_consensus_time, older.raft_consensus_time),
-            one(newer.throughput, older.throughput),
+        let common: CommonFields = decode::from_value(&raw)?;
+        let older: Measurements = decode::from_value(&raw)?;
+        let newer = common.metrics.unwrap_or_default();
+
+        let measured = [
+            newer.vcube_latency.or(older.vcube_latency),
+            newer.raft_consensus_time.or(older.raft_consensus_time),
+            newer.throughput.or(older.throughput),
         ];
-        let left_out = measured
-            .iter_mut()
-            .zip(Measure::ALL)
-            .filter_map(|(numbers, measure)| Some(numbers.unreadable.take()?.of(measure.as_str())));
-        let unreadable = left_out.collect();
-        let single = measured.each_ref().map(|numbers| numbers.single);
-        let mut series = measured.map(|numbers| numbers.values);
-        for ((series, measure), single) in series.iter_mut().zip(Measure::ALL).zip(single) {
-            let observed = raw.get(OBSERVED).and_then(|all| all.get(measure.as_str())).filter(|_| single);
-            if let Some(observed) = observed.and_then(|readings| decode::from_value(readings).ok()) {
-                *series = observed;
-            }
+
+        let mut series: [Vec<f64>; 3] = Default::default();
+        let mut is_single = [false; 3];
+        let mut unreadable = Vec::new();
+        for (measure, numbers) in Measure::ALL.into_iter().zip(measured) {
+            let Some(numbers) = numbers else { continue };
+            let observed = if numbers.is_single { observed_series(&raw, measure) } else { None };
+
+            series[measure as usize] = observed.unwrap_or(numbers.values);
+            is_single[measure as usize] = numbers.is_single;
+            unreadable.extend(numbers.unreadable.map(|part| part.of(measure.as_str())));
         }
-        let rates = [
-            one(newer.success_rate, older.success_rate),
-            one(newer.conflict_rate, older.conflict_rate),
-            one(newer.hot_producer_efficiency, older.hot_producer_efficiency),
-            one(newer.security_validations, older.security_validations),
-        ];
-        let [success, conflict, hot, checks] = rates.map(|numbers| numbers.values.last().copied());
-        let ([success, conflict, hot], unsure_rates) = in_percent([success, conflict, hot]);
-        let asked = configuration.and_then(|asked| asked.test_duration_minutes).map(|minutes| minutes * 60.0);
-        let (duration, unsure_duration) = duration.map(|duration| in_seconds(duration, asked)).unzip();
-        let unsure = GuessedUnits { rates: unsure_rates, duration: unsure_duration.unwrap_or_default() };
-        let rates = [success, conflict, hot, checks];
-        let early_end = phase.as_deref().and_then(EarlyEnd::of);
+
+        let success = last_value(newer.success_rate.or(older.success_rate));
+        let conflict = last_value(newer.conflict_rate.or(older.conflict_rate));
+        let efficiency = last_value(newer.hot_producer_efficiency.or(older.hot_producer_efficiency));
+        let validations = last_value(newer.security_validations.or(older.security_validations));
+        let ([success, conflict, efficiency], is_rate_unit_guessed) = in_percent([success, conflict, efficiency]);
+
+        let configured_minutes = common.configuration.and_then(|configuration| configuration.test_duration_minutes);
+        let configured_seconds = configured_minutes.map(|minutes| minutes * 60.0);
+        let (duration, is_duration_unit_guessed) =
+            common.duration.map(|duration| in_seconds(duration, configured_seconds)).unzip();
+
         Ok(Self {
-            test_id,
-            completed,
+            test_id: common.test_id,
+            completed: common.completed,
             duration,
-            unsure,
+            unsure: GuessedUnits { rates: is_rate_unit_guessed, duration: is_duration_unit_guessed.unwrap_or(false) },
             series,
-            single,
+            is_single,
             unreadable,
-            rates,
-            bookings,
-            early_end,
-            node,
+            rates: [success, conflict, efficiency, validations],
+            bookings: common.bookings,
+            early_end: common.phase.as_deref().and_then(EarlyEnd::of),
+            node: common.node,
             raw,
         })
     }
@@ -168,44 +165,51 @@ impl TestResults {
     }
 
     /// Returns `false` for a test that has missed the failure which ended it. Its rates would be too good.
-    pub(crate) const fn saw_it_all(&self) -> bool {
-        !matches!(self.early_end, Some(EarlyEnd::CutShort | EarlyEnd::CouldNotRun))
+    pub(crate) const fn has_observed_its_end(&self) -> bool {
+        !matches!(self.early_end, Some(EarlyEnd::Aborted | EarlyEnd::Failed))
     }
 
     /// Returns whether the cluster reports that a node failed or the leader changed during the test.
     pub(crate) fn was_disturbed(&self) -> bool {
-        !self.saw_it_all() || self.bookings().is_some_and(|all| !all.events.is_empty())
+        !self.has_observed_its_end() || self.bookings().is_some_and(|all| !all.events.is_empty())
     }
 
     /// Returns the longest pause between two bookings in seconds, if that was measured.
     pub(crate) fn interruption(&self) -> Option<f64> {
-        let bookings = self.bookings().filter(|_| self.saw_it_all())?;
-        Some(bookings.longest_pause.filter(|pause| !bookings.has_paused_alone(*pause))?.seconds())
+        let bookings = self.bookings()?;
+        let pause = bookings.longest_pause?;
+        if !self.has_observed_its_end() || bookings.has_paused_alone(pause) {
+            return None;
+        }
+
+        Some(pause.seconds())
     }
 
     /// Returns whether there is a measurement, or a reason why there is none.
-    pub(crate) fn says_something(&self) -> bool {
-        !self.is_empty() || !self.saw_it_all()
+    pub(crate) fn has_outcome(&self) -> bool {
+        !self.is_empty() || !self.has_observed_its_end()
     }
 
     /// Combines these results with `before`, the previous results of the same test: single numbers are appended to
     /// the series of earlier readings if the test `runs_on`, that is, had not ended by the time of `before`.
     pub fn after(mut self, before: Self, runs_on: bool) -> Self {
         let Self { series, raw: mut earlier, .. } = before;
-        for ((measure, known), single) in Measure::ALL.into_iter().zip(series).zip(self.single) {
+        for ((measure, known), is_single) in Measure::ALL.into_iter().zip(series).zip(self.is_single) {
             // A single reading that was requested again may have changed, and a series must not shrink to its last
             // reading.
-            if !single || (!runs_on && known.len() < 2) {
+            if !is_single || (!runs_on && known.len() < 2) {
                 continue;
             }
+
             let own = &mut self.series[measure as usize];
             let newest = if runs_on { own.pop() } else { None };
             *own = known.into_iter().chain(newest).collect();
             own.drain(..own.len().saturating_sub(MAX_READINGS));
+
             // The server's own number remains, because it is the result of the test.
             self.raw[OBSERVED][measure.as_str()] = Value::from(own.clone());
             if !runs_on {
-                *place_of(&mut self.raw, measure) = place_of(&mut earlier, measure).take();
+                *measurement_mut(&mut self.raw, measure) = measurement_mut(&mut earlier, measure).take();
             }
         }
         self
@@ -224,17 +228,21 @@ impl TestResults {
     /// Returns the values that the server reports, for figures: the series, or the latest single number.
     pub fn reported(&self, measure: Measure) -> &[f64] {
         let series = self.series(measure);
-        if self.single[measure as usize] { &series[series.len().saturating_sub(1)..] } else { series }
+        if self.is_single[measure as usize] { &series[series.len().saturating_sub(1)..] } else { series }
     }
 
     /// Returns whether the server reports single numbers instead of series.
     pub(crate) fn has_single_numbers(&self) -> bool {
-        self.single.contains(&true)
+        self.is_single.contains(&true)
     }
 
-    /// A test that was cut short has no percentages.
+    /// Returns one of the figures. A test that was cut short has no percentages.
     pub fn rate(&self, rate: Rate) -> Option<f64> {
-        self.rates[rate as usize].filter(|_| self.saw_it_all() || !rate.is_percentage())
+        if rate.is_percentage() && !self.has_observed_its_end() {
+            return None;
+        }
+
+        self.rates[rate as usize]
     }
 
     /// Returns whether nothing was measured. A node that has never run a test may still report zeros.
@@ -242,9 +250,10 @@ impl TestResults {
         if self.bookings.as_ref().is_some_and(|bookings| bookings.requested > 0) {
             return false;
         }
+
         let has_run = self.duration.is_some_and(|duration| duration > 0.0);
-        let is_nothing = |value: &f64| *value == 0.0 && !has_run;
-        self.series.iter().flatten().all(is_nothing) && self.rate(Rate::Success).iter().all(is_nothing)
+        let mut values = self.series.iter().flatten().copied().chain(self.rate(Rate::Success));
+        values.all(|value| value == 0.0 && !has_run)
     }
 
     /// Returns the answer as received.
@@ -256,8 +265,18 @@ impl TestResults {
 /// The name under which stored results contain the readings that were collected while a page was open.
 const OBSERVED: &str = "observedSeries";
 
+/// Returns the readings of a measurement that stored results have under [`OBSERVED`].
+fn observed_series(raw: &Value, measure: Measure) -> Option<Vec<f64>> {
+    let readings = raw.get(OBSERVED)?.get(measure.as_str())?;
+    decode::from_value(readings).ok()
+}
+
+fn last_value(numbers: Option<Numbers>) -> Option<f64> {
+    numbers?.values.last().copied()
+}
+
 /// Returns the place of a measurement in an answer of either format.
-fn place_of(raw: &mut Value, measure: Measure) -> &mut Value {
+fn measurement_mut(raw: &mut Value, measure: Measure) -> &mut Value {
     let name = measure.as_str();
     let newer = raw.get("metrics").and_then(|metrics| metrics.get(name)).is_some_and(|own| !own.is_null());
     if newer { &mut raw["metrics"][name] } else { &mut raw[name] }
@@ -269,7 +288,7 @@ const MAX_READINGS: usize = 2_400;
 /// The top-level fields that both formats have in common.
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-struct Head {
+struct CommonFields {
     #[serde(deserialize_with = "lenient::or_none")]
     test_id: Option<String>,
     #[serde(deserialize_with = "lenient::or_none")]
@@ -277,8 +296,8 @@ struct Head {
     #[serde(deserialize_with = "lenient::or_none")]
     duration: Option<f64>,
     #[serde(deserialize_with = "lenient::or_none")]
-    configuration: Option<Asked>,
-    metrics: Option<Measured>,
+    configuration: Option<Configuration>,
+    metrics: Option<Measurements>,
     #[serde(deserialize_with = "lenient::or_none")]
     phase: Option<String>,
     #[serde(deserialize_with = "lenient::or_none")]
@@ -290,7 +309,7 @@ struct Head {
 /// The configuration that the test was started with.
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-struct Asked {
+struct Configuration {
     #[serde(deserialize_with = "lenient::or_none")]
     test_duration_minutes: Option<f64>,
 }
@@ -298,7 +317,7 @@ struct Asked {
 /// The measurements: under `metrics` in the newer format, at the top level in the older one.
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-struct Measured {
+struct Measurements {
     vcube_latency: Option<Numbers>,
     raft_consensus_time: Option<Numbers>,
     throughput: Option<Numbers>,
@@ -311,13 +330,17 @@ struct Measured {
 /// Returns the success, conflict and hot-producer rates in percent, and whether the unit is a guess. The contract
 /// specifies percentages, but some backends send fractions.
 fn in_percent(rates: [Option<f64>; 3]) -> ([Option<f64>; 3], bool) {
-    let known = || rates.iter().flatten();
-    // A value above 1 cannot be a fraction, and zero is the same in either unit.
-    if known().any(|rate| *rate > 1.0) || known().all(|rate| *rate == 0.0) {
-        // A success rate of 1 % at most next to larger rates suggests that the units are mixed.
-        return (rates, rates[0].is_some_and(|success| success > 0.0 && success <= 1.0));
-    }
     let [success, conflict, _] = rates;
+
+    // A value above 1 cannot be a fraction, and zero is the same in either unit.
+    let has_percentage = rates.iter().flatten().any(|rate| *rate > 1.0);
+    let are_all_zero = rates.iter().flatten().all(|rate| *rate == 0.0);
+    if has_percentage || are_all_zero {
+        // A success rate of 1 % at most next to larger rates suggests that the units are mixed.
+        let may_be_mixed = success.is_some_and(|success| success > 0.0 && success <= 1.0);
+        return (rates, may_be_mixed);
+    }
+
     let Some(success) = success.filter(|success| *success > 0.0) else { return (rates, true) };
     // A success rate of less than 1 % is very unlikely. If success and conflicts add up to about 1, they are
     // fractions.
@@ -327,16 +350,16 @@ fn in_percent(rates: [Option<f64>; 3]) -> ([Option<f64>; 3], bool) {
 }
 
 /// The maximum duration of a test in seconds: two hours, the longest that can be configured.
-const LONGEST_SECONDS: f64 = 7_200.0;
+const MAX_DURATION_SECONDS: f64 = 7_200.0;
 
 /// Returns the duration in seconds, and whether the unit is a guess. The contract specifies seconds, but some
-/// backends send milliseconds. `asked` is the configured duration in seconds.
-fn in_seconds(duration: f64, asked: Option<f64>) -> (f64, bool) {
-    match asked.filter(|asked| *asked > 0.0) {
+/// backends send milliseconds. `configured` is the configured duration in seconds.
+fn in_seconds(duration: f64, configured: Option<f64>) -> (f64, bool) {
+    match configured.filter(|configured| *configured > 0.0) {
         // A test may be stopped early or end slightly late, but it never takes three times as long.
-        Some(asked) if duration > asked * 3.0 => (duration / 1_000.0, false),
-        Some(asked) => (duration, duration > asked * 1.2),
-        None if duration > LONGEST_SECONDS => (duration / 1_000.0, true),
+        Some(configured) if duration > configured * 3.0 => (duration / 1_000.0, false),
+        Some(configured) => (duration, duration > configured * 1.2),
+        None if duration > MAX_DURATION_SECONDS => (duration / 1_000.0, true),
         None => (duration, duration >= 1_000.0),
     }
 }
@@ -345,7 +368,7 @@ fn in_seconds(duration: f64, asked: Option<f64>) -> (f64, bool) {
 #[derive(Default)]
 struct Numbers {
     values: Vec<f64>,
-    single: bool,
+    is_single: bool,
     unreadable: Option<Unreadable>,
 }
 
@@ -355,11 +378,11 @@ impl<'de> Deserialize<'de> for Numbers {
             list @ Value::Array(_) => {
                 let listed: Listed<Option<f64>> = decode::from_value(&list).map_err(D::Error::custom)?;
                 let values = listed.entries.into_iter().flatten().collect();
-                Ok(Self { values, single: false, unreadable: listed.unreadable })
+                Ok(Self { values, is_single: false, unreadable: listed.unreadable })
             }
-            single => {
-                let number = decode::from_value(&single).map_err(D::Error::custom)?;
-                Ok(Self { values: vec![number], single: true, unreadable: None })
+            is_single => {
+                let number = decode::from_value(&is_single).map_err(D::Error::custom)?;
+                Ok(Self { values: vec![number], is_single: true, unreadable: None })
             }
         }
     }
@@ -416,16 +439,16 @@ mod tests {
 
     #[test]
     fn single_numbers_of_a_running_test_become_a_series() {
-        let single = |latency: f64| json!({ "vcubeLatency": latency, "throughput": 8, "successRate": 0.9 });
-        let mut results = read(single(1.5));
+        let is_single = |latency: f64| json!({ "vcubeLatency": latency, "throughput": 8, "successRate": 0.9 });
+        let mut results = read(is_single(1.5));
         for latency in [2.5, 2.5, 3.5] {
-            results = read(single(latency)).after(results, true);
+            results = read(is_single(latency)).after(results, true);
         }
         assert_eq!(results.series(Measure::VcubeLatency), [1.5, 2.5, 2.5, 3.5]);
         assert_eq!(results.series(Measure::Throughput), [8.0; 4]);
         assert!(results.series(Measure::RaftConsensus).is_empty());
         assert_eq!(results.rate(Rate::Success), Some(90.0));
-        let ended = read(single(9.0)).after(results.clone(), false);
+        let ended = read(is_single(9.0)).after(results.clone(), false);
         assert_eq!(ended.series(Measure::VcubeLatency), [1.5, 2.5, 2.5, 3.5], "a repeated response adds nothing");
         assert_eq!(ended, results, "and changes nothing");
         let kept = read(results.raw().clone());
