@@ -56,8 +56,8 @@ impl fmt::Display for HeaderProblem {
 
 impl std::error::Error for HeaderProblem {}
 
-/// Maximum length of a value in characters. A longer one is assumed to be a mistake.
-const MAX_CHARS: usize = 4_096;
+/// Maximum length of a value in bytes. A longer one is assumed to be a mistake.
+const MAX_BYTES: usize = 4_096;
 
 /// Headers that the Fetch standard does not let pages set, in addition to names that begin with `proxy-` or `sec-`,
 /// and headers that would change the meaning of a call on its way.
@@ -174,7 +174,7 @@ fn header_problem(name: &str, value: &str) -> Option<HeaderProblem> {
     if RESERVED.contains(&&*name.to_ascii_lowercase()) && !name.eq_ignore_ascii_case("authorization") {
         return Some(HeaderProblem::Own);
     }
-    if value.is_empty() || value.len() > MAX_CHARS || !is_header_value(value) {
+    if value.is_empty() || value.len() > MAX_BYTES || !is_header_value(value) {
         return Some(HeaderProblem::Value);
     }
     None

@@ -194,8 +194,8 @@ impl ApiService {
     /// answers may be behind the one that has booked the seat.
     ///
     /// # Errors
-    /// Returns the last error if the list was never received, and [`ApiError::Cancelled`] when the user has signed out,
-    /// because the result concerns nobody else.
+    /// Returns an error if the last request for the list has failed, because the earlier ones may have come too soon. Returns
+    /// [`ApiError::Cancelled`] when the user has signed out, because the result concerns nobody else.
     pub async fn find_booked(self, wanted: &NewReservation) -> Result<Option<Reservation>, ApiError> {
         let mut result = Ok(None);
         for delay in VERIFY_DELAYS {
