@@ -67,9 +67,10 @@ impl Evidence {
     /// Records a reply. Some backends answer an unknown route with an error, so one counts only if `any_has_served`. Without
     /// CORS headers, that error looks like silence, except that it comes at once.
     pub fn hear(&mut self, reply: Reply, took: Duration, any_has_served: bool, now: Timestamp) {
+        let offers_reports = any_has_served && self.facts.is_some_and(|facts| facts.quorum.is_some());
         let is_failure = match reply {
             Reply::Failed => any_has_served,
-            Reply::Silent => self.has_ever_served || took >= SILENT_FOR,
+            Reply::Silent => self.has_ever_served || offers_reports || took >= SILENT_FOR,
             Reply::Report(_) | Reply::Unsupported => false,
         };
         if is_failure && self.served.is_some() && self.contact == Contact::Steady && !self.is_planned() {
@@ -98,7 +99,8 @@ impl Evidence {
         self.was_asked = true;
         self.has_erred = matches!(reply, Reply::Failed);
         self.has_ever_served |= self.served.is_some();
-        self.report = if let Reply::Report(report) = reply { Some((now, report)) } else { None };
+        // A report that was late may describe the moment at which it was asked for.
+        self.report = if let Reply::Report(report) = reply { Some((now.saturating_sub(took), report)) } else { None };
     }
 
     /// Discards what was learned before a gap.
@@ -310,6 +312,8 @@ impl Evidence {
         }
 
         match self.failed {
+            // A failed check excuses an error, but does not show that calls work again.
+            None if self.has_erred && self.has_ever_served => None,
             None => Some(false),
             Some((since, count)) if count >= FAILED_REQUESTS && facts.reported_at > Some(since) => Some(true),
             Some(_) => None,

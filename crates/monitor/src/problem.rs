@@ -206,7 +206,11 @@ impl Track {
     };
 
     pub fn update(&mut self, key: Key, finding: Finding, now: Timestamp) {
+        if finding == Finding::Unknown {
+            self.relapses.doubt(now);
+        }
         self.relapses.review(now);
+
         let is_clearing = self.found.is_some_and(|problem| problem.clearing_since.is_some());
         match finding {
             Finding::Absent => self.clear(key, now),

@@ -33,6 +33,11 @@ impl Relapses {
         self.changed = now;
     }
 
+    /// Records that the problem cannot be seen at this moment, which therefore earns no trust.
+    pub fn doubt(&mut self, now: Timestamp) {
+        self.changed = now;
+    }
+
     pub fn review(&mut self, now: Timestamp) {
         if now.since(self.changed) >= STABLE_AFTER {
             self.occurrences = 0;

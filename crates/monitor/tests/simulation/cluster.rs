@@ -173,7 +173,7 @@ impl Cluster {
             Effect::Delay(ms) => ms,
         };
 
-        let can_commit = self.can_lead(self.leader) && self.links(node, self.leader);
+        let can_commit = self.can_lead(self.leader) && self.links(self.leader, node) && self.links(node, self.leader);
         match effects.max_by_key(gravity).unwrap_or(Effect::Delay(10)) {
             Effect::Delay(_) if request == Request::Booking && !can_commit => Effect::Fail,
             effect => effect,

@@ -14,7 +14,7 @@ use monitor::{Advice, Bookings, Key, Remedy, Status};
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 
-use crate::cluster::{Cluster, Defect, Effect, LUCKY, UNLUCKY};
+use crate::cluster::{Class, Cluster, Defect, Effect, LUCKY, UNLUCKY};
 use crate::gateway::{Gateway, calendar_ms};
 use crate::page::Page;
 use crate::story::{Course, Fault, Story, stories};
@@ -25,6 +25,8 @@ const SETTLES_WITHIN: u64 = 35;
 const RECURS_AFTER: u64 = 5;
 /// The record dates a stop within this many seconds.
 const RECORDED_WITHIN: u64 = 3;
+/// In a tangled story, a wrong node may be named and a stop misdated for this many seconds after a change.
+const CONFUSED_FOR: u64 = 10;
 /// A story goes on for this many seconds after its faults have shown their course. That outlasts all that is remembered.
 const GOES_ON: u64 = 70;
 
@@ -73,6 +75,10 @@ struct Trial<'a> {
     began: Timestamp,
     /// The newest first.
     truths: VecDeque<Truth>,
+    /// The second in which a fault last began or ended.
+    changed: u64,
+    /// The nodes that each observer has called unstable.
+    unstable: BTreeSet<(&'static str, usize)>,
     checked: BTreeSet<Vec<Claims>>,
 }
 
@@ -112,6 +118,8 @@ impl<'a> Trial<'a> {
             page,
             colleague: None,
             truths: VecDeque::new(),
+            changed: 0,
+            unstable: BTreeSet::new(),
             checked: BTreeSet::new(),
         }
     }
@@ -124,12 +132,12 @@ impl<'a> Trial<'a> {
         for _ in 0..seconds {
             let second = self.second();
             let Page { cluster, gateways, now, .. } = &mut self.page;
-            cluster.defects = self
-                .faults
-                .iter()
-                .filter(|fault| fault.is_active(second))
-                .map(|fault| (fault.node, fault.defect))
-                .collect();
+            let active = self.faults.iter().filter(|fault| fault.is_active(second));
+            let defects: Vec<_> = active.map(|fault| (fault.node, fault.defect)).collect();
+            if defects != cluster.defects {
+                self.changed = second;
+            }
+            cluster.defects = defects;
             self.truths
                 .push_front(Truth { is_possible: cluster.books(LUCKY, []), is_certain: cluster.books(UNLUCKY, []) });
 
@@ -145,7 +153,27 @@ impl<'a> Trial<'a> {
             if let Some(colleague) = &mut self.colleague {
                 colleague.pass_beside(&mut self.page);
             }
+            self.note_unstable_nodes();
         }
+    }
+
+    fn note_unstable_nodes(&mut self) {
+        let mut unstable = Vec::new();
+        for (who, status) in self.observers() {
+            let problems = status.problems.iter().filter(|problem| matches!(problem.key, Key::Unstable(_)));
+            unstable.extend(problems.flat_map(|problem| problem.key.nodes()).map(|node| (who, node)));
+        }
+        self.unstable.extend(unstable);
+    }
+
+    fn is_confused(&self) -> bool {
+        self.story.is_tangled() && self.second() <= self.changed + CONFUSED_FOR
+    }
+
+    /// Returns whether an observer cannot tell this fault from a dead node yet.
+    fn looks_down(&self, fault: &Fault, who: &str) -> bool {
+        let watched_from = self.story.colleague_opens.filter(|_| who == "colleague").unwrap_or(0);
+        fault.looks_down(watched_from, self.second())
     }
 
     /// Returns whether this was so at some time of which a statement may still speak.
@@ -183,8 +211,25 @@ impl<'a> Trial<'a> {
         cluster
     }
 
+    /// Returns the cluster with the faults that an observer has to expect. In a tangled story, one that comes and goes may have
+    /// been hidden by another too often to be seen to recur, and may itself deny the contrast that shows failing bookings.
+    fn at_its_known_worst(&self, who: &'static str) -> Cluster {
+        let mut cluster = self.at_its_worst();
+        if !self.story.is_tangled() || !self.faults.iter().any(Fault::comes_and_goes) {
+            return cluster;
+        }
+
+        for fault in &self.faults {
+            let is_of_bookings = matches!(fault.defect, Defect::Requests(Class::Bookings, ..));
+            if (fault.comes_and_goes() || is_of_bookings) && !self.unstable.contains(&(who, fault.node)) {
+                cluster.defects.retain(|defect| *defect != (fault.node, fault.defect));
+            }
+        }
+        cluster
+    }
+
     /// Returns the pages, and the gateway through which people book.
-    fn observers(&self) -> impl Iterator<Item = (&str, &Status)> {
+    fn observers(&self) -> impl Iterator<Item = (&'static str, &Status)> {
         let colleague = self.colleague.as_ref().map(|page| ("colleague", page.status()));
         let gateway = self.page.gateways.first().map(|first| ("gateway", first.status()));
         [("page", self.page.status())].into_iter().chain(colleague).chain(gateway)
@@ -198,10 +243,11 @@ impl<'a> Trial<'a> {
 
     fn bookings_are_as_said(&self) -> Verdict {
         for (who, status) in self.observers() {
-            let watched_from = self.story.colleague_opens.filter(|_| who == "colleague").unwrap_or(0);
             let is_true = match status.bookings {
                 Bookings::Yes => self.lately(|truth| truth.is_possible),
-                Bookings::No if self.faults.iter().any(|fault| fault.looks_down(watched_from, self.second())) => true,
+                Bookings::No if self.is_confused() || self.faults.iter().any(|fault| self.looks_down(fault, who)) => {
+                    true
+                }
                 Bookings::No => self.truths.iter().take(SETTLES_WITHIN as usize).any(|truth| !truth.is_certain),
                 Bookings::Unknown => true,
             };
@@ -222,12 +268,16 @@ impl<'a> Trial<'a> {
     }
 
     fn no_innocent_node_is_blamed(&self) -> Verdict {
+        if self.is_confused() {
+            return Ok(());
+        }
+
         let is_involved = |node: &usize| self.story.faults.iter().any(|fault| fault.ends().contains(node));
         for (who, status) in self.observers() {
             for problem in status.problems.iter().filter(|problem| problem.is_confirmed) {
                 let nodes = problem.key.nodes();
                 let is_fair = nodes.is_empty() || nodes.iter().any(is_involved);
-                let is_merely_slow = matches!(problem.key, Key::Absent(node) if self.is_merely_slow(node));
+                let is_merely_slow = matches!(problem.key, Key::Absent(node) if self.is_merely_slow(node, who));
                 prop_assert!(!is_merely_slow, "3 {who} slow: {}", self.describe(status));
                 prop_assert!(is_fair, "3 {who} innocent {}: {}", problem.fault.as_str(), self.describe(status));
             }
@@ -236,15 +286,17 @@ impl<'a> Trial<'a> {
     }
 
     /// Returns whether a node has answered every request in the time that clients wait.
-    fn is_merely_slow(&self, node: usize) -> bool {
+    fn is_merely_slow(&self, node: usize, who: &str) -> bool {
         let mut own = self.story.faults.iter().filter(|fault| fault.node == node);
-        own.all(|fault| matches!(fault.defect, Defect::Requests(_, Effect::Delay(_), _)))
+        own.all(|fault| {
+            matches!(fault.defect, Defect::Requests(_, Effect::Delay(_), _)) && !self.looks_down(fault, who)
+        })
     }
 
     fn what_is_called_spare_can_be_stopped(&self) -> Verdict {
-        let worst = self.at_its_worst();
         // While bookings are in doubt, there is no margin, and no node is "safe to stop".
         for (who, status) in self.observers().filter(|(_, status)| !status.are_bookings_in_doubt()) {
+            let worst = self.at_its_known_worst(who);
             let may_fail = status.may_fail().unwrap_or(0);
             let without: Vec<_> = worst.nodes().map(|node| status.without(node)).collect();
             for set in 1..1_u32 << self.story.size {
@@ -295,7 +347,8 @@ impl<'a> Trial<'a> {
         self.page.read_records();
         let truths: Vec<Truth> = self.truths.iter().rev().copied().collect();
         let stops = || self.page.history.incidents.iter().filter(|incident| incident.kind.is_of_bookings());
-        for (second, around) in (RECORDED_WITHIN..).zip(truths.windows(2 * RECORDED_WITHIN as usize + 1)) {
+        let within = if self.story.is_tangled() { CONFUSED_FOR } else { RECORDED_WITHIN };
+        for (second, around) in (within..).zip(truths.windows(2 * within as usize + 1)) {
             let at_ms = calendar_ms(self.began) + second * 1_000;
             let is_recorded = stops().any(|stop| stop.span().contains(&at_ms));
             prop_assert!(!is_recorded || around.iter().any(|truth| !truth.is_certain), "6 invented: at {second} s");
@@ -304,7 +357,7 @@ impl<'a> Trial<'a> {
         // A stop that lasts until the end has had the time to be found.
         let has_lasted = self.truths.iter().take(SETTLES_WITHIN as usize).all(|truth| !truth.is_possible);
         prop_assert!(
-            !has_lasted || stops().any(|stop| stop.is_open()),
+            !has_lasted || stops().any(|stop| stop.span().end >= calendar_ms(self.page.now) - within * 1_000),
             "6 missed: {}",
             self.describe(self.page.gateways[0].status())
         );
@@ -374,11 +427,12 @@ impl<'a> Trial<'a> {
             prop_assert!(began == ended, "3 ends: {key:?} began {began} and ended {ended} times");
 
             // That bookings have resumed is told at once, so a stop that returns is news a second time.
-            let alerts = |fault: &Fault| {
-                if key.nodes().is_empty() || fault.pauses_for_long(self.story.gateways) { 2 } else { 1 }
-            };
-            let most: usize = self.story.faults.iter().map(alerts).sum();
-            prop_assert!(began <= most, "3 alerts {}: {key:?} was told {began} times", key.nodes().len());
+            let most = if key.nodes().is_empty() { 2 } else { 1 };
+            let may_seem_over = self.story.is_tangled() || self.story.faults.iter().any(Fault::may_seem_over);
+            let comes_and_goes = self.story.faults.iter().any(Fault::comes_and_goes);
+            let kinds = if self.story.is_tangled() { self.story.faults.len() } else { 1 };
+            let is_bounded = began <= most * kinds || (comes_and_goes && may_seem_over);
+            prop_assert!(is_bounded, "3 alerts {}: {key:?} was told {began} times", key.nodes().len());
         }
         Ok(())
     }

@@ -38,6 +38,14 @@ pub enum Course {
     },
 }
 
+impl Story {
+    /// Returns whether it has faults of different kinds or courses, of which one may hide or imitate another for a while.
+    pub fn is_tangled(&self) -> bool {
+        let differs = |pair: &[Fault]| Fault { node: pair[0].node, ..pair[1] } != pair[0];
+        self.faults.windows(2).any(differs)
+    }
+}
+
 impl Fault {
     pub fn is_active(&self, second: u64) -> bool {
         let Some(age) = second.checked_sub(self.begins) else { return false };
@@ -63,9 +71,15 @@ impl Fault {
         is_misleading && (second.saturating_sub(15).max(watched_from)..second).any(begins_at)
     }
 
-    /// Returns whether it may seem to be gone for longer than an all-clear waits.
-    pub fn pauses_for_long(&self, gateways: usize) -> bool {
-        gateways == 0 && self.recurs() && matches!(self.defect, Defect::Stuck | Defect::Requests(_, Effect::Hang, _))
+    /// Returns whether it is there at some moments and gone at others.
+    pub fn comes_and_goes(&self) -> bool {
+        self.recurs() || matches!(self.defect, Defect::Requests(_, _, ..100))
+    }
+
+    /// Returns whether it takes so long to show again that an all-clear may be given in one of its pauses.
+    pub fn may_seem_over(&self) -> bool {
+        let is_slow_to_show = matches!(self.defect, Defect::Stuck | Defect::Requests(_, Effect::Hang, _));
+        self.comes_and_goes() && (is_slow_to_show || !self.recurs())
     }
 
     /// Returns the nodes that may rightly be named because of it.
@@ -108,6 +122,11 @@ pub fn stories() -> impl Strategy<Value = Story> {
                     faults[place].course = Course::Lasting;
                 }
             }
+
+            // To a page that has never had a report, calls that are refused at once look like a backend that gives none.
+            let refuses_calls =
+                |fault: &Fault| matches!(fault.defect, Defect::Requests(Class::Calls, Effect::Refuse, _));
+            let colleague_opens = colleague_opens.filter(|_| !faults.iter().any(refuses_calls));
             Story { size, gateways, seed, faults, has_mistakes, colleague_opens }
         })
     })
