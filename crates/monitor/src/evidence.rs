@@ -312,8 +312,8 @@ impl Evidence {
         }
 
         match self.failed {
-            // A failed check excuses an error, but does not show that calls work again.
-            None if self.has_erred && self.has_ever_served => None,
+            // A failed check excuses a failed request, but does not show that calls work again.
+            None if self.was_asked && self.served.is_none() && self.has_ever_served => None,
             None => Some(false),
             Some((since, count)) if count >= FAILED_REQUESTS && facts.reported_at > Some(since) => Some(true),
             Some(_) => None,
