@@ -1,4 +1,4 @@
-//! The specification and the result of a call.
+//! The specification and the result of a call: one read or write that the page wants done, however many attempts it takes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,6 +22,7 @@ pub enum Target {
 /// The properties that an endpoint declares, together with the caller's own limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct CallSpec {
+    /// Whether the request may be sent a second time.
     pub replay: Replay,
     pub target: Target,
     /// The call changes nothing: it may be hedged, and its latency counts towards that of reads.
@@ -35,7 +36,7 @@ pub struct CallSpec {
     pub background: bool,
     /// The request carries custom headers, so that a browser may send a CORS preflight first.
     pub with_headers: bool,
-    /// Prefer any other node to this one, to get a second opinion.
+    /// Prefer any other node to this one, to see whether that answers differently.
     pub avoid: Option<NodeId>,
     /// The time allowed for the whole call. `None` selects the policy's value for reads or writes.
     pub deadline: Option<Duration>,
@@ -58,6 +59,11 @@ impl CallSpec {
     /// Creates the specification of a write, which the leader serves.
     pub const fn write(replay: Replay) -> Self {
         Self { replay, target: Target::Leader, read: false, ..Self::READ }
+    }
+
+    /// Returns whether it is a read that any node can serve in the usual time, and can therefore be used to measure a node.
+    pub(crate) fn is_ordinary_read(&self) -> bool {
+        self.read && self.target == Target::AnyNode && !self.slow && self.avoid.is_none()
     }
 
     pub(crate) fn class(&self) -> Class {
@@ -101,7 +107,7 @@ pub enum CallFailure {
     /// Every attempt failed without a response, although the nodes answer health checks. The browser probably withholds the
     /// response: proxies and servers often omit the CORS headers from error responses.
     Withheld,
-    /// The node that the operator requires could not serve the call, and no other node may be asked.
+    /// The node that the operator has pinned could not serve the call, and no other node may be asked.
     RequiredNode { node: Arc<str> },
     /// The browser refuses to send the request to any node. No node is to blame.
     Unsendable(Unsendable),

@@ -22,16 +22,17 @@ impl Failover {
             policy: _,
             random: _,
             nodes,
-            view,
-            home,
-            choices,
+            summary,
+            current_node,
+            leadership,
+            operator,
             calls,
             attempts,
             attempt_ids: _,
             budgets,
-            origins,
-            line,
-            has_trials,
+            connections,
+            link,
+            trials_enabled,
             probes,
             page,
             outage,
@@ -40,7 +41,7 @@ impl Failover {
             local_fault,
             slowness,
             membership,
-            listed,
+            maintenance_list,
             // The timers follow from the other fields, which the audit verifies.
             timers: _,
             actions: _,
@@ -48,8 +49,9 @@ impl Failover {
             counters: _,
             revision: _,
         } = self;
-        (nodes, view, home, choices, calls, attempts).hash(state);
-        (budgets, origins, probes, page, outage, recheck, election).hash(state);
-        (line, has_trials, local_fault, slowness, membership, listed).hash(state);
+
+        (nodes, summary, current_node, leadership, operator, calls, attempts).hash(state);
+        (budgets, connections, probes, page, outage, recheck, election).hash(state);
+        (link, trials_enabled, local_fault, slowness, membership, maintenance_list).hash(state);
     }
 }

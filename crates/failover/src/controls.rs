@@ -1,4 +1,7 @@
 //! The operator's controls: choose a node, return to the automatic choice, reset failures, change the policy.
+//!
+//! A *preferred* node is tried first. A *pinned* node, which the public API calls *required*, gets every request, without
+//! failover.
 
 use std::fmt;
 use std::sync::Arc;
@@ -42,65 +45,67 @@ impl fmt::Display for TooSoon {
 
 impl std::error::Error for TooSoon {}
 
-/// The operator's choices.
+/// The only node that requests may go to, and until when.
+#[derive(Clone, Copy, Debug, Hash)]
+struct Pin {
+    node: NodeId,
+    until: Timestamp,
+}
+
 #[derive(Debug, Default, Hash)]
-pub(crate) struct Choices {
-    /// The preferred home node; `None` while the choice is automatic.
+pub(crate) struct OperatorChoices {
+    /// The node that is tried first; `None` while the choice is automatic.
     pub preferred: Option<NodeId>,
-    /// The only node that requests may go to, and until when.
-    required: Option<(NodeId, Timestamp)>,
+    pin: Option<Pin>,
     last_reset: Option<Timestamp>,
 }
 
-impl Choices {
-    /// Clears the preference; returns whether there was one.
-    pub fn clear_preference(&mut self) -> bool {
-        self.preferred.take().is_some()
+impl OperatorChoices {
+    /// Returns whether a node is pinned, even if the pin has just expired.
+    pub fn has_pinned_node(&self) -> bool {
+        self.pin.is_some()
+    }
+
+    pub fn pinned_until(&self) -> Option<Timestamp> {
+        self.pin.map(|pin| pin.until)
     }
 
     /// Applies what was chosen for the node `former` to its `successor`.
     pub fn transfer(&mut self, former: NodeId, successor: NodeId) {
-        for chosen in self.preferred.iter_mut().chain(self.required.iter_mut().map(|(id, _)| id)) {
-            if *chosen == former {
-                *chosen = successor;
-            }
+        if self.preferred == Some(former) {
+            self.preferred = Some(successor);
         }
-    }
 
-    /// Returns the required node, even if the requirement has expired.
-    pub fn required_node(&self) -> Option<NodeId> {
-        self.required.map(|(id, _)| id)
-    }
-
-    pub fn required_until(&self) -> Option<Timestamp> {
-        self.required.map(|(_, until)| until)
-    }
-
-    /// Returns the required node and the end of the requirement, unless it has expired.
-    pub fn required(&self, now: Timestamp) -> Option<(NodeId, Timestamp)> {
-        self.required.filter(|(_, until)| *until > now)
+        if let Some(pin) = &mut self.pin
+            && pin.node == former
+        {
+            pin.node = successor;
+        }
     }
 }
 
 impl Failover {
-    /// Makes the node the preferred home, starting with the next request. Evidence against the node is kept.
+    /// Makes the node the preferred one, starting with the next request. Evidence against the node is kept.
     ///
     /// # Errors
     /// Returns an error when the list has no node at `index`.
     pub fn switch_to_node(&mut self, index: usize, now: Timestamp) -> Result<(), SwitchError> {
-        let id = self.checked(index)?;
-        self.home.operator_acts();
-        self.choices.preferred = Some(id);
-        self.choices.required = None;
-        self.nodes[index].flapping.forget();
-        self.nodes[index].speed.forget();
-        self.refresh_view(now);
+        let id = self.id_at(index)?;
+
+        self.current_node.attribute_to_operator();
+        self.operator.preferred = Some(id);
+        self.operator.pin = None;
+        self.nodes[index].flapping.reset();
+        self.nodes[index].speed.reset();
+        self.update_summary(now);
+
         let node = Arc::clone(&self.nodes[index].url);
         self.record(now, JournalEvent::PreferenceChanged { node: Some(node) });
-        if !self.nodes[index].usable() {
-            self.ask_for_probe(index, now);
+        if !self.nodes[index].is_usable() {
+            self.probe_now(index, now);
         }
-        self.finish(now);
+
+        self.finish_event(now);
         Ok(())
     }
 
@@ -110,71 +115,95 @@ impl Failover {
     /// # Errors
     /// Returns an error when the list has no node at `index`.
     pub fn restore_preference(&mut self, index: usize, now: Timestamp) -> Result<(), SwitchError> {
-        self.choices.preferred = Some(self.checked(index)?);
-        self.refresh_view(now);
-        self.begin_at_home();
-        self.finish(now);
+        self.operator.preferred = Some(self.id_at(index)?);
+        self.update_summary(now);
+        self.initialise_current_node();
+
+        self.finish_event(now);
         Ok(())
     }
 
-    /// Returns to the automatic choice of the home node.
+    /// Returns to the automatic choice of the current node.
     pub fn clear_preference(&mut self, now: Timestamp) {
-        if self.choices.clear_preference() {
-            self.home.operator_acts();
-            self.refresh_view(now);
-            self.record(now, JournalEvent::PreferenceChanged { node: None });
-            self.finish(now);
+        if self.operator.preferred.is_none() {
+            return;
         }
+
+        self.operator.preferred = None;
+        self.current_node.attribute_to_operator();
+        self.update_summary(now);
+
+        self.record(now, JournalEvent::PreferenceChanged { node: None });
+        self.finish_event(now);
     }
 
     /// Returns the URL of the node that the operator chose; `None` while the choice is automatic.
     pub fn preferred_url(&self) -> Option<&Arc<str>> {
-        self.preferred().map(|index| &self.nodes[index].url)
+        self.preferred_index().map(|index| &self.nodes[index].url)
     }
 
     /// Returns the index of the node that the operator chose.
-    pub(crate) fn preferred(&self) -> Option<usize> {
-        self.choices.preferred.and_then(|id| self.nodes.index_of(id))
+    pub(crate) fn preferred_index(&self) -> Option<usize> {
+        self.operator.preferred.and_then(|id| self.nodes.index_of(id))
     }
 
-    /// Requires one node for diagnosis: every request goes to it and to no other, even if it fails. The requirement
+    /// Pins one node for diagnosis: every request goes to it and to no other, even if it fails. The requirement
     /// ends after [`Policy::requirement_lasts`], with [`Failover::clear_requirement`], or when the operator chooses a
     /// node.
     ///
     /// # Errors
     /// Returns an error when the list has no node at `index`.
     pub fn require_node(&mut self, index: usize, now: Timestamp) -> Result<(), SwitchError> {
-        let id = self.checked(index)?;
+        let id = self.id_at(index)?;
+
         let until = now + self.policy.requirement_lasts;
-        self.home.operator_acts();
-        self.choices.required = Some((id, until));
-        self.timers.set(until, Timer::Requirement);
-        self.refresh_view(now);
+        self.current_node.attribute_to_operator();
+        self.operator.pin = Some(Pin { node: id, until });
+        self.timers.set(until, Timer::PinExpiry);
+        self.update_summary(now);
+
         let node = Arc::clone(&self.nodes[index].url);
         self.record(now, JournalEvent::RequirementChanged { node: Some(node) });
-        self.finish(now);
+
+        self.finish_event(now);
         Ok(())
     }
 
     /// Ends the requirement: requests may go to every node again.
     pub fn clear_requirement(&mut self, now: Timestamp) {
-        if self.choices.required.is_some() {
-            self.home.operator_acts();
-            self.requirement_ended(now);
-            self.finish(now);
+        if self.operator.has_pinned_node() {
+            self.current_node.attribute_to_operator();
+            self.unpin(now);
+            self.finish_event(now);
         }
     }
 
-    pub(crate) fn requirement_ended(&mut self, now: Timestamp) {
-        self.choices.required = None;
-        self.refresh_view(now);
+    pub(crate) fn unpin(&mut self, now: Timestamp) {
+        self.operator.pin = None;
+        self.update_summary(now);
         self.record(now, JournalEvent::RequirementChanged { node: None });
     }
 
-    /// Returns the index of the node that the operator requires, if any.
-    pub(crate) fn requirement(&self, now: Timestamp) -> Option<usize> {
-        let (id, _) = self.choices.required(now)?;
-        self.nodes.index_of(id)
+    /// Returns the index of the pinned node, unless the pin has expired.
+    pub(crate) fn pinned_index(&self, now: Timestamp) -> Option<usize> {
+        let pin = self.operator.pin?;
+        if pin.until <= now {
+            return None;
+        }
+
+        self.nodes.index_of(pin.node)
+    }
+
+    /// Drops the preference and the pin if their nodes have left the list.
+    pub(crate) fn forget_removed_choices(&mut self, now: Timestamp) {
+        if self.operator.preferred.is_some() && self.preferred_index().is_none() {
+            self.operator.preferred = None;
+            self.record(now, JournalEvent::PreferenceChanged { node: None });
+        }
+
+        if self.operator.pin.is_some_and(|pin| self.nodes.index_of(pin.node).is_none()) {
+            self.unpin(now);
+        }
     }
 
     /// Clears the failures and penalties of every node; nodes that had failed are suspect until they are checked.
@@ -184,18 +213,23 @@ impl Failover {
     /// # Errors
     /// Returns an error when the last reset was less than [`Policy::reset_pause`] ago.
     pub fn reset_failed_nodes(&mut self, now: Timestamp) -> Result<usize, TooSoon> {
-        let wait = self.choices.last_reset.map(|last| self.policy.reset_pause.saturating_sub(now.since(last)));
-        if let Some(wait) = wait.filter(|wait| !wait.is_zero()) {
-            return Err(TooSoon { wait });
+        if let Some(last_reset) = self.operator.last_reset {
+            let wait = self.policy.reset_pause.saturating_sub(now.since(last_reset));
+            if !wait.is_zero() {
+                return Err(TooSoon { wait });
+            }
         }
-        self.choices.last_reset = Some(now);
-        self.home.operator_acts();
+
+        self.operator.last_reset = Some(now);
+        self.current_node.attribute_to_operator();
         self.record(now, JournalEvent::FailuresReset { node: None });
-        let count = self.nodes.iter().filter(|node| node.state().is_in_trouble()).count();
+
+        let count = self.count_nodes(|node| node.state().is_in_trouble());
         for index in 0..self.nodes.len() {
             self.reset_at(index, now);
         }
-        self.finish(now);
+
+        self.finish_event(now);
         Ok(count)
     }
 
@@ -205,12 +239,14 @@ impl Failover {
     /// # Errors
     /// Returns an error when the list has no node at `index`.
     pub fn reset_node(&mut self, index: usize, now: Timestamp) -> Result<(), SwitchError> {
-        self.checked(index)?;
-        self.home.operator_acts();
+        self.id_at(index)?;
+
+        self.current_node.attribute_to_operator();
         let node = Arc::clone(&self.nodes[index].url);
         self.record(now, JournalEvent::FailuresReset { node: Some(node) });
         self.reset_at(index, now);
-        self.finish(now);
+
+        self.finish_event(now);
         Ok(())
     }
 
@@ -225,36 +261,42 @@ impl Failover {
     /// # Errors
     /// Returns an error when the list has no node at `index`.
     pub fn mark_node_as_failed(&mut self, index: usize, now: Timestamp) -> Result<(), SwitchError> {
-        self.checked(index)?;
+        self.id_at(index)?;
+
         self.change_node(index, now, |node, cx| node.fail(FailureReason::Marked, cx));
-        self.finish(now);
+
+        self.finish_event(now);
         Ok(())
     }
 
-    /// Returns the node that requests would move to if the home failed; `None` when no other node is usable.
+    /// Returns the node that requests would move to if the current one failed; `None` when no other node is usable.
     pub fn next_healthy_node(&self, now: Timestamp) -> Option<usize> {
-        let home = self.home();
-        let others = self.nodes.own_order.iter().copied().filter(|index| Some(*index) != home);
-        let usable = others.filter(|index| self.nodes[*index].usable() && !self.nodes[*index].held(now));
-        usable.min_by_key(|index| self.nodes[*index].maintenance.is_out_of_service())
+        let others = self.nodes.shuffled.iter().copied().filter(|index| Some(*index) != self.current());
+        let available = others.filter(|index| {
+            let node = &self.nodes[*index];
+            node.is_usable() && !node.throttle.is_active(now)
+        });
+
+        available.min_by_key(|index| self.nodes[*index].maintenance.is_out_of_service())
     }
 
     /// Replaces the policy at run time. Calls and attempts in flight keep the values that they began with. A
     /// scheduled health check that is later than the new interval allows is brought forward.
     pub fn set_policy(&mut self, policy: Policy, now: Timestamp) {
-        let interval = policy.health_check_interval;
-        let low = interval.saturating_mul(policy.health_check_jitter_low_percent) / 100;
         self.policy = policy;
-        for index in 0..self.nodes.len() {
-            let at = now + self.random.between(low, interval);
-            self.nodes[index].probes.bring_forward(at);
+
+        for node in self.nodes.iter_mut() {
+            let pause = self.policy.jittered_probe_interval(self.policy.health_check_interval, &mut self.random);
+            node.probes.bring_forward(now + pause);
         }
-        self.arm_all_probes();
-        self.refresh_view(now);
-        self.finish(now);
+
+        self.update_all_probe_timers();
+        self.update_summary(now);
+        self.finish_event(now);
     }
 
-    pub(crate) fn checked(&self, index: usize) -> Result<NodeId, SwitchError> {
+    /// Returns the id of the node at an index that came from outside.
+    pub(crate) fn id_at(&self, index: usize) -> Result<NodeId, SwitchError> {
         self.node_at(index).ok_or(SwitchError::OutOfRange { index, nodes: self.nodes.len() })
     }
 }

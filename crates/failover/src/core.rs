@@ -5,18 +5,19 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::call::CallSpec;
-use super::calls::{Attempt, Budgets, Call, Election, Origins, Recheck};
-use super::controls::Choices;
+use super::calls::{Attempt, Budgets, Call, ConnectionLimiter, Election, Recheck};
+use super::controls::OperatorChoices;
+use super::current_node::CurrentNode;
 use super::event::{Action, Event};
 use super::health::Context;
-use super::home::Home;
 use super::identity::Membership;
 use super::ids::{AttemptId, AttemptIds, CallId, NodeId};
 use super::journal::{Journal, JournalEvent};
-use super::line::Line;
-use super::list::NodeList;
+use super::leadership::Leadership;
+use super::link::Link;
+use super::list::{ListEntry, NodeList};
 use super::local_fault::LocalFault;
-use super::maintenance::Listed;
+use super::maintenance::MaintenanceList;
 use super::node::{FailureReason, Node, NodeState};
 use super::node_url::NodeUrl;
 use super::outage::Outage;
@@ -25,7 +26,7 @@ use super::policy::Policy;
 use super::probing::ProbesInFlight;
 use super::random::Random;
 use super::report::Features;
-use super::selection::View;
+use super::selection::ClusterSummary;
 use super::slowness::Slowness;
 use super::snapshot::{Counters, Revision};
 use super::time::Timestamp;
@@ -39,19 +40,19 @@ pub struct Failover {
 
     pub(crate) nodes: NodeList,
     /// Values derived from all nodes, recomputed whenever one of them changes.
-    pub(crate) view: View,
-    pub(crate) home: Home,
-    /// The operator's choices.
-    pub(crate) choices: Choices,
+    pub(crate) summary: ClusterSummary,
+    pub(crate) current_node: CurrentNode,
+    pub(crate) leadership: Leadership,
+    pub(crate) operator: OperatorChoices,
 
     pub(crate) calls: BTreeMap<CallId, Call>,
     pub(crate) attempts: BTreeMap<AttemptId, Attempt>,
     pub(crate) attempt_ids: AttemptIds,
     pub(crate) budgets: Budgets,
-    pub(crate) origins: Origins,
-    pub(crate) line: Line,
+    pub(crate) connections: ConnectionLimiter,
+    pub(crate) link: Link,
     /// Whether the driver sends trial reads.
-    pub(crate) has_trials: bool,
+    pub(crate) trials_enabled: bool,
 
     pub(crate) probes: ProbesInFlight,
     pub(crate) page: Page,
@@ -61,7 +62,7 @@ pub struct Failover {
     pub(crate) local_fault: LocalFault,
     pub(crate) slowness: Slowness,
     pub(crate) membership: Membership,
-    pub(crate) listed: Listed,
+    pub(crate) maintenance_list: MaintenanceList,
 
     pub(crate) timers: Timers,
     pub(crate) actions: VecDeque<Action>,
@@ -79,15 +80,16 @@ impl Failover {
             policy,
             random: Random::new(seed),
             nodes: NodeList::default(),
-            view: View::default(),
-            home: Home::default(),
-            choices: Choices::default(),
+            summary: ClusterSummary::default(),
+            current_node: CurrentNode::default(),
+            leadership: Leadership::default(),
+            operator: OperatorChoices::default(),
             calls: BTreeMap::new(),
             attempts: BTreeMap::new(),
             attempt_ids: AttemptIds::default(),
-            origins: Origins::default(),
-            line: Line::default(),
-            has_trials: false,
+            connections: ConnectionLimiter::default(),
+            link: Link::default(),
+            trials_enabled: false,
             probes: ProbesInFlight::default(),
             page: Page::default(),
             outage: Outage::default(),
@@ -96,15 +98,17 @@ impl Failover {
             local_fault: LocalFault::default(),
             slowness: Slowness::default(),
             membership: Membership::default(),
-            listed: Listed::default(),
+            maintenance_list: MaintenanceList::default(),
             timers: Timers::default(),
             actions: VecDeque::new(),
             journal: Journal::default(),
             counters: Counters::default(),
             revision: Revision::default(),
         };
-        core.replace_nodes(&nodes.iter().map(crate::ListEntry::from).collect::<Vec<_>>(), now);
-        core.settle(now);
+
+        let entries: Vec<ListEntry> = nodes.iter().map(ListEntry::from).collect();
+        core.replace_nodes(&entries, now);
+        core.update_cluster_state(now);
         core.page.wakeup_requested(core.timers.first_at());
         core
     }
@@ -112,19 +116,22 @@ impl Failover {
     /// Processes one event. Afterwards, drain [`Failover::poll_action`] and read [`Failover::next_wakeup`].
     pub fn handle(&mut self, now: Timestamp, event: Event) {
         self.notice_late_wakeup(now);
+
         match event {
             Event::Submit { call, spec } => self.submit(self.new_call(call, spec, now), now),
             Event::Cancel { call } => self.cancel(call, now),
             Event::AttemptEnded { attempt, reply } => self.attempt_ended(attempt, &reply, now),
             Event::ProbeEnded { probe, reply, report } => self.probe_ended(probe, &reply, report, now),
-            Event::HeadersCame { attempt } => self.headers_came(attempt, now),
+            Event::HeadersCame { attempt } => self.headers_arrived(attempt, now),
             Event::ControlEnded { control, reached } => self.control_ended(control, reached, now),
             Event::StreamLost { node, heard } => self.stream_lost(node, heard, now),
             Event::Online { online } => self.online_changed(online, now),
-            Event::Tick => {}
             Event::Visibility { visible } => self.visibility_changed(visible, now),
+            // Timers fire after every event.
+            Event::Tick => {}
         }
-        self.finish(now);
+
+        self.finish_event(now);
     }
 
     /// Submits a call that has `timeout` for all its attempts together, in place of the policy's deadline. No attempt is
@@ -133,9 +140,11 @@ impl Failover {
     /// A slow read is then a *long poll*: its timeout blames no node. Its node is checked meanwhile, and it moves if that fails.
     pub fn submit_with_timeout(&mut self, call: CallId, spec: CallSpec, timeout: Duration, now: Timestamp) {
         self.notice_late_wakeup(now);
+
         let call = self.new_call(call, CallSpec { deadline: Some(timeout), ..spec }, now);
-        self.submit(call.with_attempts_of_up_to(timeout), now);
-        self.finish(now);
+        self.submit(call.with_min_attempt_timeout(timeout), now);
+
+        self.finish_event(now);
     }
 
     /// Returns the next action, in order, or `None` when there is none left.
@@ -160,14 +169,14 @@ impl Failover {
     /// Returns the features that every node with a health report supports. `None` until a node has reported;
     /// the older backend never does.
     pub fn features(&self) -> Option<Features> {
-        let known = self.nodes.iter().filter(|node| !node.identity.is_foreign());
-        let reports = known.filter_map(|node| node.reported.health.as_ref());
+        let own_cluster = self.nodes.iter().filter(|node| !node.identity.is_foreign());
+        let reports = own_cluster.filter_map(|node| node.reported.health.as_ref());
         reports.map(|health| health.features).reduce(Features::and)
     }
 
     /// Returns the id that each node reports for itself, in the order of the list.
     pub fn reported_ids(&self) -> impl Iterator<Item = Option<&str>> {
-        self.nodes.iter().map(|node| node.reported.health.as_ref()?.node_id.as_deref())
+        self.nodes.iter().map(|node| node.reported.node_id().map(Arc::as_ref))
     }
 
     /// Returns the features in this node's last report; none before its first report.
@@ -177,13 +186,13 @@ impl Failover {
 
     /// Returns the features in this node's last report; `None` before its first report.
     pub fn reported_features_of(&self, node: NodeId) -> Option<Features> {
-        let index = self.nodes.index_of(node)?;
-        self.nodes[index].reported.health.as_ref().map(|health| health.features)
+        let health = self.nodes.get_by_id(node)?.reported.health.as_ref()?;
+        Some(health.features)
     }
 
     /// Returns the log index that this node last reported as applied; 0 before its first report.
     pub fn applied_by(&self, node: NodeId) -> u64 {
-        self.nodes.index_of(node).map_or(0, |index| self.nodes[index].reported.applied)
+        self.nodes.get_by_id(node).map_or(0, |node| node.reported.applied)
     }
 
     /// Returns the tokens left in the retry budget and in the hedge budget.
@@ -191,100 +200,109 @@ impl Failover {
         (self.budgets.retries.tokens(), self.budgets.hedges.tokens())
     }
 
-    /// Completes an event or a command: fires due timers, re-evaluates the state of the cluster and schedules
-    /// the next wake-up.
-    pub(crate) fn finish(&mut self, now: Timestamp) {
+    /// Completes an event or a command: fires due timers, updates the state of the cluster and schedules the next
+    /// wake-up.
+    pub(crate) fn finish_event(&mut self, now: Timestamp) {
         // A consequence may free a connection or make another timer due, so repeat until nothing is due.
         loop {
             self.fire_due_timers(now);
-            self.leave_distrusted_origins(now);
-            self.serve_freed_origins(now);
-            self.settle(now);
+            self.reroute_from_unusable_origins(now);
+            self.use_freed_connections(now);
+            self.update_cluster_state(now);
+
             if self.timers.first_at().is_none_or(|at| at > now) {
                 break;
             }
         }
-        self.home.event_handled();
+
+        self.current_node.event_handled();
         self.probes.event_handled();
         self.page.wakeup_requested(self.timers.first_at());
     }
 
     fn fire_due_timers(&mut self, now: Timestamp) {
         while let Some((at, timer)) = self.timers.first() {
-            let live = self.timer_is_live(at, timer);
-            if live && at > now {
-                break;
-            }
-            self.timers.remove_first();
-            if !live {
+            if !self.is_timer_valid(at, timer) {
+                self.timers.remove_first();
                 continue;
             }
+            if at > now {
+                break;
+            }
+
+            self.timers.remove_first();
             match timer {
-                Timer::Attempt(attempt) => self.attempt_is_due(attempt, now),
-                Timer::Call(call) => self.call_is_due(call, now),
-                Timer::Lease(node) => self.check_is_due(node, now),
-                Timer::Probe(node) => self.probe_is_due(node, now),
-                Timer::Hold(_) => self.refresh_view(now),
-                Timer::Origin(origin) => self.origin_stalled_now(origin, now),
-                Timer::Outage => self.outage_probe_is_due(now),
-                Timer::Control => self.control_is_due(now),
-                Timer::Requirement => self.requirement_ended(now),
-                Timer::Measurement => self.measurement_is_due(now),
-                Timer::Election => self.settle_election(now),
+                Timer::Attempt(attempt) => self.on_attempt_timer(attempt, now),
+                Timer::Call(call) => self.on_call_timer(call, now),
+                Timer::ProbeInFlight(node) => self.on_probe_timer(node, now),
+                Timer::ProbeStart(node) => self.start_or_queue_probe(node, now),
+                Timer::Cooldown(_) => self.update_summary(now),
+                Timer::Origin(origin) => self.reroute_queued_calls(origin, now),
+                Timer::Outage => self.on_outage_timer(now),
+                Timer::Control => self.on_control_timer(now),
+                Timer::PinExpiry => self.unpin(now),
+                Timer::Measurement => self.on_measurement_timer(now),
+                Timer::Election => self.update_election(now),
             }
         }
     }
 
     /// Returns whether the event for which a timer was set is still expected at that time.
-    pub(crate) fn timer_is_live(&self, at: Timestamp, timer: Timer) -> bool {
-        let node = |id: NodeId| self.nodes.index_of(id).map(|index| (index, &self.nodes[index]));
+    fn is_timer_valid(&self, at: Timestamp, timer: Timer) -> bool {
         match timer {
             Timer::Attempt(id) => self.attempts.get(&id).is_some_and(|attempt| attempt.due() == at),
             Timer::Call(id) => self.calls.get(&id).is_some_and(|call| call.due() == Some(at)),
-            Timer::Lease(id) => {
-                node(id).is_some_and(|(_, node)| node.probes.in_flight.is_some_and(|probe| probe.due() == at))
+            Timer::ProbeInFlight(id) => {
+                let Some(node) = self.nodes.get_by_id(id) else { return false };
+                node.probes.in_flight.is_some_and(|probe| probe.due() == at)
             }
-            Timer::Probe(id) => node(id).is_some_and(|(index, _)| self.probe_due_at(index) == Some(at)),
-            Timer::Hold(id) => node(id).is_some_and(|(_, node)| node.holds().any(|hold| hold == at)),
-            Timer::Origin(origin) => self.origin_timer_is_live(origin, at),
-            Timer::Outage => self.outage.next_try() == Some(at),
+            Timer::ProbeStart(id) => self.nodes.index_of(id).is_some_and(|index| self.next_probe_at(index) == Some(at)),
+            Timer::Cooldown(id) => {
+                let Some(node) = self.nodes.get_by_id(id) else { return false };
+                node.cooldown_ends().any(|end| end == at)
+            }
+            Timer::Origin(origin) => self.origin_due(origin) == Some(at),
+            Timer::Outage => self.outage.next_probe_at() == Some(at),
             Timer::Control => self.local_fault.due().any(|due| due == at),
-            Timer::Requirement => self.choices.required_until() == Some(at),
+            Timer::PinExpiry => self.operator.pinned_until() == Some(at),
             Timer::Measurement => self.slowness.due() == Some(at),
             Timer::Election => self.election.due() == Some(at),
         }
     }
 
-    /// Re-evaluates the state of the cluster after an event: local network, outage, leader, node in use.
-    fn settle(&mut self, now: Timestamp) {
-        self.settle_local_fault(now);
-        self.settle_outage(now);
-        self.settle_recheck(now);
-        self.settle_election(now);
-        self.settle_first_checks(now);
-        self.settle_scout(now);
-        self.release_parked(now);
-        self.settle_leader(now);
-        self.settle_home(now);
+    /// Updates what depends on all nodes after an event, and resumes the calls that were waiting for such a change.
+    fn update_cluster_state(&mut self, now: Timestamp) {
+        self.update_local_fault(now);
+        self.update_outage(now);
+        self.update_recheck(now);
+        self.update_election(now);
+
+        self.resume_after_probes(now);
+        self.resume_after_shared_search(now);
+        self.resume_parked_calls(now);
+
+        self.update_leader(now);
+        self.update_current_node(now);
         self.drop_stale_timers();
     }
 
     /// Removes stale timers from the top of the heap, so that the next wake-up has a reason.
     fn drop_stale_timers(&mut self) {
         while let Some((at, timer)) = self.timers.first()
-            && !self.timer_is_live(at, timer)
+            && !self.is_timer_valid(at, timer)
         {
             self.timers.remove_first();
         }
-        let in_flight = self.calls.len() + self.attempts.len() + self.nodes.len();
-        if self.timers.are_mostly_stale(in_flight) {
+
+        let timer_owners = self.calls.len() + self.attempts.len() + self.nodes.len();
+        if self.timers.are_mostly_stale(timer_owners) {
             let mut timers = std::mem::take(&mut self.timers);
-            timers.retain(|at, timer| self.timer_is_live(at, timer));
+            timers.retain(|at, timer| self.is_timer_valid(at, timer));
             self.timers = timers;
         }
     }
 
-    /// Applies `change` to a node and all its consequences: the derived view, the node's next check, the
+    /// Applies `change` to a node, with all its consequences: for the summary of the cluster, the node's next probe, the
     /// journal, and the calls that wait for the node.
     pub(crate) fn change_node(
         &mut self,
@@ -293,44 +311,68 @@ impl Failover {
         change: impl FnOnce(&mut Node, &mut Context<'_>),
     ) {
         let Some(node) = self.nodes.get_mut(index) else { return };
-        let (from, before) = (node.state(), node.routing());
-        change(node, &mut Context { now, policy: &self.policy, random: &mut self.random, has_trials: self.has_trials });
-        node.changed(self.revision.advance());
-        let (id, to, after) = (node.id, node.state(), node.routing());
-        if after != before {
-            node.holds().filter(|at| *at > now).for_each(|at| self.timers.set(at, Timer::Hold(id)));
-            self.refresh_view(now);
+        let state_before = node.state();
+        let routing_before = node.routing();
+
+        let mut cx =
+            Context { now, policy: &self.policy, random: &mut self.random, trials_enabled: self.trials_enabled };
+        change(node, &mut cx);
+        node.mark_changed(self.revision.advance());
+
+        let has_changed_state = node.state() != state_before;
+        if node.routing() != routing_before {
+            for end in node.cooldown_ends().filter(|end| *end > now) {
+                self.timers.set(end, Timer::Cooldown(node.id));
+            }
+            self.update_summary(now);
         }
-        self.arm_probe(index);
-        if from != to {
-            self.node_changed_state(index, from, now);
+
+        self.update_probe_timer(index);
+        if has_changed_state {
+            self.node_changed_state(index, state_before, now);
         }
     }
 
     fn node_changed_state(&mut self, index: usize, from: NodeState, now: Timestamp) {
         let node = &mut self.nodes[index];
-        node.begin_journal_episode();
-        let (id, to, reason) = (node.id, node.state(), node.health.reason);
+        let id = node.id;
+        let to = node.state();
+        let reason = node.health.reason;
+
         if to.usable() {
-            node.maintenance.end_return(None);
+            node.maintenance.end_return();
+        } else if from.usable() {
+            self.connections.mark_unusable(node.origin);
         }
-        if from.usable() && !to.usable() {
-            self.origins.distrust(node.origin);
-        }
-        let event = JournalEvent::NodeChanged { node: Arc::clone(&node.url), from, to, reason };
-        self.journal.record(now, event);
-        if to == NodeState::Failed || (to == NodeState::Suspect && reason != Some(FailureReason::Network)) {
+
+        node.reset_journal_limit();
+        self.journal.record(now, JournalEvent::NodeChanged { node: Arc::clone(&node.url), from, to, reason });
+
+        // A network error may concern only one request. If the node is really gone, the others will fail by themselves.
+        let may_hang = to == NodeState::Suspect && reason != Some(FailureReason::Network);
+        if may_hang || to == NodeState::Failed {
             self.rescue_calls_on(id, now);
         }
     }
 
-    /// Recomputes the derived view. Called when something that routing depends on has changed.
-    pub(crate) fn refresh_view(&mut self, now: Timestamp) {
-        self.view = self.view_of_all(now);
-    }
-
+    /// Writes an event to the journal.
     pub(crate) fn record(&mut self, now: Timestamp, event: JournalEvent) {
         self.journal.record(now, event);
         self.revision.advance();
+    }
+
+    /// Writes an event about one request to `node` to the journal, unless there have been too many since the node's state
+    /// last changed. The limit keeps a thousand requests caught on one dying node from pushing the beginning of the
+    /// failure out of the ring buffer.
+    pub(crate) fn record_within_limit(&mut self, node: NodeId, now: Timestamp, event: JournalEvent) {
+        if let Some(index) = self.nodes.index_of(node) {
+            let node = &mut self.nodes[index];
+            node.count_journal_entry();
+            if node.is_over_journal_limit() {
+                return;
+            }
+        }
+
+        self.record(now, event);
     }
 }

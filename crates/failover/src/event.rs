@@ -22,7 +22,7 @@ pub enum Event {
     AttemptEnded { attempt: AttemptId, reply: Reply },
     /// A health check ended. `report` is its parsed body, if it could be read.
     ProbeEnded { probe: AttemptId, reply: Reply, report: Option<HealthReport> },
-    /// The control fetch from the page's own origin ended. `reached` is true for any response at all.
+    /// The fetch that [`Action::StartControl`] asked for ended. `reached` is true for any response at all.
     ControlEnded { control: AttemptId, reached: bool },
     /// A stream from `node` broke off or its heartbeats stopped. Its last bytes arrived at `heard`.
     StreamLost { node: NodeId, heard: Timestamp },
@@ -41,7 +41,7 @@ pub enum Action {
     StartAttempt { call: CallId, attempt: AttemptId, node: NodeId, url: Arc<str>, ignore_read_index: bool },
     /// Cancel this attempt: nobody waits for it any more.
     AbortAttempt { attempt: AttemptId },
-    /// Check the health of the node at `url`.
+    /// Send a health check, or *probe*, to the node at `url`.
     StartProbe { probe: AttemptId, node: NodeId, url: Arc<str> },
     /// Cancel this health check: it timed out, or nobody waits for it any more.
     AbortProbe { probe: AttemptId },
@@ -54,7 +54,8 @@ pub enum Action {
     CheckEnded { node: NodeId, check: Check },
     /// The node was removed from the list, so nobody should wait for a check of it.
     CheckDropped { node: NodeId },
-    /// Fetch a small resource from the page's own origin, bypassing every cache.
+    /// Fetch a small resource from the page's own origin, bypassing every cache. This *control fetch* shows whether the
+    /// user's own network works.
     StartControl { control: AttemptId },
     /// Cancel this control fetch: it timed out.
     AbortControl { control: AttemptId },

@@ -8,7 +8,7 @@ use super::Failover;
 use super::call::{CallSpec, Target};
 use super::ids::CallId;
 use super::node::{Node, NodeState};
-use super::selection::Fitness;
+use super::selection::Suitability;
 use super::time::Timestamp;
 
 /// A node as a candidate for the next request.
@@ -28,11 +28,11 @@ pub enum CandidateStatus {
     Spare,
     /// A request has been waiting for it for longer than usual.
     Slow,
-    /// It was left because another node is much faster.
+    /// It is avoided because another node is much faster.
     LeftAsSlow,
     /// It was behind the newest state that this page has seen.
     Stale,
-    /// It has recovered recently and is still being observed.
+    /// It has recovered recently and is still on probation.
     Recovering,
     /// Clients had to leave it repeatedly, and do not return to it yet.
     Flapping,
@@ -40,7 +40,7 @@ pub enum CandidateStatus {
     LowSuccessRate,
     /// It has no quorum.
     NoQuorum,
-    /// It asked for no requests for a while, or is in maintenance.
+    /// It is throttled, because it asked for no requests for a while (429, 503), or is in maintenance.
     Held,
     Suspect,
     Failed,
@@ -48,7 +48,7 @@ pub enum CandidateStatus {
     Probing,
     /// It belongs to another cluster.
     Foreign,
-    /// The operator requires another node.
+    /// The operator has pinned another node.
     NotRequired,
 }
 
@@ -80,45 +80,51 @@ impl Failover {
     pub fn explain(&self, target: Target, now: Timestamp) -> Vec<Candidate> {
         let spec = CallSpec { target, read: target == Target::AnyNode, ..CallSpec::READ };
         let call = self.new_call(CallId(u64::MAX), spec, now);
-        let taken = self.choose(&call, now);
-        let required = self.requirement(now);
+        let chosen = self.choose_node(&call, now);
+        let is_pinned = self.pinned_index(now).is_some();
+
         let mut listed = BTreeSet::new();
-        let in_order = self.sequence().filter(|index| listed.insert(*index));
-        let candidate = |index: usize| {
+        let mut candidates = Vec::new();
+        for index in self.preference_order() {
+            let is_first_mention = listed.insert(index);
+            if !is_first_mention {
+                continue;
+            }
+
             let node = &self.nodes[index];
-            let status = if taken == Some(index) {
+            let status = if chosen == Some(index) {
                 CandidateStatus::Taken
             } else if node.identity.is_foreign() {
                 CandidateStatus::Foreign
-            } else if required.is_some() {
+            } else if is_pinned {
                 CandidateStatus::NotRequired
             } else {
-                refusal(self.fitness(index, &call, now), node)
+                why_not_chosen(self.suitability(index, &call, now), node)
             };
-            Candidate { index, url: Arc::clone(&node.url), status }
-        };
-        in_order.map(candidate).collect()
+            candidates.push(Candidate { index, url: Arc::clone(&node.url), status });
+        }
+
+        candidates
     }
 }
 
-/// Returns why a request would not go to a node.
-fn refusal(fitness: Fitness, node: &Node) -> CandidateStatus {
-    match (fitness, node.state()) {
-        (Fitness::Good | Fitness::LeftWriteOpen | Fitness::Unconfirmed, _) => CandidateStatus::Spare,
-        (Fitness::Slow, _) => CandidateStatus::Slow,
-        (Fitness::LeftAsSlow, _) => CandidateStatus::LeftAsSlow,
-        (Fitness::Stale, _) => CandidateStatus::Stale,
-        (Fitness::Watched, NodeState::Recovering) => CandidateStatus::Recovering,
-        (Fitness::Watched, _) => CandidateStatus::Flapping,
-        (Fitness::Flawed, _) if node.tally.is_low() => CandidateStatus::LowSuccessRate,
-        (Fitness::NoQuorum, _) => CandidateStatus::NoQuorum,
-        (Fitness::Held | Fitness::OutOfService, _) => CandidateStatus::Held,
-        (Fitness::Flawed, _) | (Fitness::AnsweredOnce | Fitness::Suspect, NodeState::Suspect) => {
+fn why_not_chosen(suitability: Suitability, node: &Node) -> CandidateStatus {
+    match (suitability, node.state()) {
+        (Suitability::Good | Suitability::UnconfirmedWrite | Suitability::NewlyAdded, _) => CandidateStatus::Spare,
+        (Suitability::Slow, _) => CandidateStatus::Slow,
+        (Suitability::SlowerThanOthers, _) => CandidateStatus::LeftAsSlow,
+        (Suitability::Stale, _) => CandidateStatus::Stale,
+        (Suitability::OnProbation, NodeState::Recovering) => CandidateStatus::Recovering,
+        (Suitability::OnProbation, _) => CandidateStatus::Flapping,
+        (Suitability::Unreliable, _) if node.success_rate.is_ejected() => CandidateStatus::LowSuccessRate,
+        (Suitability::NoQuorum, _) => CandidateStatus::NoQuorum,
+        (Suitability::Throttled | Suitability::OutOfService, _) => CandidateStatus::Held,
+        (Suitability::Unreliable, _) | (Suitability::HalfOpen | Suitability::Suspect, NodeState::Suspect) => {
             CandidateStatus::Suspect
         }
-        (Fitness::AnsweredOnce | Fitness::Suspect, _) => CandidateStatus::Probing,
-        (Fitness::Foreign, _) => CandidateStatus::Foreign,
-        (Fitness::Failed, NodeState::Probing) => CandidateStatus::Probing,
-        (Fitness::Failed, _) => CandidateStatus::Failed,
+        (Suitability::HalfOpen | Suitability::Suspect, _) => CandidateStatus::Probing,
+        (Suitability::Foreign, _) => CandidateStatus::Foreign,
+        (Suitability::Failed, NodeState::Probing) => CandidateStatus::Probing,
+        (Suitability::Failed, _) => CandidateStatus::Failed,
     }
 }

@@ -1,17 +1,16 @@
-//! The state of one node, and every transition of the diagram in the crate's documentation.
+//! The state of one node, and every transition of the diagram in the crate's documentation. It works like a circuit breaker.
 //!
-//! Each transition returns when the node is to be checked next. Its caller passes in what the transition depends on:
+//! Each transition returns when the node is to be probed next. Its caller passes in what the transition depends on:
 //! the time, the policy and the source of randomness.
 
 use std::hash::{Hash, Hasher};
-use std::time::Duration;
 
 use super::outcome::FailureReason;
 use super::policy::Policy;
 use super::probe_schedule::NextProbe;
 use super::random::Random;
 use super::state::NodeState;
-use super::time::Timestamp;
+use super::time::{Timestamp, exponential_backoff};
 
 /// The inputs of every transition.
 #[derive(Debug)]
@@ -20,32 +19,33 @@ pub(crate) struct Context<'a> {
     pub policy: &'a Policy,
     pub random: &'a mut Random,
     /// Whether the driver sends trial reads.
-    pub has_trials: bool,
+    pub trials_enabled: bool,
 }
 
-/// A state together with the data that exists only in that state.
+/// A [`NodeState`] together with the data that exists only in that state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Phase {
     Unknown,
     Healthy,
-    /// `back_to_recovering` is the end of the observation period that the suspicion interrupted.
+    /// `probation_until` is set if the node was recovering when it became suspect.
     Suspect {
-        back_to_recovering: Option<Timestamp>,
+        probation_until: Option<Timestamp>,
     },
     Failed,
     Probing {
         successes: u32,
     },
+    /// The node is on probation: it is usable, but counts as healthy only if it does not fail before this time.
     Recovering {
-        stable_at: Timestamp,
+        probation_until: Timestamp,
     },
 }
 
-/// A time that influences no decision, and is therefore no part of the canonical form.
+/// A time that influences no decision, and is therefore left out of the hash of the state.
 #[derive(Debug)]
-struct Displayed(Timestamp);
+struct DisplayOnly(Timestamp);
 
-impl Hash for Displayed {
+impl Hash for DisplayOnly {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
@@ -53,30 +53,30 @@ impl Hash for Displayed {
 #[derive(Debug, Hash)]
 pub(crate) struct Health {
     phase: Phase,
-    /// When the node entered its present state. The rechecks of a failed node do not begin a new period.
+    /// When the node entered its present state. The probes of a failed node do not begin a new period.
     pub since: Timestamp,
-    /// When the node last ceased to be usable: the one beginning of its outage, whatever follows.
-    lost_at: Displayed,
+    /// When the node last ceased to be usable. Its later changes between unusable states do not move this.
+    unusable_since: DisplayOnly,
     /// Why the node is not healthy.
     pub reason: Option<FailureReason>,
-    /// The current epoch. Attempts and checks of an older epoch no longer affect the node's state.
+    /// Grows whenever the node fails. Attempts of an older epoch no longer affect the node's state.
     pub epoch: u32,
-    /// When the request or health check began whose success last cleared a suspicion. This is the beginning of the
+    /// When the attempt or probe began whose success last cleared a suspicion. This is the beginning of the
     /// current *generation*: a failure of anything sent earlier says nothing about the node's present state.
     generation_began: Option<Timestamp>,
-    /// Checks since the node failed: the exponent of the pause before the next one.
-    tries: u32,
-    /// Recoveries that did not last: the exponent of the observation period before the node is healthy again.
+    /// How often the node has failed again since it was last healthy. Each time doubles the pause before its next probe.
+    repeated_failures: u32,
+    /// The number of recoveries that did not last. Each doubles the next probation.
     relapses: u32,
     /// When the node last became healthy after a failure.
     recovered_at: Option<Timestamp>,
-    errors_in_a_row: u32,
-    /// Confirming checks that succeeded after failed requests, with no successful request in between.
+    consecutive_errors: u32,
+    /// The number of probes that succeeded after failed attempts, with no successful attempt in between.
     contradictions: u32,
-    /// Another node has answered the request that led to the present suspicion.
-    is_confirmed: bool,
-    /// The suspected node has answered a health check, and has yet to serve a call.
-    is_unproven: bool,
+    /// Another node has answered the call that led to the present suspicion.
+    is_suspicion_confirmed: bool,
+    /// The suspect node has answered a probe, and has yet to serve a call.
+    awaits_trial: bool,
 }
 
 impl Health {
@@ -84,17 +84,17 @@ impl Health {
         Self {
             phase: Phase::Unknown,
             since: now,
-            lost_at: Displayed(now),
+            unusable_since: DisplayOnly(now),
             reason: None,
             epoch: 0,
             generation_began: None,
-            tries: 0,
+            repeated_failures: 0,
             relapses: 0,
             recovered_at: None,
-            errors_in_a_row: 0,
+            consecutive_errors: 0,
             contradictions: 0,
-            is_confirmed: false,
-            is_unproven: false,
+            is_suspicion_confirmed: false,
+            awaits_trial: false,
         }
     }
 
@@ -110,262 +110,288 @@ impl Health {
     }
 
     /// Returns since when the node has not been usable or, if it is, since when it has been in its state.
-    pub fn shown_since(&self) -> Timestamp {
-        if self.state().usable() { self.since } else { self.lost_at.0 }
+    pub fn displayed_since(&self) -> Timestamp {
+        if self.state().usable() { self.since } else { self.unusable_since.0 }
     }
 
-    /// Returns whether the node has answered once since it failed: in an outage, the most likely node to recover.
-    pub fn answered_once(&self) -> bool {
-        self.is_unproven || matches!(self.phase, Phase::Probing { successes } if successes > 0)
-    }
-
-    /// Returns whether an attempt or check of the current epoch that began at `started` belongs to an older
-    /// generation.
-    pub fn is_of_older_generation(&self, started: Timestamp) -> bool {
-        self.generation_began.is_some_and(|began| started < began)
-    }
-
-    /// Handles the success of a request or health check of the current epoch that began at `began`.
-    pub fn succeeded(&mut self, began: Timestamp, cx: &mut Context<'_>) -> NextProbe {
-        let Context { now, policy, random, .. } = cx;
-        let now = *now;
+    /// Returns when the probation of a recovering node ends.
+    pub fn probation_until(&self) -> Option<Timestamp> {
         match self.phase {
-            Phase::Suspect { .. } => self.generation_began = Some(began),
-            // A check from before the failure may still be in flight, and must not undo this success.
-            Phase::Failed => self.generation_began = Some(self.since),
-            _ => {}
-        }
-        let next = match self.phase {
-            Phase::Healthy => NextProbe::Unchanged,
-            Phase::Unknown | Phase::Suspect { back_to_recovering: None } => {
-                self.enter(Phase::Healthy, now);
-                NextProbe::Unchanged
-            }
-            Phase::Suspect { back_to_recovering: Some(stable_at) } => {
-                self.enter(Phase::Recovering { stable_at }, now);
-                NextProbe::By(now + random.between(policy.recovering_probe_low, policy.recovering_probe_high))
-            }
-            Phase::Failed | Phase::Probing { successes: 0 } => {
-                self.enter(Phase::Probing { successes: 1 }, now);
-                NextProbe::At(now + random.between(policy.second_probe_low, policy.second_probe_high))
-            }
-            Phase::Probing { .. } => {
-                let watch = random.between(policy.stable_low, policy.stable_high);
-                let watch = watch.saturating_mul(1 << self.relapses.min(16)).min(policy.stable_max);
-                self.enter(Phase::Recovering { stable_at: now + watch }, now);
-                NextProbe::At(now + random.between(policy.recovering_probe_low, policy.recovering_probe_high))
-            }
-            Phase::Recovering { stable_at } if now >= stable_at => {
-                self.recovered_at = Some(now);
-                self.enter(Phase::Healthy, now);
-                NextProbe::Unchanged
-            }
-            Phase::Recovering { .. } => {
-                NextProbe::By(now + random.between(policy.recovering_probe_low, policy.recovering_probe_high))
-            }
-        };
-        if self.phase == Phase::Healthy {
-            self.tries = 0;
-            self.reason = None;
-        }
-        next
-    }
-
-    /// Handles a successful health check of a node that returns only by serving a call. The next check repeats a trial that
-    /// decides nothing.
-    pub fn require_proof(&mut self, cx: &mut Context<'_>) -> NextProbe {
-        if self.state().is_down() {
-            self.enter(Phase::Probing { successes: 1 }, cx.now);
-        } else {
-            self.is_unproven = true;
-        }
-        NextProbe::At(cx.now + cx.random.between(cx.policy.recheck_pause / 2, cx.policy.recheck_pause))
-    }
-
-    /// Handles a served trial of a node whose health checks fail. They cannot observe its recovery, so there is none.
-    pub fn serves_nevertheless(&mut self, now: Timestamp) -> NextProbe {
-        (self.tries, self.reason) = (0, None);
-        self.enter(Phase::Healthy, now);
-        NextProbe::Unchanged
-    }
-
-    /// Ends the observation that has just begun, because the absence was planned. It is no relapse, nor the cause of one.
-    pub fn excuse(&mut self) {
-        (self.tries, self.relapses, self.recovered_at, self.reason) = (0, 0, None, None);
-        self.enter(Phase::Healthy, self.since);
-    }
-
-    /// Returns when the observation of a recovering node ends.
-    pub fn stable_at(&self) -> Option<Timestamp> {
-        match self.phase {
-            Phase::Recovering { stable_at } => Some(stable_at),
+            Phase::Recovering { probation_until } => Some(probation_until),
             _ => None,
         }
     }
 
-    /// Discards the evidence of earlier requests, because a request was answered or a new episode begins.
-    pub fn clear_evidence(&mut self) {
-        self.errors_in_a_row = 0;
-        self.contradictions = 0;
+    /// Returns whether the node is not usable yet, but has answered once since it failed or was suspected. In an outage, it
+    /// is the most likely node to recover.
+    pub fn is_half_open(&self) -> bool {
+        self.awaits_trial || matches!(self.phase, Phase::Probing { successes } if successes > 0)
+    }
+
+    /// Returns whether an attempt or probe that began at `started` was sent before the one that last proved the node
+    /// healthy.
+    pub fn is_of_older_generation(&self, started: Timestamp) -> bool {
+        self.generation_began.is_some_and(|began| started < began)
+    }
+
+    /// Handles the success of an attempt or probe of the current epoch that began at `began`.
+    pub fn succeeded(&mut self, began: Timestamp, cx: &mut Context<'_>) -> NextProbe {
+        match self.phase {
+            Phase::Suspect { .. } => self.generation_began = Some(began),
+            // A probe from before the failure may still be in flight, and must not undo this success.
+            Phase::Failed => self.generation_began = Some(self.since),
+            _ => {}
+        }
+
+        match self.phase {
+            Phase::Unknown | Phase::Healthy | Phase::Suspect { probation_until: None } => {
+                self.become_healthy(cx.now);
+                NextProbe::Unchanged
+            }
+            Phase::Suspect { probation_until: Some(probation_until) } => {
+                self.enter(Phase::Recovering { probation_until }, cx.now);
+                NextProbe::By(next_probe_on_probation(cx))
+            }
+            Phase::Failed | Phase::Probing { successes: 0 } => {
+                self.enter(Phase::Probing { successes: 1 }, cx.now);
+                NextProbe::At(cx.now + cx.random.between(cx.policy.second_probe_low, cx.policy.second_probe_high))
+            }
+            Phase::Probing { .. } => {
+                let shortest = cx.random.between(cx.policy.stable_low, cx.policy.stable_high);
+                let probation = exponential_backoff(shortest, self.relapses, cx.policy.stable_max);
+                self.enter(Phase::Recovering { probation_until: cx.now + probation }, cx.now);
+                NextProbe::At(next_probe_on_probation(cx))
+            }
+            Phase::Recovering { probation_until } if cx.now >= probation_until => {
+                self.recovered_at = Some(cx.now);
+                self.become_healthy(cx.now);
+                NextProbe::Unchanged
+            }
+            Phase::Recovering { .. } => NextProbe::By(next_probe_on_probation(cx)),
+        }
     }
 
     /// Handles an error response. One may be the fault of a single handler; several in a row count against the node.
-    pub fn error_answered(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
-        self.errors_in_a_row += 1;
-        let is_on_trial = cx.has_trials && self.answered_once();
-        if self.errors_in_a_row < cx.policy.errors_until_suspect && !is_on_trial {
+    pub fn attempt_got_error(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
+        self.consecutive_errors += 1;
+
+        let is_on_trial = cx.trials_enabled && self.is_half_open();
+        if self.consecutive_errors < cx.policy.errors_until_suspect && !is_on_trial {
             return NextProbe::Unchanged;
         }
-        self.request_failed(reason, cx)
+
+        self.attempt_failed(reason, cx)
     }
 
-    /// Handles a failed request of the current epoch. The first failure makes the node suspect; later ones belong to
-    /// the same episode.
-    pub fn request_failed(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
+    /// Handles a failed attempt of the current epoch. The first failure makes a healthy node suspect, and further ones add
+    /// nothing to that.
+    pub fn attempt_failed(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
         match self.phase {
             Phase::Unknown | Phase::Healthy => self.suspect(None, reason, cx),
             Phase::Recovering { .. } | Phase::Probing { .. } => self.fail(reason, cx),
-            Phase::Suspect { .. } if self.is_unproven => self.fail(reason, cx),
+            Phase::Suspect { .. } if self.awaits_trial => self.fail(reason, cx),
             Phase::Suspect { .. } | Phase::Failed => NextProbe::Unchanged,
         }
     }
 
-    /// Suspects the node, even while it is recovering, because a request has gone unanswered for too long or a stream
+    /// Suspects the node, even while it is recovering, because an attempt has gone unanswered for too long or a stream
     /// was lost.
     pub fn fell_silent(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
         match self.phase {
             Phase::Unknown | Phase::Healthy => self.suspect(None, reason, cx),
-            Phase::Recovering { stable_at } => self.suspect(Some(stable_at), reason, cx),
+            Phase::Recovering { probation_until } => self.suspect(Some(probation_until), reason, cx),
             Phase::Suspect { .. } | Phase::Failed | Phase::Probing { .. } => NextProbe::Unchanged,
         }
     }
 
-    /// Records that another node has answered the request that led to the present suspicion.
+    /// Records that another node has answered the call that led to the present suspicion.
     pub fn confirm_suspicion(&mut self) {
-        self.is_confirmed = matches!(self.phase, Phase::Suspect { .. });
+        self.is_suspicion_confirmed = matches!(self.phase, Phase::Suspect { .. });
     }
 
-    /// Handles the start of a health check.
-    pub fn check_started(&mut self, now: Timestamp) {
+    pub fn probe_started(&mut self, now: Timestamp) {
         if self.phase == Phase::Failed {
             self.enter(Phase::Probing { successes: 0 }, now);
         }
     }
 
-    /// Handles the success of a health check of the current epoch that began at `began`.
-    pub fn check_succeeded(&mut self, began: Timestamp, cx: &mut Context<'_>) -> NextProbe {
-        // A lost stream does not contradict a successful check: some proxies cut every stream after a while.
-        // Neither does a network error that the request itself may have caused: a browser withholds error responses without
-        // CORS headers.
-        let contradicts = match self.reason {
-            Some(FailureReason::StreamLost) => false,
-            Some(FailureReason::Network) => self.is_confirmed,
-            _ => true,
-        };
-        if matches!(self.phase, Phase::Suspect { .. }) && contradicts {
+    /// Handles the success of a probe that began at `began`.
+    pub fn probe_succeeded(&mut self, began: Timestamp, cx: &mut Context<'_>) -> NextProbe {
+        if self.is_contradicted_by_successful_probe() {
             self.contradictions += 1;
+
             if self.contradictions >= cx.policy.contradictions_until_failed {
-                // The health endpoint succeeds while requests fail: the requests are the better evidence.
+                // The health endpoint succeeds while requests fail, and the requests are the better evidence.
                 return self.fail(self.reason.unwrap_or(FailureReason::Network), cx);
             }
         }
+
         self.succeeded(began, cx)
     }
 
-    /// Handles the failure of a health check of the current epoch.
-    pub fn check_failed(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
+    /// Handles a failed probe. It confirms a suspicion, or raises one.
+    pub fn probe_failed(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
         match self.phase {
-            Phase::Unknown | Phase::Healthy => self.request_failed(reason, cx),
+            Phase::Unknown | Phase::Healthy => self.suspect(None, reason, cx),
             _ => self.fail(reason, cx),
         }
     }
 
-    /// Records the failure of a health check for which the node cannot be blamed.
-    pub fn check_failed_blamelessly(&mut self, reason: FailureReason) {
+    /// Records the failure of a probe for which the node cannot be blamed.
+    pub fn probe_failed_without_blame(&mut self, reason: FailureReason) {
         self.reason = Some(reason);
     }
 
-    /// Marks the node as failed and begins a new epoch.
-    pub fn fail(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
-        let Context { now, policy, random, .. } = cx;
-        let now = *now;
-        self.relapses = match (self.phase, self.recovered_at) {
-            (Phase::Probing { .. } | Phase::Failed, _) => self.relapses,
-            (Phase::Recovering { .. } | Phase::Suspect { back_to_recovering: Some(_) }, _) => self.relapses + 1,
-            // A failure soon after the last recovery lengthens the next observation period; after a long healthy
-            // period it starts from the shortest again.
-            (_, Some(at)) if now.since(at) <= policy.stable_high.saturating_mul(2) => self.relapses + 1,
-            _ => 0,
-        };
-        if !matches!(self.phase, Phase::Unknown | Phase::Healthy | Phase::Suspect { back_to_recovering: None }) {
-            self.tries = self.tries.saturating_add(1);
+    /// Handles a successful probe of a node that becomes usable only by serving a call. If the trial decides nothing, the
+    /// next probe leads to another.
+    pub fn await_trial(&mut self, cx: &mut Context<'_>) -> NextProbe {
+        if self.state().is_down() {
+            self.enter(Phase::Probing { successes: 1 }, cx.now);
+        } else {
+            self.awaits_trial = true;
         }
-        self.reason = Some(reason);
-        self.clear_evidence();
-        self.begin_epoch();
-        self.enter(Phase::Failed, now);
-        let pause = policy.reprobe_first.saturating_mul(1 << self.tries.min(16)).min(policy.reprobe_max);
-        NextProbe::At(now + random.between(pause / 2, pause))
+
+        NextProbe::At(cx.now + cx.random.jittered(cx.policy.recheck_pause))
     }
 
-    /// Clears the node's failures at the operator's request. One that is not usable is checked before it is trusted.
+    /// Handles a served trial of a node whose probes fail. It gets no probation, because probes could not observe that.
+    pub fn served_despite_failed_probe(&mut self, now: Timestamp) -> NextProbe {
+        self.become_healthy(now);
+        NextProbe::Unchanged
+    }
+
+    /// Ends the probation that has just begun, because the absence was planned. It is no relapse, nor the cause of one.
+    pub fn skip_probation(&mut self) {
+        self.relapses = 0;
+        self.recovered_at = None;
+        self.become_healthy(self.since);
+    }
+
+    /// Marks the node as failed and begins a new epoch. Its next probe follows after an exponential backoff.
+    pub fn fail(&mut self, reason: FailureReason, cx: &mut Context<'_>) -> NextProbe {
+        self.relapses = self.relapses_after_failure(cx);
+        let is_first_failure =
+            matches!(self.phase, Phase::Unknown | Phase::Healthy | Phase::Suspect { probation_until: None });
+        if !is_first_failure {
+            self.repeated_failures = self.repeated_failures.saturating_add(1);
+        }
+
+        self.reason = Some(reason);
+        self.reset_error_counts();
+        self.begin_epoch();
+        self.enter(Phase::Failed, cx.now);
+
+        let backoff = exponential_backoff(cx.policy.reprobe_first, self.repeated_failures, cx.policy.reprobe_max);
+        NextProbe::At(cx.now + cx.random.jittered(backoff))
+    }
+
+    /// Clears the node's failures at the operator's request. One that is not usable is probed before it is used.
     pub fn reset(&mut self, cx: &mut Context<'_>) -> NextProbe {
         self.begin_epoch();
-        self.tries = 0;
+        self.repeated_failures = 0;
         self.recovered_at = None;
-        self.clear_evidence();
+        self.reset_error_counts();
+
         match self.phase {
             Phase::Unknown | Phase::Healthy => {}
-            // Its outage has ended, and a reset begins no new one.
-            Phase::Recovering { .. } => {
-                self.reason = None;
-                self.enter(Phase::Healthy, cx.now);
-            }
-            _ => self.enter(Phase::Suspect { back_to_recovering: None }, cx.now),
+            // The node is usable already, and a reset must not make it less so.
+            Phase::Recovering { .. } => self.become_healthy(cx.now),
+            _ => self.enter(Phase::Suspect { probation_until: None }, cx.now),
         }
-        confirm(cx)
+
+        confirming_probe(cx)
     }
 
     /// Resets the node to unknown after a fault of the user's own network: its failures were not its own.
     pub fn mark_unknown(&mut self, now: Timestamp) {
         self.begin_epoch();
         self.reason = None;
-        self.clear_evidence();
+        self.reset_error_counts();
         self.enter(Phase::Unknown, now);
     }
 
-    /// Begins a new epoch: attempts and checks in flight no longer affect the node's state.
+    /// Begins a new epoch: attempts in flight no longer affect the node's state.
     pub fn begin_epoch(&mut self) {
         self.epoch = self.epoch.wrapping_add(1);
     }
 
+    /// Discards the evidence of earlier attempts, because one was answered or a new epoch begins.
+    pub fn reset_error_counts(&mut self) {
+        self.consecutive_errors = 0;
+        self.contradictions = 0;
+    }
+
+    /// Returns whether the node is suspect for a reason that a successful probe cannot be reconciled with.
+    fn is_contradicted_by_successful_probe(&self) -> bool {
+        if self.state() != NodeState::Suspect {
+            return false;
+        }
+
+        match self.reason {
+            // Some proxies cut every stream after a while.
+            Some(FailureReason::StreamLost) => false,
+            // The request itself may have caused it, because a browser withholds error responses without CORS headers.
+            Some(FailureReason::Network) => self.is_suspicion_confirmed,
+            _ => true,
+        }
+    }
+
+    /// Returns the number of relapses if the node fails now. A failure during or soon after a probation lengthens the next
+    /// one; after a long healthy period, it starts from the shortest again.
+    fn relapses_after_failure(&self, cx: &Context<'_>) -> u32 {
+        let soon = cx.policy.stable_high.saturating_mul(2);
+        let has_just_recovered = self.recovered_at.is_some_and(|at| cx.now.since(at) <= soon);
+
+        match self.phase {
+            Phase::Probing { .. } | Phase::Failed => self.relapses,
+            Phase::Recovering { .. } | Phase::Suspect { probation_until: Some(_) } => self.relapses + 1,
+            _ if has_just_recovered => self.relapses + 1,
+            _ => 0,
+        }
+    }
+
     fn suspect(
         &mut self,
-        back_to_recovering: Option<Timestamp>,
+        probation_until: Option<Timestamp>,
         reason: FailureReason,
         cx: &mut Context<'_>,
     ) -> NextProbe {
         self.reason = Some(reason);
-        self.is_confirmed = false;
-        self.enter(Phase::Suspect { back_to_recovering }, cx.now);
-        confirm(cx)
+        self.is_suspicion_confirmed = false;
+        self.enter(Phase::Suspect { probation_until }, cx.now);
+
+        confirming_probe(cx)
+    }
+
+    fn become_healthy(&mut self, now: Timestamp) {
+        self.repeated_failures = 0;
+        self.reason = None;
+        self.enter(Phase::Healthy, now);
     }
 
     fn enter(&mut self, phase: Phase, now: Timestamp) {
         let before = self.state();
         self.phase = phase;
-        self.is_unproven = false;
-        if before.usable() && !self.state().usable() {
-            self.lost_at = Displayed(now);
+        self.awaits_trial = false;
+
+        let after = self.state();
+        if before.usable() && !after.usable() {
+            self.unusable_since = DisplayOnly(now);
         }
-        if self.state() != before && !(before.is_down() && self.state().is_down()) {
+
+        let stays_down = before.is_down() && after.is_down();
+        if after != before && !stays_down {
             self.since = now;
         }
     }
 }
 
-/// Schedules a confirming check soon, at a random moment so that clients that saw the same failure do not check at
-/// once.
-fn confirm(cx: &mut Context<'_>) -> NextProbe {
-    NextProbe::At(cx.now + cx.random.between(Duration::ZERO, cx.policy.confirm_within))
+/// Schedules the probe that confirms or clears a suspicion. Its jitter keeps clients that saw the same failure from
+/// probing at once.
+fn confirming_probe(cx: &mut Context<'_>) -> NextProbe {
+    NextProbe::At(cx.now + cx.random.up_to(cx.policy.confirm_within))
+}
+
+fn next_probe_on_probation(cx: &mut Context<'_>) -> Timestamp {
+    cx.now + cx.random.between(cx.policy.recovering_probe_low, cx.policy.recovering_probe_high)
 }

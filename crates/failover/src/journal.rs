@@ -33,7 +33,7 @@ pub enum JournalEvent {
     CallFailed { call: CallId, waited: Duration, attempts: u32 },
     /// A node changed its state.
     NodeChanged { node: Arc<str>, from: NodeState, to: NodeState, reason: Option<FailureReason> },
-    /// The node in use changed.
+    /// The current node, to which reads go first, changed.
     CurrentChanged { from: Arc<str>, to: Arc<str>, by: Actor, waited: Option<Duration> },
     /// The Raft leader changed.
     LeaderChanged { node: Arc<str>, term: u64 },
@@ -60,7 +60,7 @@ pub enum JournalEvent {
     Hedged { call: CallId, from: Arc<str>, to: Arc<str> },
     /// The retry budget refused to move a call: retries already make up too much of this client's traffic.
     BudgetRefused { call: CallId },
-    /// The operator requires one node (`Some`), or no longer does (`None`).
+    /// The operator pinned one node (`Some`), or the pin has ended (`None`).
     RequirementChanged { node: Option<Arc<str>> },
     /// `node` works, but its latency is `latency` while that of `than` is `other`. `kept` means that it stays in use
     /// because the operator chose it.
@@ -80,7 +80,7 @@ pub enum JournalEvent {
     ClusterFollowed { node: Arc<str>, cluster: Arc<str> },
     /// The address `node` leads to the same node as `first`, an earlier entry of the list.
     SameNode { node: Arc<str>, first: Arc<str> },
-    /// Several consecutive requests to `node` succeeded: it is trusted again.
+    /// Several consecutive requests to `node` succeeded: it is no longer avoided for its success rate.
     SuccessRateRestored { node: Arc<str> },
 }
 
@@ -189,6 +189,7 @@ impl Journal {
         if self.entries.len() == JOURNAL_CAPACITY {
             self.entries.pop_front();
         }
+
         self.entries.push_back(Entry { sequence: self.next_sequence, at, event });
         self.next_sequence += 1;
     }
@@ -204,6 +205,7 @@ impl Failover {
     /// missing.
     pub fn journal_since(&self, sequence: u64) -> impl DoubleEndedIterator<Item = &Entry> + ExactSizeIterator {
         let Journal { entries, next_sequence } = &self.journal;
+
         // Sequence numbers are consecutive, and the newest entry is the last.
         let newer = usize::try_from(next_sequence.saturating_sub(sequence)).unwrap_or(usize::MAX);
         entries.range(entries.len().saturating_sub(newer)..)

@@ -50,8 +50,10 @@ fn percentile(histograms: &[&Histogram], percent: u32) -> Option<Duration> {
     if total == 0 {
         return None;
     }
+
     // Rounded up: the 95th percentile of three samples is the third.
     let rank = (total * u64::from(percent.min(100))).div_ceil(100).max(1);
+
     let mut seen = 0_u64;
     for bucket in 0..BUCKETS {
         let counts = histograms.iter().filter_map(|histogram| histogram.counts.as_ref());
@@ -60,6 +62,7 @@ fn percentile(histograms: &[&Histogram], percent: u32) -> Option<Duration> {
             return Some(Duration::from_micros(upper_bound(bucket)));
         }
     }
+
     None
 }
 
@@ -75,12 +78,13 @@ pub struct Latency {
 
 impl Latency {
     pub fn record(&mut self, took: Duration, now: Timestamp) {
-        let turned = self.turn(now);
+        let is_new_window = self.rotate_windows(now);
         self.lifetime.record(took);
         self.windows[0].record(took);
+
         let samples = self.lifetime.samples();
-        if turned || samples <= WINDOW_SAMPLES || samples.is_multiple_of(8) {
-            self.p95 = self.steering().percentile(95);
+        if is_new_window || samples <= WINDOW_SAMPLES || samples.is_multiple_of(8) {
+            self.p95 = self.routing_histogram().percentile(95);
         }
     }
 
@@ -101,27 +105,32 @@ impl Latency {
 
     /// Returns the histogram that p95 is computed from: the previous window if it has enough samples, else the
     /// present one, else all answers.
-    fn steering(&self) -> &Histogram {
-        let [filling, last] = &self.windows;
-        match (filling.samples() >= WINDOW_SAMPLES, last.samples() >= WINDOW_SAMPLES) {
-            (_, true) => last,
-            (true, false) => filling,
-            (false, false) => &self.lifetime,
+    fn routing_histogram(&self) -> &Histogram {
+        let [current, previous] = &self.windows;
+
+        if previous.samples() >= WINDOW_SAMPLES {
+            previous
+        } else if current.samples() >= WINDOW_SAMPLES {
+            current
+        } else {
+            &self.lifetime
         }
     }
 
-    /// Begins a new window when the present one is over.
-    fn turn(&mut self, now: Timestamp) -> bool {
+    /// Begins a new window when the present one is over, and returns whether it did.
+    fn rotate_windows(&mut self, now: Timestamp) -> bool {
         let age = now.since(self.window_began);
         if age < STATS_WINDOW {
             return false;
         }
+
         self.window_began = now;
         self.windows.swap(0, 1);
         self.windows[0].clear();
         if age >= STATS_WINDOW.saturating_mul(2) {
             self.windows[1].clear();
         }
+
         true
     }
 }
@@ -142,6 +151,7 @@ impl Rate {
             self.windows = [(0, 0), before];
             self.window_began = now;
         }
+
         let (successes, failures) = &mut self.windows[0];
         let count = if success { successes } else { failures };
         *count = count.saturating_add(1);
@@ -151,32 +161,36 @@ impl Rate {
     pub fn percent(&self) -> Option<u32> {
         let successes: u64 = self.windows.iter().map(|(successes, _)| u64::from(*successes)).sum();
         let failures: u64 = self.windows.iter().map(|(_, failures)| u64::from(*failures)).sum();
+
         let all = successes + failures;
-        (successes * 100).checked_div(all).and_then(|percent| u32::try_from(percent).ok())
+        let percent = (successes * 100).checked_div(all)?;
+        u32::try_from(percent).ok()
     }
 }
 
 fn bucket_of(micros: u64) -> usize {
-    let small = 1_u64 << SUB_BITS;
-    if micros < small {
+    let per_octave = 1_u64 << SUB_BITS;
+    if micros < per_octave {
         return micros as usize;
     }
+
     let octave = 63 - micros.leading_zeros() - SUB_BITS;
-    let sub = (micros >> octave) - small;
-    let bucket = (u64::from(octave) + 1) * small + sub;
+    let sub = (micros >> octave) - per_octave;
+    let bucket = (u64::from(octave) + 1) * per_octave + sub;
     (bucket as usize).min(BUCKETS - 1)
 }
 
 /// Returns the largest number of microseconds that falls into `bucket`.
 fn upper_bound(bucket: usize) -> u64 {
-    let small = 1_u64 << SUB_BITS;
+    let per_octave = 1_u64 << SUB_BITS;
     let bucket = bucket as u64;
-    if bucket < small {
+    if bucket < per_octave {
         return bucket;
     }
-    let octave = bucket / small - 1;
-    let sub = bucket % small;
-    ((small + sub + 1) << octave) - 1
+
+    let octave = bucket / per_octave - 1;
+    let sub = bucket % per_octave;
+    ((per_octave + sub + 1) << octave) - 1
 }
 
 #[cfg(test)]
@@ -202,6 +216,7 @@ mod tests {
         for _ in 0..6 {
             histogram.record(Duration::from_millis(900));
         }
+
         let p50 = histogram.percentile(50).unwrap_or_default();
         let p95 = histogram.percentile(95).unwrap_or_default();
         assert!(p50 < Duration::from_millis(23), "{p50:?}");
@@ -209,22 +224,28 @@ mod tests {
     }
 
     #[test]
-    fn an_endless_wait_has_a_bucket_too() {
+    fn the_histogram_has_a_bucket_for_the_longest_duration() {
         let mut histogram = Histogram::default();
         histogram.record(Duration::MAX);
         assert!(histogram.percentile(99) > Some(Duration::from_secs(3_600)));
     }
 
     #[test]
-    fn what_steers_follows_the_node_and_what_is_shown_keeps_its_life() {
+    fn routing_uses_recent_latency_and_display_uses_all() {
         let mut latency = Latency::default();
-        let at = |ms: u64| Timestamp::from_millis(ms);
-        (0..100).for_each(|n| latency.record(Duration::from_millis(20), at(n * 100)));
+        record_every_100_ms(&mut latency, 100, Duration::from_millis(20), 0);
         assert!(latency.p95(16) < Some(Duration::from_millis(24)));
-        (0..200).for_each(|n| latency.record(Duration::from_millis(200), at(40_000 + n * 100)));
-        (0..100).for_each(|n| latency.record(Duration::from_millis(200), at(70_000 + n * 100)));
+
+        record_every_100_ms(&mut latency, 200, Duration::from_millis(200), 40_000);
+        record_every_100_ms(&mut latency, 100, Duration::from_millis(200), 70_000);
         assert!(latency.p95(16) > Some(Duration::from_millis(199)), "{:?}", latency.p95(16));
         assert!(latency.lately(50) > Some(Duration::from_millis(199)));
         assert_eq!(latency.lifetime().samples(), 400);
+    }
+
+    fn record_every_100_ms(latency: &mut Latency, count: u64, took: Duration, from_ms: u64) {
+        for n in 0..count {
+            latency.record(took, Timestamp::from_millis(from_ms + n * 100));
+        }
     }
 }

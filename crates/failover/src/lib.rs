@@ -22,8 +22,8 @@
 //! ```text
 //!            success                     failure, or silence
 //!  Unknown ───────────▶ Healthy ─────────────────────────▶ Suspect ◀── reset
-//!     │                    ▲  ▲    check succeeds             │
-//!     │ failure            │  └───────────────────────────────┤ check fails
+//!     │                    ▲  ▲    probe succeeds             │
+//!     │ failure            │  └───────────────────────────────┤ probe fails
 //!     └──▶ Suspect         │ stable for a while               ▼
 //!                      Recovering ──── failure ───────────▶ Failed ◀─┐
 //!                          ▲                                  │ pause │ failure
@@ -32,63 +32,71 @@
 //!
 //! A node that becomes Failed begins a new *epoch*. An attempt records its node and that node's epoch; when
 //! it ends after the epoch has changed, it only updates latency figures. A thousand requests caught on one
-//! dying node therefore count as one episode. Clearing a suspicion begins a new *generation*: a request or
-//! health check that was sent before the one that cleared the suspicion, and that fails afterwards, also
+//! dying node therefore count as one failure. Clearing a suspicion begins a new *generation*: an attempt or
+//! probe that was sent before the one that cleared the suspicion, and that fails afterwards, also
 //! updates only latency figures.
 //!
-//! Independently of its state, a node may be *held* (it asked for no requests for a while), *stale* (behind
-//! the read index), *slow* (a request has been waiting for it longer than the hedging delay), *left as slow*
-//! (another node is much faster), *passed over* (too many of its requests fail), *foreign* (it belongs to
-//! another cluster), *unconfirmed* (it was added to the list, and has not been checked yet), *flapping* (clients had to leave it repeatedly, and do not return to it yet) or *in maintenance* (it
-//! asks to be left, and is used last).
+//! A Recovering node is on *probation*: it is usable, but clients that left it do not return yet. A node that is not usable
+//! yet, but has answered a probe, is *half-open*.
+//!
+//! Independently of its state, calls avoid a node that is:
+//!
+//! - *throttled*: it asked for no requests for a while. Public names call this *held*.
+//! - *stale*: it is behind the read index, the newest log index that the page has seen.
+//! - *slow*: an attempt has been waiting for it longer than the hedging delay, or another node is much faster.
+//! - *ejected*: too many of its requests fail.
+//! - *flapping*: clients had to leave it repeatedly.
+//! - *out of service*: it is in maintenance.
+//! - *newly added* to the list, and not probed yet.
+//! - *foreign*: it belongs to another cluster, and is never used.
 //!
 //! # What an answer means
+//!
+//! The last three columns say what the call does next, for each kind of [`Replay`].
 //!
 //! | outcome | effect on the node | Repeatable | Keyed | Once |
 //! |---|---|---|---|---|
 //! | network error, truncated body, 502, 504, other 5xx | failure | next node | next node, same key | outcome unknown |
-//! | 502 or 504 to a write | is checked | next node, then waits for an election | likewise, same key | outcome unknown |
+//! | 502 or 504 to a write | is probed | next node, then waits for an election | likewise, same key | outcome unknown |
 //! | attempt silent for its whole timeout | failure, unless others were answered | next node | next node, same key | outcome unknown |
 //! | not the leader | none | next node | the leader | the leader |
 //! | 500, or a body that does not parse | suspect after three in a row | next node, up to five | likewise, same key (500) | report |
-//! | 503 | held; checked unless it says so itself | next node | next node | next node only if the node itself says so |
-//! | 429 | held | next node | next node | report |
+//! | 503 | throttled; probed unless it says so itself | next node | next node | next node only if the node itself says so |
+//! | 429 | throttled | next node | next node | report |
 //! | 425 | stale | next node; finally the freshest node | – | – |
 //! | a redirect; 501 to a read | an error once another node serves the read; of a write, none | next node | next node, same key | outcome unknown |
 //! | 409 `key_in_progress`, or without a code after an earlier attempt | none | – | ask again | – |
 //! | the browser refuses to send it | none | report | report | report |
 //! | 2xx, other 4xx | alive | return | return | return |
-//! | 404 to a health check after a report; 503 of somebody else | failure | – | – | – |
+//! | 404 to a probe after a report; 503 of somebody else | failure | – | – | – |
 //!
-//! A call's first move to another node is free if that node is known to be healthy. Every further move costs
-//! a token of the retry budget; a call without a token waits. A read that waits longer than usual is
-//! *hedged*: it is also sent to a second node. A call whose node becomes suspect is *rescued*, that is, sent
-//! to another node, at most once. As long as one node is usable, suspect and failed nodes receive only health
-//! checks and trial reads.
+//! A call's first retry is free if its node is known to be healthy. Every further one costs a token of the retry budget; a
+//! call without a token waits. A call is hedged at most once, and rescued at most once. As long as one node is usable,
+//! suspect and failed nodes receive only probes and trial reads.
 //!
 //! Where reads need a leader, no node serves them during an election. If a node was lost a moment ago, such reads wait, and
 //! one at a time is sent again until one is served (`calls::election`). When no node is usable, one that responds is asked
-//! before one that does not (`reach`).
+//! before one that does not (`reachability`).
 //!
-//! # The line, and what a node serves
+//! # Slow links, and probes that mislead
 //!
-//! A wait counts against a node only as far as the line does not explain it (`line`), and a response that is arriving is
-//! neither given up nor copied unless the line has room (`calls::transfer`). The driver reports the parts of a body with
-//! [`Failover::body_arrived`].
+//! A wait counts against a node only as far as the link does not explain it (`link`). A response that is arriving is not
+//! given up, and is requested from a second node only if the link has bandwidth to spare (`calls::transfer`). The driver
+//! reports the parts of a body with [`Failover::body_arrived`].
 //!
-//! Where calls have failed, the step back from Suspect or Probing needs a served call: a successful check only makes a
-//! *trial read* due (`calls::trial`). The driver takes part with [`Failover::offer_trials`].
+//! Where calls have failed, the step back from Suspect or Probing needs a served call: a successful probe only makes a
+//! trial read due (`calls::trial`). The driver takes part with [`Failover::offer_trials`].
 //!
 //! # States of the cluster
 //!
 //! - *Degraded*: some nodes are usable, others are not.
 //! - *Panic*: no node is usable, but at least one is only suspected. A call makes at most one retry.
-//! - *Outage*: every node has failed. A call makes one attempt, background work is parked, and a single
-//!   prober checks the nodes in turn.
+//! - *Outage*: every node has failed. A call makes one attempt, background work is parked, and the nodes
+//!   are probed one at a time.
 //! - *Local fault*: not even the page's own origin can be reached. No node is blamed, calls go to the nodes in turn,
 //!   and any answer from anywhere ends this state.
 //!
-//! In a panic and in an outage every node is *rechecked*, and a call fails only after the recheck has found
+//! In a panic and in an outage every node is probed once more, and a call fails only after this *recheck* has found
 //! no node that answers. The same applies to a call that the last usable node cannot serve.
 //!
 //! # Finding out why
@@ -111,19 +119,22 @@
 //! |---|---|
 //! | the state machine: its events, actions and parts | `core`, [`event`], [`ids`] |
 //! | time, randomness, constants | [`time`], `timers`, [`random`], [`policy`] |
+//! | **a call**: its specification, its attempts, its result | [`call`], [`trace`] |
+//! | … from submission to completion | `calls`, which has a map of its own |
+//! | … what an answer means (the table above) | [`outcome`] |
 //! | **a node**: everything known about one node | [`node`] |
 //! | … its state, with every transition of the diagram above | `state`, `health` |
-//! | … its check schedule, its own reports, its measurements | `probe_schedule`, `lease`, [`report`], [`stats`], [`latency`], `load`, `traffic`, `flapping`, `speed`, `tally`, `service`, `echo`, `reach` |
+//! | … what it reports about itself | [`report`], `throttle` |
+//! | … its measurements | [`stats`], [`latency`], `load`, `traffic`, `time_to_first_byte`, `reachability` |
+//! | … whether it serves, whatever its probes say | `trial_state` |
 //! | **the nodes**: the list, their addresses | `list`, [`node_url`] |
-//! | … how suitable each is and why, and which is in use | `selection`, [`explain`], `home` |
+//! | … how suitable each is and why | `selection`, [`explain`] |
+//! | … which is the current one, and which the leader | `current_node`, `leadership` |
 //! | … which cluster they belong to, and which addresses are one node | `identity` |
-//! | … which working nodes are avoided nevertheless | `slowness`, `success_rate`, `maintenance` |
-//! | **a call**: its specification, its attempts, its result | [`call`], [`trace`] |
-//! | … from submission to completion | `calls` |
-//! | … what an answer means (the table above) | [`outcome`] |
-//! | **the line** that all requests share | `line` |
-//! | **health checks** | `probing` |
-//! | … failures that event streams reveal before a check does | `presence` |
+//! | … which working nodes are avoided nevertheless | `slowness` with `speed`, `ejection` with `success_rate`, `flapping`, `maintenance` |
+//! | **the link** that all requests share | `link` |
+//! | **probes** | `probing`, `probe_schedule`, `probe_deadline` |
+//! | … failures that event streams reveal before a probe does | `stream_loss` |
 //! | … total outage, local network faults | `outage`, `local_fault` |
 //! | **the page and the operator** | `page`, [`controls`] |
 //! | observable state | [`journal`], [`snapshot`] |
@@ -139,19 +150,19 @@ mod calls;
 mod canonical;
 pub mod controls;
 mod core;
+mod current_node;
 mod deprecated;
-mod echo;
+mod ejection;
 pub mod event;
 pub mod explain;
 mod flapping;
 mod health;
-mod home;
 mod identity;
 pub mod ids;
 pub mod journal;
 pub mod latency;
-mod lease;
-mod line;
+mod leadership;
+mod link;
 mod list;
 mod load;
 mod local_fault;
@@ -162,15 +173,14 @@ mod outage;
 pub mod outcome;
 mod page;
 pub mod policy;
-mod presence;
+mod probe_deadline;
 mod probe_schedule;
 mod probing;
 pub mod random;
-mod reach;
+mod reachability;
 pub mod read_index;
 pub mod report;
 mod selection;
-mod service;
 mod slowness;
 pub mod snapshot;
 #[doc(hidden)]
@@ -178,12 +188,15 @@ pub mod sort;
 mod speed;
 mod state;
 pub mod stats;
+mod stream_loss;
 mod success_rate;
-mod tally;
+mod throttle;
 pub mod time;
+mod time_to_first_byte;
 mod timers;
 pub mod trace;
 mod traffic;
+mod trial_state;
 
 pub use std::time::Duration;
 

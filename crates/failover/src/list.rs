@@ -8,7 +8,6 @@ use std::sync::Arc;
 use super::Failover;
 use super::event::Action;
 use super::ids::NodeId;
-use super::journal::JournalEvent;
 use super::node::{Node, NodeState};
 use super::node_url::NodeUrl;
 use super::time::Timestamp;
@@ -17,8 +16,8 @@ use super::time::Timestamp;
 #[derive(Debug, Default)]
 pub(crate) struct NodeList {
     nodes: Vec<Node>,
-    /// Indexes of the nodes in this client's own random order.
-    pub own_order: Vec<usize>,
+    /// The indexes of the nodes in this client's own random order.
+    pub shuffled: Vec<usize>,
     next_id: u32,
     /// The revision at which nodes were last added, removed or reordered.
     pub changed_at: u64,
@@ -40,8 +39,8 @@ impl DerefMut for NodeList {
 
 impl Hash for NodeList {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        let Self { nodes, own_order, next_id, changed_at: _ } = self;
-        (nodes, own_order, next_id).hash(state);
+        let Self { nodes, shuffled, next_id, changed_at: _ } = self;
+        (nodes, shuffled, next_id).hash(state);
     }
 }
 
@@ -55,34 +54,59 @@ impl NodeList {
         }
     }
 
-    /// Replaces the list by `entries`, in that order. The nodes for which `stays` holds keep their state; the others are
-    /// created by `new_node`. A duplicate URL counts once, at its first position. Returns the indexes of the new nodes.
+    /// Returns the node with this id; `None` when it was removed.
+    pub fn get_by_id(&self, node: NodeId) -> Option<&Node> {
+        self.index_of(node).map(|index| &self.nodes[index])
+    }
+
+    pub fn url_of(&self, node: NodeId) -> Option<Arc<str>> {
+        self.get_by_id(node).map(|node| Arc::clone(&node.url))
+    }
+
+    /// Replaces the list by `entries`, in that order. The nodes that [`stays`] accepts keep their state; the others
+    /// are created by `new_node`. A duplicate URL counts once, at its first position. Returns the indexes of the new nodes.
     fn replace(
         &mut self,
         entries: &[ListEntry],
-        stays: impl Fn(&Node) -> bool,
+        origins: &OriginsByUrl<'_>,
         mut new_node: impl FnMut(NodeId, &ListEntry) -> Node,
     ) -> Vec<usize> {
-        let staying = std::mem::take(&mut self.nodes).into_iter().filter(stays);
-        let mut before: BTreeMap<_, _> = staying.map(|node| (Arc::clone(&node.url), node)).collect();
+        let staying = std::mem::take(&mut self.nodes).into_iter().filter(|node| stays(node, origins));
+        let mut staying: BTreeMap<_, _> = staying.map(|node| (Arc::clone(&node.url), node)).collect();
 
-        let mut named = BTreeSet::new();
+        let mut seen_urls = BTreeSet::new();
         let mut added = Vec::new();
-        for entry in entries.iter().filter(|entry| named.insert(entry.url.as_str())) {
-            let mut node = before.remove(entry.url.as_str()).unwrap_or_else(|| {
-                added.push(self.nodes.len());
-                let id = NodeId(self.next_id);
-                self.next_id += 1;
-                new_node(id, entry)
-            });
+        for entry in entries {
+            let is_first_mention = seen_urls.insert(entry.url.as_str());
+            if !is_first_mention {
+                continue;
+            }
+
+            let mut node = match staying.remove(entry.url.as_str()) {
+                Some(node) => node,
+                None => {
+                    let id = NodeId(self.next_id);
+                    self.next_id += 1;
+                    added.push(self.nodes.len());
+                    new_node(id, entry)
+                }
+            };
             node.address = entry.address.clone();
             self.nodes.push(node);
         }
 
-        self.own_order = (0..self.nodes.len()).collect();
-        crate::sort::by_key(&mut self.own_order, |index| self.nodes[*index].rank);
+        self.shuffled = (0..self.nodes.len()).collect();
+        crate::sort::by_key(&mut self.shuffled, |index| self.nodes[*index].shuffle_key);
         added
     }
+}
+
+/// The origin that each node of a new list has.
+type OriginsByUrl<'a> = BTreeMap<&'a str, &'a str>;
+
+/// Returns whether the node keeps its state in the new list: it is still listed, and has not moved to another origin.
+fn stays(node: &Node, origins: &OriginsByUrl<'_>) -> bool {
+    origins.get(&*node.url) == Some(&node.address.origin())
 }
 
 /// A node of a list in which machines keep their URL when they move.
@@ -107,7 +131,8 @@ impl Failover {
     ///
     /// A node that is added beside known ones may belong to another cluster, so calls avoid it until it has been checked.
     pub fn set_nodes(&mut self, urls: &[NodeUrl], now: Timestamp) {
-        self.set_list(&urls.iter().map(ListEntry::from).collect::<Vec<_>>(), now);
+        let entries: Vec<ListEntry> = urls.iter().map(ListEntry::from).collect();
+        self.set_list(&entries, now);
     }
 
     /// Replaces the list like [`Failover::set_nodes`]. A node that has moved to another origin is checked like a new one, and
@@ -115,7 +140,7 @@ impl Failover {
     #[doc(hidden)]
     pub fn set_list(&mut self, entries: &[ListEntry], now: Timestamp) {
         self.replace_nodes(entries, now);
-        self.finish(now);
+        self.finish_event(now);
     }
 
     /// Returns the position of `node` in the list; `None` when it was removed.
@@ -144,65 +169,52 @@ impl Failover {
     pub fn find(&self, url: &str) -> Option<(usize, NodeState, Timestamp)> {
         let index = self.nodes.iter().position(|node| &*node.url == url)?;
         let node = &self.nodes[index];
-        Some((index, node.shown_state(), node.health.since))
+        Some((index, node.displayed_state(), node.health.since))
     }
 
     pub(crate) fn replace_nodes(&mut self, entries: &[ListEntry], now: Timestamp) {
-        let origins: BTreeMap<&str, &str> =
+        let origins: OriginsByUrl<'_> =
             entries.iter().map(|entry| (entry.url.as_str(), entry.address.origin())).collect();
-        let stays = |node: &Node| origins.get(&*node.url) == Some(&node.address.origin());
 
-        let mut left = Vec::new();
+        let mut removed = Vec::new();
         for index in (0..self.nodes.len()).rev() {
-            if !stays(&self.nodes[index]) {
-                self.drop_checks_of(index);
-                left.push((self.nodes[index].id, Arc::clone(&self.nodes[index].url)));
+            if !stays(&self.nodes[index], &origins) {
+                self.drop_probes_of(index);
+                removed.push((self.nodes[index].id, Arc::clone(&self.nodes[index].url)));
             }
         }
 
-        let all_new = left.len() == self.nodes.len();
-        let added = self.nodes.replace(entries, stays, |id, entry| {
-            let origin = self.origins.id_of(&entry.address);
+        let are_all_new = removed.len() == self.nodes.len();
+        let added = self.nodes.replace(entries, &origins, |id, entry| {
+            let origin = self.connections.id_of(&entry.address);
             Node::new(id, Arc::from(entry.url.as_str()), origin, self.random.next_u64(), now)
         });
         for index in added {
-            if !all_new {
+            if !are_all_new {
                 self.nodes[index].identity.mark_added_later();
             }
             self.plan_first_probe(index, now);
         }
 
-        for (former, url) in left {
+        for (former, url) in removed {
             if let Some(moved) = self.nodes.iter().find(|node| node.url == url) {
-                self.choices.transfer(former, moved.id);
+                self.operator.transfer(former, moved.id);
             }
         }
 
-        self.origins.listed(self.nodes.iter().map(|node| node.origin));
-        self.identities_are_listed_anew(all_new);
-        self.forget_choices_that_left(now);
-        self.refresh_view(now);
-        self.start_waiting_probes(now);
+        self.connections.count_nodes(self.nodes.iter().map(|node| node.origin));
+        self.update_identities_after_edit(are_all_new);
+        self.forget_removed_choices(now);
+        self.update_summary(now);
+        self.start_queued_probes(now);
         self.nodes.changed_at = self.revision.advance();
     }
 
-    /// Ends the expected checks of a node that leaves the list. Requests in flight to it are allowed to finish.
-    fn drop_checks_of(&mut self, index: usize) {
-        if self.nodes[index].probes.is_expected() {
+    /// Ends the pending probes of a node that leaves the list. Requests in flight to it are allowed to finish.
+    fn drop_probes_of(&mut self, index: usize) {
+        if self.nodes[index].probes.is_pending() {
             self.actions.push_back(Action::CheckDropped { node: self.nodes[index].id });
         }
         self.abort_probe(index);
-    }
-
-    fn forget_choices_that_left(&mut self, now: Timestamp) {
-        let gone = |id: Option<NodeId>| id.is_some_and(|id| self.nodes.index_of(id).is_none());
-        let (preferred_gone, required_gone) = (gone(self.choices.preferred), gone(self.choices.required_node()));
-        if preferred_gone {
-            self.choices.clear_preference();
-            self.record(now, JournalEvent::PreferenceChanged { node: None });
-        }
-        if required_gone {
-            self.requirement_ended(now);
-        }
     }
 }

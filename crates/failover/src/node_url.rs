@@ -20,8 +20,15 @@ impl NodeUrl {
     /// Returns scheme, host and port, or an empty string for the page's own origin.
     pub fn origin(&self) -> &str {
         let url = self.as_str();
-        let host = url.find("://").map_or(0, |colon| colon + "://".len());
-        url[host..].find('/').map_or(url, |slash| &url[..host + slash])
+        let host_start = match url.find("://") {
+            Some(colon) => colon + "://".len(),
+            None => 0,
+        };
+
+        match url[host_start..].find('/') {
+            Some(slash) => &url[..host_start + slash],
+            None => url,
+        }
     }
 }
 
@@ -35,9 +42,12 @@ impl fmt::Display for NodeUrl {
 mod tests {
     use super::*;
 
+    fn origin(url: &str) -> String {
+        NodeUrl::from_normalized(url).origin().to_owned()
+    }
+
     #[test]
     fn nodes_behind_one_host_share_its_origin() {
-        let origin = |text: &str| NodeUrl::from_normalized(text).origin().to_owned();
         assert_eq!(origin("http://a:1/node/0"), "http://a:1");
         assert_eq!(origin("https://a"), "https://a");
         assert_eq!(origin("http://[::1]:8081/a"), "http://[::1]:8081");

@@ -21,7 +21,7 @@ use std::time::Duration;
 #[allow(deprecated)]
 pub use crate::deprecated::RetryAfter;
 
-/// Why a node is not trusted, or why a request moved to another node.
+/// Why a node is not healthy, or why a request moved to another node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum FailureReason {
     /// The connection was refused, reset or broken off, or CORS, TLS or name resolution failed. A browser does not
@@ -133,6 +133,10 @@ pub struct Answer {
 }
 
 impl Answer {
+    pub(crate) fn is_2xx(&self) -> bool {
+        (200..300).contains(&self.status)
+    }
+
     /// Returns whether a node answers a read like this while its cluster has no leader: with an error that names neither
     /// a reason of its own nor a time to wait.
     pub(crate) fn may_be_due_to_election(&self) -> bool {
@@ -153,7 +157,7 @@ pub enum Outcome {
     KeyInProgress { is_named: bool },
     /// 425: the node has not applied enough of the log yet.
     Stale,
-    /// 429: the node asks for no requests for a while.
+    /// 429: the node asks for no requests for a while. `asked` is the value of `Retry-After`.
     Throttled { asked: Option<Duration> },
     /// 503: no work is accepted. Only if the node itself says so, nothing was applied.
     Draining { asked: Option<Duration>, author: Author },
@@ -178,9 +182,11 @@ impl Outcome {
             Reply::Unsendable(what) => return Self::Unsendable(*what),
             Reply::Answer(answer) => answer,
         };
+
         if answer.not_leader {
             return Self::NotLeader { leader_url: answer.leader_url.clone(), leader_id: answer.leader_id.clone() };
         }
+
         match answer.status {
             status @ 300..=399 => Self::Redirected { status },
             200..=299 if answer.malformed => Self::Error { reason: FailureReason::Malformed },
@@ -198,6 +204,7 @@ impl Outcome {
     /// what a proxy says in place of a node that is down differs from that.
     pub fn of_check(reply: &Reply, has_reported: bool) -> Self {
         let Reply::Answer(answer) = reply else { return Self::of(reply) };
+
         match answer.status {
             _ if answer.not_leader => Self::of(reply),
             429 => Self::of(reply),
@@ -213,15 +220,16 @@ impl Outcome {
 
     /// Classifies the reply to a repeated write with an idempotency key, of which an earlier attempt may still be running.
     /// Frameworks answer 409 then, as the IETF draft for the header says, without a code of the contract.
-    pub(crate) fn of_repetition(reply: &Reply) -> Self {
-        match reply {
-            Reply::Answer(answer)
-                if answer.status == 409 && !answer.key_in_progress && answer.author != Author::Node =>
-            {
-                Self::KeyInProgress { is_named: false }
-            }
-            reply => Self::of(reply),
+    pub(crate) fn of_repeated_write(reply: &Reply) -> Self {
+        if let Reply::Answer(answer) = reply
+            && answer.status == 409
+            && !answer.key_in_progress
+            && answer.author != Author::Node
+        {
+            return Self::KeyInProgress { is_named: false };
         }
+
+        Self::of(reply)
     }
 
     /// Returns why the call moves to another node, for the journal.
@@ -241,10 +249,10 @@ impl Outcome {
         matches!(self, Self::Error { .. } | Self::Failure { .. })
     }
 
-    /// Returns whether a working node answers a write like this while it cannot or does not pass it on to the leader: as a
+    /// Returns whether a working node answers a write like this while it cannot or does not forward it to the leader: as a
     /// gateway (502, 504), or with a redirect. To anything else, a proxy answers like this in place of a node that is
     /// unavailable.
-    pub(crate) fn is_not_passed_on(&self) -> bool {
+    pub(crate) fn is_not_forwarded(&self) -> bool {
         matches!(self, Self::Redirected { .. } | Self::Failure { reason: FailureReason::Status(502 | 504) })
     }
 
@@ -254,7 +262,7 @@ impl Outcome {
     }
 
     /// Returns whether somebody other than the node says that no work is accepted: the node may be dead.
-    pub(crate) fn may_be_a_proxys(&self) -> bool {
+    pub(crate) fn may_be_refusal_by_proxy(&self) -> bool {
         matches!(self, Self::Draining { author: Author::Framework | Author::Unknown, .. })
     }
 
@@ -266,7 +274,7 @@ impl Outcome {
 
     /// Returns whether a write that ended like this should be followed by one to another node. A follower may refuse
     /// writes with a 500 whose message is hidden, with a redirect, or with a response that the browser withholds.
-    pub(crate) fn leaves_write_open(&self) -> bool {
+    pub(crate) fn leaves_write_unconfirmed(&self) -> bool {
         matches!(self, Self::Error { .. } | Self::Redirected { .. } | Self::Failure { .. })
     }
 
@@ -294,7 +302,8 @@ pub enum Verdict {
     Return,
     /// Move on to the next node.
     NextNode,
-    /// Move on to another node, which shows whether the node or the request is at fault. A call asks up to five.
+    /// Move on to another node, which shows whether the node or the request is at fault. Despite the name, a call asks up
+    /// to five.
     OneRetryElsewhere,
     /// Move to the leader, or search for it.
     FindLeader,

@@ -5,13 +5,15 @@
 
 use std::time::Duration;
 
+use crate::random::Random;
+
 pub use identity::IdentityPolicy;
 pub use slowness::SlownessPolicy;
 pub use success::SuccessPolicy;
 
 pub(crate) mod election;
 mod identity;
-pub(crate) mod line;
+pub(crate) mod link;
 mod slowness;
 mod success;
 
@@ -23,7 +25,7 @@ pub use crate::deprecated::SPARE_BUFFERS;
 /// than 64 KB.
 pub const JOURNAL_CAPACITY: usize = 512;
 
-/// Maximum number of journal lines about failed and moved requests per node between two changes of the node's
+/// Maximum number of journal entries about failed and moved requests per node between two changes of the node's
 /// state.
 pub const LINES_AN_EPISODE: u32 = 32;
 
@@ -45,16 +47,16 @@ pub const WINDOW_SAMPLES: u32 = 64;
 /// implausible. The margin is an hour at three thousand writes per second, because those reports may be old.
 pub const READ_INDEX_SLACK: u64 = 10_000_000;
 
-/// A node that is being read is checked this many times as often as the others, because only a check shows that it has
+/// A node that is being read is probed this many times as often as the others, because only a probe shows that it has
 /// lost its quorum. By default, what it reads is then taken for the present state for 10 s at most.
-pub(crate) const QUORUM_CHECKS: u32 = 3;
+pub(crate) const QUORUM_PROBE_FACTOR: u32 = 3;
 
 /// A repeatable call that is answered with errors is sent to at most this many nodes. Half of the retry budget pays for as many.
-pub(crate) const MOST_NODES_PER_ERROR: usize = 5;
+pub(crate) const MAX_NODES_PER_ERROR: usize = 5;
 
 /// A login that is answered with an error is retried once in a cluster of up to four nodes, and this often in a larger one:
 /// servers may count every attempt against the user.
-pub(crate) const MOST_SPARING_RETRIES: usize = 2;
+pub(crate) const MAX_SPARING_RETRIES: usize = 2;
 
 /// Stale timers tolerated in the heap: a fixed number, plus a number for each call, attempt and node.
 /// Removing them costs as much as re-sorting the others, so it is done only when most timers are stale.
@@ -92,7 +94,7 @@ pub struct Policy {
     /// lockstep.
     pub health_check_jitter_low_percent: u32,
     /// Timeout of one health check. A node on the same continent answers in a tenth of it; a slower one is of
-    /// no use, unless the line makes all nodes that slow.
+    /// no use, unless the user's link makes all nodes that slow.
     pub probe_timeout: Duration,
     /// Interval of health checks while the page is hidden but watches the nodes for an alert. Browsers
     /// throttle timers of hidden pages to one wake-up per minute anyway.
@@ -141,7 +143,7 @@ pub struct Policy {
     /// have returned.
     pub recovering_probe_low: Duration,
     pub recovering_probe_high: Duration,
-    /// A recovering node becomes healthy after it has been stable for `U[low, high]`, which spreads the
+    /// The probation: a recovering node becomes healthy after it has been stable for `U[low, high]`, which spreads the
     /// return of its clients.
     pub stable_low: Duration,
     pub stable_high: Duration,
@@ -196,7 +198,7 @@ pub struct Policy {
     /// After a call was answered, its slower attempt is kept for this long: what it reveals about its node is
     /// worth more than the connection that it occupies.
     pub loser_grace: Duration,
-    /// Capacity of the retry budget, from which every move beyond a call's free first one is paid, and the
+    /// Capacity of the retry budget, from which every retry beyond a call's free first one is paid, and the
     /// refill per call that succeeds at its first attempt, in thousandths of a token. Retries are limited to
     /// a tenth of the traffic, and stop while nothing succeeds.
     pub retry_tokens: u32,
@@ -246,7 +248,7 @@ pub struct Policy {
     /// installing a snapshot takes seconds.
     pub stale_hold: Duration,
 
-    /// While every node has failed, a single prober checks one node at a time. The pause between its checks
+    /// While every node has failed, one node at a time is checked. The pause between these checks
     /// starts with the first value, doubles up to the second and is multiplied by `U[0.5, 1]`. The maximum is
     /// the longest time until a recovered cluster is noticed without a request.
     pub outage_probe_first: Duration,
@@ -269,7 +271,7 @@ pub struct Policy {
     /// meanwhile.
     pub control_pause: Duration,
 
-    /// Duration after which *Require this node* ends automatically: it is a diagnostic tool that is easily
+    /// Duration after which the operator's pin of one node ends automatically: it is a diagnostic tool that is easily
     /// forgotten.
     pub requirement_lasts: Duration,
     /// A wake-up that comes later than requested by more than this counts as a clock jump (the machine
@@ -288,7 +290,7 @@ pub struct Policy {
     /// since the first.
     pub reset_pause: Duration,
 
-    /// When a working home node is left for a faster one.
+    /// When a working current node is left for a faster one.
     pub slowness: SlownessPolicy,
     /// When a node that answers is avoided because too many of its requests fail.
     pub success: SuccessPolicy,
@@ -403,6 +405,12 @@ impl Policy {
         }
     }
 
+    /// Returns the pause until the next regular probe: `interval`, shortened by a random jitter.
+    pub(crate) fn jittered_probe_interval(&self, interval: Duration, random: &mut Random) -> Duration {
+        let shortest = interval.saturating_mul(self.health_check_jitter_low_percent) / 100;
+        random.between(shortest, interval)
+    }
+
     /// Checks every relation between the constants.
     ///
     /// # Errors
@@ -475,12 +483,18 @@ impl Policy {
                 "the rest of a round comes later: probes_at_once > 0, probe_pause > 0",
             ),
         ];
-        let others =
-            self.slowness.relations().into_iter().chain(self.success.relations()).chain(self.identity.relations());
-        let mut relations = relations.into_iter().chain(others);
-        match relations.find(|(holds, _)| !holds) {
-            Some((_, relation)) => Err(relation),
-            None => Ok(()),
+
+        let all = relations
+            .into_iter()
+            .chain(self.slowness.relations())
+            .chain(self.success.relations())
+            .chain(self.identity.relations());
+        for (holds, relation) in all {
+            if !holds {
+                return Err(relation);
+            }
         }
+
+        Ok(())
     }
 }

@@ -1,149 +1,150 @@
-//! The schedule of one node's health checks, and the check in flight.
+//! The schedule of one node's probes, and the probe in flight.
 
 use std::time::Duration;
 
 use super::ids::AttemptId;
-use super::lease::Lease;
+use super::probe_deadline::ProbeDeadline;
 use super::time::Timestamp;
 
-/// A health check in flight. It has a lease: a check that is never answered ends when the lease expires.
+/// A probe in flight.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(crate) struct Probe {
     pub id: AttemptId,
     pub started: Timestamp,
-    pub lease: Lease,
-    /// When other nodes are checked as witnesses if there is no answer yet. Cleared once it has taken effect.
-    pub witness_at: Option<Timestamp>,
-    /// What the line had carried when it began.
-    pub carried_before: u64,
+    pub deadline: ProbeDeadline,
+    /// When the other nodes are probed to test the link, if there is no answer yet. Cleared once it has fired.
+    pub test_link_at: Option<Timestamp>,
+    /// How many bytes the link had received when it began.
+    pub link_bytes_at_start: u64,
 }
 
 impl Probe {
     /// Returns when the next of its timers is due.
     pub fn due(&self) -> Timestamp {
-        self.witness_at.unwrap_or(self.lease.until)
+        self.test_link_at.unwrap_or(self.deadline.at)
     }
 }
 
-/// What a change of a node's health means for its next check.
+/// What a change of a node's health means for its next probe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use]
 pub(crate) enum NextProbe {
-    /// Keep the planned check.
+    /// Keep the planned probe.
     Unchanged,
-    /// Check at this time, whatever was planned.
+    /// Probe at this time, whatever was planned.
     At(Timestamp),
-    /// Check at this time, unless an earlier check is planned.
+    /// Probe at this time, unless an earlier probe is planned.
     By(Timestamp),
 }
 
-/// The schedule of one node's health checks.
+/// The schedule of one node's probes.
 #[derive(Debug, Default, Hash)]
 pub(crate) struct ProbeSchedule {
     pub in_flight: Option<Probe>,
-    /// When the next check is due. The page's visibility and the state of the cluster determine whether it may begin
+    /// When the next probe is due. The page's visibility and the state of the cluster determine whether it may begin
     /// then.
     pub next: Option<Timestamp>,
-    /// The next check was requested explicitly, so it begins regardless of the page's visibility and the prober's
-    /// turns in an outage.
-    pub asked: bool,
-    /// The next check is due, but too many are in flight.
-    waits_for_room: bool,
+    /// The next probe was requested explicitly, so it begins regardless of the page's visibility and of whose turn
+    /// it is in an outage.
+    is_requested: bool,
+    /// The next probe is due, but too many are in flight.
+    is_queued: bool,
     /// The time that the node's timer was last set to.
-    armed_for: Option<Timestamp>,
-    /// Calls wait for the result of the next check.
+    timer_at: Option<Timestamp>,
+    /// Calls wait for the result of the next probe.
     pub recheck_pending: bool,
     pub last_ended: Option<Timestamp>,
 }
 
 impl ProbeSchedule {
-    /// Records the start of a check.
     pub fn started(&mut self, probe: Probe) {
         self.in_flight = Some(probe);
         self.next = None;
-        self.asked = false;
+        self.is_requested = false;
     }
 
-    /// Removes and returns the check in flight, because it was answered, timed out or was cancelled.
+    /// Removes and returns the probe in flight, because it was answered, timed out or was cancelled.
     pub fn take(&mut self) -> Option<Probe> {
         let probe = self.in_flight.take()?;
         self.recheck_pending = false;
         Some(probe)
     }
 
-    /// Records when a check ended with a result.
+    /// Records when a probe ended with a result.
     pub fn ended(&mut self, now: Timestamp) {
         self.last_ended = Some(now);
     }
 
-    pub fn follow(&mut self, next: NextProbe) {
+    pub fn plan(&mut self, next: NextProbe) {
         match next {
             NextProbe::Unchanged => {}
             NextProbe::At(at) => self.next = Some(at),
-            NextProbe::By(at) => self.next = Some(self.next.map_or(at, |planned| planned.min(at))),
+            NextProbe::By(at) => self.next = Some(self.next.unwrap_or(at).min(at)),
         }
     }
 
-    /// Delays a planned check until `at` at the earliest. Does not plan one.
+    /// Delays a planned probe until `at` at the earliest. Does not plan one.
     pub fn postpone(&mut self, at: Timestamp) {
         self.next = self.next.map(|planned| planned.max(at));
     }
 
-    /// Brings a planned check forward to `at` at the latest. Does not plan one.
+    /// Brings a planned probe forward to `at` at the latest. Does not plan one.
     pub fn bring_forward(&mut self, at: Timestamp) {
         self.next = self.next.map(|planned| planned.min(at));
     }
 
-    /// Plans a check at `at`, or keeps a planned one that is later.
+    /// Plans a probe at `at`, or keeps a planned one that is later.
     pub fn plan_not_before(&mut self, at: Timestamp) {
-        self.next = Some(self.next.map_or(at, |planned| planned.max(at)));
+        self.next = Some(self.next.unwrap_or(at).max(at));
     }
 
-    /// Requests a check according to `next`, unless one is in flight.
-    pub fn ask(&mut self, next: NextProbe) {
+    /// Requests a probe according to `next`, unless one is in flight.
+    pub fn request(&mut self, next: NextProbe) {
         if self.in_flight.is_none() {
-            self.follow(next);
-            self.asked = true;
+            self.plan(next);
+            self.is_requested = true;
         }
     }
 
-    /// Marks the planned check as requested, so that it begins whatever the page's visibility.
-    pub fn mark_asked(&mut self) {
-        self.asked = true;
+    /// Marks the planned probe as requested, so that it begins whatever the page's visibility.
+    pub fn mark_requested(&mut self) {
+        self.is_requested = true;
     }
 
-    /// Sets whether calls wait for the result of the next check.
+    /// Sets whether calls wait for the result of the next probe.
     pub fn set_recheck_pending(&mut self, pending: bool) {
         self.recheck_pending = pending;
     }
 
-    /// Sets whether the next check waits because too many are in flight.
-    pub fn set_waits_for_room(&mut self, waits: bool) {
-        self.waits_for_room = waits;
+    /// Sets whether the next probe waits because too many are in flight.
+    pub fn set_queued(&mut self, is_queued: bool) {
+        self.is_queued = is_queued;
     }
 
-    /// Returns whether a check is in flight or was requested.
-    pub fn is_expected(&self) -> bool {
-        self.in_flight.is_some() || self.asked
+    /// Returns whether a probe is in flight or was requested.
+    pub fn is_pending(&self) -> bool {
+        self.in_flight.is_some() || self.is_requested
     }
 
-    /// Returns when the next check begins. `unasked` says whether checks that were not requested may begin now.
-    pub fn due(&self, unasked: bool) -> Option<Timestamp> {
-        let allowed = (self.asked || unasked) && self.in_flight.is_none() && !self.waits_for_room;
-        self.next.filter(|_| allowed)
-    }
-
-    /// Records that the next check begins at `due`. Returns the time to set a timer for, if that is necessary.
-    pub fn arm(&mut self, due: Option<Timestamp>) -> Option<Timestamp> {
-        if self.armed_for == due {
+    /// Returns when the next probe begins. `allows_regular` says whether probes that were not requested may begin now.
+    pub fn due(&self, allows_regular: bool) -> Option<Timestamp> {
+        if self.in_flight.is_some() || self.is_queued {
             return None;
         }
-        self.armed_for = due;
-        due
+
+        if self.is_requested || allows_regular { self.next } else { None }
     }
 
-    /// Returns whether the last check ended less than `pause` ago.
-    pub fn checked_within(&self, pause: Duration, now: Timestamp) -> bool {
+    pub fn timer_at(&self) -> Option<Timestamp> {
+        self.timer_at
+    }
+
+    pub fn set_timer_at(&mut self, at: Option<Timestamp>) {
+        self.timer_at = at;
+    }
+
+    /// Returns whether the last probe ended less than `pause` ago.
+    pub fn ended_within(&self, pause: Duration, now: Timestamp) -> bool {
         self.last_ended.is_some_and(|at| now.since(at) < pause)
     }
 }

@@ -16,6 +16,7 @@ impl Random {
 
     pub fn next_u64(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
+
         let mut z = self.0;
         z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -32,5 +33,15 @@ impl Random {
     pub fn between(&mut self, low: Duration, high: Duration) -> Duration {
         let span = micros_of(high.saturating_sub(low));
         low.saturating_add(Duration::from_micros(self.below(span.saturating_add(1))))
+    }
+
+    /// Returns a duration between zero and `max`.
+    pub(crate) fn up_to(&mut self, max: Duration) -> Duration {
+        self.between(Duration::ZERO, max)
+    }
+
+    /// Returns a duration between half of `pause` and all of it, so that clients do not act in lockstep.
+    pub(crate) fn jittered(&mut self, pause: Duration) -> Duration {
+        self.between(pause / 2, pause)
     }
 }

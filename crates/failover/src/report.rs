@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use super::stats::Class;
 use super::time::Timestamp;
 
 /// A node's role in the Raft group.
@@ -72,8 +71,10 @@ pub struct HealthReport {
 
 impl HealthReport {
     /// Returns whether both reports agree in every field that routing depends on.
-    fn routes_as(&self, other: &Self) -> bool {
-        (self.role, self.term, self.quorum) == (other.role, other.term, other.quorum)
+    fn has_same_routing(&self, other: &Self) -> bool {
+        self.role == other.role
+            && self.term == other.term
+            && self.quorum == other.quorum
             && self.leader_id == other.leader_id
             && self.node_id == other.node_id
     }
@@ -94,20 +95,21 @@ pub(crate) struct Reported {
 impl Reported {
     /// Stores a new health body.
     pub fn receive(&mut self, report: HealthReport) {
-        if !self.health.as_ref().is_some_and(|known| known.routes_as(&report)) {
+        if !self.health.as_ref().is_some_and(|known| known.has_same_routing(&report)) {
             self.routing_changes = self.routing_changes.wrapping_add(1);
         }
-        self.has_applied(report.last_applied);
+
+        self.record_applied(report.last_applied);
         self.health = Some(report);
     }
 
     /// Stores the log index of an answer. A lower index than before counts too: the node was restored from a backup.
-    pub fn has_applied(&mut self, index: Option<u64>) {
+    pub fn record_applied(&mut self, index: Option<u64>) {
         self.applied = index.unwrap_or(self.applied);
     }
 
     /// Corrects the last report after the node denied being the leader.
-    pub fn denies_leadership(&mut self) {
+    pub fn deny_leadership(&mut self) {
         if let Some(health) = &mut self.health
             && health.role == Some(Role::Leader)
         {
@@ -117,12 +119,12 @@ impl Reported {
     }
 
     /// Records that the node is behind the read index. It is avoided until the given time.
-    pub fn stale_until(&mut self, until: Timestamp) {
+    pub fn mark_stale(&mut self, until: Timestamp) {
         self.stale_until = Some(until);
     }
 
     /// Records that the node answered a read, so that it is not behind the read index.
-    pub fn is_current(&mut self) {
+    pub fn clear_stale(&mut self) {
         self.stale_until = None;
     }
 
@@ -134,11 +136,16 @@ impl Reported {
     /// Returns whether the node reported that it has no quorum. One that does not mention the quorum has none while it
     /// stands for election.
     pub fn lacks_quorum(&self) -> bool {
-        self.health.as_ref().is_some_and(|health| !health.quorum.unwrap_or(health.role != Some(Role::Candidate)))
+        let Some(health) = &self.health else { return false };
+
+        match health.quorum {
+            Some(has_quorum) => !has_quorum,
+            None => health.role == Some(Role::Candidate),
+        }
     }
 
-    /// Returns whether silence on a request of this class is expected: without a quorum no write is answered.
-    pub fn explains_silence(&self, class: Class) -> bool {
-        class == Class::Write && self.lacks_quorum()
+    /// Returns the id that the node reports for itself.
+    pub fn node_id(&self) -> Option<&Arc<str>> {
+        self.health.as_ref()?.node_id.as_ref()
     }
 }

@@ -1,236 +1,268 @@
-//! Relative slowness: a working home node that is much slower than another node is left for that one.
+//! Relative slowness: a current node that works, but is much slower than another node, is left for that one.
 //!
-//! The latency of the home's last sixteen reads is compared with fresh measurements of the other nodes: reads with
-//! reads where another node has answered some recently, otherwise health checks with health checks. When there are no
-//! fresh measurements, the home and the other nodes are probed once a second for a few seconds (a *look*). One read
-//! in thirty-two is sent to another node, which reveals nodes whose health endpoint is fast while their requests are
-//! slow. A node that the operator chose is neither left nor sampled, but its slowness is reported.
+//! The latency of the current node's last sixteen reads is compared with fresh measurements of the other nodes: reads with
+//! reads where another node has answered some recently, otherwise probes with probes. When there are no fresh measurements,
+//! the current and the other nodes are probed once a second for a few seconds. One read in thirty-two is sent to another
+//! node, which reveals nodes whose health endpoint is fast while their requests are slow. A node that the operator chose is
+//! neither left nor sampled, but its slowness is reported.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::Failover;
-use super::call::Target;
 use super::calls::Call;
 use super::ids::NodeId;
 use super::journal::JournalEvent;
 use super::node::Node;
 use super::probe_schedule::NextProbe;
-use super::selection::Fitness;
-use super::speed::{Slower, fresh_median, median};
+use super::selection::Suitability;
+use super::speed::{Comparison, fresh_median, median};
 use super::time::Timestamp;
 use super::timers::Timer;
 
-/// A series of probes that measures the other nodes.
+/// A series of probes that measures the latency of the other nodes.
 #[derive(Clone, Copy, Debug, Hash)]
 struct Measurement {
-    next: Timestamp,
+    next_probes_at: Timestamp,
     until: Timestamp,
 }
 
-/// The state of the comparison between the home and the other nodes.
+/// The state of the comparison between the current node and the others.
 #[derive(Debug, Default, Hash)]
 pub(crate) struct Slowness {
-    /// Which home has been much slower than another node, and since when.
-    since: Option<(NodeId, Timestamp)>,
-    judged: Option<Timestamp>,
+    /// Which current node has been much slower than another node, and since when.
+    slow_since: Option<(NodeId, Timestamp)>,
+    evaluated_at: Option<Timestamp>,
     measurement: Option<Measurement>,
-    last_measurement: Option<Timestamp>,
-    /// Number of reads that were eligible for sampling.
-    reads: u64,
+    last_measurement_began: Option<Timestamp>,
+    /// The number of reads that could have been sent to another node as samples.
+    eligible_reads: u64,
 }
 
 impl Slowness {
     /// Returns when the next round of probes is due.
     pub fn due(&self) -> Option<Timestamp> {
-        self.measurement.map(|measurement| measurement.next)
+        self.measurement.map(|measurement| measurement.next_probes_at)
     }
 }
 
 impl Failover {
-    /// Determines, after a read or a health check was answered, whether the home is much slower than another node.
-    pub(crate) fn judge_slowness(&mut self, now: Timestamp) {
+    /// Determines, after a read or a probe was answered, whether the current node is much slower than another one.
+    pub(crate) fn evaluate_slowness(&mut self, now: Timestamp) {
         let policy = &self.policy.slowness;
-        if self.slowness.judged.is_some_and(|at| now.since(at) < policy.judged_every) {
+        if self.slowness.evaluated_at.is_some_and(|at| now.since(at) < policy.judged_every) {
             return;
         }
-        self.slowness.judged = Some(now);
-        let home = self.home().filter(|index| self.nodes[*index].usable() && self.nodes.len() > 1);
-        let Some(index) = home.filter(|index| self.nodes[*index].speed.slower().is_none()) else { return };
-        let own = self.nodes[index].stats.recent_reads.median();
-        let Some(own) = own.filter(|own| *own >= policy.margin) else {
-            self.slowness.since = None;
-            return;
-        };
-        let id = self.nodes[index].id;
-        match self.fastest_beside(index, now) {
-            Some(slower) => {
-                let (_, since) = *self.slowness.since.get_or_insert((id, now));
-                if self.slowness.since.is_some_and(|(home, _)| home != id) {
-                    self.slowness.since = Some((id, now));
-                } else if now.since(since) >= self.policy.slowness.lasts {
-                    self.leave_slow_home(index, slower, now);
-                }
-            }
-            None => {
-                self.slowness.since = None;
-                self.measure_others(index, own, now);
-            }
-        }
-    }
+        self.slowness.evaluated_at = Some(now);
 
-    /// Returns the fastest usable node if the one at `index` is slower than it by a significant margin.
-    fn fastest_beside(&self, index: usize, now: Timestamp) -> Option<Slower> {
-        let policy = &self.policy.slowness;
-        let others = self.nodes.iter().enumerate().filter(|(other, node)| *other != index && node.usable());
-        let compared = others.filter_map(|(_, other)| {
-            let (latency, faster) = self.compare(&self.nodes[index], other, now)?;
-            let much = latency > faster.saturating_mul(policy.factor) && latency >= faster + policy.margin;
-            much.then_some(Slower { latency, than: other.id, other: faster })
-        });
-        compared.min_by_key(|slower| slower.other)
-    }
-
-    /// Returns the latencies of both nodes, either for reads or for health checks; `None` without fresh measurements
-    /// to compare.
-    fn compare(&self, node: &Node, other: &Node, now: Timestamp) -> Option<(Duration, Duration)> {
-        let fresh_reads = |node: &Node| self.fresh(node.stats.recent_reads.newest(), now);
-        if let Some(faster) = fresh_reads(other) {
-            let own = node.stats.recent_reads.median().or_else(|| fresh_reads(node))?;
-            return Some((own, faster));
-        }
-        let checks = |node: &Node| self.fresh(node.stats.answered_checks(), now);
-        Some((checks(node)?, checks(other)?))
-    }
-
-    fn fresh(&self, newest: impl Iterator<Item = (Timestamp, Duration)>, now: Timestamp) -> Option<Duration> {
-        let policy = &self.policy.slowness;
-        fresh_median(newest, policy.fresh_answers, policy.fresh_within, now)
-    }
-
-    /// Marks the home as slow, together with every other node that is as slow, so that the next home is a fast one.
-    fn leave_slow_home(&mut self, home: usize, slower: Slower, now: Timestamp) {
-        self.slowness.since = None;
-        self.slowness.measurement = None;
-        self.mark_slow(home, slower, now);
-        for index in 0..self.nodes.len() {
-            let node = &self.nodes[index];
-            if index == home || node.id == slower.than || !node.usable() || node.speed.slower().is_some() {
-                continue;
-            }
-            if let Some(slower) = self.fastest_beside(index, now) {
-                self.mark_slow(index, slower, now);
-            }
-        }
-    }
-
-    fn mark_slow(&mut self, index: usize, slower: Slower, now: Timestamp) {
-        self.change_node(index, now, |node, cx| node.speed.left(slower, cx.now, cx.policy));
-        let Some(than) = self.nodes.index_of(slower.than) else { return };
-        let event = JournalEvent::FoundSlow {
-            node: Arc::clone(&self.nodes[index].url),
-            latency: slower.latency,
-            than: Arc::clone(&self.nodes[than].url),
-            other: slower.other,
-            kept: self.preferred() == Some(index),
-        };
-        self.record(now, event);
-    }
-
-    /// Determines, after a check of a node that counts as slow, whether it keeps up with the others again. Only like
-    /// measurements are compared, so the node's last checks are compared with theirs, regardless of their age.
-    pub(crate) fn review_slow_node(&mut self, index: usize, now: Timestamp) {
+        let Some(index) = self.current() else { return };
         let node = &self.nodes[index];
-        let Some(slower) = node.speed.slower() else { return };
-        let least = self.policy.slowness.fresh_answers;
-        let speed = |node: &Node| {
-            let enough = node.stats.answered_checks().count() >= least;
-            median(node.stats.answered_checks().take(least).map(|(_, took)| took)).filter(|_| enough)
-        };
-        let others = self.nodes.iter().filter(|other| other.id != node.id && other.usable());
-        let fastest = others.filter(|other| other.speed.slower().is_none()).filter_map(speed).min();
-        let (Some(own), Some(fastest)) = (speed(node), fastest) else { return };
-        let policy = &self.policy.slowness;
-        let near = own <= fastest.saturating_mul(policy.return_percent) / 100 || own <= fastest + policy.return_margin;
-        let mut returns = false;
-        self.change_node(index, now, |node, cx| {
-            returns = node.speed.compared(near, cx.now, cx.policy);
-            if returns {
-                node.speed.returned(cx.now);
-                node.stats.recent_reads.forget();
-            }
-        });
-        if returns {
-            let than = self.nodes.index_of(slower.than).map(|other| Arc::clone(&self.nodes[other].url));
-            self.record(now, JournalEvent::NoLongerSlow { node: Arc::clone(&self.nodes[index].url), than });
-        }
-    }
-
-    /// Starts a series of probes, because the home is slow and the speed of the other nodes is unknown.
-    fn measure_others(&mut self, home: usize, own: Duration, now: Timestamp) {
-        let policy = &self.policy.slowness;
-        let waits = self.slowness.last_measurement.is_some_and(|at| now.since(at) < policy.measurement_pause);
-        if waits || self.slowness.measurement.is_some() || !self.page.visible {
+        if self.nodes.len() == 1 || !node.is_usable() || node.speed.slower().is_some() {
             return;
         }
-        let node = &self.nodes[home];
-        let others = || self.nodes.iter().filter(|other| other.id != node.id && other.usable());
-        let unknown = own > policy.look_from && !others().any(|other| self.compare(node, other, now).is_some());
-        let usual = node.stats.reads.lifetime().percentile(50);
-        let tripled = usual.is_some_and(|usual| own > usual.saturating_mul(policy.factor));
-        if others().next().is_some() && (unknown || tripled) {
-            self.slowness.last_measurement = Some(now);
-            self.slowness.measurement = Some(Measurement { next: now, until: now + policy.measurement_duration });
-            self.measurement_is_due(now);
+
+        let noticeable_latency = node.stats.recent_reads.median().filter(|latency| *latency >= policy.margin);
+        let Some(latency) = noticeable_latency else {
+            self.slowness.slow_since = None;
+            return;
+        };
+
+        let Some(comparison) = self.find_much_faster_node(node, now) else {
+            self.slowness.slow_since = None;
+            self.begin_measurement_if_needed(index, latency, now);
+            return;
+        };
+
+        let (slow_node, since) = *self.slowness.slow_since.get_or_insert((node.id, now));
+        if slow_node != node.id {
+            self.slowness.slow_since = Some((node.id, now));
+        } else if now.since(since) >= policy.lasts {
+            self.leave_slow_node(index, comparison, now);
         }
     }
 
-    /// Probes the home and the first of the other nodes once more.
-    pub(crate) fn measurement_is_due(&mut self, now: Timestamp) {
+    /// Determines, after a probe of a node that counts as slow, whether it keeps up with the others again. Only like
+    /// measurements are compared, so the node's last probes are compared with theirs, regardless of their age.
+    pub(crate) fn reevaluate_slow_node(&mut self, index: usize, now: Timestamp) {
+        let node = &self.nodes[index];
+        let Some(comparison) = node.speed.slower() else { return };
+        let Some(latency) = self.median_of_last_probes(node) else { return };
+
+        let fast_nodes = self.usable_nodes_except(node.id).filter(|other| other.speed.slower().is_none());
+        let Some(fastest) = fast_nodes.filter_map(|other| self.median_of_last_probes(other)).min() else { return };
+
+        let policy = &self.policy.slowness;
+        let keeps_up =
+            latency <= fastest.saturating_mul(policy.return_percent) / 100 || latency <= fastest + policy.return_margin;
+        self.change_node(index, now, |node, cx| {
+            node.speed.record_comparison(keeps_up, cx.now, cx.policy);
+            if node.speed.slower().is_none() {
+                node.stats.recent_reads.clear();
+            }
+        });
+
+        let node = &self.nodes[index];
+        if node.speed.slower().is_none() {
+            let than = self.nodes.url_of(comparison.faster_node);
+            self.record(now, JournalEvent::NoLongerSlow { node: Arc::clone(&node.url), than });
+        }
+    }
+
+    /// Probes the current node and the first of the others once more.
+    pub(crate) fn on_measurement_timer(&mut self, now: Timestamp) {
         let Some(measurement) = self.slowness.measurement else { return };
         if now >= measurement.until || !self.page.visible {
             self.slowness.measurement = None;
             return;
         }
-        let home = self.home();
-        let count = self.policy.slowness.look_at;
-        let others = self.nodes.own_order.iter().copied().filter(|index| Some(*index) != home).take(count);
-        let looked_at: Vec<usize> = home.into_iter().chain(others).collect();
-        for index in looked_at {
-            if self.nodes[index].usable() {
-                self.nodes[index].probes.follow(NextProbe::By(now));
-                self.arm_probe(index);
+
+        let current = self.current();
+        let others = self.nodes.shuffled.iter().copied().filter(|index| Some(*index) != current);
+        let measured: Vec<usize> = current.into_iter().chain(others.take(self.policy.slowness.look_at)).collect();
+        for index in measured {
+            if self.nodes[index].is_usable() {
+                self.nodes[index].probes.plan(NextProbe::By(now));
+                self.update_probe_timer(index);
             }
         }
-        let next = now + self.policy.slowness.look_every;
-        self.slowness.measurement = Some(Measurement { next, ..measurement });
-        self.timers.set(next, Timer::Measurement);
+
+        let next_probes_at = now + self.policy.slowness.look_every;
+        self.slowness.measurement = Some(Measurement { next_probes_at, ..measurement });
+        self.timers.set(next_probes_at, Timer::Measurement);
     }
 
-    /// Returns the node that this read is sent to as a sample instead of the slow home, if it is the read's turn.
-    pub(crate) fn sampled_elsewhere(&mut self, call: &Call, now: Timestamp) -> Option<NodeId> {
-        let spec = &call.spec;
-        let plain =
-            spec.read && spec.target == Target::AnyNode && !spec.slow && !spec.background && spec.avoid.is_none();
-        let home = self.home().filter(|_| plain && self.nodes.len() > 1)?;
-        if self.preferred() == Some(home) || self.choices.required_node().is_some() {
+    /// Returns the node that this read is sent to as a sample instead of a slow current node, if it is the read's turn.
+    pub(crate) fn sample_for_latency(&mut self, call: &Call, now: Timestamp) -> Option<NodeId> {
+        if !call.spec.is_ordinary_read() || call.spec.background || self.nodes.len() <= 1 {
             return None;
         }
-        let own = self.nodes[home].stats.recent_reads.median()?;
-        if own < self.policy.slowness.margin {
+
+        let current = self.current()?;
+        if self.preferred_index() == Some(current) || self.operator.has_pinned_node() {
             return None;
         }
-        self.slowness.reads += 1;
-        let turn = self.slowness.reads / self.policy.slowness.sample_every;
-        if !self.slowness.reads.is_multiple_of(self.policy.slowness.sample_every) {
+
+        let policy = &self.policy.slowness;
+        let latency = self.nodes[current].stats.recent_reads.median()?;
+        if latency < policy.margin {
             return None;
         }
-        let good = |index: &usize| *index != home && self.fitness(*index, call, now) == Fitness::Good;
-        let count = self.nodes.own_order.iter().filter(|index| good(index)).count();
+
+        self.slowness.eligible_reads += 1;
+        let sample_number = self.slowness.eligible_reads / policy.sample_every;
+        if !self.slowness.eligible_reads.is_multiple_of(policy.sample_every) {
+            return None;
+        }
+
+        let mut candidates = self.nodes.shuffled.clone();
+        candidates.retain(|index| *index != current && self.suitability(*index, call, now) == Suitability::Good);
+
         // Each node is sampled several times in a row, because a comparison needs several fresh answers of the same
         // node.
-        let place = (turn as usize / self.policy.slowness.fresh_answers).checked_rem(count)?;
-        let chosen = self.nodes.own_order.iter().copied().filter(good).nth(place)?;
-        Some(self.nodes[chosen].id)
+        let position = (sample_number as usize / policy.fresh_answers).checked_rem(candidates.len())?;
+        Some(self.nodes[candidates[position]].id)
+    }
+
+    /// Returns the comparison with the fastest of the usable nodes that are faster than `node` by a significant margin.
+    fn find_much_faster_node(&self, node: &Node, now: Timestamp) -> Option<Comparison> {
+        let policy = &self.policy.slowness;
+
+        let comparisons = self.usable_nodes_except(node.id).filter_map(|other| self.compare_latency(node, other, now));
+        let significant = comparisons.filter(|comparison| {
+            let Comparison { latency, faster_latency, .. } = *comparison;
+            latency > faster_latency.saturating_mul(policy.factor) && latency >= faster_latency + policy.margin
+        });
+        significant.min_by_key(|comparison| comparison.faster_latency)
+    }
+
+    /// Compares the latencies of two nodes, either for reads or for probes; `None` without fresh measurements.
+    fn compare_latency(&self, node: &Node, other: &Node, now: Timestamp) -> Option<Comparison> {
+        let policy = &self.policy.slowness;
+
+        if let Some(faster_latency) = fresh_median(other.stats.recent_reads.newest_first(), policy, now) {
+            let latency = match node.stats.recent_reads.median() {
+                Some(latency) => latency,
+                None => fresh_median(node.stats.recent_reads.newest_first(), policy, now)?,
+            };
+            return Some(Comparison { latency, faster_node: other.id, faster_latency });
+        }
+
+        let latency = fresh_median(node.stats.successful_probes(), policy, now)?;
+        let faster_latency = fresh_median(other.stats.successful_probes(), policy, now)?;
+        Some(Comparison { latency, faster_node: other.id, faster_latency })
+    }
+
+    fn median_of_last_probes(&self, node: &Node) -> Option<Duration> {
+        let count = self.policy.slowness.fresh_answers;
+        if node.stats.successful_probes().count() < count {
+            return None;
+        }
+
+        median(node.stats.successful_probes().take(count).map(|(_, latency)| latency))
+    }
+
+    /// Marks the current node as slow, together with every other node that is as slow, so that its successor is a fast one.
+    fn leave_slow_node(&mut self, current: usize, comparison: Comparison, now: Timestamp) {
+        self.slowness.slow_since = None;
+        self.slowness.measurement = None;
+        self.mark_slow(current, comparison, now);
+
+        for index in 0..self.nodes.len() {
+            let node = &self.nodes[index];
+            let is_decided = index == current || node.id == comparison.faster_node || node.speed.slower().is_some();
+            if is_decided || !node.is_usable() {
+                continue;
+            }
+
+            if let Some(comparison) = self.find_much_faster_node(node, now) {
+                self.mark_slow(index, comparison, now);
+            }
+        }
+    }
+
+    fn mark_slow(&mut self, index: usize, comparison: Comparison, now: Timestamp) {
+        self.change_node(index, now, |node, cx| node.speed.mark_slower(comparison, cx.now, cx.policy));
+
+        let Some(than) = self.nodes.url_of(comparison.faster_node) else { return };
+        let event = JournalEvent::FoundSlow {
+            node: Arc::clone(&self.nodes[index].url),
+            latency: comparison.latency,
+            than,
+            other: comparison.faster_latency,
+            kept: self.preferred_index() == Some(index),
+        };
+        self.record(now, event);
+    }
+
+    /// Starts a series of probes if the current node is slow and the speed of the others is unknown, or if it is much slower
+    /// than it used to be.
+    fn begin_measurement_if_needed(&mut self, current: usize, latency: Duration, now: Timestamp) {
+        let policy = &self.policy.slowness;
+        let is_too_soon =
+            self.slowness.last_measurement_began.is_some_and(|at| now.since(at) < policy.measurement_pause);
+        if is_too_soon || self.slowness.measurement.is_some() || !self.page.visible {
+            return;
+        }
+
+        let node = &self.nodes[current];
+        if self.usable_nodes_except(node.id).count() == 0 {
+            return;
+        }
+
+        let lacks_comparison = latency > policy.look_from
+            && self.usable_nodes_except(node.id).all(|other| self.compare_latency(node, other, now).is_none());
+        let usual = node.stats.reads.lifetime().percentile(50);
+        let has_slowed_down = usual.is_some_and(|usual| latency > usual.saturating_mul(policy.factor));
+
+        if lacks_comparison || has_slowed_down {
+            self.slowness.last_measurement_began = Some(now);
+            self.slowness.measurement =
+                Some(Measurement { next_probes_at: now, until: now + policy.measurement_duration });
+            self.on_measurement_timer(now);
+        }
+    }
+
+    pub(crate) fn usable_nodes_except(&self, id: NodeId) -> impl Iterator<Item = &Node> {
+        self.nodes.iter().filter(move |node| node.id != id && node.is_usable())
     }
 }

@@ -22,13 +22,13 @@ pub struct ClusterSnapshot {
     /// The Raft leader as last reported by a node of the list.
     pub leader: Option<usize>,
     pub mode: ClusterMode,
-    /// The last change of the node in use.
+    /// The last change of the current node.
     pub last_move: Option<Move>,
     /// Since when the user's own network is considered down. No node is blamed while it is.
     pub local_fault: Option<Timestamp>,
     /// Whether the browser reports that it is online: a hint that decides nothing.
     pub online: bool,
-    /// The only node that receives requests, while the operator requires it.
+    /// The only node that receives requests, while the operator has pinned it.
     pub required: Option<Requirement>,
     pub counters: Counters,
     /// The cluster that the page belongs to; `None` while no node has reported one.
@@ -46,7 +46,7 @@ pub struct Changes {
     pub snapshot: ClusterSnapshot,
 }
 
-/// The operator requires one node, which disables failover.
+/// The operator has pinned one node, which disables failover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Requirement {
     pub index: usize,
@@ -66,9 +66,9 @@ pub struct Counters {
     pub hedges_won: u64,
     /// Hedges that were not sent because the hedge budget was empty.
     pub hedges_refused: u64,
-    /// Requests that moved to another node after a failure.
+    /// Retries: requests that moved to another node after a failure.
     pub moves: u64,
-    /// Requests that moved away from a node that had not answered yet.
+    /// Requests that were sent to another node while a suspect or failed one had not answered them yet.
     pub rescues: u64,
     /// Calls that had to wait or end because the retry budget was empty.
     pub budget_refused: u64,
@@ -124,14 +124,15 @@ impl ClusterSnapshot {
     /// Returns the number of healthy nodes, for "2/3 healthy". Several addresses of one node count once, and nodes of
     /// another cluster do not count.
     pub fn healthy(&self) -> usize {
-        let healthy = |node: &&NodeSnapshot| node.state == NodeState::Healthy && !node.foreign;
-        let first = |node: &NodeSnapshot| node.same_as.unwrap_or(node.index);
-        let counted = self.nodes.iter().filter(healthy).enumerate();
-        let once = counted.filter(|(place, node)| {
-            node.same_as.is_none()
-                || !self.nodes.iter().filter(healthy).take(*place).any(|other| first(other) == first(node))
-        });
-        once.count()
+        let mut counted = Vec::new();
+        for node in self.nodes.iter().filter(|node| node.state == NodeState::Healthy && !node.foreign) {
+            let first_address = node.same_as.unwrap_or(node.index);
+            if node.same_as.is_none() || !counted.contains(&first_address) {
+                counted.push(first_address);
+            }
+        }
+
+        counted.len()
     }
 
     /// Returns the number of nodes. Several addresses of one node count once.
@@ -238,7 +239,7 @@ pub enum ClusterMode {
     Outage { since: Timestamp, next_try: Option<Timestamp> },
 }
 
-/// A change of the node in use.
+/// A change of the current node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Move {
     pub at: Timestamp,
@@ -264,9 +265,9 @@ impl Failover {
         self.snapshot_of(now, |_| true)
     }
 
-    /// Returns until when the recovering node at `index` is watched before it counts as healthy.
+    /// Returns when the probation of the recovering node at `index` ends, after which it counts as healthy.
     pub fn watched_until(&self, index: usize) -> Option<Timestamp> {
-        self.nodes.get(index)?.health.stable_at()
+        self.nodes.get(index)?.health.probation_until()
     }
 
     /// Returns the changes after `revision`. With a thousand nodes, a page must not copy all of them for every
@@ -284,28 +285,38 @@ impl Failover {
     }
 
     fn snapshot_of_node(&self, index: usize, node: &Node, now: Timestamp) -> NodeSnapshot {
-        let slower = node.speed.slower().and_then(|slower| {
-            let than = self.nodes.index_of(slower.than)?;
-            Some(SlowerThan { latency: slower.latency, than, other: slower.other })
-        });
-        let same_as = node.identity.same_as().and_then(|first| self.nodes.index_of(first));
-        NodeSnapshot { slow: self.is_slow(node, now), slower, same_as, ..node.snapshot(index, now) }
+        NodeSnapshot {
+            slow: self.has_overdue_attempt(node, now),
+            slower: self.slower_than(node),
+            same_as: node.identity.same_as().and_then(|first| self.nodes.index_of(first)),
+            ..node.snapshot(index, now)
+        }
+    }
+
+    fn slower_than(&self, node: &Node) -> Option<SlowerThan> {
+        let comparison = node.speed.slower()?;
+        let than = self.nodes.index_of(comparison.faster_node)?;
+        Some(SlowerThan { latency: comparison.latency, than, other: comparison.faster_latency })
+    }
+
+    fn requirement(&self, now: Timestamp) -> Option<Requirement> {
+        Some(Requirement { index: self.pinned_index(now)?, until: self.operator.pinned_until()? })
     }
 
     fn snapshot_of(&self, now: Timestamp, wanted: impl Fn(&Node) -> bool) -> ClusterSnapshot {
         let nodes = self.nodes.iter().enumerate().filter(|(_, node)| wanted(node));
-        let required = self.choices.required(now);
+
         ClusterSnapshot {
             taken_at: now,
             nodes: nodes.map(|(index, node)| self.snapshot_of_node(index, node, now)).collect(),
-            current: self.home(),
-            preferred: self.preferred(),
+            current: self.current(),
+            preferred: self.preferred_index(),
             leader: self.leader(),
             mode: self.mode(),
-            last_move: self.home.last_move(&self.nodes),
+            last_move: self.current_node.last_move(&self.nodes),
             local_fault: self.local_fault.since(),
             online: self.page.online,
-            required: required.and_then(|(id, until)| Some(Requirement { index: self.nodes.index_of(id)?, until })),
+            required: self.requirement(now),
             counters: self.counters,
             cluster: self.cluster().cloned(),
         }
@@ -317,12 +328,13 @@ impl Node {
     fn snapshot(&self, index: usize, now: Timestamp) -> NodeSnapshot {
         let stats = &self.stats;
         let reads = stats.reads.lifetime();
+
         NodeSnapshot {
             index,
             url: Arc::clone(&self.url),
-            state: self.shown_state(),
-            since: self.health.shown_since(),
-            reason: self.shown_reason(),
+            state: self.displayed_state(),
+            since: self.health.displayed_since(),
+            reason: self.displayed_reason(),
             latency: stats.latency,
             p50: reads.percentile(50),
             p95: reads.percentile(95),
@@ -335,13 +347,13 @@ impl Node {
             },
             last_checked: self.probes.last_ended,
             last_seen: stats.last_seen,
-            checks: stats.checks.iter().copied().collect(),
+            checks: stats.probe_results.iter().copied().collect(),
             successes: stats.successes,
             failures: stats.failures,
             latest_request: self.traffic.latest_succeeded,
             pending: self.traffic.pending,
             health: self.reported.health.clone(),
-            throttled_until: self.held_until,
+            throttled_until: self.throttle.until(),
             next_probe_at: self.probes.next,
             stale: self.reported.is_stale(now),
             slow: false,

@@ -53,11 +53,16 @@ mod tests {
     proptest! {
         #[test]
         fn the_order_is_that_of_the_stable_sort_of_std(items: Vec<(bool, bool, u8)>) {
-            let [mut expected, mut compared, mut keyed] = [(); 3].map(|()| items.clone());
+            let mut expected = items.clone();
             expected.sort_by_key(|item| (item.0, item.1));
+
+            let mut compared = items.clone();
             by(&mut compared, |a, b| (a.0, a.1).cmp(&(b.0, b.1)));
+            assert_eq!(compared, expected);
+
+            let mut keyed = items;
             by_key(&mut keyed, |item| (item.0, item.1));
-            assert_eq!([&compared, &keyed], [&expected; 2]);
+            assert_eq!(keyed, expected);
         }
     }
 }

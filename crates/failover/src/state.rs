@@ -13,7 +13,7 @@ pub enum NodeState {
     Failed,
     /// It had failed and is being checked again. Not used.
     Probing,
-    /// It answers again and is observed for a while. Usable, but clients that left it do not return yet.
+    /// It answers again and is on probation for a while. Usable, but clients that left it do not return yet.
     Recovering,
 }
 

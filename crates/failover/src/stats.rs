@@ -1,4 +1,4 @@
-//! Measurements of one node: its latency, its success rate, and the results of its health checks.
+//! Measurements of one node: its latency, its success rate, and the results of its probes.
 //!
 //! They outlive the node's failures, because a measurement stays true whatever the epoch.
 
@@ -10,7 +10,7 @@ use super::latency::{Latency, Rate};
 use super::load::Load;
 use super::outcome::FailureReason;
 use super::policy::{ANSWERS_REMEMBERED, CHECKS_KEPT, Policy, WINDOW_SAMPLES};
-use super::speed::Recent;
+use super::speed::RecentLatencies;
 use super::time::{Timestamp, micros_of};
 
 /// The class of a request for latency statistics: a write goes through consensus, a read does not.
@@ -20,7 +20,7 @@ pub enum Class {
     Write,
 }
 
-/// A completed health check: when it ended, and its latency or the reason for its failure.
+/// The result of a health check, or probe: when it ended, and its latency or the reason for its failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Check {
     pub at: Timestamp,
@@ -29,10 +29,10 @@ pub struct Check {
 
 #[derive(Debug, Default)]
 pub(crate) struct Stats {
-    /// Requests and health checks since the page was loaded.
+    /// Requests and probes since the page was loaded.
     pub successes: u64,
     pub failures: u64,
-    /// The success rate of requests and health checks over the last 30 to 60 s.
+    /// The success rate of requests and probes over the last 30 to 60 s.
     pub rate: Rate,
     /// The latency of the last answer.
     pub latency: Option<Duration>,
@@ -41,10 +41,10 @@ pub(crate) struct Stats {
     pub reads: Latency,
     pub writes: Latency,
     /// The latencies of the last reads, individually.
-    pub recent_reads: Recent,
+    pub recent_reads: RecentLatencies,
     pub load: Load,
-    /// The last health checks, oldest first, at most [`CHECKS_KEPT`].
-    pub checks: VecDeque<Check>,
+    /// The last probes, oldest first, at most [`CHECKS_KEPT`].
+    pub probe_results: VecDeque<Check>,
 }
 
 impl Hash for Stats {
@@ -61,20 +61,25 @@ impl Hash for Stats {
             writes,
             recent_reads,
             load,
-            checks: _,
+            probe_results: _,
         } = self;
-        let size = |duration: Option<Duration>| duration.map(|duration| micros_of(duration).max(1).ilog2());
+
         for latency in [reads, writes] {
-            (latency.lifetime().samples().min(WINDOW_SAMPLES), size(latency.p95(ANSWERS_REMEMBERED as u32)))
-                .hash(state);
+            let samples = latency.lifetime().samples().min(WINDOW_SAMPLES);
+            let p95 = latency.p95(ANSWERS_REMEMBERED as u32);
+            (samples, p95.map(magnitude)).hash(state);
         }
-        (size(recent_reads.median()), load.cost(0).ilog2() / 4).hash(state);
+        (recent_reads.median().map(magnitude), load.cost(0).ilog2() / 4).hash(state);
     }
 }
 
+fn magnitude(duration: Duration) -> u32 {
+    micros_of(duration).max(1).ilog2()
+}
+
 impl Stats {
-    /// Counts a request or a health check for or against the node.
-    pub fn counted(&mut self, success: bool, now: Timestamp) {
+    /// Counts a request or a probe for or against the node.
+    pub fn count_result(&mut self, success: bool, now: Timestamp) {
         self.rate.record(success, now);
         if success {
             self.successes += 1;
@@ -83,51 +88,66 @@ impl Stats {
         }
     }
 
-    /// Records the latency of an answered request. `slow` requests are excluded from the usual latency, because their
-    /// endpoint is declared slow.
-    pub fn request_took(&mut self, class: Class, slow: bool, took: Duration, now: Timestamp, policy: &Policy) {
+    /// Records the latency of an answered attempt. An atypical one, from a slow endpoint or from behind a download, is
+    /// displayed but does not count towards the usual latency.
+    pub fn record_latency(&mut self, class: Class, is_atypical: bool, took: Duration, now: Timestamp, policy: &Policy) {
         self.last_seen = Some(now);
         self.latency = Some(took);
-        match (class, slow) {
-            (_, true) => {}
-            (Class::Read, false) => {
+        if is_atypical {
+            return;
+        }
+
+        match class {
+            Class::Read => {
                 self.reads.record(took, now);
                 self.recent_reads.record(took, now);
-                self.load.measured(took, now, policy);
+                self.load.record(took, now, policy);
             }
-            (Class::Write, false) => self.writes.record(took, now),
+            Class::Write => self.writes.record(took, now),
         }
     }
 
-    /// Records a completed health check.
-    pub fn checked(&mut self, check: Check, policy: &Policy) {
-        if self.checks.len() == CHECKS_KEPT {
-            self.checks.pop_front();
+    /// Records a completed probe.
+    pub fn record_probe(&mut self, check: Check, policy: &Policy) {
+        if self.probe_results.len() == CHECKS_KEPT {
+            self.probe_results.pop_front();
         }
-        self.checks.push_back(check);
+        self.probe_results.push_back(check);
+
         if let Ok(took) = check.result {
             self.last_seen = Some(check.at);
             self.latency = Some(took);
-            self.load.measured(took, check.at, policy);
+            self.load.record(took, check.at, policy);
         }
     }
 
-    /// Returns the successful health checks with their latencies, newest first.
-    pub fn answered_checks(&self) -> impl Iterator<Item = (Timestamp, Duration)> + '_ {
-        self.checks.iter().rev().filter_map(|check| Some((check.at, check.result.ok()?)))
+    /// Returns the successful probes with their latencies, newest first.
+    pub fn successful_probes(&self) -> impl Iterator<Item = (Timestamp, Duration)> + '_ {
+        self.probe_results.iter().rev().filter_map(|check| Some((check.at, check.result.ok()?)))
+    }
+
+    /// Returns the latency of the last successful probe.
+    pub fn last_probe_latency(&self) -> Option<Duration> {
+        self.successful_probes().next().map(|(_, took)| took)
+    }
+
+    /// Returns the lowest latency among the last successful probes.
+    pub fn fastest_recent_probe(&self) -> Option<Duration> {
+        self.successful_probes().take(ANSWERS_REMEMBERED).map(|(_, took)| took).min()
     }
 
     /// Returns the silence after which the node becomes suspect.
-    pub fn silence(&self, class: Class, policy: &Policy) -> Duration {
-        let usual = match self.of(class).p95(policy.silence_samples) {
+    pub fn silence_limit(&self, class: Class, policy: &Policy) -> Duration {
+        let limit = match self.latency_of(class).p95(policy.silence_samples) {
             Some(p95) => policy.silence_floor.max(p95.saturating_mul(policy.silence_p95_factor)),
             None => policy.silence_unmeasured,
         };
+
         match class {
-            // Requests that a stalled node answers later count towards its latency; the limit keeps them from
+            // Requests that a stalled node answers later count towards its latency. This cap keeps them from
             // delaying the detection of the next stall.
-            Class::Read => usual.min(policy.silence_unmeasured),
-            Class::Write => usual,
+            Class::Read => limit.min(policy.silence_unmeasured),
+            Class::Write => limit,
         }
     }
 
@@ -138,11 +158,11 @@ impl Stats {
 
     /// Returns the hedging delay that follows from the node's answers; `None` until enough of them were measured.
     pub fn measured_hedge_delay(&self, class: Class, policy: &Policy) -> Option<Duration> {
-        let p95 = self.of(class).p95(policy.silence_samples)?;
+        let p95 = self.latency_of(class).p95(policy.silence_samples)?;
         Some(p95.clamp(policy.hedge_low, policy.hedge_high))
     }
 
-    fn of(&self, class: Class) -> &Latency {
+    fn latency_of(&self, class: Class) -> &Latency {
         match class {
             Class::Read => &self.reads,
             Class::Write => &self.writes,

@@ -62,13 +62,20 @@ pub(crate) const fn micros_of(duration: Duration) -> u64 {
     duration.as_secs().saturating_mul(1_000_000).saturating_add(duration.subsec_micros() as u64)
 }
 
+/// Returns `first` doubled this many times, but at most `max`.
+pub(crate) fn exponential_backoff(first: Duration, doublings: u32, max: Duration) -> Duration {
+    first.saturating_mul(1 << doublings.min(16)).min(max)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn nothing_overflows_at_the_ends_of_time() {
-        let (end, second) = (Timestamp::from_micros(u64::MAX), Duration::from_secs(1));
+        let end = Timestamp::from_micros(u64::MAX);
+        let second = Duration::from_secs(1);
+
         assert_eq!(Timestamp::ZERO.since(Timestamp::from_millis(1)), Duration::ZERO);
         assert_eq!(end + second, end);
         assert_eq!(end + Duration::MAX, end);

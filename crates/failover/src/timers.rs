@@ -14,27 +14,27 @@ use super::time::Timestamp;
 /// What a timer stands for. The order of the variants decides between timers that are due at the same time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Timer {
-    /// An attempt is due to be hedged or reviewed, to count as silent, or to time out.
+    /// An attempt is due to be hedged or diagnosed, to make its node suspect, or to time out.
     Attempt(AttemptId),
     /// The wait of a call is over, or its deadline has passed.
     Call(CallId),
-    /// A node's health check needs a witness, or its lease expires.
-    Lease(NodeId),
-    /// A node is due for a health check.
-    Probe(NodeId),
-    /// A node's hold ends, so that it may be chosen again.
-    Hold(NodeId),
+    /// A node's probe has been silent for half of its timeout, or has reached its deadline.
+    ProbeInFlight(NodeId),
+    /// A node is due for a probe.
+    ProbeStart(NodeId),
+    /// A node is no longer throttled, or avoided for flapping, so that it may be chosen again.
+    Cooldown(NodeId),
     /// Calls wait for an origin that does not respond.
     Origin(OriginId),
-    /// The single prober of an outage is due.
+    /// The next probe during an outage is due.
     Outage,
     /// A control fetch times out or is due.
     Control,
-    /// The operator's requirement of one node expires.
-    Requirement,
-    /// The next probes that compare a slow home with other nodes are due.
+    /// The operator's pin of one node expires.
+    PinExpiry,
+    /// The next probes that compare a slow current node with the others are due.
     Measurement,
-    /// The reads that may wait for an election are looked at.
+    /// The reads that may wait for an election are evaluated again.
     Election,
 }
 
@@ -47,7 +47,7 @@ impl Timers {
         self.0.push(Reverse((at, timer)));
     }
 
-    /// Returns the first entry, live or stale.
+    /// Returns the first entry, valid or stale.
     pub fn first(&self) -> Option<(Timestamp, Timer)> {
         self.0.peek().map(|Reverse(entry)| *entry)
     }
@@ -56,16 +56,16 @@ impl Timers {
         self.0.pop();
     }
 
-    /// Returns when the first entry, live or stale, is due.
+    /// Returns when the first entry, valid or stale, is due.
     pub fn first_at(&self) -> Option<Timestamp> {
         self.first().map(|(at, _)| at)
     }
 
-    /// Returns whether most entries are stale. `in_flight` is the number of calls, attempts and nodes. The deadlines
+    /// Returns whether most entries are stale. `owners` is the number of calls, attempts and nodes. The deadlines
     /// of calls that were answered in time lie far in the future, so that a burst of them has to be removed
     /// explicitly.
-    pub fn are_mostly_stale(&self, in_flight: usize) -> bool {
-        self.len() > SPARE_TIMERS + TIMERS_PER_ITEM * in_flight
+    pub fn are_mostly_stale(&self, owners: usize) -> bool {
+        self.len() > SPARE_TIMERS + TIMERS_PER_ITEM * owners
     }
 
     /// Returns the number of entries, including stale ones.
@@ -73,9 +73,10 @@ impl Timers {
         self.0.len()
     }
 
-    /// Keeps the entries for which `live` returns true, without duplicates.
-    pub fn retain(&mut self, live: impl Fn(Timestamp, Timer) -> bool) {
-        self.0.retain(|Reverse((at, timer))| live(*at, *timer));
+    /// Keeps the entries for which `is_valid` returns true, without duplicates.
+    pub fn retain(&mut self, is_valid: impl Fn(Timestamp, Timer) -> bool) {
+        self.0.retain(|Reverse((at, timer))| is_valid(*at, *timer));
+
         let mut entries = std::mem::take(&mut self.0).into_sorted_vec();
         entries.dedup();
         self.0 = entries.into();

@@ -37,9 +37,9 @@ impl Hash for TraceStep {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum AttemptReason {
     First,
-    /// The previous attempt failed, or its node could not serve the call.
+    /// A retry: the previous attempt failed, or its node could not serve the call.
     Moved,
-    /// The node of the previous attempt is no longer trusted.
+    /// The previous attempt is still unanswered, and its node has become suspect or has failed.
     Rescued,
     /// The node of the previous attempt is slower than usual.
     Hedged,

@@ -3,66 +3,66 @@
 use crate::policy::Policy;
 use crate::stats::Class;
 
-/// The two budgets of a client.
+/// The two budgets of a client, and how far its search for a working node has come when the retry budget ran low.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(crate) struct Budgets {
-    /// Pays for moves beyond each call's free first one.
-    pub retries: Bucket,
+    /// Pays for retries beyond each call's free first one.
+    pub retries: TokenBucket,
     /// Pays for hedges of slow reads.
-    pub hedges: Bucket,
-    /// The position of the node that a read asks after an error until the retry budget is full again (`calls::errors`).
-    read_turn: Option<usize>,
-    /// Writes have a turn of their own, because a node that serves reads may fail writes.
-    write_turn: Option<usize>,
-    /// The node whose turn it is for writes has served one, and has failed none since. It keeps the turn even when the
-    /// budget is full: the other nodes pass their checks, so writes return to them again and again.
+    pub hedges: TokenBucket,
+    /// The index of the node that a read asks after an error until the retry budget is full again (`calls::errors`).
+    read_cursor: Option<usize>,
+    /// Writes have a cursor of their own, because a node that serves reads may fail writes.
+    write_cursor: Option<usize>,
+    /// The node at the write cursor has served a write, and has failed none since. The cursor stays there even when the
+    /// budget is full: the other nodes pass their probes, so writes return to them again and again.
     is_writer_proven: bool,
 }
 
 impl Budgets {
     pub fn new(policy: &Policy) -> Self {
         Self {
-            retries: Bucket::full(policy.retry_tokens, policy.retry_refill_milli),
-            hedges: Bucket::full(policy.hedge_tokens, policy.hedge_refill_milli),
-            read_turn: None,
-            write_turn: None,
+            retries: TokenBucket::full(policy.retry_tokens, policy.retry_refill_milli),
+            hedges: TokenBucket::full(policy.hedge_tokens, policy.hedge_refill_milli),
+            read_cursor: None,
+            write_cursor: None,
             is_writer_proven: false,
         }
     }
 
-    pub fn turn(&self, class: Class) -> Option<usize> {
+    pub fn cursor(&self, class: Class) -> Option<usize> {
         match class {
-            Class::Read => self.read_turn,
-            Class::Write => self.write_turn,
+            Class::Read => self.read_cursor,
+            Class::Write => self.write_cursor,
         }
     }
 
-    pub fn pass_turn_to(&mut self, position: usize, class: Class) {
+    pub fn move_cursor(&mut self, index: usize, class: Class) {
         match class {
-            Class::Read => self.read_turn = Some(position),
+            Class::Read => self.read_cursor = Some(index),
             Class::Write => {
-                self.write_turn = Some(position);
+                self.write_cursor = Some(index);
                 self.is_writer_proven = false;
             }
         }
     }
 
-    /// Gives the turn to a node that has served a call which others had failed.
-    pub fn stay_with(&mut self, position: usize, class: Class) {
-        self.pass_turn_to(position, class);
+    /// Leaves the cursor at a node that has served a call which others had failed.
+    pub fn search_succeeded_at(&mut self, index: usize, class: Class) {
+        self.move_cursor(index, class);
         if class == Class::Write {
             self.is_writer_proven = true;
         }
     }
 
-    /// Returns the position of the node to which a write moves for free after an error.
+    /// Returns the index of the node on which a write is retried for free after an error.
     pub fn proven_writer(&self) -> Option<usize> {
-        self.write_turn.filter(|_| self.is_writer_proven)
+        self.write_cursor.filter(|_| self.is_writer_proven)
     }
 
-    /// Records that the node at `position` has answered a write with an error.
-    pub fn write_failed_at(&mut self, position: usize) {
-        if self.write_turn == Some(position) {
+    /// Records that the node at `index` has answered a write with an error.
+    pub fn write_failed_at(&mut self, index: usize) {
+        if self.write_cursor == Some(index) {
             self.is_writer_proven = false;
         }
     }
@@ -78,9 +78,9 @@ impl Budgets {
             return;
         }
 
-        self.read_turn = None;
+        self.read_cursor = None;
         if !self.is_writer_proven {
-            self.write_turn = None;
+            self.write_cursor = None;
         }
     }
 }
@@ -90,13 +90,13 @@ const TOKEN: u32 = 1_000;
 
 /// A token bucket that is refilled by successes, never by time: while nothing succeeds, nothing extra is sent.
 #[derive(Clone, Copy, Debug, Hash)]
-pub(crate) struct Bucket {
+pub(crate) struct TokenBucket {
     milli_tokens: u32,
     capacity: u32,
     refill: u32,
 }
 
-impl Bucket {
+impl TokenBucket {
     /// Creates a full bucket of `tokens` that gains `refill_milli` thousandths of a token per success.
     pub fn full(tokens: u32, refill_milli: u32) -> Self {
         let capacity = tokens.saturating_mul(TOKEN);
@@ -106,13 +106,12 @@ impl Bucket {
     /// Takes one token; returns whether there was one.
     #[must_use]
     pub fn take(&mut self) -> bool {
-        match self.milli_tokens.checked_sub(TOKEN) {
-            Some(left) => {
-                self.milli_tokens = left;
-                true
-            }
-            None => false,
+        if self.milli_tokens < TOKEN {
+            return false;
         }
+
+        self.milli_tokens -= TOKEN;
+        true
     }
 
     pub fn is_over_half_full(&self) -> bool {
@@ -135,15 +134,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bucket_gives_what_it_holds_and_no_more() {
-        let mut bucket = Bucket::full(2, 100);
+    fn a_token_bucket_runs_empty_and_refills_up_to_its_capacity() {
+        let mut bucket = TokenBucket::full(2, 100);
         assert!(bucket.take() && bucket.take());
         assert!(!bucket.take());
-        (0..9).for_each(|_| bucket.refill());
+
+        for _ in 0..9 {
+            bucket.refill();
+        }
         assert!(!bucket.take(), "nine successes do not yet refill a token");
         bucket.refill();
         assert!(bucket.take());
-        (0..1_000).for_each(|_| bucket.refill());
+
+        for _ in 0..1_000 {
+            bucket.refill();
+        }
         assert_eq!(bucket.tokens(), 2, "refills never exceed the capacity");
     }
 }

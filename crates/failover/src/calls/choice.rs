@@ -5,168 +5,241 @@ use std::cmp::Reverse;
 use super::Call;
 use crate::Failover;
 use crate::call::Target;
-use crate::selection::Fitness;
+use crate::selection::Suitability;
 use crate::snapshot::ClusterMode;
 use crate::time::Timestamp;
 
+/// How a node compares with the others as the next one for a call. Smaller is better, and earlier fields count for more.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    was_tried_at_another_address: bool,
+    is_unresponsive: bool,
+    suitability: Suitability,
+    round_robin_position: usize,
+}
+
 impl Failover {
     /// Returns the next node for `call`, or `None` when every node that it may use was tried in this round.
-    pub(crate) fn choose(&self, call: &Call, now: Timestamp) -> Option<usize> {
+    pub(crate) fn choose_node(&self, call: &Call, now: Timestamp) -> Option<usize> {
         if self.attempts_exhausted(call) {
             return None;
         }
-        let untried = |index: &usize| !call.tried.contains(&self.nodes[*index].id);
-        if let Some(required) = self.requirement(now) {
-            return Some(required).filter(untried).filter(|index| !self.nodes[*index].identity.is_foreign());
+
+        if let Some(pinned) = self.pinned_index(now) {
+            if self.was_tried(pinned, call) || self.nodes[pinned].identity.is_foreign() {
+                return None;
+            }
+            return Some(pinned);
         }
-        if let Some(first) = call.sampled.and_then(|id| self.nodes.index_of(id))
+
+        if let Some(id) = call.sampled_node
+            && let Some(sampled) = self.nodes.index_of(id)
             && call.trace.is_empty()
-            && self.nodes[first].usable()
+            && self.nodes[sampled].is_usable()
         {
-            return Some(first);
+            return Some(sampled);
         }
+
         if call.findings.ignore_read_index {
-            return self.freshest(call, now);
+            return self.freshest_node(call, now);
         }
-        if let Some(remembered) = self.remembered_opinion(call, now) {
-            return Some(remembered);
+
+        if let Some(index) = self.resume_error_search(call, now) {
+            return Some(index);
         }
-        if !self.asks_in_turn()
-            && let Some(expected) = self.expected(call).filter(untried)
-            && self.may_be_expected(expected, call, now)
+
+        if !self.uses_round_robin()
+            && let Some(default) = self.default_node(call)
+            && !self.was_tried(default, call)
+            && self.is_acceptable_default(default, call, now)
         {
-            return Some(expected);
+            return Some(default);
         }
-        self.best_of_all(call, now)
+
+        self.best_untried_node(call, now)
+    }
+
+    /// Returns the next node for `call` if that node is likely to answer.
+    pub(super) fn choose_responsive_node(&self, call: &Call, now: Timestamp) -> Option<usize> {
+        self.choose_node(call, now).filter(|index| self.nodes[*index].may_answer())
     }
 
     /// Returns how suitable the node at `index` is for this call.
-    pub(crate) fn fitness(&self, index: usize, call: &Call, now: Timestamp) -> Fitness {
+    pub(crate) fn suitability(&self, index: usize, call: &Call, now: Timestamp) -> Suitability {
         let node = &self.nodes[index];
-        match self.own_fitness(node, call.spec.target, now) {
-            // For a write, slowness does not count: other nodes would forward it to the same leader.
-            Fitness::Good if call.spec.target == Target::AnyNode && self.is_slow(node, now) => Fitness::Slow,
-            Fitness::Good if self.needs_room(call, index) && self.origin_stalled(node.origin, now) => Fitness::Slow,
-            Fitness::Good if call.is_long_poll() && self.origin_is_tied_up(node.origin) => Fitness::Slow,
-            Fitness::Good | Fitness::Watched
-                if call.spec.read && !call.findings.ignore_read_index && node.reported.is_stale(now) =>
-            {
-                Fitness::Stale
-            }
-            // Where reports name a leader, the write goes there nevertheless.
-            Fitness::Good | Fitness::Watched
-                if call.spec.target == Target::Leader
-                    && self.leader().is_none()
-                    && self.home.has_left_write_open(node.id) =>
-            {
-                Fitness::LeftWriteOpen
-            }
-            fitness => fitness,
+        let general = self.general_suitability(node, call.spec.target, now);
+        if !matches!(general, Suitability::Good | Suitability::OnProbation) {
+            return general;
         }
+
+        if general == Suitability::Good && self.would_delay(index, call, now) {
+            return Suitability::Slow;
+        }
+
+        if call.spec.read && !call.findings.ignore_read_index && node.reported.is_stale(now) {
+            return Suitability::Stale;
+        }
+
+        // If reports name a leader, the write goes there whatever happened to the last one.
+        let seeks_leader = call.spec.target == Target::Leader && self.leader().is_none();
+        if seeks_leader && self.leadership.has_unconfirmed_write(node.id) {
+            return Suitability::UnconfirmedWrite;
+        }
+
+        general
+    }
+
+    /// Returns whether the call would probably have to wait at the node at `index`, or for a connection to it.
+    fn would_delay(&self, index: usize, call: &Call, now: Timestamp) -> bool {
+        let node = &self.nodes[index];
+
+        // For a write, slowness does not count, because other nodes would forward it to the same leader.
+        if call.spec.target == Target::AnyNode && self.has_overdue_attempt(node, now) {
+            return true;
+        }
+        if self.counts_towards_connection_limit(call, index) && self.is_origin_unresponsive(node.origin, now) {
+            return true;
+        }
+
+        call.is_long_poll() && self.is_full_of_long_requests(node.origin)
     }
 
     /// Returns whether the call has made all the attempts that it may make.
     pub(super) fn attempts_exhausted(&self, call: &Call) -> bool {
-        call.attempts() >= self.attempts_allowed()
+        call.attempt_count() >= self.max_attempts()
     }
 
     /// Returns the maximum number of attempts per call in the present state of the cluster.
-    fn attempts_allowed(&self) -> u32 {
-        if self.local_fault.since().is_some() {
+    fn max_attempts(&self) -> u32 {
+        if self.local_fault.is_confirmed() {
             return 1;
         }
+
         match self.mode() {
             ClusterMode::Normal | ClusterMode::Degraded => u32::MAX,
-            // One node has answered a health check. The retry budget limits what is sent to it.
-            _ if self.view.answered_once > 0 => u32::MAX,
-            // Every node has failed or is suspect: further attempts would only add load.
+            // One node has answered a probe. The retry budget limits what is sent to it.
+            _ if self.summary.half_open > 0 => u32::MAX,
+            // Every node has failed or is suspect, so further attempts would only add load.
             ClusterMode::Panic => 2,
             ClusterMode::Foreign | ClusterMode::Outage { .. } => 1,
         }
     }
 
-    /// Returns the node for the call when nothing is wrong: the leader for a write, the home for everything else. A
-    /// call that has left its first node has no expected node.
-    fn expected(&self, call: &Call) -> Option<usize> {
-        let last_writer = || self.nodes.index_of(self.home.last_writer?);
-        let leader = self.leader().or_else(last_writer).filter(|_| call.spec.target == Target::Leader);
-        leader.or_else(|| self.home().filter(|_| call.trace.is_empty()))
+    /// Returns the node for the call when nothing is wrong: the leader for a write, and the current node for the first
+    /// attempt of anything else.
+    fn default_node(&self, call: &Call) -> Option<usize> {
+        if call.spec.target == Target::Leader
+            && let Some(leader) = self.presumed_leader()
+        {
+            return Some(leader);
+        }
+
+        if call.trace.is_empty() { self.current() } else { None }
     }
 
-    /// Returns whether the call goes to its expected node without comparing it with the others.
-    fn may_be_expected(&self, index: usize, call: &Call, now: Timestamp) -> bool {
-        match self.fitness(index, call, now) {
-            Fitness::Good | Fitness::Watched => true,
-            // It may be unable to hand over the lead, and the others may refuse a write in a way that cannot be repeated.
-            Fitness::OutOfService => call.spec.target == Target::Leader,
+    /// Returns whether the call goes to its default node without comparing it with the others.
+    fn is_acceptable_default(&self, index: usize, call: &Call, now: Timestamp) -> bool {
+        match self.suitability(index, call, now) {
+            Suitability::Good | Suitability::OnProbation => true,
+            // A leader may be unable to step down, and the others may refuse a write in a way that forbids a retry.
+            Suitability::OutOfService => call.spec.target == Target::Leader,
             _ => false,
         }
     }
 
-    /// Returns the most suitable untried node; among equals, the one with the lowest load.
-    fn best_of_all(&self, call: &Call, now: Timestamp) -> Option<usize> {
-        let limit = self.worst_allowed(call);
-        let in_turn = self.asks_in_turn();
-        let mut best: Option<((bool, bool, Fitness, usize), usize)> = None;
-        let mut second = None;
-        for index in self.sequence() {
-            let node = &self.nodes[index];
-            if call.tried.contains(&node.id) || best.is_some_and(|(_, first)| first == index) {
+    /// Returns the untried node with the best rank. Of the first two with that rank, the one with the lower load wins.
+    fn best_untried_node(&self, call: &Call, now: Timestamp) -> Option<usize> {
+        let worst_allowed = self.worst_allowed(call);
+        let uses_round_robin = self.uses_round_robin();
+
+        let mut best: Option<(Rank, usize)> = None;
+        let mut runner_up = None;
+        for index in self.preference_order() {
+            let is_best_again = best.is_some_and(|(_, first)| first == index);
+            if is_best_again || self.was_tried(index, call) {
                 continue;
             }
-            // A node that has answered one health check comes first.
-            let turn = if in_turn && !node.health.answered_once() {
-                self.outage.turns_until(index, self.nodes.len()) + 1
-            } else {
-                0
-            };
-            // Without a majority, the health check of a node fails although it may still serve reads.
-            let is_mute = self.view.usable == 0 && !node.reach().responds();
-            let fitness = self.fitness(index, call, now);
-            let rank = (self.was_asked_by_another_address(index, call), is_mute, fitness, turn);
-            if fitness > limit {
+
+            let rank = self.rank(index, call, uses_round_robin, now);
+            if rank.suitability > worst_allowed {
                 continue;
             }
+
             match best {
-                Some((known, _)) if rank == known && second.is_none() => second = Some(index),
-                Some((known, _)) if rank >= known => {}
-                _ => (best, second) = (Some((rank, index)), None),
+                Some((best_rank, _)) if rank == best_rank && runner_up.is_none() => runner_up = Some(index),
+                Some((best_rank, _)) if rank >= best_rank => {}
+                _ => {
+                    best = Some((rank, index));
+                    runner_up = None;
+                }
             }
         }
+
         let (_, first) = best?;
-        let settled = call.trace.is_empty() && Some(first) == self.home();
-        let Some(second) = second.filter(|_| !settled) else { return Some(first) };
-        let cost = |index: usize| self.nodes[index].stats.load.cost(self.pending_at(index));
-        Some(if cost(second) < cost(first) { second } else { first })
+        let stays_on_current = call.trace.is_empty() && Some(first) == self.current();
+        match runner_up {
+            Some(second) if !stays_on_current && self.load_cost(second) < self.load_cost(first) => Some(second),
+            _ => Some(first),
+        }
+    }
+
+    fn rank(&self, index: usize, call: &Call, uses_round_robin: bool, now: Timestamp) -> Rank {
+        let node = &self.nodes[index];
+
+        // A node that has answered a probe since it failed does not wait for its turn.
+        let round_robin_position = if uses_round_robin && !node.health.is_half_open() {
+            self.outage.turns_until(index, self.nodes.len()) + 1
+        } else {
+            0
+        };
+
+        Rank {
+            was_tried_at_another_address: self.was_tried_at_another_address(index, call),
+            // Without a majority, the probes of a node get errors although it may still serve reads.
+            is_unresponsive: self.summary.usable == 0 && !node.reachability().responds(),
+            suitability: self.suitability(index, call, now),
+            round_robin_position,
+        }
+    }
+
+    fn load_cost(&self, index: usize) -> u64 {
+        self.nodes[index].stats.load.cost(self.pending_at(index))
     }
 
     /// When every node is behind the read index, returns the one that has applied the most.
-    fn freshest(&self, call: &Call, now: Timestamp) -> Option<usize> {
-        let limit = self.worst_allowed(call);
-        let untried = self.sequence().filter(|index| !call.tried.contains(&self.nodes[*index].id));
-        let allowed = untried.filter(|index| self.fitness(*index, call, now) <= limit);
+    fn freshest_node(&self, call: &Call, now: Timestamp) -> Option<usize> {
+        let worst_allowed = self.worst_allowed(call);
+        let untried = self.preference_order().filter(|index| !self.was_tried(*index, call));
+        let allowed = untried.filter(|index| self.suitability(*index, call, now) <= worst_allowed);
+
         // `min_by_key` returns the first of several equal nodes, where `max_by_key` would return the last.
         allowed.min_by_key(|index| Reverse(self.nodes[*index].reported.applied))
     }
 
-    /// Returns the worst fitness that a call may be sent to. While a node is usable or has answered a health check,
-    /// suspect and failed nodes receive health checks only: a request that hangs there could occupy a connection for
-    /// minutes.
-    pub(super) fn worst_allowed(&self, call: &Call) -> Fitness {
-        if self.view.usable == 0 {
-            if self.view.answered_once > 0 { Fitness::AnsweredOnce } else { Fitness::Failed }
-        } else if call.retries.held_for >= self.policy.retry_after_person {
-            // The call has already waited for as long as a user can be expected to.
-            Fitness::Held
-        } else {
-            Fitness::NoQuorum
+    /// Returns the worst suitability of a node that the call may be sent to. While a node is usable or half-open, suspect
+    /// and failed nodes receive probes only: a request that hangs there could occupy a connection for minutes.
+    pub(super) fn worst_allowed(&self, call: &Call) -> Suitability {
+        if self.summary.usable == 0 {
+            return if self.summary.half_open > 0 { Suitability::HalfOpen } else { Suitability::Failed };
         }
+
+        if call.retries.throttled_for >= self.policy.retry_after_person {
+            // The call has already waited for as long as a user can be expected to.
+            return Suitability::Throttled;
+        }
+
+        Suitability::NoQuorum
     }
 
-    /// Returns whether `call` was already sent to this node through another of its addresses: asking it again would
-    /// not give a second opinion.
-    pub(super) fn was_asked_by_another_address(&self, index: usize, call: &Call) -> bool {
+    /// Returns whether `call` was sent to the node at `index` in this round.
+    pub(super) fn was_tried(&self, index: usize, call: &Call) -> bool {
+        call.tried.contains(&self.nodes[index].id)
+    }
+
+    /// Returns whether `call` was already sent to this node through another of its addresses, so that it would only get the
+    /// same result again.
+    pub(super) fn was_tried_at_another_address(&self, index: usize, call: &Call) -> bool {
         let id = self.nodes[index].id;
-        self.view.shared > 0 && call.tried.iter().any(|tried| *tried != id && self.is_one_node(*tried, id))
+        self.summary.duplicates > 0 && call.tried.iter().any(|tried| *tried != id && self.is_same_node(*tried, id))
     }
 }

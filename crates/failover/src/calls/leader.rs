@@ -2,8 +2,8 @@
 //!
 //! At first every node is asked, beginning with those that other nodes name as the leader. When all have denied being
 //! the leader, either an election is in progress or they name each other in a circle. From then on each further node
-//! is asked after a growing pause, and its hint is followed at once if it is new. The call continues earlier if a
-//! health check finds the leader.
+//! is asked after a growing backoff, and its hint is followed at once if it is new. The call continues earlier if a
+//! probe finds the leader.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,37 +11,37 @@ use std::time::Duration;
 use super::{Call, LeaderSearch, WaitingFor};
 use crate::Failover;
 use crate::call::AttemptReason;
-use crate::ids::{CallId, NodeId};
+use crate::ids::NodeId;
 use crate::journal::JournalEvent;
-use crate::node::Node;
 use crate::outcome::Outcome;
 use crate::policy::Policy;
-use crate::time::Timestamp;
+use crate::time::{Timestamp, exponential_backoff};
 
 impl LeaderSearch {
     /// Returns whether the call has followed a hint to the leader, or has waited for one.
     pub(super) fn has_begun(&self) -> bool {
-        self.hops > 0 || self.paused
+        self.hops > 0 || self.is_backing_off
     }
 
-    /// Returns whether the call immediately follows the hint of `from` that `leader` is the leader. It follows a new
-    /// hint, a few times at first, and once after each pause.
-    fn follows(&mut self, from: NodeId, leader: NodeId, policy: &Policy) -> bool {
-        let allowed = self.paused || self.hops < policy.leader_hops;
-        if !allowed || self.named.contains(&(from, leader)) {
-            return false;
-        }
-        self.named.push((from, leader));
+    /// Returns whether the call may immediately follow the hint of `from` that `leader` is the leader. It follows a new
+    /// hint, a few times at first, and once after each backoff.
+    fn may_follow_hint(&self, from: NodeId, leader: NodeId, policy: &Policy) -> bool {
+        let has_hops_left = self.is_backing_off || self.hops < policy.leader_hops;
+        has_hops_left && !self.followed_hints.contains(&(from, leader))
+    }
+
+    fn follow_hint(&mut self, from: NodeId, leader: NodeId) {
+        self.followed_hints.push((from, leader));
         self.hops += 1;
-        true
     }
 
-    /// Returns the longest pause before a call that was sent `attempts` times so far asks the next node.
-    fn next_pause(&mut self, attempts: u32, policy: &Policy) -> Duration {
-        let beyond_the_first = attempts.saturating_sub(policy.hops_a_pause.saturating_sub(1));
-        let doublings = (beyond_the_first / policy.hops_a_pause.max(1)).min(16);
-        self.paused = true;
-        policy.election_pause_first.saturating_mul(1 << doublings).min(policy.election_pause_max)
+    /// Returns the backoff, before jitter, of a call that was sent `attempts` times so far.
+    fn next_backoff(&mut self, attempts: u32, policy: &Policy) -> Duration {
+        self.is_backing_off = true;
+
+        let later_attempts = attempts.saturating_sub(policy.hops_a_pause.saturating_sub(1));
+        let doublings = later_attempts / policy.hops_a_pause.max(1);
+        exponential_backoff(policy.election_pause_first, doublings, policy.election_pause_max)
     }
 }
 
@@ -50,41 +50,49 @@ impl Failover {
     /// to blame.
     pub(super) fn find_leader(&mut self, mut call: Call, from: NodeId, outcome: &Outcome, now: Timestamp) {
         let hint = self.hinted_leader(outcome);
-        self.home.does_not_lead(from);
-        self.check_leadership(from, hint, now);
-        if self.choices.required_node().is_some() {
+        self.leadership.forget_writer(from);
+        self.refresh_leader_reports(from, hint, now);
+
+        if self.operator.has_pinned_node() {
             self.give_up(call, now);
             return;
         }
+
         if let Some(index) = hint
             && self.nodes[index].id != from
-            && self.nodes[index].usable()
-            && !self.may_be_answered(&call)
-            && call.leader_search.follows(from, self.nodes[index].id, &self.policy)
+            && self.nodes[index].is_usable()
+            && !self.expects_answer(&call)
+            && call.leader_search.may_follow_hint(from, self.nodes[index].id, &self.policy)
         {
-            self.record_hop(&call, from, index, now);
-            self.start_or_queue(call, index, AttemptReason::LeaderHop, now);
+            call.leader_search.follow_hint(from, self.nodes[index].id);
+            self.hop(call, from, index, now);
             return;
         }
+
         call.retries.next_is_free = true;
-        let next = self.choose(&call, now);
-        if let Some(index) = next.filter(|_| !call.leader_search.paused && !self.may_be_answered(&call)) {
-            self.record_hop(&call, from, index, now);
-            self.start_or_queue(call, index, AttemptReason::LeaderHop, now);
+        let next = self.choose_node(&call, now);
+        if let Some(index) = next
+            && !call.leader_search.is_backing_off
+            && !self.expects_answer(&call)
+        {
+            self.hop(call, from, index, now);
             return;
         }
+
         self.pause_search(call, from, next, now);
     }
 
-    /// Continues a write that a node could not pass on to the leader, which has probably just failed. Once every node
+    /// Continues a write that a node could not forward to the leader, which has probably just failed. Once every node
     /// has been asked, the write waits for an election.
     pub(super) fn leader_not_reached(&mut self, mut call: Call, from: NodeId, now: Timestamp) {
-        let next = self.choose(&call, now);
-        let may_wait = self.view.usable > 0 && self.choices.required_node().is_none() && !self.may_be_answered(&call);
-        if !may_wait || (next.is_some() && !call.leader_search.paused) {
-            self.go_on(call, now);
+        let next = self.choose_node(&call, now);
+        let may_wait = self.summary.usable > 0 && !self.operator.has_pinned_node() && !self.expects_answer(&call);
+        let is_first_round = next.is_some() && !call.leader_search.is_backing_off;
+        if !may_wait || is_first_round {
+            self.advance(call, now);
             return;
         }
+
         call.retries.next_is_free = true;
         self.pause_search(call, from, next, now);
     }
@@ -93,20 +101,22 @@ impl Failover {
     fn pause_search(&mut self, mut call: Call, last: NodeId, next: Option<usize>, now: Timestamp) {
         if next.is_none() {
             call.tried.clear();
-            if self.nodes.iter().any(|node| node.id != last && node.usable()) {
+            if self.nodes.iter().any(|node| node.id != last && node.is_usable()) {
                 call.tried.push(last);
             }
         }
+
         self.wait_for_leader(call, now);
     }
 
     /// Waits after every node has denied being the leader. The wait is limited by the call's deadline.
     pub(super) fn wait_for_leader(&mut self, mut call: Call, now: Timestamp) {
-        let most = call.leader_search.next_pause(call.attempts(), &self.policy);
-        let until = now + self.random.between(most.saturating_mul(3) / 4, most);
+        let backoff = call.leader_search.next_backoff(call.attempt_count(), &self.policy);
+        let until = now + self.random.between(backoff.saturating_mul(3) / 4, backoff);
+
         // A write that is sent without enough time for an answer would end with an unknown outcome.
-        let too_late = until + self.policy.election_pause_first >= call.deadline;
-        if too_late && call.live.is_empty() {
+        let is_too_late = until + self.policy.election_pause_first >= call.deadline;
+        if is_too_late && call.in_flight.is_empty() {
             self.give_up(call, now);
         } else {
             self.wait(call, WaitingFor::Leader(until));
@@ -114,26 +124,29 @@ impl Failover {
     }
 
     /// Continues the calls that wait for a leader, because one is known now.
-    pub(crate) fn wake_waiting_for_leader(&mut self, leader: NodeId, now: Timestamp) {
-        let waiting = self.calls.values().filter(|call| matches!(call.waiting_for, Some(WaitingFor::Leader(_))));
-        let waiting: Vec<CallId> = waiting.map(|call| call.id).collect();
+    pub(crate) fn resume_after_leader_found(&mut self, leader: NodeId, now: Timestamp) {
+        let waiting = self.calls_where(|call| matches!(call.waiting_for, Some(WaitingFor::Leader(_))));
+
         for id in waiting {
-            let Some(mut call) = self.calls.remove(&id) else { continue };
-            call.waiting_for = None;
+            let Some(mut call) = self.end_wait(id) else { continue };
             call.tried.retain(|tried| *tried != leader);
-            self.go_on(call, now);
+            self.advance(call, now);
         }
     }
 
-    /// Checks the nodes whose reports about the leader are out of date, at most once a second each.
-    fn check_leadership(&mut self, from: NodeId, hint: Option<usize>, now: Timestamp) {
+    /// Probes the nodes whose reports about the leader are out of date, at most once a second each.
+    fn refresh_leader_reports(&mut self, from: NodeId, hint: Option<usize>, now: Timestamp) {
+        if !self.page.visible {
+            return;
+        }
+
         for index in self.nodes.index_of(from).into_iter().chain(hint) {
             let node = &self.nodes[index];
             // A failed node that followers name as the leader may have recovered, or it is dead and they have not
             // noticed.
-            let pause = if node.usable() { self.policy.probe_timeout } else { self.policy.hinted_check_pause };
-            if self.page.visible && !node.probes.checked_within(pause, now) {
-                self.ask_for_probe(index, now);
+            let pause = if node.is_usable() { self.policy.probe_timeout } else { self.policy.hinted_check_pause };
+            if !node.probes.ended_within(pause, now) {
+                self.probe_now(index, now);
             }
         }
     }
@@ -141,26 +154,24 @@ impl Failover {
     /// Returns the node that the answer names as the leader, if it is in the list.
     fn hinted_leader(&self, outcome: &Outcome) -> Option<usize> {
         let Outcome::NotLeader { leader_url, leader_id } = outcome else { return None };
-        let by_url =
-            leader_url.as_ref().and_then(|url| self.nodes.iter().position(|node| *node.address.as_str() == **url));
-        let by_id = || {
-            let id = leader_id.as_ref()?;
-            let says_so = |health: &crate::report::HealthReport| health.node_id.as_ref() == Some(id);
-            let says_so =
-                |node: &Node| !node.identity.is_foreign() && node.reported.health.as_ref().is_some_and(says_so);
-            self.nodes.iter().position(says_so)
-        };
-        by_url.or_else(by_id)
+
+        if let Some(url) = leader_url
+            && let Some(index) = self.nodes.iter().position(|node| *node.address.as_str() == **url)
+        {
+            return Some(index);
+        }
+
+        let id = leader_id.as_ref()?;
+        self.nodes.iter().position(|node| !node.identity.is_foreign() && node.reported.node_id() == Some(id))
     }
 
-    fn record_hop(&mut self, call: &Call, from: NodeId, to: usize, now: Timestamp) {
-        if let Some(from) = self.nodes.index_of(from) {
-            let event = JournalEvent::LeaderHop {
-                call: call.id,
-                from: Arc::clone(&self.nodes[from].url),
-                to: Arc::clone(&self.nodes[to].url),
-            };
-            self.record(now, event);
+    /// Sends the call on to the node at `to`, because `from` is not the leader.
+    fn hop(&mut self, call: Call, from: NodeId, to: usize, now: Timestamp) {
+        if let Some(from) = self.nodes.url_of(from) {
+            let to = Arc::clone(&self.nodes[to].url);
+            self.record(now, JournalEvent::LeaderHop { call: call.id, from, to });
         }
+
+        self.start_or_queue(call, to, AttemptReason::LeaderHop, now);
     }
 }

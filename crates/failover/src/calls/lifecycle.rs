@@ -1,5 +1,8 @@
 //! The course of a call from its submission to its completion: where it is sent, what it waits for, and when it is given
-//! up.
+//! up. [`Failover::advance`] decides on each step.
+//!
+//! A function that takes a [`Call`] by value owns it: the call is not in `Failover::calls` meanwhile. Every path ends by
+//! putting it back (`start_attempt`, `wait`, `keep_open`) or by completing it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,209 +19,281 @@ use crate::timers::Timer;
 
 impl Failover {
     pub(crate) fn new_call(&self, id: CallId, spec: CallSpec, now: Timestamp) -> Call {
-        Call::new(id, spec, self.line.carried(), now, &self.policy)
+        Call::new(id, spec, self.link.bytes_received(), now, &self.policy)
     }
 
     pub(crate) fn submit(&mut self, mut call: Call, now: Timestamp) {
-        if self.nodes.len() == 1 || self.requirement(now).is_some() {
-            // There is no other node that could give a second opinion.
-            call.tried.clear();
-        }
         if self.nodes.is_empty() {
             self.complete(call, CallResult::Failed(CallFailure::NoNodes), now);
             return;
         }
-        if self.asks_in_turn() {
-            self.outage.next_request_turn();
+
+        if self.nodes.len() == 1 || self.pinned_index(now).is_some() {
+            // `CallSpec::avoid` cannot be honoured, because there is no other node to ask.
+            call.tried.clear();
         }
+        if self.uses_round_robin() {
+            self.outage.advance_round_robin();
+        }
+
         if !call.spec.background {
-            self.make_overdue_checks(now);
+            self.start_overdue_probes(now);
             if self.recheck.no_usable_node() {
-                self.recheck_again(now);
+                self.recheck_if_due(now);
             }
         }
-        call.sampled = self.on_trial(&call, now).or_else(|| self.sampled_elsewhere(&call, now));
-        self.go_on(call, now);
+
+        call.sampled_node = self.sample_ejected_node(&call, now);
+        if call.sampled_node.is_none() {
+            call.sampled_node = self.sample_for_latency(&call, now);
+        }
+
+        self.advance(call, now);
     }
 
     /// Cancels a call at its caller's request: no node is blamed, and nothing more is sent.
     pub(crate) fn cancel(&mut self, id: CallId, now: Timestamp) {
-        if let Some(call) = self.calls.remove(&id) {
-            self.abandon(&call.live, now);
-        }
+        let Some(call) = self.calls.remove(&id) else { return };
+        self.abort_attempts(&call.in_flight, now);
     }
 
-    /// Sends the call to the next node, makes it wait, or completes it.
-    pub(crate) fn go_on(&mut self, mut call: Call, now: Timestamp) {
+    /// Takes the next step of a call: sends it to a node, makes it wait, or completes it.
+    pub(super) fn advance(&mut self, call: Call, now: Timestamp) {
         if call.is_trial {
             self.give_up(call, now);
             return;
         }
-        if !call.live.is_empty() && !self.should_retry_elsewhere(&call, now) {
-            let hold = self.shortest_hold(&call, now);
-            let another_round = call.retries.rounds + 1 < self.policy.rounds || hold.is_some();
-            if another_round && self.view.usable > 0 && call.may_run_twice() && !self.may_be_answered(&call) {
-                // Only nodes that are no longer trusted still owe an answer: the others may be asked again.
-                self.pause_for_round(call, hold, now);
-            } else {
-                // An attempt in flight may still return the answer.
-                self.requeue(call);
-            }
+
+        if !call.in_flight.is_empty() && !self.should_retry_elsewhere(&call, now) {
+            self.await_attempts_in_flight(call, now);
             return;
         }
+
         if now >= call.deadline {
             self.give_up(call, now);
             return;
         }
-        let enough = if call.spec.sparing { 2 } else { 3 };
-        if call.attempts() >= enough && self.is_withheld(&call) {
-            self.give_up(call, now);
-            return;
-        }
-        if call.spec.sparing && call.attempts() >= enough && call.ended_silently() {
-            // By then, a health check shows whether the nodes are alive.
-            let known = call.last_ended() + self.policy.confirm_within.saturating_mul(2);
-            if now < known {
-                self.wait(call, WaitingFor::Until(known));
+
+        // Network errors from nodes that are alive mean that the browser withholds the response. Retries cannot help.
+        let max_network_errors = if call.spec.sparing { 2 } else { 3 };
+        if call.attempt_count() >= max_network_errors && call.had_only_network_errors() {
+            if self.is_withheld_by_browser(&call) {
+                self.give_up(call, now);
+                return;
+            }
+
+            // By this time, probes will have shown whether the nodes are alive.
+            let probed_by = call.last_ended() + self.policy.confirm_within.saturating_mul(2);
+            if call.spec.sparing && now < probed_by {
+                self.wait(call, WaitingFor::Until(probed_by));
                 return;
             }
         }
-        if self.parks(&call) {
+
+        if self.should_park(&call) {
             self.wait(call, WaitingFor::AnyNode);
             return;
         }
-        match self.choose(&call, now) {
-            Some(index) if self.needs_check(&call, index, now) => self.check_first(call, index, now),
-            Some(index) if call.trace.is_empty() => self.start_or_queue(call, index, AttemptReason::First, now),
-            Some(index) => self.send_on(call, index, AttemptReason::Moved, now),
-            None if call.findings.met_stale && !call.findings.ignore_read_index => {
-                // Every node is behind the read index: the freshest answer is better than none, and is marked as
-                // such.
-                self.give_up_read_index(now);
-                call.findings.ignore_read_index = true;
-                call.tried.clear();
-                // Every node was healthy, so the next move is not a retry.
-                call.retries.next_is_free = true;
-                self.go_on(call, now);
-            }
-            None => self.no_candidate(call, now),
+
+        let Some(index) = self.choose_node(&call, now) else {
+            self.handle_no_node_left(call, now);
+            return;
+        };
+
+        if self.needs_probe_first(&call, index, now) {
+            self.probe_first(call, index, now);
+        } else if call.trace.is_empty() {
+            self.start_or_queue(call, index, AttemptReason::First, now);
+        } else {
+            self.retry_on(call, index, AttemptReason::Moved, now);
         }
     }
 
-    /// Handles a call for which every node that may be asked was asked.
-    fn no_candidate(&mut self, mut call: Call, now: Timestamp) {
-        // The failure that led here may have been that of the last usable node.
-        self.notice_no_usable_node(now);
-        let alone = self.choices.required_node().is_some() || self.local_fault.since().is_some();
-        if !alone {
-            self.recheck_again(now);
+    /// Returns whether the call should not rely on its attempts in flight, because none of them is likely to be answered
+    /// and another node may answer.
+    fn should_retry_elsewhere(&self, call: &Call, now: Timestamp) -> bool {
+        !self.expects_answer(call) && self.choose_responsive_node(call, now).is_some()
+    }
+
+    /// Lets a call wait for its attempts in flight. If they all went to suspect or failed nodes, the usable ones are asked
+    /// again after a backoff.
+    fn await_attempts_in_flight(&mut self, call: Call, now: Timestamp) {
+        let throttled_for = self.shortest_throttle(&call, now);
+        let has_round_left = call.retries.rounds + 1 < self.policy.rounds || throttled_for.is_some();
+
+        if has_round_left && self.summary.usable > 0 && call.may_run_twice() && !self.expects_answer(&call) {
+            self.wait_for_next_round(call, throttled_for, now);
+        } else {
+            self.keep_open(call);
         }
-        let hold = self.shortest_hold(&call, now);
-        let out_of_rounds =
-            call.retries.rounds + 1 >= self.policy.rounds && hold.is_none() && !call.retries.next_is_free;
-        if self.recheck_pending() && !alone {
-            self.wait_for_recheck(call);
-        } else if self.attempts_exhausted(&call) || alone || self.nodes.is_empty() {
+    }
+
+    /// Handles a call that has tried every node that it may use in this round.
+    fn handle_no_node_left(&mut self, mut call: Call, now: Timestamp) {
+        if call.findings.saw_stale_node && !call.findings.ignore_read_index {
+            self.retry_without_read_index(call, now);
+            return;
+        }
+
+        // The failure that led here may have been that of the last usable node.
+        self.detect_no_usable_node(now);
+        if self.operator.has_pinned_node() || self.local_fault.is_confirmed() {
             self.give_up_or_await_election(call, now);
-        } else if call.leader_search.paused && self.view.usable > 0 {
-            // The nodes are healthy but none of them leads: an election will produce a leader, possibly the previous
-            // one.
+            return;
+        }
+
+        self.recheck_if_due(now);
+        if self.is_recheck_pending() {
+            self.wait(call, WaitingFor::Recheck);
+            return;
+        }
+
+        if self.attempts_exhausted(&call) || self.nodes.is_empty() {
+            self.give_up_or_await_election(call, now);
+            return;
+        }
+
+        if call.leader_search.is_backing_off && self.summary.usable > 0 {
+            // The nodes are healthy but none of them leads. An election will produce a leader, possibly the previous one.
             call.tried.clear();
             self.wait_for_leader(call, now);
-        } else if out_of_rounds {
-            self.give_up_or_await_election(call, now);
+            return;
+        }
+
+        let throttled_for = self.shortest_throttle(&call, now);
+        let has_round_left = call.retries.rounds + 1 < self.policy.rounds || throttled_for.is_some();
+        if has_round_left || call.retries.next_is_free {
+            self.wait_for_next_round(call, throttled_for, now);
         } else {
-            self.pause_for_round(call, hold, now);
+            self.give_up_or_await_election(call, now);
         }
     }
 
-    /// Returns whether the call should not rely on its attempts in flight, because none went to a usable node and
-    /// another node may answer.
-    fn should_retry_elsewhere(&self, call: &Call, now: Timestamp) -> bool {
-        !self.may_be_answered(call) && self.choose(call, now).is_some_and(|index| self.nodes[index].may_answer())
+    /// Retries a read for which every node is behind the read index. The freshest answer is better than none, and is
+    /// marked as possibly outdated.
+    fn retry_without_read_index(&mut self, mut call: Call, now: Timestamp) {
+        self.give_up_read_index(now);
+
+        call.findings.ignore_read_index = true;
+        call.tried.clear();
+        // Every node was healthy, so this does not count against the retry budget.
+        call.retries.next_is_free = true;
+        self.advance(call, now);
     }
 
-    /// Returns the time until the first held node may be asked again, limited to what is left of the time that a user
-    /// can be made to wait.
-    fn shortest_hold(&self, call: &Call, now: Timestamp) -> Option<Duration> {
-        let holds = self.nodes.iter().filter(|node| node.usable()).filter_map(|node| node.held_until);
-        let left = self.policy.retry_after_person.saturating_sub(call.retries.held_for);
-        let shortest = holds.filter(|until| *until > now).min().map(|until| until.since(now).min(left));
-        shortest.filter(|wait| !wait.is_zero())
+    /// Returns the time until the first throttled node may be asked again, limited to what is left of the time that a
+    /// user can be made to wait.
+    fn shortest_throttle(&self, call: &Call, now: Timestamp) -> Option<Duration> {
+        let usable = self.nodes.iter().filter(|node| node.is_usable());
+        let first_end = usable.filter_map(|node| node.throttle.until()).filter(|until| *until > now).min()?;
+
+        let patience = self.policy.retry_after_person.saturating_sub(call.retries.throttled_for);
+        let wait = first_end.since(now).min(patience);
+        if wait.is_zero() { None } else { Some(wait) }
     }
 
-    /// Waits before every node may be tried again. Ends the call if its deadline comes first.
-    pub(crate) fn pause_for_round(&mut self, mut call: Call, hold: Option<Duration>, now: Timestamp) {
-        let backoff = self.backoff(&mut call);
-        let hold = hold.unwrap_or_default();
-        call.begin_round(hold);
-        self.pause(call, hold.max(backoff), now);
+    /// Backs off, after which every node may be tried again. Ends the call if its deadline comes first.
+    pub(super) fn wait_for_next_round(&mut self, mut call: Call, throttled_for: Option<Duration>, now: Timestamp) {
+        let backoff = self.draw_backoff(&mut call);
+        let throttled_for = throttled_for.unwrap_or_default();
+
+        call.begin_round(throttled_for);
+        self.pause_or_give_up(call, throttled_for.max(backoff), now);
     }
 
-    fn pause(&mut self, call: Call, pause: Duration, now: Timestamp) {
+    fn pause_or_give_up(&mut self, call: Call, pause: Duration, now: Timestamp) {
         let until = now + pause;
-        if until >= call.deadline && call.live.is_empty() {
+        if until >= call.deadline && call.in_flight.is_empty() {
             self.give_up(call, now);
         } else {
             self.wait(call, WaitingFor::Until(until));
         }
     }
 
-    /// Returns the next back-off of this call: exponential, with jitter.
-    pub(crate) fn backoff(&mut self, call: &mut Call) -> Duration {
-        let most = call.next_backoff(&self.policy);
-        self.random.between(most / 2, most)
+    /// Returns the next backoff of this call: exponential, with jitter.
+    pub(super) fn draw_backoff(&mut self, call: &mut Call) -> Duration {
+        let backoff = call.next_backoff(&self.policy);
+        self.random.jittered(backoff)
     }
 
-    /// Moves a call to another node if it may. The first move is free when that node is known to be healthy; every
-    /// other move costs a token. A call without a token waits until other calls have succeeded.
-    pub(crate) fn send_on(&mut self, mut call: Call, index: usize, why: AttemptReason, now: Timestamp) {
-        if self.needs_room(&call, index) && !self.origin_has_room(self.nodes[index].origin) {
-            self.wait_for_origin(call, self.nodes[index].origin, now);
-            return;
-        }
-        if call.take_free_move(&self.nodes[index]) || self.budgets.retries.take() {
-            call.retries.moved = true;
-            self.counters.add(Counter::Move);
-            self.record_move(&call, index, now);
+    /// Sends the call to the node at `index` as soon as its origin has a free connection, without using the retry budget.
+    pub(super) fn start_or_queue(&mut self, call: Call, index: usize, why: AttemptReason, now: Timestamp) {
+        if self.must_wait_for_connection(&call, index) {
+            self.wait_for_connection(call, self.nodes[index].origin, now);
+        } else {
             self.start_attempt(call, index, why, now);
+        }
+    }
+
+    /// Retries the call on the node at `index` if the retry budget allows it.
+    pub(super) fn retry_on(&mut self, mut call: Call, index: usize, why: AttemptReason, now: Timestamp) {
+        if self.must_wait_for_connection(&call, index) {
+            self.wait_for_connection(call, self.nodes[index].origin, now);
             return;
         }
-        if !std::mem::replace(&mut call.retries.budget_refused, true) {
+
+        let is_paid = self.pay_for_retry(&mut call, index);
+        if !is_paid {
+            self.handle_refused_retry(call, index, why, now);
+            return;
+        }
+
+        call.retries.has_retried = true;
+        self.counters.add(Counter::Move);
+        self.record_move(&call, index, now);
+        self.start_attempt(call, index, why, now);
+    }
+
+    /// Takes a token from the retry budget unless the retry is free, and returns whether the retry may be made. A call's
+    /// first retry is free if its node is known to be healthy.
+    fn pay_for_retry(&mut self, call: &mut Call, index: usize) -> bool {
+        if call.retries.next_is_free {
+            call.retries.next_is_free = false;
+            return true;
+        }
+        if !call.retries.has_retried && self.nodes[index].is_known_healthy() {
+            return true;
+        }
+
+        self.budgets.retries.take()
+    }
+
+    /// Makes a call wait until the successes of other calls have refilled the retry budget.
+    fn handle_refused_retry(&mut self, mut call: Call, index: usize, why: AttemptReason, now: Timestamp) {
+        if !call.retries.was_refused {
+            call.retries.was_refused = true;
             self.counters.add(Counter::BudgetRefused);
             self.record(now, JournalEvent::BudgetRefused { call: call.id });
         }
-        if !call.live.is_empty() {
-            // The outcome at its present node may provide another occasion for a rescue.
-            call.retries.rescued = false;
-            self.requeue(call);
+
+        if !call.in_flight.is_empty() {
+            // What happens to the node that it waits for may provide another occasion for a rescue.
+            call.retries.was_rescued = false;
+            self.keep_open(call);
             return;
         }
-        let backoff = self.backoff(&mut call);
+
+        let backoff = self.draw_backoff(&mut call);
         if now + backoff >= call.deadline && self.nodes[index].may_answer() {
             // A call that has waited until its deadline is sent once even without a token.
             self.start_attempt(call, index, why, now);
         } else {
-            self.pause(call, backoff, now);
+            self.pause_or_give_up(call, backoff, now);
         }
     }
 
-    /// Sends the call to the node as soon as its origin has a free connection.
-    pub(crate) fn start_or_queue(&mut self, call: Call, index: usize, why: AttemptReason, now: Timestamp) {
-        if self.needs_room(&call, index) && !self.origin_has_room(self.nodes[index].origin) {
-            self.wait_for_origin(call, self.nodes[index].origin, now);
-        } else {
-            self.start_attempt(call, index, why, now);
-        }
-    }
-
+    /// Writes to the journal that the call moves to the node at `to`.
     fn record_move(&mut self, call: &Call, to: usize, now: Timestamp) {
-        let (Some(reason), Some(last)) = (call.findings.last_reason, call.trace.last()) else { return };
-        let from = self.attempts.get(&last.attempt).map(|attempt| attempt.node).or(call.tried.last().copied());
-        let again = last.node == self.nodes[to].url;
-        if again || from.is_some_and(|node| !self.takes_journal_line(node)) {
+        let Some(reason) = call.findings.last_reason else { return };
+        let Some(last) = call.trace.last() else { return };
+        if last.node == self.nodes[to].url {
             return;
         }
+
+        let from = match self.attempts.get(&last.attempt) {
+            Some(attempt) => Some(attempt.node),
+            None => call.tried.last().copied(),
+        };
         let event = JournalEvent::RequestMoved {
             call: call.id,
             from: Arc::clone(&last.node),
@@ -226,84 +301,132 @@ impl Failover {
             reason,
             waited: now.since(call.submitted),
         };
-        self.record(now, event);
+
+        match from {
+            Some(node) => self.record_within_limit(node, now, event),
+            None => self.record(now, event),
+        }
     }
 
     pub(super) fn wait(&mut self, mut call: Call, waiting_for: WaitingFor) {
         call.waiting_for = Some(waiting_for);
-        self.requeue(call);
+        self.keep_open(call);
     }
 
-    /// Keeps the call, with a timer unless an attempt in flight will wake it.
-    pub(crate) fn requeue(&mut self, call: Call) {
+    /// Puts the call back among the open ones, with a timer unless an attempt in flight will wake it.
+    pub(super) fn keep_open(&mut self, call: Call) {
         if let Some(at) = call.due() {
             self.timers.set(at, Timer::Call(call.id));
         }
         self.calls.insert(call.id, call);
     }
 
+    /// Ends the wait of a call, and takes it out of the open ones so that it can be advanced.
+    pub(super) fn end_wait(&mut self, id: CallId) -> Option<Call> {
+        let mut call = self.calls.remove(&id)?;
+        call.waiting_for = None;
+        Some(call)
+    }
+
+    /// Returns the ids of the open calls that meet a condition, oldest first.
+    pub(super) fn calls_where(&self, condition: impl Fn(&Call) -> bool) -> Vec<CallId> {
+        self.calls.values().filter(|call| condition(call)).map(|call| call.id).collect()
+    }
+
     /// Handles a call whose wait is over or whose deadline has passed.
-    pub(crate) fn call_is_due(&mut self, id: CallId, now: Timestamp) {
+    pub(crate) fn on_call_timer(&mut self, id: CallId, now: Timestamp) {
         let Some(mut call) = self.calls.remove(&id) else { return };
         let waited_for = call.waiting_for.take();
+
         if call.deadline <= now {
             self.give_up(call, now);
             return;
         }
+
         if let Some(WaitingFor::Repetition { node, .. }) = waited_for
             && let Some(index) = self.nodes.index_of(node)
-            && !self.may_be_answered(&call)
-            && self.nodes[index].usable()
+            && !self.expects_answer(&call)
+            && self.nodes[index].is_usable()
         {
             self.start_or_queue(call, index, AttemptReason::AskedAgain, now);
             return;
         }
-        self.go_on(call, now);
+
+        self.advance(call, now);
     }
 
     /// Ends a call that has no time left or no attempt that could answer it.
-    pub(crate) fn give_up(&mut self, mut call: Call, now: Timestamp) {
-        call.cancel_live_attempts();
-        let mut result = call.failure(now);
-        if result == CallResult::Failed(CallFailure::Unreachable) && self.is_withheld(&call) {
-            result = CallResult::Failed(CallFailure::Withheld);
-        }
-        if let Some(required) = self.requirement(now)
-            && matches!(
-                result,
-                CallResult::Failed(CallFailure::Unreachable | CallFailure::TimedOut | CallFailure::NoLeader)
-            )
-        {
-            let node = Arc::clone(&self.nodes[required].url);
-            result = CallResult::Failed(CallFailure::RequiredNode { node });
-        }
+    pub(super) fn give_up(&mut self, mut call: Call, now: Timestamp) {
+        call.give_up_attempts_in_flight();
+
+        let result = match call.fallback_result(now) {
+            CallResult::Failed(failure) => CallResult::Failed(self.refine_failure(&call, failure, now)),
+            answered => answered,
+        };
         self.complete(call, result, now);
     }
 
-    /// Returns whether the browser probably withholds the responses to this call: every attempt failed without one, but the
-    /// nodes of two attempts have answered a health check or another call since. CORS does not concern the nodes on the page's
-    /// own origin.
-    fn is_withheld(&self, call: &Call) -> bool {
-        let answers = |step: &TraceStep| {
-            let ended = step.ended_after.map(|after| call.submitted + after);
-            let node = self.nodes.iter().find(|node| node.url == step.node);
-            !step.node.starts_with('/')
-                && ended.zip(node).is_some_and(|(ended, node)| node.traffic.answered_since(ended))
-        };
-        call.ended_silently() && call.trace.iter().filter(|step| answers(step)).count() > 1
+    /// Replaces a general failure with its more specific cause, if one is known.
+    fn refine_failure(&self, call: &Call, failure: CallFailure, now: Timestamp) -> CallFailure {
+        if failure == CallFailure::Unreachable && self.is_withheld_by_browser(call) {
+            return CallFailure::Withheld;
+        }
+
+        if let Some(pinned) = self.pinned_index(now)
+            && matches!(failure, CallFailure::Unreachable | CallFailure::TimedOut | CallFailure::NoLeader)
+        {
+            return CallFailure::RequiredNode { node: Arc::clone(&self.nodes[pinned].url) };
+        }
+
+        failure
     }
 
-    pub(crate) fn complete(&mut self, call: Call, result: CallResult, now: Timestamp) {
-        if matches!(result, CallResult::Answered { .. }) {
-            self.keep_losers(&call.live, now);
-        } else {
-            self.abandon(&call.live, now);
+    /// Returns whether the browser probably withholds the responses to this call for lack of CORS headers: every attempt
+    /// ended with a network error, but the nodes of two attempts have answered a probe or another call since.
+    fn is_withheld_by_browser(&self, call: &Call) -> bool {
+        if !call.had_only_network_errors() {
+            return false;
         }
+
+        // CORS does not concern the nodes on the page's own origin, whose URLs are paths.
+        let cross_origin = call.trace.iter().filter(|step| !step.node.starts_with('/'));
+        cross_origin.filter(|step| self.has_node_answered_after(call, step)).count() > 1
+    }
+
+    /// Returns whether the node of an attempt has answered anything since that attempt ended.
+    fn has_node_answered_after(&self, call: &Call, step: &TraceStep) -> bool {
+        let Some(ended_after) = step.ended_after else { return false };
+        let Some(node) = self.nodes.iter().find(|node| node.url == step.node) else { return false };
+        node.traffic.answered_since(call.submitted + ended_after)
+    }
+
+    /// Ends a call with the best result that its earlier attempts allow.
+    pub(super) fn complete_with_fallback(&mut self, call: Call, now: Timestamp) {
+        let result = call.fallback_result(now);
+        self.complete(call, result, now);
+    }
+
+    /// Ends a call, and hands its result to the driver.
+    pub(super) fn complete(&mut self, call: Call, result: CallResult, now: Timestamp) {
         let waited = now.since(call.submitted);
-        if matches!(result, CallResult::Failed(_)) && !call.is_trial {
-            let event = JournalEvent::CallFailed { call: call.id, waited, attempts: call.attempts() };
-            self.record(now, event);
+
+        match result {
+            CallResult::Answered { .. } => {
+                for id in &call.in_flight {
+                    self.supersede_attempt(*id, now);
+                }
+            }
+            CallResult::Failed(_) => {
+                self.abort_attempts(&call.in_flight, now);
+                if !call.is_trial {
+                    self.record(
+                        now,
+                        JournalEvent::CallFailed { call: call.id, waited, attempts: call.attempt_count() },
+                    );
+                }
+            }
         }
+
         let completion = Completion { result, trace: call.trace, waited };
         self.actions.push_back(Action::Complete { call: call.id, completion });
     }

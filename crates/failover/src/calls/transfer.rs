@@ -1,20 +1,23 @@
 //! The body of a response on its way. Arriving bytes are a sign of life: a response that makes progress is not given up,
-//! and its node is blamed only when a copy from another node has won.
+//! and its node is blamed only when a *copy*, the same response from another node, has overtaken it.
 //!
-//! On a slow line a copy would only take from the original. It is therefore requested only after a health check of the
-//! other node has shown that the line has room, and cancelled as soon as it turns out to be no faster.
+//! On a slow link a copy would only take bandwidth from the original. It is therefore requested only after a probe of the
+//! other node has shown that the link has bandwidth to spare. The original then counts as *stalled*. The copy is cancelled
+//! as soon as it turns out to be no faster.
 
 use std::time::Duration;
 
 use super::{Attempt, Call, WaitingFor};
 use crate::Failover;
+use crate::call::AttemptReason;
 use crate::ids::{AttemptId, CallId};
-use crate::line::rate_of;
-use crate::policy::line::{
-    COPY_AFFORDABLE_BYTES, DOWNLOAD_AFTER, IDLE_RATE, LONGEST_PAUSE, MUCH_FASTER, PACKET_BYTES, TRICKLE_GRACE,
-    TRICKLE_MOST, TRICKLE_RATE, UNQUEUED_MARGIN,
+use crate::link::bytes_per_second;
+use crate::policy::link::{
+    COPY_AFFORDABLE_BYTES, COPY_SPEEDUP, DOWNLOAD_AFTER, IDLE_RATE, MAX_DOWNLOAD_PAUSE, PACKET_BYTES, TRICKLE_GRACE,
+    TRICKLE_MAX, TRICKLE_RATE, UNQUEUED_MARGIN,
 };
 use crate::probe_schedule::Probe;
+use crate::stats::Class;
 use crate::time::Timestamp;
 use crate::timers::Timer;
 
@@ -23,51 +26,40 @@ use crate::timers::Timer;
 pub(super) struct Transfer {
     pub began: Timestamp,
     /// When its latest part arrived.
-    pub last: Timestamp,
+    pub last_progress: Timestamp,
     bytes: u64,
     longest_pause: Duration,
-    /// What the line had carried when it began.
-    carried_before: u64,
+    /// How many bytes the link had received when it began.
+    link_bytes_at_start: u64,
     /// Its size when the response to another attempt of its call began.
-    bytes_before_rival: u64,
-    /// When the line was last tested for room.
-    tested: Option<Timestamp>,
-    /// A copy was requested because it is slow on a line that has room.
-    pub is_raced: bool,
-    /// Such a copy was no faster.
-    has_won: bool,
-    /// A download was arriving while its headers were waited for.
-    pub has_queued: bool,
+    bytes_before_race: u64,
+    /// When a probe last tested whether the link has bandwidth to spare.
+    link_tested_at: Option<Timestamp>,
+    /// It is slow although the link has bandwidth to spare, so a copy is wanted.
+    pub is_stalled: bool,
+    /// A copy has turned out to be no faster.
+    has_outrun_copy: bool,
+    /// A download was arriving while its headers were waited for, so it may have queued behind that.
+    pub was_queued: bool,
     /// The deadline of its call when it began.
-    deadline_before: Option<Timestamp>,
+    original_deadline: Option<Timestamp>,
 }
 
 impl Transfer {
-    fn new(now: Timestamp, carried_before: u64, has_queued: bool, deadline_before: Option<Timestamp>) -> Self {
+    fn new(now: Timestamp, link_bytes_at_start: u64, was_queued: bool, original_deadline: Option<Timestamp>) -> Self {
         Self {
             began: now,
-            last: now,
+            last_progress: now,
             bytes: 0,
             longest_pause: Duration::ZERO,
-            carried_before,
-            bytes_before_rival: 0,
-            tested: None,
-            is_raced: false,
-            has_won: false,
-            has_queued,
-            deadline_before,
+            link_bytes_at_start,
+            bytes_before_race: 0,
+            link_tested_at: None,
+            is_stalled: false,
+            has_outrun_copy: false,
+            was_queued,
+            original_deadline,
         }
-    }
-
-    fn arrived(&mut self, bytes: u64, now: Timestamp) {
-        self.longest_pause = self.longest_pause.max(now.since(self.last));
-        self.last = now;
-        self.bytes = self.bytes.saturating_add(bytes);
-    }
-
-    /// Records that it is slow although the line has room. If no copy can be had yet, the line is tested again.
-    pub fn found_slow(&mut self) {
-        (self.is_raced, self.tested) = (true, None);
     }
 
     /// Returns whether so much has arrived that a copy would have to catch up.
@@ -75,25 +67,50 @@ impl Transfer {
         self.bytes >= PACKET_BYTES
     }
 
+    fn record_progress(&mut self, bytes: u64, now: Timestamp) {
+        self.longest_pause = self.longest_pause.max(now.since(self.last_progress));
+        self.last_progress = now;
+        self.bytes = self.bytes.saturating_add(bytes);
+    }
+
+    /// Records that it is slow although the link has bandwidth to spare. If no copy can be requested yet, the link is
+    /// tested again.
+    fn mark_stalled(&mut self) {
+        self.is_stalled = true;
+        self.link_tested_at = None;
+    }
+
     /// Returns whether it has lasted long enough for other responses to queue behind it.
     fn is_download(&self, now: Timestamp) -> bool {
         now.since(self.began) >= DOWNLOAD_AFTER
     }
 
-    /// Returns whether `rival` only takes from this transfer, which has just made progress.
-    fn outruns(&self, rival: &Attempt) -> bool {
-        match rival.transfer {
-            // A copy that was requested before this response began was meant against a silence that is over.
-            None => self.is_arriving() && rival.started <= self.began,
-            Some(other) => {
-                let (own, others) = (self.bytes - self.bytes_before_rival, other.bytes - other.bytes_before_rival);
-                // A slow original costs little, and is kept for what it reveals about its node.
-                let is_idle = other.is_raced && others * 2 < own;
-                // One packet of a trickle may come just ahead of a fast copy.
-                let enough = if self.is_raced { MUCH_FASTER * PACKET_BYTES } else { PACKET_BYTES };
-                self.bytes >= other.bytes && own >= enough && others < own * MUCH_FASTER && !is_idle
-            }
+    /// Returns whether the link may be tested for a slowness that began at `slow_since`. Each test waits for longer than
+    /// all before it, so that they cost a long download next to nothing.
+    fn is_link_test_due(&self, slow_since: Timestamp, now: Timestamp) -> bool {
+        let Some(tested_at) = self.link_tested_at else { return true };
+        tested_at <= slow_since || now.since(tested_at) >= tested_at.since(slow_since).saturating_mul(2)
+    }
+
+    /// Returns whether another attempt of the same call only takes bandwidth from this transfer, which has just made
+    /// progress.
+    fn outruns(&self, attempt: &Attempt) -> bool {
+        let Some(other) = attempt.transfer else {
+            // A hedge from before this response began was meant against a silence that is over.
+            return self.is_arriving() && attempt.started <= self.began;
+        };
+
+        let own_gain = self.bytes - self.bytes_before_race;
+        let other_gain = other.bytes - other.bytes_before_race;
+
+        // A stalled original costs little, and is kept for what it reveals about its node.
+        if other.is_stalled && other_gain * 2 < own_gain {
+            return false;
         }
+
+        // One packet of a trickle may come just ahead of a fast copy.
+        let min_gain = if self.is_stalled { COPY_SPEEDUP * PACKET_BYTES } else { PACKET_BYTES };
+        self.bytes >= other.bytes && own_gain >= min_gain && other_gain < own_gain * COPY_SPEEDUP
     }
 }
 
@@ -105,183 +122,295 @@ impl Failover {
     /// minutes. A deadline in its [`CallSpec`](crate::CallSpec) does not move.
     pub fn body_arrived(&mut self, attempt: AttemptId, bytes: usize, now: Timestamp) {
         self.notice_late_wakeup(now);
-        self.headers_came(attempt, now);
-        if let Some(own) = self.attempts.get_mut(&attempt)
-            && let Some(transfer) = &mut own.transfer
-        {
-            transfer.arrived(bytes as u64, now);
-            let (transfer, call, lost) = (*transfer, own.call, own.lost);
-            self.line.carry(bytes as u64, transfer.is_download(now), now);
-            if !lost {
-                self.extend_deadlines(call, transfer.is_download(now), now);
-                self.cancel_rivals(attempt, call, &transfer, now);
-            } else if !transfer.is_raced && transfer.is_arriving() {
-                self.abandon(&[attempt], now);
-            }
-        }
-        self.finish(now);
+        self.headers_arrived(attempt, now);
+        self.record_body_progress(attempt, bytes as u64, now);
+        self.finish_event(now);
     }
 
-    /// Records that response headers have arrived: the request does not hang, and its transfer begins.
-    pub(crate) fn headers_came(&mut self, id: AttemptId, now: Timestamp) {
-        let Some(attempt) = self.attempts.get(&id).copied().filter(|attempt| attempt.transfer.is_none()) else {
+    /// Records that response headers have arrived: the attempt does not hang, and its transfer begins.
+    pub(crate) fn headers_arrived(&mut self, id: AttemptId, now: Timestamp) {
+        let Some(attempt) = self.attempts.get(&id).copied() else { return };
+        if attempt.transfer.is_some() {
             return;
-        };
-        self.response_began(&attempt, now);
-        self.network_works(now);
-        let rivals = self.calls.get(&attempt.call).map(|call| call.live.as_slice()).unwrap_or_default();
-        for rival in rivals {
-            if let Some(transfer) = self.attempts.get_mut(rival).and_then(|rival| rival.transfer.as_mut()) {
-                transfer.bytes_before_rival = transfer.bytes;
-            }
         }
+
+        self.measure_first_byte(&attempt, now);
+        self.clear_local_fault(now);
+        self.begin_race(attempt.call);
+
         let deadline = self.calls.get(&attempt.call).map(|call| call.deadline);
-        let transfer = Transfer::new(now, self.line.carried(), self.has_flowed_since(attempt.started), deadline);
-        let review_at = (!attempt.slow && !attempt.lost).then(|| now + self.usual_pause(&transfer));
-        self.change_attempt(id, |attempt| attempt.transfer_began(transfer, review_at));
+        let was_queued = self.link.has_downloaded_since(attempt.started);
+        let transfer = Transfer::new(now, self.link.bytes_received(), was_queued, deadline);
+
+        let may_be_copied = !attempt.is_slow_endpoint && !attempt.is_superseded;
+        let diagnose_at = if may_be_copied { Some(now + self.max_usual_pause(&transfer)) } else { None };
+        self.change_attempt(id, |attempt| attempt.transfer_began(transfer, diagnose_at));
+
         if let Some(index) = self.nodes.index_of(attempt.node) {
-            self.refresh_waiting(index, attempt.started);
+            self.replace_oldest_unanswered(index, attempt.started);
         }
         if let Some(origin) = attempt.origin {
-            self.watch_origin(origin, now);
+            self.update_origin_timer(origin, now);
         }
     }
 
-    /// Learns the round trip from an attempt whose response has begun. The latency of a write or of a slow endpoint is not
-    /// that of the line.
-    pub(super) fn response_began(&mut self, attempt: &Attempt, now: Timestamp) {
+    /// Notes the present size of the call's transfers, so that their speed can be compared with that of a new one.
+    fn begin_race(&mut self, id: CallId) {
+        let Some(call) = self.calls.get(&id) else { return };
+
+        for attempt_id in &call.in_flight {
+            if let Some(attempt) = self.attempts.get_mut(attempt_id)
+                && let Some(transfer) = &mut attempt.transfer
+            {
+                transfer.bytes_before_race = transfer.bytes;
+            }
+        }
+    }
+
+    fn record_body_progress(&mut self, id: AttemptId, bytes: u64, now: Timestamp) {
+        let Some(attempt) = self.attempts.get_mut(&id) else { return };
+        let Some(transfer) = &mut attempt.transfer else { return };
+        transfer.record_progress(bytes, now);
+
+        let transfer = *transfer;
+        let call = attempt.call;
+        let is_download = transfer.is_download(now);
+        self.link.record_bytes(bytes, is_download, now);
+
+        if !attempt.is_superseded {
+            self.extend_deadlines(call, is_download, now);
+            self.abort_outrun_attempts(id, call, &transfer, now);
+        } else if !transfer.is_stalled && transfer.is_arriving() {
+            // The node has shown that it works, and nobody needs the rest of the body.
+            self.abort_attempts(&[id], now);
+        }
+    }
+
+    /// Records the time to first byte of an attempt whose response has begun.
+    pub(super) fn measure_first_byte(&mut self, attempt: &Attempt, now: Timestamp) {
         let Some(index) = self.nodes.index_of(attempt.node) else { return };
-        let took = now.since(attempt.started);
-        let is_plain = attempt.class == crate::Class::Read && !attempt.slow;
-        let known = self.nodes[index].echo.measured().filter(|_| !is_plain);
-        self.echo_came(index, attempt.started, known.map_or(took, |known| known.min(took)));
+        let mut took = now.since(attempt.started);
+
+        // A write or a slow endpoint takes longer than the link, so it can only lower the estimate.
+        let includes_processing = attempt.class == Class::Write || attempt.is_slow_endpoint;
+        if includes_processing && let Some(known) = self.nodes[index].time_to_first_byte.measured() {
+            took = took.min(known);
+        }
+
+        self.record_first_byte(index, attempt.started, took);
     }
 
-    /// Learns the speed of the line from a response that has arrived whole, or as fast as its copy.
-    pub(super) fn measure_line(&mut self, transfer: &Transfer, now: Timestamp) {
-        self.line.measured(self.line.carried() - transfer.carried_before, now.since(transfer.began), now);
+    /// Learns the bandwidth of the link from a response that has arrived whole, or as fast as its copy.
+    pub(super) fn measure_bandwidth(&mut self, transfer: &Transfer, now: Timestamp) {
+        let bytes = self.link.bytes_received() - transfer.link_bytes_at_start;
+        self.link.record_bandwidth(bytes, now.since(transfer.began), now);
     }
 
-    /// Returns whether a download is arriving behind which something may queue that has been quiet since `quiet_since`.
-    pub(crate) fn is_downloading(&self, quiet_since: Timestamp, now: Timestamp) -> bool {
-        let mut transfers =
-            self.attempts.values().filter(|attempt| !attempt.lost).filter_map(|attempt| attempt.transfer);
-        transfers.any(|transfer| {
-            transfer.is_download(now) && now.since(transfer.last) < LONGEST_PAUSE && transfer.last != quiet_since
+    /// Returns whether a download is arriving behind which something may queue that has been silent since `silent_since`.
+    pub(crate) fn is_downloading(&self, silent_since: Timestamp, now: Timestamp) -> bool {
+        let wanted = self.attempts.values().filter(|attempt| !attempt.is_superseded);
+
+        wanted.filter_map(|attempt| attempt.transfer).any(|transfer| {
+            let is_the_silent_one = transfer.last_progress == silent_since;
+            let is_active = now.since(transfer.last_progress) < MAX_DOWNLOAD_PAUSE;
+            transfer.is_download(now) && is_active && !is_the_silent_one
         })
     }
 
-    /// Moves on the deadline of the call that has made progress and, behind a download, of those that queue.
-    fn extend_deadlines(&mut self, own: CallId, is_download: bool, now: Timestamp) {
-        let range = if is_download { CallId(0)..=CallId(u64::MAX) } else { own..=own };
-        for (id, call) in self.calls.range_mut(range) {
-            let due = call.due();
-            call.line_made_progress(self.line.carried(), now);
-            if let Some(at) = call.due().filter(|at| Some(*at) != due) {
+    /// Extends the deadline of the call that has made progress and, if it is a download, of those that queue behind it.
+    fn extend_deadlines(&mut self, progressed: CallId, is_download: bool, now: Timestamp) {
+        let affected = if is_download { CallId(0)..=CallId(u64::MAX) } else { progressed..=progressed };
+
+        for (id, call) in self.calls.range_mut(affected) {
+            let due_before = call.due();
+            call.extend_for_progress(self.link.bytes_received(), now);
+
+            if let Some(at) = call.due()
+                && Some(at) != due_before
+            {
                 self.timers.set(at, Timer::Call(*id));
             }
         }
     }
 
-    /// Takes back the time that a short response has earned its call. Otherwise a call that is refused again and again would
-    /// never reach its deadline.
+    /// Undoes the extension of the deadline that a short response has caused. Otherwise a call that is refused again and
+    /// again would never reach its deadline.
     pub(super) fn restore_deadline(&mut self, attempt: &Attempt, now: Timestamp) {
-        let before = attempt.transfer.filter(|transfer| !transfer.is_download(now) && !attempt.lost);
-        if let Some(before) = before.and_then(|transfer| transfer.deadline_before)
-            && let Some(call) = self.calls.get_mut(&attempt.call).filter(|call| call.live.len() == 1)
+        let Some(transfer) = attempt.transfer else { return };
+        if transfer.is_download(now) || attempt.is_superseded {
+            return;
+        }
+
+        if let Some(deadline) = transfer.original_deadline
+            && let Some(call) = self.calls.get_mut(&attempt.call)
+            && call.in_flight.len() == 1
         {
-            call.deadline = before;
+            call.deadline = deadline;
         }
     }
 
-    /// Cancels the other attempts of a call that only take bandwidth from this one.
-    fn cancel_rivals(&mut self, id: AttemptId, call: CallId, transfer: &Transfer, now: Timestamp) {
-        let Some(call) = self.calls.get_mut(&call).filter(|call| call.spec.read && call.live.len() > 1) else { return };
-        let is_outrun =
-            |rival: &AttemptId| *rival != id && self.attempts.get(rival).is_some_and(|rival| transfer.outruns(rival));
-        let outrun: Vec<AttemptId> = call.live.iter().copied().filter(is_outrun).collect();
-        for rival in &outrun {
-            call.copy_cancelled(*rival, self.attempts[rival].node);
+    /// Aborts the other attempts of a read that only take bandwidth from attempt `id`, whose body is `transfer`.
+    fn abort_outrun_attempts(&mut self, id: AttemptId, call: CallId, transfer: &Transfer, now: Timestamp) {
+        let Some(call) = self.calls.get_mut(&call) else { return };
+        if !call.spec.read || call.in_flight.len() <= 1 {
+            return;
         }
-        if !outrun.is_empty() && transfer.is_raced {
-            // The original is as fast as the line allows, whatever was suspected.
-            self.change_attempt(id, |attempt| {
-                attempt.transfer = Some(Transfer { is_raced: false, has_won: true, ..*transfer })
-            });
-            self.measure_line(transfer, now);
+
+        let mut outrun = call.in_flight.clone();
+        outrun.retain(|other| *other != id && self.attempts.get(other).is_some_and(|other| transfer.outruns(other)));
+        for other in &outrun {
+            call.copy_cancelled(*other, self.attempts[other].node);
         }
-        self.abandon(&outrun, now);
+
+        if !outrun.is_empty() && transfer.is_stalled {
+            // The original is as fast as the link allows after all.
+            let cleared = Transfer { is_stalled: false, has_outrun_copy: true, ..*transfer };
+            self.change_attempt(id, |attempt| attempt.transfer = Some(cleared));
+            self.measure_bandwidth(transfer, now);
+        }
+
+        self.abort_attempts(&outrun, now);
     }
 
     /// Returns the longest pause between two parts of a transfer that needs no explanation.
-    fn usual_pause(&self, transfer: &Transfer) -> Duration {
+    fn max_usual_pause(&self, transfer: &Transfer) -> Duration {
         let round_trip = self.measured_round_trip();
         DOWNLOAD_AFTER.max(round_trip + round_trip / 4).max(transfer.longest_pause.saturating_mul(2))
     }
 
-    /// Looks at a transfer that has not ended. If it has paused, or is slower than the line may be, the node that would
-    /// serve a copy is checked. [`Failover::line_was_tested`] continues with the result.
-    pub(super) fn review_transfer(&mut self, id: AttemptId, now: Timestamp) {
+    /// Examines a transfer that has not ended. If it has paused, or is slower than the link may be, the node that would
+    /// serve a copy is probed. [`Failover::copy_stalled_transfers`] continues with the result.
+    pub(super) fn diagnose_transfer(&mut self, id: AttemptId, now: Timestamp) {
         let Some(attempt) = self.attempts.get(&id).copied() else { return };
-        let Some(transfer) = attempt.transfer else { return };
-        let pause = self.usual_pause(&transfer);
-        let has_paused = now.since(transfer.last) >= pause.max(self.line.price_of_copy(now));
-        let is_as_known = self.line.rate(now).is_some_and(|rate| self.rate_during(&transfer, now) * MUCH_FASTER > rate);
-        // Each test waits for longer than all before it, so that they cost a long download next to nothing.
-        let is_due = |since: Timestamp| {
-            transfer.tested.is_none_or(|at| at <= since || now.since(at) >= at.since(since).saturating_mul(2))
-        };
-        let is_doubtful = if has_paused { is_due(transfer.last) } else { !is_as_known && is_due(transfer.began) };
-        let rival =
-            self.calls.get(&attempt.call).filter(|_| is_doubtful).and_then(|call| self.rival_for(id, call, now));
-        if let Some(index) = rival {
-            self.ask_for_probe(index, now);
+        let Some(mut transfer) = attempt.transfer else { return };
+        let usual_pause = self.max_usual_pause(&transfer);
+
+        if self.needs_link_test(&transfer, usual_pause, now)
+            && let Some(call) = self.calls.get(&attempt.call)
+            && let Some(index) = self.node_for_copy(id, call, now)
+        {
+            self.probe_now(index, now);
+            transfer.link_tested_at = Some(now);
         }
+
         self.change_attempt(id, |attempt| {
-            attempt.review_at(now + pause);
-            attempt.transfer = Some(Transfer { tested: rival.map(|_| now).or(transfer.tested), ..transfer });
+            attempt.diagnose_at = Some(now + usual_pause);
+            attempt.transfer = Some(transfer);
         });
     }
 
-    /// Requests a copy of every slow transfer for which a health check has shown room on the line. The check `took` this
-    /// long, and the fastest of those before it took `usual`.
-    pub(crate) fn line_was_tested(&mut self, probe: &Probe, took: Duration, usual: Duration, now: Timestamp) {
-        let beside = rate_of(self.line.carried() - probe.carried_before, took);
-        let is_unqueued = took <= usual + usual / 8 + UNQUEUED_MARGIN;
-        let has_room = |transfer: &Transfer| {
-            let is_worth_it = match self.line.rate(now) {
-                _ if transfer.has_won => false,
-                Some(rate) => self.rate_during(transfer, now) * MUCH_FASTER <= rate,
-                None => transfer.bytes >= COPY_AFFORDABLE_BYTES,
-            };
-            beside < IDLE_RATE || (is_unqueued && is_worth_it)
-        };
-        let has_asked = |transfer: &Transfer| transfer.tested.is_some() && transfer.began <= probe.started;
-        let slow = self.attempts.iter().filter(|(_, attempt)| {
-            !attempt.lost && attempt.transfer.is_some_and(|transfer| has_asked(&transfer) && has_room(&transfer))
-        });
-        for id in slow.map(|(id, _)| *id).collect::<Vec<_>>() {
-            self.race(id, now);
+    fn needs_link_test(&self, transfer: &Transfer, usual_pause: Duration, now: Timestamp) -> bool {
+        let has_paused = now.since(transfer.last_progress) >= usual_pause.max(self.link.cost_of_copy(now));
+        if has_paused {
+            return transfer.is_link_test_due(transfer.last_progress, now);
+        }
+
+        if let Some(bandwidth) = self.link.bandwidth(now)
+            && self.throughput_during(transfer, now) * COPY_SPEEDUP > bandwidth
+        {
+            return false;
+        }
+
+        transfer.is_link_test_due(transfer.began, now)
+    }
+
+    /// Requests a copy of every slow transfer for which a probe has shown that the link has bandwidth to spare. The probe
+    /// `took` this long, and the fastest of those before it took `usual`.
+    pub(crate) fn copy_stalled_transfers(&mut self, probe: &Probe, took: Duration, usual: Duration, now: Timestamp) {
+        let bytes_during_probe = self.link.bytes_received() - probe.link_bytes_at_start;
+        let was_link_idle = bytes_per_second(bytes_during_probe, took) < IDLE_RATE;
+        let was_unqueued = took <= usual + usual / 8 + UNQUEUED_MARGIN;
+
+        let mut stalled = Vec::new();
+        for (id, attempt) in &self.attempts {
+            let Some(transfer) = &attempt.transfer else { continue };
+            let awaits_this_probe = transfer.link_tested_at.is_some() && transfer.began <= probe.started;
+            if attempt.is_superseded || !awaits_this_probe {
+                continue;
+            }
+
+            if was_link_idle || (was_unqueued && self.is_worth_a_copy(transfer, now)) {
+                stalled.push(*id);
+            }
+        }
+
+        for id in stalled {
+            self.request_copy(id, now);
         }
     }
 
-    /// Returns the bytes per second that the line has carried since the transfer began.
-    fn rate_during(&self, transfer: &Transfer, now: Timestamp) -> u64 {
-        rate_of(self.line.carried() - transfer.carried_before, now.since(transfer.began))
+    fn is_worth_a_copy(&self, transfer: &Transfer, now: Timestamp) -> bool {
+        if transfer.has_outrun_copy {
+            return false;
+        }
+
+        match self.link.bandwidth(now) {
+            Some(bandwidth) => self.throughput_during(transfer, now) * COPY_SPEEDUP <= bandwidth,
+            None => transfer.bytes >= COPY_AFFORDABLE_BYTES,
+        }
+    }
+
+    /// Requests a copy of a stalled response. That is a hedge at first, and a rescue from half of the node's silence limit
+    /// on, which also covers a call for which no hedge was available.
+    fn request_copy(&mut self, id: AttemptId, now: Timestamp) {
+        let Some(attempt) = self.attempts.get(&id).copied() else { return };
+        let Some(stalled_index) = self.nodes.index_of(attempt.node) else { return };
+        let Some(call) = self.calls.get(&attempt.call) else { return };
+        let Some(index) = self.node_for_copy(id, call, now) else { return };
+        let may_be_hedged = call.may_be_hedged();
+
+        let silence_limit = self.nodes[stalled_index].stats.silence_limit(attempt.class, &self.policy);
+        let rescue_at = attempt.started + silence_limit / 2;
+        let diagnose_at = rescue_at.max(now + self.policy.hedge_low);
+        self.change_attempt(id, |attempt| {
+            attempt.diagnose_at = Some(diagnose_at);
+            if let Some(transfer) = &mut attempt.transfer {
+                transfer.mark_stalled();
+            }
+        });
+        self.update_oldest_unanswered(stalled_index);
+
+        if now >= rescue_at {
+            let Some(mut call) = self.calls.remove(&attempt.call) else { return };
+            self.mark_rescued(&mut call, now);
+            self.retry_on(call, index, AttemptReason::Rescued, now);
+        } else if may_be_hedged {
+            self.send_hedge(attempt.call, index, now);
+        }
+    }
+
+    /// Returns the node that would serve a copy of the response to attempt `id` of `call`, if the call may have one.
+    fn node_for_copy(&self, id: AttemptId, call: &Call, now: Timestamp) -> Option<usize> {
+        let mut others = call.in_flight.iter().filter(|other| **other != id);
+        let are_others_stalled = others.all(|other| self.attempts.get(other).is_some_and(Attempt::is_stalled));
+        if !are_others_stalled || !call.may_be_rescued() {
+            return None;
+        }
+
+        self.choose_second_node(call, now)
+    }
+
+    /// Returns the bytes per second that the link has received since the transfer began.
+    fn throughput_during(&self, transfer: &Transfer, now: Timestamp) -> u64 {
+        let bytes = self.link.bytes_received() - transfer.link_bytes_at_start;
+        bytes_per_second(bytes, now.since(transfer.began))
     }
 }
 
 impl Call {
     /// Restarts the time of a call that receives its response or queues behind another one, within the limit for a trickle.
-    fn line_made_progress(&mut self, carried: u64, now: Timestamp) {
-        let is_on_the_line = match self.waiting_for {
-            None | Some(WaitingFor::Connection(_) | WaitingFor::Check(_)) => true,
-            Some(_) => !self.live.is_empty(),
+    fn extend_for_progress(&mut self, link_bytes: u64, now: Timestamp) {
+        let depends_on_link = match self.waiting_for {
+            None | Some(WaitingFor::Connection(_) | WaitingFor::Probe(_)) => true,
+            Some(_) => !self.in_flight.is_empty(),
         };
-        if is_on_the_line && self.spec.deadline.is_none() {
-            let earned = Duration::from_secs((carried - self.carried_before) / TRICKLE_RATE);
-            let limit = self.submitted + TRICKLE_GRACE.saturating_add(earned).min(TRICKLE_MOST);
-            self.deadline = self.deadline.max((now + self.length).min(limit));
+        if !depends_on_link || self.spec.deadline.is_some() {
+            return;
         }
+
+        let earned = Duration::from_secs((link_bytes - self.link_bytes_at_start) / TRICKLE_RATE);
+        let latest = self.submitted + TRICKLE_GRACE.saturating_add(earned).min(TRICKLE_MAX);
+        let restarted = (now + self.time_limit).min(latest);
+        self.deadline = self.deadline.max(restarted);
     }
 }

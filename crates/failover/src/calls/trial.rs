@@ -1,62 +1,68 @@
-//! Trial reads: a node is as good as what it serves.
+//! Trial reads: real reads that nobody waits for, which test whether a node serves when its probes cannot be believed.
 //!
-//! What calls have shown, only a call takes back. A node at which calls have failed is not used again because it answers a
-//! health check; the check only makes a trial due. Likewise, a node whose health checks fail is given a trial, and if it
-//! serves that, it is used when no better node is left.
+//! A node at which calls have failed is not used again just because it answers a probe; the probe only makes a trial due.
+//! Likewise, a node whose probes fail is given a trial, and if it serves that, it is used when no better node is left.
 //!
 //! The core does not know what a read looks like. A driver that can repeat one says so with [`Failover::offer_trials`].
-//! With any other driver, health checks are believed, and only a node with a low success rate is tried, with the
-//! next read of a caller.
+//! With any other driver, probes are believed, and only a node with a low success rate is tried, with the next read of a
+//! caller.
 
 use super::{Attempt, Call};
 use crate::Failover;
-use crate::call::{AttemptReason, CallResult, CallSpec, Target};
+use crate::call::{AttemptReason, CallResult, CallSpec};
 use crate::ids::{AttemptId, CallId, NodeId};
-use crate::node::Node;
 use crate::outcome::Outcome;
 use crate::time::Timestamp;
 
 impl Failover {
-    /// Says whether the driver has a read that it can repeat. While it has, it asks for [`Failover::next_trial`] after every
-    /// event.
+    /// Says whether the driver has a read that it can repeat as a *trial*, to test whether a node serves. While it has, it
+    /// asks for [`Failover::next_trial`] after every event.
     pub fn offer_trials(&mut self, offered: bool) {
-        self.has_trials = offered;
+        self.trials_enabled = offered;
     }
 
     /// Returns a node to which a trial read should be sent now, with [`Failover::submit_trial`].
     pub fn next_trial(&self, now: Timestamp) -> Option<NodeId> {
-        let has_room = |index: &usize| self.origin_has_room(self.nodes[*index].origin);
-        self.trials_due(now).find(has_room).filter(|_| self.has_trials).map(|index| self.nodes[index].id)
+        if !self.trials_enabled || !self.may_have_trials_due() {
+            return None;
+        }
+
+        let node = self.nodes.iter().find(|node| node.is_trial_due(now) && self.has_free_connection(node.origin))?;
+        Some(node.id)
     }
 
     /// Submits a read for which nobody waits, as the trial of `node`. It is sent once, to that node only, and completes like
     /// any other call.
     pub fn submit_trial(&mut self, call: CallId, spec: CallSpec, node: NodeId, now: Timestamp) {
         self.notice_late_wakeup(now);
+
         let mut call = self.new_call(call, spec, now);
         call.is_trial = true;
-        // Whether the node is up to date is another question.
+        // A trial does not test whether the node is up to date.
         call.findings.ignore_read_index = true;
-        match self.nodes.index_of(node).filter(|index| self.origin_has_room(self.nodes[*index].origin)) {
-            Some(index) => {
-                self.change_node(index, now, |node, cx| node.trial_began(cx));
-                self.start_attempt(call, index, AttemptReason::First, now);
-            }
-            None => self.give_up(call, now),
+
+        if let Some(index) = self.nodes.index_of(node)
+            && self.has_free_connection(self.nodes[index].origin)
+        {
+            self.change_node(index, now, |node, cx| node.trial_began(cx));
+            self.start_attempt(call, index, AttemptReason::First, now);
+        } else {
+            self.give_up(call, now);
         }
-        self.finish(now);
+
+        self.finish_event(now);
     }
 
-    /// Returns the node that a caller's read tries, because the driver sends no trials.
-    pub(super) fn on_trial(&mut self, call: &Call, now: Timestamp) -> Option<NodeId> {
-        let spec = &call.spec;
-        let plain = spec.read && spec.target == Target::AnyNode && !spec.slow && spec.avoid.is_none();
-        if self.has_trials || !plain {
+    /// Uses a caller's read as the trial of a node with a low success rate, if the driver sends no trials of its own.
+    /// Returns that node.
+    pub(super) fn sample_ejected_node(&mut self, call: &Call, now: Timestamp) -> Option<NodeId> {
+        if self.trials_enabled || !call.spec.is_ordinary_read() || !self.may_have_trials_due() {
             return None;
         }
-        let index = self.trials_due(now).find(|index| self.nodes[*index].tally.is_low())?;
-        self.nodes[index].tally.trial_began(now, &self.policy);
-        Some(self.nodes[index].id)
+
+        let node = self.nodes.iter_mut().find(|node| node.is_trial_due(now) && node.success_rate.is_ejected())?;
+        node.success_rate.trial_began(now, &self.policy);
+        Some(node.id)
     }
 
     /// Applies the outcome of a trial to its node, and completes its call.
@@ -68,33 +74,33 @@ impl Failover {
         outcome: &Outcome,
         now: Timestamp,
     ) {
-        // A refusal may come from a proxy or from a filter in front of what is broken.
-        if *outcome != Outcome::Delivered || attempt.is_served {
-            self.judge_node(attempt, outcome, now);
+        // A 4xx proves nothing, because it may come from a proxy or from a filter in front of what is broken.
+        let is_client_error = *outcome == Outcome::Delivered && !attempt.is_served;
+        if !is_client_error {
+            self.apply_outcome_to_node(attempt, outcome, now);
         }
-        if let Some(reason) = outcome.unexplained_refusal() {
-            self.judge_node(attempt, &Outcome::Error { reason }, now);
+
+        let refusal = outcome.unexplained_refusal();
+        if let Some(reason) = refusal {
+            self.apply_outcome_to_node(attempt, &Outcome::Error { reason }, now);
         }
-        // A failure that is not an error has made the node suspect, unless it is excused.
-        let has_failed = matches!(outcome, Outcome::Error { .. } | Outcome::Redirected { .. })
-            || outcome.unexplained_refusal().is_some();
+
+        // A network error or a timeout is not included: it has made the node suspect already, unless it was excused.
+        let got_error = matches!(outcome, Outcome::Error { .. } | Outcome::Redirected { .. }) || refusal.is_some();
         if let Some(index) = self.nodes.index_of(attempt.node) {
-            self.change_node(index, now, |node, cx| node.trial_ended(attempt.is_served, has_failed, cx));
+            self.change_node(index, now, |node, cx| node.trial_ended(attempt.is_served, got_error, cx));
         }
-        let result =
-            if *outcome == Outcome::Delivered { CallResult::Answered { attempt: id } } else { call.failure(now) };
-        self.complete(call, result, now);
+
+        if *outcome == Outcome::Delivered {
+            self.complete(call, CallResult::Answered { attempt: id }, now);
+        } else {
+            self.complete_with_fallback(call, now);
+        }
     }
 
-    /// Returns the nodes whose trial is due.
-    fn trials_due(&self, now: Timestamp) -> impl Iterator<Item = usize> {
-        let may_try = self.view.low + self.view.trials > 0
-            && self.choices.required_node().is_none()
-            && self.local_fault.since().is_none();
-        let is_due = move |node: &Node| {
-            let is_wanted = node.service.trial_is_due() || (node.usable() && node.tally.trial_is_due(now));
-            is_wanted && !node.held(now) && !node.identity.is_foreign()
-        };
-        (0..if may_try { self.nodes.len() } else { 0 }).filter(move |index| is_due(&self.nodes[*index]))
+    /// Returns whether it is worth searching the list for a node whose trial is due.
+    fn may_have_trials_due(&self) -> bool {
+        let has_candidates = self.summary.ejected + self.summary.awaiting_trial > 0;
+        has_candidates && !self.operator.has_pinned_node() && !self.local_fault.is_confirmed()
     }
 }

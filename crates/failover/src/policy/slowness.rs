@@ -1,37 +1,38 @@
-//! Constants of relative slowness: when a working home node is left for a faster one, and when clients return to it.
+//! Constants of relative slowness: when a working current node is left for a faster one, and when clients return to it.
 
 use std::time::Duration;
 
-/// When a working home node is left because another one is much faster, and when clients return to it.
+/// When a working current node is left because another one is much faster, and when clients return to it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SlownessPolicy {
-    /// The home is left when its latency is more than this multiple of that of the fastest usable node. Smaller
+    /// The current node is left when its latency is more than this multiple of that of the fastest usable node. Smaller
     /// ratios are normal between two machines or two data centres.
     pub factor: u32,
-    /// … and exceeds it by at least this much: users do not notice whether an answer takes one millisecond or three.
+    /// The latency also has to exceed that of the fastest node by at least this much: users do not notice whether an answer
+    /// takes one millisecond or three.
     pub margin: Duration,
     /// The difference has to last this long: a garbage collection is over by then.
     pub lasts: Duration,
     /// The number of answers that the other node must have given within `fresh_within` for the comparison to count.
     pub fresh_answers: usize,
     pub fresh_within: Duration,
-    /// Clients return to a home that they left when its latency is at most this percentage of the other node's, or at
+    /// Clients return to a node that they left when its latency is at most this percentage of the other node's, or at
     /// most `return_margin` longer. This is half of what makes them leave, to prevent oscillation, and has to last
     /// for as long as clients stay away from a flapping node.
     pub return_percent: u32,
     pub return_margin: Duration,
     /// Minimum interval between comparisons: sorting sixteen answers for every event would be noticeable under load.
     pub judged_every: Duration,
-    /// When the home's latency exceeds this and there is no fresh measurement of the other nodes, they are probed …
+    /// When the current node's latency exceeds this and there is no fresh measurement of the other nodes, they are probed,
+    /// so that health checks and not users' reads measure them.
     pub look_from: Duration,
-    /// … at this interval, for `measurement_duration`, and then not again for `measurement_pause`, so that health
-    /// checks and not users' reads measure them.
+    /// Those probes are sent at this interval, for `measurement_duration`, and then not again for `measurement_pause`.
     pub look_every: Duration,
     pub measurement_duration: Duration,
     pub measurement_pause: Duration,
-    /// Number of nodes probed in this way: the first ones in this client's own order.
+    /// The number of other nodes that such a measurement probes: the first ones in this client's own random order.
     pub look_at: usize,
-    /// While the latency of an automatically chosen home is at least `margin`, one read in this many goes to another
+    /// While the latency of an automatically chosen current node is at least `margin`, one read in this many goes to another
     /// node. Only this reveals a node whose health endpoint is fast while its requests are slow. Three reads in a
     /// hundred are affected.
     pub sample_every: u64,

@@ -15,16 +15,16 @@ pub struct SuccessPolicy {
     /// does not contribute to the deviation, so that it cannot hide in it.
     pub margin_points: f64,
     pub deviations: f64,
-    /// … or when its success rate is below this percentage, regardless of the other nodes.
+    /// A node is also avoided when its success rate is below this percentage, regardless of the other nodes.
     pub least_percent: f64,
     /// At most one in this many nodes is avoided for its success rate, but at least one: if the requests themselves
     /// were at fault, every node would be affected.
     pub one_of: usize,
     /// A node that is avoided is tried with a read after this time. The time doubles with every failed trial and
-    /// every relapse, up to `trial_max` (gRPC's ejection times) …
+    /// every relapse, up to `trial_max` (gRPC's ejection times).
     pub trial_after: Duration,
     pub trial_max: Duration,
-    /// … and the node is trusted again after this many consecutive successful requests. Health checks prove nothing
+    /// An avoided node is used again after this many consecutive successful requests. Health checks prove nothing
     /// here, because they succeeded all along.
     pub trial_successes: u32,
 }
