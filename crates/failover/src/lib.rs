@@ -5,6 +5,42 @@
 //! [`Failover::next_wakeup`] returns when the core has to be called again. A driver connects it to a real
 //! network; the tests and the simulator connect it to virtual nodes.
 //!
+//! # Terms
+//!
+//! | term | meaning |
+//! |---|---|
+//! | call | One read or write that the page wants done. A *deadline* limits it. |
+//! | attempt | One request to one node on behalf of a call. A *timeout* limits it. |
+//! | probe | A health check. Public names also call it a *check*. |
+//! | current node | The node that reads go to first. |
+//! | usable node | A node that may receive new calls: it is neither suspect, nor failed, nor of another cluster. |
+//! | retry | Another attempt after one has failed; a *move* in public names. A *free* one costs no token of the retry budget. |
+//! | hedge | A second attempt of a read, sent because the first is late. |
+//! | rescue | A retry that does not wait for the attempt in flight, because its node has become suspect or has failed. |
+//! | trial | A read that nobody waits for, sent to test whether a node serves. |
+//! | link | The user's network connection, which all requests share. |
+//!
+//! # The way of a read whose node hangs
+//!
+//! The times are the defaults, for a node that usually answers within 50 ms. Each step names the function to read.
+//!
+//! 1. **The read is sent.** [`Event::Submit`] leads to `advance` (`calls/lifecycle.rs`), which takes every step of a
+//!    call. `choose_node` (`calls/choice.rs`) picks the current node, and `start_attempt` (`calls/attempts.rs`) emits
+//!    [`Action::StartAttempt`] and sets the timers of the attempt. `on_attempt_timer` (`calls/timeouts.rs`) fires them.
+//! 2. **After 50 ms it is hedged.** `hedge` (`calls/hedge.rs`) sends the read to a second node as well. New reads avoid
+//!    the late node from now on.
+//! 3. **The second node answers.** `attempt_ended` (`calls/outcomes.rs`) classifies the response and completes the call with
+//!    [`Action::Complete`]. The first attempt is *superseded*: it stays in flight for up to 2 s, to show whether its node hangs.
+//! 4. **After 200 ms the link is ruled out.** Unless a later request has been answered, `test_link_if_silent` (`link.rs`)
+//!    probes the other nodes. If they are slow too, every limit grows instead of a node being blamed.
+//! 5. **After 400 ms the node is suspect.** `suspect_silent_node` (`calls/timeouts.rs`) changes its state (`health.rs`), and
+//!    another node becomes the current one (`selection.rs`). If the read is still open, for example because the hedge budget
+//!    was empty, `rescue_calls_on` (`calls/rescue.rs`) now sends it to another node.
+//! 6. **A probe confirms the failure.** It starts within 250 ms, and `on_probe_timer` (`probing.rs`) lets it time out after
+//!    1 s. The node has then failed, and is probed with exponential backoff until it answers again.
+//! 7. **If no other node could take the read,** its attempt times out after 5 s (`time_out_attempt`), and `advance` retries
+//!    it or, at the latest at its deadline of 10 s, gives up.
+//!
 //! # Invariants
 //!
 //! - The package depends on `std` alone. It uses no browser API, no async, no global state and no threads.
