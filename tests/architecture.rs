@@ -91,8 +91,9 @@ fn neither_the_failover_core_nor_its_simulation_reads_a_clock_or_depends_on_a_ra
                 );
             }
             for waiting in ["async fn", ".await", "std::thread", "std::fs", "std::net"] {
-                let is_whole_word =
-                    |(at, _): (usize, &str)| !code[at + waiting.len()..].starts_with(char::is_alphabetic);
+                let is_whole_word = |(at, _): (usize, &str)| {
+                    !code[at + waiting.len()..].starts_with(|next: char| next.is_alphabetic() || next == '_')
+                };
                 let is_used = code.match_indices(waiting).any(is_whole_word);
                 assert!(!is_used, "{package}: {file} uses {waiting}, but it is a pure state machine");
             }

@@ -94,9 +94,8 @@ impl Witness {
 
     /// Returns when it has not reached a running node other than these. It may then have overlooked a stop that only that node reported.
     fn misses_others_than(&self, nodes: &[String]) -> impl Iterator<Item = Range<u64>> {
-        let is_absence_of_other = |(kind, subject): &Topic| {
-            *kind == Kind::Unreachable && subject.iter().any(|node| !nodes.contains(node))
-        };
+        let is_absence_of_other =
+            |(kind, subject): &Topic| *kind == Kind::Unreachable && subject.iter().any(|node| !nodes.contains(node));
         let absences = self.incidents.iter().filter(move |(topic, _)| is_absence_of_other(topic));
         absences.flat_map(|(_, incidents)| incidents).map(Incident::span)
     }
