@@ -4,8 +4,8 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use axum::body::{Body, Bytes};
-use axum::http::header::CONNECTION;
-use axum::http::{HeaderValue, Request, Response, Version};
+use axum::http::header::{CONNECTION, CONTENT_LENGTH};
+use axum::http::{HeaderValue, Method, Request, Response, Version};
 use hyper::body::{Body as _, Frame, Incoming, SizeHint};
 
 use super::Shared;
@@ -24,6 +24,7 @@ pub async fn answer(shared: &Shared, exchange: Exchange, request: Request<Incomi
     let responder = shared.responder();
     let (head, body) = request.into_parts();
     let (version, origin) = (head.version, responder.allowed_origin(&head.headers));
+    let is_head = head.method == Method::HEAD;
     let uri = head.uri.clone();
     let target = responder.gateway.target_of(&uri);
     // A browser reports a refused preflight like a dead node, and would never see the 503 that sends it to another gateway.
@@ -41,7 +42,18 @@ pub async fn answer(shared: &Shared, exchange: Exchange, request: Request<Incomi
     if is_last && version < Version::HTTP_2 {
         response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
     }
+    // With HTTP/1, hyper does this by itself.
+    if is_head && version == Version::HTTP_2 {
+        leave_out_body(&mut response);
+    }
     response.map(|body| ResponseBody { body, _exchange: Some(exchange) })
+}
+
+fn leave_out_body(response: &mut Response<Body>) {
+    let body = std::mem::take(response.body_mut());
+    if let Some(length) = body.size_hint().exact().filter(|length| *length > 0) {
+        response.headers_mut().insert(CONTENT_LENGTH, length.into());
+    }
 }
 
 impl ResponseBody {

@@ -44,6 +44,14 @@ async fn a_browser_gets_http_2_and_is_told_to_stay_with_https() {
     assert_eq!(response.version(), Version::HTTP_2);
     assert_eq!(response.headers()["strict-transport-security"], "max-age=31536000");
     assert!(whole(response).await.text.contains("The page"));
+
+    // Regression test: these had a body, which clients take for a broken protocol.
+    for path in ["/admin", "/healthz", "/config.json", "/nowhere"] {
+        let request = Request::head(format!("https://localhost{path}")).body(Body::empty()).unwrap();
+        let response = client.send_request(request).await.unwrap();
+        assert_ne!(response.headers()["content-length"], "0", "{path}");
+        assert_eq!(whole(response).await.text, "", "{path}");
+    }
 }
 
 #[test]
