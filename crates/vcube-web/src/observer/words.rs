@@ -56,7 +56,13 @@ impl Log {
         let confirmed =
             status.advice.iter().filter(|advice| advice.problems.iter().all(|problem| problem.is_confirmed));
         let advice: Vec<String> = confirmed.map(|advice| remedy(advice, nodes)).collect();
-        if advice != self.advice && !advice.is_empty() {
+        if advice == self.advice {
+            return;
+        }
+
+        if advice.is_empty() {
+            tracing::info!("To do: nothing.");
+        } else {
             tracing::warn!("To do: {}.", advice.join("; "));
         }
         self.advice = advice;

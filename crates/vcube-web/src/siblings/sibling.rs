@@ -32,6 +32,8 @@ struct Known {
     finding: Finding,
     /// When the first of the checks began that have failed in a row.
     failing_since: Option<Timestamp>,
+    /// Why the last one has failed.
+    reason: String,
     /// Since when it has been of no use, through its own fault.
     out_since: Option<Timestamp>,
     booked_at: Option<Timestamp>,
@@ -133,8 +135,9 @@ impl Sibling {
     fn log(&self, before: Finding, now: Finding, reason: &str) {
         const ADVICE: &str = "Give all gateways the same --node options, and the same secret if any.";
         let origin = &self.origin;
+        let earlier_reason = std::mem::replace(&mut locked(&self.known).reason, reason.to_owned());
         match now.state {
-            state if state == before.state => {}
+            state if state == before.state && (state != State::Lost || reason == earlier_reason) => {}
             State::Up => tracing::info!("The gateway {origin} answers."),
             State::NoNode => tracing::warn!("The gateway {origin} reaches no node."),
             State::Lost => tracing::warn!("The gateway {origin} is lost: {reason}."),
@@ -168,7 +171,9 @@ impl Known {
         let booked_at = succeeded_ms_ago.map(|ms| began.saturating_sub(Duration::from_millis(ms)));
         let out_since = (finding.state != State::Up).then(|| self.out_since.unwrap_or(began));
         let keys = std::mem::take(&mut self.keys);
-        *self = Self { finding, failing_since: None, out_since, booked_at, failed_in_a_row, clocks: self.clocks, keys };
+        let reason = String::new();
+        let clocks = self.clocks;
+        *self = Self { finding, failing_since: None, reason, out_since, booked_at, failed_in_a_row, clocks, keys };
     }
 
     /// Takes the `keys` that the last check has brought, if it has shown that they are those of the nodes at these `addresses`.

@@ -120,6 +120,17 @@ async fn a_node_that_fails_bookings_which_another_serves_fails_calls_and_the_log
 }
 
 #[tokio::test]
+async fn the_log_withdraws_its_advice_when_the_node_is_back() {
+    let address = free_address();
+    let gateway = Running::start(&format!("--node http://{} --node http://{address}", echo().await));
+    gateway.wait_for_log("To do: start node 1.").await;
+
+    let listener = tokio::net::TcpListener::bind(address).await.unwrap();
+    tokio::spawn(axum::serve(listener, axum::Router::new().fallback("{}")).into_future());
+    gateway.wait_for_log("To do: nothing.").await;
+}
+
+#[tokio::test]
 async fn bookings_still_count_as_failing_after_a_restart() {
     let folder = tempfile::tempdir().unwrap();
     let options = format!("--node http://{} --state {}", booking(500, json!({})).await, folder.path().display());

@@ -73,6 +73,18 @@ async fn a_gateway_that_reaches_no_node_and_one_that_is_lost_are_each_logged_onc
     assert_eq!((eventually("the loss", losses).await, first.log().matches(&no_node).count()), (1, 1));
 }
 
+/// Regression test: the log kept "refused" for a gateway that had started with an untrusted certificate.
+#[tokio::test]
+async fn a_gateway_that_stays_lost_for_another_reason_is_logged_again() {
+    let other = free_address();
+    let [gateway] = start([&[echo().await]], &[other]);
+    gateway.wait_for_log(&format!("The gateway http://{other} is lost: ")).await;
+
+    let listener = tokio::net::TcpListener::bind(other).await.unwrap();
+    tokio::spawn(axum::serve(listener, Router::new().fallback(StatusCode::BAD_GATEWAY)).into_future());
+    gateway.wait_for_log("answers 502").await;
+}
+
 #[tokio::test]
 async fn another_kind_of_server_and_a_full_gateway_are_up_and_a_proxy_without_its_gateway_is_not() {
     let answering = async |status: u16, body: &'static str| {
