@@ -5,6 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use monitor::{Contact, Focus};
 
+use super::own_report::{no_report, own_report};
 use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Duration, Timestamp};
 use crate::api_service::{ApiService, Check};
@@ -111,8 +112,7 @@ pub fn node_detail(handle: NodeHandle) -> impl IntoView {
         } else {
             view! { {super::cause::cause(subject)} {super::diagnosis::diagnosis(subject)} }.into_any()
         }}
-        // A node that does not answer has nothing to say about itself.
-        {move || (!is_lost.get()).then(|| super::own_report::own_report(subject).into_any())}
+        {move || if is_lost.get() { no_report() } else { own_report(subject).into_any() }}
         <details class="why node-statistics" data-testid="node-statistics">
             <summary>{|| problems().statistics}</summary>
             {super::opinions::opinions(subject)}

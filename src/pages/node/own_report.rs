@@ -45,6 +45,15 @@ pub(super) fn own_report(subject: Subject) -> impl IntoView {
     data_section("node-says", move || node().own_report.to_owned(), remote, content)
 }
 
+/// Renders the line that stands in place of that section while the node does not answer.
+pub(super) fn no_report() -> AnyView {
+    notice(node().silent, "silent")
+}
+
+fn notice(words: &'static str, kind: &'static str) -> AnyView {
+    view! { <p class="muted" data-testid="no-view" data-why=kind>{words}</p> }.into_any()
+}
+
 /// One item of the report, taken from the health response or, if it is missing there, from the Raft status.
 type Fact = (fn(&NodeText) -> &'static str, fn(&HealthReport, &RaftStatus) -> Option<String>);
 
@@ -152,14 +161,11 @@ fn pair(name: Signal<String>, value: Signal<String>) -> impl IntoView {
 
 fn others(subject: Subject, status: ReportStatus, report: ClusterView) -> AnyView {
     let words = node();
-    let notice = |words: &'static str, kind: &'static str| {
-        view! { <p class="muted" data-testid="no-view" data-why=kind>{words}</p> }.into_any()
-    };
     match status {
         ReportStatus::NotAsked => return ().into_any(),
         ReportStatus::Unsupported => return notice(words.no_view, "unsupported"),
         ReportStatus::Unreadable => return notice(no_witness(cluster(), status).unwrap_or_default(), "unreadable"),
-        ReportStatus::Silent => return notice(words.silent, "silent"),
+        ReportStatus::Silent => return no_report(),
         ReportStatus::Received if report.peers.is_empty() => return notice(words.alone, "alone"),
         ReportStatus::Received => {}
     }

@@ -83,6 +83,9 @@ async fn assert_calm(world: &World, index: usize) {
             requests
         } else if OF_THE_TIME.contains(what) {
             requests + seconds + 1
+        } else if what.ends_with("node-service is-refused") {
+            // The cluster needs this node once another has failed.
+            1
         } else {
             0
         };
