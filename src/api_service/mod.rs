@@ -8,13 +8,19 @@
 //!    and the idempotency key. Its name for a request with all its attempts is a *call*.
 //! 4. The state machine in [`failover`] decides which node to try, when to try another one, and when to give up. Those rules are
 //!    in `crates/failover/src/calls`.
-//! 5. Each attempt is one `fetch` from one node: `crates/failover-client/src/browser/fetch.rs`.
+//! 5. An attempt is usually one `fetch` from one node: `crates/failover-client/src/browser/fetch.rs`.
 //! 6. Back in `calls.rs`, a refusal becomes an [`ApiError`], and the body of a success is decoded.
 //!
-//! A node that hangs does not make a read wait for a timeout. After the node's usual response time, at most 1 s, the
-//! read is *hedged*: it is also sent to a second node, and the first response wins. By default, one *attempt* is given
-//! up after 5 s of silence. The request as a whole fails at its *deadline*, which is 10 s for a read and 15 s for a
-//! write, and later while a response keeps arriving. `docs/timeouts.md` lists every limit.
+//! A node that hangs usually delays a read by less than a second. After the node's 95th percentile of response times, the
+//! read is *hedged*: it is also sent to a second node, and the first final response wins. Hedges have a budget of three,
+//! which refills slowly. A read that gets none goes to another node after 400 to 800 ms, when its node becomes suspect.
+//!
+//! It takes longer on a slow link. It also does if the endpoint is declared slow, or if the node answers other requests
+//! meanwhile: without a hedge, such an *attempt* is given up after 5 s of silence. A call fails at its *deadline*, which is
+//! 10 s for a read and 15 s for a write, and later while a response keeps arriving. `docs/timeouts.md` lists every limit.
+//!
+//! Some methods make more than one call, each with its own deadline. `vehicles`, for example, waits for the previous request
+//! for a list, and asks for the whole list if it cannot use the changes (`endpoints/offers.rs`).
 //!
 //! ```no_run
 //! use std::time::Duration;

@@ -103,7 +103,7 @@ impl Client {
 fn wants_idempotency_key(request: &CallRequest) -> bool {
     match request.repeat {
         Repeat::NeedsKey => true,
-        // Even an idempotent write needs a key, because a late copy would undo what the user has done since.
+        // Even an idempotent write needs a key, because a late duplicate would undo what the user has done since.
         Repeat::Harmless => !request.is_read && request.access == Access::Authenticated,
         Repeat::Never => false,
     }

@@ -18,16 +18,21 @@
 //!
 //! ## When the node of a read hangs
 //!
-//! The attempt reports nothing, so the driver's timer is what wakes the core. These are the default times.
+//! The attempt reports nothing, so the driver's timer is what wakes the core. These are the default times on a fast link.
+//! The documentation of [`failover`] has the exceptions, and follows the node until it is used again.
 //!
-//! | after | the core | the driver |
+//! | when | the core | the driver |
 //! |---|---|---|
-//! | the node's usual response time, 50 ms to 1 s | hedges the read: it starts an attempt at a second node | sends it (`Action::StartAttempt`) |
-//! | the first response of either node | completes the call, and keeps the other attempt for up to 2 s to learn about its node | returns that response (`Action::Complete`) |
-//! | 400 to 800 ms of silence | suspects the node, sends the calls that still wait for it elsewhere, and probes it | sends the probe (`Action::StartProbe`) |
-//! | 1 s without a response to the probe | marks the node as failed, and probes it again with backoff | aborts the probe (`Action::AbortProbe`) |
-//! | 5 s of silence, if no other node has responded | gives the attempt up, and tries another node | aborts the `fetch` (`Action::AbortAttempt`) |
-//! | 10 s without a response from any node | fails the call at its deadline | returns an [`Error`] (`Action::Complete`) |
+//! | after the hedge delay: the node's 95th percentile, 50 ms to 1 s | starts an attempt at a second node, if the hedge budget allows | sends it (`Action::StartAttempt`) |
+//! | either node gives a final response, which a 5xx is not | completes the call | returns that response (`Action::Complete`) |
+//! | the attempt has been silent for 400 to 800 ms | suspects the node, sends the calls that still wait for it elsewhere, and probes it | sends the probe (`Action::StartProbe`) |
+//! | the probe has been silent for 1 s | marks the node as failed, and probes it again with backoff | aborts the probe (`Action::AbortProbe`) |
+//! | the attempt has been silent for 5 s, and the call is still open | gives the attempt up, and tries another node | aborts the `fetch` (`Action::AbortAttempt`) |
+//! | no node is left to try, or the call is 10 s old | fails the call | returns an [`Error`] (`Action::Complete`) |
+//!
+//! The silent attempt outlives its call, by up to 2 s, only if the hedge's body is under 1,000 bytes and the node has an
+//! origin of its own. Otherwise it is aborted, and the node stays in use until a probe fails or the three tokens of the hedge
+//! budget are spent. The next read then waits the 400 to 800 ms itself.
 //!
 //! ## Names from the core
 //!
@@ -46,7 +51,7 @@
 //! | module | what it does |
 //! |---|---|
 //! | `builder`, `client`, `operator` | create the client, and offer its state and the operator's controls |
-//! | `coalesce` | lets identical concurrent reads share one call |
+//! | `coalesce` | lets identical concurrent authenticated GETs share one call |
 //! | `pending`, `writes` | keep writes without a response across a reload |
 //! | `lines` | reads a response line by line |
 //! | `sse`, `listening`, `stream_route` | parse an event stream, track its heartbeats, and select its node |

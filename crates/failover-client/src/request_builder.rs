@@ -123,8 +123,8 @@ impl RequestBuilder {
         self.with_json_body(serde_json::to_vec(value))
     }
 
-    /// Limits the whole call, with all its attempts and the body of the response. This replaces the client's limits,
-    /// which by default are 5 s of silence for an attempt, 10 s for a read and 15 s for a write.
+    /// Sets the deadline of the whole call, with all its attempts and the body of the response. This replaces the client's
+    /// limits, which by default are 5 s of silence for an attempt, 10 s for a read and 15 s for a write.
     pub fn timeout(mut self, timeout: Duration) -> Self {
         self.request.timeout = Some(timeout);
         self
@@ -146,7 +146,7 @@ impl RequestBuilder {
     }
 
     /// Declares that applying the write twice does no harm, so that it may be sent to another node after a failure. A late
-    /// copy can still overwrite a newer write.
+    /// duplicate can still overwrite a newer write.
     pub fn idempotent(mut self) -> Self {
         self.request.repeat = Repeat::Harmless;
         self

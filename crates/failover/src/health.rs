@@ -76,7 +76,7 @@ pub(crate) struct Health {
     /// Another node has answered the call that led to the present suspicion.
     is_suspicion_confirmed: bool,
     /// The suspect node has answered a probe, and has yet to serve a call.
-    awaits_trial: bool,
+    needs_trial: bool,
 }
 
 impl Health {
@@ -94,7 +94,7 @@ impl Health {
             consecutive_errors: 0,
             contradictions: 0,
             is_suspicion_confirmed: false,
-            awaits_trial: false,
+            needs_trial: false,
         }
     }
 
@@ -125,7 +125,7 @@ impl Health {
     /// Returns whether the node is not usable yet, but has answered once since it failed or was suspected. In an outage, it
     /// is the most likely node to recover.
     pub fn is_half_open(&self) -> bool {
-        self.awaits_trial || matches!(self.phase, Phase::Probing { successes } if successes > 0)
+        self.needs_trial || matches!(self.phase, Phase::Probing { successes } if successes > 0)
     }
 
     /// Returns whether an attempt or probe that began at `started` was sent before the one that last proved the node
@@ -156,6 +156,7 @@ impl Health {
                 self.enter(Phase::Probing { successes: 1 }, cx.now);
                 NextProbe::At(cx.now + cx.random.between(cx.policy.second_probe_low, cx.policy.second_probe_high))
             }
+            // The second success is a served call if calls have failed at the node, and otherwise usually another probe.
             Phase::Probing { .. } => {
                 let shortest = cx.random.between(cx.policy.stable_low, cx.policy.stable_high);
                 let probation = exponential_backoff(shortest, self.relapses, cx.policy.stable_max);
@@ -189,7 +190,7 @@ impl Health {
         match self.phase {
             Phase::Unknown | Phase::Healthy => self.suspect(None, reason, cx),
             Phase::Recovering { .. } | Phase::Probing { .. } => self.fail(reason, cx),
-            Phase::Suspect { .. } if self.awaits_trial => self.fail(reason, cx),
+            Phase::Suspect { .. } if self.needs_trial => self.fail(reason, cx),
             Phase::Suspect { .. } | Phase::Failed => NextProbe::Unchanged,
         }
     }
@@ -244,11 +245,11 @@ impl Health {
 
     /// Handles a successful probe of a node that becomes usable only by serving a call. If the trial decides nothing, the
     /// next probe leads to another.
-    pub fn await_trial(&mut self, cx: &mut Context<'_>) -> NextProbe {
+    pub fn become_half_open(&mut self, cx: &mut Context<'_>) -> NextProbe {
         if self.state().is_down() {
             self.enter(Phase::Probing { successes: 1 }, cx.now);
         } else {
-            self.awaits_trial = true;
+            self.needs_trial = true;
         }
 
         NextProbe::At(cx.now + cx.random.jittered(cx.policy.recheck_pause))
@@ -372,7 +373,7 @@ impl Health {
     fn enter(&mut self, phase: Phase, now: Timestamp) {
         let before = self.state();
         self.phase = phase;
-        self.awaits_trial = false;
+        self.needs_trial = false;
 
         let after = self.state();
         if before.usable() && !after.usable() {

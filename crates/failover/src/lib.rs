@@ -10,36 +10,55 @@
 //! | term | meaning |
 //! |---|---|
 //! | call | One read or write that the page wants done. A *deadline* limits it. |
-//! | attempt | One request to one node on behalf of a call. A *timeout* limits it. |
+//! | attempt | One request to one node on behalf of a call. A *timeout* limits its silence. |
 //! | probe | A health check. Public names also call it a *check*. |
 //! | current node | The node that reads go to first. |
 //! | usable node | A node that may receive new calls: it is neither suspect, nor failed, nor of another cluster. |
 //! | retry | Another attempt after one has failed; a *move* in public names. A *free* one costs no token of the retry budget. |
 //! | hedge | A second attempt of a read, sent because the first is late. |
+//! | hedge delay | How long a read waits for its first node before it is hedged. |
 //! | rescue | A retry that does not wait for the attempt in flight, because its node has become suspect or has failed. |
 //! | trial | A read that nobody waits for, sent to test whether a node serves. |
 //! | link | The user's network connection, which all requests share. |
 //!
 //! # The way of a read whose node hangs
 //!
-//! The times are the defaults, for a node that usually answers within 50 ms. Each step names the function to read.
+//! The times are the defaults for a node that has answered at least 16 reads, 95 % of them within 50 ms. On a page that
+//! has just opened, steps 2, 4 and 5 come after 100 to 300 ms, 400 ms and 800 ms.
 //!
 //! 1. **The read is sent.** [`Event::Submit`] leads to `advance` (`calls/lifecycle.rs`), which takes every step of a
 //!    call. `choose_node` (`calls/choice.rs`) picks the current node, and `start_attempt` (`calls/attempts.rs`) emits
 //!    [`Action::StartAttempt`] and sets the timers of the attempt. `on_attempt_timer` (`calls/timeouts.rs`) fires them.
-//! 2. **After 50 ms it is hedged.** `hedge` (`calls/hedge.rs`) sends the read to a second node as well. New reads avoid
-//!    the late node from now on.
-//! 3. **The second node answers.** `attempt_ended` (`calls/outcomes.rs`) classifies the response and completes the call with
-//!    [`Action::Complete`]. The first attempt is *superseded*: it stays in flight for up to 2 s, to show whether its node hangs.
+//! 2. **After 50 ms it is hedged.** `hedge` (`calls/hedge.rs`) sends the read to a second node as well, which takes one of
+//!    the three tokens of the hedge budget. New reads avoid the late node while the first attempt waits for it.
+//! 3. **The second node answers.** `attempt_ended` (`calls/outcomes.rs`) completes the call with [`Action::Complete`].
+//!    What becomes of the first attempt decides when the hang is noticed:
+//!    - If the body is under 1,000 bytes, that attempt is *superseded*: it stays in flight for up to 2 s, and leads to
+//!      step 4 (`supersede_attempt`).
+//!    - If the body is larger (`abort_redundant_attempts`), or the late node shares its origin with another, the attempt
+//!      is aborted and its node stays current. The next reads repeat steps 1 to 3 until the tokens are spent. The first
+//!      read without a hedge then waits through steps 4 and 5, unless a regular probe has found the hang before.
 //! 4. **After 200 ms the link is ruled out.** Unless a later request has been answered, `test_link_if_silent` (`link.rs`)
 //!    probes the other nodes. If they are slow too, every limit grows instead of a node being blamed.
 //! 5. **After 400 ms the node is suspect.** `suspect_silent_node` (`calls/timeouts.rs`) changes its state (`health.rs`), and
-//!    another node becomes the current one (`selection.rs`). If the read is still open, for example because the hedge budget
-//!    was empty, `rescue_calls_on` (`calls/rescue.rs`) now sends it to another node.
+//!    another node becomes the current one (`selection.rs`). `rescue_calls_on` (`calls/rescue.rs`) sends the reads that
+//!    still wait to another node.
 //! 6. **A probe confirms the failure.** It starts within 250 ms, and `on_probe_timer` (`probing.rs`) lets it time out after
-//!    1 s. The node has then failed, and is probed with exponential backoff until it answers again.
-//! 7. **If no other node could take the read,** its attempt times out after 5 s (`time_out_attempt`), and `advance` retries
-//!    it or, at the latest at its deadline of 10 s, gives up.
+//!    1 s. The node has then failed, and is probed at intervals that grow from 1 s to 20 s.
+//! 7. **The node answers a probe.** That only makes it *half-open* (`probe_succeeded` in `node/probes.rs`). The driver now
+//!    sends it a trial: the read that it left unanswered.
+//! 8. **It serves the trial.** `conclude_trial` (`calls/trial.rs`) puts it on *probation* for 5 to 30 s. It is probed every
+//!    1 to 2 s, and clients do not return to it yet.
+//! 9. **It is healthy again** with its first success after the probation (`succeeded` in `health.rs`). If it comes first in
+//!    the order of preference, it becomes the current node again.
+//!
+//! The exceptions:
+//!
+//! - A node that has answered anything else since the read was sent is not suspected. A read that is neither hedged nor
+//!   rescued waits 5 s for its timeout (`time_out_attempt`). `advance` then retries it, at most until its deadline of 10 s.
+//! - Background reads are not hedged. Reads of a slow endpoint are not either, and their silence raises no suspicion.
+//! - On a hidden page, the probes of steps 6 and 7 wait for the next call (`page.rs`).
+//! - A node that fails again soon gets a longer probation, and is avoided for 1 to 10 minutes (`flapping.rs`).
 //!
 //! # Invariants
 //!
@@ -47,7 +66,7 @@
 //! - It reads no clock, and its only source of randomness is its seed: the same seed and the same events
 //!   produce the same actions, natively and in wasm. For this reason it uses neither `HashMap`, whose
 //!   iteration order varies, nor `exp`, `ln` and `powf`, whose results differ between platforms.
-//! - State that belongs together is a struct with its own methods. No other module assigns its fields.
+//! - State that belongs together is a struct with its own methods.
 //! - The timeouts, intervals and thresholds are in [`policy`]. The size of a window or a buffer is in the module that keeps it.
 //! - No input can make it panic or overflow: time arithmetic saturates.
 //! - `audit.rs` states what must hold between two events. The property tests check it after every event, and
@@ -66,11 +85,14 @@
 //!                          └────── second success ─────── Probing ────┘
 //! ```
 //!
-//! A node that becomes Failed begins a new *epoch*. An attempt records its node and that node's epoch; when
-//! it ends after the epoch has changed, it only updates latency figures. A thousand requests caught on one
-//! dying node therefore count as one failure. Clearing a suspicion begins a new *generation*: an attempt or
-//! probe that was sent before the one that cleared the suspicion, and that fails afterwards, also
-//! updates only latency figures.
+//! The diagram shows a node whose probes have failed. If calls have failed there too, as after a hang, a successful probe
+//! only makes a trial due. "Probe succeeds" and "second success" then both mean that the node has served a call.
+//!
+//! A node that becomes Failed begins a new *epoch*. Attempts from an earlier epoch no longer change its state, so a
+//! thousand requests caught on one dying node count as one failure.
+//!
+//! A success that clears a suspicion begins a new *generation*. A request that was sent before the successful one may still
+//! fail afterwards, but that is old news and does not make the node suspect again.
 //!
 //! A Recovering node is on *probation*: it is usable, but clients that left it do not return yet. A node that is not usable
 //! yet, but has answered a probe, is *half-open*.
@@ -79,7 +101,7 @@
 //!
 //! - *throttled*: it asked for no requests for a while. Public names call this *held*.
 //! - *stale*: it is behind the read index, the newest log index that the page has seen.
-//! - *slow*: an attempt has been waiting for it longer than the hedging delay, or another node is much faster.
+//! - *slow*: an attempt has been waiting for it longer than usual, or another node is much faster.
 //! - *ejected*: too many of its requests fail.
 //! - *flapping*: clients had to leave it repeatedly.
 //! - *out of service*: it is in maintenance.
@@ -107,8 +129,9 @@
 //! | 404 to a probe after a report; 503 of somebody else | failure | – | – | – |
 //!
 //! A call's first retry is free if its node is known to be healthy. Every further one costs a token of the retry budget; a
-//! call without a token waits. A call is hedged at most once, and rescued at most once. As long as one node is usable,
-//! suspect and failed nodes receive only probes and trial reads.
+//! call without a token waits. A call is hedged at most once, and normally rescued at most once. As long as one node
+//! is usable, the others receive only probes and trial reads, except that a half-open node gets the calls that no usable
+//! one could serve (`calls::recheck`).
 //!
 //! Where reads need a leader, no node serves them during an election. If a node was lost a moment ago, such reads wait, and
 //! one at a time is sent again until one is served (`calls::election`). When no node is usable, one that responds is asked

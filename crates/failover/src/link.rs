@@ -75,7 +75,7 @@ impl Link {
     }
 
     /// Returns for how long a second response would occupy the link even if it were cancelled at once.
-    pub fn cost_of_copy(&self, now: Timestamp) -> Duration {
+    pub fn cost_of_second_response(&self, now: Timestamp) -> Duration {
         match self.bandwidth(now) {
             Some(bandwidth) => Duration::from_micros(INITIAL_WINDOW_BYTES * 1_000_000 / bandwidth.max(1)),
             None => Duration::ZERO,
@@ -104,7 +104,8 @@ impl Failover {
         self.reference_nodes().filter_map(|node| node.time_to_first_byte.measured()).min().unwrap_or_default()
     }
 
-    /// Returns the least that the round trip of the link can be now, given the responses that are outstanding.
+    /// Estimates the present round trip of the link as the shortest among the nodes. A node that owes a response counts with
+    /// the time that it has been silent, so the estimate grows while all of them are.
     pub(crate) fn round_trip(&self, now: Timestamp) -> Duration {
         // The first requests of a page also have to open their connections.
         let max_assumed =
@@ -138,32 +139,28 @@ impl Failover {
         let Some((since, class)) = node.traffic.oldest_unanswered() else { return false };
 
         let wait = now.since(since);
-        wait > node.stats.hedge_delay(class, &self.policy) && wait > self.usual_link_delay(self.round_trip(now))
+        wait > node.stats.overdue_after(class, &self.policy) && wait > self.usual_link_delay(self.round_trip(now))
     }
 
-    /// Decides whether a request to `node` that has been silent since `silent_since` gets more time, and returns until when.
-    /// It may be silent for `limit`, not counting the time in which it may have queued behind a download.
+    /// Returns until when to keep waiting for a request to `node` that has been silent since `silent_since`; `None` if its
+    /// time is up. It may be silent for `limit`, not counting the time in which it may have queued behind a download.
     ///
     /// Where the cause of the silence is unclear, this also starts the probes or the control fetch that will show it.
-    pub(crate) fn extend_wait_for_link(
+    pub(crate) fn keep_waiting_until(
         &mut self,
         node: NodeId,
         silent_since: Timestamp,
         limit: Duration,
         now: Timestamp,
     ) -> Option<Timestamp> {
-        let may_be_offline = now.since(silent_since) >= self.policy.probe_timeout
-            && !self.was_overtaken(silent_since)
-            && !self.link.has_downloaded_since(silent_since);
-        if may_be_offline && self.may_suspect_local_network(now) {
-            self.suspect_local_network(silent_since, now);
-        }
+        self.test_local_network_if_silent(silent_since, now);
 
         let mut until = silent_since + limit;
 
-        // A request that was sent at about the same time may be ahead in the queue by chance.
+        // The answer to a later request shows that this one is not queued behind a download. Requests that were sent at
+        // about the same time show nothing, because they may be answered in any order.
         let clearly_later = silent_since + self.policy.silence_floor / 2;
-        if !self.was_overtaken(clearly_later) {
+        if !self.has_answer_to_request_since(clearly_later) {
             if let Some(last_download_at) = self.link.last_download_at {
                 until = until.max(last_download_at + limit);
             }
@@ -182,8 +179,18 @@ impl Failover {
     /// Probes the other nodes because `node` has been silent since `silent_since`, unless the answer to a later request has
     /// already shown that the link works.
     pub(crate) fn test_link_if_silent(&mut self, node: NodeId, silent_since: Timestamp, now: Timestamp) {
-        if !self.was_overtaken(silent_since) {
+        if !self.has_answer_to_request_since(silent_since) {
             self.probe_other_nodes(node, now);
+        }
+    }
+
+    /// Tests the user's own network if a silence has lasted as long as a probe may take, and nothing shows that the link works.
+    fn test_local_network_if_silent(&mut self, silent_since: Timestamp, now: Timestamp) {
+        let may_be_offline = now.since(silent_since) >= self.policy.probe_timeout
+            && !self.has_answer_to_request_since(silent_since)
+            && !self.link.has_downloaded_since(silent_since);
+        if may_be_offline && self.may_suspect_local_network(now) {
+            self.suspect_local_network(silent_since, now);
         }
     }
 
@@ -203,7 +210,7 @@ impl Failover {
     }
 
     /// Returns whether a request that was sent at `time` or later has been answered.
-    fn was_overtaken(&self, time: Timestamp) -> bool {
+    fn has_answer_to_request_since(&self, time: Timestamp) -> bool {
         self.reference_nodes().any(|node| node.time_to_first_byte.has_answered_request_since(time))
     }
 

@@ -94,13 +94,7 @@ impl LocalFault {
 impl Failover {
     /// Takes note of the outcome of a request that was sent to `node` at `started`. Returns whether the node is responsible
     /// for it, which it is not if the user's own network was down meanwhile.
-    pub(crate) fn rule_out_local_fault(
-        &mut self,
-        node: NodeId,
-        outcome: &Outcome,
-        started: Timestamp,
-        now: Timestamp,
-    ) -> bool {
+    pub(crate) fn decide_blame(&mut self, node: NodeId, outcome: &Outcome, started: Timestamp, now: Timestamp) -> bool {
         if !may_be_local_fault(outcome) {
             return true;
         }

@@ -1,7 +1,7 @@
 //! One node of the list: its health, its own reports, its measurements, and its probe schedule.
 //!
-//! Each of these is a struct of its own, which alone writes its fields. The node forwards every event to those that it
-//! concerns: `node/attempts.rs` the results of attempts, and `node/probes.rs` those of probes.
+//! Each of these is a struct of its own. The node forwards every event to those that it concerns:
+//! `node/attempts.rs` the results of attempts, and `node/probes.rs` those of probes.
 
 mod attempts;
 mod probes;

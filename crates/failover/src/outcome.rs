@@ -27,7 +27,7 @@ pub enum FailureReason {
     /// The connection was refused, reset or broken off, or CORS, TLS or name resolution failed. A browser does not
     /// distinguish these.
     Network,
-    /// No complete answer arrived within the timeout.
+    /// The node was silent until the timeout, before its response began or between two parts of the body.
     TimedOut,
     /// The request has been pending much longer than usual for this node, although it has not timed out.
     Silent,

@@ -58,6 +58,11 @@ pub(crate) const MAX_NODES_PER_ERROR: usize = 5;
 /// servers may count every attempt against the user.
 pub(crate) const MAX_SPARING_RETRIES: usize = 2;
 
+/// After this many attempts that all ended with a network error, a call examines whether the browser withholds its
+/// responses. A login does so one attempt earlier, because servers may count every attempt against the user.
+pub(crate) const NETWORK_ERRORS_UNTIL_WITHHELD: u32 = 3;
+pub(crate) const SPARING_NETWORK_ERRORS_UNTIL_WITHHELD: u32 = 2;
+
 /// Stale timers tolerated in the heap: a fixed number, plus a number for each call, attempt and node.
 /// Removing them costs as much as re-sorting the others, so it is done only when most timers are stale.
 pub const SPARE_TIMERS: usize = 256;
@@ -103,7 +108,7 @@ pub struct Policy {
     /// time.
     pub first_round_spread: Duration,
     /// Up to this many nodes are all checked at once at the start: fewer than the connections that a page
-    /// opens anyway.
+    /// opens anyway. In a larger cluster, it is also the size of the sample of nodes that is probed to test the link.
     pub eager_nodes: usize,
     /// When the page becomes visible, a round of health checks starts within this time. The jitter keeps many
     /// restored windows from checking at the same moment.
@@ -124,8 +129,8 @@ pub struct Policy {
     /// may need a CORS preflight, and a hanging preflight occupies its connection for minutes; a browser
     /// opens six per origin.
     pub origin_requests: u32,
-    /// An origin whose oldest request has waited this long for response headers receives no further requests
-    /// with custom headers.
+    /// An origin whose oldest request has waited this long for response headers counts as slow: requests that
+    /// count towards `origin_requests` go to another node if there is a better one.
     pub origin_stall: Duration,
 
     /// A suspect node is checked again within `U[0, this]`: soon enough for the waiting calls, and spread out
@@ -136,7 +141,8 @@ pub struct Policy {
     pub reprobe_first: Duration,
     pub reprobe_max: Duration,
     /// The second of the two checks that a failed node has to answer follows `U[low, high]` after the first:
-    /// late enough to distinguish a node that is back from a single lucky packet.
+    /// late enough to distinguish a node that is back from a single lucky packet. A node at which calls
+    /// have failed has to serve a trial read instead.
     pub second_probe_low: Duration,
     pub second_probe_high: Duration,
     /// A recovering node is checked every `U[low, high]`, so that a relapse is noticed before many clients
@@ -147,7 +153,7 @@ pub struct Policy {
     /// return of its clients.
     pub stable_low: Duration,
     pub stable_high: Duration,
-    /// The stable time doubles with every relapse up to this limit: a flapping node moves its clients at most
+    /// The probation doubles with every relapse up to this limit: a flapping node moves its clients at most
     /// 4 times a minute.
     pub stable_max: Duration,
     /// A node that has to be left again within this time after clients could return to it is flapping. The
@@ -174,29 +180,31 @@ pub struct Policy {
     /// Answers needed before p95 steers silence detection and hedging: fewer do not have a meaningful 95th
     /// percentile.
     pub silence_samples: u32,
-    /// The silence limit while fewer than `silence_samples` answers were measured, and the upper limit for
-    /// reads: including the answer of another node, a read that no hedge helped waits a second at most. A
-    /// write may have to wait for an election.
+    /// The silence limit while fewer than `silence_samples` answers were measured. Despite the name, it has two more uses.
+    /// It caps the silence limit of every read, so that a read without a hedge is rescued in time to be answered within
+    /// about a second. It is also the silence after which a read may be waiting for an election.
     pub silence_unmeasured: Duration,
 
-    /// A read that has waited `clamp(p95, low, high)` is also sent to a second node. Below 50 ms a hedge
-    /// gains nothing that users notice; above one second the node is suspect anyway.
+    /// The hedge delay is `clamp(p95, low, high)`, or longer on a slow link. Below 50 ms a hedge gains nothing that users
+    /// notice; above one second the node is suspect anyway.
     pub hedge_low: Duration,
     pub hedge_high: Duration,
-    /// The hedging delay while fewer than `silence_samples` answers were measured: longer than a healthy node
-    /// on another continent needs.
+    /// The hedge delay while fewer than `silence_samples` answers were measured and no node has answered a probe: longer than
+    /// a healthy node on another continent needs.
     pub hedge_unmeasured: Duration,
-    /// As soon as a node has answered a health check, that delay is this multiple of the check's latency instead, because
-    /// requests take longer than checks, but at least `hedge_checked`: the first read of a page often has to wait for a
-    /// connection to a database.
+    /// Between the first answered probe and `silence_samples` answers, the hedge delay is
+    /// `clamp(this · the probe's latency, hedge_checked, hedge_unmeasured)`, because requests take longer than probes.
     pub hedge_check_factor: u32,
+    /// The shortest hedge delay while fewer than `silence_samples` answers were measured: the first read of a page often has
+    /// to wait for a connection to a database.
     pub hedge_checked: Duration,
     /// Capacity of the hedge budget, and the refill per success in thousandths of a token: hedging adds at
     /// most 3 % to the requests.
     pub hedge_tokens: u32,
     pub hedge_refill_milli: u32,
-    /// After a call was answered, its slower attempt is kept for this long: what it reveals about its node is
-    /// worth more than the connection that it occupies.
+    /// How long a superseded attempt, whose call another one has answered, is kept: what it reveals about its node is worth
+    /// more than its connection. It is not kept at a shared origin, nor if it was still silent when 1,000 bytes of the other
+    /// response to a read had arrived.
     pub loser_grace: Duration,
     /// Capacity of the retry budget, from which every retry beyond a call's free first one is paid, and the
     /// refill per call that succeeds at its first attempt, in thousandths of a token. Retries are limited to

@@ -159,7 +159,7 @@ impl Failover {
             self.test_link_if_silent(node, probe.started, now);
         } else {
             let timeout = self.probe_timeout_of(index, now);
-            let extended = self.extend_wait_for_link(node, probe.started, timeout, now);
+            let extended = self.keep_waiting_until(node, probe.started, timeout, now);
             let Some(until) = extended else {
                 self.actions.push_back(Action::AbortProbe { probe: probe.id });
                 self.conclude_probe(index, &Outcome::Failure { reason: FailureReason::TimedOut }, None, None, now);
@@ -176,7 +176,8 @@ impl Failover {
     fn probe_timeout_of(&self, index: usize, now: Timestamp) -> Duration {
         let node = &self.nodes[index];
 
-        // An unusable node does not get the benefit of the doubt about the link while other probes or calls wait for it.
+        // `round_trip` grows with the silence, which prolongs the probe. An unusable node is not given that extra time if
+        // another node is usable, or if calls wait for this probe during an outage.
         let is_waited_for = self.summary.usable > 0 || (node.probes.recheck_pending && self.outage.is_active());
         let round_trip =
             if !node.is_usable() && is_waited_for { self.measured_round_trip() } else { self.round_trip(now) };
@@ -220,7 +221,7 @@ impl Failover {
         let took = measured.unwrap_or(elapsed).min(elapsed);
         let usual = self.nodes[index].stats.fastest_recent_probe().unwrap_or_default();
 
-        let may_blame = self.rule_out_local_fault(id, outcome, probe.started, now);
+        let may_blame = self.decide_blame(id, outcome, probe.started, now);
         match answer {
             Some(_) => self.record_first_byte(index, probe.started, took),
             None => self.nodes[index].time_to_first_byte.reset(),
@@ -248,8 +249,8 @@ impl Failover {
         self.start_queued_probes(now);
     }
 
-    /// Returns whether calls wait for the node at `index`, or need it as the leader, and it may be alive: when nothing
-    /// answers at all, only if it served its last call.
+    /// Returns whether the node at `index` deserves a trial although its probe got no response. Calls must be waiting for it,
+    /// or need it as the leader. In addition, another node must have answered its last probe, or this one its last call.
     fn is_needed_by_calls(&self, index: usize) -> bool {
         let node = &self.nodes[index];
         if !node.probes.recheck_pending && self.leader() != Some(index) {

@@ -52,7 +52,7 @@ pub(crate) struct ClusterSummary {
     pub half_open: usize,
     /// The number of nodes that are avoided for their low success rate.
     pub ejected: usize,
-    pub awaiting_trial: usize,
+    pub trials_due: usize,
     /// The number of working nodes that belong to another cluster.
     pub foreign: usize,
     /// The number of addresses that lead to the same node as an earlier entry of the list.
@@ -107,7 +107,7 @@ impl Failover {
             suspects: self.count_nodes(Node::is_suspect),
             half_open: self.count_nodes(Node::is_half_open),
             ejected: self.count_nodes(|node| node.success_rate.is_ejected()),
-            awaiting_trial: self.count_nodes(|node| node.trials.is_due()),
+            trials_due: self.count_nodes(|node| node.trials.is_due()),
             foreign: self.count_nodes(|node| node.identity.is_foreign() && node.state().usable()),
             duplicates: self.count_nodes(|node| node.identity.same_as().is_some()),
         };

@@ -11,7 +11,7 @@ pub enum NodeState {
     Suspect,
     /// The confirming check failed too. Used only when nothing else is left.
     Failed,
-    /// It had failed and is being checked again. Not used.
+    /// It had failed and is being checked again. Used only when no usable node can serve a call.
     Probing,
     /// It answers again and is on probation for a while. Usable, but clients that left it do not return yet.
     Recovering,

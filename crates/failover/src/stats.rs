@@ -151,13 +151,14 @@ impl Stats {
         }
     }
 
-    /// Returns the hedging delay: the silence after which a read is also sent to a second node.
-    pub fn hedge_delay(&self, class: Class, policy: &Policy) -> Duration {
-        self.measured_hedge_delay(class, policy).unwrap_or(policy.hedge_unmeasured)
+    /// Returns the wait after which an attempt is overdue, so that new reads avoid the node.
+    pub fn overdue_after(&self, class: Class, policy: &Policy) -> Duration {
+        self.usual_response_time(class, policy).unwrap_or(policy.hedge_unmeasured)
     }
 
-    /// Returns the hedging delay that follows from the node's answers; `None` until enough of them were measured.
-    pub fn measured_hedge_delay(&self, class: Class, policy: &Policy) -> Option<Duration> {
+    /// Returns the node's 95th percentile, kept between `hedge_low` and `hedge_high`; `None` until enough answers were
+    /// measured.
+    pub fn usual_response_time(&self, class: Class, policy: &Policy) -> Option<Duration> {
         let p95 = self.latency_of(class).p95(policy.silence_samples)?;
         Some(p95.clamp(policy.hedge_low, policy.hedge_high))
     }

@@ -26,7 +26,8 @@ pub struct TraceStep {
 }
 
 impl Hash for TraceStep {
-    /// Durations and reasons are only displayed and do not influence behaviour.
+    /// Leaves out the durations and the reason, although some decisions read them, such as whether the browser withholds a
+    /// response. The exhaustive search therefore does not distinguish states that differ only in these.
     fn hash<H: Hasher>(&self, state: &mut H) {
         let Self { attempt, node, why, started_after: _, ended_after: _, reason: _ } = self;
         (attempt, node, why).hash(state);

@@ -43,8 +43,8 @@ impl TrialState {
         self.has_failed_calls
     }
 
-    /// Returns whether the node may serve although a probe has failed.
-    pub fn may_serve(&self) -> bool {
+    /// Returns whether the node may still serve although a probe has failed, which a trial would show.
+    pub fn may_serve_despite_failed_probe(&self) -> bool {
         !self.has_failed_calls || self.were_probes_wrong
     }
 

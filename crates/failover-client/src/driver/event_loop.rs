@@ -1,7 +1,7 @@
 //! Passes events to the core, and performs the actions with which it responds.
 //!
-//! No attempt has a timer of its own. The core knows every hedge delay, timeout and deadline, and names the earliest of
-//! them. The driver sleeps until then and sends `Event::Tick`. That is how a node that hangs is noticed.
+//! The driver has one timer for all attempts. The core knows every hedge delay, timeout and deadline, and names the earliest
+//! of them. The driver sleeps until then and sends `Event::Tick`. That is how a node that hangs is noticed.
 
 use failover::{Action, AttemptId, Event, Failover, Timestamp};
 use futures_util::future::{AbortHandle, abortable};

@@ -46,6 +46,7 @@ impl TrialReads {
 
 impl Driver {
     /// Considers a call as a future trial read. This happens when it is submitted, and again when it has completed.
+    /// `chosen` is `None` at the submission, and after a call that ended without a response.
     pub(super) fn update_trial_reads(&self, call: &PendingCall, chosen: Option<&AttemptResponse>, trace: &[TraceStep]) {
         let request = &call.request;
         // A read with a timeout of its own may be one that takes long.
@@ -56,6 +57,7 @@ impl Driver {
         }
 
         let mut reads = self.0.trial_reads.borrow_mut();
+        // The arms overlap, and the first that matches applies.
         match chosen.map(|chosen| &chosen.answer) {
             Some(Answer { status: 429, .. }) => {}
             Some(Answer { status: 400..=499, .. }) => reads.remove(&request.path),

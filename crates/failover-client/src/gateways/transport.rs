@@ -59,12 +59,12 @@ impl Forwarding {
         matches!(self, Self::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed)))
     }
 
-    /// Returns what the core receives. `may_have_been_applied` says whether an earlier copy of a write may have reached
+    /// Returns what the core receives. `may_have_been_applied` says whether an earlier send of a write may have reached
     /// the node.
     fn into_result(self, may_have_been_applied: bool) -> Result<Incoming, TransportError> {
         match self {
             Self::Responded(incoming, Some(GatewayError::NodeUnreachable)) => Ok(incoming),
-            // A refusal says nothing about the earlier copy, so the core has to apply its rules for a lost write.
+            // A refusal says nothing about the earlier send, so the core has to apply its rules for a lost write.
             Self::Responded(incoming, _) if may_have_been_applied && incoming.head.status >= 300 => {
                 Err(TransportError::Network)
             }

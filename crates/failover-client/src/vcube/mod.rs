@@ -33,8 +33,8 @@ pub(crate) const LOG_INDEX: &str = "X-Raft-Index";
 const MAINTENANCE: &str = "X-Node-Maintenance";
 
 impl Protocol {
-    /// Returns the protocol of a VCube-Raft cluster: its error codes, health reports, log indexes and sessions. Equal reads
-    /// share a request, and a list with an `ETag` is read again with `If-None-Match`.
+    /// Returns the protocol of a VCube-Raft cluster: its error codes, health reports, log indexes and sessions. Equal
+    /// authenticated GETs share a request, and a list with an `ETag` is read again with `If-None-Match`.
     pub fn vcube_raft() -> Self {
         Self {
             health_path: HEALTH_PATH.into(),

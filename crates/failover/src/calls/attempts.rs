@@ -37,7 +37,8 @@ pub(crate) struct Attempt {
     pub(super) suspect_at: Option<Timestamp>,
     /// When the call is also sent to a second node. Cleared once it has fired.
     pub(super) hedge_at: Option<Timestamp>,
-    /// When probes may be sent to find out why it has not ended yet. Cleared once it has fired.
+    /// When probes may be sent to find out why it has not ended yet: of the other nodes while it is silent, of a second node
+    /// while its body is slow, and of its own node during a long poll. Cleared once it has fired.
     pub(super) diagnose_at: Option<Timestamp>,
     /// The origin towards whose connection limit it counts.
     pub(super) origin: Option<OriginId>,
@@ -110,10 +111,10 @@ impl Attempt {
     }
 
     /// Records that another attempt has answered the call. This one is aborted at `abort_at` at the latest.
-    fn supersede(&mut self, abort_at: Timestamp, suspect_at: Option<Timestamp>) {
+    fn supersede(&mut self, abort_at: Timestamp, suspect_for_stall_at: Option<Timestamp>) {
         self.is_superseded = true;
         self.timeout_at = self.timeout_at.min(abort_at);
-        self.suspect_at = suspect_at.or(self.suspect_at);
+        self.suspect_at = suspect_for_stall_at.or(self.suspect_at);
         self.hedge_at = None;
         if self.transfer.is_some() {
             self.diagnose_at = None;
@@ -203,29 +204,42 @@ impl Failover {
         }
     }
 
-    /// Keeps an attempt in flight for a while although another one has answered its call. If its node hangs, the silence
-    /// still makes that node suspect.
+    /// Handles an attempt whose call another one has answered. It stays in flight for a while, so that its silence can still
+    /// make its node suspect.
+    ///
+    /// At a shared origin it is aborted instead, because the other nodes need its connection. A node that has sent no
+    /// headers is then not suspected. That is left to a probe, or to a later read that gets no hedge and waits for the
+    /// silence limit.
     pub(super) fn supersede_attempt(&mut self, id: AttemptId, now: Timestamp) {
         let Some(attempt) = self.attempts.get(&id).copied() else { return };
 
-        // A stalled body that a copy has overtaken counts as silence, whatever still trickles in.
-        let suspect_at = match self.nodes.get_by_id(attempt.node) {
-            Some(node) if attempt.is_stalled() => {
-                Some(attempt.started + node.stats.silence_limit(attempt.class, &self.policy))
-            }
-            _ => None,
-        };
+        let suspect_for_stall_at = self.suspect_for_stall_at(&attempt);
         let abort_at = now + self.policy.loser_grace;
-        self.change_attempt(id, |attempt| attempt.supersede(abort_at, suspect_at));
+        self.change_attempt(id, |attempt| attempt.supersede(abort_at, suspect_for_stall_at));
 
-        // Behind a reverse proxy, the other nodes need its connection at once.
-        if attempt.origin.is_some_and(|origin| self.connections.is_shared(origin)) {
-            // Half of the silence limit is enough evidence here: from then on, a stalled body needs a rescue.
-            if suspect_at.is_some_and(|at| at.since(now) <= now.since(attempt.started)) {
-                self.suspect_silent_node(id, now);
-            }
-            self.abort_attempts(&[id], now);
+        let is_origin_shared = attempt.origin.is_some_and(|origin| self.connections.is_shared(origin));
+        if !is_origin_shared {
+            return;
         }
+
+        // The abort would erase the evidence of a stalled body, so half of the silence limit has to suffice.
+        let waited = now.since(attempt.started);
+        let is_stalled_past_half_of_limit = suspect_for_stall_at.is_some_and(|at| at.since(now) <= waited);
+        if is_stalled_past_half_of_limit {
+            self.suspect_silent_node(id, now);
+        }
+        self.abort_attempts(&[id], now);
+    }
+
+    /// Returns when the stalled body of a superseded attempt makes its node suspect; `None` if it has no stalled body.
+    /// Whatever still trickles in, the attempt counts as silent since its start.
+    fn suspect_for_stall_at(&self, attempt: &Attempt) -> Option<Timestamp> {
+        if !attempt.is_stalled() {
+            return None;
+        }
+
+        let node = self.nodes.get_by_id(attempt.node)?;
+        Some(attempt.started + node.stats.silence_limit(attempt.class, &self.policy))
     }
 
     /// Aborts attempts that nobody waits for, without blaming their nodes or recording a latency.

@@ -216,8 +216,8 @@ impl Failover {
         allowed.min_by_key(|index| Reverse(self.nodes[*index].reported.applied))
     }
 
-    /// Returns the worst suitability of a node that the call may be sent to. While a node is usable or half-open, suspect
-    /// and failed nodes receive probes only: a request that hangs there could occupy a connection for minutes.
+    /// Returns the worst suitability of a node that may be chosen for the call. Suspect and failed nodes are allowed only if
+    /// no node is usable or half-open, because a request that hangs there could occupy a connection for minutes.
     pub(super) fn worst_allowed(&self, call: &Call) -> Suitability {
         if self.summary.usable == 0 {
             return if self.summary.half_open > 0 { Suitability::HalfOpen } else { Suitability::Failed };

@@ -7,7 +7,8 @@
 //!
 //! Where several nodes share an origin, because they are behind one reverse proxy, every request counts: those that a
 //! hanging node does not answer would otherwise occupy the connections to the others, whose probes would time out in
-//! the browser. For the same reason, no request is left waiting for such a node once another one serves its call.
+//! the browser. For the same reason, no request is left waiting for such a node once another one serves its call,
+//! although the hang is then noticed later (`supersede_attempt`).
 
 use std::collections::{BTreeMap, VecDeque};
 

@@ -6,8 +6,8 @@
 //! a *canary*. The first read that is served releases all the others. It also restarts the long polls, because a follower
 //! may have forwarded them to the lost leader.
 //!
-//! Canaries belong to the loss and not to a call, so their number does not grow with the traffic, and they take nothing from
-//! the retry budget; only a policy without retries has none. If every node responds, there is no election to wait for, and an
+//! All stuck reads share one series of canaries, so their number does not grow with the traffic. They take nothing from the
+//! retry budget; only a policy without retries has none. If every node responds, there is no election to wait for, and an
 //! error is returned at once. If none does, there is nobody to send a canary to.
 //!
 //! A read is stuck after a 5xx from two nodes, or 800 ms of silence. A canary is sent every 200 ms, later after a fifth of
@@ -63,7 +63,7 @@ pub(super) struct ElectionWait {
 
 impl Call {
     /// Returns when the call was submitted, if it has waited for an election.
-    pub(super) fn awaited_election_since(&self) -> Option<Timestamp> {
+    pub(super) fn election_wait_began(&self) -> Option<Timestamp> {
         self.election.has_waited.then_some(self.submitted)
     }
 
@@ -384,12 +384,12 @@ impl Failover {
         ids.iter().filter_map(|id| self.calls.get(id))
     }
 
-    /// Sends the stuck reads to the node that has just served the attempt `served`. `awaited_election_since` is when the
+    /// Sends the stuck reads to the node that has just served the attempt `served`. `election_wait_began` is when the
     /// call of that attempt began, if it has waited for an election.
     pub(super) fn release_stuck_reads(
         &mut self,
         served: &Attempt,
-        awaited_election_since: Option<Timestamp>,
+        election_wait_began: Option<Timestamp>,
         now: Timestamp,
     ) {
         let Some(index) = self.nodes.index_of(served.node) else { return };
@@ -399,12 +399,12 @@ impl Failover {
             let released = self.calls_where(|call| {
                 self.may_be_stuck(call)
                     && call.last_sent() < served.started
-                    && (awaited_election_since.is_some() || !call.election.was_released)
+                    && (election_wait_began.is_some() || !call.election.was_released)
             });
             self.resend_reads(released, index, served.started, now);
         }
 
-        let ends_new_election = awaited_election_since > self.election.ended_at;
+        let ends_new_election = election_wait_began > self.election.ended_at;
         if ends_new_election {
             self.election.ended_at = Some(now);
             self.restart_long_polls(index, served.started, now);

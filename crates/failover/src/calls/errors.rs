@@ -58,7 +58,7 @@ impl Failover {
         }
 
         // While another attempt may serve the call, it is too early to tell where the next call should go.
-        if !self.expects_answer(&call)
+        if !self.has_promising_attempt(&call)
             && let Some(index) = self.nodes.index_of(node)
         {
             self.budgets.move_cursor(index + 1, call.spec.class());

@@ -16,14 +16,15 @@ use crate::stats::Class;
 use crate::time::Timestamp;
 
 impl Failover {
-    /// Returns the earliest time at which an attempt that begins now is hedged; `None` if it never is.
+    /// Returns when the hedge timer of an attempt that begins now first fires; `None` if it is never hedged. This is only a
+    /// lower bound: [`Failover::hedge`] computes the hedge delay at that time, and waits for the rest of it.
     pub(super) fn earliest_hedge(&self, call: &Call, index: usize, now: Timestamp) -> Option<Timestamp> {
         let has_other_node = self.nodes.len() > 1 && !self.operator.has_pinned_node();
         if !has_other_node || !call.may_be_hedged() {
             return None;
         }
 
-        let measured = self.nodes[index].stats.measured_hedge_delay(Class::Read, &self.policy);
+        let measured = self.nodes[index].stats.usual_response_time(Class::Read, &self.policy);
         Some(now + measured.unwrap_or(self.policy.hedge_checked))
     }
 
@@ -34,12 +35,12 @@ impl Failover {
             return;
         }
 
-        // The node or the link may have turned out to be slower than was assumed when the timer was set.
+        // The timer was set to a lower bound of the hedge delay, so it may have to be set again.
         let delay = match self.nodes.index_of(attempt.node) {
             Some(index) => self.hedge_delay(index, now),
             None => Duration::ZERO,
         };
-        let extended = self.extend_wait_for_link(attempt.node, attempt.started, delay, now);
+        let extended = self.keep_waiting_until(attempt.node, attempt.started, delay, now);
         if let Some(until) = extended {
             self.change_attempt(id, |attempt| attempt.hedge_at = Some(until));
             if self.summary.usable <= 1 && self.nodes.len() > 1 {
@@ -62,20 +63,21 @@ impl Failover {
         }
     }
 
-    /// Returns how long a read waits for the node at `index` before it is hedged.
+    /// Returns the *hedge delay*: how long a read waits for the node at `index` before it is hedged. That is the node's usual
+    /// response time, or up to three round trips on a slow link.
     fn hedge_delay(&self, index: usize, now: Timestamp) -> Duration {
         let round_trip = self.round_trip(now);
-        let copy_cost = self.link.cost_of_copy(now).min(self.policy.hedge_high);
+        let second_response_cost = self.link.cost_of_second_response(now).min(self.policy.hedge_high);
 
-        let delay = match self.nodes[index].stats.measured_hedge_delay(Class::Read, &self.policy) {
+        let delay = match self.nodes[index].stats.usual_response_time(Class::Read, &self.policy) {
             Some(measured) => measured.max(self.usual_link_delay(round_trip)),
             // Without measurements of reads, it is unknown whether they need a preflight or a new connection.
             None => self.hedge_delay_from_probes(index).max(self.link_allowance(round_trip)),
         };
-        delay.max(copy_cost)
+        delay.max(second_response_cost)
     }
 
-    /// Estimates the hedging delay before enough reads were measured. Probes show how fast the nodes are, even while the
+    /// Estimates the hedge delay before enough reads were measured. Probes show how fast the nodes are, even while the
     /// one at `index` has not answered any.
     fn hedge_delay_from_probes(&self, index: usize) -> Duration {
         let policy = &self.policy;

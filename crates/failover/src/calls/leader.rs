@@ -61,7 +61,7 @@ impl Failover {
         if let Some(index) = hint
             && self.nodes[index].id != from
             && self.nodes[index].is_usable()
-            && !self.expects_answer(&call)
+            && !self.has_promising_attempt(&call)
             && call.leader_search.may_follow_hint(from, self.nodes[index].id, &self.policy)
         {
             call.leader_search.follow_hint(from, self.nodes[index].id);
@@ -73,7 +73,7 @@ impl Failover {
         let next = self.choose_node(&call, now);
         if let Some(index) = next
             && !call.leader_search.is_backing_off
-            && !self.expects_answer(&call)
+            && !self.has_promising_attempt(&call)
         {
             self.hop(call, from, index, now);
             return;
@@ -86,7 +86,8 @@ impl Failover {
     /// has been asked, the write waits for an election.
     pub(super) fn leader_not_reached(&mut self, mut call: Call, from: NodeId, now: Timestamp) {
         let next = self.choose_node(&call, now);
-        let may_wait = self.summary.usable > 0 && !self.operator.has_pinned_node() && !self.expects_answer(&call);
+        let may_wait =
+            self.summary.usable > 0 && !self.operator.has_pinned_node() && !self.has_promising_attempt(&call);
         let is_first_round = next.is_some() && !call.leader_search.is_backing_off;
         if !may_wait || is_first_round {
             self.advance(call, now);

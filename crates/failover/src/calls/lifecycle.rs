@@ -13,6 +13,7 @@ use crate::call::{AttemptReason, CallFailure, CallResult, CallSpec, Completion, 
 use crate::event::Action;
 use crate::ids::CallId;
 use crate::journal::JournalEvent;
+use crate::policy::{NETWORK_ERRORS_UNTIL_WITHHELD, SPARING_NETWORK_ERRORS_UNTIL_WITHHELD};
 use crate::snapshot::Counter;
 use crate::time::Timestamp;
 use crate::timers::Timer;
@@ -65,7 +66,7 @@ impl Failover {
         }
 
         if !call.in_flight.is_empty() && !self.should_retry_elsewhere(&call, now) {
-            self.await_attempts_in_flight(call, now);
+            self.wait_for_attempts_in_flight(call, now);
             return;
         }
 
@@ -75,7 +76,8 @@ impl Failover {
         }
 
         // Network errors from nodes that are alive mean that the browser withholds the response. Retries cannot help.
-        let max_network_errors = if call.spec.sparing { 2 } else { 3 };
+        let max_network_errors =
+            if call.spec.sparing { SPARING_NETWORK_ERRORS_UNTIL_WITHHELD } else { NETWORK_ERRORS_UNTIL_WITHHELD };
         if call.attempt_count() >= max_network_errors && call.had_only_network_errors() {
             if self.is_withheld_by_browser(&call) {
                 self.give_up(call, now);
@@ -112,16 +114,16 @@ impl Failover {
     /// Returns whether the call should not rely on its attempts in flight, because none of them is likely to be answered
     /// and another node may answer.
     fn should_retry_elsewhere(&self, call: &Call, now: Timestamp) -> bool {
-        !self.expects_answer(call) && self.choose_responsive_node(call, now).is_some()
+        !self.has_promising_attempt(call) && self.choose_responsive_node(call, now).is_some()
     }
 
     /// Lets a call wait for its attempts in flight. If they all went to suspect or failed nodes, the usable ones are asked
     /// again after a backoff.
-    fn await_attempts_in_flight(&mut self, call: Call, now: Timestamp) {
+    fn wait_for_attempts_in_flight(&mut self, call: Call, now: Timestamp) {
         let throttled_for = self.shortest_throttle(&call, now);
         let has_round_left = call.retries.rounds + 1 < self.policy.rounds || throttled_for.is_some();
 
-        if has_round_left && self.summary.usable > 0 && call.may_run_twice() && !self.expects_answer(&call) {
+        if has_round_left && self.summary.usable > 0 && call.may_run_twice() && !self.has_promising_attempt(&call) {
             self.wait_for_next_round(call, throttled_for, now);
         } else {
             self.keep_open(call);
@@ -267,7 +269,7 @@ impl Failover {
         }
 
         if !call.in_flight.is_empty() {
-            // What happens to the node that it waits for may provide another occasion for a rescue.
+            // The call keeps its rescue, so that it can try again when its node goes from suspect to failed.
             call.retries.was_rescued = false;
             self.keep_open(call);
             return;
@@ -345,7 +347,7 @@ impl Failover {
 
         if let Some(WaitingFor::Repetition { node, .. }) = waited_for
             && let Some(index) = self.nodes.index_of(node)
-            && !self.expects_answer(&call)
+            && !self.has_promising_attempt(&call)
             && self.nodes[index].is_usable()
         {
             self.start_or_queue(call, index, AttemptReason::AskedAgain, now);

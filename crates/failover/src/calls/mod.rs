@@ -108,7 +108,7 @@ struct Retries {
     after_errors: usize,
     /// The call searches for a node that works on behalf of all writes.
     runs_shared_search: bool,
-    /// The call has had its one rescue from a suspect or failed node.
+    /// The call has used up its rescue from a suspect or failed node.
     was_rescued: bool,
     /// The call has made its first retry, which may be free.
     has_retried: bool,
@@ -172,7 +172,7 @@ pub(crate) struct Call {
     is_trial: bool,
     /// The first error from each node, with its attempt, while it is unknown whether the node or the request caused it.
     unattributed_errors: BTreeMap<NodeId, (Attempt, FailureReason)>,
-    /// The attempts in flight. There is more than one only during a hedge or a rescue.
+    /// The attempts in flight. There are several after a hedge, or after a retry that did not wait for an earlier one.
     in_flight: Vec<AttemptId>,
     /// The nodes that were tried in this round.
     tried: Vec<NodeId>,
@@ -288,8 +288,9 @@ impl Call {
         }
     }
 
-    /// Records that a copy was cancelled because it was no faster. Its node may be asked again if the original stalls.
-    fn copy_cancelled(&mut self, attempt: AttemptId, node: NodeId) {
+    /// Records that an attempt was aborted because the body of another is arriving. In case that body stalls, the node may be
+    /// asked again, and the call regains its rescue and its free retry.
+    fn redundant_attempt_aborted(&mut self, attempt: AttemptId, node: NodeId) {
         self.in_flight.retain(|id| *id != attempt);
         self.tried.retain(|tried| *tried != node);
         self.retries.was_rescued = false;

@@ -41,7 +41,7 @@ impl Failover {
         let call = self.calls.get(&attempt.call);
         let is_repeated_write = call.is_some_and(Call::may_be_running);
         let outcome = if is_repeated_write { Outcome::of_repeated_write(reply) } else { Outcome::of(reply) };
-        let awaited_election_since = call.and_then(Call::awaited_election_since);
+        let election_wait_began = call.and_then(Call::election_wait_began);
 
         let has_answer = matches!(reply, Reply::Answer(_));
         self.apply_outcome(id, attempt, &outcome, has_answer, now);
@@ -49,7 +49,7 @@ impl Failover {
         if outcome != Outcome::Delivered {
             self.watch_read_for_election(attempt.call, now);
         } else if attempt.class == Class::Read && !self.is_foreign(attempt.node) {
-            self.release_stuck_reads(&attempt, awaited_election_since, now);
+            self.release_stuck_reads(&attempt, election_wait_began, now);
         }
     }
 
@@ -212,7 +212,7 @@ impl Failover {
     pub(super) fn apply_outcome_to_node(&mut self, attempt: &Attempt, outcome: &Outcome, now: Timestamp) {
         let Some(index) = self.nodes.index_of(attempt.node) else { return };
 
-        let may_blame = self.rule_out_local_fault(attempt.node, outcome, attempt.started, now);
+        let may_blame = self.decide_blame(attempt.node, outcome, attempt.started, now);
         self.change_node(index, now, |node, cx| {
             if *outcome == Outcome::Delivered {
                 record_latency(node, attempt, cx);

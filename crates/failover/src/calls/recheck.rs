@@ -145,8 +145,9 @@ impl Failover {
         }
         self.reroute_from_unusable_origins(now);
 
-        let waiting =
-            self.calls_where(|call| !call.in_flight.is_empty() && call.may_be_rescued() && !self.expects_answer(call));
+        let waiting = self.calls_where(|call| {
+            !call.in_flight.is_empty() && call.may_be_rescued() && !self.has_promising_attempt(call)
+        });
         for id in waiting {
             let Some(mut call) = self.calls.remove(&id) else { continue };
             call.retries.was_rescued = true;

@@ -2,7 +2,8 @@
 //! for it are sent to another node as well.
 //!
 //! Unlike a hedge, it follows from the state of the node, applies to writes with an idempotency key too, and is paid for
-//! like any other retry. A call is rescued at most once.
+//! like any other retry. A call has one rescue, which it regains if the retry budget refuses it or one of its attempts is
+//! aborted as redundant (`transfer`). Reads that wait for an election are sent again by other rules (`election`).
 
 use super::Call;
 use crate::Failover;
@@ -25,7 +26,7 @@ impl Failover {
 
     fn rescue(&mut self, id: CallId, now: Timestamp) {
         let Some(call) = self.calls.get(&id) else { return };
-        if !call.may_be_rescued() || self.expects_answer(call) {
+        if !call.may_be_rescued() || self.has_promising_attempt(call) {
             return;
         }
 
@@ -74,7 +75,7 @@ impl Failover {
     }
 
     /// Returns whether one of the call's attempts in flight is likely to be answered.
-    pub(super) fn expects_answer(&self, call: &Call) -> bool {
+    pub(super) fn has_promising_attempt(&self, call: &Call) -> bool {
         call.in_flight.iter().any(|id| self.is_likely_to_be_answered(*id))
     }
 

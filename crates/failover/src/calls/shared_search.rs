@@ -32,7 +32,7 @@ impl Failover {
 
     /// Returns whether `call` is a write that needs another retry after its free one.
     pub(super) fn needs_shared_search(&self, call: &Call) -> bool {
-        !call.spec.read && call.retries.has_retried && !self.expects_answer(call)
+        !call.spec.read && call.retries.has_retried && !self.has_promising_attempt(call)
     }
 
     /// Returns whether a search has found a node that serves writes, and `call` may be sent there.

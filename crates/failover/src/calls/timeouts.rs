@@ -1,14 +1,15 @@
-//! What happens while an attempt gets no response. It has four timers, which for a read at a node that usually answers
-//! quickly fire in this order:
+//! What happens while an attempt gets no response. It has four timers, which for a read fire in this order. The first column
+//! of times is for a node that has answered at least 16 reads, 95 % of them within 50 ms.
 //!
-//! | timer | by default after | effect |
-//! |---|---|---|
-//! | `hedge_at` | 50 ms | The read is also sent to a second node. |
-//! | `diagnose_at` | 200 ms | The other nodes are probed, unless one has already shown that the user's link works. |
-//! | `suspect_at` | 400 ms | The node becomes suspect. It is probed, and the calls that wait for it are rescued. |
-//! | `timeout_at` | 5 s | The attempt is aborted, and counts as failed. |
+//! | timer | fast node | fewer than 16 reads | effect |
+//! |---|---|---|---|
+//! | `hedge_at` | 50 ms | 100 to 300 ms | The read is also sent to a second node. |
+//! | `diagnose_at` | 200 ms | 400 ms | The other nodes are probed, unless one has already shown that the user's link works. |
+//! | `suspect_at` | 400 ms | 800 ms | Unless it has answered something else, the node becomes suspect. Its calls are rescued. |
+//! | `timeout_at` | 5 s | 5 s | The attempt is aborted, and counts as failed. |
 //!
-//! A slow link postpones the hedge, the suspicion and the timeout: see [`crate::link`].
+//! A slow link postpones the hedge, the suspicion and the timeout: see [`crate::link`]. A hedge that wins may
+//! abort the attempt before its node is suspected: see `abort_redundant_attempts` and `supersede_attempt`.
 
 use super::Attempt;
 use crate::Failover;
@@ -61,10 +62,13 @@ impl Failover {
 
         let node = self.nodes.get_by_id(attempt.node);
         let node_limit = node.map(|node| node.stats.silence_limit(attempt.class, &self.policy)).unwrap_or_default();
+        // The node's limit may have grown since the timer was set, but only the link may postpone the suspicion.
+        let expired_node_limit = node_limit.min(now.since(attempt.started));
+        // While all nodes are silent, the round trip grows with the wait, so the suspicion is postponed repeatedly.
         let link_limit = self.link_allowance(self.round_trip(now));
-        let limit = node_limit.min(now.since(attempt.started)).max(link_limit);
+        let limit = expired_node_limit.max(link_limit);
 
-        let extended = self.extend_wait_for_link(attempt.node, attempt.started, limit, now);
+        let extended = self.keep_waiting_until(attempt.node, attempt.started, limit, now);
         if extended.is_some() {
             attempt.suspect_at = extended;
             self.attempts.insert(id, attempt);
@@ -87,7 +91,7 @@ impl Failover {
             None => attempt.started,
         };
 
-        let extended = self.extend_wait_for_link(attempt.node, silent_since, timeout, now);
+        let extended = self.keep_waiting_until(attempt.node, silent_since, timeout, now);
         attempt.timeout_at = match extended {
             Some(until) => until.min(deadline),
             None => now,
@@ -131,8 +135,10 @@ impl Failover {
         if !attempt.is_of_epoch(node.health.epoch) {
             return;
         }
-        // Nothing excuses a stalled body that a copy from another node has overtaken.
-        if attempt.transfer.is_none() && node.is_silence_harmless(attempt.started, attempt.class) {
+
+        // An attempt with a body gets here only if that has stalled and lost to a copy, which other answers do not excuse.
+        let has_no_response = attempt.transfer.is_none();
+        if has_no_response && node.is_silence_harmless(attempt.started, attempt.class) {
             return;
         }
 
@@ -158,8 +164,9 @@ impl Failover {
             return;
         }
 
-        let was_cut_short_by_deadline = now.since(attempt.started) < self.policy.probe_timeout;
-        if was_cut_short_by_deadline || attempt.is_long_poll {
+        // The deadline of its call may have left the attempt too little time to prove anything.
+        let had_less_time_than_a_probe = now.since(attempt.started) < self.policy.probe_timeout;
+        if had_less_time_than_a_probe || attempt.is_long_poll {
             attempt.exempt_from_blame();
         }
         if let Some(index) = self.nodes.index_of(attempt.node) {

@@ -4,6 +4,8 @@
 //! On a slow link a copy would only take bandwidth from the original. It is therefore requested only after a probe of the
 //! other node has shown that the link has bandwidth to spare. The original then counts as *stalled*. The copy is cancelled
 //! as soon as it turns out to be no faster.
+//!
+//! A body that is arriving also ends the silent attempts of its read: see `abort_redundant_attempts`.
 
 use std::time::Duration;
 
@@ -62,7 +64,7 @@ impl Transfer {
         }
     }
 
-    /// Returns whether so much has arrived that a copy would have to catch up.
+    /// Returns whether so much has arrived that another response would have to catch up.
     pub fn is_arriving(&self) -> bool {
         self.bytes >= PACKET_BYTES
     }
@@ -92,14 +94,18 @@ impl Transfer {
         tested_at <= slow_since || now.since(tested_at) >= tested_at.since(slow_since).saturating_mul(2)
     }
 
-    /// Returns whether another attempt of the same call only takes bandwidth from this transfer, which has just made
-    /// progress.
-    fn outruns(&self, attempt: &Attempt) -> bool {
-        let Some(other) = attempt.transfer else {
-            // A hedge from before this response began was meant against a silence that is over.
-            return self.is_arriving() && attempt.started <= self.began;
-        };
+    /// Returns whether this transfer, which has just made progress, makes another attempt of the same call redundant. Either
+    /// of the two may be the call's first attempt.
+    fn makes_redundant(&self, other: &Attempt) -> bool {
+        match &other.transfer {
+            Some(other_transfer) => self.outruns(other_transfer),
+            // An attempt that was sent after this response began is a copy, and gets time to respond.
+            None => self.is_arriving() && other.started <= self.began,
+        }
+    }
 
+    /// Returns whether this transfer is ahead of another one of the same call, which is not fast enough to be worth keeping.
+    fn outruns(&self, other: &Self) -> bool {
         let own_gain = self.bytes - self.bytes_before_race;
         let other_gain = other.bytes - other.bytes_before_race;
 
@@ -179,7 +185,7 @@ impl Failover {
 
         if !attempt.is_superseded {
             self.extend_deadlines(call, is_download, now);
-            self.abort_outrun_attempts(id, call, &transfer, now);
+            self.abort_redundant_attempts(id, call, &transfer, now);
         } else if !transfer.is_stalled && transfer.is_arriving() {
             // The node has shown that it works, and nobody needs the rest of the body.
             self.abort_attempts(&[id], now);
@@ -249,27 +255,31 @@ impl Failover {
         }
     }
 
-    /// Aborts the other attempts of a read that only take bandwidth from attempt `id`, whose body is `transfer`.
-    fn abort_outrun_attempts(&mut self, id: AttemptId, call: CallId, transfer: &Transfer, now: Timestamp) {
+    /// Aborts the other attempts of a read that could only take bandwidth from attempt `id`, whose body is `transfer`.
+    ///
+    /// That includes a silent first attempt, once the hedge has received [`PACKET_BYTES`]. Its node is not blamed, so a hang
+    /// goes unnoticed until a probe fails, or until a read finds the hedge budget empty and waits for the silence limit.
+    fn abort_redundant_attempts(&mut self, id: AttemptId, call: CallId, transfer: &Transfer, now: Timestamp) {
         let Some(call) = self.calls.get_mut(&call) else { return };
         if !call.spec.read || call.in_flight.len() <= 1 {
             return;
         }
 
-        let mut outrun = call.in_flight.clone();
-        outrun.retain(|other| *other != id && self.attempts.get(other).is_some_and(|other| transfer.outruns(other)));
-        for other in &outrun {
-            call.copy_cancelled(*other, self.attempts[other].node);
+        let mut redundant = call.in_flight.clone();
+        redundant.retain(|other| *other != id);
+        redundant.retain(|other| self.attempts.get(other).is_some_and(|other| transfer.makes_redundant(other)));
+        for other in &redundant {
+            call.redundant_attempt_aborted(*other, self.attempts[other].node);
         }
 
-        if !outrun.is_empty() && transfer.is_stalled {
+        if !redundant.is_empty() && transfer.is_stalled {
             // The original is as fast as the link allows after all.
             let cleared = Transfer { is_stalled: false, has_outrun_copy: true, ..*transfer };
             self.change_attempt(id, |attempt| attempt.transfer = Some(cleared));
             self.measure_bandwidth(transfer, now);
         }
 
-        self.abort_attempts(&outrun, now);
+        self.abort_attempts(&redundant, now);
     }
 
     /// Returns the longest pause between two parts of a transfer that needs no explanation.
@@ -300,7 +310,7 @@ impl Failover {
     }
 
     fn needs_link_test(&self, transfer: &Transfer, usual_pause: Duration, now: Timestamp) -> bool {
-        let has_paused = now.since(transfer.last_progress) >= usual_pause.max(self.link.cost_of_copy(now));
+        let has_paused = now.since(transfer.last_progress) >= usual_pause.max(self.link.cost_of_second_response(now));
         if has_paused {
             return transfer.is_link_test_due(transfer.last_progress, now);
         }
@@ -324,8 +334,8 @@ impl Failover {
         let mut stalled = Vec::new();
         for (id, attempt) in &self.attempts {
             let Some(transfer) = &attempt.transfer else { continue };
-            let awaits_this_probe = transfer.link_tested_at.is_some() && transfer.began <= probe.started;
-            if attempt.is_superseded || !awaits_this_probe {
+            let waits_for_this_probe = transfer.link_tested_at.is_some() && transfer.began <= probe.started;
+            if attempt.is_superseded || !waits_for_this_probe {
                 continue;
             }
 

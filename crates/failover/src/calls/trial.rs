@@ -100,7 +100,7 @@ impl Failover {
 
     /// Returns whether it is worth searching the list for a node whose trial is due.
     fn may_have_trials_due(&self) -> bool {
-        let has_candidates = self.summary.ejected + self.summary.awaiting_trial > 0;
+        let has_candidates = self.summary.ejected + self.summary.trials_due > 0;
         has_candidates && !self.operator.has_pinned_node() && !self.local_fault.is_confirmed()
     }
 }

@@ -78,7 +78,7 @@ impl Node {
 
         if self.must_serve_to_return(cx) {
             self.trials.schedule(TrialReason::CallsFailed);
-            self.transition(|health| health.await_trial(cx));
+            self.transition(|health| health.become_half_open(cx));
         } else {
             let was_usable = self.state().usable();
             self.transition(|health| health.probe_succeeded(probe.began, cx));
@@ -108,7 +108,7 @@ impl Node {
         self.maintenance.probe_failed(probe.began);
 
         let is_worth_a_trial = probe.is_worth_a_trial || self.trials.were_probes_wrong();
-        if cx.trials_enabled && is_worth_a_trial && self.trials.may_serve() {
+        if cx.trials_enabled && is_worth_a_trial && self.trials.may_serve_despite_failed_probe() {
             self.trials.schedule(TrialReason::ProbeFailed(reason));
 
             // A node that is known to serve although its probes fail stays usable until the trial has decided.

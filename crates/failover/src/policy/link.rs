@@ -26,7 +26,7 @@ pub const MAX_DOWNLOAD_PAUSE: Duration = Duration::from_secs(2);
 pub const PACKET_BYTES: u64 = 1_000;
 
 /// What a server sends before it learns that a request was cancelled: TCP's initial window of ten packets (RFC 6928). It
-/// is the cost of a copy that is cancelled at once.
+/// is the cost of a second response that is cancelled at once.
 pub const INITIAL_WINDOW_BYTES: u64 = 14_600;
 
 /// A link that carries fewer bytes a second than this is idle. The slowest one that is provided for carries 10,000.

@@ -66,9 +66,12 @@ impl SlownessPolicy {
         [
             (
                 self.return_percent >= 100 && self.return_percent < self.factor.saturating_mul(100),
-                "a home returns before it would be left again: 100 ≤ return_percent < 100 · factor",
+                "the current node returns before it would be left again: 100 ≤ return_percent < 100 · factor",
             ),
-            (self.return_margin < self.margin, "a home returns before it would be left again: return_margin < margin"),
+            (
+                self.return_margin < self.margin,
+                "the current node returns before it would be left again: return_margin < margin",
+            ),
             (
                 self.sample_every > 1 && self.fresh_answers > 0 && !self.look_every.is_zero(),
                 "sample_every > 1, fresh_answers > 0, look_every > 0",
