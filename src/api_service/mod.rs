@@ -4,23 +4,21 @@
 //!
 //! 1. A page calls a typed method, such as `api.seats(id)` in `endpoints/fleet.rs`.
 //! 2. That method describes the request: `client.get(path).public()`.
-//! 3. `calls.rs` passes it to [`failover_client`], whose `lib.rs` continues this list file by file. The client adds the token
-//!    and the idempotency key. Its name for a request with all its attempts is a *call*.
+//! 3. `calls.rs` passes it to [`failover_client`], whose `lib.rs` continues this list file by file. Its name for a request
+//!    with all its attempts is a *call*.
 //! 4. The state machine in [`failover`] decides which node to try, when to try another one, and when to give up. Those rules are
 //!    in `crates/failover/src/calls`.
 //! 5. An attempt is usually one `fetch` from one node: `crates/failover-client/src/browser/fetch.rs`.
 //! 6. Back in `calls.rs`, a refusal becomes an [`ApiError`], and the body of a success is decoded.
 //!
-//! A node that hangs usually delays a read by less than a second. After the node's 95th percentile of response times, the
-//! read is *hedged*: it is also sent to a second node, and the first final response wins. Hedges have a budget of three,
-//! which refills slowly. A read that gets none goes to another node after 400 to 800 ms, when its node becomes suspect.
+//! A node that hangs usually delays a read by less than a second. A read that takes longer than usual is *hedged*: it is also
+//! sent to a second node. Hedges have a small budget, and a read that gets none normally goes to another node after 400 to
+//! 800 ms, when its node becomes suspect. [`failover`] has the other cases.
 //!
-//! It takes longer on a slow link. It also does if the endpoint is declared slow, or if the node answers other requests
-//! meanwhile: without a hedge, such an *attempt* is given up after 5 s of silence. A call fails at its *deadline*, which is
-//! 10 s for a read and 15 s for a write, and later while a response keeps arriving. `docs/timeouts.md` lists every limit.
+//! By default, a call has a *deadline* of 10 s for a read and 15 s for a write. `docs/timeouts.md` lists the limits.
 //!
-//! Some methods make more than one call, each with its own deadline. `vehicles`, for example, waits for the previous request
-//! for a list, and asks for the whole list if it cannot use the changes (`endpoints/offers.rs`).
+//! A method can take longer than one call. `vehicles`, for example, first waits for any other request for a list of
+//! vehicles, including the prefetched one, and may make two calls (`endpoints/offers.rs`).
 //!
 //! ```no_run
 //! use std::time::Duration;

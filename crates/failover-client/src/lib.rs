@@ -7,10 +7,10 @@
 //! The *driver* does the I/O for it.
 //!
 //! 1. `request_builder.rs` describes the call as a `CallRequest` (`call.rs`).
-//! 2. `execute.rs` adds the idempotency key, stores a write until it has a response, and passes the call to the [`Protocol`].
-//!    That of VCube-Raft, in `vcube/session.rs`, has a second node confirm a doubtful 401.
+//! 2. `execute.rs` passes the call to the [`Protocol`], after it has keyed and stored a write that needs it.
+//!    The protocol of VCube-Raft, in `vcube/session.rs`, has a second node confirm a doubtful 401.
 //! 3. `driver/calls.rs` submits the call to the core, and waits for its result.
-//! 4. `driver/event_loop.rs` performs the core's actions, and wakes the core at its next deadline.
+//! 4. `driver/event_loop.rs` performs the core's actions, and wakes the core when its next timer is due.
 //! 5. `driver/attempts.rs` sends each attempt that the core starts, and reports its response to the core.
 //! 6. On its way out, an attempt passes simulated failures (`drill/`), the choice of a gateway (`gateways/`) and the `ETag`
 //!    cache (`conditional.rs`). It ends at the [`http::Transport`], which in a page is `browser/fetch.rs`.
@@ -18,21 +18,16 @@
 //!
 //! ## When the node of a read hangs
 //!
-//! The attempt reports nothing, so the driver's timer is what wakes the core. These are the default times on a fast link.
-//! The documentation of [`failover`] has the exceptions, and follows the node until it is used again.
+//! The attempt reports nothing, so the driver's timer is what wakes the core. This is the usual case on a fast link. The
+//! documentation of [`failover`] has the other cases, and follows the node until it is used again.
 //!
 //! | when | the core | the driver |
 //! |---|---|---|
-//! | after the hedge delay: the node's 95th percentile, 50 ms to 1 s | starts an attempt at a second node, if the hedge budget allows | sends it (`Action::StartAttempt`) |
-//! | either node gives a final response, which a 5xx is not | completes the call | returns that response (`Action::Complete`) |
-//! | the attempt has been silent for 400 to 800 ms | suspects the node, sends the calls that still wait for it elsewhere, and probes it | sends the probe (`Action::StartProbe`) |
+//! | the read has taken longer than usual | starts an attempt at a second node, if the hedge budget allows | sends it (`Action::StartAttempt`) |
+//! | either node serves the read | completes the call | returns that response (`Action::Complete`) |
+//! | an attempt is still in flight and silent after 400 to 800 ms | suspects its node, sends the reads that wait for it elsewhere, and probes it | sends the probe (`Action::StartProbe`) |
 //! | the probe has been silent for 1 s | marks the node as failed, and probes it again with backoff | aborts the probe (`Action::AbortProbe`) |
-//! | the attempt has been silent for 5 s, and the call is still open | gives the attempt up, and tries another node | aborts the `fetch` (`Action::AbortAttempt`) |
-//! | no node is left to try, or the call is 10 s old | fails the call | returns an [`Error`] (`Action::Complete`) |
-//!
-//! The silent attempt outlives its call, by up to 2 s, only if the hedge's body is under 1,000 bytes and the node has an
-//! origin of its own. Otherwise it is aborted, and the node stays in use until a probe fails or the three tokens of the hedge
-//! budget are spent. The next read then waits the 400 to 800 ms itself.
+//! | no node has responded by the read's deadline of 10 s | fails the call, unless it has given up before | returns an [`Error`] (`Action::Complete`) |
 //!
 //! ## Names from the core
 //!

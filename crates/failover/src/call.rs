@@ -27,8 +27,8 @@ pub struct CallSpec {
     pub target: Target,
     /// The call changes nothing: it may be hedged, and its latency counts towards that of reads.
     pub read: bool,
-    /// Servers may count every attempt against the user, as they do with failed logins. The call is therefore repeated less
-    /// often.
+    /// The call is repeated less often, because servers may count every attempt against the user, as they do with
+    /// failed logins.
     pub sparing: bool,
     /// The call normally takes seconds, so a long silence says nothing about the node.
     pub slow: bool,

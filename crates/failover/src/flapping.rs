@@ -1,5 +1,7 @@
-//! Flap detection: a node that has to be left again soon after clients could return to it is avoided for longer each
-//! time.
+//! Flap detection: a node that clients have to leave again and again is avoided for a cooldown that grows each time.
+//!
+//! A departure is a *flap* if it comes soon after the end of the previous cooldown. A departure that is no flap has a
+//! cooldown of zero, so the next one is measured from that departure, not from the clients' return.
 
 use std::time::Duration;
 
@@ -9,20 +11,20 @@ use super::time::{Timestamp, exponential_backoff};
 /// How often clients had to leave one node recently, and until when they stay away.
 #[derive(Debug, Default, Hash)]
 pub(crate) struct Flapping {
-    /// The number of departures that each came soon after the node could be used again. Each doubles the cooldown.
+    /// The number of flaps in a row. Each doubles the cooldown.
     flaps: u32,
-    /// Clients do not return to the node before this time.
-    pub avoided_until: Option<Timestamp>,
+    /// The last departure plus its cooldown, which may be zero. Clients do not return before this time.
+    pub cooldown_ends_at: Option<Timestamp>,
 }
 
 impl Flapping {
     /// Records that clients leave the node because it is not healthy.
     pub fn record_departure(&mut self, now: Timestamp, policy: &Policy) {
         let soon = policy.flap_memory.max(self.cooldown(policy));
-        let is_flap = self.avoided_until.is_some_and(|at| now.since(at) < soon);
+        let is_flap = self.cooldown_ends_at.is_some_and(|at| now.since(at) < soon);
 
         self.flaps = if is_flap { self.flaps.saturating_add(1) } else { 0 };
-        self.avoided_until = Some(now + self.cooldown(policy));
+        self.cooldown_ends_at = Some(now + self.cooldown(policy));
     }
 
     /// Ends the cooldown after the operator chose the node: it applies only to clients that were moved automatically.
@@ -32,7 +34,7 @@ impl Flapping {
 
     /// Returns whether clients still have to stay away from the node.
     pub fn is_avoided(&self, now: Timestamp) -> bool {
-        self.avoided_until.is_some_and(|at| at > now)
+        self.cooldown_ends_at.is_some_and(|at| at > now)
     }
 
     fn cooldown(&self, policy: &Policy) -> Duration {

@@ -1,4 +1,4 @@
-//! The state of one node, and every transition of the diagram in the crate's documentation. It works like a circuit breaker.
+//! The state of one node, and its transitions (the crate's documentation has a diagram). It works like a circuit breaker.
 //!
 //! Each transition returns when the node is to be probed next. Its caller passes in what the transition depends on:
 //! the time, the policy and the source of randomness.
@@ -75,8 +75,8 @@ pub(crate) struct Health {
     contradictions: u32,
     /// Another node has answered the call that led to the present suspicion.
     is_suspicion_confirmed: bool,
-    /// The suspect node has answered a probe, and has yet to serve a call.
-    needs_trial: bool,
+    /// The node is suspect and has passed a probe, but needs a trial. For a failed node, `Phase::Probing` records that.
+    is_half_open_suspect: bool,
 }
 
 impl Health {
@@ -94,7 +94,7 @@ impl Health {
             consecutive_errors: 0,
             contradictions: 0,
             is_suspicion_confirmed: false,
-            needs_trial: false,
+            is_half_open_suspect: false,
         }
     }
 
@@ -125,7 +125,7 @@ impl Health {
     /// Returns whether the node is not usable yet, but has answered once since it failed or was suspected. In an outage, it
     /// is the most likely node to recover.
     pub fn is_half_open(&self) -> bool {
-        self.needs_trial || matches!(self.phase, Phase::Probing { successes } if successes > 0)
+        self.is_half_open_suspect || matches!(self.phase, Phase::Probing { successes } if successes > 0)
     }
 
     /// Returns whether an attempt or probe that began at `started` was sent before the one that last proved the node
@@ -156,7 +156,7 @@ impl Health {
                 self.enter(Phase::Probing { successes: 1 }, cx.now);
                 NextProbe::At(cx.now + cx.random.between(cx.policy.second_probe_low, cx.policy.second_probe_high))
             }
-            // The second success is a served call if calls have failed at the node, and otherwise usually another probe.
+            // The second success is a served call if the node needed a trial, and otherwise usually another probe.
             Phase::Probing { .. } => {
                 let shortest = cx.random.between(cx.policy.stable_low, cx.policy.stable_high);
                 let probation = exponential_backoff(shortest, self.relapses, cx.policy.stable_max);
@@ -190,7 +190,7 @@ impl Health {
         match self.phase {
             Phase::Unknown | Phase::Healthy => self.suspect(None, reason, cx),
             Phase::Recovering { .. } | Phase::Probing { .. } => self.fail(reason, cx),
-            Phase::Suspect { .. } if self.needs_trial => self.fail(reason, cx),
+            Phase::Suspect { .. } if self.is_half_open_suspect => self.fail(reason, cx),
             Phase::Suspect { .. } | Phase::Failed => NextProbe::Unchanged,
         }
     }
@@ -249,7 +249,7 @@ impl Health {
         if self.state().is_down() {
             self.enter(Phase::Probing { successes: 1 }, cx.now);
         } else {
-            self.needs_trial = true;
+            self.is_half_open_suspect = true;
         }
 
         NextProbe::At(cx.now + cx.random.jittered(cx.policy.recheck_pause))
@@ -373,7 +373,7 @@ impl Health {
     fn enter(&mut self, phase: Phase, now: Timestamp) {
         let before = self.state();
         self.phase = phase;
-        self.needs_trial = false;
+        self.is_half_open_suspect = false;
 
         let after = self.state();
         if before.usable() && !after.usable() {

@@ -12,8 +12,10 @@
 //! | call | One read or write that the page wants done. A *deadline* limits it. |
 //! | attempt | One request to one node on behalf of a call. A *timeout* limits its silence. |
 //! | probe | A health check. Public names also call it a *check*. |
-//! | current node | The node that reads go to first. |
-//! | usable node | A node that may receive new calls: it is neither suspect, nor failed, nor of another cluster. |
+//! | answer | A response with any status. |
+//! | success | A complete 2xx, or a 4xx that concerns only the caller; also a probe that passes. A node *serves* a call only with a valid 2xx. |
+//! | current node | The node that reads normally go to first. |
+//! | usable node | A node that may receive new calls: it is Unknown, Healthy or Recovering, and not of another cluster. |
 //! | retry | Another attempt after one has failed; a *move* in public names. A *free* one costs no token of the retry budget. |
 //! | hedge | A second attempt of a read, sent because the first is late. |
 //! | hedge delay | How long a read waits for its first node before it is hedged. |
@@ -23,42 +25,35 @@
 //!
 //! # The way of a read whose node hangs
 //!
-//! The times are the defaults for a node that has answered at least 16 reads, 95 % of them within 50 ms. On a page that
-//! has just opened, steps 2, 4 and 5 come after 100 to 300 ms, 400 ms and 800 ms.
+//! This is the usual case: the page is visible, the link is fast, and the other nodes work. The times are the defaults for
+//! a node that has served at least 16 reads, 95 % of them within 50 ms. `calls/timeouts.rs` has those of a new page.
 //!
-//! 1. **The read is sent.** [`Event::Submit`] leads to `advance` (`calls/lifecycle.rs`), which takes every step of a
-//!    call. `choose_node` (`calls/choice.rs`) picks the current node, and `start_attempt` (`calls/attempts.rs`) emits
-//!    [`Action::StartAttempt`] and sets the timers of the attempt. `on_attempt_timer` (`calls/timeouts.rs`) fires them.
+//! 1. **The read is sent** to the current node. [`Event::Submit`] leads to `advance` (`calls/lifecycle.rs`), and
+//!    `start_attempt` (`calls/attempts.rs`) emits [`Action::StartAttempt`] and sets the timers of the attempt.
 //! 2. **After 50 ms it is hedged.** `hedge` (`calls/hedge.rs`) sends the read to a second node as well, which takes one of
-//!    the three tokens of the hedge budget. New reads avoid the late node while the first attempt waits for it.
-//! 3. **The second node answers.** `attempt_ended` (`calls/outcomes.rs`) completes the call with [`Action::Complete`].
-//!    What becomes of the first attempt decides when the hang is noticed:
-//!    - If the body is under 1,000 bytes, that attempt is *superseded*: it stays in flight for up to 2 s, and leads to
-//!      step 4 (`supersede_attempt`).
-//!    - If the body is larger (`abort_redundant_attempts`), or the late node shares its origin with another, the attempt
-//!      is aborted and its node stays current. The next reads repeat steps 1 to 3 until the tokens are spent. The first
-//!      read without a hedge then waits through steps 4 and 5, unless a regular probe has found the hang before.
-//! 4. **After 200 ms the link is ruled out.** Unless a later request has been answered, `test_link_if_silent` (`link.rs`)
-//!    probes the other nodes. If they are slow too, every limit grows instead of a node being blamed.
-//! 5. **After 400 ms the node is suspect.** `suspect_silent_node` (`calls/timeouts.rs`) changes its state (`health.rs`), and
-//!    another node becomes the current one (`selection.rs`). `rescue_calls_on` (`calls/rescue.rs`) sends the reads that
-//!    still wait to another node.
-//! 6. **A probe confirms the failure.** It starts within 250 ms, and `on_probe_timer` (`probing.rs`) lets it time out after
-//!    1 s. The node has then failed, and is probed at intervals that grow from 1 s to 20 s.
-//! 7. **The node answers a probe.** That only makes it *half-open* (`probe_succeeded` in `node/probes.rs`). The driver now
-//!    sends it a trial: the read that it left unanswered.
-//! 8. **It serves the trial.** `conclude_trial` (`calls/trial.rs`) puts it on *probation* for 5 to 30 s. It is probed every
-//!    1 to 2 s, and clients do not return to it yet.
-//! 9. **It is healthy again** with its first success after the probation (`succeeded` in `health.rs`). If it comes first in
-//!    the order of preference, it becomes the current node again.
+//!    the three tokens of the hedge budget.
+//! 3. **The second node serves it.** `attempt_ended` (`calls/outcomes.rs`) completes the call with [`Action::Complete`].
+//!    The first attempt is *superseded*: it stays in flight for up to 2 s (`supersede_attempt`).
+//! 4. **After 400 ms the silent node is suspect.** `suspect_silent_node` (`calls/timeouts.rs`) changes its state through
+//!    `change_node` (`core.rs`). That makes another node the current one, and rescues the reads that still wait
+//!    (`calls/rescue.rs`).
+//! 5. **A probe confirms the failure.** It starts within 250 ms and times out after 1 s (`probing.rs`). The node has then
+//!    failed, and is probed with a backoff that grows to at most 20 s.
+//! 6. **The node passes a probe.** Because it has failed a call, that only makes it *half-open*, and the driver sends it a
+//!    trial. `trial_state.rs` says when a node needs one.
+//! 7. **It serves the trial,** and is on *probation* for 5 to 30 s (`succeeded` in `health.rs`).
+//! 8. **It is healthy again** with its first success after the probation. If it comes first in the order of preference, it
+//!    becomes the current node again.
 //!
-//! The exceptions:
+//! The most common other cases:
 //!
-//! - A node that has answered anything else since the read was sent is not suspected. A read that is neither hedged nor
-//!   rescued waits 5 s for its timeout (`time_out_attempt`). `advance` then retries it, at most until its deadline of 10 s.
-//! - Background reads are not hedged. Reads of a slow endpoint are not either, and their silence raises no suspicion.
-//! - On a hidden page, the probes of steps 6 and 7 wait for the next call (`page.rs`).
-//! - A node that fails again soon gets a longer probation, and is avoided for 1 to 10 minutes (`flapping.rs`).
+//! - **The body has 1,000 bytes or more, or the node shares its origin with another.** Step 3 then aborts the silent
+//!   attempt without blame, and its node stays current. Step 4 is left to the first read that gets no hedge. If regular
+//!   probes find the hang first, the node can return after two successful probes, without a trial.
+//! - **The hang is short.** A node that serves a call while it is only suspect is healthy at once.
+//! - **The node has had a success since the read was sent.** It is not suspected. Without a hedge, the read is retried
+//!   after its timeout of 5 s (`time_out_attempt`).
+//! - **The other nodes are slow too.** The limits grow instead of a node being blamed (`link.rs`).
 //!
 //! # Invariants
 //!
@@ -68,7 +63,7 @@
 //!   iteration order varies, nor `exp`, `ln` and `powf`, whose results differ between platforms.
 //! - State that belongs together is a struct with its own methods.
 //! - The timeouts, intervals and thresholds are in [`policy`]. The size of a window or a buffer is in the module that keeps it.
-//! - No input can make it panic or overflow: time arithmetic saturates.
+//! - Time arithmetic saturates instead of overflowing.
 //! - `audit.rs` states what must hold between two events. The property tests check it after every event, and
 //!   `tests/model` checks it in every interleaving of two nodes, two calls and a stream.
 //!
@@ -85,8 +80,8 @@
 //!                          └────── second success ─────── Probing ────┘
 //! ```
 //!
-//! The diagram shows a node whose probes have failed. If calls have failed there too, as after a hang, a successful probe
-//! only makes a trial due. "Probe succeeds" and "second success" then both mean that the node has served a call.
+//! The diagram shows the main transitions of a node that needs no trial; `health.rs` has them all. In addition, silence
+//! makes a Recovering node Suspect, and a success then resumes its probation.
 //!
 //! A node that becomes Failed begins a new *epoch*. Attempts from an earlier epoch no longer change its state, so a
 //! thousand requests caught on one dying node count as one failure.
@@ -116,8 +111,8 @@
 //! |---|---|---|---|---|
 //! | network error, truncated body, 502, 504, other 5xx | failure | next node | next node, same key | outcome unknown |
 //! | 502 or 504 to a write | is probed | next node, then waits for an election | likewise, same key | outcome unknown |
-//! | attempt silent for its whole timeout | failure, unless others were answered | next node | next node, same key | outcome unknown |
-//! | not the leader | none | next node | the leader | the leader |
+//! | attempt silent for its whole timeout | failure, unless the node has had a success meanwhile | next node | next node, same key | outcome unknown |
+//! | not the leader | none | the leader | the leader | the leader |
 //! | 500, or a body that does not parse | suspect after three in a row | next node, up to five | likewise, same key (500) | report |
 //! | 503 | throttled; probed unless it says so itself | next node | next node | next node only if the node itself says so |
 //! | 429 | throttled | next node | next node | report |
@@ -126,37 +121,31 @@
 //! | 409 `key_in_progress`, or without a code after an earlier attempt | none | – | ask again | – |
 //! | the browser refuses to send it | none | report | report | report |
 //! | 2xx, other 4xx | alive | return | return | return |
-//! | 404 to a probe after a report; 503 of somebody else | failure | – | – | – |
 //!
-//! A call's first retry is free if its node is known to be healthy. Every further one costs a token of the retry budget; a
-//! call without a token waits. A call is hedged at most once, and normally rescued at most once. As long as one node
-//! is usable, the others receive only probes and trial reads, except that a half-open node gets the calls that no usable
-//! one could serve (`calls::recheck`).
+//! [`outcome::Outcome::of_check`] classifies the answers to probes.
+//!
+//! A call's first retry is free if the node that it goes to is known to be healthy. Other retries normally cost a token of
+//! the retry budget, and a call without one waits (`pay_for_retry`).
 //!
 //! Where reads need a leader, no node serves them during an election. If a node was lost a moment ago, such reads wait, and
 //! one at a time is sent again until one is served (`calls::election`). When no node is usable, one that responds is asked
 //! before one that does not (`reachability`).
 //!
-//! # Slow links, and probes that mislead
+//! # Slow links
 //!
-//! A wait counts against a node only as far as the link does not explain it (`link`). A response that is arriving is not
-//! given up, and is requested from a second node only if the link has bandwidth to spare (`calls::transfer`). The driver
-//! reports the parts of a body with [`Failover::body_arrived`].
-//!
-//! Where calls have failed, the step back from Suspect or Probing needs a served call: a successful probe only makes a
-//! trial read due (`calls::trial`). The driver takes part with [`Failover::offer_trials`].
+//! A wait counts against a node only as far as the link does not explain it (`link`). A response that keeps arriving
+//! gets more time (`calls::transfer`). The driver reports the parts of a body with [`Failover::body_arrived`].
 //!
 //! # States of the cluster
 //!
 //! - *Degraded*: some nodes are usable, others are not.
-//! - *Panic*: no node is usable, but at least one is only suspected. A call makes at most one retry.
-//! - *Outage*: every node has failed. A call makes one attempt, background work is parked, and the nodes
-//!   are probed one at a time.
+//! - *Panic*: no node is usable, but at least one is only suspected.
+//! - *Outage*: every node has failed. Background work is parked, and the nodes are probed one at a time.
 //! - *Local fault*: not even the page's own origin can be reached. No node is blamed, calls go to the nodes in turn,
 //!   and any answer from anywhere ends this state.
 //!
-//! In a panic and in an outage every node is probed once more, and a call fails only after this *recheck* has found
-//! no node that answers. The same applies to a call that the last usable node cannot serve.
+//! In a panic and in an outage, `max_attempts` limits the attempts of a call. A call that has no node left to try normally
+//! waits for a *recheck*, one more round of probes, before it fails (`calls::recheck`).
 //!
 //! # Finding out why
 //!
@@ -182,7 +171,7 @@
 //! | … from submission to completion | `calls`, which has a map of its own |
 //! | … what an answer means (the table above) | [`outcome`] |
 //! | **a node**: everything known about one node | [`node`] |
-//! | … its state, with every transition of the diagram above | `state`, `health` |
+//! | … its state, with every transition | `state`, `health` |
 //! | … what it reports about itself | [`report`], `throttle` |
 //! | … its measurements | [`stats`], [`latency`], `load`, `traffic`, `time_to_first_byte`, `reachability` |
 //! | … whether it serves, whatever its probes say | `trial_state` |

@@ -13,7 +13,10 @@
 //! `calls::transfer` decides about the download itself.
 //!
 //! While all nodes are silent, none is suspected for 3 s, or for the timeout of a request if the page has never heard
-//! from one. If the other nodes are slow, every limit grows to three of their round trips. If the link turns slow between
+//! from one; such a page sends no hedge either. Both follow from a limit of three round trips, whose estimate grows with
+//! the silence: each time the timer fires, it is set to three times the wait so far.
+//!
+//! If the other nodes are slow, every limit grows to three of their round trips. If the link turns slow between
 //! two reads, one hedge is already on its way; it is cancelled with the first packet of the original.
 
 use std::hash::{Hash, Hasher};
@@ -101,7 +104,7 @@ impl Failover {
 
     /// Returns the shortest round trip that was last measured to a node; zero before the first.
     pub(crate) fn measured_round_trip(&self) -> Duration {
-        self.reference_nodes().filter_map(|node| node.time_to_first_byte.measured()).min().unwrap_or_default()
+        self.link_reference_nodes().filter_map(|node| node.time_to_first_byte.measured()).min().unwrap_or_default()
     }
 
     /// Estimates the present round trip of the link as the shortest among the nodes. A node that owes a response counts with
@@ -111,12 +114,13 @@ impl Failover {
         let max_assumed =
             if self.link.has_any_node_answered { ASSUMED_ROUND_TRIP } else { self.policy.attempt_timeout };
 
-        let estimates = self.reference_nodes().filter_map(|node| node.time_to_first_byte.lower_bound(now, max_assumed));
+        let estimates =
+            self.link_reference_nodes().filter_map(|node| node.time_to_first_byte.lower_bound(now, max_assumed));
         if let Some(shortest) = estimates.min() {
             return shortest;
         }
 
-        let waits = self.reference_nodes().filter_map(|node| node.time_to_first_byte.current_wait(now));
+        let waits = self.link_reference_nodes().filter_map(|node| node.time_to_first_byte.current_wait(now));
         match waits.max() {
             Some(longest) => longest.min(max_assumed),
             None => ASSUMED_ROUND_TRIP,
@@ -142,11 +146,12 @@ impl Failover {
         wait > node.stats.overdue_after(class, &self.policy) && wait > self.usual_link_delay(self.round_trip(now))
     }
 
-    /// Returns until when to keep waiting for a request to `node` that has been silent since `silent_since`; `None` if its
-    /// time is up. It may be silent for `limit`, not counting the time in which it may have queued behind a download.
+    /// Starts the probes or the control fetch that will show why a request to `node` has been silent since
+    /// `silent_since`, if the cause is unclear. Returns until when to keep waiting for the request; `None` if its time
+    /// is up.
     ///
-    /// Where the cause of the silence is unclear, this also starts the probes or the control fetch that will show it.
-    pub(crate) fn keep_waiting_until(
+    /// It may be silent for `limit`, not counting the time in which it may have queued behind a download.
+    pub(crate) fn examine_silence(
         &mut self,
         node: NodeId,
         silent_since: Timestamp,
@@ -166,7 +171,8 @@ impl Failover {
             }
 
             if self.is_downloading(silent_since, now) {
-                until = until.max(now + self.policy.hedge_low);
+                let look_again_after = self.policy.hedge_low;
+                until = until.max(now + look_again_after);
                 if now >= clearly_later {
                     self.probe_other_nodes(node, now);
                 }
@@ -195,7 +201,7 @@ impl Failover {
     }
 
     fn probe_other_nodes(&mut self, silent: NodeId, now: Timestamp) {
-        let indexes: Vec<usize> = self.reference_indexes().collect();
+        let indexes: Vec<usize> = self.link_reference_indexes().collect();
 
         for index in indexes {
             let node = &self.nodes[index];
@@ -211,16 +217,16 @@ impl Failover {
 
     /// Returns whether a request that was sent at `time` or later has been answered.
     fn has_answer_to_request_since(&self, time: Timestamp) -> bool {
-        self.reference_nodes().any(|node| node.time_to_first_byte.has_answered_request_since(time))
+        self.link_reference_nodes().any(|node| node.time_to_first_byte.has_answered_request_since(time))
     }
 
     /// Returns the nodes by which the link is measured: all of a small cluster, or a sample of a large one. The current
     /// node is always included, and may occur twice.
-    pub(crate) fn reference_nodes(&self) -> impl Iterator<Item = &Node> {
-        self.reference_indexes().map(|index| &self.nodes[index])
+    pub(crate) fn link_reference_nodes(&self) -> impl Iterator<Item = &Node> {
+        self.link_reference_indexes().map(|index| &self.nodes[index])
     }
 
-    pub(crate) fn reference_indexes(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn link_reference_indexes(&self) -> impl Iterator<Item = usize> {
         self.nodes.shuffled.iter().copied().take(self.policy.eager_nodes).chain(self.current())
     }
 }

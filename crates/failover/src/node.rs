@@ -177,8 +177,8 @@ impl Node {
         self.state() == NodeState::Suspect && !self.identity.is_foreign()
     }
 
-    /// Returns whether an attempt to this node is likely to be answered.
-    pub fn may_answer(&self) -> bool {
+    /// Returns whether an attempt to this node has a fair chance of being served.
+    pub fn is_usable_or_half_open(&self) -> bool {
         self.is_usable() || self.is_half_open()
     }
 
@@ -187,10 +187,10 @@ impl Node {
         self.traffic.latest_succeeded.unwrap_or(self.state() == NodeState::Healthy)
     }
 
-    /// Returns whether the silence of an attempt that began at `started` is no sign of a dead node: the node has answered
-    /// something else since, or cannot answer a write because it has no quorum.
+    /// Returns whether the silence of an attempt that began at `started` is no sign of a dead node: another attempt or
+    /// a probe has succeeded there since, or the node cannot answer a write because it has no quorum.
     pub fn is_silence_harmless(&self, started: Timestamp, class: Class) -> bool {
-        self.traffic.answered_since(started) || (class == Class::Write && self.reported.lacks_quorum())
+        self.traffic.has_succeeded_since(started) || (class == Class::Write && self.reported.lacks_quorum())
     }
 
     /// Returns whether the node has ever answered a probe with a health report.
@@ -206,7 +206,7 @@ impl Node {
 
     /// Returns the ends of the times for which the node is avoided: the one that it asked for, and the one for flapping.
     pub fn cooldown_ends(&self) -> impl Iterator<Item = Timestamp> + use<> {
-        [self.throttle.until(), self.flapping.avoided_until].into_iter().flatten()
+        [self.throttle.until(), self.flapping.cooldown_ends_at].into_iter().flatten()
     }
 
     pub fn routing(&self) -> Routing {
@@ -214,7 +214,7 @@ impl Node {
             state: self.state(),
             is_half_open: self.is_half_open(),
             throttled_until: self.throttle.until(),
-            flapping_until: self.flapping.avoided_until,
+            flapping_until: self.flapping.cooldown_ends_at,
             is_slower: self.speed.slower().is_some(),
             is_ejected: self.success_rate.is_ejected(),
             has_failing_probes: self.trials.overruled_probe_failure().is_some(),
@@ -258,7 +258,7 @@ impl Node {
     /// Resets the node to unknown after a fault of the user's own network.
     pub fn mark_unknown(&mut self, now: Timestamp) {
         self.traffic.forget_latest_result();
-        self.trials.forget_failed_calls();
+        self.trials.clear_blame();
 
         self.transition(|health| {
             health.mark_unknown(now);

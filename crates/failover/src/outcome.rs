@@ -302,8 +302,8 @@ pub enum Verdict {
     Return,
     /// Move on to the next node.
     NextNode,
-    /// Move on to another node, which shows whether the node or the request is at fault. Despite the name, a call asks up
-    /// to five.
+    /// Move on to other nodes, up to five in all despite the name, which shows whether the node or the request is at
+    /// fault.
     OneRetryElsewhere,
     /// Move to the leader, or search for it.
     FindLeader,

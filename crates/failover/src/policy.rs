@@ -29,7 +29,7 @@ pub const JOURNAL_CAPACITY: usize = 512;
 /// state.
 pub const LINES_AN_EPISODE: u32 = 32;
 
-/// Health checks kept per node for the check bar: the last eight minutes at one check every 10 s.
+/// Health checks kept per node for the check bar: over 20 minutes at the default interval.
 pub const CHECKS_KEPT: usize = 50;
 
 /// Read latencies remembered individually per node: enough for a median that one late answer does not shift.
@@ -51,7 +51,8 @@ pub const READ_INDEX_SLACK: u64 = 10_000_000;
 /// lost its quorum. By default, what it reads is then taken for the present state for 10 s at most.
 pub(crate) const QUORUM_PROBE_FACTOR: u32 = 3;
 
-/// A repeatable call that is answered with errors is sent to at most this many nodes. Half of the retry budget pays for as many.
+/// A repeatable call that is answered with errors is sent to at most this many nodes. Its first retry is normally free,
+/// so a full retry budget pays for the others.
 pub(crate) const MAX_NODES_PER_ERROR: usize = 5;
 
 /// A login that is answered with an error is retried once in a cluster of up to four nodes, and this often in a larger one:
@@ -81,10 +82,11 @@ pub enum Order {
 /// The constants that steer the failover. [`Policy::default`] returns the values that the product ships with.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Policy {
+    /// The order of preference among the nodes.
     pub order: Order,
 
-    /// The longest silence of one attempt: until its response begins, and between two parts of the body. This is
-    /// the existing frontend's timeout; a booking over a slow mobile connection fits into it.
+    /// The longest silence of one attempt: until its response begins, and between two parts of the body. A call's own
+    /// timeout or a download on the same link can extend it. A booking over a slow mobile connection fits into it.
     pub attempt_timeout: Duration,
     /// Deadline of a whole read with all its attempts: two full timeouts. After that, users have given up. Like
     /// that of a write, it moves on while bytes arrive.
@@ -93,7 +95,8 @@ pub struct Policy {
     /// election, twice.
     pub write_deadline: Duration,
 
-    /// Interval between health checks of a node about which nothing else is known.
+    /// Interval between the regular health checks of a node, however busy it is. A node that is being read and reports
+    /// on its quorum is checked three times as often.
     pub health_check_interval: Duration,
     /// The actual interval is drawn from `interval · U[this, 100] / 100`, so that clients do not check in
     /// lockstep.
@@ -107,8 +110,8 @@ pub struct Policy {
     /// With more nodes than [`Policy::eager_nodes`], the first round of health checks is spread over this
     /// time.
     pub first_round_spread: Duration,
-    /// Up to this many nodes are all checked at once at the start: fewer than the connections that a page
-    /// opens anyway. In a larger cluster, it is also the size of the sample of nodes that is probed to test the link.
+    /// The number of nodes that are checked at once: fewer than the connections that a page opens anyway. A larger
+    /// cluster spreads its first round of checks, and probes only this many nodes to test the link or in a recheck.
     pub eager_nodes: usize,
     /// When the page becomes visible, a round of health checks starts within this time. The jitter keeps many
     /// restored windows from checking at the same moment.
@@ -125,104 +128,109 @@ pub struct Policy {
     /// six connections that a browser opens per origin.
     pub origin_probes: u32,
 
-    /// Maximum number of requests with custom headers in flight to one origin, including open streams. Each
-    /// may need a CORS preflight, and a hanging preflight occupies its connection for minutes; a browser
-    /// opens six per origin.
+    /// Maximum number of requests in flight to one origin, of which open streams take at most half. A request counts if
+    /// nodes share the origin, or if it has custom headers: it may then need a CORS preflight, and a hanging one
+    /// occupies its connection for minutes. A browser opens six per origin.
     pub origin_requests: u32,
     /// An origin whose oldest request has waited this long for response headers counts as slow: requests that
     /// count towards `origin_requests` go to another node if there is a better one.
     pub origin_stall: Duration,
 
-    /// A suspect node is checked again within `U[0, this]`: soon enough for the waiting calls, and spread out
-    /// so that a thousand clients that suspect the node at the same moment do not overload it.
+    /// The longest random delay of the check that confirms or clears a suspicion, and of other checks that are needed
+    /// soon. It is short enough for the waiting calls, and keeps a thousand clients from checking the node at the same
+    /// moment.
     pub confirm_within: Duration,
-    /// A failed node is checked again after `min(reprobe_max, reprobe_first · 2^k) · U[0.5, 1]`: a restarted
-    /// node is found within a second, and a node that stays down costs three to six checks a minute.
+    /// A failed node is checked again after `min(reprobe_max, reprobe_first · 2^k) · U[0.5, 1]`, where k counts its
+    /// failures since the first. A node that stays down costs three to six checks a minute.
     pub reprobe_first: Duration,
     pub reprobe_max: Duration,
-    /// The second of the two checks that a failed node has to answer follows `U[low, high]` after the first:
-    /// late enough to distinguish a node that is back from a single lucky packet. A node at which calls
-    /// have failed has to serve a trial read instead.
+    /// The second of the two checks that a failed node has to pass follows `U[low, high]` after the first: late enough
+    /// to distinguish a node that is back from a single lucky packet. It does not apply to a node that needs a trial
+    /// read.
     pub second_probe_low: Duration,
     pub second_probe_high: Duration,
     /// A recovering node is checked every `U[low, high]`, so that a relapse is noticed before many clients
     /// have returned.
     pub recovering_probe_low: Duration,
     pub recovering_probe_high: Duration,
-    /// The probation: a recovering node becomes healthy after it has been stable for `U[low, high]`, which spreads the
-    /// return of its clients.
+    /// The length of the probation is `U[low, high]`, which spreads the return of the clients. The node becomes healthy
+    /// with its first success after it.
     pub stable_low: Duration,
     pub stable_high: Duration,
-    /// The probation doubles with every relapse up to this limit: a flapping node moves its clients at most
-    /// 4 times a minute.
+    /// The longest probation. The probation doubles with every relapse.
     pub stable_max: Duration,
-    /// A node that has to be left again within this time after clients could return to it is flapping. The
-    /// value is the minute in which it may move its clients four times.
+    /// A node is flapping if clients have to leave it again within this time after they last left it. For a node that
+    /// is flapping already, the time counts from the end of its cooldown, and is at least as long as that cooldown.
     pub flap_memory: Duration,
-    /// How long clients stay away from a flapping node; the time doubles with every flap up to
-    /// `flap_hold_max`. With one return a minute the node moves its clients at most four times in any minute:
-    /// away, back, away, and the next return.
+    /// The first cooldown of a flapping node: how long clients stay away, counted from when they leave it. It doubles
+    /// with every flap up to `flap_hold_max`. With one return a minute the node moves its clients at most four times in
+    /// any minute: away, back, away, and the next return.
     pub flap_hold_first: Duration,
     pub flap_hold_max: Duration,
-    /// Consecutive answers with status 500 that make a node suspect: one may be a bug in a single handler,
-    /// three indicate a faulty node.
+    /// The number of errors (a 500, or a body that does not parse) without a successful request in between that make a
+    /// node suspect: one may be a bug in a single handler, three indicate a faulty node.
     pub errors_until_suspect: u32,
-    /// Number of times a node's health endpoint may report "healthy" right after a failed request, with no
-    /// successful request in between, before the failed requests outweigh the health checks. A single case
-    /// may be a lost packet.
+    /// A node fails when this many suspicions were each followed by a successful health check, with no successful
+    /// request in between. A single case may be a lost packet. It does not apply to a node that needs a trial read.
     pub contradictions_until_failed: u32,
 
-    /// An attempt that has waited `max(this, silence_p95_factor · p95)` while the node has answered nothing
-    /// since the attempt began makes the node suspect. Shorter silences are normal on a busy network.
+    /// The shortest silence limit. The limit is `max(this, silence_p95_factor · p95)`, and for a read at most
+    /// `silence_unmeasured`. An attempt that is silent for that long makes its node suspect, unless the node has had a
+    /// success meanwhile or the link explains the wait. Shorter silences are normal on a busy network.
     pub silence_floor: Duration,
     /// The multiple of p95 that counts as silence: four times p95 is well outside a healthy node's behaviour.
     pub silence_p95_factor: u32,
     /// Answers needed before p95 steers silence detection and hedging: fewer do not have a meaningful 95th
     /// percentile.
     pub silence_samples: u32,
-    /// The silence limit while fewer than `silence_samples` answers were measured. Despite the name, it has two more uses.
-    /// It caps the silence limit of every read, so that a read without a hedge is rescued in time to be answered within
-    /// about a second. It is also the silence after which a read may be waiting for an election.
+    /// The longest silence limit of a read, and the limit of any attempt while fewer than `silence_samples` answers
+    /// were measured. It lets a read without a hedge be rescued and answered within about a second. It is also the
+    /// silence after which a read may be waiting for an election.
     pub silence_unmeasured: Duration,
 
-    /// The hedge delay is `clamp(p95, low, high)`, or longer on a slow link. Below 50 ms a hedge gains nothing that users
-    /// notice; above one second the node is suspect anyway.
+    /// The shortest hedge delay. Once `silence_samples` reads were measured, the delay is `clamp(p95, low, high)`, or
+    /// longer if the link needs that. Below 50 ms a hedge gains nothing that users notice; above one second the node is
+    /// suspect anyway.
     pub hedge_low: Duration,
     pub hedge_high: Duration,
-    /// The hedge delay while fewer than `silence_samples` answers were measured and no node has answered a probe: longer than
-    /// a healthy node on another continent needs.
+    /// The upper bound of the early hedge delay (see `hedge_check_factor`), and its value while no probe has succeeded:
+    /// longer than a healthy node on another continent needs. It is also the wait after which new reads avoid a node
+    /// that has not been measured yet.
     pub hedge_unmeasured: Duration,
-    /// Between the first answered probe and `silence_samples` answers, the hedge delay is
-    /// `clamp(this · the probe's latency, hedge_checked, hedge_unmeasured)`, because requests take longer than probes.
+    /// The multiple of a probe's latency that gives the *early hedge delay*, which applies while fewer than
+    /// `silence_samples` reads were measured: `clamp(this · latency, hedge_checked, hedge_unmeasured)`. Requests take
+    /// longer than probes.
+    ///
+    /// A read waits at least three round trips of the link nevertheless. On a page that has had no response at all,
+    /// that estimate grows with the wait, so the read is not hedged.
     pub hedge_check_factor: u32,
-    /// The shortest hedge delay while fewer than `silence_samples` answers were measured: the first read of a page often has
-    /// to wait for a connection to a database.
+    /// The lower bound of the early hedge delay (see `hedge_check_factor`): the first read of a page often has to wait
+    /// for a connection to a database.
     pub hedge_checked: Duration,
-    /// Capacity of the hedge budget, and the refill per success in thousandths of a token: hedging adds at
-    /// most 3 % to the requests.
+    /// Capacity of the hedge budget, and the refill per call that gets a final answer, in thousandths of a token. In
+    /// the long run, hedging adds at most 3 % to the requests.
     pub hedge_tokens: u32,
     pub hedge_refill_milli: u32,
-    /// How long a superseded attempt, whose call another one has answered, is kept: what it reveals about its node is worth
-    /// more than its connection. It is not kept at a shared origin, nor if it was still silent when 1,000 bytes of the other
-    /// response to a read had arrived.
+    /// The longest time that an attempt stays in flight after another one has answered its call. Its silence can still
+    /// make its node suspect, which is worth more than its connection.
     pub loser_grace: Duration,
-    /// Capacity of the retry budget, from which every retry beyond a call's free first one is paid, and the
-    /// refill per call that succeeds at its first attempt, in thousandths of a token. Retries are limited to
-    /// a tenth of the traffic, and stop while nothing succeeds.
+    /// Capacity of the retry budget, which pays for the retries that are not free, and the refill per call that gets a
+    /// final answer at its first attempt, in thousandths of a token. In the long run, paid retries add at most a tenth
+    /// to the requests.
     pub retry_tokens: u32,
     pub retry_refill_milli: u32,
     /// Time constant with which the moving average of the latency decays. A higher latency takes effect at
     /// once (peak EWMA, as in Finagle).
     pub ewma_decay: Duration,
 
-    /// A write that must not be sent twice is sent only to a node that has answered something within this time. Otherwise a
-    /// health check comes first, which costs one round trip. Deaths in a shorter time are rare.
+    /// A write that must not be sent twice is preceded by a health check of a usable node, unless that node has had a
+    /// success within this time. The check costs one round trip, and deaths in a shorter time are rare.
     pub fresh_answer: Duration,
     /// How often a repeated write that is answered 409 without a reason is asked for again, before its outcome counts as
     /// unknown. With the back-off between them, the first attempt has 1.5 to 3 s to finish.
     pub conflicts: usize,
-    /// Number of hops to a leader named by another node before every node has denied being the leader. The
-    /// second hop covers an election between the hint and the request; more would be a loop.
+    /// How many hints to a leader a call follows before its first pause. The second hop covers an election between the
+    /// hint and the request; more would be a loop.
     pub leader_hops: u32,
     /// A failed node that other nodes name as the leader is checked at most this often. Without this extra
     /// check nobody could book until the node's regular check, which may be twenty seconds away.
@@ -248,22 +256,22 @@ pub struct Policy {
     /// A `Retry-After` is extended by `U[0, this]` percent, so that clients that were given the same time do
     /// not all return at once.
     pub retry_after_jitter_percent: u32,
-    /// A 429 or 503 without a readable `Retry-After` excludes the node for `this · U[1 - jitter, 1 +
-    /// jitter]`: twice the pause before a failed node is checked again.
+    /// How long a 429 or 503 without a readable `Retry-After` excludes the node: `this · U[1 - jitter, 1 + jitter]`.
+    /// That is twice the pause before a failed node is checked again.
     pub hold_unsaid: Duration,
     pub hold_unsaid_jitter_percent: u32,
-    /// A node that was behind the read index is avoided for this long: replication takes milliseconds,
+    /// A node that was behind the read index is avoided for at most this long: replication takes milliseconds,
     /// installing a snapshot takes seconds.
     pub stale_hold: Duration,
 
-    /// While every node has failed, one node at a time is checked. The pause between these checks
-    /// starts with the first value, doubles up to the second and is multiplied by `U[0.5, 1]`. The maximum is
-    /// the longest time until a recovered cluster is noticed without a request.
+    /// While every node has failed, a visible page checks one node at a time. The pause between these checks starts
+    /// with the first value, doubles up to the second and is multiplied by `U[0.5, 1]`.
     pub outage_probe_first: Duration,
     pub outage_probe_max: Duration,
 
-    /// While no node is usable, a new request triggers a check of all nodes at most this often. In an outage at ten
-    /// requests per second, three checks every five seconds add 6 %, and users who retry get an up-to-date answer.
+    /// A call that finds no node to try starts a round of checks (a *recheck*) at most this often. In an outage at ten
+    /// requests per second, three checks every five seconds add 6 %. It is also the longest interval between the checks
+    /// of a node that waits for a trial read or has no quorum.
     pub recheck_pause: Duration,
 
     /// After an outage parked background work restarts within `U[0, this]`, so that the first recovered node
@@ -273,14 +281,15 @@ pub struct Policy {
     /// Two nodes that fail within this time, with no success in between, may indicate a fault of the user's
     /// own network. Independent failures of two nodes rarely happen within a second.
     pub local_fault_window: Duration,
-    /// Timeout of the control fetch from the page's own origin: the same as that of a health check.
+    /// Timeout of the *control fetch*, a request to the page's own origin that tests the user's network. It equals that
+    /// of a health check.
     pub control_timeout: Duration,
     /// After a successful control fetch no other is sent for this long: failures are attributed to the nodes
     /// meanwhile.
     pub control_pause: Duration,
 
-    /// Duration after which the operator's pin of one node ends automatically: it is a diagnostic tool that is easily
-    /// forgotten.
+    /// How long the operator's pin of one node lasts. It ends automatically, because it is a diagnostic tool that is
+    /// easily forgotten.
     pub requirement_lasts: Duration,
     /// A wake-up that comes later than requested by more than this counts as a clock jump (the machine
     /// slept).
@@ -291,8 +300,8 @@ pub struct Policy {
     /// After a busy time, nothing in flight times out within this time: answers that arrived meanwhile are delivered
     /// first.
     pub busy_page_grace: Duration,
-    /// How often one request is given that time. On a page that is always busy, every wake-up is late, and a hanging
-    /// node has to be found all the same.
+    /// How often one request of a visible page is given that time. On a page that is always busy, every wake-up is
+    /// late, and a hanging node has to be found all the same.
     pub busy_page_extensions: u32,
     /// A second reset of failures within this time is refused: it would only erase the evidence gathered
     /// since the first.

@@ -159,7 +159,7 @@ impl Failover {
             self.test_link_if_silent(node, probe.started, now);
         } else {
             let timeout = self.probe_timeout_of(index, now);
-            let extended = self.keep_waiting_until(node, probe.started, timeout, now);
+            let extended = self.examine_silence(node, probe.started, timeout, now);
             let Some(until) = extended else {
                 self.actions.push_back(Action::AbortProbe { probe: probe.id });
                 self.conclude_probe(index, &Outcome::Failure { reason: FailureReason::TimedOut }, None, None, now);
@@ -176,11 +176,11 @@ impl Failover {
     fn probe_timeout_of(&self, index: usize, now: Timestamp) -> Duration {
         let node = &self.nodes[index];
 
-        // `round_trip` grows with the silence, which prolongs the probe. An unusable node is not given that extra time if
-        // another node is usable, or if calls wait for this probe during an outage.
-        let is_waited_for = self.summary.usable > 0 || (node.probes.recheck_pending && self.outage.is_active());
+        // `round_trip` grows while all nodes are silent, and so prolongs the probe; `measured_round_trip` does not. The
+        // probe of an unusable node should end promptly if another node is usable, or if calls wait for it in an outage.
+        let should_end_promptly = self.summary.usable > 0 || (node.probes.recheck_pending && self.outage.is_active());
         let round_trip =
-            if !node.is_usable() && is_waited_for { self.measured_round_trip() } else { self.round_trip(now) };
+            if !node.is_usable() && should_end_promptly { self.measured_round_trip() } else { self.round_trip(now) };
 
         self.policy.probe_timeout.max(self.link_allowance(round_trip))
     }

@@ -57,7 +57,7 @@ impl Node {
 
     fn is_alive_despite_timeouts(&self) -> bool {
         // Only its probes hang if it has served since it failed, and no call has shown otherwise.
-        if self.was_seen_after(self.health.since) && !self.trials.has_failed_calls() {
+        if self.was_seen_after(self.health.since) && !self.trials.is_blamed_for_call() {
             return true;
         }
 

@@ -67,7 +67,7 @@ impl ClusterSummary {
 }
 
 impl Failover {
-    /// Returns the index of the *current node*, which the next read goes to; `None` only when the list is empty.
+    /// Returns the index of the *current node*, which reads normally go to first; `None` only when the list is empty.
     pub fn current(&self) -> Option<usize> {
         self.summary.current
     }

@@ -11,7 +11,8 @@ pub enum NodeState {
     Suspect,
     /// The confirming check failed too. Used only when nothing else is left.
     Failed,
-    /// It had failed and is being checked again. Used only when no usable node can serve a call.
+    /// It has failed, and either a check is in flight or it has passed one and is *half-open*. Not usable: it gets only
+    /// the calls that no usable node can serve.
     Probing,
     /// It answers again and is on probation for a while. Usable, but clients that left it do not return yet.
     Recovering,

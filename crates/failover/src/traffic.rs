@@ -9,8 +9,8 @@ pub(crate) struct Traffic {
     pub pending: u32,
     /// Whether the latest attempt succeeded, whatever the probes say; `None` before the first.
     pub latest_succeeded: Option<bool>,
-    /// When the node last answered an attempt or a probe of its current epoch.
-    last_answer_at: Option<Timestamp>,
+    /// When [`Traffic::record_success`] was last called.
+    last_success_at: Option<Timestamp>,
     oldest_unanswered: Option<(Timestamp, Class)>,
 }
 
@@ -28,15 +28,16 @@ impl Traffic {
         self.pending = self.pending.saturating_sub(1);
     }
 
-    /// Records that the node answered something.
-    pub fn answered(&mut self, now: Timestamp) {
-        self.last_answer_at = Some(now);
+    /// Records a successful probe, or an attempt that ended with a valid 2xx or with a 4xx that concerns only the
+    /// caller. An attempt's 5xx, 425 or 429 is no success, nor is a body that is still arriving.
+    pub fn record_success(&mut self, now: Timestamp) {
+        self.last_success_at = Some(now);
         self.oldest_unanswered = None;
     }
 
-    /// Returns whether the node has answered anything since `time`.
-    pub fn answered_since(&self, time: Timestamp) -> bool {
-        self.last_answer_at.is_some_and(|at| at > time)
+    /// Returns whether an attempt or a probe has succeeded after `time`.
+    pub fn has_succeeded_since(&self, time: Timestamp) -> bool {
+        self.last_success_at.is_some_and(|at| at > time)
     }
 
     pub fn set_latest_result(&mut self, succeeded: bool) {
@@ -47,7 +48,7 @@ impl Traffic {
         self.latest_succeeded = None;
     }
 
-    /// Returns the start and the class of the oldest attempt since which the node has answered nothing.
+    /// Returns the start and the class of the oldest attempt since which the node has had no success.
     pub fn oldest_unanswered(&self) -> Option<(Timestamp, Class)> {
         self.oldest_unanswered
     }

@@ -1,5 +1,18 @@
-//! Whether one node serves calls, as opposed to answering probes. Where the two disagree, a trial read decides
+//! Whether one node serves calls, as opposed to passing probes. Where the two disagree, a trial read decides
 //! (`calls::trial`).
+//!
+//! # When a node needs a trial
+//!
+//! A node *needs a trial* if it is unusable, is blamed for a call, and the driver offers trials (`Node::needs_trial`).
+//!
+//! - **It is blamed** when a call's silence or failure leaves it unusable (`Node::require_trial_if_unusable`), or when it
+//!   does not serve the trial that followed a failed probe. Failed probes alone, or an aborted attempt, cause no blame.
+//! - **While it needs a trial,** a successful probe only makes it half-open and makes a trial due (`Node::probe_succeeded`).
+//! - **The blame is cleared** when it serves a trial or any other call. A suspect node then returns to the state that it
+//!   had, or becomes healthy, and a failed one goes on towards its probation (`Health::succeeded`).
+//!
+//! A trial is also sent, without being needed for a return, to a usable node after an error
+//! (`Node::schedule_trial_after_error`), and to a node that may serve although its probe has failed (`Node::probe_failed`).
 
 use super::outcome::FailureReason;
 
@@ -14,7 +27,7 @@ pub(crate) enum TrialReason {
 
 #[derive(Debug, Default, Hash)]
 pub(crate) struct TrialState {
-    has_failed_calls: bool,
+    is_blamed_for_call: bool,
     due: Option<TrialReason>,
     running: Option<TrialReason>,
     /// Why the probes of a node fail that a trial has shown to serve.
@@ -25,27 +38,27 @@ pub(crate) struct TrialState {
 
 impl TrialState {
     /// Records that a failed call keeps the node from being used.
-    pub fn call_failed(&mut self) {
-        self.has_failed_calls = true;
+    pub fn blame_for_call(&mut self) {
+        self.is_blamed_for_call = true;
         self.overruled_probe_failure = None;
     }
 
-    /// Forgets the failed calls, because the node has served one or they were not its fault.
-    pub fn forget_failed_calls(&mut self) {
-        self.has_failed_calls = false;
+    /// Clears the blame, because the node has served a call or the failures were not its fault.
+    pub fn clear_blame(&mut self) {
+        self.is_blamed_for_call = false;
         if self.due == Some(TrialReason::CallsFailed) {
             self.due = None;
         }
     }
 
-    /// Returns whether calls have failed since the node last served one.
-    pub fn has_failed_calls(&self) -> bool {
-        self.has_failed_calls
+    /// Returns whether a failed call has kept the node from being used, and it has served none since.
+    pub fn is_blamed_for_call(&self) -> bool {
+        self.is_blamed_for_call
     }
 
     /// Returns whether the node may still serve although a probe has failed, which a trial would show.
     pub fn may_serve_despite_failed_probe(&self) -> bool {
-        !self.has_failed_calls || self.were_probes_wrong
+        !self.is_blamed_for_call || self.were_probes_wrong
     }
 
     pub fn were_probes_wrong(&self) -> bool {

@@ -103,7 +103,7 @@ fn apply_changes(offers: &[Offer], changes: &Value) -> Option<Vec<Offer>> {
 }
 
 impl ApiService {
-    /// Returns the vehicles on offer.
+    /// Returns the public list of vehicles, each as an [`Offer`]: the vehicle together with its optional fields.
     pub(crate) fn offers(self) -> Call<Listed<Offer>> {
         Box::pin(self.load_offers(VEHICLES.into(), RequestBuilder::public))
     }

@@ -33,15 +33,15 @@ pub(crate) struct Attempt {
     pub(super) timeout_at: Timestamp,
     /// How often it was given more time because the page was busy.
     extensions: u32,
-    /// When the node becomes suspect if it has answered nothing since `started`. Cleared once it has fired.
+    /// When the node becomes suspect if it has had no success since `started`. Cleared once it has fired.
     pub(super) suspect_at: Option<Timestamp>,
     /// When the call is also sent to a second node. Cleared once it has fired.
     pub(super) hedge_at: Option<Timestamp>,
     /// When probes may be sent to find out why it has not ended yet: of the other nodes while it is silent, of a second node
     /// while its body is slow, and of its own node during a long poll. Cleared once it has fired.
     pub(super) diagnose_at: Option<Timestamp>,
-    /// The origin towards whose connection limit it counts.
-    pub(super) origin: Option<OriginId>,
+    /// The origin towards whose connection limit it counts; `None` if it counts towards none.
+    pub(super) limited_origin: Option<OriginId>,
     /// The progress of the body, once the response headers have arrived.
     pub(super) transfer: Option<Transfer>,
     /// It has ended with a 2xx response whose body is valid.
@@ -146,7 +146,7 @@ impl Failover {
             ignore_read_index: call.findings.ignore_read_index,
         });
         self.counters.add(Counter::Attempt);
-        if let Some(origin) = attempt.origin {
+        if let Some(origin) = attempt.limited_origin {
             self.connections.attempt_started(origin, id);
         }
 
@@ -185,7 +185,7 @@ impl Failover {
             suspect_at,
             hedge_at: self.earliest_hedge(call, index, now),
             diagnose_at,
-            origin: self.counts_towards_connection_limit(call, index).then_some(node.origin),
+            limited_origin: self.counts_towards_connection_limit(call, index).then_some(node.origin),
             transfer: None,
             is_served: false,
             headers_due: now + self.policy.origin_stall,
@@ -217,12 +217,13 @@ impl Failover {
         let abort_at = now + self.policy.loser_grace;
         self.change_attempt(id, |attempt| attempt.supersede(abort_at, suspect_for_stall_at));
 
-        let is_origin_shared = attempt.origin.is_some_and(|origin| self.connections.is_shared(origin));
+        let is_origin_shared = attempt.limited_origin.is_some_and(|origin| self.connections.is_shared(origin));
         if !is_origin_shared {
             return;
         }
 
-        // The abort would erase the evidence of a stalled body, so half of the silence limit has to suffice.
+        // An aborted attempt cannot reach its silence limit. A stalled body therefore makes its node suspect now, if at
+        // least half of that limit has passed.
         let waited = now.since(attempt.started);
         let is_stalled_past_half_of_limit = suspect_for_stall_at.is_some_and(|at| at.since(now) <= waited);
         if is_stalled_past_half_of_limit {
@@ -282,7 +283,7 @@ impl Failover {
 
     /// Releases what an aborted attempt held: its connection, and its place among the attempts that wait for the node.
     pub(super) fn release_attempt(&mut self, id: AttemptId, attempt: &Attempt, now: Timestamp) {
-        self.connections.attempt_ended(attempt.origin, id);
+        self.connections.attempt_ended(attempt.limited_origin, id);
 
         if let Some(index) = self.nodes.index_of(attempt.node) {
             self.nodes[index].attempt_aborted(attempt.is_trial, now);
@@ -305,7 +306,7 @@ impl Failover {
                 && attempt.is_waiting_for_node()
                 && !attempt.is_slow_endpoint
                 && attempt.is_of_epoch(node.health.epoch)
-                && !node.traffic.answered_since(attempt.started)
+                && !node.traffic.has_succeeded_since(attempt.started)
         });
 
         let oldest = unanswered.min_by_key(|attempt| attempt.started).map(|attempt| (attempt.started, attempt.class));

@@ -61,7 +61,7 @@ impl Failover {
 
     /// Returns the next node for `call` if that node is likely to answer.
     pub(super) fn choose_responsive_node(&self, call: &Call, now: Timestamp) -> Option<usize> {
-        self.choose_node(call, now).filter(|index| self.nodes[*index].may_answer())
+        self.choose_node(call, now).filter(|index| self.nodes[*index].is_usable_or_half_open())
     }
 
     /// Returns how suitable the node at `index` is for this call.

@@ -166,7 +166,7 @@ impl Failover {
             && self.policy.retry_tokens > 0
             && !self.operator.has_pinned_node()
             && !self.local_fault.is_confirmed()
-            && !self.reference_nodes().any(Node::reads_locally)
+            && !self.link_reference_nodes().any(Node::reads_locally)
     }
 
     /// Returns the reads that wait after a failure, or have been silent for `silence` and for longer than the link explains.
@@ -225,7 +225,7 @@ impl Failover {
             thresholds.push(call.submitted + stuck_after);
         }
         if is_probing {
-            for probe in self.reference_nodes().filter_map(|node| node.probes.in_flight) {
+            for probe in self.link_reference_nodes().filter_map(|node| node.probes.in_flight) {
                 thresholds.push(probe.started + self.probe_silence_limit(now));
             }
         }

@@ -40,7 +40,7 @@ impl Failover {
             Some(index) => self.hedge_delay(index, now),
             None => Duration::ZERO,
         };
-        let extended = self.keep_waiting_until(attempt.node, attempt.started, delay, now);
+        let extended = self.examine_silence(attempt.node, attempt.started, delay, now);
         if let Some(until) = extended {
             self.change_attempt(id, |attempt| attempt.hedge_at = Some(until));
             if self.summary.usable <= 1 && self.nodes.len() > 1 {

@@ -236,7 +236,7 @@ impl Failover {
 
         let is_paid = self.pay_for_retry(&mut call, index);
         if !is_paid {
-            self.handle_refused_retry(call, index, why, now);
+            self.handle_retry_without_token(call, index, why, now);
             return;
         }
 
@@ -247,7 +247,7 @@ impl Failover {
     }
 
     /// Takes a token from the retry budget unless the retry is free, and returns whether the retry may be made. A call's
-    /// first retry is free if its node is known to be healthy.
+    /// first retry is free if its destination, the node at `index`, is known to be healthy.
     fn pay_for_retry(&mut self, call: &mut Call, index: usize) -> bool {
         if call.retries.next_is_free {
             call.retries.next_is_free = false;
@@ -260,8 +260,9 @@ impl Failover {
         self.budgets.retries.take()
     }
 
-    /// Makes a call wait until the successes of other calls have refilled the retry budget.
-    fn handle_refused_retry(&mut self, mut call: Call, index: usize, why: AttemptReason, now: Timestamp) {
+    /// Handles a call that the retry budget cannot pay for. It keeps waiting for its attempts in flight or, without
+    /// any, asks again after a backoff. A refill of the budget does not wake it.
+    fn handle_retry_without_token(&mut self, mut call: Call, index: usize, why: AttemptReason, now: Timestamp) {
         if !call.retries.was_refused {
             call.retries.was_refused = true;
             self.counters.add(Counter::BudgetRefused);
@@ -276,7 +277,7 @@ impl Failover {
         }
 
         let backoff = self.draw_backoff(&mut call);
-        if now + backoff >= call.deadline && self.nodes[index].may_answer() {
+        if now + backoff >= call.deadline && self.nodes[index].is_usable_or_half_open() {
             // A call that has waited until its deadline is sent once even without a token.
             self.start_attempt(call, index, why, now);
         } else {
@@ -392,14 +393,14 @@ impl Failover {
 
         // CORS does not concern the nodes on the page's own origin, whose URLs are paths.
         let cross_origin = call.trace.iter().filter(|step| !step.node.starts_with('/'));
-        cross_origin.filter(|step| self.has_node_answered_after(call, step)).count() > 1
+        cross_origin.filter(|step| self.has_node_succeeded_after(call, step)).count() > 1
     }
 
-    /// Returns whether the node of an attempt has answered anything since that attempt ended.
-    fn has_node_answered_after(&self, call: &Call, step: &TraceStep) -> bool {
+    /// Returns whether the node of an attempt has had a success since that attempt ended.
+    fn has_node_succeeded_after(&self, call: &Call, step: &TraceStep) -> bool {
         let Some(ended_after) = step.ended_after else { return false };
         let Some(node) = self.nodes.iter().find(|node| node.url == step.node) else { return false };
-        node.traffic.answered_since(call.submitted + ended_after)
+        node.traffic.has_succeeded_since(call.submitted + ended_after)
     }
 
     /// Ends a call with the best result that its earlier attempts allow.

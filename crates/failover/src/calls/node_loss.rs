@@ -21,7 +21,7 @@ impl Failover {
         let silence_limit = self.probe_silence_limit(now);
 
         let mut voters: Vec<Voter> = Vec::new();
-        for index in self.reference_indexes().chain(self.leader()) {
+        for index in self.link_reference_indexes().chain(self.leader()) {
             let node = &self.nodes[index];
             let is_listed = voters.iter().any(|voter| voter.index == index);
             if !is_listed && !node.identity.is_foreign() {
@@ -88,7 +88,7 @@ impl Failover {
     }
 
     pub(super) fn is_any_node_in_trouble(&self) -> bool {
-        self.reference_nodes().any(|node| node.state().is_in_trouble())
+        self.link_reference_nodes().any(|node| node.state().is_in_trouble())
     }
 
     /// Returns after how long a probe in flight shows that its node is silent.
@@ -99,7 +99,7 @@ impl Failover {
     /// Returns for how long the link may keep a response from beginning. Only successful probes show that during an
     /// election, because other responses may have waited for a leader.
     pub(super) fn link_delay_from_probes(&self, now: Timestamp) -> Duration {
-        let best = self.reference_nodes().filter_map(|node| link_sample(node, now)).min();
+        let best = self.link_reference_nodes().filter_map(|node| link_sample(node, now)).min();
 
         match best {
             Some(sample) => self.link_allowance(sample.latency),

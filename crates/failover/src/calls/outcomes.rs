@@ -109,7 +109,7 @@ impl Failover {
         // The call is removed first, because a change of the node may start rescues, which are meant for the other calls.
         let call = if attempt.is_superseded { None } else { self.calls.remove(&attempt.call) };
 
-        self.connections.attempt_ended(attempt.origin, id);
+        self.connections.attempt_ended(attempt.limited_origin, id);
         if let Some(index) = self.nodes.index_of(attempt.node) {
             self.change_node(index, now, |node, _| node.traffic.attempt_ended());
             self.replace_oldest_unanswered(index, attempt.started);
@@ -368,8 +368,8 @@ fn update_health(node: &mut Node, attempt: &Attempt, outcome: &Outcome, cx: &mut
 
     node.attempt_ended(attempt.started, outcome, attempt.is_served, cx);
 
-    // CORS cannot explain these failures. A browser withholds a whole response or none of it, and a trial repeats a read
-    // whose response it has shown before.
+    // `attempt_ended` does not blame the node for a network error, which may be a response that the browser withholds for
+    // lack of CORS headers. That is ruled out once a body has begun, and for a trial, which repeats an ordinary read.
     if outcome.is_failure() && (attempt.transfer.is_some() || attempt.is_trial) {
         node.require_trial_if_unusable();
     }

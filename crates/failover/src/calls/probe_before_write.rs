@@ -16,8 +16,8 @@ impl Failover {
         }
 
         let node = &self.nodes[index];
-        let has_just_answered = node.traffic.answered_since(now.saturating_sub(self.policy.fresh_answer));
-        node.is_usable() && !has_just_answered && !call.probed.contains(&node.id)
+        let has_just_succeeded = node.traffic.has_succeeded_since(now.saturating_sub(self.policy.fresh_answer));
+        node.is_usable() && !has_just_succeeded && !call.probed.contains(&node.id)
     }
 
     /// Probes the node at `index`, and makes the call wait for the result.

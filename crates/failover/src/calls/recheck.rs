@@ -140,7 +140,7 @@ impl Failover {
         }
 
         // A call that waits for a connection to a hanging node would wait for as long as that node hangs.
-        for node in self.nodes.iter().filter(|node| !node.may_answer()) {
+        for node in self.nodes.iter().filter(|node| !node.is_usable_or_half_open()) {
             self.connections.mark_unusable(node.origin);
         }
         self.reroute_from_unusable_origins(now);
@@ -172,5 +172,5 @@ fn may_serve(node: &Node, call: &Call, now: Timestamp) -> bool {
         return false;
     }
 
-    node.may_answer() && !node.throttle.is_active(now)
+    node.is_usable_or_half_open() && !node.throttle.is_active(now)
 }

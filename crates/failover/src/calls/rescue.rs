@@ -64,9 +64,9 @@ impl Failover {
         if self.connections.is_shared(origin) {
             call.give_up_attempts_in_flight();
 
-            let at_same_origin = call
-                .in_flight
-                .extract_if(.., |id| self.attempts.get(id).is_some_and(|attempt| attempt.origin == Some(origin)));
+            let at_same_origin = call.in_flight.extract_if(.., |id| {
+                self.attempts.get(id).is_some_and(|attempt| attempt.limited_origin == Some(origin))
+            });
             let aborted: Vec<AttemptId> = at_same_origin.collect();
             self.abort_attempts(&aborted, now);
         }
@@ -85,8 +85,8 @@ impl Failover {
         match attempt.transfer {
             Some(transfer) if transfer.is_stalled => false,
             // A body that is arriving counts for more than what has happened to other requests to its node.
-            Some(transfer) if transfer.is_arriving() => true,
-            _ => self.nodes.get_by_id(attempt.node).is_some_and(|node| node.may_answer()),
+            Some(transfer) if transfer.has_full_packet() => true,
+            _ => self.nodes.get_by_id(attempt.node).is_some_and(|node| node.is_usable_or_half_open()),
         }
     }
 }

@@ -1,14 +1,15 @@
-//! What happens while an attempt gets no response. It has four timers, which for a read fire in this order. The first column
-//! of times is for a node that has answered at least 16 reads, 95 % of them within 50 ms.
+//! What happens while an attempt gets no response. It has up to four timers. These are their times for a read on a link
+//! with a short round trip; a *fast node* has served at least 16 reads, 95 % of them within 50 ms. At a slower node, the
+//! hedge can come after the diagnosis, or even after the suspicion.
 //!
 //! | timer | fast node | fewer than 16 reads | effect |
 //! |---|---|---|---|
 //! | `hedge_at` | 50 ms | 100 to 300 ms | The read is also sent to a second node. |
 //! | `diagnose_at` | 200 ms | 400 ms | The other nodes are probed, unless one has already shown that the user's link works. |
-//! | `suspect_at` | 400 ms | 800 ms | Unless it has answered something else, the node becomes suspect. Its calls are rescued. |
+//! | `suspect_at` | 400 ms | 800 ms | Unless it has had a success meanwhile, the node becomes suspect. Its calls are rescued. |
 //! | `timeout_at` | 5 s | 5 s | The attempt is aborted, and counts as failed. |
 //!
-//! A slow link postpones the hedge, the suspicion and the timeout: see [`crate::link`]. A hedge that wins may
+//! The link can postpone the hedge, the suspicion and the timeout: see [`crate::link`]. A hedge that wins may
 //! abort the attempt before its node is suspected: see `abort_redundant_attempts` and `supersede_attempt`.
 
 use super::Attempt;
@@ -62,13 +63,14 @@ impl Failover {
 
         let node = self.nodes.get_by_id(attempt.node);
         let node_limit = node.map(|node| node.stats.silence_limit(attempt.class, &self.policy)).unwrap_or_default();
-        // The node's limit may have grown since the timer was set, but only the link may postpone the suspicion.
-        let expired_node_limit = node_limit.min(now.since(attempt.started));
+        // New measurements may have raised the node's limit since the timer was set. Capping it at the wait so far keeps
+        // that from postponing the suspicion.
+        let elapsed_node_limit = node_limit.min(now.since(attempt.started));
         // While all nodes are silent, the round trip grows with the wait, so the suspicion is postponed repeatedly.
         let link_limit = self.link_allowance(self.round_trip(now));
-        let limit = expired_node_limit.max(link_limit);
+        let limit = elapsed_node_limit.max(link_limit);
 
-        let extended = self.keep_waiting_until(attempt.node, attempt.started, limit, now);
+        let extended = self.examine_silence(attempt.node, attempt.started, limit, now);
         if extended.is_some() {
             attempt.suspect_at = extended;
             self.attempts.insert(id, attempt);
@@ -91,7 +93,7 @@ impl Failover {
             None => attempt.started,
         };
 
-        let extended = self.keep_waiting_until(attempt.node, silent_since, timeout, now);
+        let extended = self.examine_silence(attempt.node, silent_since, timeout, now);
         attempt.timeout_at = match extended {
             Some(until) => until.min(deadline),
             None => now,
@@ -118,7 +120,7 @@ impl Failover {
         let silent_since = attempt.started.max(now.saturating_sub(interval / 2));
 
         if let Some(index) = self.nodes.index_of(attempt.node)
-            && !self.nodes[index].traffic.answered_since(silent_since)
+            && !self.nodes[index].traffic.has_succeeded_since(silent_since)
         {
             self.probe_now(index, now);
         }
@@ -136,7 +138,8 @@ impl Failover {
             return;
         }
 
-        // An attempt with a body gets here only if that has stalled and lost to a copy, which other answers do not excuse.
+        // An attempt whose body has begun gets here only if the body stalled and another node was faster. That counts
+        // against the node even if it has had other successes.
         let has_no_response = attempt.transfer.is_none();
         if has_no_response && node.is_silence_harmless(attempt.started, attempt.class) {
             return;

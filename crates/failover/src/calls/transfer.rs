@@ -65,7 +65,7 @@ impl Transfer {
     }
 
     /// Returns whether so much has arrived that another response would have to catch up.
-    pub fn is_arriving(&self) -> bool {
+    pub fn has_full_packet(&self) -> bool {
         self.bytes >= PACKET_BYTES
     }
 
@@ -100,7 +100,7 @@ impl Transfer {
         match &other.transfer {
             Some(other_transfer) => self.outruns(other_transfer),
             // An attempt that was sent after this response began is a copy, and gets time to respond.
-            None => self.is_arriving() && other.started <= self.began,
+            None => self.has_full_packet() && other.started <= self.began,
         }
     }
 
@@ -155,7 +155,7 @@ impl Failover {
         if let Some(index) = self.nodes.index_of(attempt.node) {
             self.replace_oldest_unanswered(index, attempt.started);
         }
-        if let Some(origin) = attempt.origin {
+        if let Some(origin) = attempt.limited_origin {
             self.update_origin_timer(origin, now);
         }
     }
@@ -186,7 +186,7 @@ impl Failover {
         if !attempt.is_superseded {
             self.extend_deadlines(call, is_download, now);
             self.abort_redundant_attempts(id, call, &transfer, now);
-        } else if !transfer.is_stalled && transfer.is_arriving() {
+        } else if !transfer.is_stalled && transfer.has_full_packet() {
             // The node has shown that it works, and nobody needs the rest of the body.
             self.abort_attempts(&[id], now);
         }

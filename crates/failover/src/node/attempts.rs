@@ -13,7 +13,7 @@ impl Node {
     /// valid 2xx, and not a refusal, which a proxy or a filter can give for a node that serves nothing.
     pub fn attempt_ended(&mut self, began: Timestamp, outcome: &Outcome, is_served: bool, cx: &mut Context<'_>) {
         if is_served {
-            self.trials.forget_failed_calls();
+            self.trials.clear_blame();
         }
 
         match outcome {
@@ -69,10 +69,10 @@ impl Node {
         self.schedule_trial_after_error(cx);
     }
 
-    /// Records that a call has failed. If that has made the node unusable, it has to serve a call before it is used again.
+    /// Blames the node for a call that has just failed, if it is unusable now: see [`crate::trial_state`].
     pub fn require_trial_if_unusable(&mut self) {
         if !self.state().usable() {
-            self.trials.call_failed();
+            self.trials.blame_for_call();
         }
     }
 
@@ -103,21 +103,21 @@ impl Node {
                 if self.trials.overruled_probe_failure().is_some() {
                     self.transition(|health| health.probe_failed(reason, cx));
                 }
-                self.trials.call_failed();
+                self.trials.blame_for_call();
             }
             TrialReason::CallsFailed if got_error => self.schedule_trial_after_error(cx),
             TrialReason::CallsFailed => {}
         }
     }
 
-    /// Returns whether the node becomes usable only by serving a call. Without trials, it might never be asked for one.
-    pub(super) fn must_serve_to_return(&self, cx: &Context<'_>) -> bool {
-        !self.state().usable() && self.trials.has_failed_calls() && cx.trials_enabled
+    /// Returns whether the node becomes usable only by serving a call: see [`crate::trial_state`].
+    pub(super) fn needs_trial(&self, cx: &Context<'_>) -> bool {
+        !self.state().usable() && self.trials.is_blamed_for_call() && cx.trials_enabled
     }
 
     fn attempt_succeeded(&mut self, began: Timestamp, cx: &mut Context<'_>) {
-        self.traffic.answered(cx.now);
-        if self.must_serve_to_return(cx) {
+        self.traffic.record_success(cx.now);
+        if self.needs_trial(cx) {
             return;
         }
 

@@ -76,19 +76,19 @@ impl Node {
             self.begin_throttle(*asked, cx);
         }
 
-        if self.must_serve_to_return(cx) {
+        if self.needs_trial(cx) {
             self.trials.schedule(TrialReason::CallsFailed);
             self.transition(|health| health.become_half_open(cx));
         } else {
             let was_usable = self.state().usable();
             self.transition(|health| health.probe_succeeded(probe.began, cx));
             if self.state().usable() && !was_usable {
-                self.trials.forget_failed_calls();
+                self.trials.clear_blame();
             }
         }
 
         if self.state() != NodeState::Failed {
-            self.traffic.answered(cx.now);
+            self.traffic.record_success(cx.now);
         }
     }
 
