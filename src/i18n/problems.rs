@@ -113,13 +113,8 @@ texts! {
         partly_watched = "en partie sans surveillance", "partly not watched";
         no_stop_seen = "aucun arrêt des réservations constaté", "no stop of bookings seen";
 
-        /// What has made a node unstable. Value: how often.
-        times_down: Template<1> = t("{0}\u{a0}× en panne"), t("{0}\u{a0}× down");
-        times_unreachable: Template<1> = t("{0}\u{a0}× injoignable"), t("{0}\u{a0}× unreachable");
-        times_cut_off: Template<1> = t("{0}\u{a0}× isolé"), t("{0}\u{a0}× cut off");
-        times_failing: Template<1> = t("{0}\u{a0}× en échec"), t("{0}\u{a0}× failing");
-        times_lagging: Template<1> = t("{0}\u{a0}× en retard"), t("{0}\u{a0}× lagging");
-        times_slow: Template<1> = t("{0}\u{a0}× lent"), t("{0}\u{a0}× slow");
+        /// After "Bookings stopped": the nodes that did not answer.
+        without_nodes: Template<1> = t("sans {0}"), t("without {0}");
 
         statistics = "Ce que ce navigateur a mesuré", "What this browser has measured";
     }

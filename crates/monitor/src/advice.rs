@@ -94,7 +94,7 @@ impl Status {
         all
     }
 
-    /// Returns `None` for a problem that follows from others, or is the observer's own.
+    /// Returns `None` for a problem that follows from others, stands behind a graver one of its node, or is the observer's own.
     fn remedy(&self, problem: &Problem, majority: Majority) -> Option<Remedy> {
         let is_cut_off = |node: usize| self.problem(Key::CutOff(node)).is_some();
         Some(match (problem.key, problem.fault) {
@@ -102,6 +102,7 @@ impl Status {
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
             (_, Fault::Stopped) => return self.remedy_for_stop(problem, majority),
             (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,
+            (Key::Unstable(node), _) if self.nodes[node].problems[0].key != problem.key => return None,
             (Key::Absent(node), fault) => self.remedy_for_absence(node, fault, majority),
             (_, Fault::Down(_) | Fault::UnlistedDown { .. }) => Remedy::Start,
             (_, Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::CutOff | Fault::LinkCut { .. }) => {

@@ -29,8 +29,10 @@ pub struct Attempt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     Succeeded,
-    /// It was answered with a server error.
+    /// It was answered with a server error, or throttled.
     Failed,
+    /// It was answered with 503, which is also how a follower says that it does not forward bookings to the leader.
+    Unavailable,
     /// Its client or the gateway has given up waiting.
     Unanswered,
 }
@@ -180,6 +182,12 @@ impl Ledger {
             self.explained.fail(attempt.outcome, now);
         } else {
             self.streak.fail(attempt.outcome, now);
+        }
+
+        // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
+        let is_follower = status.leading() != Some(node);
+        if !status.reports_quorum || (is_follower && attempt.outcome == Outcome::Unavailable) {
+            return;
         }
 
         suspect.streak.fail(Outcome::Failed, now);

@@ -7,7 +7,8 @@ use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::policy::{
     ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FAILING_FOR,
-    FAILURES_SHOW_WITHIN, FIRST_LOOK, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN, STABLE_AFTER,
+    FAILURES_SHOW_WITHIN, FIRST_LOOK, LOSS_SHOWS_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
+    STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::status::majority;
@@ -233,6 +234,10 @@ impl Monitor {
         };
 
         let has_just_returned = self.lacked_majority.is_some_and(|at| now.since(at) < ELECTS_WITHIN);
+        let has_just_lost_node = self
+            .evidence
+            .iter()
+            .any(|node| node.contact() == Contact::Lost && now.since(node.contact_since()) < LOSS_SHOWS_WITHIN);
         let repeated = self.evidence.iter().filter_map(|node| node.facts()?.same_as).count();
         let mut status = Status {
             total: nodes.len() - repeated,
@@ -243,6 +248,7 @@ impl Monitor {
             can_serve,
             stops_recur: self.tracks.stopped.relapses.recurs() || self.tracks.failing_bookings.relapses.recurs(),
             awaits_booking: self.awaits_booking(),
+            is_settling: bookings == Bookings::Yes && has_just_lost_node && self.proof(diagnosis).is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
             leader: diagnosis.leader().map(|leader| Leader { leads: leader.leads && !is_stopped, ..leader }),
@@ -270,9 +276,9 @@ impl Monitor {
             return Bookings::Unknown;
         }
 
-        if !diagnosis.reports_quorum()
-            && self.proof(diagnosis).is_some_and(|at| self.handled.since(at) <= BOOKING_COUNTS_FOR)
-        {
+        // Where the nodes can be asked, only a booking of this moment outranks their word.
+        let counts_for = if diagnosis.reports_quorum() { FAILING_FOR } else { BOOKING_COUNTS_FOR };
+        if self.proof(diagnosis).is_some_and(|at| self.handled.since(at) <= counts_for) {
             return Bookings::Yes;
         }
 

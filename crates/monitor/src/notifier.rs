@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use failover::{Duration, Timestamp};
 
-use crate::policy::{ALL_CLEAR_AFTER, OPENS_WITHIN, STABLE_AFTER};
+use crate::policy::{ALL_CLEAR_AFTER, OPENS_WITHIN, RECONNECTS_WITHIN, STABLE_AFTER};
 use crate::{Bookings, Contact, Fault, Key, Problem, Sight, Status};
 
 /// The content of one notification.
@@ -40,6 +40,9 @@ impl Notifier {
 
     /// Returns what to tell now. While it `is_quiet`, news waits. Call it every second.
     pub fn poll(&mut self, status: &Status, delay: Duration, is_quiet: bool, now: Timestamp) -> Option<Alert> {
+        // An alert says whether bookings continue, and cannot be corrected as a page can.
+        let is_quiet = is_quiet || status.is_settling;
+
         let mut alert = Alert::default();
         for problem in status.problems.iter().filter(|problem| is_news(problem, status)) {
             if self.repeats_known_problem(problem.key) {
@@ -75,8 +78,8 @@ impl Notifier {
 
     /// That a node is unstable is no news while the problem that comes and goes has had no all-clear.
     fn repeats_known_problem(&self, key: Key) -> bool {
-        let is_of_same_node = |known: &Key| known.subject() == key.subject();
-        matches!(key, Key::Unstable(_)) && !self.known.contains_key(&key) && self.known.keys().any(is_of_same_node)
+        let is_told_of_node = |known: &Known| known.is_told && known.problem.key.subject() == key.subject();
+        matches!(key, Key::Unstable(_)) && !self.known.contains_key(&key) && self.known.values().any(is_told_of_node)
     }
 
     fn see(&mut self, problem: &Problem, now: Timestamp) -> &mut Known {
@@ -111,7 +114,8 @@ fn is_news(problem: &Problem, status: &Status) -> bool {
 /// Returns for how long a problem has to be over before that is told.
 fn all_clear_after(problem: &Problem) -> Duration {
     match problem.key {
-        Key::Offline => Duration::ZERO,
+        // What the observer knew before it was blind is outdated until then.
+        Key::Offline => RECONNECTS_WITHIN,
         _ if problem.is_relapse => STABLE_AFTER,
         // Somebody is waiting for this news.
         Key::Stopped | Key::FailingBookings => Duration::ZERO,
@@ -119,14 +123,10 @@ fn all_clear_after(problem: &Problem) -> Duration {
     }
 }
 
-fn is_of_bookings(key: Key) -> bool {
-    matches!(key, Key::Stopped | Key::FailingBookings)
-}
-
 /// An all-clear needs evidence of its own. Bookings have not resumed because one obstacle has given way to another, and no
 /// problem of a node is over until that node answers steadily.
 fn may_last(key: Key, status: &Status) -> bool {
-    if is_of_bookings(key)
+    if key.is_of_bookings()
         && (status.bookings == Bookings::No || status.awaits_booking || status.are_bookings_in_doubt())
     {
         return true;

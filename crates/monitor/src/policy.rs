@@ -53,6 +53,8 @@ pub const AGAIN_WITHIN: Duration = secs(20);
 pub const SILENCE_SHOWS_WITHIN: Duration = secs(10);
 /// A majority that has returned needs this time to reconnect and to elect a leader.
 pub const ELECTS_WITHIN: Duration = secs(5);
+/// A leader that has lost its majority together with a node says so within this time.
+pub const LOSS_SHOWS_WITHIN: Duration = secs(3);
 /// A peer's test says something about a change only if it ended this much later.
 pub const TEST_TAKES: Duration = secs(1);
 /// What a peer has heard from others lags behind until they have failed three tests.

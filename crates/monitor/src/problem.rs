@@ -50,6 +50,10 @@ impl Key {
         }
     }
 
+    pub const fn is_of_bookings(self) -> bool {
+        matches!(self, Self::Stopped | Self::FailingBookings)
+    }
+
     pub fn nodes(self) -> Vec<usize> {
         match self.subject() {
             Subject::Cluster => Vec::new(),

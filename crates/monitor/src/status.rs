@@ -138,6 +138,8 @@ pub struct Status {
     pub stops_recur: bool,
     /// A stop has ended, and no booking has shown that yet.
     pub(crate) awaits_booking: bool,
+    /// A node has just been lost, and the leader may have yet to notice that bookings have stopped with it.
+    pub(crate) is_settling: bool,
     /// Bookings have stopped, but a majority has just returned and has not had the time to elect a leader.
     pub awaits_election: bool,
     /// The nodes say whether they have a majority. Otherwise it is only known that they answer.

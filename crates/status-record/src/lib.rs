@@ -37,6 +37,6 @@ pub use history::History;
 pub use incident::{End, Impact, Incident, Kind, Outage, Period, Requests, Source, cause_of};
 pub use positions::Positions;
 pub use recorder::{Attempts, Moment, Recorder};
-pub use recurrence::{listed, occurrences};
+pub use recurrence::listed;
 pub use replica::{Machines, Replica};
 pub use spans::{OPEN, Spans};

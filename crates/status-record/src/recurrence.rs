@@ -1,4 +1,4 @@
-//! A problem that comes and goes is listed once. The record keeps each occurrence, because availability is counted from them.
+//! A problem that comes and goes is summarised as one incident. The record keeps each occurrence, because availability is counted from them.
 
 use crate::{Incident, Kind};
 
@@ -7,9 +7,4 @@ pub fn listed(all: &[Incident]) -> Vec<&Incident> {
     let wholes: Vec<&Incident> = all.iter().filter(|one| matches!(one.kind, Kind::Unstable | Kind::LinkCut)).collect();
     let is_occurrence = |one: &Incident| wholes.iter().any(|whole| one.is_occurrence_of(whole));
     all.iter().filter(|one| !one.note.is_empty() || !is_occurrence(one)).collect()
-}
-
-/// Returns the occurrences for which `whole` stands.
-pub fn occurrences<'a>(whole: &Incident, all: &'a [Incident]) -> impl Iterator<Item = &'a Incident> {
-    all.iter().filter(|one| one.is_occurrence_of(whole))
 }

@@ -23,7 +23,7 @@ static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Attempts {
     pub succeeded: u32,
-    /// Answered with 3xx or 4xx, as for a taken seat.
+    /// Answered with 3xx or 4xx, as for a taken seat. One that is throttled has failed, because nothing was wrong with it.
     pub refused: u32,
     pub failed: u32,
 }
@@ -86,7 +86,8 @@ impl Drop for Attempt<'_> {
         let outcome = match self.status {
             Some(status) if status.is_success() => Outcome::Succeeded,
             Some(StatusCode::GATEWAY_TIMEOUT) => Outcome::Unanswered,
-            Some(status) if status.is_server_error() => Outcome::Failed,
+            Some(StatusCode::SERVICE_UNAVAILABLE) => Outcome::Unavailable,
+            Some(status) if status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS => Outcome::Failed,
             Some(_) => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
             None if self.began.elapsed() < GIVEN_UP_AFTER => return,
             None => Outcome::Unanswered,
@@ -127,9 +128,9 @@ mod tests {
     }
 
     #[test]
-    fn a_taken_seat_or_a_redirect_is_refused_and_only_an_error_of_the_server_has_failed() {
+    fn a_taken_seat_or_a_redirect_is_refused_and_throttling_or_an_error_of_the_server_has_failed() {
         let attempts = counted(Method::POST, "/reservations/?x=1", &[201, 307, 401, 409, 429, 500, 503]);
-        assert_eq!(attempts, Attempts { succeeded: 1, refused: 4, failed: 2 });
+        assert_eq!(attempts, Attempts { succeeded: 1, refused: 3, failed: 3 });
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::Contact;
+use monitor::{Bookings, Contact};
 
 use super::service::{Evidence, FORGOTTEN_AFTER, Status};
 use crate::api_service::endpoints::maintenance::MAX_REASON_CHARS;
@@ -46,10 +46,17 @@ pub(super) struct ServiceControls {
     notices: NoticeStore,
     writes: Mutation,
     asked: RwSignal<Option<Asked>>,
-    /// The nodes that bookings may need.
     needed: Memo<Vec<usize>>,
     /// What is typed as the reason. It stays after a refusal.
     reason: RwSignal<String>,
+}
+
+/// Returns the nodes that cannot be taken out of service. While nobody can book, every one may be needed.
+fn needed_nodes(status: &monitor::Status) -> Vec<usize> {
+    if !status.is_checked() {
+        return Vec::new();
+    }
+    if status.bookings == Bookings::No { (0..status.nodes.len()).collect() } else { status.indispensable() }
 }
 
 impl ServiceControls {
@@ -62,7 +69,7 @@ impl ServiceControls {
             cluster,
             operator,
             notices: expect_context(),
-            needed: operator.select(|status| if status.is_checked() { status.indispensable() } else { Vec::new() }),
+            needed: operator.select(needed_nodes),
             writes: Mutation::new(),
             asked,
             reason: RwSignal::default(),

@@ -27,8 +27,7 @@ pub fn cause(advice: &Advice, status: &Status) -> Option<String> {
 
 /// Returns whether the title names what is wrong with the nodes, which it does if that is one thing and people can book.
 pub fn is_in_title(status: &Status) -> bool {
-    let is_of_bookings = |fault| matches!(fault, Fault::Stopped | Fault::FailingBookings { .. });
-    status.advice.len() <= 1 && !status.problems.iter().any(|problem| is_of_bookings(problem.fault))
+    status.advice.len() <= 1 && !status.problems.iter().any(|problem| problem.key.is_of_bookings())
 }
 
 /// Returns the remedies for the problems of one node.

@@ -1,6 +1,6 @@
 //! The wording for incidents.
 
-use monitor::{Advice, Alert, Key, Status};
+use monitor::{Advice, Alert, Key, Problem, Status};
 use status_record::{End, Kind};
 
 use super::advice::remedy;
@@ -82,10 +82,12 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     }
     sentences.push(tally(status));
 
-    let is_news =
-        |advice: &&Advice| advice.problems.iter().any(|problem| alert.began.iter().any(|new| new.key == problem.key));
+    // Any of the known problems may be the one that has to be mended for bookings to resume.
+    let has_stopped = alert.began.iter().any(|problem| problem.key.is_of_bookings());
+    let is_new = |problem: &Problem| alert.began.iter().any(|new| new.key == problem.key);
+    let is_news = |advice: &&Advice| has_stopped || advice.problems.iter().any(is_new);
     sentences.extend(status.advice.iter().filter(is_news).map(|advice| remedy(advice, status)));
 
     let news = sentences.join(" ");
-    if alert.ended.iter().any(|problem| problem.key == Key::Stopped) { news } else { after_bookings(status, &news) }
+    if alert.ended.iter().any(|problem| problem.key.is_of_bookings()) { news } else { after_bookings(status, &news) }
 }

@@ -40,7 +40,7 @@ pub fn appearance(node: &NodeStatus) -> NodeState {
         Contact::Lost => NodeState::Failed,
         Contact::Unchecked => NodeState::Unknown,
         Contact::Returning if node.problems.is_empty() => NodeState::Recovering,
-        Contact::Steady if node.problems.is_empty() => NodeState::Healthy,
+        Contact::Steady if node.problems.is_empty() && !node.lacks_majority => NodeState::Healthy,
         _ => NodeState::Suspect,
     }
 }

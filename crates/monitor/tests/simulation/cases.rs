@@ -202,6 +202,17 @@ fn an_alert_waits_for_the_delay_and_the_end_of_quiet_hours_and_survives_a_reload
 }
 
 #[test]
+fn the_alert_of_a_lost_node_waits_until_the_leader_would_have_noticed_a_stop() {
+    let mut page = with(&[]);
+    page.cluster.defects.push((2, Killed));
+    page.pass_until(|status| !status.problems.is_empty());
+    page.pass(2);
+    assert_eq!(told(&page), []);
+    page.pass(2);
+    assert_eq!(told(&page), [Key::Absent(2)]);
+}
+
+#[test]
 fn an_all_clear_waits_for_the_end_of_quiet_hours() {
     let ended = |page: &Page| -> Vec<Key> {
         page.alerts.iter().flat_map(|alert| &alert.ended).map(|problem| problem.key).collect()

@@ -35,6 +35,7 @@ pub enum Defect {
 pub enum Class {
     All,
     Checks,
+    Reports,
     /// All but health checks.
     Calls,
     Bookings,
@@ -62,6 +63,7 @@ impl Class {
         match self {
             Self::All => true,
             Self::Checks => request == Request::Check,
+            Self::Reports => request == Request::Report,
             Self::Calls => request != Request::Check,
             Self::Bookings => request == Request::Booking,
         }

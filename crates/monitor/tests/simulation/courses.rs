@@ -244,6 +244,10 @@ impl<'a> Trial<'a> {
     fn bookings_are_as_said(&self) -> Verdict {
         for (who, status) in self.observers() {
             let is_true = match status.bookings {
+                // A page that opens goes by the health checks until its first calls have failed.
+                Bookings::Yes if who == "colleague" && self.story.colleague_opens >= self.second().checked_sub(15) => {
+                    true
+                }
                 Bookings::Yes => self.lately(|truth| truth.is_possible),
                 Bookings::No if self.is_confused() || self.faults.iter().any(|fault| self.looks_down(fault, who)) => {
                     true
@@ -257,9 +261,8 @@ impl<'a> Trial<'a> {
     }
 
     fn alerts_are_true(&self) -> Verdict {
-        let is_of_bookings = |key: Key| matches!(key, Key::Stopped | Key::FailingBookings);
         let Some(alert) = self.page.alerts.last().filter(|_| self.page.alerted == self.page.now) else { return Ok(()) };
-        if alert.ended.iter().any(|problem| is_of_bookings(problem.key)) {
+        if alert.ended.iter().any(|problem| problem.key.is_of_bookings()) {
             let has_resumed = self.truths.iter().take(SETTLES_WITHIN as usize / 3).any(|truth| truth.is_possible);
             let status = self.page.status();
             prop_assert!(has_resumed && status.bookings != Bookings::No, "1 resumed: {}", self.describe(status));

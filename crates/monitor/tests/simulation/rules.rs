@@ -238,6 +238,34 @@ fn a_node_that_has_failed_some_bookings_and_serves_all_again_is_only_unstable() 
     assert_eq!(problems(&page), [Key::Unstable(0)]);
 }
 
+/// Regression test: the followers of an older backend were said to fail bookings.
+#[test]
+fn a_node_is_not_blamed_for_an_error_that_may_only_say_that_it_is_not_the_leader() {
+    for (is_terse, outcome, blamed) in
+        [(false, Outcome::Failed, 1), (false, Outcome::Unavailable, 0), (true, Outcome::Failed, 0)]
+    {
+        let mut page = after(0, &[]);
+        page.cluster.is_terse = is_terse;
+        page.reload();
+        page.pass(20);
+
+        let mut ledger = failing(&page, 0, 0, 0);
+        for at in 1..20 {
+            let attempt = |node, outcome| (node, Attempt { booking: Some(at), outcome });
+            ledger.count(&[attempt(1, outcome), attempt(0, Outcome::Succeeded)], page.status(), second(at));
+        }
+        assert_eq!(ledger.review(0, second(20)).failing_nodes.len(), blamed, "{outcome:?}");
+    }
+}
+
+#[test]
+fn bookings_that_succeed_continue_although_no_node_gives_its_report() {
+    let mut page = after(0, &[]);
+    page.cluster.defects.extend([0, 1, 2].map(|node| (node, Requests(Class::Reports, Effect::Fail, 100))));
+    page.pass(30);
+    assert_eq!(page.status().bookings, Bookings::Yes);
+}
+
 #[test]
 fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_serves() {
     let page = after(0, &[]);

@@ -104,7 +104,8 @@ async fn a_gateway_that_alone_reaches_no_node_is_recorded_by_the_others() {
 /// Regression test: with two such nodes of three, the third was called safe to stop.
 #[tokio::test]
 async fn a_node_that_fails_bookings_which_another_serves_fails_calls_and_the_log_says_what_to_do() {
-    let (failing, working) = (booking(500, json!({})).await, booking(201, json!({})).await);
+    let failing = booking(500, json!({ "quorum": true })).await;
+    let working = booking(201, json!({ "quorum": true })).await;
     let gateway = Running::start(&format!("--node http://{failing} --node http://{working}"));
 
     let book_at_both = async || {

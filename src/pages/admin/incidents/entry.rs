@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use status_record::{Incident, Kind};
 
-use super::words::{effect, facts, indexes, length, recurring, what};
+use super::words::{effect, facts, indexes, length, what};
 use crate::api_service::Timestamp;
 use crate::i18n::format;
 use crate::i18n::incidents::incidents;
@@ -46,7 +46,6 @@ pub(in crate::pages::admin) struct Entry {
     operator: Operator,
     kind: Kind,
     this: Memo<Option<Incident>>,
-    all: Memo<Vec<Incident>>,
     tick: Signal<Timestamp>,
 }
 
@@ -54,7 +53,7 @@ impl Entry {
     pub fn new(all: Memo<Vec<Incident>>, key: Key, tick: Signal<Timestamp>) -> Self {
         let kind = key.kind;
         let this = Memo::new(move |_| all.read().iter().find(|one| key.is_of(one)).cloned());
-        Self { operator: expect_context(), kind, this, all, tick }
+        Self { operator: expect_context(), kind, this, tick }
     }
 
     fn text(self, read: fn(Self, &Incident) -> String) -> impl Fn() -> String + Copy {
@@ -66,14 +65,7 @@ impl Entry {
     }
 
     fn effect(self, this: &Incident) -> String {
-        let effect = effect(this, &self.operator.cluster.urls());
-        if this.kind != Kind::Unstable {
-            return effect;
-        }
-
-        let mut parts = recurring(this, &self.all.read());
-        parts.extend((!effect.is_empty()).then_some(effect));
-        parts.join(" · ")
+        effect(this, &self.operator.cluster.urls())
     }
 
     fn length(self, this: &Incident) -> String {

@@ -10,7 +10,7 @@ mod words;
 use leptos::html::Ol;
 use leptos::prelude::*;
 use monitor::Focus;
-use status_record::{Incident, listed};
+use status_record::Incident;
 
 use crate::components::download::{self, FileKind};
 use crate::components::section::section;
@@ -49,7 +49,7 @@ pub(super) fn incident_section() -> impl IntoView {
     let is_held = RwSignal::new(false);
     let shown = Memo::new(move |before: Option<&Vec<Key>>| {
         let (all, wanted) = (all.read(), wanted.get());
-        let latest = listed(&all).into_iter().enumerate().filter(|(place, one)| *place < wanted || one.is_open());
+        let latest = all.iter().enumerate().filter(|(place, one)| *place < wanted || one.is_open());
         let mut keys = open_first(latest.map(|(_, one)| one));
         if let (true, Some(before)) = (is_held.get(), before) {
             keys.retain(|key| !before.contains(key));
@@ -57,13 +57,12 @@ pub(super) fn incident_section() -> impl IntoView {
         }
         keys
     });
-    let total = Memo::new(move |_| listed(&all.read()).len());
-    let left_out = Memo::new(move |_| total.get().saturating_sub(shown.read().len()));
+    let left_out = Memo::new(move |_| all.read().len().saturating_sub(shown.read().len()));
     let more = move || {
         if left_out.get() > MORE {
             return record().show_more.number(MORE as u64);
         }
-        incidents().show_all.number(total.get() as u64)
+        incidents().show_all.number(all.read().len() as u64)
     };
 
     let list = NodeRef::<Ol>::new();

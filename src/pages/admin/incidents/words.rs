@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use monitor::Failing;
-use status_record::{End, Impact, Incident, Kind, Positions, Requests, Source, occurrences};
+use status_record::{End, Impact, Incident, Kind, Positions, Requests, Source};
 
 use crate::api_service::failover::Duration;
 use crate::config::topology;
@@ -50,7 +50,11 @@ pub fn what(incident: &Incident, urls: &[Arc<str>]) -> String {
         _ if incident.subject.is_empty() => record().former_node.to_owned(),
         _ => names(incident, urls),
     };
-    matter(incident.kind, incident.is_open(), &nodes, incident.subject.len().max(1))
+    match incident.failing() {
+        Failing::Bookings if incident.is_open() => problems().failing_bookings.one.sentence([&nodes]),
+        Failing::Checks if incident.is_open() => problems().failing_checks.one.sentence([&nodes]),
+        _ => matter(incident.kind, incident.is_open(), &nodes, incident.subject.len().max(1)),
+    }
 }
 
 /// Returns what travellers noticed. A stop of bookings names the nodes that were down, and a maintenance who began it.
@@ -61,7 +65,7 @@ pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
         parts.push(record().no_gateway.to_owned());
     }
     if incident.kind == Kind::Stopped && !incident.subject.is_empty() {
-        parts.push(names(incident, urls));
+        parts.push(problems().without_nodes.fill([&names(incident, urls)]));
     }
     parts.extend(incident.lost_attempts().map(attempts));
 
@@ -74,28 +78,6 @@ pub fn effect(incident: &Incident, urls: &[Arc<str>]) -> String {
     };
     parts.extend(impact.map(str::to_owned));
     parts.join(" · ")
-}
-
-/// Returns how often an unstable node had each kind of problem, as "down 5 times". These are not listed one by one.
-pub fn recurring(unstable: &Incident, all: &[Incident]) -> Vec<String> {
-    let text = problems();
-    let kinds = [
-        (Kind::Down, text.times_down),
-        (Kind::Unreachable, text.times_unreachable),
-        (Kind::CutOff, text.times_cut_off),
-        (Kind::FailingCalls, text.times_failing),
-        (Kind::Lagging, text.times_lagging),
-        (Kind::Slow, text.times_slow),
-    ];
-
-    let mut parts = Vec::new();
-    for (kind, words) in kinds {
-        let times = occurrences(unstable, all).filter(|one| one.kind == kind).count();
-        if times > 0 {
-            parts.push(words.number(times as u64));
-        }
-    }
-    parts
 }
 
 fn attempts(failed: u32) -> String {
@@ -180,7 +162,7 @@ mod tests {
             speaking(lang, || format!("{} – {}", what(one, &urls), effect(one, &urls))).replace('\u{a0}', " ")
         };
         assert_eq!(summarised(Lang::En, &down), "Nodes 0 and 2 were down – ", "the stop is listed once");
-        assert_eq!(summarised(Lang::En, &stop), "Bookings stopped – nodes 0 and 2");
+        assert_eq!(summarised(Lang::En, &stop), "Bookings stopped – without nodes 0 and 2");
         assert_eq!(summarised(Lang::Fr, &before), "Le nœud 1 était en panne – aucun arrêt des réservations constaté");
         assert_eq!(indexes(&down, &urls), "2,0");
     }
