@@ -31,7 +31,7 @@ pub(crate) struct ApiResponse {
     pub path: Rc<str>,
     /// The log index of the node's state, if it reports one.
     pub log_index: Option<u64>,
-    /// Whether the node is behind what this page has already seen, or has no quorum.
+    /// The client's `Response::is_stale`: the node is behind what this page has already seen, or has no quorum.
     pub is_outdated: bool,
 }
 

@@ -11,14 +11,16 @@
 //! 5. An attempt is usually one `fetch` from one node: `crates/failover-client/src/browser/fetch.rs`.
 //! 6. Back in `calls.rs`, a refusal becomes an [`ApiError`], and the body of a success is decoded.
 //!
-//! A node that hangs usually delays a read by less than a second. A read that takes longer than usual is *hedged*: it is also
-//! sent to a second node. Hedges have a small budget, and a read that gets none normally goes to another node after 400 to
-//! 800 ms, when its node becomes suspect. [`failover`] has the other cases.
+//! A node that hangs usually delays a read by less than a second. A read that takes longer than usual is *hedged*: it
+//! is also sent to a second node. A hedge that wins can leave the hang unnoticed for a few reads. Hedges have a small
+//! budget, and a read that gets none normally goes to another node after 400 to 800 ms, when its node becomes suspect.
+//! [`failover`] has the other cases.
 //!
-//! By default, a call has a *deadline* of 10 s for a read and 15 s for a write. `docs/timeouts.md` lists the limits.
+//! By default, a call has a *deadline* of 10 s for a read and 15 s for a write, which is extended while a response
+//! keeps arriving. `docs/timeouts.md` lists the limits.
 //!
-//! A method can take longer than one call. `vehicles`, for example, first waits for any other request for a list of
-//! vehicles, including the prefetched one, and may make two calls (`endpoints/offers.rs`).
+//! A method can take longer than one call. `vehicles`, for example, first waits for other methods that load a list of
+//! vehicles and for the prefetch, and may then make several calls (`endpoints/offers.rs`).
 //!
 //! ```no_run
 //! use std::time::Duration;
@@ -28,7 +30,7 @@
 //!
 //! # async fn page() -> Result<(), Box<dyn std::error::Error>> {
 //! let api = browser::connect(|seed| Config::default().options(seed)); // Pages take it from their context.
-//! let vehicles = api.vehicles().await?; // A typed call, answered by any node that is alive.
+//! let vehicles = api.vehicles().await?; // A typed method, answered by any node that is alive.
 //! let status = api.client().get("/api/raft/status").timeout(Duration::from_secs(2)).send().await?; // Any other request.
 //! api.switch_to_node(1)?; // One of the operator's controls.
 //! # Ok(()) }
@@ -94,7 +96,7 @@ struct Service {
     new_password: Cell<Option<NewPassword>>,
     /// The lists of vehicles whose changes can be requested.
     vehicle_lists: RefCell<ListCache>,
-    /// Held while a list of vehicles is being requested, so that only one such request is in flight.
+    /// Held by `load_offers`, so that lists of vehicles are loaded one at a time. The prefetch does not take it.
     vehicles_lock: Mutex<()>,
     /// Whether the last list of vehicles that had entries contained their free seats.
     has_seat_counts: Cell<Option<bool>>,

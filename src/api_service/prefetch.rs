@@ -1,4 +1,4 @@
-//! Requests the departures while a traveller types a password or waits for the code of the search page, so that the
+//! Requests the vehicles while a traveller types a password or waits for the code of the search page, so that the
 //! search page opens with them.
 
 use futures_channel::oneshot;
@@ -15,7 +15,7 @@ const MAX_AGE: Duration = Duration::from_secs(30);
 pub(super) type Prefetched = oneshot::Receiver<(ApiResponse, Timestamp)>;
 
 impl ApiService {
-    /// Requests the departures, if the nodes follow the contract, in which they are public. Another backend may refuse
+    /// Requests the vehicles, if the nodes follow the contract, in which they are public. Another backend may refuse
     /// everything before a login, in a way that a browser cannot tell from a failure.
     pub async fn prefetch_vehicles(self) {
         if self.reports_features() {
@@ -23,7 +23,7 @@ impl ApiService {
         }
     }
 
-    /// Requests the departures for a page that is about to ask for them.
+    /// Requests the vehicles for a page that is about to ask for them.
     pub(crate) async fn request_vehicles_early(self) {
         let earlier = self.service().prefetched.take();
         if earlier.is_some() {
@@ -35,13 +35,13 @@ impl ApiService {
         self.service().prefetched.set(Some(receiver));
 
         let result = send(expect_json(self.client().get(VEHICLES).public())).await;
-        // After an error, the page that needs the departures asks again, and reports what goes wrong.
+        // After an error, the page that needs the vehicles asks again, and reports what goes wrong.
         if let Ok(response) = result {
             let _ = sender.send((response, self.now()));
         }
     }
 
-    /// Waits for the prefetched departures, and returns them once if they are recent.
+    /// Waits for the prefetched vehicles, and returns them once if they are recent.
     pub(crate) async fn take_prefetched(self) -> Option<ApiResponse> {
         let prefetched = self.service().prefetched.take()?;
         let (response, received_at) = prefetched.await.ok()?;

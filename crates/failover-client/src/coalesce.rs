@@ -19,7 +19,7 @@ pub(crate) struct ReadKey {
     /// The address of the function that validates the response.
     validator: Option<usize>,
     max_body_bytes: usize,
-    generation: u64,
+    invalidations: u64,
     /// The newest log index that the page had seen. A read that began before the page saw a newer state may return an
     /// older one.
     seen_index: u64,
@@ -30,7 +30,7 @@ pub(crate) struct ReadKey {
 pub(crate) struct Coalescer {
     in_flight: Vec<(ReadKey, CallId)>,
     /// Increases whenever results may have changed, so that later keys differ from all earlier ones.
-    generation: u64,
+    invalidations: u64,
 }
 
 impl Coalescer {
@@ -47,14 +47,14 @@ impl Coalescer {
             headers: request.headers.clone(),
             validator: request.validate.map(|validate| validate as usize),
             max_body_bytes: request.max_body_bytes,
-            generation: self.generation,
+            invalidations: self.invalidations,
             seen_index,
         })
     }
 
     /// Prevents later reads from joining those in flight, because the result may change now.
     pub fn invalidate(&mut self) {
-        self.generation += 1;
+        self.invalidations += 1;
     }
 
     pub fn find(&self, key: &ReadKey) -> Option<CallId> {

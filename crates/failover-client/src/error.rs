@@ -33,7 +33,7 @@ pub enum ErrorKind {
     Unsendable,
     /// No node could be reached. A browser reports a response that CORS forbids in the same way.
     Unreachable,
-    /// The time for the call has passed.
+    /// The call's deadline passed, or the call gave up earlier and its last failure was a timeout.
     TimedOut,
     /// Every node that responded said that it is not the leader.
     NoLeader,

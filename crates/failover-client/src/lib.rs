@@ -18,8 +18,9 @@
 //!
 //! ## When the node of a read hangs
 //!
-//! The attempt reports nothing, so the driver's timer is what wakes the core. This is the usual case on a fast link. The
-//! documentation of [`failover`] has the other cases, and follows the node until it is used again.
+//! The attempt reports nothing, so the driver's timer is what wakes the core. This is the usual case on a fast link. A
+//! second attempt (a *hedge*) that wins can leave the hang unnoticed for a few reads. The documentation of [`failover`]
+//! has the other cases, and follows the node until it is used again.
 //!
 //! | when | the core | the driver |
 //! |---|---|---|

@@ -20,7 +20,7 @@ const MAX_HEARTBEAT: Duration = Duration::from_secs(30);
 pub struct Listening {
     parser: Parser,
     last_heard: Timestamp,
-    /// The start of the present silence, excluding time for which the node is not to blame.
+    /// The start of the present silence, excluding time for which the node is not at fault.
     silent_since: Timestamp,
     /// The interval between heartbeats that the node promises.
     promised_interval: Option<Duration>,

@@ -131,7 +131,7 @@ impl RequestBuilder {
     }
 
     /// Marks a call whose node waits on purpose, such as a blocking query, and gives it this
-    /// [`timeout`](Self::timeout). It is not hedged, and its silence blames no node. A read still moves when a health
+    /// [`timeout`](Self::timeout). It is not hedged, and its silence counts against no node. A read still moves when a health
     /// check finds that its node has failed.
     pub fn long_poll(self, timeout: Duration) -> Self {
         self.slow().timeout(timeout)

@@ -151,7 +151,7 @@ impl StreamRoute {
     }
 
     /// Applies the idle timeout: returns whether a stream without regular heartbeats should move after this `silence`. That
-    /// blames no node.
+    /// counts against no node.
     pub(crate) fn leaves_idle(&mut self, silence: Duration) -> bool {
         let doublings = self.idle_timeouts.min(MAX_IDLE_DOUBLINGS);
         if silence < IDLE_TIMEOUT * (1 << doublings) {

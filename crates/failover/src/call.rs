@@ -27,10 +27,10 @@ pub struct CallSpec {
     pub target: Target,
     /// The call changes nothing: it may be hedged, and its latency counts towards that of reads.
     pub read: bool,
-    /// The call is repeated less often, because servers may count every attempt against the user, as they do with
-    /// failed logins.
+    /// The endpoint is rate limited: servers may count every attempt against the user, as they do with failed logins.
+    /// The call is therefore repeated less often.
     pub sparing: bool,
-    /// The call normally takes seconds, so a long silence says nothing about the node.
+    /// The endpoint normally takes seconds, so a long silence says nothing about the node.
     pub slow: bool,
     /// Nobody waits for the result, so the call is not sent while no node answers.
     pub background: bool,
@@ -109,9 +109,9 @@ pub enum CallFailure {
     Withheld,
     /// The node that the operator has pinned could not serve the call, and no other node may be asked.
     RequiredNode { node: Arc<str> },
-    /// The browser refuses to send the request to any node. No node is to blame.
+    /// The browser refuses to send the request to any node. No node is at fault.
     Unsendable(Unsendable),
-    /// The call's deadline passed.
+    /// The call's deadline passed, or the call gave up earlier and its last failure was a timeout.
     TimedOut,
     /// Until the deadline, every node that answered said that it is not the leader. Nothing was applied.
     NoLeader,

@@ -137,7 +137,7 @@ impl Failover {
     /// Submits a call that has `timeout` for all its attempts together, in place of the policy's deadline. No attempt is
     /// given up earlier because of [`Policy::attempt_timeout`].
     ///
-    /// A slow read is then a *long poll*: its timeout blames no node. Its node is checked meanwhile, and it moves if that fails.
+    /// A slow read is then a *long poll*: its timeout counts against no node. Its node is checked meanwhile, and it moves if that fails.
     pub fn submit_with_timeout(&mut self, call: CallId, spec: CallSpec, timeout: Duration, now: Timestamp) {
         self.notice_late_wakeup(now);
 
@@ -295,7 +295,7 @@ impl Failover {
         }
 
         let timer_owners = self.calls.len() + self.attempts.len() + self.nodes.len();
-        if self.timers.are_mostly_stale(timer_owners) {
+        if self.timers.are_mostly_obsolete(timer_owners) {
             let mut timers = std::mem::take(&mut self.timers);
             timers.retain(|at, timer| self.is_timer_valid(at, timer));
             self.timers = timers;

@@ -54,8 +54,8 @@ pub enum Action {
     CheckEnded { node: NodeId, check: Check },
     /// The node was removed from the list, so nobody should wait for a check of it.
     CheckDropped { node: NodeId },
-    /// Start a *control fetch*: a request for a small resource from the page's own origin, bypassing every cache. It
-    /// shows whether the user's own network works.
+    /// Fetch a small resource from the page's own origin, bypassing every cache. This *control fetch* shows whether the
+    /// user's own network works.
     StartControl { control: AttemptId },
     /// Cancel this control fetch: it timed out.
     AbortControl { control: AttemptId },

@@ -1,7 +1,7 @@
 //! Flap detection: a node that clients have to leave again and again is avoided for a cooldown that grows each time.
 //!
-//! A departure is a *flap* if it comes soon after the end of the previous cooldown. A departure that is no flap has a
-//! cooldown of zero, so the next one is measured from that departure, not from the clients' return.
+//! A departure is a *flap* if it comes soon after the previous departure or, if that was a flap too, soon after the end
+//! of its cooldown.
 
 use std::time::Duration;
 

@@ -136,12 +136,7 @@ impl Health {
 
     /// Handles the success of an attempt or probe of the current epoch that began at `began`.
     pub fn succeeded(&mut self, began: Timestamp, cx: &mut Context<'_>) -> NextProbe {
-        match self.phase {
-            Phase::Suspect { .. } => self.generation_began = Some(began),
-            // A probe from before the failure may still be in flight, and must not undo this success.
-            Phase::Failed => self.generation_began = Some(self.since),
-            _ => {}
-        }
+        self.begin_generation_after_success(began);
 
         match self.phase {
             Phase::Unknown | Phase::Healthy | Phase::Suspect { probation_until: None } => {
@@ -238,8 +233,8 @@ impl Health {
         }
     }
 
-    /// Records the failure of a probe for which the node cannot be blamed.
-    pub fn probe_failed_without_blame(&mut self, reason: FailureReason) {
+    /// Records why a probe failed, without changing the state, because the node was not at fault.
+    pub fn record_reason_only(&mut self, reason: FailureReason) {
         self.reason = Some(reason);
     }
 
@@ -322,7 +317,8 @@ impl Health {
         self.contradictions = 0;
     }
 
-    /// Returns whether the node is suspect for a reason that a successful probe cannot be reconciled with.
+    /// Returns whether the node is suspect because of its own failure, so that a successful probe contradicts the
+    /// suspicion.
     fn is_contradicted_by_successful_probe(&self) -> bool {
         if self.state() != NodeState::Suspect {
             return false;
@@ -348,6 +344,15 @@ impl Health {
             Phase::Recovering { .. } | Phase::Suspect { probation_until: Some(_) } => self.relapses + 1,
             _ if has_just_recovered => self.relapses + 1,
             _ => 0,
+        }
+    }
+
+    fn begin_generation_after_success(&mut self, began: Timestamp) {
+        match self.phase {
+            Phase::Suspect { .. } => self.generation_began = Some(began),
+            // A probe from before the failure may still be in flight, and must not undo this success.
+            Phase::Failed => self.generation_began = Some(self.since),
+            _ => {}
         }
     }
 

@@ -41,7 +41,7 @@ pub enum JournalEvent {
     PreferenceChanged { node: Option<Arc<str>> },
     /// The operator reset failures: of one node, or of all (`None`).
     FailuresReset { node: Option<Arc<str>> },
-    /// The page was woken `by` too late (the machine slept, or the page was frozen). No node is blamed for what
+    /// The page was woken `by` too late (the machine slept, or the page was frozen). No node is held responsible for what
     /// happened meanwhile, and the deadlines of calls in flight are extended by that time.
     ClockJumped { by: Duration },
     /// The wall clock was set or the machine slept: the wall clock moved by `by`, `forward` or back. No deadline
@@ -52,7 +52,7 @@ pub enum JournalEvent {
     /// A node answered again after an outage of `lasted`.
     OutageEnded { lasted: Duration },
     /// Neither a node nor the page's own origin can be reached: the fault is in the user's own network, and no node
-    /// is blamed.
+    /// is held responsible.
     LocalFaultBegan,
     /// A node or the page's own origin was reached again after `lasted`.
     LocalFaultEnded { lasted: Duration },

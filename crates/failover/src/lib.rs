@@ -16,11 +16,17 @@
 //! | success | A complete 2xx, or a 4xx that concerns only the caller; also a probe that passes. A node *serves* a call only with a valid 2xx. |
 //! | current node | The node that reads normally go to first. |
 //! | usable node | A node that may receive new calls: it is Unknown, Healthy or Recovering, and not of another cluster. |
-//! | retry | Another attempt after one has failed; a *move* in public names. A *free* one costs no token of the retry budget. |
+//! | retry | Another attempt after one has failed. A *free* one costs no token of the retry budget. |
 //! | hedge | A second attempt of a read, sent because the first is late. |
 //! | hedge delay | How long a read waits for its first node before it is hedged. |
 //! | rescue | A retry that does not wait for the attempt in flight, because its node has become suspect or has failed. |
+//! | move | In public names, either a retry or rescue of one call ([`Counters::moves`]; [`AttemptReason::Moved`] is the retry alone), or a change of the current node ([`Move`]). |
+//! | superseded attempt | An attempt whose call another one has answered. Public names call it the *loser*. |
 //! | trial | A read that nobody waits for, sent to test whether a node serves. |
+//! | blame | A mark on a node that a call's silence or failure has left unusable, or that has failed a trial. While it is unusable, a *blamed* node has to serve a trial or another call: probes are not enough. |
+//! | probation | The time for which a node is Recovering. Public names call it the *stable* time. |
+//! | control fetch | A request to the page's own origin that tests the user's network; also called the *origin check*. |
+//! | pin | The operator's order to use only one node. Public names call it a *requirement*. |
 //! | link | The user's network connection, which all requests share. |
 //!
 //! # The way of a read whose node hangs
@@ -32,28 +38,36 @@
 //!    `start_attempt` (`calls/attempts.rs`) emits [`Action::StartAttempt`] and sets the timers of the attempt.
 //! 2. **After 50 ms it is hedged.** `hedge` (`calls/hedge.rs`) sends the read to a second node as well, which takes one of
 //!    the three tokens of the hedge budget.
-//! 3. **The second node serves it.** `attempt_ended` (`calls/outcomes.rs`) completes the call with [`Action::Complete`].
-//!    The first attempt is *superseded*: it stays in flight for up to 2 s (`supersede_attempt`).
-//! 4. **After 400 ms the silent node is suspect.** `suspect_silent_node` (`calls/timeouts.rs`) changes its state through
-//!    `change_node` (`core.rs`). That makes another node the current one, and rescues the reads that still wait
-//!    (`calls/rescue.rs`).
+//! 3. **The second node serves it.** `attempt_ended` (`calls/outcomes.rs`) completes the call with
+//!    [`Action::Complete`]. The first attempt is superseded, and stays in flight for up to 2 s only if both of these
+//!    hold:
+//!    - The body has fewer than 1,000 bytes, as a 304 has but a whole list rarely does (`abort_redundant_attempts` in
+//!      `calls/transfer.rs`).
+//!    - The silent node has an origin of its own, which nodes that are addressed by path do not (`supersede_attempt` in
+//!      `calls/attempts.rs`).
+//!
+//!    Otherwise the attempt is aborted, and its node stays healthy and current. Steps 1 to 3 then repeat until the
+//!    hedge budget is empty, and the first read without a hedge goes on to step 4.
+//! 4. **After 400 ms the silent node is suspect,** and is blamed. `suspect_silent_node` (`calls/timeouts.rs`) changes
+//!    its state through `change_node` (`core.rs`). That makes another node the current one, and rescues the reads that
+//!    still wait (`calls/rescue.rs`).
 //! 5. **A probe confirms the failure.** It starts within 250 ms and times out after 1 s (`probing.rs`). The node has then
 //!    failed, and is probed with a backoff that grows to at most 20 s.
-//! 6. **The node passes a probe.** Because it has failed a call, that only makes it *half-open*, and the driver sends it a
-//!    trial. `trial_state.rs` says when a node needs one.
+//! 6. **The node passes a probe.** Because it is blamed, that only makes it *half-open*, and the driver sends it a
+//!    trial (`trial_state.rs`).
 //! 7. **It serves the trial,** and is on *probation* for 5 to 30 s (`succeeded` in `health.rs`).
 //! 8. **It is healthy again** with its first success after the probation. If it comes first in the order of preference, it
 //!    becomes the current node again.
 //!
 //! The most common other cases:
 //!
-//! - **The body has 1,000 bytes or more, or the node shares its origin with another.** Step 3 then aborts the silent
-//!   attempt without blame, and its node stays current. Step 4 is left to the first read that gets no hedge. If regular
-//!   probes find the hang first, the node can return after two successful probes, without a trial.
-//! - **The hang is short.** A node that serves a call while it is only suspect is healthy at once.
+//! - **A regular probe finds the hang first.** One is sent every 24 to 30 s. The node is not blamed, and returns after
+//!   two successful probes. The leader, however, gets a trial when its probe fails, and is blamed if that hangs too.
+//! - **The hang is short.** A node that is only suspect is healthy as soon as one of its attempts ends with a valid
+//!   2xx.
 //! - **The node has had a success since the read was sent.** It is not suspected. Without a hedge, the read is retried
 //!   after its timeout of 5 s (`time_out_attempt`).
-//! - **The other nodes are slow too.** The limits grow instead of a node being blamed (`link.rs`).
+//! - **The other nodes are slow too.** The limits grow instead of a node being suspected (`link.rs`).
 //!
 //! # Invariants
 //!
@@ -96,7 +110,8 @@
 //!
 //! - *throttled*: it asked for no requests for a while. Public names call this *held*.
 //! - *stale*: it is behind the read index, the newest log index that the page has seen.
-//! - *slow*: an attempt has been waiting for it longer than usual, or another node is much faster.
+//! - *overdue*: an attempt has been waiting for it longer than usual (`Suitability::Slow`).
+//! - *slower than others*: another node is much faster.
 //! - *ejected*: too many of its requests fail.
 //! - *flapping*: clients had to leave it repeatedly.
 //! - *out of service*: it is in maintenance.
@@ -111,7 +126,7 @@
 //! |---|---|---|---|---|
 //! | network error, truncated body, 502, 504, other 5xx | failure | next node | next node, same key | outcome unknown |
 //! | 502 or 504 to a write | is probed | next node, then waits for an election | likewise, same key | outcome unknown |
-//! | attempt silent for its whole timeout | failure, unless the node has had a success meanwhile | next node | next node, same key | outcome unknown |
+//! | attempt silent for its whole timeout | failure; after a success meanwhile, it is counted but leaves the state as it is | next node | next node, same key | outcome unknown |
 //! | not the leader | none | the leader | the leader | the leader |
 //! | 500, or a body that does not parse | suspect after three in a row | next node, up to five | likewise, same key (500) | report |
 //! | 503 | throttled; probed unless it says so itself | next node | next node | next node only if the node itself says so |
@@ -141,7 +156,7 @@
 //! - *Degraded*: some nodes are usable, others are not.
 //! - *Panic*: no node is usable, but at least one is only suspected.
 //! - *Outage*: every node has failed. Background work is parked, and the nodes are probed one at a time.
-//! - *Local fault*: not even the page's own origin can be reached. No node is blamed, calls go to the nodes in turn,
+//! - *Local fault*: not even the page's own origin can be reached. No failure counts against a node, calls go to the nodes in turn,
 //!   and any answer from anywhere ends this state.
 //!
 //! In a panic and in an outage, `max_attempts` limits the attempts of a call. A call that has no node left to try normally

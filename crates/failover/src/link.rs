@@ -5,16 +5,15 @@
 //!
 //! - **A long round trip.** The round trip of the link is the shortest among the nodes: if one of them answers quickly,
 //!   the link is not the cause. A node that owes a response counts with the time that it has been silent. Before a silent
-//!   node is blamed, the other nodes are therefore probed. If they answer, the silent node is blamed on time; if they are
+//!   node is suspected, the other nodes are therefore probed. If they answer, it is suspected on time; if they are
 //!   silent too, every limit grows with their silence.
 //! - **Little bandwidth.** While a download arrives, other responses queue behind it. Their timers stand still until a
 //!   request that was sent later has overtaken them.
 //!
 //! `calls::transfer` decides about the download itself.
 //!
-//! While all nodes are silent, none is suspected for 3 s, or for the timeout of a request if the page has never heard
-//! from one; such a page sends no hedge either. Both follow from a limit of three round trips, whose estimate grows with
-//! the silence: each time the timer fires, it is set to three times the wait so far.
+//! While all nodes are silent, none is suspected for 3 s. A page that has never heard from a node waits for the timeout
+//! of a request instead, and sends no hedge.
 //!
 //! If the other nodes are slow, every limit grows to three of their round trips. If the link turns slow between
 //! two reads, one hedge is already on its way; it is cancelled with the first packet of the original.
@@ -127,15 +126,15 @@ impl Failover {
         }
     }
 
-    /// Returns how long a link with this round trip can delay the beginning of a response.
-    pub(crate) fn link_allowance(&self, round_trip: Duration) -> Duration {
+    /// Returns how long a link with this round trip can delay the beginning of a response: three round trips.
+    pub(crate) fn max_link_delay(&self, round_trip: Duration) -> Duration {
         round_trip.saturating_mul(ROUND_TRIPS_PER_REQUEST).min(self.policy.attempt_timeout)
     }
 
-    /// Returns how long a read may wait on a link with this round trip, however fast its node has been. On a fast link, the
-    /// node's own latency is the better measure.
-    pub(crate) fn usual_link_delay(&self, round_trip: Duration) -> Duration {
-        if round_trip > SLOW_ROUND_TRIP { self.link_allowance(round_trip) } else { round_trip }
+    /// Returns how long a read may wait before it is overdue, however fast its node has been: three round trips on a
+    /// slow link, and one on a fast link, where the node's own latency is the better measure.
+    pub(crate) fn link_delay_before_overdue(&self, round_trip: Duration) -> Duration {
+        if round_trip > SLOW_ROUND_TRIP { self.max_link_delay(round_trip) } else { round_trip }
     }
 
     /// Returns whether an attempt has been waiting for the node for longer than the node and the link usually take.
@@ -143,15 +142,17 @@ impl Failover {
         let Some((since, class)) = node.traffic.oldest_unanswered() else { return false };
 
         let wait = now.since(since);
-        wait > node.stats.overdue_after(class, &self.policy) && wait > self.usual_link_delay(self.round_trip(now))
+        wait > node.stats.overdue_after(class, &self.policy)
+            && wait > self.link_delay_before_overdue(self.round_trip(now))
     }
 
     /// Starts the probes or the control fetch that will show why a request to `node` has been silent since
     /// `silent_since`, if the cause is unclear. Returns until when to keep waiting for the request; `None` if its time
     /// is up.
     ///
-    /// It may be silent for `limit`, not counting the time in which it may have queued behind a download.
-    pub(crate) fn examine_silence(
+    /// It may be silent for `limit`, counted from `silent_since` or, if it may have queued behind a download, from the
+    /// last part of that download.
+    pub(crate) fn investigate_silence_and_extend_wait(
         &mut self,
         node: NodeId,
         silent_since: Timestamp,

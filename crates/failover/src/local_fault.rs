@@ -3,7 +3,7 @@
 //!
 //! Two nodes that fail within a second, with no answer in between, raise a suspicion, and so does a silence of all.
 //! Every node is then probed, and a small resource is fetched from the page's own origin: the *control fetch*, as in the
-//! control of an experiment. If that fails too and no node answers, no node is blamed: all of them become unknown again,
+//! control of an experiment. If that fails too and no node answers, no node is at fault: all of them become unknown again,
 //! the control fetch is repeated at growing intervals, and any answer from anywhere ends the local fault.
 //!
 //! `navigator.onLine` is only a hint: it can raise the suspicion earlier, but it never decides.
@@ -92,9 +92,16 @@ impl LocalFault {
 }
 
 impl Failover {
-    /// Takes note of the outcome of a request that was sent to `node` at `started`. Returns whether the node is responsible
-    /// for it, which it is not if the user's own network was down meanwhile.
-    pub(crate) fn decide_blame(&mut self, node: NodeId, outcome: &Outcome, started: Timestamp, now: Timestamp) -> bool {
+    /// Records the outcome of a request that was sent to `node` at `started` as possible evidence of a local fault,
+    /// which may start a test of the network. Returns whether the outcome is attributable to the node: any outcome is,
+    /// except a failure while the user's own network was down.
+    pub(crate) fn screen_for_local_fault(
+        &mut self,
+        node: NodeId,
+        outcome: &Outcome,
+        started: Timestamp,
+        now: Timestamp,
+    ) -> bool {
         if !may_be_local_fault(outcome) {
             return true;
         }
@@ -176,7 +183,7 @@ impl Failover {
         let Stage::Suspected { since, has_control_failed: true } = self.local_fault.stage else { return };
 
         // Among many silent nodes there is always one that is being probed, so the wait needs a limit.
-        let probe_timeout = self.policy.probe_timeout.max(self.link_allowance(self.round_trip(now)));
+        let probe_timeout = self.policy.probe_timeout.max(self.max_link_delay(self.round_trip(now)));
         let probes_ended_by = since + probe_timeout + self.policy.confirm_within;
         if self.probes.count() > 0 && now < probes_ended_by {
             return;
@@ -211,7 +218,7 @@ impl Failover {
 
     /// Aborts a control fetch whose deadline has passed, unless a slow link explains the wait.
     fn time_out_control(&mut self, now: Timestamp) {
-        let allowance = self.link_allowance(self.round_trip(now));
+        let allowance = self.max_link_delay(self.round_trip(now));
         let Some(control) = &mut self.local_fault.control else { return };
         if control.deadline.at > now {
             return;

@@ -313,7 +313,7 @@ impl Node {
         }
 
         if self.health.epoch != epoch_before {
-            self.traffic.stop_waiting();
+            self.traffic.forget_oldest_unanswered();
             self.success_rate.clear_results();
         }
     }

@@ -148,7 +148,7 @@ impl Answer {
 /// The class of a response. Routing depends on nothing else.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// A 2xx with a valid body, or a 4xx that concerns the caller: the node is alive and the answer is final.
+    /// A final answer: a 2xx with a valid body, or a 4xx that concerns the caller. The node is alive.
     Delivered,
     /// The node is alive but not the leader. Nothing was applied.
     NotLeader { leader_url: Option<Arc<str>>, leader_id: Option<Arc<str>> },

@@ -2,7 +2,7 @@
 //!
 //! A page that is busy itself, for example in a background tab or on a slow device, reads responses late. If a timer of
 //! the failover fires more than 50 ms late, the responses that have arrived in the meantime are read first, before a node
-//! is blamed for a timeout.
+//! is charged with a timeout.
 
 use std::time::Duration;
 
@@ -157,9 +157,9 @@ impl Failover {
         self.update_all_probe_timers();
     }
 
-    /// Starts the overdue probes of unusable nodes before a call of a hidden page, which sends no probes by itself.
+    /// Starts the missed probes of unusable nodes before a call of a hidden page, which sends no probes by itself.
     /// Without this it would lose one node after another and never find any of them again.
-    pub(crate) fn start_overdue_probes(&mut self, now: Timestamp) {
+    pub(crate) fn start_missed_probes(&mut self, now: Timestamp) {
         if self.page.visible || self.outage.is_active() {
             return;
         }

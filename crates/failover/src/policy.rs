@@ -25,8 +25,8 @@ pub use crate::deprecated::SPARE_BUFFERS;
 /// than 64 KB.
 pub const JOURNAL_CAPACITY: usize = 512;
 
-/// Maximum number of journal entries about failed and moved requests per node between two changes of the node's
-/// state.
+/// The most journal entries ("lines") about failed and retried requests that one node gets while it stays in one state
+/// (an "episode").
 pub const LINES_AN_EPISODE: u32 = 32;
 
 /// Health checks kept per node for the check bar: over 20 minutes at the default interval.
@@ -110,7 +110,7 @@ pub struct Policy {
     /// With more nodes than [`Policy::eager_nodes`], the first round of health checks is spread over this
     /// time.
     pub first_round_spread: Duration,
-    /// The number of nodes that are checked at once: fewer than the connections that a page opens anyway. A larger
+    /// The most nodes that are probed at once in a round: fewer than the connections that a page opens anyway. A larger
     /// cluster spreads its first round of checks, and probes only this many nodes to test the link or in a recheck.
     pub eager_nodes: usize,
     /// When the page becomes visible, a round of health checks starts within this time. The jitter keeps many
@@ -132,13 +132,12 @@ pub struct Policy {
     /// nodes share the origin, or if it has custom headers: it may then need a CORS preflight, and a hanging one
     /// occupies its connection for minutes. A browser opens six per origin.
     pub origin_requests: u32,
-    /// An origin whose oldest request has waited this long for response headers counts as slow: requests that
-    /// count towards `origin_requests` go to another node if there is a better one.
+    /// The wait for response headers after which an origin is avoided: requests that count towards `origin_requests` go
+    /// to another node if there is a better one.
     pub origin_stall: Duration,
 
-    /// The longest random delay of the check that confirms or clears a suspicion, and of other checks that are needed
-    /// soon. It is short enough for the waiting calls, and keeps a thousand clients from checking the node at the same
-    /// moment.
+    /// The longest jitter before a check starts that confirms or clears a suspicion, or is otherwise needed soon. It is
+    /// short enough for the waiting calls, and keeps a thousand clients from checking the node at the same moment.
     pub confirm_within: Duration,
     /// A failed node is checked again after `min(reprobe_max, reprobe_first · 2^k) · U[0.5, 1]`, where k counts its
     /// failures since the first. A node that stays down costs three to six checks a minute.
@@ -153,9 +152,10 @@ pub struct Policy {
     /// have returned.
     pub recovering_probe_low: Duration,
     pub recovering_probe_high: Duration,
-    /// The length of the probation is `U[low, high]`, which spreads the return of the clients. The node becomes healthy
-    /// with its first success after it.
+    /// The shortest first probation of a recovering node. Its length is `U[low, high]`, which spreads the return of the
+    /// clients. The node becomes healthy with its first success after it.
     pub stable_low: Duration,
+    /// The longest first probation.
     pub stable_high: Duration,
     /// The longest probation. The probation doubles with every relapse.
     pub stable_max: Duration,
@@ -183,36 +183,34 @@ pub struct Policy {
     /// Answers needed before p95 steers silence detection and hedging: fewer do not have a meaningful 95th
     /// percentile.
     pub silence_samples: u32,
-    /// The longest silence limit of a read, and the limit of any attempt while fewer than `silence_samples` answers
-    /// were measured. It lets a read without a hedge be rescued and answered within about a second. It is also the
-    /// silence after which a read may be waiting for an election.
+    /// The longest silence limit of any read, measured or not; also the limit of a write until `silence_samples` were
+    /// measured, and the silence after which a read may be waiting for an election. It lets a read without a hedge be
+    /// rescued and answered within about a second.
     pub silence_unmeasured: Duration,
 
-    /// The shortest hedge delay. Once `silence_samples` reads were measured, the delay is `clamp(p95, low, high)`, or
-    /// longer if the link needs that. Below 50 ms a hedge gains nothing that users notice; above one second the node is
-    /// suspect anyway.
+    /// The shortest hedge delay: below 50 ms a hedge gains nothing that users notice. Once `silence_samples` reads were
+    /// measured, the delay is `clamp(p95, low, high)`, or longer if the link needs that.
     pub hedge_low: Duration,
+    /// The longest hedge delay that a node's own latency can cause.
     pub hedge_high: Duration,
-    /// The upper bound of the early hedge delay (see `hedge_check_factor`), and its value while no probe has succeeded:
-    /// longer than a healthy node on another continent needs. It is also the wait after which new reads avoid a node
-    /// that has not been measured yet.
+    /// The longest hedge delay that is estimated from probes, and the estimate while none has succeeded: longer than a
+    /// healthy node on another continent needs. It is also the wait after which new reads avoid an unmeasured node.
     pub hedge_unmeasured: Duration,
-    /// The multiple of a probe's latency that gives the *early hedge delay*, which applies while fewer than
-    /// `silence_samples` reads were measured: `clamp(this · latency, hedge_checked, hedge_unmeasured)`. Requests take
-    /// longer than probes.
+    /// The multiple of a probe's latency that serves as the hedge delay until `silence_samples` reads were measured.
+    /// Requests take longer than probes.
     ///
     /// A read waits at least three round trips of the link nevertheless. On a page that has had no response at all,
     /// that estimate grows with the wait, so the read is not hedged.
     pub hedge_check_factor: u32,
-    /// The lower bound of the early hedge delay (see `hedge_check_factor`): the first read of a page often has to wait
-    /// for a connection to a database.
+    /// The shortest hedge delay that is estimated from probes: the first read of a page often has to wait for a
+    /// connection to a database.
     pub hedge_checked: Duration,
     /// Capacity of the hedge budget, and the refill per call that gets a final answer, in thousandths of a token. In
     /// the long run, hedging adds at most 3 % to the requests.
     pub hedge_tokens: u32,
     pub hedge_refill_milli: u32,
-    /// The longest time that an attempt stays in flight after another one has answered its call. Its silence can still
-    /// make its node suspect, which is worth more than its connection.
+    /// The longest time that a superseded attempt (the "loser") stays in flight after another one has answered its
+    /// call. Its silence can still make its node suspect, which is worth more than its connection.
     pub loser_grace: Duration,
     /// Capacity of the retry budget, which pays for the retries that are not free, and the refill per call that gets a
     /// final answer at its first attempt, in thousandths of a token. In the long run, paid retries add at most a tenth
@@ -269,9 +267,9 @@ pub struct Policy {
     pub outage_probe_first: Duration,
     pub outage_probe_max: Duration,
 
-    /// A call that finds no node to try starts a round of checks (a *recheck*) at most this often. In an outage at ten
-    /// requests per second, three checks every five seconds add 6 %. It is also the longest interval between the checks
-    /// of a node that waits for a trial read or has no quorum.
+    /// The shortest pause between two *rechecks*, and the longest between two checks of a node that waits for a trial
+    /// read or has no quorum. A recheck is the round of checks that a call starts when it finds no node to try. In an
+    /// outage at ten requests per second, three checks every five seconds add 6 %.
     pub recheck_pause: Duration,
 
     /// After an outage parked background work restarts within `U[0, this]`, so that the first recovered node
@@ -314,8 +312,8 @@ pub struct Policy {
     /// How the page determines its cluster, and which addresses lead to the same node.
     pub identity: IdentityPolicy,
 
-    /// Ignore a failure of a request that was sent before the one that last proved the node healthy. Only a
-    /// test that measures the other rules without this one switches it off; no configuration can.
+    /// A switch for tests, which no configuration can turn off: whether to ignore the failure of a request that was
+    /// sent before the one that last proved the node healthy.
     pub generations: bool,
 }
 
@@ -470,6 +468,7 @@ impl Policy {
                 "hedge_low ≤ hedge_checked ≤ hedge_unmeasured ≤ hedge_high",
             ),
             (
+                // This covers unmeasured and fast nodes. A slow one may be suspected before its read is hedged.
                 self.hedge_unmeasured <= self.silence_unmeasured && self.hedge_low <= self.silence_floor,
                 "a hedge comes before a suspicion: hedge_unmeasured ≤ silence_unmeasured, hedge_low ≤ silence_floor",
             ),

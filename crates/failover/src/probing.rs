@@ -159,7 +159,7 @@ impl Failover {
             self.test_link_if_silent(node, probe.started, now);
         } else {
             let timeout = self.probe_timeout_of(index, now);
-            let extended = self.examine_silence(node, probe.started, timeout, now);
+            let extended = self.investigate_silence_and_extend_wait(node, probe.started, timeout, now);
             let Some(until) = extended else {
                 self.actions.push_back(Action::AbortProbe { probe: probe.id });
                 self.conclude_probe(index, &Outcome::Failure { reason: FailureReason::TimedOut }, None, None, now);
@@ -182,7 +182,7 @@ impl Failover {
         let round_trip =
             if !node.is_usable() && should_end_promptly { self.measured_round_trip() } else { self.round_trip(now) };
 
-        self.policy.probe_timeout.max(self.link_allowance(round_trip))
+        self.policy.probe_timeout.max(self.max_link_delay(round_trip))
     }
 
     /// Handles the driver's report that a probe has ended, with a response or with a network error.
@@ -211,7 +211,7 @@ impl Failover {
         report: Option<HealthReport>,
         now: Timestamp,
     ) {
-        let is_worth_a_trial = answer.is_some() || self.is_needed_by_calls(index);
+        let is_answered_or_node_needed = answer.is_some() || self.is_needed_by_calls(index);
         let Some(probe) = self.take_probe(index) else { return };
         let id = self.nodes[index].id;
 
@@ -221,13 +221,20 @@ impl Failover {
         let took = measured.unwrap_or(elapsed).min(elapsed);
         let usual = self.nodes[index].stats.fastest_recent_probe().unwrap_or_default();
 
-        let may_blame = self.decide_blame(id, outcome, probe.started, now);
+        let is_attributable_to_node = self.screen_for_local_fault(id, outcome, probe.started, now);
         match answer {
             Some(_) => self.record_first_byte(index, probe.started, took),
             None => self.nodes[index].time_to_first_byte.reset(),
         }
 
-        let ended = EndedProbe { began: probe.started, outcome, report, took, may_blame, is_worth_a_trial };
+        let ended = EndedProbe {
+            began: probe.started,
+            outcome,
+            report,
+            took,
+            is_attributable_to_node,
+            is_answered_or_node_needed,
+        };
         self.change_node(index, now, |node, cx| node.probe_ended(ended, cx));
 
         self.update_identity(index, now);

@@ -24,7 +24,7 @@ pub struct ClusterSnapshot {
     pub mode: ClusterMode,
     /// The last change of the current node.
     pub last_move: Option<Move>,
-    /// Since when the user's own network is considered down. No node is blamed while it is.
+    /// Since when the user's own network is considered down. No failure counts against a node while it is.
     pub local_fault: Option<Timestamp>,
     /// Whether the browser reports that it is online: a hint that decides nothing.
     pub online: bool,
@@ -66,7 +66,7 @@ pub struct Counters {
     pub hedges_won: u64,
     /// Hedges that were not sent because the hedge budget was empty.
     pub hedges_refused: u64,
-    /// Retries: requests that moved to another node after a failure.
+    /// Retries of calls, including the `rescues`. Changes of the current node ([`Move`]) are not counted here.
     pub moves: u64,
     /// Requests that were sent to another node while a suspect or failed one had not answered them yet.
     pub rescues: u64,

@@ -7,11 +7,12 @@ pub enum NodeState {
     Unknown,
     /// It answers. Usable.
     Healthy,
-    /// A request or check failed, and a confirming check is due. Used only when no node is usable.
+    /// A request or check failed, a request was silent for too long, or a stream was lost. A confirming check is due.
+    /// Used only when no node is usable.
     Suspect,
     /// The confirming check failed too. Used only when nothing else is left.
     Failed,
-    /// It has failed, and either a check is in flight or it has passed one and is *half-open*. Not usable: it gets only
+    /// A failed node that is being checked, or that has passed one check and is *half-open*. Not usable: it gets only
     /// the calls that no usable node can serve.
     Probing,
     /// It answers again and is on probation for a while. Usable, but clients that left it do not return yet.

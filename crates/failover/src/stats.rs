@@ -144,8 +144,8 @@ impl Stats {
         };
 
         match class {
-            // Requests that a stalled node answers later count towards its latency. This cap keeps them from
-            // delaying the detection of the next stall.
+            // Requests that a hanging node answers later count towards its latency. This cap keeps them from
+            // delaying the detection of the next hang.
             Class::Read => limit.min(policy.silence_unmeasured),
             Class::Write => limit,
         }

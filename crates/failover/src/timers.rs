@@ -1,4 +1,4 @@
-//! The timers of the core: one heap, whose stale entries are dropped when they reach the top.
+//! The timers of the core: one heap, whose obsolete entries are dropped when they reach the top.
 //!
 //! An entry is not removed when its reason disappears, for example when an attempt is answered in time. It is
 //! compared with the present state when it reaches the top. Setting a timer therefore costs one push, and cancelling
@@ -47,7 +47,7 @@ impl Timers {
         self.0.push(Reverse((at, timer)));
     }
 
-    /// Returns the first entry, valid or stale.
+    /// Returns the first entry, valid or obsolete.
     pub fn first(&self) -> Option<(Timestamp, Timer)> {
         self.0.peek().map(|Reverse(entry)| *entry)
     }
@@ -56,19 +56,19 @@ impl Timers {
         self.0.pop();
     }
 
-    /// Returns when the first entry, valid or stale, is due.
+    /// Returns when the first entry, valid or obsolete, is due.
     pub fn first_at(&self) -> Option<Timestamp> {
         self.first().map(|(at, _)| at)
     }
 
-    /// Returns whether most entries are stale. `owners` is the number of calls, attempts and nodes. The deadlines
+    /// Returns whether most entries are obsolete. `owners` is the number of calls, attempts and nodes. The deadlines
     /// of calls that were answered in time lie far in the future, so that a burst of them has to be removed
     /// explicitly.
-    pub fn are_mostly_stale(&self, owners: usize) -> bool {
+    pub fn are_mostly_obsolete(&self, owners: usize) -> bool {
         self.len() > SPARE_TIMERS + TIMERS_PER_ITEM * owners
     }
 
-    /// Returns the number of entries, including stale ones.
+    /// Returns the number of entries, including obsolete ones.
     pub fn len(&self) -> usize {
         self.0.len()
     }

@@ -18,10 +18,10 @@ pub struct TraceStep {
     pub why: AttemptReason,
     /// The time from the submission of the call to the start of this attempt.
     pub started_after: Duration,
-    /// The time from the submission of the call to the end of this attempt. `None` while it is in flight, or when it
-    /// was cancelled because another attempt answered.
+    /// The time from the submission of the call to the end of this attempt. `None` if it had not ended when the call
+    /// did.
     pub ended_after: Option<Duration>,
-    /// Why this attempt did not provide the answer, if it did not.
+    /// Why this attempt failed or was refused. `None` also for one that was still silent when the call ended.
     pub reason: Option<FailureReason>,
 }
 

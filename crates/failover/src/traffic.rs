@@ -48,7 +48,8 @@ impl Traffic {
         self.latest_succeeded = None;
     }
 
-    /// Returns the start and the class of the oldest attempt since which the node has had no success.
+    /// Returns the start and the class of the oldest unanswered attempt. Those sent before the node's last success do
+    /// not count.
     pub fn oldest_unanswered(&self) -> Option<(Timestamp, Class)> {
         self.oldest_unanswered
     }
@@ -62,8 +63,8 @@ impl Traffic {
         self.oldest_unanswered = oldest;
     }
 
-    /// Stops waiting, because the silence of attempts of an earlier epoch means nothing.
-    pub fn stop_waiting(&mut self) {
+    /// Is called when an epoch begins, because the silence of earlier attempts means nothing.
+    pub fn forget_oldest_unanswered(&mut self) {
         self.oldest_unanswered = None;
     }
 }

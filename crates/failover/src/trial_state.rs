@@ -5,14 +5,23 @@
 //!
 //! A node *needs a trial* if it is unusable, is blamed for a call, and the driver offers trials (`Node::needs_trial`).
 //!
-//! - **It is blamed** when a call's silence or failure leaves it unusable (`Node::require_trial_if_unusable`), or when it
-//!   does not serve the trial that followed a failed probe. Failed probes alone, or an aborted attempt, cause no blame.
+//! - **It is blamed** when a call's silence or failure leaves it unusable (`Node::blame_if_unusable`), or when it does
+//!   not serve the trial that followed a failed probe. Failed probes alone cause no blame, nor does an attempt that is
+//!   aborted because nobody needs it.
 //! - **While it needs a trial,** a successful probe only makes it half-open and makes a trial due (`Node::probe_succeeded`).
 //! - **The blame is cleared** when it serves a trial or any other call. A suspect node then returns to the state that it
 //!   had, or becomes healthy, and a failed one goes on towards its probation (`Health::succeeded`).
 //!
-//! A trial is also sent, without being needed for a return, to a usable node after an error
-//! (`Node::schedule_trial_after_error`), and to a node that may serve although its probe has failed (`Node::probe_failed`).
+//! # Other trials
+//!
+//! A usable node gets a trial after an error (`Node::schedule_trial_after_error`).
+//!
+//! A failed probe is followed by a trial (`Node::probe_failed`) in two cases:
+//!
+//! - The node has served despite a failed probe since its last successful one.
+//! - It is not blamed, and either something answered the probe or calls need the node (`is_needed_by_calls`).
+//!
+//! If it serves that trial, its probes are *overruled* and it is healthy. Otherwise it is blamed (`Node::trial_ended`).
 
 use super::outcome::FailureReason;
 
@@ -30,7 +39,7 @@ pub(crate) struct TrialState {
     is_blamed_for_call: bool,
     due: Option<TrialReason>,
     running: Option<TrialReason>,
-    /// Why the probes of a node fail that a trial has shown to serve.
+    /// The reason for which the node's probes fail. It is set only once the node has served a trial nevertheless.
     overruled_probe_failure: Option<FailureReason>,
     /// The node has served despite a failed probe at some time since its last successful one.
     were_probes_wrong: bool,
@@ -54,11 +63,6 @@ impl TrialState {
     /// Returns whether a failed call has kept the node from being used, and it has served none since.
     pub fn is_blamed_for_call(&self) -> bool {
         self.is_blamed_for_call
-    }
-
-    /// Returns whether the node may still serve although a probe has failed, which a trial would show.
-    pub fn may_serve_despite_failed_probe(&self) -> bool {
-        !self.is_blamed_for_call || self.were_probes_wrong
     }
 
     pub fn were_probes_wrong(&self) -> bool {

@@ -1,7 +1,7 @@
-//! The lists of vehicles with their optional fields. A list is loaded once, and after that only its changes, wherever the
-//! backend can name them.
+//! The lists of vehicles. An *offer* is a vehicle together with its free seats and whether it is called off. A list is
+//! loaded once, and after that only its changes, if the backend supports `changedSince`.
 //!
-//! Changes are named by log index, and a cluster that was restored from a backup uses the same indexes for other changes.
+//! Changes are requested by log index, and a cluster that was restored from a backup uses the same indexes for other changes.
 //! A list is therefore loaded whole again whenever that may have happened unnoticed.
 
 use std::cell::Cell;
@@ -26,7 +26,7 @@ pub(crate) const MAX_AGE: Duration = Duration::from_secs(600);
 /// index again. An open page asks at least every 30 s.
 const MAX_GAP: Duration = Duration::from_secs(60);
 
-/// A vehicle in a list. An optional field that cannot be parsed counts as missing.
+/// A vehicle in a list, with its optional fields. One that cannot be parsed counts as missing.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Offer {
     pub vehicle: Vehicle,
@@ -66,7 +66,7 @@ struct CachedList {
     offers: Vec<Offer>,
     /// When it was loaded whole.
     loaded_at: Timestamp,
-    /// When a node last named its changes.
+    /// When a node last reported its changes.
     confirmed_at: Cell<Timestamp>,
 }
 
@@ -86,7 +86,7 @@ impl ListCache {
     }
 }
 
-/// Returns `offers` with the changes that a node has named; `None` if the whole list is needed, because a vehicle has left
+/// Returns `offers` with the changes that a node has reported; `None` if the whole list is needed, because a vehicle has left
 /// it or the changes cannot be parsed.
 fn apply_changes(offers: &[Offer], changes: &Value) -> Option<Vec<Offer>> {
     let mut offers = offers.to_vec();
@@ -114,7 +114,8 @@ impl ApiService {
         Box::pin(self.load_offers(path.into(), |request| request))
     }
 
-    /// Waits until no request for a list of vehicles is in flight, and the caller of the last one has received it.
+    /// Waits until the `load_offers` in progress has ended, and its caller has received the list. A prefetch that
+    /// nobody has asked for yet may still be in flight.
     pub(crate) async fn wait_for_vehicles(self) {
         drop(self.service().vehicles_lock.lock().await);
         self.yield_now().await;

@@ -247,9 +247,9 @@ impl Driver {
     }
 }
 
-/// Returns whether the result of a call of `caller` still concerns the user who is signed in (`present`). A rejected
-/// identity (`unauthorized`) concerns only the session that sent it. Every other result concerns the same user, who
-/// may have signed in again.
+/// Returns whether the result of a call of `caller` belongs to the user who is signed in now (`present`). A rejected
+/// identity (`unauthorized`) concerns only the session that sent it. Every other result concerns the same user, who may
+/// have signed in again.
 pub fn is_for(present: &Caller, caller: &Caller, unauthorized: bool) -> bool {
     if unauthorized { session_id(present) == session_id(caller) } else { user_id(present) == user_id(caller) }
 }

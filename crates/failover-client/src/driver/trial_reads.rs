@@ -13,7 +13,8 @@ use crate::call::{CallRequest, Repeat};
 /// Reads of the present session that can be repeated.
 #[derive(Default)]
 pub(super) struct TrialReads {
-    /// For each node, the last read that it failed and another node served. It has to serve that read to be used again.
+    /// For each node, the last read that it failed or left unanswered and another node served. A trial there repeats
+    /// it.
     failed: HashMap<NodeId, CallRequest>,
     /// The last read that was served or, before the first, one that was submitted.
     latest: Option<CallRequest>,
@@ -57,12 +58,13 @@ impl Driver {
         }
 
         let mut reads = self.0.trial_reads.borrow_mut();
-        // The arms overlap, and the first that matches applies.
+        // The first arm that matches applies: only a 4xx lets a trial's own response remove its read.
         match chosen.map(|chosen| &chosen.answer) {
             Some(Answer { status: 429, .. }) => {}
             Some(Answer { status: 400..=499, .. }) => reads.remove(&request.path),
             Some(Answer { status: 200..=399 | 501, .. }) if call.is_trial_read() => {}
-            // No node has given a better response, so none would in a trial.
+            // The call ended with this response because no node served the read, so it would fail a healthy node's
+            // trial too.
             Some(Answer { status: 300..=399 | 501, .. } | Answer { status: 200..=299, malformed: true, .. }) => {
                 reads.remove(&request.path);
             }

@@ -3,7 +3,7 @@
 //!
 //! A node whose address is a path is reached through one of several origins. When a request fails or is slow, its
 //! gateway is probed. If the gateway responds, the node is the cause, and the failure goes on to the core. If it does
-//! not, the request goes through another gateway, and the core learns nothing, so that it blames no node.
+//! not, the request goes through another gateway, and the core learns nothing, so that no node is suspected.
 //!
 //! `routes` gives a request the present address of its node, `transport` sends it, `list` keeps the state of each
 //! gateway, and this file probes them.

@@ -21,7 +21,7 @@ pub enum ApiError {
     Withheld,
     /// The browser refuses to send the call to any node, because of a header or another part of it.
     Unsendable { what: Unsendable },
-    /// The deadline of the call passed without an answer.
+    /// The call got no answer: its deadline passed, or it gave up earlier and its last failure was a timeout.
     TimedOut { waited: Duration },
     /// Until the deadline, none of the nodes that answered was the leader. Nothing was applied.
     NoLeader,

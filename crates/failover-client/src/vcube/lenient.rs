@@ -375,7 +375,7 @@ mod tests {
     }
 
     /// Regression test: one name that ended in half an emoji made the whole list unreadable, which healthy nodes were
-    /// blamed for.
+    /// held responsible for.
     #[test]
     fn a_lone_surrogate_becomes_a_replacement_character() {
         let name = |text: &str| parse(text).ok().and_then(|value| Some(value[0].as_str()?.to_owned()));

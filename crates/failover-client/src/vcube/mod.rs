@@ -23,7 +23,7 @@ use crate::http::{Conditional, Request, Response};
 use crate::protocol::ProtocolHooks;
 use crate::{ApiError, Client, Error, ErrorKind, Protocol};
 
-/// The future of a call. Dropping it cancels the call.
+/// A boxed future of an API method, which may make several calls to the cluster. Dropping it cancels the one in flight.
 pub type Call<T> = LocalBoxFuture<'static, Result<T, ApiError>>;
 
 pub(crate) const HEALTH_PATH: &str = "/api/health";

@@ -50,7 +50,8 @@ pub(super) async fn send(client: &Client, mut request: CallRequest, caller: &Cal
 }
 
 /// Sends `request`. A doubtful refusal is confirmed at another node, and a public read that is refused is repeated with
-/// the token if `may_add_token`. Afterwards `request` is the one that was sent last.
+/// the token if `may_add_token`. That makes at most four calls: one without and one with the token, each with its
+/// confirmation. Afterwards `request` is the one that was sent last.
 async fn send_until_conclusive(
     client: &Client,
     request: &mut CallRequest,

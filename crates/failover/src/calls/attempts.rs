@@ -44,8 +44,7 @@ pub(crate) struct Attempt {
     pub(super) limited_origin: Option<OriginId>,
     /// The progress of the body, once the response headers have arrived.
     pub(super) transfer: Option<Transfer>,
-    /// It has ended with a 2xx response whose body is valid.
-    pub(super) is_served: bool,
+    pub(super) got_valid_2xx: bool,
     /// When the origin counts as unresponsive if no headers have arrived.
     pub(super) headers_due: Timestamp,
     /// Another attempt has answered the call. This one is only kept for what it reveals about its node.
@@ -96,7 +95,7 @@ impl Attempt {
     }
 
     /// Keeps its result from affecting the state of its node, by moving it to a past epoch.
-    pub(super) fn exempt_from_blame(&mut self) {
+    pub(super) fn detach_from_node_state(&mut self) {
         self.epoch = self.epoch.wrapping_sub(1);
     }
 
@@ -187,7 +186,7 @@ impl Failover {
             diagnose_at,
             limited_origin: self.counts_towards_connection_limit(call, index).then_some(node.origin),
             transfer: None,
-            is_served: false,
+            got_valid_2xx: false,
             headers_due: now + self.policy.origin_stall,
             is_superseded: false,
         }
@@ -222,8 +221,8 @@ impl Failover {
             return;
         }
 
-        // An aborted attempt cannot reach its silence limit. A stalled body therefore makes its node suspect now, if at
-        // least half of that limit has passed.
+        // An aborted attempt cannot reach its silence limit. A stalled body therefore makes its node suspect now, if
+        // what is left of that limit is no longer than the wait so far.
         let waited = now.since(attempt.started);
         let is_stalled_past_half_of_limit = suspect_for_stall_at.is_some_and(|at| at.since(now) <= waited);
         if is_stalled_past_half_of_limit {
@@ -243,7 +242,7 @@ impl Failover {
         Some(attempt.started + node.stats.silence_limit(attempt.class, &self.policy))
     }
 
-    /// Aborts attempts that nobody waits for, without blaming their nodes or recording a latency.
+    /// Aborts attempts that nobody waits for, without counting a failure or recording a latency.
     pub(super) fn abort_attempts(&mut self, ids: &[AttemptId], now: Timestamp) {
         for &id in ids {
             let Some(attempt) = self.attempts.remove(&id) else { continue };

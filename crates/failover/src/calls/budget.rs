@@ -6,7 +6,7 @@ use crate::stats::Class;
 /// The two budgets of a client, and how far its search for a working node has come when the retry budget ran low.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(crate) struct Budgets {
-    /// Pays for retries beyond each call's free first one.
+    /// Pays for the retries that are not free: see `pay_for_retry`.
     pub retries: TokenBucket,
     /// Pays for hedges of slow reads.
     pub hedges: TokenBucket,

@@ -153,7 +153,7 @@ impl Failover {
         let uses_round_robin = self.uses_round_robin();
 
         let mut best: Option<(Rank, usize)> = None;
-        let mut runner_up = None;
+        let mut tied_with_best = None;
         for index in self.preference_order() {
             let is_best_again = best.is_some_and(|(_, first)| first == index);
             if is_best_again || self.was_tried(index, call) {
@@ -166,18 +166,18 @@ impl Failover {
             }
 
             match best {
-                Some((best_rank, _)) if rank == best_rank && runner_up.is_none() => runner_up = Some(index),
+                Some((best_rank, _)) if rank == best_rank && tied_with_best.is_none() => tied_with_best = Some(index),
                 Some((best_rank, _)) if rank >= best_rank => {}
                 _ => {
                     best = Some((rank, index));
-                    runner_up = None;
+                    tied_with_best = None;
                 }
             }
         }
 
         let (_, first) = best?;
         let stays_on_current = call.trace.is_empty() && Some(first) == self.current();
-        match runner_up {
+        match tied_with_best {
             Some(second) if !stays_on_current && self.load_cost(second) < self.load_cost(first) => Some(second),
             _ => Some(first),
         }

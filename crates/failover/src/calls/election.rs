@@ -39,7 +39,7 @@ pub(crate) struct Election {
     last_canary: Option<(Timestamp, NodeId)>,
     /// When a read showed the end of the last election.
     ended_at: Option<Timestamp>,
-    /// When the nodes were last probed because of an overdue read.
+    /// When the nodes were last probed because of a delayed read.
     probed_at: Option<Timestamp>,
 }
 
@@ -119,8 +119,8 @@ impl Failover {
         }
 
         let stuck = self.reads_stuck_for(self.policy.silence_unmeasured, now);
-        let overdue = self.overdue_reads(&stuck, now);
-        self.probe_for_lost_node(&overdue, now);
+        let delayed = self.delayed_reads(&stuck, now);
+        self.probe_for_lost_node(&delayed, now);
 
         self.election.node_lost_at = if stuck.is_empty() { None } else { self.election_start(now) };
         if let Some(lost_at) = self.election.node_lost_at {
@@ -183,16 +183,16 @@ impl Failover {
         })
     }
 
-    /// Returns the reads for which the nodes are probed. That begins before a read is stuck, once two nodes have not served
-    /// it, because probes may take a second without a leader.
-    fn overdue_reads(&self, stuck: &[CallId], now: Timestamp) -> Vec<CallId> {
-        let mut overdue = self.reads_stuck_for(self.policy.silence_floor / 2, now);
+    /// Returns the *delayed* reads, for which the nodes are probed. That begins before a read is stuck, once two nodes
+    /// have not served it, because probes may take a second without a leader.
+    fn delayed_reads(&self, stuck: &[CallId], now: Timestamp) -> Vec<CallId> {
+        let mut delayed = self.reads_stuck_for(self.policy.silence_floor / 2, now);
 
-        overdue.retain(|id| {
+        delayed.retain(|id| {
             let Some(call) = self.calls.get(id) else { return false };
             call.trace.len() > 1 || (!call.in_flight.is_empty() && stuck.contains(id))
         });
-        overdue
+        delayed
     }
 
     fn may_be_stuck(&self, call: &Call) -> bool {
@@ -213,15 +213,15 @@ impl Failover {
         call.in_flight.iter().all(|id| self.attempts.get(id).is_some_and(|attempt| attempt.transfer.is_none()))
     }
 
-    /// Returns when the next silent read becomes overdue or stuck, or the next probe shows that its node is silent.
+    /// Returns when the next silent read becomes delayed or stuck, or the next probe shows that its node is silent.
     fn next_silence_threshold(&self, is_probing: bool, now: Timestamp) -> Option<Timestamp> {
         let link_delay = self.link_delay_from_probes(now);
-        let overdue_after = link_delay.max(self.policy.silence_floor / 2);
+        let delayed_after = link_delay.max(self.policy.silence_floor / 2);
         let stuck_after = link_delay.max(self.policy.silence_unmeasured);
 
         let mut thresholds = Vec::new();
         for call in self.calls.values().filter(|call| self.is_silent_read(call)) {
-            thresholds.push(call.submitted + overdue_after);
+            thresholds.push(call.submitted + delayed_after);
             thresholds.push(call.submitted + stuck_after);
         }
         if is_probing {
@@ -233,14 +233,14 @@ impl Failover {
         thresholds.into_iter().filter(|at| *at > now).min()
     }
 
-    /// Probes the nodes that have not responded to an overdue read, once for each read: one of them may be lost. If one
+    /// Probes the nodes that have not responded to a delayed read, once for each read: one of them may be lost. If one
     /// answers with an error, the others are probed too, because the same error from all means no loss.
-    fn probe_for_lost_node(&mut self, overdue: &[CallId], now: Timestamp) {
-        if overdue.is_empty() || self.election.node_lost_at.is_some() || !self.may_send_canaries() {
+    fn probe_for_lost_node(&mut self, delayed: &[CallId], now: Timestamp) {
+        if delayed.is_empty() || self.election.node_lost_at.is_some() || !self.may_send_canaries() {
             return;
         }
 
-        let responders = self.take_responders_of_newest(overdue);
+        let responders = self.take_responders_of_newest(delayed);
         let has_paused = self.election.probed_at.is_none_or(|at| now.since(at) >= PROBE_PAUSE);
         let begins_round = responders.is_some() && has_paused && self.summary.usable > 1;
         if begins_round {
@@ -264,12 +264,12 @@ impl Failover {
         }
     }
 
-    /// Marks the overdue reads as having caused probes. Returns the URLs of the nodes that answered 500 to the newest one
+    /// Marks the delayed reads as having caused probes. Returns the URLs of the nodes that answered 500 to the newest one
     /// that was not marked before; `None` if all were.
-    fn take_responders_of_newest(&mut self, overdue: &[CallId]) -> Option<Vec<Arc<str>>> {
+    fn take_responders_of_newest(&mut self, delayed: &[CallId]) -> Option<Vec<Arc<str>>> {
         let mut responders = None;
 
-        for id in overdue {
+        for id in delayed {
             let Some(call) = self.calls.get_mut(id) else { continue };
             if call.election.has_probed_nodes {
                 continue;
@@ -497,7 +497,7 @@ impl Failover {
                 let waiting_for = if call.may_await_election() { WaitingFor::Election } else { WaitingFor::AnyNode };
                 call.waiting_for = Some(waiting_for);
             }
-            self.keep_open(call);
+            self.put_back_call(call);
         }
     }
 }

@@ -69,7 +69,7 @@ impl Failover {
     /// Ends a call after an error, unless an attempt in flight or the end of an election may still serve it.
     fn stop_retrying(&mut self, call: Call, now: Timestamp) {
         if !call.in_flight.is_empty() {
-            self.keep_open(call);
+            self.put_back_call(call);
         } else if call.election.saw_unexplained_error && call.spec.read {
             self.give_up_or_await_election(call, now);
         } else {
@@ -79,7 +79,7 @@ impl Failover {
     }
 
     /// Counts the errors of a call against their nodes, because another one has served it.
-    pub(super) fn blame_errors(&mut self, call: &Call, served_by: NodeId, now: Timestamp) {
+    pub(super) fn count_errors_against_nodes(&mut self, call: &Call, served_by: NodeId, now: Timestamp) {
         for (attempt, reason) in call.unattributed_errors.values() {
             self.apply_outcome_to_node(attempt, &Outcome::Error { reason: *reason }, now);
         }

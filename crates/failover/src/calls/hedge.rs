@@ -1,6 +1,6 @@
 //! Hedging: a read whose response is late is also sent to a second node, and the first answer wins.
 //!
-//! A call is hedged at most once, and each hedge takes a token from the hedge budget. The first node is not blamed.
+//! A call is hedged at most once, and each hedge takes a token from the hedge budget. It does not count against the first node.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -40,9 +40,11 @@ impl Failover {
             Some(index) => self.hedge_delay(index, now),
             None => Duration::ZERO,
         };
-        let extended = self.examine_silence(attempt.node, attempt.started, delay, now);
+        let extended = self.investigate_silence_and_extend_wait(attempt.node, attempt.started, delay, now);
         if let Some(until) = extended {
             self.change_attempt(id, |attempt| attempt.hedge_at = Some(until));
+
+            // No second node is usable, so the rest of the wait is used to look for one.
             if self.summary.usable <= 1 && self.nodes.len() > 1 {
                 self.recheck_if_due(now);
             }
@@ -63,16 +65,17 @@ impl Failover {
         }
     }
 
-    /// Returns the *hedge delay*: how long a read waits for the node at `index` before it is hedged. That is the node's usual
-    /// response time, or up to three round trips on a slow link.
+    /// Returns the *hedge delay*: how long a read waits for the node at `index` before it is hedged. It is the longest
+    /// of the node's usual response time (estimated from probes at first), the delay of the link, and the time for
+    /// which a second response would occupy the link.
     fn hedge_delay(&self, index: usize, now: Timestamp) -> Duration {
         let round_trip = self.round_trip(now);
         let second_response_cost = self.link.cost_of_second_response(now).min(self.policy.hedge_high);
 
         let delay = match self.nodes[index].stats.usual_response_time(Class::Read, &self.policy) {
-            Some(measured) => measured.max(self.usual_link_delay(round_trip)),
+            Some(measured) => measured.max(self.link_delay_before_overdue(round_trip)),
             // Without measurements of reads, it is unknown whether they need a preflight or a new connection.
-            None => self.hedge_delay_from_probes(index).max(self.link_allowance(round_trip)),
+            None => self.hedge_delay_from_probes(index).max(self.max_link_delay(round_trip)),
         };
         delay.max(second_response_cost)
     }

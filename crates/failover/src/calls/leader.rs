@@ -47,7 +47,7 @@ impl LeaderSearch {
 
 impl Failover {
     /// Continues a call after a healthy node said that it is not the leader. Nothing was applied, and the node is not
-    /// to blame.
+    /// at fault.
     pub(super) fn find_leader(&mut self, mut call: Call, from: NodeId, outcome: &Outcome, now: Timestamp) {
         let hint = self.hinted_leader(outcome);
         self.leadership.forget_writer(from);

@@ -2,7 +2,7 @@
 //! up. [`Failover::advance`] decides on each step.
 //!
 //! A function that takes a [`Call`] by value owns it: the call is not in `Failover::calls` meanwhile. Every path ends by
-//! putting it back (`start_attempt`, `wait`, `keep_open`) or by completing it.
+//! putting it back (`start_attempt`, `wait`, `put_back_call`) or by completing it.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -38,7 +38,7 @@ impl Failover {
         }
 
         if !call.spec.background {
-            self.start_overdue_probes(now);
+            self.start_missed_probes(now);
             if self.recheck.no_usable_node() {
                 self.recheck_if_due(now);
             }
@@ -52,7 +52,7 @@ impl Failover {
         self.advance(call, now);
     }
 
-    /// Cancels a call at its caller's request: no node is blamed, and nothing more is sent.
+    /// Cancels a call at its caller's request: nothing counts against a node, and nothing more is sent.
     pub(crate) fn cancel(&mut self, id: CallId, now: Timestamp) {
         let Some(call) = self.calls.remove(&id) else { return };
         self.abort_attempts(&call.in_flight, now);
@@ -126,11 +126,12 @@ impl Failover {
         if has_round_left && self.summary.usable > 0 && call.may_run_twice() && !self.has_promising_attempt(&call) {
             self.wait_for_next_round(call, throttled_for, now);
         } else {
-            self.keep_open(call);
+            self.put_back_call(call);
         }
     }
 
-    /// Handles a call that has tried every node that it may use in this round.
+    /// Handles a call that has tried every node that it may use in this round. Before it gives up, it tries these in
+    /// order: a read without the read index, a recheck, waiting for a leader, and another round.
     fn handle_no_node_left(&mut self, mut call: Call, now: Timestamp) {
         if call.findings.saw_stale_node && !call.findings.ignore_read_index {
             self.retry_without_read_index(call, now);
@@ -272,7 +273,7 @@ impl Failover {
         if !call.in_flight.is_empty() {
             // The call keeps its rescue, so that it can try again when its node goes from suspect to failed.
             call.retries.was_rescued = false;
-            self.keep_open(call);
+            self.put_back_call(call);
             return;
         }
 
@@ -313,11 +314,11 @@ impl Failover {
 
     pub(super) fn wait(&mut self, mut call: Call, waiting_for: WaitingFor) {
         call.waiting_for = Some(waiting_for);
-        self.keep_open(call);
+        self.put_back_call(call);
     }
 
     /// Puts the call back among the open ones, with a timer unless an attempt in flight will wake it.
-    pub(super) fn keep_open(&mut self, call: Call) {
+    pub(super) fn put_back_call(&mut self, call: Call) {
         if let Some(at) = call.due() {
             self.timers.set(at, Timer::Call(call.id));
         }

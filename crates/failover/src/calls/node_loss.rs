@@ -102,8 +102,8 @@ impl Failover {
         let best = self.link_reference_nodes().filter_map(|node| link_sample(node, now)).min();
 
         match best {
-            Some(sample) => self.link_allowance(sample.latency),
-            None => self.link_allowance(self.policy.attempt_timeout),
+            Some(sample) => self.max_link_delay(sample.latency),
+            None => self.max_link_delay(self.policy.attempt_timeout),
         }
     }
 }

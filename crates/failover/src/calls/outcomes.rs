@@ -32,7 +32,7 @@ impl Failover {
         let Some(mut attempt) = self.attempts.remove(&id) else { return };
 
         if let Reply::Answer(answer) = reply {
-            attempt.is_served = answer.is_2xx() && !answer.malformed;
+            attempt.got_valid_2xx = answer.is_2xx() && !answer.malformed;
             self.learn_from_answer(&attempt, answer, now);
         } else if let Some(index) = self.nodes.index_of(attempt.node) {
             self.nodes[index].time_to_first_byte.reset();
@@ -161,6 +161,9 @@ impl Failover {
 
     /// Counts an outcome for or against its node. An error that the request itself may have caused is set aside, and
     /// counts only once another node has served the same call.
+    ///
+    /// This is the first of three filters. `apply_outcome_to_node` leaves out faults of the user's network, and
+    /// `update_health` what newer evidence has overtaken.
     fn attribute_outcome(&mut self, call: &mut Call, attempt: &Attempt, outcome: &Outcome, now: Timestamp) {
         let is_error = verdict(outcome, call.spec.replay) == Verdict::OneRetryElsewhere;
         let is_wrong_path = call.spec.read && outcome.may_be_about_the_path();
@@ -180,7 +183,7 @@ impl Failover {
         }
 
         if *outcome == Outcome::Delivered {
-            self.blame_errors(call, attempt.node, now);
+            self.count_errors_against_nodes(call, attempt.node, now);
             self.confirm_failures(call, attempt.node, now);
             return;
         }
@@ -212,12 +215,12 @@ impl Failover {
     pub(super) fn apply_outcome_to_node(&mut self, attempt: &Attempt, outcome: &Outcome, now: Timestamp) {
         let Some(index) = self.nodes.index_of(attempt.node) else { return };
 
-        let may_blame = self.decide_blame(attempt.node, outcome, attempt.started, now);
+        let is_attributable_to_node = self.screen_for_local_fault(attempt.node, outcome, attempt.started, now);
         self.change_node(index, now, |node, cx| {
             if *outcome == Outcome::Delivered {
                 record_latency(node, attempt, cx);
             }
-            if may_blame {
+            if is_attributable_to_node {
                 update_health(node, attempt, outcome, cx);
             }
         });
@@ -250,7 +253,7 @@ impl Failover {
 
             // During an election, `calls::election` decides when and where the read is sent again.
             _ if is_awaiting_election && call.in_flight.is_empty() => self.give_up_or_await_election(call, now),
-            _ if is_awaiting_election => self.keep_open(call),
+            _ if is_awaiting_election => self.put_back_call(call),
 
             Verdict::FindLeader => self.find_leader(call, node, outcome, now),
             Verdict::OneRetryElsewhere => self.handle_error_response(call, node, now),
@@ -366,12 +369,13 @@ fn update_health(node: &mut Node, attempt: &Attempt, outcome: &Outcome, cx: &mut
         return;
     }
 
-    node.attempt_ended(attempt.started, outcome, attempt.is_served, cx);
+    node.apply_attempt_outcome(attempt.started, outcome, attempt.got_valid_2xx, cx);
 
-    // `attempt_ended` does not blame the node for a network error, which may be a response that the browser withholds for
-    // lack of CORS headers. That is ruled out once a body has begun, and for a trial, which repeats an ordinary read.
+    // A network error has changed the node's state, but has not blamed it yet: it may be a response that the browser
+    // withholds for lack of CORS headers. That is ruled out once a body has begun, and for a trial, which repeats an
+    // ordinary read.
     if outcome.is_failure() && (attempt.transfer.is_some() || attempt.is_trial) {
-        node.require_trial_if_unusable();
+        node.blame_if_unusable();
     }
 }
 

@@ -154,7 +154,7 @@ impl Failover {
             call.retries.next_is_free = true;
 
             let Some(index) = self.choose_responsive_node(&call, now) else {
-                self.keep_open(call);
+                self.put_back_call(call);
                 continue;
             };
 

@@ -7,7 +7,7 @@
 //! | `hedge_at` | 50 ms | 100 to 300 ms | The read is also sent to a second node. |
 //! | `diagnose_at` | 200 ms | 400 ms | The other nodes are probed, unless one has already shown that the user's link works. |
 //! | `suspect_at` | 400 ms | 800 ms | Unless it has had a success meanwhile, the node becomes suspect. Its calls are rescued. |
-//! | `timeout_at` | 5 s | 5 s | The attempt is aborted, and counts as failed. |
+//! | `timeout_at` | 5 s | 5 s | The attempt times out. That is a failure of its node, unless the attempt is superseded or the node has failed already. |
 //!
 //! The link can postpone the hedge, the suspicion and the timeout: see [`crate::link`]. A hedge that wins may
 //! abort the attempt before its node is suspected: see `abort_redundant_attempts` and `supersede_attempt`.
@@ -63,14 +63,14 @@ impl Failover {
 
         let node = self.nodes.get_by_id(attempt.node);
         let node_limit = node.map(|node| node.stats.silence_limit(attempt.class, &self.policy)).unwrap_or_default();
-        // New measurements may have raised the node's limit since the timer was set. Capping it at the wait so far keeps
-        // that from postponing the suspicion.
-        let elapsed_node_limit = node_limit.min(now.since(attempt.started));
+        // The node's own limit is spent, even if new measurements have raised it since the timer was set: hence the
+        // cap. It still matters after a download, from whose last part the limit is counted again.
+        let spent_node_limit = node_limit.min(now.since(attempt.started));
         // While all nodes are silent, the round trip grows with the wait, so the suspicion is postponed repeatedly.
-        let link_limit = self.link_allowance(self.round_trip(now));
-        let limit = elapsed_node_limit.max(link_limit);
+        let link_limit = self.max_link_delay(self.round_trip(now));
+        let limit = spent_node_limit.max(link_limit);
 
-        let extended = self.examine_silence(attempt.node, attempt.started, limit, now);
+        let extended = self.investigate_silence_and_extend_wait(attempt.node, attempt.started, limit, now);
         if extended.is_some() {
             attempt.suspect_at = extended;
             self.attempts.insert(id, attempt);
@@ -93,7 +93,7 @@ impl Failover {
             None => attempt.started,
         };
 
-        let extended = self.examine_silence(attempt.node, silent_since, timeout, now);
+        let extended = self.investigate_silence_and_extend_wait(attempt.node, silent_since, timeout, now);
         attempt.timeout_at = match extended {
             Some(until) => until.min(deadline),
             None => now,
@@ -156,7 +156,7 @@ impl Failover {
         self.change_node(index, now, |node, cx| node.fell_silent(cx));
     }
 
-    /// Aborts an attempt whose timeout has passed, and handles that like any other failure.
+    /// Ends an attempt whose timeout has passed. Unless it is superseded, that is handled like any other failure.
     fn time_out_attempt(&mut self, id: AttemptId, now: Timestamp) {
         let Some(mut attempt) = self.attempts.remove(&id) else { return };
         self.actions.push_back(Action::AbortAttempt { attempt: id });
@@ -170,7 +170,7 @@ impl Failover {
         // The deadline of its call may have left the attempt too little time to prove anything.
         let had_less_time_than_a_probe = now.since(attempt.started) < self.policy.probe_timeout;
         if had_less_time_than_a_probe || attempt.is_long_poll {
-            attempt.exempt_from_blame();
+            attempt.detach_from_node_state();
         }
         if let Some(index) = self.nodes.index_of(attempt.node) {
             self.nodes[index].time_to_first_byte.reset();

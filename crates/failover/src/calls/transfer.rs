@@ -1,5 +1,6 @@
-//! The body of a response on its way. Arriving bytes are a sign of life: a response that makes progress is not given up,
-//! and its node is blamed only when a *copy*, the same response from another node, has overtaken it.
+//! The body of a response on its way. Arriving bytes are a sign of life, and extend the deadline of the call. A slow
+//! body counts against its node when a *copy*, the same response from another node, has overtaken it, or when it times
+//! out.
 //!
 //! On a slow link a copy would only take bandwidth from the original. It is therefore requested only after a probe of the
 //! other node has shown that the link has bandwidth to spare. The original then counts as *stalled*. The copy is cancelled
@@ -187,7 +188,7 @@ impl Failover {
             self.extend_deadlines(call, is_download, now);
             self.abort_redundant_attempts(id, call, &transfer, now);
         } else if !transfer.is_stalled && transfer.has_full_packet() {
-            // The node has shown that it works, and nobody needs the rest of the body.
+            // Nobody needs the rest of the body. The node gets neither a success nor a failure for it.
             self.abort_attempts(&[id], now);
         }
     }
@@ -257,8 +258,9 @@ impl Failover {
 
     /// Aborts the other attempts of a read that could only take bandwidth from attempt `id`, whose body is `transfer`.
     ///
-    /// That includes a silent first attempt, once the hedge has received [`PACKET_BYTES`]. Its node is not blamed, so a hang
-    /// goes unnoticed until a probe fails, or until a read finds the hedge budget empty and waits for the silence limit.
+    /// That includes a silent first attempt, once the hedge has received [`PACKET_BYTES`]. Its node is not suspected,
+    /// so a hang goes unnoticed until a probe fails, or until a read finds the hedge budget empty and waits for the
+    /// silence limit.
     fn abort_redundant_attempts(&mut self, id: AttemptId, call: CallId, transfer: &Transfer, now: Timestamp) {
         let Some(call) = self.calls.get_mut(&call) else { return };
         if !call.spec.read || call.in_flight.len() <= 1 {

@@ -1,7 +1,8 @@
 //! Trial reads: real reads that nobody waits for, which test whether a node serves when its probes cannot be believed.
 //!
-//! A node at which calls have failed is not used again just because it answers a probe; the probe only makes a trial due.
-//! Likewise, a node whose probes fail is given a trial, and if it serves that, it is used when no better node is left.
+//! A blamed node is not used again just because it answers a probe; the probe only makes a trial due. Conversely, a
+//! node whose probes fail may serve a trial, and is then used when no better node is left. `trial_state` says when a
+//! trial is sent.
 //!
 //! The core does not know what a read looks like. A driver that can repeat one says so with [`Failover::offer_trials`].
 //! With any other driver, probes are believed, and only a node with a low success rate is tried, with the next read of a
@@ -75,7 +76,7 @@ impl Failover {
         now: Timestamp,
     ) {
         // A 4xx proves nothing, because it may come from a proxy or from a filter in front of what is broken.
-        let is_client_error = *outcome == Outcome::Delivered && !attempt.is_served;
+        let is_client_error = *outcome == Outcome::Delivered && !attempt.got_valid_2xx;
         if !is_client_error {
             self.apply_outcome_to_node(attempt, outcome, now);
         }
@@ -88,7 +89,7 @@ impl Failover {
         // A network error or a timeout is not included: it has made the node suspect already, unless it was excused.
         let got_error = matches!(outcome, Outcome::Error { .. } | Outcome::Redirected { .. }) || refusal.is_some();
         if let Some(index) = self.nodes.index_of(attempt.node) {
-            self.change_node(index, now, |node, cx| node.trial_ended(attempt.is_served, got_error, cx));
+            self.change_node(index, now, |node, cx| node.trial_ended(attempt.got_valid_2xx, got_error, cx));
         }
 
         if *outcome == Outcome::Delivered {

@@ -11,7 +11,13 @@ use crate::trial_state::TrialReason;
 impl Node {
     /// Handles the end of an attempt of the current epoch that began at `began`. `is_served` means that the answer is a
     /// valid 2xx, and not a refusal, which a proxy or a filter can give for a node that serves nothing.
-    pub fn attempt_ended(&mut self, began: Timestamp, outcome: &Outcome, is_served: bool, cx: &mut Context<'_>) {
+    pub fn apply_attempt_outcome(
+        &mut self,
+        began: Timestamp,
+        outcome: &Outcome,
+        is_served: bool,
+        cx: &mut Context<'_>,
+    ) {
         if is_served {
             self.trials.clear_blame();
         }
@@ -33,7 +39,7 @@ impl Node {
     /// Handles an attempt that has gone unanswered for too long.
     pub fn fell_silent(&mut self, cx: &mut Context<'_>) {
         self.transition(|health| health.fell_silent(FailureReason::Silent, cx));
-        self.require_trial_if_unusable();
+        self.blame_if_unusable();
     }
 
     /// Handles an attempt that was aborted, which says nothing about the node.
@@ -64,13 +70,13 @@ impl Node {
 
         if reason == FailureReason::Network {
             self.health.confirm_suspicion();
-            self.require_trial_if_unusable();
+            self.blame_if_unusable();
         }
         self.schedule_trial_after_error(cx);
     }
 
     /// Blames the node for a call that has just failed, if it is unusable now: see [`crate::trial_state`].
-    pub fn require_trial_if_unusable(&mut self) {
+    pub fn blame_if_unusable(&mut self) {
         if !self.state().usable() {
             self.trials.blame_for_call();
         }
@@ -134,7 +140,7 @@ impl Node {
     fn attempt_got_error(&mut self, reason: FailureReason, cx: &mut Context<'_>) {
         self.count_failure(cx);
         self.transition(|health| health.attempt_got_error(reason, cx));
-        self.require_trial_if_unusable();
+        self.blame_if_unusable();
     }
 
     fn attempt_failed(&mut self, reason: FailureReason, cx: &mut Context<'_>) {
@@ -143,7 +149,7 @@ impl Node {
 
         // The request itself may cause a network error, so that one has to wait for `confirm_failure`.
         if reason != FailureReason::Network {
-            self.require_trial_if_unusable();
+            self.blame_if_unusable();
         }
     }
 

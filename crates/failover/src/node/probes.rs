@@ -19,10 +19,10 @@ pub(crate) struct EndedProbe<'a> {
     /// The parsed body, if it could be read.
     pub report: Option<HealthReport>,
     pub took: Duration,
-    /// Whether the node may be blamed for a failure. It may not while the user's own network is down.
-    pub may_blame: bool,
-    /// Whether a failure is followed by a trial read: something answered the probe, or calls need the node.
-    pub is_worth_a_trial: bool,
+    /// False for a failure while the user's own network was down.
+    pub is_attributable_to_node: bool,
+    /// Something answered the probe, or calls need the node. Either may earn it a trial after a failure.
+    pub is_answered_or_node_needed: bool,
 }
 
 impl Node {
@@ -93,8 +93,8 @@ impl Node {
     }
 
     fn probe_failed(&mut self, probe: &EndedProbe<'_>, reason: FailureReason, cx: &mut Context<'_>) {
-        if !probe.may_blame || reason == FailureReason::Unsendable {
-            self.health.probe_failed_without_blame(reason);
+        if !probe.is_attributable_to_node || reason == FailureReason::Unsendable {
+            self.health.record_reason_only(reason);
             return;
         }
 
@@ -107,8 +107,9 @@ impl Node {
         self.success_rate.probe_ended(false);
         self.maintenance.probe_failed(probe.began);
 
-        let is_worth_a_trial = probe.is_worth_a_trial || self.trials.were_probes_wrong();
-        if cx.trials_enabled && is_worth_a_trial && self.trials.may_serve_despite_failed_probe() {
+        let deserves_trial =
+            self.trials.were_probes_wrong() || (probe.is_answered_or_node_needed && !self.trials.is_blamed_for_call());
+        if cx.trials_enabled && deserves_trial {
             self.trials.schedule(TrialReason::ProbeFailed(reason));
 
             // A node that is known to serve although its probes fail stays usable until the trial has decided.

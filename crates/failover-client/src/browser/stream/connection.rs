@@ -132,7 +132,7 @@ impl Connection {
         }
     }
 
-    /// Returns whether the node is to blame for a connection that has ended for this reason. That may take a probe of
+    /// Returns whether the node is at fault for a connection that has ended for this reason. That may take a probe of
     /// the gateway.
     pub async fn is_fault_of_node(&self, reason: Disconnection) -> bool {
         if reason != Disconnection::Broken {
