@@ -35,7 +35,7 @@
 //! | name | meaning |
 //! |---|---|
 //! | `Answer` | the summary of a response that the core decides by: its status, `Retry-After`, log index and so on |
-//! | `Reply` | the end of an attempt or a probe: an `Answer`, or a network error |
+//! | `Reply` | the end of an attempt or a probe: an `Answer`, or the reason why there is none |
 //! | `Check` | the result of a probe |
 //! | control | a request to the page's own origin, which shows whether this device has a network |
 //! | foreign node | a listed node that reports another cluster, and so must not receive the user's token |

@@ -39,9 +39,9 @@
 //! 2. **After 50 ms it is hedged.** `hedge` (`calls/hedge.rs`) sends the read to a second node as well, which takes one of
 //!    the three tokens of the hedge budget.
 //! 3. **The second node serves it.** `attempt_ended` (`calls/outcomes.rs`) completes the call with
-//!    [`Action::Complete`]. The first attempt is superseded, and stays in flight for up to 2 s only if both of these
+//!    [`Action::Complete`]. The first attempt stays in flight for up to 2 s, superseded, only if both of these
 //!    hold:
-//!    - The body has fewer than 1,000 bytes, as a 304 has but a whole list rarely does (`abort_redundant_attempts` in
+//!    - The second node's body has fewer than 1,000 bytes, as a 304 has but a whole list rarely does (`abort_redundant_attempts` in
 //!      `calls/transfer.rs`).
 //!    - The silent node has an origin of its own, which nodes that are addressed by path do not (`supersede_attempt` in
 //!      `calls/attempts.rs`).

@@ -95,7 +95,7 @@ pub struct Policy {
     /// election, twice.
     pub write_deadline: Duration,
 
-    /// Interval between the regular health checks of a node, however busy it is. A node that is being read and reports
+    /// Interval between the regular health checks of a node, however busy it is. A node that answers reads and reports
     /// on its quorum is checked three times as often.
     pub health_check_interval: Duration,
     /// The actual interval is drawn from `interval · U[this, 100] / 100`, so that clients do not check in

@@ -6,6 +6,8 @@
 //! a *canary*. The first read that is served releases all the others. It also restarts the long polls, because a follower
 //! may have forwarded them to the lost leader.
 //!
+//! None of this applies to nodes that serve reads from their own log, as the reference nodes do (`may_send_canaries`).
+//!
 //! All stuck reads share one series of canaries, so their number does not grow with the traffic. They take nothing from the
 //! retry budget; only a policy without retries has none. If every node responds, there is no election to wait for, and an
 //! error is returned at once. If none does, there is nobody to send a canary to.

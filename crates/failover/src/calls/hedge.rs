@@ -1,6 +1,7 @@
-//! Hedging: a read whose response is late is also sent to a second node, and the first answer wins.
+//! Hedging: a read whose response is late is also sent to a second node, and the first success wins.
 //!
-//! A call is hedged at most once, and each hedge takes a token from the hedge budget. It does not count against the first node.
+//! A call is hedged at most once, and each hedge takes a token from the hedge budget.
+//! Being hedged does not count against the first node.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,8 +1,8 @@
 //! A rescue is a retry that does not wait for the timeout: when a node becomes suspect or fails, the calls that still wait
-//! for it are sent to another node as well.
+//! for it are sent to another node as well. So is a call whose body has stalled (`transfer`).
 //!
-//! Unlike a hedge, it follows from the state of the node, applies to writes with an idempotency key too, and is paid for
-//! like any other retry. A call has one rescue, which it regains if the retry budget refuses it or one of its attempts is
+//! Unlike a hedge, a rescue applies to writes with an idempotency key too, and is paid for like any other retry.
+//! A call has one rescue, which it regains if the retry budget refuses it or one of its attempts is
 //! aborted as redundant (`transfer`). Reads that wait for an election are sent again by other rules (`election`).
 
 use super::Call;
