@@ -16,8 +16,8 @@ pub struct Log {
     nodes: BTreeMap<String, String>,
     /// The problems of no single node.
     others: BTreeMap<Key, String>,
-    /// What to do about them all.
-    advice: Vec<String>,
+    /// What to do about them all; `None` until the nodes have been checked, so that the advice of an earlier run is replaced.
+    advice: Option<Vec<String>>,
 }
 
 impl Log {
@@ -56,16 +56,16 @@ impl Log {
         let confirmed =
             status.advice.iter().filter(|advice| advice.problems.iter().all(|problem| problem.is_confirmed));
         let advice: Vec<String> = confirmed.map(|advice| remedy(advice, nodes)).collect();
-        if advice == self.advice {
+        if !status.is_checked() || Some(&advice) == self.advice.as_ref() {
             return;
         }
 
         if advice.is_empty() {
-            tracing::info!("To do: nothing.");
+            tracing::info!("To do: nothing about the nodes.");
         } else {
             tracing::warn!("To do: {}.", advice.join("; "));
         }
-        self.advice = advice;
+        self.advice = Some(advice);
     }
 }
 

@@ -128,7 +128,8 @@ async fn the_log_withdraws_its_advice_when_the_node_is_back() {
 
     let listener = tokio::net::TcpListener::bind(address).await.unwrap();
     tokio::spawn(axum::serve(listener, axum::Router::new().fallback("{}")).into_future());
-    gateway.wait_for_log("To do: nothing.").await;
+    let is_withdrawn = async || gateway.log().split_once("To do: start node 1.")?.1.find("To do: nothing");
+    eventually("the withdrawal", is_withdrawn).await;
 }
 
 #[tokio::test]
