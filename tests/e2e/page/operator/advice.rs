@@ -54,7 +54,11 @@ async fn the_first_remedy_makes_nothing_worse_and_all_of_them_restore_bookings()
         }
 
         for _ in 0..6 {
-            let Some(first) = steady_advice(&world).await.into_iter().next() else { break };
+            if faults.is_empty() {
+                break;
+            }
+
+            let first = steady_advice(&world).await.remove(0);
             let could_book = can_book(&world).await;
             let claim = if could_book { "no" } else { "yes" };
             let said = world.browser.attribute(SITUATION, "data-bookings").await;
@@ -82,6 +86,7 @@ fn draw(story: u64, nodes: [usize; 3]) -> Vec<Fault> {
     nodes.into_iter().map(|node| Fault { node, defect: DEFECTS[random.usize(..DEFECTS.len())] }).collect()
 }
 
+/// Waits until there is advice that has stayed the same for a while.
 async fn steady_advice(world: &World) -> Vec<Advice> {
     let read = format!(
         "[...document.querySelectorAll('{SITUATION} [data-testid=remedy]')].map(({{ dataset }}) =>
@@ -90,8 +95,8 @@ async fn steady_advice(world: &World) -> Vec<Advice> {
     let began = Instant::now();
     let mut known = Vec::new();
     let mut changed = began;
-    while changed.elapsed() < STEADY_FOR {
-        assert!(began.elapsed() < 8 * STEADY_FOR, "the advice keeps changing: {known:?}");
+    while known.is_empty() || changed.elapsed() < STEADY_FOR {
+        assert!(began.elapsed() < 8 * STEADY_FOR, "no steady advice: {known:?}");
         tokio::time::sleep(Duration::from_millis(250)).await;
 
         let advice: Vec<Advice> = serde_json::from_value(world.browser.evaluate(&read).await).unwrap();
