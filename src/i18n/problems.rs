@@ -59,7 +59,9 @@ texts! {
         all_answer = "Tous les nœuds répondent", "All nodes answer";
         unconfirmed = "Rien ne confirme que l’on peut réserver.", "Bookings cannot be confirmed.";
         /// Values: how many nodes answer, and how many there are.
-        answering: Template<2> = t("Nœuds qui répondent\u{a0}: {0}/{1}."), t("{0} of {1} nodes answer.");
+        answering: Counted<2> =
+            Counted { one: t("Nœuds qui répondent\u{a0}: {0}/{1}."), many: t("Nœuds qui répondent\u{a0}: {0}/{1}.") },
+            Counted { one: t("{0} of {1} nodes answers."), many: t("{0} of {1} nodes answer.") };
         /// Values: how many nodes are healthy or coming back, and how many there are.
         working: Counted<2> =
             Counted { one: t("Nœuds en état de marche\u{a0}: {0}/{1}."), many: t("Nœuds en état de marche\u{a0}: {0}/{1}.") },

@@ -1,6 +1,6 @@
 //! The state machine: it collects the evidence, follows every possible problem, and writes the status.
 
-use failover::{Maintenance, Timestamp};
+use failover::{Duration, Maintenance, Timestamp};
 
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
@@ -8,7 +8,7 @@ use crate::leadership::Reign;
 use crate::policy::{
     ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FAILING_FOR,
     FAILURES_SHOW_WITHIN, FIRST_LOOK, LOSS_SHOWS_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
-    STABLE_AFTER,
+    RECORD_ARRIVES_WITHIN, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::status::majority;
@@ -132,7 +132,11 @@ impl Monitor {
         self.tracks.update_links(&diagnosis, is_opening, now);
         self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
 
-        let stop = if self.proof(&diagnosis).is_some() { Finding::Absent } else { self.stop(&diagnosis) };
+        let stop = match self.stop(&diagnosis) {
+            _ if self.proof(&diagnosis).is_some() => Finding::Absent,
+            Finding::Certain(_) if self.awaits_record(&diagnosis) => Finding::Unknown,
+            finding => finding,
+        };
         if stop != Finding::Absent || now.since(self.sighted) >= FIRST_LOOK || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop, now);
         }
@@ -179,6 +183,17 @@ impl Monitor {
     /// A stop follows from the checks alone, so that no client can change `/health`. What bookings show is `FailingBookings`.
     fn stop(&self, diagnosis: &Diagnosis<'_>) -> Finding {
         diagnosis.stop(|node| self.tracks.nodes[node].serves_observer())
+    }
+
+    /// Returns whether the gateways may be about to disprove a stop that a page infers only from the silence of nodes.
+    fn awaits_record(&self, diagnosis: &Diagnosis<'_>) -> bool {
+        let has_no_stop_on_record = self.tracks.by_gateways.is_some() && !self.tracks.experience.is_success_outdated;
+        has_no_stop_on_record && !diagnosis.reports_quorum() && self.has_lost_node_within(RECORD_ARRIVES_WITHIN)
+    }
+
+    fn has_lost_node_within(&self, time: Duration) -> bool {
+        let mut lost = self.evidence.iter().filter(|node| node.contact() == Contact::Lost);
+        lost.any(|node| self.handled.since(node.contact_since()) < time)
     }
 
     /// Returns whether attempts were lost in a stop, and none has succeeded since.
@@ -234,10 +249,7 @@ impl Monitor {
         };
 
         let has_just_returned = self.lacked_majority.is_some_and(|at| now.since(at) < ELECTS_WITHIN);
-        let has_just_lost_node = self
-            .evidence
-            .iter()
-            .any(|node| node.contact() == Contact::Lost && now.since(node.contact_since()) < LOSS_SHOWS_WITHIN);
+        let has_just_lost_node = self.has_lost_node_within(LOSS_SHOWS_WITHIN);
         let repeated = self.evidence.iter().filter_map(|node| node.facts()?.same_as).count();
         let mut status = Status {
             total: nodes.len() - repeated,
@@ -248,6 +260,7 @@ impl Monitor {
             can_serve,
             stops_recur: self.tracks.stopped.relapses.recurs() || self.tracks.failing_bookings.relapses.recurs(),
             awaits_booking: self.awaits_booking(),
+            has_booked: self.tracks.experience.telling_success() > Some(self.sighted),
             is_settling: bookings == Bookings::Yes && has_just_lost_node && self.proof(diagnosis).is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),

@@ -138,6 +138,8 @@ pub struct Status {
     pub stops_recur: bool,
     /// A stop has ended, and no booking has shown that yet.
     pub(crate) awaits_booking: bool,
+    /// A booking has succeeded since the observer last was blind.
+    pub(crate) has_booked: bool,
     /// A node has just been lost, and the leader may have yet to notice that bookings have stopped with it.
     pub(crate) is_settling: bool,
     /// Bookings have stopped, but a majority has just returned and has not had the time to elect a leader.
@@ -173,7 +175,11 @@ impl Status {
 
     /// Returns whether a problem is known not to exist.
     pub fn rules_out(&self, key: Key) -> bool {
-        let is_plain_to_see = matches!(key, Key::Offline | Key::Stopped | Key::Absent(_) | Key::CutOff(_));
+        let is_plain_to_see = match key {
+            Key::Offline | Key::Stopped | Key::Absent(_) | Key::CutOff(_) => true,
+            Key::FailingBookings => self.has_booked,
+            _ => false,
+        };
         let has_looked = self.sight == Sight::Clear && !self.nodes.is_empty() && (is_plain_to_see || self.is_complete);
         let is_undecided = match key.subject() {
             Subject::Node(node) => self.nodes.get(node).is_none_or(|node| node.undecided.contains(&key)),

@@ -50,7 +50,7 @@ pub fn tally(status: &Status) -> String {
     }
     // "0 of 3 nodes are healthy" would seem to contradict bookings that continue.
     if !status.reports_quorum || status.working() == 0 {
-        return problems().answering.fill([&count(status.answering()), &total]);
+        return problems().answering.of(status.answering()).fill([&count(status.answering()), &total]);
     }
     // What is said next about failures counts the nodes that are coming back too.
     if status.working() > status.healthy() {

@@ -121,6 +121,7 @@ impl Gateway {
             watched.report.get_or_insert_with(|| {
                 let effect = answer(Request::Report);
                 let reply = match effect {
+                    Effect::Delay(_) if cluster.is_terse => Reply::Unsupported,
                     Effect::Delay(_) => Reply::Report(cluster.report(node, now)),
                     Effect::Fail => Reply::Failed,
                     _ => Reply::Silent,

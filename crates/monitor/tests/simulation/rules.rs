@@ -266,6 +266,33 @@ fn bookings_that_succeed_continue_although_no_node_gives_its_report() {
     assert_eq!(page.status().bookings, Bookings::Yes);
 }
 
+/// Regression test: the page alerted of a stop before it had read the record again.
+#[test]
+fn a_page_infers_no_stop_from_silent_nodes_while_a_gateway_sees_bookings_succeed() {
+    for phase in 0..10 {
+        let mut page = after(0, &[]);
+        page.cluster.is_terse = true;
+        page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+        page.reload();
+        page.pass(20 + phase);
+
+        page.cluster.defects.extend([(1, Killed), (2, Hidden)]);
+        for second in 0..30 {
+            page.pass(1);
+            assert_ne!(page.status().bookings, Bookings::No, "{second} s after {phase} s");
+        }
+    }
+}
+
+/// Regression test: the incident stayed open for ten seconds, and pages alerted of it anew.
+#[test]
+fn a_gateway_that_has_just_started_rules_out_failing_bookings_with_the_first_success() {
+    let mut page = after(0, &[]);
+    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+    page.pass(2);
+    assert!(page.gateways[0].status().rules_out(Key::FailingBookings));
+}
+
 #[test]
 fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_serves() {
     let page = after(0, &[]);
