@@ -53,10 +53,13 @@ impl Log {
             !is_over
         });
 
-        let confirmed =
-            status.advice.iter().filter(|advice| advice.problems.iter().all(|problem| problem.is_confirmed));
-        let advice: Vec<String> = confirmed.map(|advice| remedy(advice, nodes)).collect();
-        if !status.is_checked() || Some(&advice) == self.advice.as_ref() {
+        // Advice that left out a problem which is not confirmed yet could be an all-clear in the middle of an outage.
+        if !status.is_checked() || status.problems.iter().any(|problem| !problem.is_confirmed) {
+            return;
+        }
+
+        let advice: Vec<String> = status.advice.iter().map(|advice| remedy(advice, nodes)).collect();
+        if Some(&advice) == self.advice.as_ref() {
             return;
         }
 

@@ -132,6 +132,14 @@ async fn the_log_withdraws_its_advice_when_the_node_is_back() {
     eventually("the withdrawal", is_withdrawn).await;
 }
 
+/// Regression test: it said so for the seconds in which the loss of all nodes is not confirmed.
+#[tokio::test]
+async fn the_log_never_says_that_there_is_nothing_to_do_while_all_nodes_are_down() {
+    let gateway = Running::start(&format!("--node http://{} --node http://{}", dead().await, dead().await));
+    gateway.wait_for_log("To do: start nodes 0, 1.").await;
+    assert!(!gateway.log().contains("To do: nothing"), "{}", gateway.log());
+}
+
 #[tokio::test]
 async fn bookings_still_count_as_failing_after_a_restart() {
     let folder = tempfile::tempdir().unwrap();
