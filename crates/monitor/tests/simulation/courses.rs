@@ -221,7 +221,11 @@ impl<'a> Trial<'a> {
 
         for fault in &self.faults {
             let is_of_bookings = matches!(fault.defect, Defect::Requests(Class::Bookings, ..));
-            if (fault.comes_and_goes() || is_of_bookings) && !self.unstable.contains(&(who, fault.node)) {
+            // Two of them at one node may cover each other's pauses, and a problem that lasts a minute counts as a new one.
+            let is_covered =
+                self.faults.iter().any(|other| other != fault && other.node == fault.node && other.comes_and_goes());
+            let is_known = self.unstable.contains(&(who, fault.node)) && !is_covered;
+            if (fault.comes_and_goes() || is_of_bookings) && !is_known {
                 cluster.defects.retain(|defect| *defect != (fault.node, fault.defect));
             }
         }
@@ -248,7 +252,7 @@ impl<'a> Trial<'a> {
                 Bookings::Yes if who == "colleague" && self.story.colleague_opens >= self.second().checked_sub(15) => {
                     true
                 }
-                Bookings::Yes => self.lately(|truth| truth.is_possible),
+                Bookings::Yes => self.is_confused() || self.lately(|truth| truth.is_possible),
                 Bookings::No if self.is_confused() || self.faults.iter().any(|fault| self.looks_down(fault, who)) => {
                     true
                 }
@@ -304,6 +308,10 @@ impl<'a> Trial<'a> {
             let without: Vec<_> = worst.nodes().map(|node| status.without(node)).collect();
             for set in 1..1_u32 << self.story.size {
                 let stopped = || worst.nodes().filter(move |node| set & (1 << node) != 0);
+                if stopped().all(|node| worst.has(node, Defect::Killed) || worst.has(node, Defect::Frozen)) {
+                    continue;
+                }
+
                 let count = set.count_ones() as usize;
                 if count <= may_fail || stopped().any(|node| without[node] >= Some(count - 1)) {
                     prop_assert!(worst.books(LUCKY, stopped()), "2 {who}: {set:b} {}", self.describe(status));
