@@ -29,8 +29,10 @@ pub struct Attempt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     Succeeded,
-    /// It was answered with a server error, or throttled.
+    /// It was answered with a server error.
     Failed,
+    /// It was answered with 429. A client can bring that about at one node, so it is held against none.
+    Throttled,
     /// It was answered with 503, which is also how a follower says that it does not forward bookings to the leader.
     Unavailable,
     /// Its client or the gateway has given up waiting.
@@ -184,9 +186,7 @@ impl Ledger {
             self.streak.fail(attempt.outcome, now);
         }
 
-        // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
-        let is_follower = status.leading() != Some(node);
-        if !status.reports_quorum || (is_follower && attempt.outcome == Outcome::Unavailable) {
+        if !is_fault_of_node(attempt.outcome, node, status) {
             return;
         }
 
@@ -276,6 +276,16 @@ impl Suspect {
     /// Returns whether it has been found to fail, so that nothing excuses it any more.
     fn is_known_to_fail(&self) -> bool {
         self.is_blamed || self.relapses.recurs()
+    }
+}
+
+/// Returns whether a failed attempt may be held against its node.
+fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
+    match outcome {
+        Outcome::Succeeded | Outcome::Throttled => false,
+        Outcome::Unavailable => status.leading() == Some(node),
+        // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
+        Outcome::Failed | Outcome::Unanswered => status.reports_quorum,
     }
 }
 

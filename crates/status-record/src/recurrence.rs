@@ -1,4 +1,5 @@
-//! A problem that comes and goes is summarised as one incident. The record keeps each occurrence, because availability is counted from them.
+//! A problem that comes and goes is summarised as one incident. The record keeps each occurrence, because availability
+//! is counted from them.
 
 use crate::{Incident, Kind};
 

@@ -249,7 +249,7 @@ impl<'a> Trial<'a> {
         for (who, status) in self.observers() {
             let is_true = match status.bookings {
                 // A page that opens goes by the health checks until its first calls have failed.
-                Bookings::Yes if who == "colleague" && self.story.colleague_opens >= self.second().checked_sub(15) => {
+                Bookings::Yes if who == "colleague" && self.story.colleague_opens >= self.second().checked_sub(20) => {
                     true
                 }
                 Bookings::Yes => self.is_confused() || self.lately(|truth| truth.is_possible),

@@ -240,10 +240,13 @@ fn a_node_that_has_failed_some_bookings_and_serves_all_again_is_only_unstable() 
 
 /// Regression test: the followers of an older backend were said to fail bookings.
 #[test]
-fn a_node_is_not_blamed_for_an_error_that_may_only_say_that_it_is_not_the_leader() {
-    for (is_terse, outcome, blamed) in
-        [(false, Outcome::Failed, 1), (false, Outcome::Unavailable, 0), (true, Outcome::Failed, 0)]
-    {
+fn a_node_is_not_blamed_for_throttling_or_for_an_error_that_may_only_say_that_it_is_not_the_leader() {
+    for (is_terse, outcome, blamed) in [
+        (false, Outcome::Failed, 1),
+        (false, Outcome::Unavailable, 0),
+        (false, Outcome::Throttled, 0),
+        (true, Outcome::Failed, 0),
+    ] {
         let mut page = after(0, &[]);
         page.cluster.is_terse = is_terse;
         page.reload();
