@@ -74,7 +74,9 @@ impl Witness {
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],
             Kind::Gateway => &[Kind::Stopped],
-            Kind::Unreachable | Kind::Slow | Kind::Unstable => &[Kind::Down, Kind::Unreachable],
+            Kind::Unreachable | Kind::Slow => &[Kind::Down, Kind::Unreachable],
+            // One that has seen the node go down has counted that too.
+            Kind::Unstable => &[Kind::Unreachable],
             // The nodes themselves say so, or only the gateway that people use can see it.
             _ => return Spans::default(),
         };
