@@ -17,11 +17,7 @@ pub(super) struct Timer {
 impl Driver {
     /// Passes an event to the core and performs the resulting actions.
     pub fn event(&self, event: Event) {
-        let now = self.0.runtime.now();
-        self.report_clocks(now);
-
-        self.0.core.borrow_mut().handle(now, event);
-        self.perform_actions();
+        self.command(|core, now| core.handle(now, event));
     }
 
     /// Lets `command` change the core, and performs the resulting actions.
