@@ -53,12 +53,18 @@ impl Log {
             !is_over
         });
 
-        // Advice that left out a problem which is not confirmed yet could be an all-clear in the middle of an outage.
-        if !status.is_checked() || status.problems.iter().any(|problem| !problem.is_confirmed) {
+        self.advise(status, nodes);
+    }
+
+    fn advise(&mut self, status: &Status, nodes: &[Node]) {
+        let is_confirmed = |problem: &Problem| problem.is_confirmed;
+        let is_due = |advice: &&Advice| advice.problems.is_empty() || advice.problems.iter().any(is_confirmed);
+        let advice: Vec<String> = status.advice.iter().filter(is_due).map(|advice| remedy(advice, nodes)).collect();
+
+        // While a problem is not confirmed yet, "nothing" could be an all-clear in the middle of an outage.
+        if !status.is_checked() || (advice.is_empty() && !status.problems.iter().all(is_confirmed)) {
             return;
         }
-
-        let advice: Vec<String> = status.advice.iter().map(|advice| remedy(advice, nodes)).collect();
         if Some(&advice) == self.advice.as_ref() {
             return;
         }
