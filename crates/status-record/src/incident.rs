@@ -251,13 +251,13 @@ impl Incident {
         (self.source == Source::Gateways && self.kind.is_of_bookings()).then_some(self.failed_attempts)
     }
 
-    /// Returns which requests its node has failed, as a page has to understand the record of a gateway.
-    pub fn failing(&self) -> Failing {
-        match self.cause.as_deref() {
+    /// Returns which requests its node has failed, as a page has to understand the record of a gateway; `None` for other kinds.
+    pub fn failing(&self) -> Option<Failing> {
+        (self.kind == Kind::FailingCalls).then_some(match self.cause.as_deref() {
             Some(ONLY_BOOKINGS) => Failing::Bookings,
             Some(ONLY_CHECKS) => Failing::Checks,
             _ => Failing::CallsOfGateway,
-        }
+        })
     }
 
     /// Returns whether it is of this kind, and about all these machines.

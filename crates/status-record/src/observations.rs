@@ -28,7 +28,9 @@ impl History {
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
                 (Kind::Unstable, _) => experience.unstable_nodes.extend(nodes),
                 (Kind::Slow, _) => recorded.slow.extend(nodes),
-                (Kind::FailingCalls, &[node]) => experience.failing_nodes.extend([(node, incident.failing())]),
+                (Kind::FailingCalls, &[node]) => {
+                    experience.failing_nodes.extend(incident.failing().map(|failing| (node, failing)))
+                }
                 (Kind::LinkCut, &[one, other]) => recorded.cut_links.extend([(one.min(other), one.max(other))]),
                 (Kind::FailingBookings, _) => {
                     let since = ago(incident.lasted_ms(now_ms));

@@ -202,9 +202,7 @@ pub(super) fn statement(fault: Fault, nodes: &[usize]) -> String {
         Fault::Unreachable { by_gateway: false } => about(text.from_here, nodes),
         Fault::UnreachableLeader => problems().unreachable_leader.sentence([&with_article(nodes)]),
         Fault::CutOff => about(text.apart, nodes),
-        Fault::FailingCalls(Failing::Calls | Failing::CallsOfGateway) => about(problems().failing, nodes),
-        Fault::FailingCalls(Failing::Bookings) => about(problems().failing_bookings, nodes),
-        Fault::FailingCalls(Failing::Checks) => about(problems().failing_checks, nodes),
+        Fault::FailingCalls(failing) => about(what_fails(failing), nodes),
         Fault::Lagging { .. } => about(problems().lagging, nodes),
         Fault::Unstable { .. } => about(problems().unstable, nodes),
         Fault::Slow(_) => about(text.slow, nodes),
@@ -212,6 +210,15 @@ pub(super) fn statement(fault: Fault, nodes: &[usize]) -> String {
         Fault::LinkCut { is_one_way: false } => problems().link.fill([&with_article(nodes)]),
         Fault::OtherCluster => about(text.other_cluster, nodes),
         Fault::SameAs(first) => text.duplicate.sentence([&with_article(&[first]), &with_article(nodes)]),
+    }
+}
+
+/// Returns the sentence about nodes that fail these requests.
+pub fn what_fails(failing: Failing) -> Counted<1> {
+    match failing {
+        Failing::Calls | Failing::CallsOfGateway => problems().failing,
+        Failing::Bookings => problems().failing_bookings,
+        Failing::Checks => problems().failing_checks,
     }
 }
 

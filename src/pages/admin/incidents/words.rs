@@ -15,6 +15,7 @@ use crate::i18n::record::record;
 use crate::i18n::status::status;
 use crate::operator::storage::is_episode;
 use crate::operator::words::incident::{lasted, matter};
+use crate::operator::words::summary::what_fails;
 use crate::operator::words::{hosts, with_article, with_article_of_one};
 use crate::words::{duration, reason_of_word};
 
@@ -51,8 +52,7 @@ pub fn what(incident: &Incident, urls: &[Arc<str>]) -> String {
         _ => names(incident, urls),
     };
     match incident.failing() {
-        Failing::Bookings if incident.is_open() => problems().failing_bookings.one.sentence([&nodes]),
-        Failing::Checks if incident.is_open() => problems().failing_checks.one.sentence([&nodes]),
+        Some(failing) if incident.is_open() => what_fails(failing).one.sentence([&nodes]),
         _ => matter(incident.kind, incident.is_open(), &nodes, incident.subject.len().max(1)),
     }
 }
@@ -96,8 +96,8 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     if let Some(cause) = &incident.cause {
         let lead = chart().lead.fill([text.cause]);
         facts.push(match incident.failing() {
-            Failing::Bookings => problems().only_bookings.to_owned(),
-            Failing::Checks => problems().only_checks.to_owned(),
+            Some(Failing::Bookings) => problems().only_bookings.to_owned(),
+            Some(Failing::Checks) => problems().only_checks.to_owned(),
             // The usual words list what a browser cannot tell apart.
             _ if is_shared && cause == "network" => lead + record().no_connection,
             _ => lead + &reason_of_word(cause),
