@@ -211,7 +211,7 @@ impl Destination {
 
 /// Returns the address and the words of the link.
 fn way_out(now: &Status, store: ClusterStore, expert: bool) -> Option<(String, Destination)> {
-    let cause = *now.advice.first()?.problems.first()?;
+    let cause = *shown(now).first()?.problems.first()?;
     match cause.key {
         Key::Misconfigured(_) => Some((AppRoute::Settings.path().to_owned(), Destination::CheckList)),
         Key::Stopped | Key::CutOff(_) | Key::Link(..) if expert => None,

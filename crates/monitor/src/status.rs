@@ -306,23 +306,31 @@ impl Status {
         })
     }
 
-    /// Returns the running nodes that bookings may need.
-    pub fn indispensable(&self) -> Vec<usize> {
-        let links = self.problems.iter().filter(|problem| matches!(problem.key, Key::Link(..)));
-        let at_cut_link: Vec<usize> = links.flat_map(|problem| problem.key.nodes()).collect();
+    /// Returns the nodes that cannot be taken out of service, which are those that [`Self::without`] has no answer for.
+    pub fn not_spare(&self) -> Vec<usize> {
+        let pair = |problem: &Problem| match (problem.key, problem.fault) {
+            (Key::Link(one, other), _) | (Key::Misconfigured(one), Fault::SameAs(other)) => Some([one, other]),
+            _ => None,
+        };
+        let in_pairs: BTreeSet<usize> = self.problems.iter().filter_map(pair).flatten().collect();
 
         // The others differ only in being dependable, so one count serves for a thousand of them.
         let mut known = [None; 2];
-        let may_any_run = self.has_unidentified_voter();
-        let mut running = self.nodes_where(|node| node.votes || (may_any_run && node.contact == Contact::Lost));
-        running.retain(|node| {
-            let is_needed = || self.tolerance(&[*node]).is_none();
-            if at_cut_link.contains(node) {
-                return is_needed();
+        let is_needed = |node: &usize| {
+            let count = || self.without(*node).is_none();
+            if in_pairs.contains(node) {
+                return count();
             }
-            *known[usize::from(self.nodes[*node].is_dependable)].get_or_insert_with(is_needed)
-        });
-        running
+            *known[usize::from(self.nodes[*node].is_dependable)].get_or_insert_with(count)
+        };
+        (0..self.nodes.len()).filter(is_needed).collect()
+    }
+
+    /// Returns the running nodes that bookings may need.
+    pub fn indispensable(&self) -> Vec<usize> {
+        let may_any_run = self.has_unidentified_voter();
+        let may_vote = |node: &NodeStatus| node.votes || (may_any_run && node.contact == Contact::Lost);
+        self.not_spare().into_iter().filter(|node| may_vote(&self.nodes[*node])).collect()
     }
 
     /// Whatever fails, a majority of dependable nodes has to remain, and among them one that can lead, because it reaches

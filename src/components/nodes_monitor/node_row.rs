@@ -315,7 +315,7 @@ fn actions(
     let name = move || node_name(index.get());
     let is_out = Memo::new(move |_| row.store.is_out_of_service(index.get()));
     let service = move || if is_out.get() { maintenance().give_back } else { maintenance().take_out };
-    let obstacle = move || row.service.obstacle(index.get());
+    let obstacle = Memo::new(move |_| row.service.obstacle(index.get()));
     let follow = move || {
         view! {
             <button
@@ -354,7 +354,7 @@ fn actions(
                 data-testid=move || if is_out.get() { "node-maintenance-end" } else { "node-maintenance" }
                 aria-label=move || format!("{} – {}", service(), name())
                 // It can still be pressed, which gives the reason on a touch screen too.
-                class:is-refused=move || obstacle().is_some()
+                class:is-refused=move || obstacle.read().is_some()
                 title=obstacle
                 aria-busy=move || row.service.is_pending(index.get()).then_some("true")
                 on:click=move |event| {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Bookings, Contact};
+use monitor::Contact;
 
 use super::service::{Evidence, FORGOTTEN_AFTER, Status};
 use crate::api_service::endpoints::maintenance::MAX_REASON_CHARS;
@@ -46,17 +46,10 @@ pub(super) struct ServiceControls {
     notices: NoticeStore,
     writes: Mutation,
     asked: RwSignal<Option<Asked>>,
+    /// The nodes that cannot be taken out of service.
     needed: Memo<Vec<usize>>,
     /// What is typed as the reason. It stays after a refusal.
     reason: RwSignal<String>,
-}
-
-/// Returns the nodes that cannot be taken out of service. While nobody can book, every one may be needed.
-fn needed_nodes(status: &monitor::Status) -> Vec<usize> {
-    if !status.is_checked() {
-        return Vec::new();
-    }
-    if status.bookings == Bookings::No { (0..status.nodes.len()).collect() } else { status.indispensable() }
 }
 
 impl ServiceControls {
@@ -69,7 +62,7 @@ impl ServiceControls {
             cluster,
             operator,
             notices: expect_context(),
-            needed: operator.select(needed_nodes),
+            needed: operator.select(|status| if status.is_checked() { status.not_spare() } else { Vec::new() }),
             writes: Mutation::new(),
             asked,
             reason: RwSignal::default(),

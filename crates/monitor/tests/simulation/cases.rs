@@ -61,6 +61,14 @@ fn only_the_node_that_connects_the_others_is_indispensable() {
 }
 
 #[test]
+fn a_dead_node_cannot_be_taken_out_of_service_while_the_others_are_no_sure_majority() {
+    assert_eq!(with(&[(2, Killed)]).status().not_spare(), [0, 1]);
+
+    let page = with(&[(1, Hidden), (2, Killed)]);
+    assert_eq!((page.status().not_spare(), page.status().indispensable()), (vec![0, 1, 2], vec![0, 1]));
+}
+
+#[test]
 fn an_unreachable_node_is_needed_in_place_of_one_that_is_cut_off() {
     let page = with(&[(2, Isolated), (1, Hidden)]);
     assert_eq!(page.status().indispensable(), [0, 1]);
