@@ -2,6 +2,7 @@
 
 use failover::FailureReason;
 
+use crate::observation::is_own_error;
 use crate::{Fault, Key, NodeStatus, Problem, Status};
 
 /// The most useful comes first.
@@ -121,8 +122,7 @@ impl Status {
         match (fault, status.failure) {
             // The others elect a leader as soon as it is silent, if they are enough.
             (Fault::UnreachableLeader, _) if majority.answers => Remedy::Stop,
-            // Only the node itself answers like that. A proxy in its place says 502 to 504.
-            (_, Some(FailureReason::Status(500) | FailureReason::Malformed)) => Remedy::ReadLog,
+            (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
             (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
             (_, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(504))) => {
                 // A silent node may still vote.

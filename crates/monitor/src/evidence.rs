@@ -143,21 +143,20 @@ impl Evidence {
     }
 
     /// Returns whether a node that fails its health checks serves the requests for its report.
+    ///
+    /// Waiting for such a request to fail would show a frozen node seconds later. So a served one counts only for a moment,
+    /// except at a node whose checks have just been misleading: there it counts until the next one fails.
     fn serves_despite_checks(&self, facts: &NodeFacts, now: Timestamp) -> bool {
         let Some((served_at, took)) = self.served else { return false };
-        if self.lone_failures.is_some() {
-            return true;
-        }
 
-        let is_recent =
-            if facts.state == NodeState::Suspect { served_at > facts.since } else { now.since(served_at) < SILENT_FOR };
-        if facts.is_refused() {
-            return is_recent && facts.state == NodeState::Suspect;
-        }
+        let has_just_served = match facts.state {
+            NodeState::Suspect => served_at > facts.since,
+            _ => !facts.is_refused() && now.since(served_at) < SILENT_FOR,
+        };
 
-        // A node that has been late may be so again, so only a request that goes unanswered shows that it is lost.
-        let was_late = self.late_at.is_some_and(|at| now.since(at) < AGAIN_WITHIN);
-        is_recent || was_late || took >= SLOW_FROM
+        let was_late = took >= SLOW_FROM || self.late_at.is_some_and(|at| now.since(at) < AGAIN_WITHIN);
+        let checks_mislead = self.has_failed_check_alone() || (was_late && !facts.is_refused());
+        has_just_served || checks_mislead
     }
 
     /// Compares the node's log with the highest index that any node has `committed`.

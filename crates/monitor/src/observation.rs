@@ -209,10 +209,9 @@ impl NodeFacts {
         self.is_avoided_for_calls
     }
 
-    /// Returns whether the node itself has answered the last check with an error. A proxy in its place says 502 to 504.
+    /// Returns whether the node itself has answered the last check with an error.
     pub(crate) fn has_erred(&self) -> bool {
-        let failure = self.check.and_then(|check| check.result.err());
-        matches!(failure, Some(FailureReason::Status(500) | FailureReason::Malformed))
+        self.check.and_then(|check| check.result.err()).is_some_and(is_own_error)
     }
 
     /// Returns whether the last check failed for a reason that waiting longer would not have changed.
@@ -220,6 +219,11 @@ impl NodeFacts {
         let failure = self.check.and_then(|check| check.result.err());
         !matches!(failure, None | Some(FailureReason::TimedOut | FailureReason::Silent))
     }
+}
+
+/// Returns whether only a node itself fails a request like that. A proxy in its place says 502 to 504.
+pub(crate) const fn is_own_error(reason: FailureReason) -> bool {
+    matches!(reason, FailureReason::Status(500) | FailureReason::Malformed)
 }
 
 fn is_avoided_for_calls(node: &NodeSnapshot) -> bool {

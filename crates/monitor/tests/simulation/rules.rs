@@ -151,6 +151,23 @@ fn a_cut_that_separates_a_follower_from_the_leader_has_one_remedy() {
 }
 
 #[test]
+fn a_node_is_unstable_from_its_third_crash_and_not_before() {
+    for node in 0..3 {
+        let mut page = after(0, &[]);
+        for crash in 1..=3 {
+            page.cluster.defects = vec![(node, Killed)];
+            page.pass(12);
+            page.cluster.defects.clear();
+            page.pass(15);
+
+            for status in [page.status(), page.gateways[0].status()] {
+                assert_eq!(status.problem(Key::Unstable(node)).is_some(), crash == 3, "crash {crash} of node {node}");
+            }
+        }
+    }
+}
+
+#[test]
 fn a_fault_that_comes_and_goes_is_listed_once_and_told_once() {
     for (defect, kind) in [(Killed, Kind::Unstable), (Isolated, Kind::Unstable), (CutFrom(1), Kind::LinkCut)] {
         let mut page = after(0, &[]);
