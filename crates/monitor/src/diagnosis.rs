@@ -36,6 +36,9 @@ impl<'a> Diagnosis<'a> {
         let members = members(nodes);
         let listed = members.iter().filter(|is_member| **is_member).count();
         let reports = || nodes.iter().filter_map(Evidence::report);
+        let of_members = (0..nodes.len()).filter(|node| members[*node]);
+        let unlisted_members = Unlisted::new(of_members.filter_map(|node| Some((node, nodes[node].report()?))), listed);
+
         let mut diagnosis = Self {
             nodes,
             claims: claims(nodes),
@@ -47,7 +50,7 @@ impl<'a> Diagnosis<'a> {
             failing_links: BTreeSet::new(),
             size: reports().map(|report| report.size).max().filter(|size| *size > 1).unwrap_or(listed),
             unlisted: reports().map(PeerReport::unlisted).min().unwrap_or(0),
-            unlisted_members: Unlisted::new(reports(), listed),
+            unlisted_members,
         };
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
         let quorum_seen = in_quorum.map(|node| diagnosis.claims[node].at).max();
@@ -179,8 +182,22 @@ impl<'a> Diagnosis<'a> {
             }
             // Without any majority, there is none to be cut off from.
             Some(false) => Finding::Unknown,
-            _ => Finding::Absent,
+            Some(true) => Finding::present_if(self.is_left_behind(node), Fault::CutOff),
+            None => Finding::Absent,
         }
+    }
+
+    /// Returns whether the majority goes on without a node that claims to be part of it. Its word may come from a proxy's cache.
+    fn is_left_behind(&self, node: usize) -> bool {
+        if !self.failing_tests.iter().any(|(_, tested)| *tested == node) || self.by_peers[node] != Some(false) {
+            return false;
+        }
+        let Some(leader) = self.leader().filter(|leader| leader.leads && leader.node != node) else { return false };
+
+        // A node that has just frozen has no recent word.
+        let claim = self.claims[node];
+        let is_recent = self.quorum_seen.is_some_and(|at| claim.at + SAME_ROUND >= at);
+        is_recent && (claim.term < leader.term || self.failing_tests.contains(&(leader.node, node)))
     }
 
     pub fn failing_calls(&self, node: usize) -> Finding {

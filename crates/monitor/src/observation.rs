@@ -60,6 +60,8 @@ pub enum Reply {
 /// What a node says about itself and the others.
 #[derive(Clone, Debug, Default)]
 pub struct PeerReport {
+    /// The position of the node that has written it. A proxy may have asked another node than the observer meant.
+    pub author: Option<usize>,
     pub term: Option<u64>,
     pub leader: Option<usize>,
     /// Whether it is in contact with a majority.

@@ -84,7 +84,8 @@ impl View {
         }
 
         let leader = names.position(self.leader.as_deref(), None);
-        PeerReport { term: self.term, leader, quorum: self.quorum, size, strangers, tests }
+        let author = names.position(self.id(), None);
+        PeerReport { author, term: self.term, leader, quorum: self.quorum, size, strangers, tests }
     }
 
     /// Returns the id of its author.

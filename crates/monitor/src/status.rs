@@ -256,9 +256,8 @@ impl Status {
 
     /// Returns whether the peers reach one of the nodes that are called down, without its being known which.
     pub fn has_unidentified_voter(&self) -> bool {
-        let listed = self.nodes.iter().filter(|node| node.is_member).count();
         let lost = || self.nodes.iter().filter(|node| node.is_member && node.contact == Contact::Lost);
-        let explained = self.size.saturating_sub(listed) + lost().filter(|node| node.votes).count();
+        let explained = self.size.saturating_sub(self.listed()) + lost().filter(|node| node.votes).count();
         self.unlisted > explained && lost().any(|node| !node.votes)
     }
 
@@ -269,7 +268,20 @@ impl Status {
 
     /// Returns how many more nodes would have to answer for a majority.
     pub fn short_of_majority(&self) -> usize {
-        majority(self.size).saturating_sub(self.answering() + self.unlisted)
+        majority(self.size).saturating_sub((self.answering() + self.unlisted).saturating_sub(self.counted_twice()))
+    }
+
+    /// Returns how many listed addresses have to lead to a node that another one leads to, because the members are all accounted for.
+    fn counted_twice(&self) -> usize {
+        let Some(Problem { fault: Fault::UnlistedDown { count }, .. }) = self.problem(Key::UnlistedDown) else {
+            return 0;
+        };
+        (self.listed() + count).saturating_sub(self.size)
+    }
+
+    /// Returns how many members are in the list.
+    fn listed(&self) -> usize {
+        self.nodes.iter().filter(|node| node.is_member).count()
     }
 
     /// Returns how many nodes may fail, whichever they are, without stopping bookings; `None` until all are checked, and while
@@ -353,9 +365,8 @@ impl Status {
 
         let remaining = || (0..self.nodes.len()).filter(|node| remains(*node));
         // One that seems unlisted may be a listed one that has never told its id.
-        let listed = self.nodes.iter().filter(|node| node.is_member).count();
-        let unlisted = self.unlisted.min(self.size.saturating_sub(listed));
-        let spare_voters = (remaining().count() + unlisted).checked_sub(majority(self.size))?;
+        let unlisted = self.unlisted.min(self.size.saturating_sub(self.listed()));
+        let spare_voters = (remaining().count() + unlisted).checked_sub(majority(self.size) + self.counted_twice())?;
         let spare_leaders = remaining().filter(|node| !at_cut_link.contains(node)).count().checked_sub(1)?;
         Some(spare_voters.min(spare_leaders))
     }

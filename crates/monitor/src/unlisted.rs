@@ -20,14 +20,19 @@ pub(crate) struct Unlisted {
     members: Vec<Member>,
     /// How many of them are listed after all, as nodes that have never told their id. `None` without any report.
     unidentified: Option<usize>,
+    /// How many listed addresses lead to the node of another one. None of the dead is behind these.
+    borrowed: usize,
 }
 
 impl Unlisted {
-    /// Combines the reports of a cluster of which `listed` members are in the list.
-    pub fn new<'a>(reports: impl Iterator<Item = &'a PeerReport>, listed: usize) -> Self {
+    /// Combines the reports of a cluster of which `listed` members are in the list. Each comes with the position that gave it.
+    pub fn new<'a>(reports: impl Iterator<Item = (usize, &'a PeerReport)>, listed: usize) -> Self {
         let mut unidentified = None;
+        let mut borrowed = 0;
         let mut states: BTreeMap<&str, Option<bool>> = BTreeMap::new();
-        for report in reports {
+        for (position, report) in reports {
+            borrowed += usize::from(report.author.is_some_and(|author| author != position));
+
             let identified = report.size.saturating_sub(report.strangers.len());
             unidentified = unidentified.max(Some(listed.saturating_sub(identified).min(report.strangers.len())));
 
@@ -39,7 +44,7 @@ impl Unlisted {
         }
 
         let members = states.into_iter().map(|(id, is_up)| Member { id: id.to_owned(), is_up }).collect();
-        Self { members, unidentified }
+        Self { members, unidentified, borrowed }
     }
 
     /// Returns the members; none while it is unknown which of them are listed.
@@ -47,12 +52,12 @@ impl Unlisted {
         if self.unidentified == Some(0) { self.members.clone() } else { Vec::new() }
     }
 
-    /// Returns whether any is down, even if the unidentified nodes are all among the dead.
+    /// Returns whether any is down, even if the unidentified nodes are among the dead.
     pub fn finding(&self) -> Finding {
         let Some(unidentified) = self.unidentified else { return Finding::Unknown };
         let down = self.members.iter().filter(|member| member.is_up == Some(false)).count();
 
-        let count = down.saturating_sub(unidentified);
+        let count = down.saturating_sub(unidentified.saturating_sub(self.borrowed));
         if count > 0 {
             return Finding::Present(Fault::UnlistedDown { count });
         }
@@ -76,7 +81,7 @@ mod tests {
 
     fn of(reports: &[&str], listed: usize) -> (Finding, usize) {
         let reports: Vec<PeerReport> = reports.iter().map(|strangers| report(strangers)).collect();
-        let unlisted = Unlisted::new(reports.iter(), listed);
+        let unlisted = Unlisted::new(reports.iter().enumerate(), listed);
         (unlisted.finding(), unlisted.members().len())
     }
 
@@ -91,6 +96,12 @@ mod tests {
         assert_eq!(of(&["uu"], 3), (Finding::Absent, 2));
         assert_eq!(of(&["us"], 3), (Finding::Unknown, 2));
         assert_eq!(of(&[], 3), (Finding::Unknown, 0));
+    }
+
+    #[test]
+    fn a_member_is_down_although_its_address_answers_with_the_report_of_another_node() {
+        let reports = [0, 1, 2, 3, 0].map(|author| PeerReport { author: Some(author), ..report("d") });
+        assert_eq!(Unlisted::new(reports.iter().enumerate(), 5).finding(), down(1));
     }
 
     #[test]

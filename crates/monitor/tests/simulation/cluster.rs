@@ -25,6 +25,10 @@ pub enum Defect {
     Firewalled,
     /// It receives only every other entry, and so falls ever further behind.
     Trailing,
+    /// It is dead, and its proxy repeats its last health check and report.
+    Cached,
+    /// It is dead, and its proxy asks this node instead.
+    FallsBackTo(usize),
     /// Only this gateway does not reach it.
     HiddenFrom(usize),
     /// This share of a class of its clients' requests, in per cent, has an effect.
@@ -175,6 +179,7 @@ impl Cluster {
             Effect::Delay(ms) => ms,
         };
 
+        let node = self.behind(node);
         let can_commit = self.can_lead(self.leader) && self.links(self.leader, node) && self.links(node, self.leader);
         match effects.max_by_key(gravity).unwrap_or(Effect::Delay(10)) {
             Effect::Delay(_) if request == Request::Booking && !can_commit => Effect::Fail,
@@ -194,6 +199,7 @@ impl Cluster {
         if self.is_terse {
             return HealthReport::default();
         }
+        let node = self.behind(node);
         let (term, leader) = self.heard[node];
         HealthReport {
             role: Some(if leader == node { Role::Leader } else { Role::Follower }),
@@ -205,27 +211,51 @@ impl Cluster {
     }
 
     pub fn report(&self, node: usize, at: Timestamp) -> PeerReport {
+        let node = self.behind(node);
         let (term, leader) = self.heard[node];
-        let test = |peer| PeerTest { peer, passed: Some(self.links(node, peer)), is_own: true, at };
+        let test = |peer| PeerTest {
+            peer,
+            passed: Some(self.has(node, Defect::Cached) || self.links(node, peer)),
+            is_own: true,
+            at,
+        };
+
+        // Behind a proxy, a member is known only by the id that its address gives.
+        let peers = self.nodes().filter(|peer| *peer != node);
+        let (known, hidden): (Vec<_>, Vec<_>) = peers.partition(|peer| self.behind(*peer) == *peer);
+        let hidden = hidden.iter().map(|peer| Member { id: peer.to_string(), is_up: Some(false) });
         PeerReport {
+            author: Some(node),
             term: Some(term),
             leader: Some(leader),
             quorum: Some(self.claims_quorum(node)),
             size: self.logs.len() + self.unlisted.len(),
-            strangers: self.unlisted.clone(),
-            tests: self.nodes().filter(|peer| *peer != node).map(test).collect(),
+            strangers: self.unlisted.iter().cloned().chain(hidden).collect(),
+            tests: known.into_iter().map(test).collect(),
         }
+    }
+
+    /// Returns the node that answers at an address.
+    fn behind(&self, address: usize) -> usize {
+        let fallback = self.defects.iter().find_map(|defect| match *defect {
+            (node, Defect::FallsBackTo(other)) if node == address => Some(other),
+            _ => None,
+        });
+        fallback.unwrap_or(address)
     }
 
     /// As with the reference nodes, a follower knows only whether it hears its leader.
     fn claims_quorum(&self, node: usize) -> bool {
+        if self.has(node, Defect::Cached) {
+            return true;
+        }
         if node == self.leader { self.can_lead(node) } else { self.links(self.leader, node) }
     }
 
     /// Returns whether one node can open a connection to another.
     fn links(&self, from: usize, to: usize) -> bool {
         !self.defects.iter().filter(|(node, _)| [from, to].contains(node)).any(|&(node, defect)| match defect {
-            Defect::Killed | Defect::Frozen => true,
+            Defect::Killed | Defect::Frozen | Defect::Cached | Defect::FallsBackTo(_) => true,
             _ if from == to => false,
             Defect::Isolated => true,
             Defect::CutFrom(peer) => [from, to].contains(&peer),

@@ -151,6 +151,27 @@ fn a_cut_that_separates_a_follower_from_the_leader_has_one_remedy() {
 }
 
 #[test]
+fn a_dead_node_whose_proxy_repeats_its_last_answers_is_cut_off_and_no_link_is_blamed() {
+    for node in 0..3 {
+        let page = after(30, &[(node, Cached)]);
+        assert!(problems(&page).contains(&Key::CutOff(node)), "{:?}", problems(&page));
+        assert!(page.incidents.iter().all(|key| key.nodes() == [node]), "{:?}", page.incidents);
+        assert_eq!((page.status().bookings, page.status().may_fail()), (Bookings::Yes, Some(0)));
+    }
+}
+
+#[test]
+fn a_dead_node_whose_proxy_asks_another_one_is_down_and_no_spare() {
+    for (node, other) in [(2, 0), (2, 1), (0, 1)] {
+        let page = after(15, &[(node, FallsBackTo(other))]);
+        for status in [page.status(), page.gateways[0].status()] {
+            assert_eq!((status.bookings, status.may_fail()), (Bookings::Yes, Some(0)), "{node} to {other}");
+        }
+        assert_eq!((problems(&page), remedies(&page)), (vec![Key::UnlistedDown], vec![(Remedy::Start, Vec::new())]));
+    }
+}
+
+#[test]
 fn a_node_is_unstable_from_its_third_crash_and_not_before() {
     for node in 0..3 {
         let mut page = after(0, &[]);
