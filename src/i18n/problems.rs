@@ -138,6 +138,9 @@ texts! {
         read_log: Counted<1> =
             Counted { one: t("Examinez {0} et son journal."), many: t("Examinez {0} et leurs journaux.") },
             Counted { one: t("Read the log of {0}."), many: t("Read the logs of {0}.") };
+        find_nodes =
+            "Vérifiez que les nœuds sont démarrés, puis le réseau qui y mène.",
+            "Check that the nodes are running, and then the network to them.";
         find_cause =
             "La cause est inconnue\u{a0}: consultez les journaux des nœuds, et vérifiez le réseau entre eux.",
             "The cause is unknown: read the logs of the nodes, and check the network between them.";

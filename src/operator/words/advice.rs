@@ -1,6 +1,6 @@
 //! The monitor's advice in words: a line for each problem, with its remedy.
 
-use monitor::{Advice, Fault, Remedy, Status, Subject};
+use monitor::{Advice, Contact, Fault, Remedy, Status, Subject};
 
 use super::summary::statement;
 use super::with_article;
@@ -9,9 +9,16 @@ use crate::i18n::record::record;
 use crate::i18n::situation::situation;
 use crate::operator::severity::Severity;
 
-/// Returns the advice to display. While nothing answers, there is none, because the cause may be on this side.
+/// While no node answers, there is no witness who could tell dead nodes from a broken way to them.
+static WITHOUT_WITNESS: [Advice; 1] = [Advice { remedy: Remedy::Unknown, nodes: Vec::new(), problems: Vec::new() }];
+
+/// Returns the advice to display. While the site does not answer either, there is none, because the cause may be this device.
 pub fn shown(status: &Status) -> &[Advice] {
-    if Severity::of(status) <= Severity::Unreachable { &[] } else { &status.advice }
+    match Severity::of(status) {
+        Severity::Unreachable if status.nodes.iter().any(|node| node.contact == Contact::Lost) => &WITHOUT_WITNESS,
+        Severity::Offline | Severity::Unreachable => &[],
+        _ => &status.advice,
+    }
 }
 
 /// Returns what a line is about; `None` if the title says it.
@@ -51,6 +58,7 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
         Remedy::Restart => text.restart.fill([&nodes]),
         Remedy::ReadLog if count == 0 => problems().see_logs.to_owned(),
         Remedy::ReadLog => text.read_log.of(count).fill([&nodes]),
+        Remedy::Unknown if count == 0 && status.answering() == 0 => text.find_nodes.to_owned(),
         Remedy::Unknown if count == 0 => text.find_cause.to_owned(),
         Remedy::Unknown => text.find_cause_of.fill([&nodes]),
         Remedy::CorrectList => text.correct_list.to_owned(),

@@ -118,6 +118,10 @@ async fn with_every_node_down_the_page_says_so_and_goes_on_when_one_is_back() {
     }
     world.browser.click("[data-testid=nodes-refresh]").await;
     world.browser.wait_for_element("[data-testid=connection-lost]").await;
+    world
+        .browser
+        .wait_for_text("[data-testid=remedy][data-kind=unknown]", "Vérifiez que les nœuds sont démarrés")
+        .await;
     world.browser.wait_for_element("[data-testid=stats][data-state=stale]").await;
     for index in 0..3 {
         world.cluster.restart(index).await.unwrap();
