@@ -43,6 +43,8 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
     let is_headline = operator.select(move |now| operator.gateways().is_the_only_trouble(now));
     let also_lost = move || lost.get().filter(|_| !is_headline.get()).map(|lost| lost + " ");
     let title = operator.select(move |now| match lost.get().filter(|_| is_headline.get()) {
+        // Without a record, that bookings continue is more than the page knows.
+        Some(lost) if operator.gateways().are_records_unreadable => lost,
         Some(lost) => after_bookings(now, &lost),
         None => summary::title(now, &|problem| clock.lasted(problem)),
     });
@@ -61,7 +63,8 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
         move |read: fn(&Status) -> Option<usize>| move || read(&operator.status()).map(|value| value.to_string());
     // Its line is there before the first answer, so that nothing moves.
     let is_expected = move || !operator.sources().are_asked && !topology::behind_gateway().is_empty();
-    let has_record = Memo::new(move |_| operator.history().is_shared || is_expected());
+    let is_read = move || operator.history().is_shared && !operator.sources().are_unreadable();
+    let has_record = Memo::new(move |_| is_read() || is_expected());
     let way = operator.select(move |now| way_out(now, store, expert));
     view! {
         // A browser's translation feature replaces text nodes, which then would no longer be updated.

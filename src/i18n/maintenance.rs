@@ -135,6 +135,12 @@ texts! {
         no_node_advice =
             "Vérifiez ses options --node, et le réseau entre elle et les nœuds.",
             "Check its --node options, and the network between it and the nodes.";
+        records_unreadable =
+            "L’historique des passerelles est inaccessible.",
+            "The gateways’ record cannot be loaded.";
+        records_advice =
+            "Cette page ne verrait pas des réservations qui échouent. Vérifiez que /status.json parvient à ce navigateur.",
+            "This page would not see bookings fail. Check that /status.json reaches this browser.";
         gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is down");
         gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was down");
 

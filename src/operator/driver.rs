@@ -304,6 +304,9 @@ impl Driver {
         let api = self.operator.api;
         let observations =
             shared.observations(&self.operator.ids(), sources.last_booking_ms, browser_ms(api), api.now());
+        let trouble =
+            GatewayTrouble { are_records_unreadable: sources.are_unreadable(), ..self.operator.gateways.get() };
+        publish(self.operator.gateways, trouble);
         publish(self.operator.sources, sources);
 
         let mut state = self.state.write_value();

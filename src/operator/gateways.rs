@@ -31,6 +31,13 @@ pub(crate) struct Sources {
     pub last_booking_ms: Option<u64>,
 }
 
+impl Sources {
+    /// Returns whether there are records, and none can be read. Nobody would then hear of bookings that fail.
+    pub fn are_unreadable(&self) -> bool {
+        !self.gateways.is_empty() && self.gateways.iter().all(|(_, storage)| storage.is_none())
+    }
+}
+
 /// The origins of the gateways that are amiss.
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct GatewayTrouble {
@@ -41,6 +48,8 @@ pub(crate) struct GatewayTrouble {
     pub without_nodes: Vec<String>,
     /// They list other nodes than the gateway that reports, or the same in another order.
     pub with_other_nodes: Vec<String>,
+    /// None of their records can be read.
+    pub are_records_unreadable: bool,
 }
 
 /// What has been loaded of the records.
@@ -159,7 +168,8 @@ pub(super) async fn ask_about_others() -> Value {
 pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value) -> GatewayTrouble {
     let Some(gateways) = answer["gateways"].as_array() else { return GatewayTrouble { is_asked: true, ..known } };
 
-    let mut trouble = GatewayTrouble { is_asked: true, lost: known.lost, ..GatewayTrouble::default() };
+    let mut trouble =
+        GatewayTrouble { is_asked: true, without_nodes: Vec::new(), with_other_nodes: Vec::new(), ..known };
     for gateway in gateways {
         let Some(origin) = gateway["origin"].as_str() else { continue };
         if gateway["state"] == "no_node" {

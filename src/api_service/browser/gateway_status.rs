@@ -35,12 +35,12 @@ pub(crate) async fn gateway_status(origin: &str, before: Option<u64>, timeout: D
     }
 }
 
-/// Returns `None` if there is no complete response with status 200 or 404.
+/// Returns `None` if there is no complete response, or one that may be different next time.
 async fn fetch_status(url: &str, controller: Option<&AbortController>) -> Option<StatusAnswer> {
     let signal = controller.map(AbortController::signal);
     let request = RequestBuilder::new(url).cache(RequestCache::NoCache).abort_signal(signal.as_ref()).build().ok()?;
     let response = fetched(request).await.ok()?;
-    if !matches!(response.status(), 200 | 404) {
+    if !matches!(response.status(), 200 | 401 | 403 | 404) {
         return None;
     }
 

@@ -19,6 +19,7 @@ impl GatewayTrouble {
             gateways_lost(&self.lost),
             say(text.gateways_without_nodes, &self.without_nodes).filter(|_| nodes != Severity::Unreachable),
             say(text.gateways_with_other_nodes, &self.with_other_nodes),
+            (self.are_records_unreadable && nodes != Severity::Unreachable).then(|| text.records_unreadable.to_owned()),
         ];
 
         let sentence = sentences.into_iter().flatten().collect::<Vec<_>>().join(" ");
@@ -29,17 +30,19 @@ impl GatewayTrouble {
     pub fn advice(&self) -> &'static str {
         if !self.with_other_nodes.is_empty() {
             maintenance().same_nodes_advice
-        } else if self.lost.is_empty() {
+        } else if !self.lost.is_empty() {
+            situation().gateway_advice
+        } else if !self.without_nodes.is_empty() {
             maintenance().no_node_advice
         } else {
-            situation().gateway_advice
+            maintenance().records_advice
         }
     }
 
     /// Returns whether they are all that is wrong.
     pub fn is_the_only_trouble(&self, status: &Status) -> bool {
         let are_all_well = self.lost.is_empty() && self.without_nodes.is_empty() && self.with_other_nodes.is_empty();
-        !are_all_well && Severity::of(status) == Severity::Ok
+        (!are_all_well || self.are_records_unreadable) && Severity::of(status) == Severity::Ok
     }
 
     /// Returns how grave the situation of nodes and gateways together is.
