@@ -16,6 +16,7 @@ mod provider;
 mod research;
 mod sessions;
 mod support;
+mod views;
 
 // These are no tests: `cargo xtask bench` and `cargo xtask record` run them.
 mod figures;

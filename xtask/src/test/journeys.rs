@@ -192,11 +192,14 @@ const OF_FAULTS: Journeys = &[
     ),
 ];
 
-/// Returns the names of all journeys.
+/// The prefix of the tests of what pages display. They break nothing and wait for nothing, so all of them are journeys.
+const OF_VIEWS: &str = "views::";
+
+/// Returns the names of the journeys that are listed here.
 pub fn all() -> impl Iterator<Item = &'static str> {
     [OF_THE_FAILOVER, OF_PAGES, OF_FAULTS].into_iter().flatten().flat_map(|(_, names)| names.iter().copied())
 }
 
 pub fn contains(name: &str) -> bool {
-    all().any(|journey| journey == name)
+    name.starts_with(OF_VIEWS) || all().any(|journey| journey == name)
 }
