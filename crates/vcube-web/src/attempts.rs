@@ -160,4 +160,42 @@ mod tests {
         assert_ne!(booking(Some("a"), b"seat"), booking(Some("b"), b"seat"));
         assert_eq!(booking(None, b"seat"), None);
     }
+
+    #[test]
+    fn the_monitor_hears_how_each_attempt_has_ended_unless_it_was_refused() {
+        let tally = Mutex::default();
+        for status in [201, 409, 429, 500, 502, 503, 504] {
+            let attempt = Attempt::begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally);
+            attempt.unwrap().end(StatusCode::from_u16(status).unwrap());
+        }
+        drop(Attempt { tally: &tally, booking: Some(1), began: Instant::now() - GIVEN_UP_AFTER, status: None });
+
+        let attempts = tally.into_inner().unwrap().attempts;
+        let outcomes: Vec<_> = attempts.iter().map(|attempt| attempt.outcome).collect();
+        assert_eq!(
+            outcomes,
+            [
+                Outcome::Succeeded,
+                Outcome::Throttled,
+                Outcome::Failed,
+                Outcome::Failed,
+                Outcome::Unavailable,
+                Outcome::Unanswered,
+                Outcome::Unanswered
+            ]
+        );
+        assert!(attempts.iter().all(|attempt| attempt.booking.is_some()));
+    }
+
+    #[test]
+    fn the_attempts_of_two_travellers_are_never_of_one_booking() {
+        let tally = Mutex::default();
+        let booking = |token: &'static str| {
+            let mut head = head(Method::POST, Some("a"));
+            head.headers.insert(AUTHORIZATION, token.parse().unwrap());
+            Attempt::begin(&head, "/reservations/", b"seat", &tally).unwrap().booking
+        };
+
+        assert_ne!(booking("Bearer one"), booking("Bearer other"));
+    }
 }

@@ -81,3 +81,29 @@ pub fn chain<'a>(error: &'a (dyn Error + 'static)) -> impl Iterator<Item = &'a (
         None => (*error).source(),
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_of_the_system_has_its_cause_however_it_is_wrapped() {
+        let cases = [
+            (ErrorKind::ConnectionRefused, "refused"),
+            (ErrorKind::HostUnreachable, "no_route"),
+            (ErrorKind::NetworkUnreachable, "no_route"),
+            (ErrorKind::ConnectionReset, "closed"),
+            (ErrorKind::UnexpectedEof, "closed"),
+            (ErrorKind::PermissionDenied, "other"),
+        ];
+
+        for (kind, code) in cases {
+            assert_eq!(Cause::of(&io::Error::other(io::Error::from(kind))).code(), code, "{kind}");
+        }
+    }
+
+    #[test]
+    fn the_innermost_cause_counts() {
+        assert_eq!(Cause::of(&io::Error::new(ErrorKind::UnexpectedEof, rustls::Error::DecryptError)), Cause::Tls);
+    }
+}

@@ -73,3 +73,30 @@ impl Fault {
         Self::new(FailureReason::Status(status.as_u16()), format!("{path} answers {status}"))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use axum::Router;
+
+    use super::*;
+    use crate::testing::{nodes, serve};
+
+    #[tokio::test]
+    async fn an_endless_body_fails_a_check_unless_its_status_does_so_already() {
+        for (status, expected) in [(StatusCode::OK, Err(FailureReason::Malformed)), (StatusCode::BAD_GATEWAY, Ok(502))]
+        {
+            let server = serve(Router::new().fallback((status, "a".repeat(BODY_LIMIT_BYTES + 1)))).await;
+            let answer = ask(&nodes(&server)[0].upstream, "/", HeaderMap::new(), Duration::MAX).await.unwrap();
+
+            assert_eq!(answer.map(|answer| answer.status().as_u16()).map_err(|fault| fault.reason), expected);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_server_that_does_not_answer_has_timed_out() {
+        let server = serve(Router::new().fallback(std::future::pending::<()>)).await;
+        let answer = ask(&nodes(&server)[0].upstream, "/", HeaderMap::new(), Duration::from_millis(1)).await;
+
+        assert_eq!(answer.unwrap().unwrap_err().reason, FailureReason::TimedOut);
+    }
+}

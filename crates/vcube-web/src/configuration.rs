@@ -446,4 +446,12 @@ mod tests {
         let secret = message(&["http://a"], r#"{"headers":{"X-Key":"a\nb"}}"#);
         assert!(secret.contains("X-Key") && !secret.contains("a\nb"), "{secret}");
     }
+
+    #[test]
+    fn a_certificate_has_to_fit_only_the_gateways_and_origins_with_https() {
+        let mut made = crate::testing::configuration("https://node", "https://a:8443 http://b");
+        made.origins = vec!["http://c".into(), "https://d".into()];
+
+        assert_eq!(made.secure_hosts(), ["a", "d"]);
+    }
 }

@@ -77,3 +77,31 @@ impl Failure {
         response
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::text_of;
+
+    #[tokio::test]
+    async fn a_page_can_tell_whether_the_gateway_or_its_node_is_at_fault_and_only_a_full_gateway_asks_it_to_wait() {
+        let unreachable = Failure::Unreachable { cause: Cause::Refused, detail: "private".into() };
+        let cases = [
+            (Failure::NotListed, 503, "node_not_listed", None),
+            (Failure::Busy, 503, "gateway_busy", None),
+            (Failure::TooSlow, 408, "too_slow", None),
+            (Failure::Silent, 504, "node_silent", Some("silent")),
+            (unreachable, 502, "node_unreachable", Some("refused")),
+        ];
+
+        for (failure, status, code, cause) in cases {
+            let response = failure.response();
+            assert_eq!(response.status(), status, "{code}");
+            assert_eq!(response.headers()["cache-control"], "no-store");
+            assert_eq!(response.headers().contains_key(RETRY_AFTER), code == BUSY, "{code}");
+
+            let body: serde_json::Value = serde_json::from_str(&text_of(response).await).unwrap();
+            assert_eq!((body["error"].as_str(), body["cause"].as_str()), (Some(code), cause));
+        }
+    }
+}

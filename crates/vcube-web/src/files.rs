@@ -209,3 +209,50 @@ fn gzip(content: &[u8]) -> Option<Bytes> {
     let compressed = encoder.write_all(content).and_then(|()| encoder.finish()).ok()?;
     (compressed.len() < content.len() / 10 * 9).then(|| compressed.into())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{header_map, text_of};
+
+    #[test]
+    fn a_file_that_changes_gets_another_tag_even_if_it_keeps_its_length() {
+        let mut files = Files::embedded(&[]);
+        let mut tag_of = |content: &str| {
+            files.insert("config.json", content.into());
+            files.response("/config.json", &HeaderMap::new()).headers()[ETAG].clone()
+        };
+
+        assert_eq!(tag_of("[1]"), tag_of("[1]"));
+        assert_ne!(tag_of("[1]"), tag_of("[2]"));
+    }
+
+    #[test]
+    fn a_tag_that_a_proxy_has_weakened_is_recognised() {
+        let files = Files::embedded(&[("a.js", b"let a;")]);
+        let weak = format!("W/{}", files.response("/a.js", &HeaderMap::new()).headers()[ETAG].to_str().unwrap());
+
+        assert_eq!(files.response("/a.js", &header_map(&[("if-none-match", &weak)])).status(), 304);
+    }
+
+    #[tokio::test]
+    async fn neither_a_call_nor_a_missing_file_is_answered_with_the_page() {
+        let files = Files::embedded(&[(PAGE, b"page")]);
+
+        for (path, is_page) in
+            [("/v1.2/typo", true), ("/api/health", false), ("/reservations/7", false), ("/a/b.js", false)]
+        {
+            let response = files.response(path, &HeaderMap::new());
+            assert_eq!((response.status().as_u16(), response.headers().get(ETAG)), (404, None), "{path}");
+            assert_eq!(text_of(response).await == "page", is_page, "{path}");
+        }
+    }
+
+    #[test]
+    fn a_folder_without_the_page_is_no_site() {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("a.js"), "").unwrap();
+
+        assert!(Files::read(folder.path()).is_err_and(|error| error.to_string().ends_with("contains no index.html")));
+    }
+}

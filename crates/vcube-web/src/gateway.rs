@@ -294,3 +294,75 @@ fn split_position(target: &str) -> Option<(usize, &str)> {
     let is_canonical = position == "0" || !position.starts_with(['0', '+']);
     Some((position.parse().ok().filter(|_| is_canonical)?, call))
 }
+
+#[cfg(test)]
+mod tests {
+    use axum::Json;
+    use serde_json::json;
+
+    use super::*;
+    use crate::locked;
+    use crate::testing::{VISITOR, configuration, gateway, get, header_map, serve};
+
+    #[tokio::test]
+    async fn checks_and_requests_for_the_view_carry_the_headers_of_the_deployment() {
+        let answer = async |headers: HeaderMap| {
+            let status = if headers.contains_key("x-api-key") { StatusCode::OK } else { StatusCode::BAD_GATEWAY };
+            (status, Json(json!({ "nodeId": 1, "features": ["cluster-view"] })))
+        };
+        let mut settings = configuration(&serve(Router::new().fallback(answer)).await, "");
+        settings.rules.added = header_map(&[("x-api-key", "k")]);
+        let [probed, watched] = [(); 2].map(|()| gateway(&settings));
+
+        probed.check_nodes(Duration::ZERO).await;
+        let node = &probed.nodes[0];
+        assert_eq!(node.health().fault, None);
+
+        probed.ask_for_view(node).await;
+        let observation = locked(&node.view).take().unwrap().observation(0, &[]);
+        assert!(
+            matches!(observation, monitor::Observation::Asked { reply: monitor::Reply::Report(_), .. }),
+            "{observation:?}"
+        );
+
+        let node = &watched.nodes[0];
+        tokio::spawn(watched.watch(node));
+        while node.health().facts.is_up().is_none() {
+            tokio::task::yield_now().await;
+        }
+        assert_ne!(node.health().fault.map(|fault| fault.reason), Some(failover::FailureReason::Status(502)));
+    }
+
+    #[tokio::test]
+    async fn a_booking_is_counted_at_its_node_whose_relative_addresses_lead_back_to_it() {
+        let created = serve(Router::new().fallback((StatusCode::CREATED, [("location", "7")]))).await;
+        let gateway = gateway(&configuration(&format!("{} {created}", serve(Router::new()).await), ""));
+        let mut head = get("/", &[]);
+        head.method = Method::POST;
+
+        let response =
+            gateway.answer(Target::Node { index: 1, call: "/reservations/" }, head, Bytes::new(), VISITOR, None).await;
+        assert_eq!(response.headers()["location"], "/node/1/reservations/7");
+
+        let counts = |node: &Node| {
+            (locked(&node.attempts).counts.succeeded, node.calls.by_class().map(|(_, count)| count).sum::<u64>())
+        };
+        assert_eq!(gateway.nodes.iter().map(counts).collect::<Vec<_>>(), [(0, 0), (1, 1)]);
+    }
+
+    #[test]
+    fn what_is_known_about_a_node_stays_with_its_address_and_the_rest_comes_from_the_new_configuration() {
+        let before = gateway(&configuration("Paris=http://a Lyon=http://b", ""));
+        before.nodes[1].hear(&[Some(json!({}))]);
+        let mut settings = configuration("Nice=http://b Lyon=http://c", "");
+        settings.maintenance[0] = true;
+
+        let after = before.reconfigured(&settings).unwrap();
+        let nodes: Vec<_> = after
+            .nodes
+            .iter()
+            .map(|node| (&*node.label, &*node.key, node.is_taken_out, node.health().answers()))
+            .collect();
+        assert_eq!(nodes, [("Nice", "Nice", true, true), ("Lyon", "Lyon", false, false)]);
+    }
+}

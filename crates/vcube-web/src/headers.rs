@@ -180,6 +180,7 @@ mod tests {
     use axum::http::Request;
 
     use super::*;
+    use crate::testing::header_map as map;
 
     const CLIENT: Caller = Caller {
         address: std::net::IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 7)),
@@ -190,10 +191,6 @@ mod tests {
     /// What the server says about every request of `CLIENT`.
     const ADDED: [&str; 4] =
         ["via: 1.1 vcube-web", "x-api-key: k", "x-forwarded-for: 10.0.0.7", "x-forwarded-proto: http"];
-
-    fn map(headers: &[(&str, &str)]) -> HeaderMap {
-        headers.iter().map(|(name, value)| (name.parse::<HeaderName>().unwrap(), value.parse().unwrap())).collect()
-    }
 
     fn lines(headers: &HeaderMap) -> Vec<String> {
         let mut lines: Vec<_> =
@@ -285,6 +282,27 @@ mod tests {
         assert!(accepts("gzip, deflate, br, zstd", "br") && accepts("GZIP;q=0.5", "gzip") && accepts("*", "br"));
         for refusing in ["gzip", "br;q=0, gzip", "", "brx", "br; Q=0.0", "*, br;q=0", "*;q=0"] {
             assert!(!accepts(refusing, "br"), "{refusing}");
+        }
+    }
+
+    #[test]
+    fn a_node_hears_of_https_from_the_connection_unless_a_trusted_proxy_names_the_scheme() {
+        let scheme = |caller, said: &[_]| sent(Caller { is_secure: true, ..caller }, said)["x-forwarded-proto"].clone();
+        let plain = [("x-forwarded-proto", "https, http")];
+
+        assert_eq!([scheme(CLIENT, &plain), scheme(PROXY, &[]), scheme(PROXY, &plain)], ["https", "https", "http"]);
+    }
+
+    #[test]
+    fn the_framing_of_a_request_and_the_length_of_a_stream_are_not_passed_on() {
+        let framing =
+            [("content-length", "2"), ("expect", "100-continue"), ("upgrade", "h2c"), ("proxy-connection", "close")];
+        assert_eq!(lines(&sent(CLIENT, &framing)), ADDED);
+
+        for (media_type, has_length) in [("application/json", true), ("text/event-stream; charset=utf-8", false)] {
+            let mut headers = map(&[("content-type", media_type), ("content-length", "2")]);
+            for_client(&mut headers);
+            assert_eq!(headers.contains_key(CONTENT_LENGTH), has_length, "{media_type}");
         }
     }
 }

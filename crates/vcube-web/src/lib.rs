@@ -54,6 +54,8 @@ mod request;
 mod responder;
 pub mod server;
 mod siblings;
+#[cfg(test)]
+mod testing;
 pub mod tls;
 mod upstream;
 

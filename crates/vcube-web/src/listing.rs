@@ -126,4 +126,25 @@ mod tests {
         assert_eq!(keys.iter().collect::<BTreeSet<_>>().len(), 1_000);
         assert!(keys.iter().any(|key| key.len() > 5), "some short digests are equal");
     }
+
+    #[test]
+    fn the_edition_changes_with_names_order_and_gateways_and_the_digest_of_the_addresses_only_with_these() {
+        let listing = |nodes, gateways| crate::testing::configuration(nodes, gateways).listing;
+        let before = listing("Paris=http://a Lyon=http://b", "http://g");
+        let cases = [
+            ("Paris=http://a Lyon=http://b", "http://g http://h", (true, false)),
+            ("Paris=http://a Nice=http://b", "http://g", (true, false)),
+            ("Lyon=http://b Paris=http://a", "http://g", (true, true)),
+            ("Paris=http://a Lyon=http://c", "http://g", (false, true)),
+        ];
+
+        for (nodes, gateways, changes) in cases {
+            let now = listing(nodes, gateways);
+            assert_eq!(
+                (now.edition != before.edition, now.addresses != before.addresses),
+                changes,
+                "{nodes} {gateways}"
+            );
+        }
+    }
 }

@@ -150,3 +150,120 @@ fn register_siblings(registry: &mut Registry, siblings: &[Sibling]) {
         same_nodes,
     );
 }
+
+#[cfg(test)]
+mod tests {
+    use axum::http::StatusCode;
+    use serde_json::json;
+
+    use super::*;
+    use crate::attempts::{Attempts, Latest};
+    use crate::locked;
+    use crate::testing::{configuration, second, shared};
+
+    /// Returns the samples of a metric in alphabetical order, without its name and without the addresses of nodes.
+    fn samples(text: &str, name: &str) -> Vec<String> {
+        let name = format!("vcube_{name}");
+        let lines =
+            text.lines().filter_map(|line| line.strip_prefix(&name)).filter(|rest| rest.starts_with([' ', '{']));
+        let short = |line: &str| {
+            let parts =
+                line.split(['{', ',', '}', ' ']).filter(|part| !part.is_empty() && !part.starts_with("address"));
+            parts.map(|part| part.split('"').nth(1).unwrap_or(part)).collect::<Vec<_>>().join(" ")
+        };
+
+        let mut samples: Vec<_> = lines.map(short).collect();
+        samples.sort();
+        samples
+    }
+
+    #[test]
+    fn each_node_and_the_cluster_are_measured() {
+        let shared = shared(&configuration("a=http://a b=http://b c=http://c d=http://d e=http://e", ""));
+        let responder = shared.responder();
+        let nodes = &responder.gateway.nodes;
+        for (node, role) in nodes.iter().zip(["leader", "follower", "", "", "follower"]) {
+            node.hear(&[Some(json!({ "role": role, "term": 1, "quorum": true }))]);
+        }
+        nodes[4].hear(&[None, None]);
+        nodes[1].calls.count(StatusCode::CONFLICT);
+        locked(&nodes[0].attempts).counts = Attempts { succeeded: 1, refused: 2, failed: 3 };
+
+        let text = text(&shared, None).unwrap();
+        let expected: [(&str, &[&str]); 12] = [
+            ("node_up", &["a 1", "b 1", "c 1", "d 1", "e 0"]),
+            ("node_quorum", &["a 1", "b 1", "c 1", "d 1"]),
+            ("node_problem", &["e down 1"]),
+            ("node_interruptions_total", &["a 0", "b 0", "c 0", "d 0", "e 1"]),
+            ("booking_attempts_total", &["failed 3", "refused 2", "succeeded 1"]),
+            ("bookings_stopped", &["0"]),
+            ("bookings_failing", &["0"]),
+            ("nodes_may_fail", &["1"]),
+            ("unlisted_members_down", &["0"]),
+            ("gateway_ready", &["1"]),
+            ("record_saved", &[]),
+            ("certificate_expiry_timestamp_seconds", &[]),
+        ];
+        for (name, expected) in expected {
+            assert_eq!(samples(&text, name), expected, "{name}");
+        }
+
+        let not_zero =
+            |name| samples(&text, name).into_iter().filter(|sample| !sample.ends_with(" 0")).collect::<Vec<_>>();
+        assert_eq!(not_zero("node_role"), ["a leader 1", "b follower 1"]);
+        assert_eq!(samples(&text, "node_role").len(), 8, "four roles for each node that has one");
+        assert_eq!(not_zero("calls_total"), ["b 4xx 1"]);
+    }
+
+    #[test]
+    fn a_stop_is_measured_and_nothing_is_said_about_nodes_that_have_not_been_checked() {
+        let shared = shared(&configuration("a=http://a", ""));
+        let measured = || {
+            let text = text(&shared, None).unwrap();
+            ["node_up", "bookings_stopped", "nodes_may_fail", "bookings_failing", "gateway_ready"]
+                .map(|name| samples(&text, name).concat())
+        };
+        assert_eq!(measured(), ["", "", "", "0", "0"]);
+
+        shared.responder().gateway.nodes[0].hear(&[None]);
+        assert_eq!(measured(), ["a 0", "1", "0", "0", "0"]);
+    }
+
+    #[test]
+    fn connections_and_refusals_are_measured() {
+        let shared = shared(&configuration("http://a", ""));
+        let mut places: Vec<_> = (0..103).filter_map(|_| shared.places.take(None)).collect();
+        places.truncate(7);
+
+        let text = text(&shared, None).unwrap();
+        let names = ["open_connections", "used_connections", "max_connections", "refusals_total"];
+        assert_eq!(names.map(|name| samples(&text, name).concat()), ["0", "7", "100", "3"]);
+    }
+
+    #[test]
+    fn a_record_with_a_folder_says_whether_it_is_saved() {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join("file"), "").unwrap();
+
+        for (name, expected) in [("state", "1"), ("file", "0")] {
+            let shared = shared(&configuration("http://a", ""));
+            locked(&shared.observer).record = Some(crate::record::Record::open(Some(&folder.path().join(name))));
+            assert_eq!(samples(&text(&shared, None).unwrap(), "record_saved"), [expected]);
+        }
+    }
+
+    #[test]
+    fn only_what_is_known_about_a_gateway_is_measured() {
+        let shared = shared(&configuration("http://a", "http://up http://blind http://lost http://new"));
+        for (sibling, state) in
+            shared.responder().gateway.siblings.iter().zip([Some(State::Up), Some(State::NoNode), None])
+        {
+            sibling.hear(state, Latest::default(), second(0));
+        }
+
+        let text = text(&shared, None).unwrap();
+        assert_eq!(samples(&text, "sibling_up"), ["http://blind 1", "http://lost 0", "http://up 1"]);
+        assert_eq!(samples(&text, "sibling_without_nodes"), ["http://blind 1", "http://lost 0", "http://up 0"]);
+        assert_eq!(samples(&text, "sibling_same_nodes"), [""; 0]);
+    }
+}

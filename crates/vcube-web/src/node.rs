@@ -279,10 +279,12 @@ impl Calls {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
 
     use super::*;
+    use crate::testing::{logged, nodes, serve};
 
     impl Health {
         /// Returns the health after checks with these bodies. `None` stands for one that fails.
@@ -327,7 +329,7 @@ mod tests {
 
     #[test]
     fn a_restarted_node_stays_in_its_cluster_until_it_names_another() {
-        let checks = [Some("a"), None, Some("b")].map(|id| Some(serde_json::json!({ "clusterId": id })));
+        let checks = [Some("a"), None, Some("b")].map(|id| Some(json!({ "clusterId": id })));
         let ids = [2, 3].map(|count| Health::after(&checks[..count]).last_report.cluster_id.unwrap());
         assert_eq!(ids, ["a", "b"]);
     }
@@ -345,5 +347,105 @@ mod tests {
         let checks = [None, Some(Value::Null), None, Some(Value::Null), None, None];
         let states: Vec<_> = (1..=checks.len()).map(|count| Health::after(&checks[..count]).answers()).collect();
         assert_eq!(states, [false, true, true, true, true, false]);
+    }
+
+    impl Node {
+        /// Records checks with these bodies. `None` stands for one that fails.
+        pub fn hear(&self, bodies: &[Option<Value>]) {
+            for body in bodies {
+                let fault = Fault {
+                    detail: "refused at a private address".into(),
+                    ..Fault::new(FailureReason::Network, "refused".into())
+                };
+                self.record(body.clone().map(Response::new).ok_or(fault), clock::now());
+            }
+        }
+    }
+
+    #[test]
+    fn each_field_of_a_health_check_is_read() {
+        let body = json!({ "role": "Follower", "term": 3, "quorum": false, "commitIndex": 9, "lastApplied": 7, "nodeId": 2, "clusterId": "c", "maintenance": ["a", 4, null], "features": ["other", "cluster-view"] });
+        let report = Report::read(Response::new(body)).unwrap();
+
+        let HealthReport { role, term, quorum, commit_index, last_applied, .. } = report.raft;
+        assert_eq!((role, term, quorum), (Some(Role::Follower), Some(3), Some(false)));
+        assert_eq!((commit_index, last_applied), (Some(9), Some(7)));
+        assert_eq!((report.id.as_deref(), report.cluster_id.as_deref()), (Some("2"), Some("c")));
+        assert_eq!(report.maintenance, ["a", "4"]);
+        assert!(report.has_view && !report.is_marked);
+        assert!(!Report::read(Response::new(json!({ "features": ["other"] }))).unwrap().has_view);
+    }
+
+    #[test]
+    fn a_node_that_limits_its_callers_passes_its_check_even_with_a_web_page() {
+        let failure = |status: u16| {
+            let page = Response::builder().status(status).header("content-type", "text/html").body(Value::Null);
+            Report::read(page.unwrap()).err().map(|fault| fault.reason)
+        };
+
+        assert_eq!(
+            [429, 200, 401].map(failure),
+            [None, Some(FailureReason::Malformed), Some(FailureReason::Status(401))]
+        );
+    }
+
+    #[test]
+    fn a_check_that_passes_clears_the_fault_and_only_such_a_check_counts_as_hearing_the_node() {
+        let failed = Health::after(&[None]);
+        assert!(failed.fault.is_some() && failed.heard_at.is_none());
+
+        let passed = failed.and_after(&[Some(Value::Null)]);
+        assert!(passed.fault.is_none() && passed.heard_at.is_some());
+    }
+
+    #[test]
+    fn a_check_stands_in_for_the_view_only_of_a_node_that_has_none() {
+        let has_stand_in = |features: &[&str]| {
+            let node = nodes("http://a").remove(0);
+            node.hear(&[Some(json!({ "features": features }))]);
+            locked(&node.view).is_some()
+        };
+
+        assert_eq!((has_stand_in(&[]), has_stand_in(&["cluster-view"])), (true, false));
+    }
+
+    #[test]
+    fn calls_are_counted_by_the_class_of_their_status() {
+        let calls = Calls::default();
+        for status in [200, 204, 304, 404, 409, 429, 500, 502, 503, 600] {
+            calls.count(StatusCode::from_u16(status).unwrap());
+        }
+
+        let counts: Vec<_> = calls.by_class().map(|(class, count)| format!("{class} {count}")).collect();
+        assert_eq!(counts, ["2xx 2", "3xx 1", "4xx 3", "5xx 4"]);
+    }
+
+    #[test]
+    fn the_beginning_and_the_end_of_a_maintenance_are_each_logged_once() {
+        let node = nodes("Paris=http://a").remove(0);
+        let lines =
+            logged(|| [false, true, true, false, false].into_iter().for_each(|is_in| node.note_maintenance(is_in)));
+
+        assert_eq!(
+            lines,
+            [
+                "INFO Node Paris (http://a) is in maintenance.",
+                "INFO Node Paris (http://a) is no longer in maintenance."
+            ]
+        );
+    }
+
+    #[tokio::test]
+    async fn a_recent_check_is_not_repeated_and_a_view_is_asked_only_of_a_node_that_offers_one() {
+        let requests = Arc::new(AtomicU64::new(0));
+        let counter = requests.clone();
+        let count = async move || counter.fetch_add(1, Ordering::Relaxed).to_string();
+        let node = nodes(&serve(axum::Router::new().fallback(count)).await).remove(0);
+
+        for (max_age, expected) in [(Duration::MAX, 1), (Duration::MAX, 1), (Duration::ZERO, 2)] {
+            node.clone().check(HeaderMap::new(), max_age).await;
+            node.clone().ask_for_view(HeaderMap::new()).await;
+            assert_eq!(requests.load(Ordering::Relaxed), expected);
+        }
     }
 }

@@ -171,3 +171,116 @@ fn observe(nodes: &[Node]) -> Vec<Observation> {
     }
     observations
 }
+
+#[cfg(test)]
+mod tests {
+    use monitor::{Attempt, Fault, Key, Outcome};
+    use serde_json::json;
+
+    use super::*;
+    use crate::siblings::State;
+    use crate::testing::nodes;
+
+    fn healthy(list: &str) -> Vec<Node> {
+        let nodes = nodes(list);
+        nodes.iter().for_each(|node| node.hear(&[Some(json!({ "quorum": true }))]));
+        nodes
+    }
+
+    #[test]
+    fn each_attempt_at_any_node_is_counted_once_and_the_other_gateways_hear_of_the_latest() {
+        let nodes = healthy("http://a http://b");
+        let mut observer = Observer::new(Some(Record::open(None)));
+        let latest = |observer: &Observer| {
+            observer.latest_bookings().map(|latest| (latest.succeeded_ms_ago.is_some(), latest.failed_in_a_row))
+        };
+
+        for node in &nodes {
+            let mut tally = locked(&node.attempts);
+            tally.counts = Attempts { succeeded: 0, refused: 2, failed: 1 };
+            tally.attempts.push(Attempt { booking: None, outcome: Outcome::Failed });
+        }
+        observer.run = Run::new(&nodes);
+        observer.run.monitor.handle(observe(&nodes), clock::now());
+        observer.count_attempts(&nodes, clock::now());
+        assert_eq!(latest(&observer), Some((false, 2)));
+
+        locked(&nodes[1].attempts).counts.succeeded = 1;
+        observer.review(&nodes, &[]);
+        assert_eq!(latest(&observer), Some((true, 0)));
+        assert_eq!(observer.attempts(), Attempts { succeeded: 1, refused: 4, failed: 2 });
+
+        observer.record = None;
+        assert_eq!(latest(&observer), None);
+    }
+
+    #[test]
+    fn a_success_at_another_gateway_counts_until_twenty_attempts_have_failed_at_all_of_them_together() {
+        for (failed, counts) in [([10, 9], true), ([10, 10], false)] {
+            let siblings = [Sibling::at("http://one"), Sibling::at("http://other")];
+            let later = clock::now() + Duration::from_secs(3_600);
+            for ((sibling, failed_in_a_row), succeeded_ms_ago) in siblings.iter().zip(failed).zip([Some(0), None]) {
+                sibling.hear(Some(State::Up), Latest { succeeded_ms_ago, failed_in_a_row }, later);
+            }
+
+            let mut observer = Observer::new(None);
+            observer.review(&healthy("http://a"), &siblings);
+            assert_eq!(observer.status().rules_out(Key::FailingBookings), counts, "{failed:?}");
+        }
+    }
+
+    #[test]
+    fn a_run_ends_with_a_pause_and_with_any_change_of_the_list() {
+        const LIST: &str = "Paris=http://a Lyon=http://b";
+        let run = Run::new(&nodes(LIST));
+        let goes_on = |list, ms| run.goes_on(&nodes(list), run.reviewed + Duration::from_millis(ms));
+
+        assert_eq!([goes_on(LIST, 4_000), goes_on(LIST, 4_001)], [true, false]);
+        for other in [
+            "Paris=http://a",
+            "Lyon=http://b Paris=http://a",
+            "Paris=http://a Nice=http://b",
+            "Paris=http://a Lyon=http://c",
+        ] {
+            assert!(!goes_on(other, 0), "{other}");
+        }
+    }
+
+    #[test]
+    fn a_review_is_due_at_once_while_a_node_is_unchecked_and_after_a_change_of_the_list() {
+        let (mut observer, one) = (Observer::new(None), nodes("http://a"));
+        observer.review_if_due(&one, &[]);
+        assert!(!observer.status().is_checked());
+
+        one[0].hear(&[Some(json!({}))]);
+        observer.review_if_due(&one, &[]);
+        assert!(observer.status().is_checked());
+
+        observer.review_if_due(&healthy("http://a http://b"), &[]);
+        assert_eq!(observer.status().nodes.len(), 2);
+    }
+
+    #[test]
+    fn the_monitor_hears_which_node_is_of_another_cluster_and_which_is_in_maintenance() {
+        let nodes = nodes("http://a http://b http://c");
+        for (id, cluster) in ["ours", "ours", "theirs"].into_iter().enumerate() {
+            nodes[id].hear(&[Some(json!({ "nodeId": id, "clusterId": cluster, "maintenance": [1] }))]);
+        }
+
+        let mut observer = Observer::new(None);
+        observer.review(&nodes, &[]);
+        let status = observer.status();
+        let problems: Vec<_> = status.problems.iter().map(|problem| (problem.key, problem.fault)).collect();
+        assert_eq!(problems, [(Key::Misconfigured(2), Fault::OtherCluster)]);
+        assert_eq!(status.nodes_where(|node| node.maintenance.is_some()), [1]);
+    }
+
+    #[test]
+    fn the_record_knows_a_machine_by_its_address_and_by_its_name_but_not_by_its_position() {
+        let nodes = nodes("Paris=http://a http://b");
+        let [named, unnamed] = [0, 1].map(|index| machine((index, &nodes[index])));
+
+        assert_eq!((&*named.0, named.1.name.as_deref(), &*named.1.address), ("Paris", Some("Paris"), "http://a"));
+        assert_eq!((unnamed.0.starts_with('~'), unnamed.1.name, &*unnamed.1.address), (true, None, "http://b"));
+    }
+}

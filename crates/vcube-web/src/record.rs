@@ -155,3 +155,118 @@ impl Record {
         all
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use failover::Maintenance;
+    use monitor::Leader;
+    use status_record::{Agreement, Page};
+
+    use super::*;
+    use crate::testing::{second, steady};
+
+    const BEGAN_MS: u64 = 1_800_000_000_000;
+
+    /// Returns a record that has watched two nodes since second 0.
+    fn record() -> Record {
+        let mut record = Record::in_memory(Arc::default(), RecordClock::new(BEGAN_MS, second(0)));
+        begin_run(&mut record, 0);
+        record
+    }
+
+    fn begin_run(record: &mut Record, at: u64) {
+        let machine = |key: &str| (key.to_owned(), Machine { name: None, address: key.to_owned() });
+        record.begin_run(vec![machine("a"), machine("b")], second(at));
+        record.follow(&review(&steady(2), at));
+    }
+
+    fn review(status: &Status, at: u64) -> Review<'_> {
+        Review { status, attempts: Attempts::default(), booked_at: None, lost_gateways: Vec::new(), now: second(at) }
+    }
+
+    fn page(record: &Record) -> Page {
+        locked(&record.content).page(u64::MAX, 99)
+    }
+
+    /// Returns the kind and the nodes of each entry, and the second in which it began.
+    fn facts(entries: &[Entry]) -> Vec<(Kind, Vec<usize>, u64)> {
+        entries.iter().map(|entry| (entry.kind, entry.nodes.clone(), (entry.began - BEGAN_MS) / 1_000)).collect()
+    }
+
+    #[test]
+    fn the_leader_a_maintenance_and_a_gateway_that_stays_lost_are_recorded_with_what_became_of_bookings() {
+        let (mut record, mut status) = (record(), steady(2));
+        status.leader = Some(Leader { node: 1, term: None, leads: true });
+        status.nodes[0].maintenance = Some(Maintenance::OutOfService);
+        let lost_gateways = vec![("http://lost".into(), second(5)), ("http://restarting".into(), second(6))];
+
+        record.follow(&Review { lost_gateways, ..review(&status, 10) });
+        let expected = [
+            (Kind::Watched, vec![0, 1], 0),
+            (Kind::Leader, vec![1], 10),
+            (Kind::Maintenance, vec![0], 10),
+            (Kind::Gateway, vec![], 5),
+        ];
+        assert_eq!(facts(&page(&record).open), expected);
+
+        let attempts = Attempts { succeeded: 0, refused: 2, failed: 3 };
+        record.follow(&Review { attempts, booked_at: Some(second(14)), ..review(&status, 15) });
+        record.follow(&review(&steady(2), 20));
+        let Page { ended, keys, last_booking, .. } = page(&record);
+        let ends: Vec<_> =
+            ended.iter().map(|entry| (entry.kind, entry.span().end - BEGAN_MS, entry.failed, entry.booked)).collect();
+        assert_eq!(
+            ends,
+            [(Kind::Gateway, 15_000, 3, false), (Kind::Leader, 20_000, 0, false), (Kind::Maintenance, 20_000, 3, true)]
+        );
+        assert_eq!(keys, ["a", "b"]);
+        assert_eq!(last_booking, None, "that booking was made at another gateway");
+    }
+
+    #[test]
+    fn a_correction_by_the_other_gateways_moves_the_run_and_the_last_booking() {
+        let mut record = record();
+        record.follow(&Review { attempts: Attempts { succeeded: 1, ..Attempts::default() }, ..review(&steady(2), 1) });
+        assert_eq!(page(&record).last_booking, Some(BEGAN_MS + 1_000));
+
+        let right = Reading { calendar_ms: BEGAN_MS + 3_602_000, record_ms: BEGAN_MS + 3_602_000 };
+        assert!(!record.follow_clocks(BEGAN_MS + 2_000, Some(&[right; 2]), second(2)));
+        assert_eq!(facts(&page(&record).open), [(Kind::Watched, vec![0, 1], 3_600)]);
+
+        record.follow(&review(&steady(2), 2));
+        let Page { open, ended, last_booking, .. } = page(&record);
+        assert_eq!((facts(&open), ended.len()), (vec![(Kind::Watched, vec![0, 1], 3_600)], 0));
+        assert_eq!((open[0].clock, last_booking), (Some(Agreement::Agreed), Some(BEGAN_MS + 3_601_000)));
+    }
+
+    #[test]
+    fn a_jump_of_the_time_ends_the_run_and_a_later_correction_leaves_that_run_alone() {
+        let mut record = record();
+        let has_jumped = |record: &mut Record, at: u64, error: u64| {
+            record.follow_clocks(BEGAN_MS + (at + error) * 1_000, None, second(at))
+        };
+
+        assert_eq!([700, 710].map(|at| has_jumped(&mut record, at, 3_600)), [false, true]);
+        begin_run(&mut record, 710);
+        assert_eq!([711, 721].map(|at| has_jumped(&mut record, at, 0)), [false, false]);
+
+        let Page { open, ended, .. } = page(&record);
+        assert_eq!(facts(&[ended, open].concat()), [(Kind::Watched, vec![0, 1], 0), (Kind::Watched, vec![0, 1], 710)]);
+    }
+
+    #[test]
+    fn bookings_were_failing_only_if_that_entry_was_open_within_the_last_minute() {
+        for (kind, at, were_failing) in
+            [(Kind::FailingBookings, 59, true), (Kind::FailingBookings, 60, false), (Kind::Stopped, 1, false)]
+        {
+            let record = record();
+            locked(&record.content).update(
+                vec![Entry { kind, ..Entry::default() }],
+                Vec::new(),
+                Attempts::default(),
+                BEGAN_MS,
+            );
+            assert_eq!(record.were_bookings_failing(second(at)), were_failing, "{kind:?} after {at} s");
+        }
+    }
+}

@@ -65,3 +65,39 @@ fn check_host(head: &Parts) -> Result<(), Failure> {
     };
     if is_clear && target.is_none_or(is_valid) { Ok(()) } else { Err(Failure::Malformed("it has to name one host")) }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::get;
+
+    #[test]
+    fn a_request_has_to_name_one_host_as_its_version_of_http_demands() {
+        let cases = [
+            (Version::HTTP_10, "/", None, true),
+            (Version::HTTP_11, "/", Some("[::1]:8000"), true),
+            (Version::HTTP_11, "http://a/", None, false),
+            (Version::HTTP_11, "http://a/", Some("b"), true),
+            (Version::HTTP_11, "http://u@a/", Some("a"), false),
+            (Version::HTTP_2, "/", None, false),
+            (Version::HTTP_2, "https://a/", Some("A"), true),
+            (Version::HTTP_2, "https://a/", Some("b"), false),
+        ];
+
+        for (version, target, field, is_clear) in cases {
+            let mut head = get(target, field.map(|host| ("host", host)).as_slice());
+            head.version = version;
+            assert_eq!(check_host(&head).is_ok(), is_clear, "{version:?} {target} {field:?}");
+        }
+        assert_eq!(host(&get("http://a/", &[("host", "b")])), Some("a"));
+    }
+
+    #[tokio::test]
+    async fn a_body_without_a_length_has_the_same_limit() {
+        let in_chunks =
+            |length| axum::body::Body::from_stream(futures_util::stream::iter([Ok::<_, BoxError>("a".repeat(length))]));
+
+        assert_eq!(read_body(in_chunks(65_536)).await.unwrap().len(), 65_536);
+        assert!(matches!(read_body(in_chunks(65_537)).await, Err(Failure::TooLarge)));
+    }
+}

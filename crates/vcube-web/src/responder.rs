@@ -167,3 +167,45 @@ impl Responder {
 fn state(status: StatusCode, text: String) -> Response {
     (status, [(CACHE_CONTROL, "no-store")], text + "\n").into_response()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{VISITOR, configuration, get, logged, shared, text_of};
+
+    #[tokio::test]
+    async fn the_report_for_other_gateways_has_the_bookings_and_the_clocks_of_this_one() {
+        let shared = shared(&configuration("Paris=http://a", ""));
+        let response =
+            shared.responder().respond(&shared, VISITOR.address, None, get("/gateways.json", &[]), Bytes::new()).await;
+        let report: serde_json::Value = serde_json::from_str(&text_of(response).await).unwrap();
+
+        assert_eq!(report["bookings"], serde_json::json!({ "succeededMsAgo": null, "failedInARow": 0 }));
+        assert!(report["clocks"]["recordMs"].is_u64(), "{report}");
+        assert_eq!(report["own"]["keys"][0], "Paris");
+    }
+
+    #[test]
+    fn only_a_gateway_with_a_certificate_tells_browsers_to_stay_with_https_also_after_a_reload() {
+        let settings = configuration("http://a", "");
+
+        for is_secure in [false, true] {
+            let responder =
+                Responder::new(Files::embedded(&[]), &settings, is_secure, watch::channel(false).1).unwrap();
+            let mut headers = HeaderMap::new();
+            responder.reconfigured(&settings).unwrap().complete(&mut headers, None);
+            assert_eq!(headers.contains_key(STRICT_TRANSPORT_SECURITY), is_secure);
+        }
+    }
+
+    #[test]
+    fn a_name_that_is_not_listed_is_logged_only_on_a_site_with_gateways() {
+        for (gateways, lines) in [("", 0), ("http://b", 1)] {
+            let mut settings = configuration("http://a", gateways);
+            settings.origins.push("http://c".into());
+            let cors = Cors::of(&settings).unwrap();
+
+            assert_eq!(logged(|| cors.note_start(&get("/config.json", &[("host", "d")]), VISITOR)).len(), lines);
+        }
+    }
+}

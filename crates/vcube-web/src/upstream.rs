@@ -234,3 +234,28 @@ fn is_out_of_sockets(error: &io::Error) -> bool {
 fn is_out_of_sockets(_: &io::Error) -> bool {
     false
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_connection_that_times_out_is_silence_and_a_lack_of_files_is_not_the_fault_of_the_node() {
+        assert!(matches!(failure_of(&io::Error::other(io::Error::from(io::ErrorKind::TimedOut))), Failure::Silent));
+
+        #[cfg(unix)]
+        assert!(matches!(failure_of(&io::Error::from(rustix::io::Errno::MFILE)), Failure::Busy));
+    }
+
+    #[tokio::test]
+    async fn a_request_has_the_host_and_the_path_of_its_node() {
+        let describe = async |request: axum::extract::Request| {
+            [("x-seen", format!("http://{}{}", request.headers()[HOST].to_str().unwrap(), request.uri()))]
+        };
+        let address = format!("{}/app", crate::testing::serve(axum::Router::new().fallback(describe)).await);
+        let request = Request::builder().header(HOST, "site").body(Full::default()).unwrap();
+
+        let response = crate::testing::nodes(&address)[0].upstream.send("/api/health?a", request).await.unwrap();
+        assert_eq!(response.headers()["x-seen"], format!("{address}/api/health?a"));
+    }
+}

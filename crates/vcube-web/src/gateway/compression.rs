@@ -61,3 +61,26 @@ fn weaken_tag(response: &mut HeaderMap) {
         response.insert(ETAG, weak);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::header_map;
+
+    #[test]
+    fn only_long_plain_json_is_compressed_and_only_if_its_node_allows_that() {
+        let suits = |status: u16, length: usize, headers: &[(&str, &str)]| {
+            let mut response = Response::builder().status(status).body(Body::from("a".repeat(length))).unwrap();
+            *response.headers_mut() = header_map(headers);
+            is_suitable(&response)
+        };
+        let json = ("content-type", "Application/JSON; charset=utf-8");
+
+        assert!(suits(200, 1_024, &[json]));
+        assert!(!suits(200, 1_023, &[json]));
+        assert!(!suits(206, 1_024, &[json]));
+        assert!(!suits(200, 1_024, &[("content-type", "text/event-stream")]));
+        assert!(!suits(200, 1_024, &[json, ("content-encoding", "br")]));
+        assert!(!suits(200, 1_024, &[json, ("cache-control", "private, No-Transform")]));
+    }
+}

@@ -37,3 +37,43 @@ impl View {
         Observation::Asked { node, took: self.answered.since(self.asked), reply }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::testing::second;
+
+    fn reply(view: View) -> Reply {
+        let view = View { asked: second(5), answered: second(7), ..view };
+        let Observation::Asked { node, took, reply } =
+            view.observation(1, &[Listed { id: Some("a"), ..Listed::default() }])
+        else {
+            panic!("another observation")
+        };
+
+        assert_eq!((node, took.as_secs()), (1, 2));
+        reply
+    }
+
+    fn answered(status: u16, body: Value) -> Reply {
+        reply(View::new(Response::builder().status(status).body(body).ok(), Timestamp::ZERO))
+    }
+
+    #[test]
+    fn only_an_error_of_the_server_fails_the_request_for_a_view() {
+        assert!(matches!(answered(500, json!({ "nodeId": "b" })), Reply::Failed));
+        assert!(matches!(answered(404, Value::Null), Reply::Unsupported));
+        assert!(matches!(reply(View::of_check(true, Timestamp::ZERO)), Reply::Unsupported));
+        assert!(matches!(reply(View::of_check(false, Timestamp::ZERO)), Reply::Silent));
+    }
+
+    #[test]
+    fn the_age_of_a_test_counts_from_the_answer() {
+        let body = json!({ "peers": [{ "nodeId": "a", "state": "correct", "ageMs": 1_000 }] });
+        let Reply::Report(report) = answered(200, body) else { panic!("no report") };
+
+        assert_eq!((report.tests[0].peer, report.tests[0].at), (0, second(6)));
+    }
+}

@@ -173,3 +173,177 @@ fn of_unlisted(count: usize, status: &Status) -> String {
         format!("{count} members that this gateway does not list are down{which}.")
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use failover::Timestamp;
+    use monitor::Member;
+    use serde_json::json;
+
+    use super::*;
+    use crate::testing::{self, logged, steady};
+
+    const NOTHING: [&str; 0] = [];
+
+    fn nodes() -> Vec<Node> {
+        testing::nodes("Paris=http://a Lyon=http://b Nice=http://c")
+    }
+
+    fn problem(key: Key, fault: Fault) -> Problem {
+        Problem {
+            key,
+            fault,
+            recorded_as: fault,
+            since: Timestamp::ZERO,
+            is_exact: true,
+            is_confirmed: true,
+            is_relapse: false,
+            clearing_since: None,
+        }
+    }
+
+    /// Returns a status with a problem for each of these nodes, its remedy, and whether it is confirmed.
+    fn advising(entries: &[(usize, Remedy, bool)]) -> Status {
+        let mut status = steady(3);
+        for &(node, remedy, is_confirmed) in entries {
+            let problem = Problem { is_confirmed, ..problem(Key::Absent(node), Fault::Down(None)) };
+            status.problems.push(problem);
+            status.advice.push(Advice { remedy, nodes: vec![node], problems: vec![problem] });
+        }
+        status
+    }
+
+    /// Returns a log that has told of three nodes that are up, as a function from the next status to its new lines.
+    fn calm_log(nodes: &[Node]) -> impl FnMut(&Status) -> Vec<String> {
+        let mut log = Log::default();
+        log.follow(&steady(3), nodes);
+        move |status| logged(|| log.follow(status, nodes))
+    }
+
+    #[test]
+    fn the_advice_for_a_confirmed_problem_is_logged_while_another_is_not_confirmed_yet() {
+        let nodes = nodes();
+        let mut follow = calm_log(&nodes);
+
+        let one = advising(&[(1, Remedy::Start, true), (2, Remedy::Restart, false)]);
+        assert_eq!(follow(&one), ["WARN To do: start node Lyon."]);
+        assert_eq!(follow(&one), NOTHING);
+
+        let both = advising(&[(1, Remedy::Start, true), (2, Remedy::Restart, true)]);
+        assert_eq!(follow(&both), ["WARN To do: start node Lyon; restart node Nice."]);
+    }
+
+    #[test]
+    fn advice_is_withdrawn_only_when_all_nodes_are_checked_and_no_problem_awaits_confirmation() {
+        let nodes = nodes();
+        let mut follow = calm_log(&nodes);
+        follow(&advising(&[(1, Remedy::Start, true)]));
+        let mut unchecked = steady(3);
+        unchecked.nodes[2].contact = Contact::Unchecked;
+
+        assert_eq!(follow(&advising(&[(2, Remedy::Start, false)])), NOTHING);
+        assert_eq!(follow(&unchecked), NOTHING);
+        assert_eq!(follow(&steady(3)), ["INFO To do: nothing about the nodes."]);
+    }
+
+    #[test]
+    fn advice_is_due_with_one_confirmed_problem_among_several_or_without_any_problem() {
+        let nodes = nodes();
+        let mut follow = calm_log(&nodes);
+        let mut status = advising(&[(0, Remedy::Start, false), (2, Remedy::Start, true)]);
+
+        status.advice = vec![Advice { remedy: Remedy::Start, nodes: vec![0, 2], problems: status.problems.clone() }];
+        assert_eq!(follow(&status), ["WARN To do: start nodes Paris, Nice."]);
+
+        status.advice = vec![Advice { remedy: Remedy::Start, nodes: vec![1], problems: Vec::new() }];
+        assert_eq!(follow(&status), ["WARN To do: start node Lyon."]);
+    }
+
+    #[test]
+    fn a_remedy_names_its_nodes_or_else_those_that_can_be_meant() {
+        let said =
+            |what, at: &[usize]| remedy(&Advice { remedy: what, nodes: at.to_vec(), problems: Vec::new() }, &nodes());
+
+        assert_eq!(said(Remedy::Start, &[]), "start the missing members");
+        assert_eq!(said(Remedy::ReadLog, &[]), "read the log of the nodes");
+        assert_eq!(said(Remedy::Stop, &[2]), "stop node Nice, or open its ports");
+        assert_eq!(said(Remedy::RepairLink, &[1, 2]), "check the network of nodes Lyon, Nice");
+    }
+
+    #[test]
+    fn a_node_is_logged_once_for_each_settled_change_with_the_details_of_its_fault() {
+        let nodes = nodes();
+        let mut follow = calm_log(&nodes);
+        nodes[1].hear(&[None]);
+        let mut with = |contact| {
+            let mut status = steady(3);
+            status.nodes[1].contact = contact;
+            follow(&status)
+        };
+
+        assert_eq!(with(Contact::Doubtful), NOTHING);
+        assert_eq!(with(Contact::Unchecked), NOTHING);
+        assert_eq!(
+            with(Contact::Lost),
+            ["WARN Node Lyon (http://b) is down: refused at a private address. It is checked at http://b/api/health"]
+        );
+        assert_eq!(with(Contact::Lost), NOTHING);
+        assert_eq!(with(Contact::Steady), ["INFO Node Lyon (http://b) is up."]);
+    }
+
+    #[test]
+    fn a_problem_of_the_cluster_is_logged_once_and_resolved_only_when_it_is_ruled_out() {
+        let nodes = nodes();
+        let mut follow = calm_log(&nodes);
+        let mut status = steady(3);
+        status.problems =
+            vec![problem(Key::Stopped, Fault::Stopped), problem(Key::Link(0, 2), Fault::LinkCut { is_one_way: false })];
+
+        assert_eq!(
+            follow(&status),
+            ["WARN Bookings have stopped.", "WARN The link between the nodes Paris and Nice is cut."]
+        );
+        assert_eq!(follow(&status), NOTHING);
+        assert_eq!(
+            follow(&steady(3)),
+            ["INFO Resolved: Bookings have stopped."],
+            "nothing is known about the link yet"
+        );
+        assert_eq!(follow(&steady(3)), NOTHING);
+        assert_eq!(follow(&status), ["WARN Bookings have stopped."]);
+    }
+
+    #[test]
+    fn unlisted_members_are_named_only_if_it_is_known_which_are_down() {
+        let mut status = steady(3);
+        let members = [("w", Some(false)), ("x", Some(true)), ("y", None), ("z", Some(false))];
+        status.unlisted_members = members.map(|(id, is_up)| Member { id: id.into(), is_up }).into();
+
+        assert_eq!(of_unlisted(2, &status), "2 members that this gateway does not list are down (id w, id z).");
+        assert_eq!(of_unlisted(1, &status), "A member that this gateway does not list is down.");
+    }
+
+    #[test]
+    fn a_probe_tells_every_fault_of_each_node_without_private_details() {
+        let nodes = testing::nodes("http://a http://b http://c http://d http://e http://f");
+        nodes[1].hear(&[Some(json!({ "quorum": false }))]);
+        nodes[2].hear(&[Some(json!({ "quorum": false })), None]);
+        let mut status = steady(6);
+        status.nodes[2].contact = Contact::Doubtful;
+        status.nodes[3].problems = vec![problem(Key::Misconfigured(3), Fault::OtherCluster)];
+        status.nodes[3].excused = vec![problem(Key::Lagging(3), Fault::Lagging { entries: 9 })];
+        status.nodes[4].contact = Contact::Unchecked;
+        status.nodes[5].lacks_majority = true;
+
+        let expected = [
+            "",
+            "Node 0 is up.",
+            "Node 1 has no quorum.",
+            "Node 2 is down: refused.",
+            "Node 3 belongs to another cluster, and is lagging behind.",
+            "Node 4 has not been checked.",
+            "Node 5 has no quorum.",
+        ];
+        assert_eq!(conditions(&status, &nodes), expected.join("\n"));
+    }
+}

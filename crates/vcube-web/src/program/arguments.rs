@@ -124,3 +124,63 @@ impl Arguments {
         Ok(())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parsed(options: &str) -> Arguments {
+        Arguments::try_parse_from(format!("vcube-web --node Paris=http://a {options}").split_whitespace()).unwrap()
+    }
+
+    #[test]
+    fn a_secret_is_asked_for_where_visitors_can_come_and_any_node_lacks_a_name() {
+        let cases = [("--node http://b", 0), ("--listen 0.0.0.0:80", 0), ("--listen 0.0.0.0:80 --node http://b", 1)];
+
+        for (options, warnings) in cases {
+            assert_eq!(parsed(options).configuration().unwrap().warnings.len(), warnings, "{options}");
+        }
+    }
+
+    #[test]
+    fn a_gateway_without_https_is_warned_about_only_on_a_site_that_has_it() {
+        let warnings =
+            |options: &str| parsed(&format!("--gateway http://g {options}")).configuration().unwrap().warnings;
+
+        assert_eq!(warnings("--origin http://o"), [""; 0]);
+        for options in ["--gateway https://h", "--origin https://o", "--tls-cert c --tls-key k"] {
+            assert_eq!(
+                warnings(options),
+                ["Browsers do not let a page with HTTPS call the gateway http://g."],
+                "{options}"
+            );
+        }
+    }
+
+    #[test]
+    fn two_ports_overlap_only_with_the_same_number_on_a_common_address() {
+        let cases = [
+            ("0.0.0.0:80", "127.0.0.1:80", true),
+            ("127.0.0.1:80", "0.0.0.0:80", true),
+            ("0.0.0.0:80", "127.0.0.1:81", false),
+            ("127.0.0.1:80", "127.0.0.2:80", false),
+            ("0.0.0.0:80", "[::1]:80", false),
+            ("127.0.0.1:0", "127.0.0.1:0", false),
+        ];
+
+        for (public, private, overlap) in cases {
+            let arguments = parsed(&format!("--listen {public} --metrics-listen {private}"));
+            assert_eq!(arguments.check_ports().is_err(), overlap, "{public} and {private}");
+        }
+    }
+
+    #[test]
+    fn the_check_refuses_more_connections_than_there_can_be_open_files() {
+        let limit = |wanted: usize| {
+            let arguments = parsed(&format!("--max-connections {wanted}"));
+            crate::program::max_connections(&arguments, &arguments.configuration().unwrap()).ok()
+        };
+
+        assert_eq!([limit(10), limit(usize::MAX)], [Some(10), None]);
+    }
+}

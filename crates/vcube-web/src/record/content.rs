@@ -297,4 +297,103 @@ mod tests {
         content.update(run(), Vec::new(), Attempts::default(), KEPT_MS + 101);
         assert_eq!((content.first, content.page(0, 0).open[0].began, content.minutes.len()), (100, 100, 0));
     }
+
+    fn open(kind: Kind, began: u64) -> Entry {
+        Entry { kind, began, ..Entry::default() }
+    }
+
+    fn failed(failed: u32) -> Attempts {
+        Attempts { failed, ..Attempts::default() }
+    }
+
+    #[test]
+    fn a_new_run_ends_what_was_open_and_follows_without_a_gap_only_within_half_a_second() {
+        for (now_ms, began) in [(2_500, 2_001), (2_501, 2_501)] {
+            let mut content = Content { storage: Storage::Disk, ..Content::default() };
+            assert_eq!(content.begin_run(list("a"), 100), 100);
+            content.update(vec![open(Kind::Down, 500), open(Kind::Watched, 100)], Vec::new(), failed(0), 2_000);
+
+            assert_eq!(content.begin_run(list("a"), now_ms), began);
+            let page = content.page(u64::MAX, 9);
+            let ended: Vec<_> = page.ended.iter().map(|entry| (entry.kind, entry.span())).collect();
+            assert_eq!(ended, [(Kind::Watched, 100..2_001), (Kind::Down, 500..2_001)]);
+            assert_eq!((page.open.len(), page.edition, page.format), (0, now_ms, FORMAT));
+        }
+    }
+
+    #[test]
+    fn a_page_has_the_entries_before_a_number_and_the_stops_and_runs_that_precede_them() {
+        let kinds = [Kind::Stopped, Kind::Down, Kind::Watched, Kind::FailingBookings, Kind::Down, Kind::Down];
+        let mut content = Content { first: 10, ..Content::default() };
+        content.begin_run(list("a"), 0);
+        content.update(
+            Vec::new(),
+            (10..).zip(kinds).map(|(at, kind)| Entry { kind, ..down(0, at) }).collect(),
+            failed(0),
+            20,
+        );
+
+        let page = |before, count| {
+            let Page { first, has_earlier, ended, notable, .. } = content.page(before, count);
+            let [ended, notable] =
+                [ended, notable].map(|entries| entries.iter().map(|entry| entry.span().end).collect::<Vec<_>>());
+            (first, has_earlier, ended, notable)
+        };
+        assert_eq!(page(u64::MAX, 2), (14, true, vec![14, 15], vec![13, 12, 10]));
+        assert_eq!(page(14, 3), (11, true, vec![11, 12, 13], vec![10]));
+        assert_eq!(page(11, 3), (10, false, vec![10], vec![]));
+    }
+
+    #[test]
+    fn attempts_are_added_to_their_minute_also_after_the_clock_was_set_back() {
+        let mut content = Content::default();
+        for (count, at_ms) in [(1, 120_000), (2, 179_999), (0, 180_000), (4, 60_001), (8, 120_001)] {
+            content.update(Vec::new(), Vec::new(), failed(count), at_ms);
+        }
+
+        assert_eq!(content.minutes, [(60_000, failed(4)), (120_000, failed(11))]);
+        assert_eq!(content.changed.map(|from| from.minute), Some(60_000));
+    }
+
+    #[test]
+    fn the_last_booking_is_known_to_the_second_and_forgotten_when_it_lies_in_the_future() {
+        let mut content = Content::default();
+        content.note_booking(7_999);
+
+        for (now_ms, expected) in [(9_000, Some(7_000)), (6_500, Some(7_000)), (6_499, None)] {
+            content.update(Vec::new(), Vec::new(), failed(0), now_ms);
+            assert_eq!(content.page(0, 0).last_booking, expected, "at {now_ms}");
+        }
+    }
+
+    #[test]
+    fn a_correction_moves_all_since_the_anchor_and_nothing_before_it() {
+        let mut content = Content::default();
+        content.begin_run(list("a"), 0);
+        content.update(vec![open(Kind::Watched, 0)], vec![down(0, 5)], failed(1), 10);
+        content.settle();
+        content.begin_run(list("a"), 600_000);
+        content.update(
+            vec![open(Kind::Watched, 600_000)],
+            vec![Entry { began: 600_010, ..down(0, 600_020) }],
+            failed(2),
+            600_100,
+        );
+        content.begin_run(list("a"), 600_200);
+        content.update(vec![open(Kind::Watched, 600_101)], Vec::new(), failed(0), 600_300);
+        content.changed = None;
+
+        let agreed = status_record::Agreement::Agreed;
+        content.correct(60_000, agreed);
+        content.correct(60_000, agreed);
+
+        let ended: Vec<_> = content.ended.iter().map(|entry| (entry.span(), entry.clock)).collect();
+        assert_eq!(ended, [(0..5, None), (0..11, None), (720_010..720_020, None), (720_000..720_101, Some(agreed))]);
+        assert_eq!((content.head.open[0].began, content.head.watched_until), (720_101, 720_300));
+        assert_eq!(content.minutes, [(0, failed(1)), (720_000, failed(2))]);
+        assert_eq!(
+            (content.edition, content.changed.map(|from| (from.entry, from.minute))),
+            (600_202, Some((2, 600_000)))
+        );
+    }
 }

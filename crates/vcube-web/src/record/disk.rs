@@ -270,4 +270,41 @@ mod tests {
         }
         assert!(fs::metadata(folder.path().join("record.sqlite-wal")).unwrap().len() < 1_200_000);
     }
+
+    #[test]
+    fn what_was_moved_or_forgotten_in_memory_is_so_in_the_file_and_the_entries_keep_their_numbers() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut disk = with_unsaved_entries(folder.path());
+        locked(&disk.content).update(Vec::new(), Vec::new(), ATTEMPTS, 300_000);
+        disk.save_if_possible();
+
+        let mut content = locked(&disk.content);
+        content.correct(120_000, status_record::Agreement::Agreed);
+        content.ended.drain(..498);
+        content.first = 498;
+        content.minutes.pop_front();
+        content.note_booking(5_000);
+        drop(content);
+        disk.close();
+
+        let stored = Mutex::default();
+        File::open(&Folder::new(folder.path()), &stored).unwrap();
+        let stored = locked(&stored);
+        let page = stored.page(u64::MAX, 999);
+        assert_eq!(page.ended.iter().map(|entry| entry.began).collect::<Vec<_>>(), [120_000; 2]);
+        assert_eq!((page.first, page.last_booking), (498, Some(5_000)));
+        assert_eq!(stored.minutes, [(420_000, ATTEMPTS)]);
+    }
+
+    #[test]
+    fn an_end_is_published_as_soon_as_it_is_saved_and_the_file_is_named_once() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut disk = with_unsaved_entries(folder.path());
+        let ended = vec![Entry { ended: Some(61_000), ..Entry::default() }];
+        locked(&disk.content).update(Vec::new(), ended, Attempts::default(), 61_000);
+        assert_eq!(locked(&disk.content).page(u64::MAX, 0).open.len(), 1);
+
+        assert_eq!(crate::testing::logged(|| disk.save_if_possible()), [""; 0]);
+        assert_eq!(locked(&disk.content).page(u64::MAX, 0).open.len(), 0);
+    }
 }

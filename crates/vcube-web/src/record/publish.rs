@@ -75,3 +75,62 @@ fn minutes(content: &Content, from_ms: u64) -> String {
     });
     json!({ "minutes": minutes.collect::<Vec<_>>() }).to_string()
 }
+
+#[cfg(test)]
+mod tests {
+    use status_record::Entry;
+
+    use super::*;
+    use crate::attempts::Attempts;
+    use crate::record::Record;
+    use crate::testing::get;
+
+    fn with_entries(count: usize) -> Mutex<Observer> {
+        let record = Record::open(None);
+        locked(&record.content).ended = vec![Entry::default(); count].into();
+        Mutex::new(Observer::new(Some(record)))
+    }
+
+    #[test]
+    fn the_latest_page_is_short_and_an_earlier_one_is_long() {
+        let observer = with_entries(1_500);
+        let part = |query| {
+            let page: Page = serde_json::from_str(&body(&observer, query).unwrap()).unwrap();
+            (page.first, page.ended.len())
+        };
+
+        assert_eq!(["", "x=1&before=1470", "before=470"].map(part), [(1_470, 30), (470, 1_000), (0, 470)]);
+    }
+
+    #[test]
+    fn the_minutes_of_one_day_tell_refusals_and_failures_but_only_whether_any_booking_has_succeeded() {
+        let mut content = Content::default();
+        let attempts = |succeeded| Attempts { succeeded, refused: 2, failed: 3 };
+        content.minutes = [(0, 1), (MINUTE_MS, 1), (DAY_MS, 0), (DAY_MS + MINUTE_MS, 1)]
+            .map(|(at, succeeded)| (at, attempts(succeeded)))
+            .into();
+
+        let expected = json!({ "minutes": [
+            { "at": 60_000, "booked": true, "refused": 2, "failed": 3 },
+            { "at": 86_400_000, "booked": false, "refused": 2, "failed": 3 },
+        ] });
+        assert_eq!(minutes(&content, MINUTE_MS), expected.to_string());
+    }
+
+    #[tokio::test]
+    async fn a_page_has_the_time_of_the_record_and_is_sent_again_once_it_has_changed() {
+        let observer = with_entries(30);
+        locked(&observer).record.as_mut().unwrap().clock = status_record::RecordClock::new(0, clock::now());
+        let first = respond(&observer, &get("/status.json", &[])).await;
+        let header = |name: &str| first.headers()[name].to_str().unwrap();
+        assert!(header(CLOCK_HEADER).parse::<u64>().unwrap() < DAY_MS);
+        assert_eq!((header("cache-control"), first.headers().get("content-encoding")), ("no-cache", None));
+
+        let again = get("/status.json", &[("if-none-match", header("etag")), ("accept-encoding", "gzip")]);
+        assert_eq!(respond(&observer, &again).await.status(), 304);
+
+        let changed = respond(&with_entries(31), &again).await;
+        assert_eq!(changed.status(), 200);
+        assert_eq!(changed.headers()["content-encoding"], "gzip");
+    }
+}

@@ -268,4 +268,42 @@ mod tests {
         assert_eq!([&busy, &downloading, &used_again, &newcomer].map(is_admitted), [true; 4]);
         assert!(!is_admitted(&oldest));
     }
+
+    #[test]
+    fn a_connection_without_a_place_or_that_was_asked_to_leave_ends_with_its_next_response() {
+        let places = Places::new(1);
+        let admitted = visit(&places);
+        let first = admitted.visitor.begin_exchange();
+        let refused = visit(&places).visitor.begin_exchange();
+        admitted.visitor.ask_to_leave();
+
+        let exchanges = [first, refused, admitted.visitor.begin_exchange()];
+        assert_eq!(
+            exchanges.map(|exchange| (exchange.is_admitted, exchange.is_last)),
+            [(true, false), (false, true), (true, true)]
+        );
+    }
+
+    #[test]
+    fn a_connection_that_has_ended_is_neither_open_nor_keeps_its_place() {
+        let places = Places::new(10);
+        let usage = || (places.usage().open, places.usage().taken);
+        let (visit, _at_node) = (visit(&places), places.take(None));
+        assert_eq!(usage(), (1, 2));
+
+        let _exchange = visit.visitor.begin_exchange();
+        drop(visit);
+        assert_eq!(usage(), (0, 1));
+    }
+
+    #[test]
+    fn only_a_proxy_may_open_connections_in_the_reserved_places() {
+        let places = Places::new(20);
+        let _held: Vec<_> = std::iter::from_fn(|| places.take(Some(Ipv4Addr::LOCALHOST.into()))).collect();
+        let is_admitted = |is_proxy| {
+            Visit::begin(&places, Ipv4Addr::LOCALHOST.into(), is_proxy).unwrap().visitor.begin_exchange().is_admitted
+        };
+
+        assert_eq!([false, true].map(is_admitted), [false, true]);
+    }
 }

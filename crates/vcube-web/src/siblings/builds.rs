@@ -62,3 +62,36 @@ async fn ask(sibling: &Arc<Upstream>, head: &Parts, caller: Caller, places: &Arc
     }
     Some(response)
 }
+
+#[cfg(test)]
+mod tests {
+    use axum::Router;
+    use axum::http::HeaderMap;
+    use axum::response::Html;
+
+    use super::*;
+    use crate::testing::{VISITOR, get, serve, text_of};
+
+    async fn fetched(other: Router, headers: &[(&str, &str)]) -> Option<Response> {
+        fetch(&[Sibling::at(&serve(other).await)], &get("/app.js", headers), VISITOR, &Places::new(10)).await
+    }
+
+    #[tokio::test]
+    async fn another_gateway_is_told_not_to_ask_further_and_neither_gets_nor_sets_a_cookie() {
+        let describe = async |headers: HeaderMap| {
+            let seen = format!("{:?} {:?}", headers.get("cache-control"), headers.get("cookie"));
+            ([("set-cookie", "b=2"), ("etag", "\"7\"")], seen)
+        };
+        let response = fetched(Router::new().fallback(describe), &[("cookie", "a=1")]).await.unwrap();
+
+        assert!(response.headers()["etag"] == "\"7\"" && !response.headers().contains_key("set-cookie"));
+        assert_eq!(text_of(response).await, r#"Some("only-if-cached") None"#);
+    }
+
+    #[tokio::test]
+    async fn neither_a_page_nor_an_error_stands_in_for_a_file_and_a_gateway_that_is_asked_asks_no_other() {
+        assert!(fetched(Router::new().fallback(Html("<p>")), &[]).await.is_none());
+        assert!(fetched(Router::new(), &[]).await.is_none());
+        assert!(fetched(Router::new().fallback("let a;"), &[("cache-control", ONLY_IF_CACHED)]).await.is_none());
+    }
+}

@@ -65,3 +65,41 @@ impl Clocks {
         Some(by_process.into_values().collect())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::second;
+
+    #[test]
+    fn each_other_process_counts_once_with_a_recent_reading_that_has_run_on_since() {
+        let sibling = |(process, at): (u32, u64)| {
+            let sibling = Sibling::at("http://b");
+            sibling.hear_clocks(Heard {
+                clocks: Clocks { process, calendar_ms: 100_000, record_ms: 200_000 },
+                at: second(at),
+            });
+            sibling
+        };
+        let [own, twice, outdated] = [0, 1, 2].map(|other| *PROCESS ^ other);
+        let siblings = [(own, 9), (twice, 5), (twice, 5), (outdated, 4)].map(sibling);
+
+        let readings = Clocks::of_others(&siblings, second(10)).unwrap();
+        let readings: Vec<_> = readings.iter().map(|reading| (reading.calendar_ms, reading.record_ms)).collect();
+        assert_eq!(readings, [(105_000, 205_000)]);
+    }
+
+    #[test]
+    fn a_gateway_that_hears_no_other_is_not_taken_for_the_only_one() {
+        assert!(Clocks::of_others(&[], second(1)).is_none());
+        assert!(Clocks::of_others(&[Sibling::at("http://b")], second(1)).is_some_and(|others| others.is_empty()));
+    }
+
+    #[test]
+    fn a_gateway_tells_the_time_of_its_record_beside_that_of_its_machine() {
+        let (before, clocks) = (clock::now_ms(), Clocks::own(7));
+
+        assert_eq!((clocks.process, clocks.record_ms), (*PROCESS, 7));
+        assert!(clocks.calendar_ms.abs_diff(before) < 3_600_000);
+    }
+}

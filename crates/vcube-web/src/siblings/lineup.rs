@@ -197,4 +197,24 @@ mod tests {
         let starting = |address: &str| Lineup::new(&[address.to_owned()], &[Health::default()]);
         assert_eq!(starting("a").compare(&starting("own")), Unknown);
     }
+
+    #[test]
+    fn a_gateway_says_that_it_reaches_no_node_only_when_it_has_checked_all() {
+        let addresses = ["a", "b"].map(str::to_owned);
+        let reaches = |first: Option<serde_json::Value>, second: &[_]| {
+            Lineup::new(&addresses, &[Health::after(&[first]), Health::after(second)]).reaches_node
+        };
+
+        assert_eq!(
+            [reaches(None, &[]), reaches(None, &[None]), reaches(Some(json!({})), &[])],
+            [None, Some(false), Some(true)]
+        );
+    }
+
+    #[test]
+    fn the_order_still_counts_if_only_some_nodes_have_names() {
+        let of = |nodes| crate::testing::gateway(&crate::testing::configuration(nodes, "")).lineup();
+
+        assert_eq!(of("Paris=http://a http://b").compare_machines(&of("http://b Paris=http://a")), OtherOrder);
+    }
 }

@@ -292,4 +292,19 @@ mod tests {
         replica.take_earlier(content.page(replica.page().first, 9));
         assert_eq!(content.ended, replica.page().ended);
     }
+
+    #[test]
+    fn the_later_booking_and_the_higher_counts_of_a_shared_run_survive_a_join() {
+        for (own, stored) in [(1_000, 2_000), (2_000, 1_000)] {
+            let (mut content, mut file) = (recorded(&[("a", 1_000)]), recorded(&[("a", 1_000)]));
+            content.note_booking(own);
+            file.note_booking(stored);
+            content.minutes[0].1 = Attempts { succeeded: 5, refused: 1, failed: 7 };
+            file.minutes[0].1 = Attempts { succeeded: 2, refused: 3, failed: 4 };
+
+            content.join(saved(&file));
+            assert_eq!(content.head.last_booking, Some(2_000));
+            assert_eq!(content.minutes, [(0, Attempts { succeeded: 5, refused: 3, failed: 7 })]);
+        }
+    }
 }

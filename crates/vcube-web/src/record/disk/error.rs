@@ -91,3 +91,31 @@ impl Error {
         matches!(self, Self::Database(error) if error.sqlite_error_code() == Some(ErrorCode::DatabaseBusy))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use rusqlite::ffi;
+
+    use super::*;
+
+    #[test]
+    fn each_cause_has_its_state_and_its_remedy() {
+        let of_system = |kind: ErrorKind| Error::access(Path::new("state"), kind.into());
+        let of_sqlite = |code| Error::Database(rusqlite::Error::SqliteFailure(ffi::Error::new(code), None));
+        let cases = [
+            (of_system(ErrorKind::StorageFull), Storage::Full, false, "Free some space"),
+            (of_system(ErrorKind::PermissionDenied), Storage::Unwritable, false, "Give the user"),
+            (of_system(ErrorKind::ReadOnlyFilesystem), Storage::Unwritable, false, "Check that path"),
+            (of_sqlite(ffi::SQLITE_BUSY), Storage::Unwritable, false, "Another program"),
+            (of_sqlite(ffi::SQLITE_CORRUPT), Storage::Damaged, true, "Empty its folder"),
+            (of_sqlite(ffi::SQLITE_NOTADB), Storage::Damaged, true, "Empty its folder"),
+            (Error::LaterVersion(2), Storage::LaterVersion, true, "Install that version"),
+            (Error::Replaced, Storage::Unwritable, true, "It is opened again"),
+        ];
+
+        for (error, storage, reopens, remedy) in cases {
+            assert_eq!((error.storage(), error.needs_reopening()), (storage, reopens), "{error}");
+            assert!(error.remedy().starts_with(remedy), "{error}: {}", error.remedy());
+        }
+    }
+}
