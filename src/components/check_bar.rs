@@ -213,4 +213,20 @@ mod tests {
         assert_eq!(check_at(0.5, 2), None);
         assert_eq!(check_at(0.0, CHECKS_KEPT), Some(0));
     }
+
+    #[test]
+    fn every_key_moves_in_its_own_direction() {
+        let keys = ["ArrowLeft", "ArrowDown", "ArrowRight", "ArrowUp", "End"];
+        assert_eq!(keys.map(|key| moved(Some(2), 6, key)), [1, 1, 3, 3, 5].map(Some));
+    }
+
+    #[test]
+    fn of_more_checks_than_fit_the_oldest_are_left_out() {
+        let mut checks = vec![check(Ok(1)); CHECKS_KEPT];
+        checks.push(check(Err(FailureReason::Network)));
+
+        let drawn = bars(&checks);
+        assert_eq!(drawn.answered.matches('M').count(), CHECKS_KEPT - 1);
+        assert_eq!(drawn.failed, "M245 0h4V12h-4ZM245 15h4V20h-4Z");
+    }
 }

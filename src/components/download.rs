@@ -76,3 +76,13 @@ fn stamp(at_ms: f64) -> String {
     let iso = format::iso(at_ms);
     iso.get(..19).unwrap_or(&iso).replace(':', "-")
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_time_in_a_file_name_has_seconds_and_no_colons() {
+        assert_eq!(stamp(3_723_456.0), "1970-01-01T01-02-03");
+    }
+}

@@ -43,3 +43,16 @@ pub(crate) fn plain(text: &str) -> String {
     }
     written
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_search_ignores_case_accents_and_punctuation() {
+        assert_eq!(plain("Trois-Rivières"), "trois rivieres");
+        assert_eq!(plain("CŒUR d’Aßling 2"), "coeur d assling 2");
+        assert_eq!(plain("Que\u{301}bec"), "quebec");
+        assert_eq!(plain("Київ"), "київ");
+    }
+}

@@ -173,4 +173,23 @@ mod tests {
         assert_eq!((found.outages, found.longest_outage, found.calls_failed), (1, Some(ms(900)), 0));
         assert_eq!(Recovery::of(&[]), Recovery::default(), "an empty journal yields no figures");
     }
+
+    #[test]
+    fn a_move_keeps_its_direction_and_a_later_shorter_wait_is_not_the_longest() {
+        let (at, ms) = (Timestamp::from_millis(7), Duration::from_millis);
+        let changed = |waited| Entry {
+            sequence: 0,
+            at,
+            event: JournalEvent::CurrentChanged {
+                from: Arc::from("a"),
+                to: Arc::from("b"),
+                by: Actor::Automatic,
+                waited,
+            },
+        };
+
+        let found = Recovery::of(&[changed(Some(ms(40))), changed(Some(ms(10))), changed(None)]);
+        assert_eq!(found.moves[0], Moved { at, from: "a".into(), to: "b".into(), waited: Some(ms(40)) });
+        assert_eq!((found.moves.len(), found.longest_wait), (3, Some(ms(40))));
+    }
 }

@@ -61,3 +61,20 @@ impl Excerpt {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_excerpt_is_the_beginning_of_a_list_and_never_becomes_shorter() {
+        Owner::new().with(|| {
+            let (excerpt, all) = (Excerpt::new(2), [1, 2, 3, 4, 5]);
+            assert_eq!(excerpt.of(&all), [1, 2]);
+
+            excerpt.extend_to(4);
+            excerpt.extend_to(3);
+            assert_eq!(excerpt.of(&all), [1, 2, 3, 4]);
+        });
+    }
+}

@@ -117,4 +117,9 @@ mod tests {
         assert_eq!(next_tab("Tab", 0, 3), None);
         assert_eq!(next_tab("End", 0, 0), None);
     }
+
+    #[test]
+    fn an_arrow_key_moves_to_the_neighbour() {
+        assert_eq!(["ArrowLeft", "ArrowRight"].map(|key| next_tab(key, 2, 5)), [Some(1), Some(3)]);
+    }
 }

@@ -124,4 +124,23 @@ mod tests {
         assert_eq!(read("2026-10-25T02:30").map(Moment::to_iso), Ok("2026-10-25T00:30:00.000Z".to_owned()));
         assert_eq!(read("bientôt"), Err(FieldProblem::NotATime));
     }
+
+    #[test]
+    fn only_a_text_that_is_no_time_is_free_text() {
+        zone::set_site(Some("UTC".into()));
+        let free = |text| EditedTime::of(written(text)).free_text();
+        assert_eq!(
+            ["tous les matins", "2026-05-04T08:20", ""].map(free),
+            [Some("tous les matins".to_owned()), None, None]
+        );
+    }
+
+    #[test]
+    fn an_edited_time_keeps_its_own_form_and_free_text_takes_that_of_another_time() {
+        zone::set_site(Some("UTC".into()));
+        let edited =
+            |text| EditedTime::of(written(text)).read("2026-05-04T11:00", written("2026-01-01T08:00").as_ref());
+        assert_eq!(edited("2026-05-04T08:20:00Z"), Ok(written("2026-05-04T11:00:00Z")));
+        assert_eq!(edited("tous les matins"), Ok(written("2026-05-04T11:00")));
+    }
 }

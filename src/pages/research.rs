@@ -261,4 +261,18 @@ mod tests {
         assert_eq!(with(json!([]))[..2], [Met, MetUndisturbed]);
         assert_eq!(with(json!([{ "kind": "down", "node": "1", "at": 1, "until": 9 }]))[..2], [Distorted, Met]);
     }
+
+    #[test]
+    fn a_figure_that_only_reaches_its_target_has_not_met_it() {
+        let with = |causal: f64, pause: f64, efficiency: f64, validations: u32| {
+            let spread = |mean: f64| json!({ "mean": mean, "p50": 1, "p99": 1, "max": 1 });
+            let bookings = json!({ "requested": 9, "booked": 9, "refused": 0, "failed": 0, "unknown": 0,
+            "causalMs": spread(causal), "consensusMs": spread(4.0), "longestPause": { "from": 0, "to": pause } });
+            verdicts(json!({ "duration": 2, "hotProducerEfficiency": efficiency, "securityValidations": validations,
+                         "bookings": bookings }))
+        };
+
+        assert_eq!(with(2.0, 1.0, 85.0, 2_000), [Missed, Missed, Missed, LoadTooLow]);
+        assert_eq!(with(1.9, 0.9, 85.1, 2_002), [Met, MetUndisturbed, Met, Met]);
+    }
 }

@@ -547,4 +547,41 @@ mod tests {
         assert_eq!(summary, Some(Summary { count: 3, last: 7.0, lowest: 1.0, highest: 7.0, mean: 4.0 }));
         assert_eq!(Summary::of([].into_iter()), None);
     }
+
+    #[test]
+    fn every_key_moves_in_its_own_direction() {
+        let keys = ["ArrowDown", "ArrowRight", "ArrowUp", "PageDown", "Home", "End"];
+        assert_eq!(keys.map(|key| moved(Some(15), 30, key)), [14, 16, 16, 5, 0, 29].map(Some));
+        assert_eq!(["ArrowRight", "PageUp"].map(|key| moved(Some(2), 3, key)), [Some(2); 2]);
+    }
+
+    #[test]
+    fn the_positions_of_several_series_are_in_order_without_gaps_and_each_once() {
+        let (one, other) = (points(&[(2.0, 1.0), (3.0, 1.0)]), points(&[(1.0, 1.0), (2.0, 1.0)]));
+        let gap = [Point { at: 4.0, value: None }];
+        assert_eq!(positions([&one[..], &other[..], &gap[..]].into_iter()), [1.0, 2.0, 3.0]);
+    }
+
+    #[test]
+    fn a_place_in_the_drawing_leads_back_to_its_position_and_the_grid_follows_the_ticks() {
+        let scale = scale(&points(&[(10.0, 1.0), (50.0, 10.0)]), Axis::Sample);
+        assert_eq!((scale.at(0.25), scale.across(20.0)), (20.0, 0.25));
+        assert_eq!(scale.grid(), "M0 240H1000M0 120H1000M0 0H1000");
+    }
+
+    #[test]
+    fn a_bar_stands_in_the_middle_of_its_slot_and_many_bars_have_fewer_labels() {
+        let two = points(&[(0.0, 4.0), (1.0, 2.0)]);
+        assert_eq!(bars(&two, &scale(&two, Axis::Category)), "M150 240V0H350V240ZM650 240V120H850V240Z");
+        assert_eq!((category_ticks(8).0.len(), category_ticks(9).0), (8, vec![0.0, 3.0, 6.0]));
+    }
+
+    #[test]
+    fn one_missing_reading_is_bridged_and_two_are_a_gap() {
+        let parts = |last: f64| {
+            let all = points(&[(0.0, 1.0), (1.0, 1.0), (2.0, 1.0), (last, 1.0)]);
+            line(&all, &scale(&all, Axis::Sample), usual_gap(&all)).matches('M').count()
+        };
+        assert_eq!([4.0, 5.0].map(parts), [1, 2]);
+    }
 }

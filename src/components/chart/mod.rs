@@ -488,3 +488,41 @@ fn percent(share: f64) -> String {
 pub fn words(read: fn() -> &'static str) -> Signal<String> {
     Signal::derive(move || read().to_owned())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn shown(axis: Axis, positions: [f64; 2]) -> Shown {
+        let none = Signal::default();
+        let points = Signal::stored(positions.map(|at| Point::new(at, 1.0)).to_vec());
+        Chart::lines("chart", axis, none, none, none).shown(vec![Line { name: none, points, steady: false }], None)
+    }
+
+    #[test]
+    fn the_charts_of_a_page_cover_the_same_time_as_long_as_they_exist() {
+        zone::set_site(Some("UTC".into()));
+        Owner::new().with(|| {
+            provide_context(TimeRange::default());
+            let early = shown(Axis::Time, [1_000.0, 2_000.0]);
+            let covered = || early.scale.with_untracked(|scale| (scale.at(0.0), scale.at(1.0)));
+
+            let part = Owner::new();
+            part.with(|| shown(Axis::Time, [1_500.0, 5_000.0]));
+            shown(Axis::Sample, [1.0, 2.0]);
+            assert_eq!(covered(), (1_000.0, 5_000.0));
+
+            part.cleanup();
+            assert_eq!(covered(), (1_000.0, 2_000.0));
+        });
+    }
+
+    #[test]
+    fn the_pointer_selects_the_nearest_reading() {
+        Owner::new().with(|| {
+            let chart = shown(Axis::Sample, [10.0, 20.0]);
+            chart.select_near(16.0);
+            assert_eq!(chart.selected.get_untracked(), Some(20.0));
+        });
+    }
+}

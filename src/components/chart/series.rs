@@ -163,4 +163,20 @@ mod tests {
         let over = ApiError::Unauthorized { message: None };
         assert_eq!(unless_all_fail(vec![Ok(Vec::new()), Err(over.clone())]), Err(over));
     }
+
+    #[test]
+    fn a_series_that_the_next_node_lacks_is_not_continued() {
+        let lacking = || Err(ApiError::Refused { status: 405, code: None, message: None });
+        let (mut readings, mut previous) = (lacking(), Some(vec![Point::new(1.0, 2.0)]));
+        keep_once(&mut readings, &mut previous);
+        assert_eq!((readings, previous), (lacking(), None));
+    }
+
+    #[test]
+    fn readings_by_number_count_from_one_and_keep_their_values() {
+        Owner::new().with(|| {
+            let numbered = by_number(Signal::stored(vec![Point::new(500.0, 7.0), Point::new(900.0, 8.0)]));
+            assert_eq!(numbered.get_untracked(), [Point::new(1.0, 7.0), Point::new(2.0, 8.0)]);
+        });
+    }
 }

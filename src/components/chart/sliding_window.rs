@@ -90,4 +90,13 @@ mod tests {
             [Point::new(5_000.0, 1.0), Point { at: 5_000.0, value: None }, Point::new(9_000.0, 2.0)]
         );
     }
+
+    #[test]
+    fn the_mean_of_a_second_knows_nothing_of_the_second_before() {
+        let mut sliding_window = SlidingWindow::new(1_000.0);
+        for (at, value) in [(1_100.0, 9.0), (1_200.0, 9.0), (2_100.0, 2.0), (2_200.0, 4.0)] {
+            sliding_window.push(at, value);
+        }
+        assert_eq!(sliding_window.points().last(), Some(&Point::new(2_000.0, 3.0)));
+    }
 }

@@ -83,3 +83,26 @@ pub(super) fn view(of: Shown) -> impl IntoView {
         />
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_table_has_the_newest_readings_first_and_categories_keep_their_order() {
+        Owner::new().with(|| {
+            let line = |values: &[f64]| Line {
+                name: Signal::default(),
+                points: Signal::stored(geometry::numbered(values)),
+                steady: false,
+            };
+            let lines = [line(&[5.0; 130]), line(&[7.0; 129])];
+
+            let (rows, count) = rows_of(&lines, Axis::Sample);
+            assert_eq!((rows.len(), count), (120, 130));
+            assert_eq!((rows[0].at, &rows[0].values), (130.0, &vec![Some(5.0), None]));
+            assert_eq!((rows[1].at, &rows[1].values), (129.0, &vec![Some(5.0), Some(7.0)]));
+            assert_eq!(rows_of(&lines, Axis::Category).0[0].at, 1.0);
+        });
+    }
+}

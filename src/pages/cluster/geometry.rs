@@ -159,4 +159,19 @@ mod tests {
             }
         }
     }
+
+    #[test]
+    fn an_arrow_runs_from_rim_to_rim_and_bends_unless_it_is_an_edge() {
+        let cube = Cube::of(4).unwrap();
+        assert_eq!(cube.line(0, 1), "M44.0 44.0L254.0 44.0");
+
+        let (shaft, head) = cube.arrow(0, 1);
+        assert_eq!([shaft, head], ["M70.0 44.0Q149.0 44.0 219.0 44.0", "M228.0 44.0L219.0 48.5 219.0 39.5Z"]);
+        assert!(cube.arrow(0, 3).0.contains("Q118.6 172.6 "), "the middle of a straight line would be 149 139");
+    }
+
+    #[test]
+    fn more_than_eight_nodes_need_a_wide_drawing() {
+        assert_eq!([8, 9].map(|nodes| Cube::of(nodes).unwrap().is_wide()), [false, true]);
+    }
 }

@@ -286,4 +286,51 @@ mod tests {
         let none = Drawn { tests: Vec::new(), ..three() };
         assert_eq!(speaking(Lang::En, || none.described()), "No checks reported yet.");
     }
+
+    #[test]
+    fn nodes_stand_in_the_order_of_their_ids_and_are_named_by_their_places_in_the_list() {
+        let mut matrix = Scene::new(3).matrix();
+        matrix.members[0].id = Some("10".into());
+        matrix.tests = vec![(0, 1), (2, 0)];
+
+        let drawn = Drawn::of(&matrix, None);
+        assert_eq!(drawn.nodes, [1, 2, 0]);
+        assert_eq!([0, 1, 2].map(|number| drawn.tested_by(number)), [vec![], vec![0], vec![1]]);
+
+        matrix.members[1].id = Some("paris".into());
+        assert_eq!(Drawn::of(&matrix, None).nodes, [0, 1, 2]);
+    }
+
+    #[test]
+    fn a_second_address_of_a_node_is_not_drawn() {
+        let mut scene = Scene::new(3);
+        scene.second_address_of(1);
+        assert_eq!(Drawn::of(&scene.matrix(), None).nodes, [0, 1, 2]);
+    }
+
+    #[test]
+    fn a_node_is_suspect_while_current_opinions_about_it_differ() {
+        let mut scene = Scene::new(4);
+        scene.kill(3);
+        scene.says(0, 1, "faulty", None);
+        scene.says_of_old(0, 2, "faulty", None, 50_000);
+
+        let expected = [PeerState::Correct, PeerState::Suspect, PeerState::Correct, PeerState::Faulty];
+        assert_eq!(Drawn::of(&scene.matrix(), None).states, expected);
+    }
+
+    #[test]
+    fn a_failure_that_a_node_has_only_heard_of_is_no_cut() {
+        let mut scene = Scene::new(3);
+        scene.says(0, 2, "faulty", Some(1));
+        assert_eq!(Drawn::of(&scene.matrix(), None).cuts, []);
+    }
+
+    #[test]
+    fn the_message_of_the_leader_is_replayed_and_that_of_another_node_if_it_has_sent_none() {
+        let mut matrix = Scene::new(3).matrix();
+        matrix.messages = vec![vec![], vec![(1, 0)], vec![(2, 0)]];
+        assert_eq!(Drawn::of(&matrix, Some(2)).message, Message::of(&[(2, 0)]));
+        assert_eq!(Drawn::of(&matrix, Some(0)).message, Message::of(&[(1, 0)]));
+    }
 }

@@ -315,3 +315,71 @@ fn question(control: LeadershipControl) -> impl IntoView {
         </Dialog>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    fn in_english(words: impl Fn() -> String) -> String {
+        speaking(Lang::En, words).replace('\u{a0}', " ")
+    }
+
+    #[test]
+    fn a_change_is_told_with_what_it_took() {
+        let ms = Duration::from_millis;
+        let said = |change| in_english(|| Outcome::Changed(2, change).words());
+        let smooth = Change { led_after: Some(ms(280)), term: Some(7), ..Change::default() };
+        let led = "Node 2 became the leader (term 7), 280 ms after the request. Reservations waited at most that long.";
+
+        assert_eq!(said(smooth), format!("{led} The cluster had a leader throughout."));
+        assert_eq!(
+            said(Change { without_leader: ms(120), stalled: Some(ms(90)), ..smooth }),
+            format!("{led} The cluster had no leader for 120 ms. The cluster measured 90 ms without writes.")
+        );
+        assert!(said(Change::default()).contains("did not become leader"));
+    }
+
+    #[test]
+    fn a_refusal_of_the_node_is_told_by_its_code() {
+        for (code, expected) in [
+            ("already_leader", "already the leader"),
+            ("no_majority", "a majority of nodes"),
+            ("in_maintenance", "service"),
+            ("behind", "too far behind"),
+            ("anything else", "already in progress"),
+        ] {
+            let error = ApiError::Refused { status: 409, code: Some(code.into()), message: None };
+            let said = in_english(|| Outcome::Failed(error.clone()).words());
+            assert!(said.contains(expected), "{code}: {said}");
+        }
+    }
+
+    #[test]
+    fn what_remains_without_a_node_counts_the_failures_that_are_still_tolerated() {
+        for (left, expected) in [
+            (Remainder::Majority(2), "can tolerate 2 more failures"),
+            (Remainder::Majority(0), "cannot tolerate another failure"),
+            (Remainder::NoMajority, "the quorum may be lost"),
+            (Remainder::Unchanged, "changes nothing"),
+        ] {
+            let said = in_english(|| remainder(left));
+            assert!(said.contains(expected), "{said}");
+        }
+    }
+
+    #[test]
+    fn each_obstacle_has_a_reason_of_its_own() {
+        for (obstacle, expected) in [
+            (Obstacle::Silent, "Not responding"),
+            (Obstacle::Unchecked, "Waiting"),
+            (Obstacle::Cut, "link failure"),
+            (Obstacle::Apart, "Isolated"),
+            (Obstacle::AtRisk, "at risk"),
+            (Obstacle::Behind { entries: 12 }, "12 entries behind"),
+        ] {
+            let said = in_english(|| reason(cluster(), Refusal::Cluster(obstacle)));
+            assert!(said.contains(expected), "{said}");
+        }
+    }
+}

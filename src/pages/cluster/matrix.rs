@@ -177,3 +177,40 @@ fn cell(operator: Operator, witness: Witness, from: Option<usize>, place: usize,
         </td>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+    use crate::operator::matrix::Source;
+    use crate::operator::matrix::scene::Scene;
+
+    #[test]
+    fn a_row_is_what_its_witness_says_of_the_others() {
+        let mut scene = Scene::new(3);
+        scene.says(1, 2, "faulty", None);
+        let matrix = scene.matrix();
+
+        let cells = [(Witness::Node(1), 2), (Witness::Node(2), 1), (Witness::Browser, 2), (Witness::Node(7), 0)];
+        let expected = [PeerState::Faulty, PeerState::Correct, PeerState::Correct, PeerState::Unknown];
+        assert_eq!(cells.map(|(witness, of)| witness.opinion(&matrix, of).state), expected);
+    }
+
+    #[test]
+    fn a_failed_test_has_no_round_trip_and_an_outdated_opinion_says_only_how_old_it_is() {
+        let failed = Opinion {
+            state: PeerState::Faulty,
+            source: Some(Source::Tested),
+            age: Some(Duration::from_millis(7_900)),
+            round_trip_ms: Some(3.0),
+            ..Opinion::default()
+        };
+        let shown = |opinion| {
+            let Shown { word, more, stale, .. } = speaking(Lang::En, || Shown::of(&opinion));
+            (word, more.replace(NBSP, " "), stale)
+        };
+
+        assert_eq!(shown(failed), ("failed", "direct · 7 s".to_owned(), false));
+        assert_eq!(shown(Opinion { stale: true, ..failed }), ("failed", "outdated, 7 s ago".to_owned(), true));
+    }
+}

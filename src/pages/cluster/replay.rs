@@ -180,4 +180,12 @@ mod tests {
         assert_eq!(Message::of(&[(0, 1), (1, 0)]), None, "it has no origin");
         assert_eq!(Message::of(&[(0, 1), (1, 2), (2, 1)]), None, "it contains a cycle");
     }
+
+    #[test]
+    fn the_way_of_a_message_names_the_nodes_by_their_places_in_the_list() {
+        let message = Message::of(&[(0, 2), (1, 0)]).unwrap_or_default();
+        let way = speaking(Lang::En, || message.described(&[5, 6, 7])).replace('\u{a0}', " ");
+        assert_eq!(way, "2 messages (hops: 2): node 6 → node 5; node 5 → node 7");
+        assert_eq!(message.origin(), Some(1));
+    }
 }

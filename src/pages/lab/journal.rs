@@ -60,3 +60,29 @@ fn sentence(what: EventKind) -> String {
     };
     capitalised(&words)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    #[test]
+    fn a_line_names_the_nodes_and_the_times_of_its_event() {
+        for (what, expected) in [
+            (EventKind::Struck { node: 1, kind: lab::FaultKind::Slow }, "Node 1 becomes slow."),
+            (EventKind::Suspected { node: 1 }, "Node 1 is not responding as usual"),
+            (EventKind::Failed { node: 1 }, "Node 1 has failed."),
+            (EventKind::Recovering { node: 1 }, "Node 1 is responding again."),
+            (EventKind::Healthy { node: 1 }, "Node 1 is healthy."),
+            (EventKind::Slow { node: 1 }, "Node 1 is much slower"),
+            (EventKind::PassedOver { node: 1 }, "Node 1 fails too often"),
+            (EventKind::Moved { from: 1, to: 2 }, "Requests move from node 1 to node 2."),
+            (EventKind::Leads { node: 1 }, "Node 1 is the leader."),
+            (EventKind::CallFailed { waited_ms: 250 }, "A request fails after 250 ms."),
+            (EventKind::OutageEnded { lasted_ms: 2_500 }, "A node is responding again after an outage of 2.5 s."),
+        ] {
+            let said = speaking(Lang::En, || sentence(what)).replace('\u{a0}', " ");
+            assert!(said.starts_with(expected), "{said}");
+        }
+    }
+}

@@ -239,3 +239,49 @@ fn described(frame: &Frame, view: &View) -> String {
     };
     frame.faults.iter().enumerate().map(one).collect::<Vec<_>>().join(" ; ")
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn frame(core: &[ClientState], node: u8) -> Frame {
+        let core = View { used: vec![node; core.len()], client_states: core.to_vec(), ..View::default() };
+        Frame { faults: vec![None; 3], core, ..Frame::default() }
+    }
+
+    #[test]
+    fn each_client_is_a_dot_in_the_path_of_its_state_also_when_their_number_changes() {
+        use ClientState::{Failed, Fine, Waiting};
+
+        Owner::new().with(|| {
+            let drawn = |drawing: Drawing, states: &[ClientState]| {
+                drawing.draw(NodeLayout::of(3, 4), &frame(states, 0), true);
+                let Dots { fine, waiting, failed, .. } = drawing.dots.get_untracked();
+                [fine, waiting, failed].map(|path| path.matches('M').count())
+            };
+
+            let core = Drawing::new(CORE);
+            assert_eq!(drawn(core, &[Fine, Waiting, Waiting]), [1, 2, 0]);
+            assert_eq!(drawn(core, &[Failed, Failed, Fine]), [1, 0, 2]);
+            assert_eq!(drawn(core, &[Fine; 5]), [5, 0, 0]);
+            assert_eq!(drawn(Drawing::new(REPLACED), &[Fine]), [0, 0, 0]);
+        });
+    }
+
+    #[test]
+    fn a_client_walks_to_its_next_node_unless_motion_is_reduced() {
+        Owner::new().with(|| {
+            let drawing = Drawing::new(CORE);
+            let moves = |node, at_once| drawing.draw(NodeLayout::of(3, 4), &frame(&[ClientState::Fine], node), at_once);
+            assert_eq!([moves(0, false), moves(2, false), moves(2, true)], [false, true, false]);
+
+            let Dots { fine, first, .. } = drawing.dots.get_untracked();
+            assert_eq!((fine.as_str(), first), ("M546.0 100.0h0", (546.0, 100.0)));
+        });
+    }
+
+    #[test]
+    fn the_arc_covers_the_share_of_clients_that_blame_the_node() {
+        assert_eq!([25, 100].map(arc), ["55.0 219.9", "219.9 219.9"]);
+    }
+}

@@ -263,3 +263,163 @@ impl Lab {
         if self.anew.get_value() { 0 } else { self.now_ms.get_value() }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Runs `test` with a lab that has begun its experiment, and whose worker answers only when the test says so.
+    fn with_lab(test: impl FnOnce(Lab)) {
+        Owner::new().with(|| {
+            let lab = Lab {
+                experiment: RwSignal::default(),
+                frame: RwSignal::default(),
+                lines: RwSignal::default(),
+                playing: RwSignal::new(false),
+                speed: RwSignal::new(100),
+                worker: RwSignal::new(Worker::Starting),
+                now_ms: StoredValue::new(0),
+                goal_ms: StoredValue::new(0.0),
+                anew: StoredValue::new(true),
+                wanted: StoredValue::new(VecDeque::new()),
+                link: StoredValue::new_local(None),
+                visible: Signal::stored(true),
+                note_in_url: Callback::new(|()| ()),
+            };
+            lab.hear(WorkerMessage::Answer(Answer::Ready));
+            reach(lab, 0, 0..0);
+            test(lab);
+        });
+    }
+
+    /// Answers with a frame at `time_ms` that has a line for each of these times.
+    fn reach(lab: Lab, time_ms: u32, lines: std::ops::Range<u32>) {
+        let lines = lines.map(|at_ms| Line { at_ms, what: lab::EventKind::OutageBegan }).collect();
+        lab.hear(WorkerMessage::Answer(Answer::Frame(Box::new(Frame { time_ms, lines, ..Frame::default() }))));
+    }
+
+    #[test]
+    fn two_quick_steps_are_two_steps_and_each_ends_at_a_round_time() {
+        with_lab(|lab| {
+            reach(lab, 130, 0..0);
+            assert_eq!(lab.worker.get_untracked(), Worker::Idle);
+
+            lab.step();
+            lab.step();
+            assert_eq!((lab.goal_ms.get_value(), lab.worker.get_untracked()), (300.0, Worker::Busy));
+        });
+    }
+
+    #[test]
+    fn the_journal_has_the_newest_forty_lines_first_and_is_emptied_by_going_back() {
+        with_lab(|lab| {
+            let times = || lab.lines.get_untracked().iter().map(|line| line.at_ms).collect::<Vec<_>>();
+            reach(lab, 100, 0..30);
+            reach(lab, 200, 30..50);
+            lab.seek(200);
+            assert_eq!(times(), (10..50).rev().collect::<Vec<_>>());
+
+            lab.seek(100);
+            assert_eq!((times().len(), lab.now_ms(), lab.goal_ms.get_value()), (0, 0, 100.0));
+        });
+    }
+
+    #[test]
+    fn a_late_frame_does_not_undo_a_rewind() {
+        with_lab(|lab| {
+            reach(lab, 500, 0..0);
+            lab.step();
+            lab.seek(0);
+            reach(lab, 600, 0..0);
+            assert_eq!((lab.now_ms(), lab.goal_ms.get_value()), (0, 0.0));
+        });
+    }
+
+    #[test]
+    fn time_passes_at_the_chosen_speed_while_it_plays_and_waits_for_a_slow_worker() {
+        with_lab(|lab| {
+            let goal_after = |passed_ms| {
+                lab.frame_passed(passed_ms);
+                lab.goal_ms.get_value()
+            };
+            lab.speed.set(400);
+            assert_eq!(goal_after(10.0), 0.0);
+
+            lab.play_or_pause();
+            assert_eq!([10.0; 3].map(goal_after), [40.0, 80.0, 100.0]);
+            assert_eq!(goal_after(60_000.0), 500.0, "a long pause of the page counts as 100 ms");
+
+            Lab { visible: Signal::stored(false), ..lab }.frame_passed(100.0);
+            assert_eq!(lab.goal_ms.get_value(), 500.0);
+
+            lab.play_or_pause();
+            assert_eq!((lab.playing.get_untracked(), lab.goal_ms.get_value()), (false, 0.0));
+        });
+    }
+
+    #[test]
+    fn an_experiment_pauses_at_its_end_and_plays_again_from_its_beginning() {
+        with_lab(|lab| {
+            lab.play_or_pause();
+            reach(lab, LONGEST_MS, 0..0);
+            assert!(!lab.playing.get_untracked());
+
+            lab.step();
+            assert_eq!(lab.goal_ms.get_value(), f64::from(LONGEST_MS));
+
+            lab.play_or_pause();
+            assert_eq!((lab.playing.get_untracked(), lab.now_ms()), (true, 0));
+        });
+    }
+
+    #[test]
+    fn faults_wait_for_the_worker_in_their_order_and_there_is_a_limit_to_them() {
+        with_lab(|lab| {
+            let faults = || lab.experiment.get_untracked().fault_events;
+            lab.step();
+            lab.fault_event(2, FaultKind::Hang);
+            lab.fault_event(1, FaultKind::Kill);
+            assert_eq!(faults(), []);
+
+            reach(lab, 100, 0..0);
+            reach(lab, 100, 0..0);
+            let at_100 = |(node, kind)| FaultEvent { at_ms: 100, node, kind };
+            assert_eq!(faults(), [(2, FaultKind::Hang), (1, FaultKind::Kill)].map(at_100));
+
+            for _ in 0..Experiment::MAX_FAULT_EVENTS {
+                reach(lab, 100, 0..0);
+                lab.fault_event(0, FaultKind::Slow);
+            }
+            assert_eq!(faults().len(), Experiment::MAX_FAULT_EVENTS);
+        });
+    }
+
+    #[test]
+    fn another_experiment_begins_paused_and_without_the_faults_that_were_waiting() {
+        with_lab(|lab| {
+            let other = Experiment { seed: 9, ..Experiment::default() };
+            lab.play_or_pause();
+            lab.frame_passed(50.0);
+            lab.fault_event(1, FaultKind::Kill);
+
+            lab.choose(other.clone());
+            reach(lab, 50, 0..0);
+            reach(lab, 0, 0..0);
+            assert_eq!(lab.experiment.get_untracked(), other);
+            assert_eq!((lab.playing.get_untracked(), lab.goal_ms.get_value()), (false, 0.0));
+        });
+    }
+
+    #[test]
+    fn a_lost_worker_or_a_step_ends_the_play() {
+        with_lab(|lab| {
+            lab.play_or_pause();
+            lab.step();
+            assert!(!lab.playing.get_untracked());
+
+            lab.play_or_pause();
+            lab.hear(WorkerMessage::Lost);
+            assert_eq!((lab.playing.get_untracked(), lab.worker.get_untracked()), (false, Worker::Lost));
+        });
+    }
+}

@@ -151,4 +151,12 @@ mod tests {
         assert_eq!(finding(true, Err(ApiError::NoNodes)).as_expected(), None);
         assert!(may(None, &PROBES[0]) && !may(None, &PROBES[1]) && may(Some(UserRole::Researcher), &PROBES[2]));
     }
+
+    #[test]
+    fn a_role_that_a_request_does_not_list_is_expected_to_be_refused() {
+        let allowed = |role| PROBES.each_ref().map(|probe| may(Some(role), probe));
+        assert_eq!(allowed(UserRole::Admin), [true, true, true]);
+        assert_eq!(allowed(UserRole::Researcher), [true, false, true]);
+        assert_eq!(allowed(UserRole::Provider), [true, false, false]);
+    }
 }

@@ -50,3 +50,16 @@ fn words(cause: Option<&str>) -> [&'static str; 2] {
         _ => text.untold,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_cause_that_a_gateway_names_has_words_of_its_own() {
+        let causes = ["refused", "silent", "unknown_name", "no_route", "tls", "closed", "protocol", "a newer one"];
+        let all: std::collections::BTreeSet<_> = causes.map(|cause| words(Some(cause))).into();
+        assert_eq!(all.len(), causes.len());
+        assert_eq!(words(Some("a newer one")), words(None));
+    }
+}

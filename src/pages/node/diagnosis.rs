@@ -188,6 +188,7 @@ fn item(name: Signal<String>, words: Signal<String>, applies: Signal<bool>) -> i
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::i18n::{Lang, speaking};
 
     #[test]
     fn an_answer_that_may_not_be_read_is_a_cors_mistake_and_none_at_all_a_dead_node() {
@@ -217,5 +218,19 @@ mod tests {
         assert!(!is_mixed("https:", "https://10.0.0.1"));
         assert!(!is_mixed("https:", "http://localhost:8080"));
         assert!(!is_mixed("http:", "http://10.0.0.1"));
+    }
+
+    #[test]
+    fn each_diagnosis_says_what_it_has_found() {
+        for (diagnosis, expected) in [
+            (Diagnosis::Mixed, "mixed content"),
+            (Diagnosis::Cors, "(CORS)"),
+            (Diagnosis::Preflight, "preflight"),
+            (Diagnosis::Certificate, "certificate"),
+            (Diagnosis::Hangs, "hung"),
+            (Diagnosis::Policy, "Content-Security-Policy"),
+        ] {
+            assert!(speaking(Lang::En, || diagnosis.words(node())).contains(expected), "{diagnosis:?}");
+        }
     }
 }

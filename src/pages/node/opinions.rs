@@ -157,6 +157,7 @@ fn opinion(name: Signal<String>, main: Signal<String>, more: Signal<String>) -> 
 mod tests {
     use super::*;
     use crate::api_service::failover::{Duration, FailureReason};
+    use crate::i18n::{Lang, speaking};
 
     #[test]
     fn real_traffic_that_fails_beside_checks_that_succeed_is_told_apart_from_the_reverse() {
@@ -189,5 +190,22 @@ mod tests {
         assert_eq!(agreement(Some(false), None, NodeState::Healthy), Agreement::OneFailure);
         assert_eq!(agreement(Some(false), Some(false), NodeState::Failed), Agreement::Agree);
         assert_eq!(agreement(None, None, NodeState::Unknown), Agreement::NothingKnown);
+    }
+
+    #[test]
+    fn the_last_request_is_compared_with_the_last_check() {
+        for (check, request, expected_traffic, expected_note, disagrees) in [
+            (true, None, "no requests since", "All three signals agree", false),
+            (true, Some(false), "last request failed", "Health checks succeed but", true),
+            (false, Some(true), "last request succeeded", "Requests succeed but", true),
+            (false, Some(false), "last request failed", "A failure has just occurred", false),
+        ] {
+            let traffic = Traffic::of(request, None, None);
+            let agreed = agreement(Some(check), traffic.verdict(), NodeState::Healthy);
+
+            let [said, note] = speaking(Lang::En, || [traffic.words(node()), agreed.words(node())]);
+            assert!(said.starts_with(expected_traffic) && note.starts_with(expected_note), "{said}: {note}");
+            assert_eq!(agreed.disagrees(), disagrees, "{note}");
+        }
     }
 }

@@ -227,3 +227,32 @@ fn state_of(peer: &PeerView) -> impl IntoView + use<> {
     };
     view! { <span class=class>{state}</span> }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    #[test]
+    fn role_and_leader_come_from_the_raft_status_where_the_health_response_lacks_them() {
+        let status = RaftStatus {
+            node_id: Some("1".into()),
+            state: Some("LEADER".into()),
+            current_leader: Some("1".into()),
+            ..RaftStatus::default()
+        };
+        let [(_, role), _, (_, leader)] = STANDING;
+        let said = |read: fn(&HealthReport, &RaftStatus) -> Option<String>, report: HealthReport| {
+            speaking(Lang::En, || read(&report, &status)).unwrap_or_default().replace('\u{a0}', " ")
+        };
+
+        assert_eq!([role, leader].map(|read| said(read, HealthReport::default())), ["leader", "itself"]);
+        assert_eq!(said(leader, HealthReport { leader_id: Some("2".into()), ..HealthReport::default() }), "node 2");
+    }
+
+    #[test]
+    fn a_peer_that_is_not_in_the_list_is_named_by_its_address_or_else_by_its_id() {
+        let peer = |url: &str| PeerView { url: Some(url.into()), node_id: Some("7".into()), ..PeerView::default() };
+        assert_eq!([name_of(None, &peer("http://paris")), name_of(None, &peer(""))], ["http://paris", "7"]);
+    }
+}

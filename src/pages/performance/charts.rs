@@ -150,3 +150,31 @@ pub fn compared(runs: [Results; 2], events: Memo<Vec<Event>>, have_timelines: bo
     ]);
     view! { <div class="charts charts-3">{charts.map(view).collect_view()}</div> }.into_any()
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn two_seconds(duration: f64, completed: bool) -> TestResults {
+        let bookings = json!({ "requested": 7, "booked": 7, "refused": 0, "failed": 0, "unknown": 0,
+                           "seconds": [{ "booked": 5 }, { "booked": 2 }] });
+        TestResults::read(json!({ "duration": duration, "completed": completed, "bookings": bookings })).unwrap()
+    }
+
+    #[test]
+    fn a_value_stands_in_the_middle_of_its_second_on_an_axis_as_long_as_the_test() {
+        Owner::new().with(|| {
+            let line = by_second(Signal::default(), Memo::new(|_| Some(two_seconds(2.0, true))), booked);
+            let gap = |at| Point { at, value: None };
+            assert_eq!(line.points.get_untracked(), [gap(0.0), Point::new(0.5, 5.0), Point::new(1.5, 2.0), gap(2.0)]);
+        });
+    }
+
+    #[test]
+    fn the_end_of_the_load_is_marked_only_in_a_completed_test_that_went_beyond_it() {
+        let marked = |(duration, completed)| load_ended_before_the_last(&two_seconds(duration, completed));
+        assert_eq!([(1.0, true), (2.0, true), (1.0, false)].map(marked), [Some(1.0), None, None]);
+    }
+}

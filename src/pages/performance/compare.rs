@@ -228,3 +228,69 @@ pub fn compare(state: Performance) -> impl IntoView {
     };
     section("compare", state.words(|text| text.compare), content)
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    fn results(raw: Value) -> TestResults {
+        TestResults::read(raw).unwrap()
+    }
+
+    #[test]
+    fn a_run_has_completed_has_ended_early_or_was_cut_short() {
+        for (raw, expected) in [
+            (json!({ "completed": true }), "completed"),
+            (json!({ "completed": false }), "early"),
+            (json!({ "completed": true, "phase": "stopped" }), "early"),
+            (json!({ "completed": false, "phase": "aborted" }), "cut short: its figures say nothing of the failure"),
+        ] {
+            assert_eq!(speaking(Lang::En, || end(&results(raw.clone()))), expected);
+        }
+    }
+
+    #[test]
+    fn runs_are_compared_by_the_second_only_if_both_report_every_booking() {
+        let timeline =
+            results(json!({ "bookings": { "requested": 1, "booked": 1, "refused": 0, "failed": 0, "unknown": 0 } }));
+        let (readings, single) = (results(json!({ "throughput": [1, 2] })), results(json!({ "throughput": 1 })));
+
+        let said = speaking(Lang::En, || [&timeline, &readings, &single].map(reports));
+        assert_eq!(said, ["every booking", "readings", "one number for each measure"]);
+        assert_eq!([&timeline, &readings].map(|other| have_timelines([&timeline, other])), [true, false]);
+    }
+
+    #[test]
+    fn only_the_options_that_differ_are_listed() {
+        let a = results(json!({ "configuration": { "enableStress": true, "enableFailures": true } }));
+        let b = results(json!({ "configuration": { "enableStress": true, "enableFailures": false,
+                                               "enableConflictSimulation": true } }));
+
+        let rows = speaking(Lang::En, || settings([&a, &b]));
+        let rows: Vec<_> = rows.iter().map(|row| [&row.name, &row.values[0], &row.values[1]]).collect();
+        assert_eq!(rows, [["Lose responses", "yes", "no"], ["Simulate conflicts", "–", "yes"]]);
+    }
+
+    #[test]
+    fn a_last_reading_is_not_compared_with_a_mean() {
+        let [single, readings] = [json!(3), json!([5, 7])].map(|latency| results(json!({ "vcubeLatency": latency })));
+        let rows = speaking(Lang::En, || figures([&single, &readings]));
+        let names: Vec<_> = rows.iter().map(|row| row.name.as_str()).collect();
+        assert_eq!(
+            names,
+            ["Causal latency (VCube), p95 of the readings", "Causal latency (VCube), p99 of the readings"]
+        );
+    }
+
+    #[test]
+    fn no_change_is_worked_out_against_a_run_that_was_cut_short() {
+        let whole = results(json!({ "vcubeLatency": 3 }));
+        let cut = results(json!({ "vcubeLatency": 6, "phase": "aborted" }));
+
+        let rows = figures([&whole, &cut]);
+        assert_eq!(rows.iter().map(|row| row.change.as_str()).collect::<Vec<_>>(), [format::ABSENT]);
+    }
+}

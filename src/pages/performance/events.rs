@@ -190,4 +190,36 @@ mod tests {
         assert_eq!(said(&[Event { to: 10.2, ..stall }, down, election]).as_deref(), Some("node 2 lost the lead"));
         assert_eq!(said(&[event(What::Down(2), 2.0, 9.0), Event { from: 20.0, to: 20.0, ..election }]), None);
     }
+
+    #[test]
+    fn events_are_in_the_order_of_time_and_another_outage_of_the_same_node_is_one_of_its_own() {
+        let reported = serde_json::json!([
+            { "kind": "leader", "node": "1", "previous": "2", "at": 8 },
+            { "kind": "stall", "node": "0", "at": 4, "until": 6 },
+            { "kind": "newer", "node": "0", "at": 1 },
+        ]);
+        let bookings = serde_json::json!({ "requested": 0, "booked": 0, "refused": 0, "failed": 0, "unknown": 0,
+                                       "events": reported });
+        let results = TestResults::read(serde_json::json!({ "bookings": bookings })).unwrap();
+        let outages = [(1.0, 2.0), (5.0, 7.0), (9.0, 10.0)].map(|(from, to)| Outage { node: 0, from, to });
+
+        let found = events(&results, &outages, &|id| id.parse().ok());
+        let expected = [
+            (What::Down(0), 1.0, 2.0),
+            (What::Stall(0), 4.0, 6.0),
+            (What::Leader { node: 1, previous: 2 }, 8.0, 8.0),
+            (What::Down(0), 9.0, 10.0),
+        ];
+        assert_eq!(found.iter().map(|event| (event.what, event.from, event.to)).collect::<Vec<_>>(), expected);
+    }
+
+    #[test]
+    fn an_election_before_a_pause_does_not_explain_it_and_a_node_that_was_down_twice_is_one_node() {
+        let event = |what, from, to| Event { what, from, to, is_seen_here: false };
+        let election = event(What::Leader { node: 0, previous: 1 }, 2.0, 2.0);
+        let events = [election, event(What::Down(2), 3.0, 6.0), event(What::Down(2), 7.0, 10.0)];
+
+        let said = speaking(Lang::En, || during(Period { from: 3.0, to: 10.0 }, &events));
+        assert_eq!(said.as_deref(), Some("node\u{a0}2 was down"));
+    }
 }

@@ -132,3 +132,63 @@ impl History {
         serde_json::to_string_pretty(&self.runs().iter().map(run).collect::<Vec<_>>()).unwrap_or_default()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::endpoints::performance::TestResults;
+    use crate::i18n::{Lang, speaking};
+    use crate::pages::performance::events::Outage;
+
+    fn history() -> History {
+        let spread = |first: u32| json!({ "mean": 0, "p50": first, "p99": first + 1, "max": first + 2 });
+        let raw = json!({
+            "testId": "a", "completed": true, "duration": 4,
+            "configuration": { "seatsPerProvider": 20, "reservationRate": 25, "enableFailures": true },
+            "metrics": { "raftConsensusTime": (1..=100).collect::<Vec<_>>(), "successRate": 90, "conflictRate": 7 },
+            "bookings": {
+                "requested": 100, "booked": 90, "refused": 7, "failed": 2, "unknown": 1,
+                "timeMs": spread(30), "consensusMs": spread(20), "causalMs": spread(10),
+                "seconds": [{ "booked": 90, "p50Ms": 8, "maxMs": 19 }],
+                "events": [{ "kind": "down", "node": "2", "at": 1, "until": 3 }]
+            }
+        });
+        let outages = vec![Outage { node: 1, from: 1.0, to: 2.0 }];
+
+        let mut history = History::default();
+        history.record(Run { name: "first".into(), outages, ..Run::new(5.0, TestResults::read(raw).unwrap()) });
+        history
+    }
+
+    #[test]
+    fn every_figure_stands_under_its_own_heading() {
+        crate::time::zone::set_site(Some("UTC".into()));
+        let csv = speaking(Lang::En, || history().to_csv(|at| at.to_string())).replace('"', "");
+        let (head, line) = csv.trim_end().split_once("\r\n").unwrap();
+        let cells: Vec<_> = head.split(',').zip(line.split(',')).map(|(name, cell)| format!("{name}={cell}")).collect();
+
+        let expected = "seenAt=5,seatsPerProvider=20,reservationRate=25,enableFailures=true,conflictRate=7,failureRate=3,\
+        raftConsensusTimeP95=95,raftConsensusTimeP99=99,disturbed=true,name=first,\
+        requested=100,booked=90,refused=7,failed=2,unknown=1,bookedPerSecond=22.5,events=down 2 at 1 until 3,\
+        bookingP50Ms=30,bookingP99Ms=31,bookingMaxMs=32,consensusP50Ms=20,consensusP99Ms=21,consensusMaxMs=22,\
+        causalP50Ms=10,causalP99Ms=11,causalMaxMs=12";
+        for cell in expected.split(',') {
+            assert!(cells.iter().any(|found| found == cell), "{cell} in {cells:?}");
+        }
+    }
+
+    #[test]
+    fn a_second_is_exported_with_its_median_and_its_slowest_booking() {
+        let csv = speaking(Lang::En, || history().seconds_to_csv()).replace('"', "");
+        assert_eq!(csv, "testId,name,second,booked,p50Ms,maxMs\r\na,first,0,90,8,19\r\n");
+    }
+
+    #[test]
+    fn json_has_what_the_browser_knows_beside_the_results_as_they_came() {
+        let history = history();
+        let exported: Value = serde_json::from_str(&history.to_json(|at| at.to_string())).unwrap();
+
+        let (outages, results) = (json!([{ "node": 1, "from": 1.0, "to": 2.0 }]), history.runs()[0].results.raw());
+        assert_eq!(exported, json!([{ "seenAt": "5", "name": "first", "outages": outages, "results": results }]));
+    }
+}

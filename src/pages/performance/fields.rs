@@ -226,4 +226,23 @@ mod tests {
             speaking(Lang::En, || configuration_of(&typed, [false; 4], 3)).expect_err("there are only five providers");
         assert_eq!(problems[HOT], "At most the number of providers.");
     }
+
+    #[test]
+    fn a_number_may_be_at_its_limits_and_entry_nodes_are_limited_by_the_cluster() {
+        let problem = |index: usize, text: &str| {
+            let mut typed = typed();
+            text.clone_into(&mut typed[index]);
+            speaking(Lang::En, || configuration_of(&typed, [false; 4], 3)).err().map(|problems| problems[index].clone())
+        };
+
+        assert_eq!([problem(0, "1"), problem(0, " 50 "), problem(HOT, "5")], [None, None, None]);
+        assert_eq!(problem(0, "51").as_deref(), Some("A whole number from 1 to 50."));
+        assert_eq!(problem(4, "").as_deref(), Some("A number from 0.1 to 30."));
+        assert_eq!(problem(NODES, "4").as_deref(), Some("A whole number from 1 to 3."));
+    }
+
+    #[test]
+    fn a_preset_enters_through_every_node_and_is_written_in_the_language_of_the_page() {
+        assert_eq!(speaking(Lang::Fr, || PRESETS[0].typed(5)), ["3", "20", "5", "10", "0,5", "20", "", "", "", ""]);
+    }
 }

@@ -159,3 +159,71 @@ pub fn timed(results: &TestResults, bookings: Option<&Bookings>) -> [Timed; 3] {
         of(measure_name(Measure::VcubeLatency), all.causal_ms),
     ]
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    fn lasting(seconds: usize, phase: &str) -> TestResults {
+        let bookings = json!({ "requested": 70, "booked": 60, "refused": 0, "failed": 10, "unknown": 0,
+                           "seconds": vec![json!({ "booked": 1 }); seconds] });
+        TestResults::read(json!({ "duration": 4, "phase": phase, "bookings": bookings })).unwrap()
+    }
+
+    #[test]
+    fn the_rate_is_over_the_load_unless_the_last_booking_ended_two_seconds_after_it() {
+        let rate = |results: TestResults| (overran(&results), booked_per_second(&results));
+        assert_eq!(rate(lasting(5, "completed")), (None, Some(15.0)));
+        assert_eq!(rate(lasting(6, "completed")), (Some(6.0), Some(10.0)));
+        assert_eq!(rate(lasting(4, "aborted")), (None, None));
+    }
+
+    #[test]
+    fn a_backend_without_bookings_has_its_rates_as_figures() {
+        let raw = json!({ "duration": 12, "successRate": 90, "conflictRate": 7, "hotProducerEfficiency": 80,
+                      "securityValidations": 600 });
+        let figures = speaking(Lang::En, || counts(&TestResults::read(raw.clone()).unwrap(), None));
+
+        let found: Vec<_> = figures.iter().map(|figure| (figure.name.as_str(), figure.value, figure.unit)).collect();
+        let expected = [
+            ("Duration", Some(12.0), Unit::Seconds),
+            ("Successful reservations", Some(90.0), Unit::Percent),
+            ("Conflicts", Some(7.0), Unit::Percent),
+            ("Failures", Some(3.0), Unit::Percent),
+            ("Hot producer efficiency", Some(80.0), Unit::Percent),
+            ("Security checks", Some(600.0), Unit::Count),
+        ];
+        assert_eq!(found, expected);
+    }
+
+    #[test]
+    fn only_the_figures_whose_unit_is_a_guess_are_unsure() {
+        let unsure =
+            |raw| counts(&TestResults::read(raw).unwrap(), None).iter().map(|one| one.is_unsure).collect::<Vec<_>>();
+        assert_eq!(unsure(json!({ "duration": 12, "successRate": 1 })), [false, true, true, true, true, false]);
+        assert_eq!(unsure(json!({ "duration": 5_000, "successRate": 90 })), [true, false, false, false, false, false]);
+    }
+
+    #[test]
+    fn readings_have_a_mean_and_percentiles_and_a_single_number_is_only_the_last() {
+        let timed_of = |raw| {
+            let results = TestResults::read(raw).unwrap();
+            speaking(Lang::En, || timed(&results, None).map(|timed| timed.figures))
+        };
+        let values = |figures: &[Figure; 3]| figures.each_ref().map(|figure| figure.value);
+
+        let [latency, consensus, throughput] =
+            timed_of(json!({ "vcubeLatency": (1..=100).collect::<Vec<_>>(), "throughput": [2, 4] }));
+        assert_eq!(values(&latency), [50.5, 95.0, 99.0].map(Some));
+        assert_eq!(values(&consensus), [None; 3]);
+        assert_eq!(latency[0].name, "Causal latency (VCube), average of the readings");
+        assert_eq!((latency[0].unit, throughput[0].unit), (Unit::Milliseconds, Unit::PerSecond));
+
+        let [_, consensus, _] = timed_of(json!({ "raftConsensusTime": 7 }));
+        assert_eq!(values(&consensus), [Some(7.0), None, None]);
+        assert_eq!(consensus[0].name, "Raft consensus, last of the readings");
+    }
+}

@@ -255,4 +255,26 @@ mod tests {
         history.record(Run::new(0.0, TestResults::read(json!({ "vcubeLatency": 3.642 })).expect("results")));
         assert_eq!(speaking(Lang::En, || history.to_csv(|_| String::new())).matches("3.642").count(), 1);
     }
+
+    #[test]
+    fn a_run_that_was_disturbed_stays_so_and_takes_newer_results_and_outages() {
+        let outages = |node| vec![Outage { node, from: 1.0, to: 4.0 }];
+        let mut history = History::default();
+        history.record(Run { disturbed: true, outages: outages(1), ..Run::new(1.0, results("a", 3.0)) });
+        history.record(Run { outages: outages(2), ..Run::new(2.0, results("a", 4.0)) });
+
+        let expected = Run { disturbed: true, outages: outages(2), ..Run::new(1.0, results("a", 4.0)) };
+        assert_eq!(History::parse(&history.to_text()), Some(History(vec![expected])));
+    }
+
+    #[test]
+    fn runs_without_an_id_are_told_apart_by_their_results_and_named_one_by_one() {
+        let run = |at, throughput: u32| Run::new(at, TestResults::read(json!({ "throughput": throughput })).unwrap());
+        let mut history = History::default();
+        assert_eq!([run(1.0, 5), run(2.0, 6), run(3.0, 5)].map(|run| history.record(run)), [true, true, false]);
+        assert!(!history.contains(&results("a", 3.0)));
+
+        history.rename("1", &"é".repeat(70));
+        assert_eq!(history.runs().iter().map(|run| run.name.chars().count()).collect::<Vec<_>>(), [0, 60]);
+    }
 }

@@ -127,4 +127,26 @@ mod tests {
         assert_eq!(of(json!({ "aggressiveSubscriberCount": 0, "enableFailures": false })), None);
         assert_eq!(of(json!({ "aggressiveSubscriberCount": 1 })).as_deref(), Some("options: aggressive subscribers"));
     }
+
+    #[test]
+    fn the_maximum_load_replaces_the_rate_that_was_asked_for() {
+        let rate = |is_stress| {
+            let configuration = json!({ "reservationRate": 20, "enableStress": is_stress });
+            asked_rate(&TestResults::read(json!({ "configuration": configuration })).unwrap())
+        };
+        assert_eq!([false, true].map(rate), [Some(20.0), None]);
+    }
+
+    #[test]
+    fn rates_are_claimed_unless_the_test_ended_early_without_a_reason() {
+        for (raw, is_running, expected) in [
+            (json!({ "completed": true }), false, true),
+            (json!({}), false, true),
+            (json!({ "completed": false }), true, true),
+            (json!({ "completed": false, "phase": "stopped" }), false, true),
+            (json!({ "completed": false }), false, false),
+        ] {
+            assert_eq!(claims_rates(&TestResults::read(raw.clone()).unwrap(), is_running), expected, "{raw}");
+        }
+    }
 }

@@ -436,4 +436,39 @@ mod tests {
         assert!(seen(Some("a")).is_of(&results(Some("a"))) && !seen(Some("a")).is_of(&results(Some("b"))));
         assert!(seen(None).is_of(&results(Some("a"))) && seen(Some("a")).is_of(&results(None)));
     }
+
+    #[test]
+    fn a_running_test_is_silent_from_three_seconds_after_its_next_second_was_due() {
+        let bookings = serde_json::json!({ "requested": 2, "booked": 2, "refused": 0, "failed": 0, "unknown": 0,
+                                       "seconds": [{ "booked": 1 }, { "booked": 1 }] });
+        let silent = |running, now_ms| {
+            let known = progress(status(Some(running)), serde_json::json!({ "bookings": bookings }));
+            Progress { began_ms: Some(10_000.0), ..known }.silent_for(now_ms)
+        };
+
+        assert_eq!([15_999.0, 16_000.0, 20_500.0].map(|now_ms| silent(true, now_ms)), [None, Some(3), Some(7)]);
+        assert_eq!(silent(false, 20_500.0), None);
+    }
+
+    #[test]
+    fn a_test_began_at_the_earliest_time_that_any_of_its_own_answers_suggests() {
+        let at = |test: &str, began_ms| {
+            let status = TestStatus { test_id: Some(test.into()), ..status(Some(true)) };
+            Progress { began_ms: Some(began_ms), ..progress(status, serde_json::json!({})) }
+        };
+        let began = |(test, began_ms)| at(test, began_ms).after(Some(at("a", 500.0))).began_ms;
+        assert_eq!([("a", 400.0), ("a", 900.0), ("b", 900.0)].map(began), [400.0, 500.0, 900.0].map(Some));
+    }
+
+    #[test]
+    fn a_conflict_means_that_a_test_runs_only_when_one_was_to_be_started() {
+        let conflict = ApiError::Refused { status: 409, code: None, message: None };
+        let rejected = Failure::Rejected(conflict.clone());
+        assert_eq!(failure_text(&rejected, true), performance().runs_already);
+        assert_eq!(failure_text(&rejected, false), error_text(&conflict));
+        assert_eq!(
+            failure_text(&Failure::Unknown(ApiError::Server { status: 500 }), true),
+            performance().outcome_unknown
+        );
+    }
 }

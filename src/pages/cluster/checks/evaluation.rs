@@ -556,4 +556,91 @@ mod tests {
         assert_eq!(clock([(-3_600_000.0, true), (-3_600_000.0, true), (12.0, false)]), Some((Grade::Pass, false)));
         assert_eq!(clock([(12.0, true), (12.0, true), (90_000.0, false)]), Some((Grade::Fail, false)));
     }
+
+    fn outcome(facts: &Facts, check: Check) -> (Grade, Measured) {
+        let outcome = facts.evaluate().into_iter().find(|outcome| outcome.check == check).unwrap();
+        (outcome.grade, outcome.measured)
+    }
+
+    #[test]
+    fn a_check_that_fails_names_the_nodes_and_the_value_that_made_it_fail() {
+        let ms = Duration::from_millis;
+        let versions = [("1.3.9".into(), vec![2]), ("1.4.0".into(), vec![0, 1])];
+        for (check, expected) in [
+            (Check::Leader, Measured::Leaders([(2, 8), (0, 7)])),
+            (Check::Terms, Measured::Terms { lowest: 1, highest: 9 }),
+            (Check::Lag, Measured::Lag { node: 2, entries: 100 }),
+            (Check::RoundTrips, Measured::Span { from: 1, to: 2, span: ms(140) }),
+            (Check::Skew, Measured::Span { from: 1, to: 2, span: ms(900) }),
+            (Check::Versions, Measured::Versions(versions.into())),
+            (Check::Identities, Measured::Strangers(vec![3])),
+            (Check::Access, Measured::Closed(vec![0, 1, 2])),
+            (Check::Sockets, Measured::Sockets { node: 1, open: 6 }),
+            (Check::Margin, Measured::Margin(0)),
+            (Check::Clock, Measured::Clock { off: ms(61_000), ahead: false }),
+        ] {
+            assert_eq!(outcome(&with_fault(check), check).1, expected);
+        }
+    }
+
+    #[test]
+    fn a_value_at_a_limit_is_still_within_it() {
+        let grades = |check, set: fn(&mut Scene, usize, usize, f64), values: [f64; 4]| {
+            values.map(|ms| {
+                let mut scene = Scene::new(3);
+                set(&mut scene, 0, 1, ms);
+                outcome(&facts_of(&scene), check).0
+            })
+        };
+
+        let expected = [Grade::Pass, Grade::Warn, Grade::Warn, Grade::Fail];
+        assert_eq!(grades(Check::RoundTrips, Scene::tests_take, [50.0, 51.0, 100.0, 101.0]), expected);
+        assert_eq!(grades(Check::Skew, Scene::clock_is_ahead, [50.0, 51.0, 500.0, 501.0]), expected);
+    }
+
+    #[test]
+    fn terms_that_are_two_apart_are_more_than_an_election_explains() {
+        let mut scene = Scene::new(3);
+        scene.is_in_term(1, 3);
+        assert_eq!(outcome(&facts_of(&scene), Check::Terms).0, Grade::Fail);
+    }
+
+    #[test]
+    fn a_cut_is_named_in_its_direction_and_an_old_round_trip_does_not_count() {
+        let mut scene = Scene::new(3);
+        scene.tests_take(1, 2, 140.0);
+        scene.says_of_old(1, 2, "correct", None, 50_000);
+        assert_eq!(outcome(&Facts { matrix: scene.matrix(), ..Facts::default() }, Check::RoundTrips).0, Grade::Pass);
+
+        let mut scene = Scene::new(3);
+        scene.says(1, 2, "faulty", None);
+        assert_eq!(outcome(&facts_of(&scene), Check::RoundTrips), (Grade::Fail, Measured::Cut { from: 1, to: 2 }));
+    }
+
+    #[test]
+    fn one_node_with_repeated_preflights_or_closed_to_the_page_is_enough_to_fail() {
+        let mut facts = facts_of(&Scene::new(3));
+        let times = Preflight { plain_ms: 2.0, signed_ms: 4.0 };
+        let measurement =
+            NodeMeasurement { access: Access::Closed, preflight: Some(times), ..NodeMeasurement::default() };
+        facts.measurements.insert(1, measurement);
+
+        assert_eq!(outcome(&facts, Check::Preflights), (Grade::Fail, Measured::Preflight { node: 1, times }));
+        assert_eq!(outcome(&facts, Check::Access), (Grade::Fail, Measured::Closed(vec![1])));
+    }
+
+    #[test]
+    fn the_last_node_of_several_is_not_said_to_agree_with_the_others() {
+        let mut scene = Scene::new(3);
+        scene.kill(2);
+        assert_eq!(outcome(&facts_of(&scene), Check::Identities), (Grade::Pass, Measured::Distinct(2)));
+
+        scene.kill(1);
+        let mut facts = facts_of(&scene);
+        facts.nodes.truncate(1);
+        let grades =
+            |facts: &Facts| [Check::Terms, Check::Versions, Check::Identities].map(|check| outcome(facts, check).0);
+        assert_eq!(grades(&facts), [Grade::Unknown; 3]);
+        assert_eq!(grades(&facts_of(&Scene::new(1))), [Grade::Pass; 3]);
+    }
 }

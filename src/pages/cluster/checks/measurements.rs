@@ -162,3 +162,22 @@ fn quicker(best: Option<ClockReading>, next: Option<ClockReading>) -> Option<Clo
 fn in_ms(span: Duration) -> f64 {
     span.as_secs_f64() * 1_000.0
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_preflight_is_repeated_when_a_request_with_a_token_takes_much_longer() {
+        let is_repeated = |(plain_ms, signed_ms)| Preflight { plain_ms, signed_ms }.is_repeated();
+        assert_eq!([(10.0, 15.0), (10.0, 16.0), (16.0, 10.0)].map(is_repeated), [false, true, false]);
+        assert!(!is_repeated((0.0, 0.3)), "the clock of a browser is not that precise");
+    }
+
+    #[test]
+    fn the_fastest_answer_counts_and_a_missing_one_changes_nothing() {
+        let reading = |ms| ClockReading { took: Duration::from_millis(ms), ahead_ms: None, raft: None };
+        let best = [None, Some(9), Some(4), None, Some(7)].map(|ms| ms.map(reading)).into_iter().fold(None, quicker);
+        assert_eq!(best.map(|best| in_ms(best.took)), Some(4.0));
+    }
+}

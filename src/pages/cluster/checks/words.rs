@@ -100,6 +100,7 @@ pub(super) fn measured(measured: &Measured) -> String {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
+    use crate::pages::cluster::checks::measurements::Preflight;
 
     fn text(value: &Measured) -> String {
         measured(value).replace('\u{a0}', " ")
@@ -126,5 +127,38 @@ mod tests {
         for lang in [Lang::Fr, Lang::En] {
             assert!(speaking(lang, || advice(&outcome)).is_some_and(|advice| advice.contains("timeZone")));
         }
+    }
+
+    #[test]
+    fn the_values_of_a_measurement_stand_in_their_places() {
+        let (off, times) = (Duration::from_secs(2), Preflight { plain_ms: 2.0, signed_ms: 4.5 });
+        for (value, expected) in [
+            (Measured::Leader { node: 1, term: None }, "node 1"),
+            (Measured::Terms { lowest: 4, highest: 4 }, "term 4"),
+            (Measured::Terms { lowest: 4, highest: 7 }, "from 4 to 7"),
+            (Measured::Cut { from: 1, to: 2 }, "Node 1 cannot reach node 2"),
+            (Measured::Versions([("1.4.0".into(), vec![0, 1])].into()), "1.4.0"),
+            (Measured::Strangers(vec![3]), "to correct: node 3"),
+            (Measured::Closed(vec![0, 2]), "blocked for this page: nodes 0 and 2"),
+            (Measured::Preflight { node: 1, times }, "4.5 ms with a token, 2.0 ms without (node 1)"),
+            (Measured::Sockets { node: 1, open: 5 }, "5 of 6 at most (node 1)"),
+            (Measured::Clock { off, ahead: true }, "2.0 s ahead"),
+            (Measured::Clock { off, ahead: false }, "2.0 s behind"),
+        ] {
+            assert_eq!(speaking(Lang::En, || text(&value)), expected);
+        }
+    }
+
+    #[test]
+    fn a_warning_and_a_failure_come_with_advice_and_look_like_trouble() {
+        let shown = |grade| {
+            let outcome = Outcome { check: Check::Lag, grade, measured: Measured::Nothing };
+            speaking(Lang::En, || (grade_word(checks(), grade), state_of(grade), advice(&outcome).is_some()))
+        };
+
+        assert_eq!(shown(Grade::Pass), ("passed", NodeState::Healthy, false));
+        assert_eq!(shown(Grade::Unknown), ("unknown", NodeState::Unknown, false));
+        assert_eq!(shown(Grade::Warn), ("warning", NodeState::Suspect, true));
+        assert_eq!(shown(Grade::Fail), ("failed", NodeState::Failed, true));
     }
 }
