@@ -253,3 +253,142 @@ const fn actor_word(actor: Actor) -> &'static str {
         Actor::Operator => "operator",
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::decode::DecodeError;
+    use crate::api_service::failover::{CallId, NodeState, RecentFigures, Requirement, SlowerThan};
+    use crate::api_service::scripted::{empty_cluster, node_reporting};
+
+    fn ms(millis: u64) -> Duration {
+        Duration::from_millis(millis)
+    }
+
+    fn wall_clock(at: Timestamp) -> f64 {
+        1_000.0 + at.as_millis() as f64
+    }
+
+    fn exported(entries: &[Entry], snapshot: &ClusterSnapshot, unreadable: &[(String, Unreadable)]) -> Value {
+        serde_json::from_str(&journal_json(entries, snapshot, unreadable, &wall_clock)).unwrap()
+    }
+
+    #[test]
+    fn the_export_has_each_figure_of_the_cluster_under_its_own_name() {
+        let counters = Counters {
+            attempts: 1,
+            probes: 2,
+            hedges: 3,
+            hedges_won: 4,
+            hedges_refused: 5,
+            moves: 6,
+            rescues: 7,
+            budget_refused: 8,
+        };
+        let snapshot = ClusterSnapshot {
+            taken_at: Timestamp::from_millis(90),
+            current: Some(0),
+            preferred: Some(1),
+            leader: Some(2),
+            required: Some(Requirement { index: 3, until: Timestamp::ZERO }),
+            local_fault: Some(Timestamp::from_millis(80)),
+            online: false,
+            counters,
+            ..empty_cluster()
+        };
+        let entry = Entry { sequence: 5, at: Timestamp::from_millis(70), event: JournalEvent::OutageBegan };
+        let first = DecodeError { path: String::new(), why: "bad".into() };
+
+        let expected = json!({
+            "exportedAt": 1_090, "current": 0, "preferred": 1, "leader": 2, "required": 3, "localFaultSince": 1_080,
+            "online": false, "nodes": [], "events": [{ "sequence": 5, "time": 1_070, "kind": "outage-began" }],
+            "unreadable": [{ "path": "/x", "count": 1, "total": 4, "first": "bad" }],
+            "counters": { "attempts": 1, "probes": 2, "hedges": 3, "hedgesWon": 4, "hedgesRefused": 5, "moves": 6,
+                "rescues": 7, "budgetRefused": 8 },
+        });
+        assert_eq!(exported(&[entry], &snapshot, &[("/x".into(), Unreadable { count: 1, total: 4, first })]), expected);
+    }
+
+    #[test]
+    fn the_export_has_each_figure_of_a_node_under_its_own_name() {
+        let node = NodeSnapshot {
+            index: 2,
+            reason: Some(FailureReason::TimedOut),
+            latency: Some(ms(10)),
+            p50: Some(ms(50)),
+            p95: Some(ms(95)),
+            p99: Some(ms(99)),
+            lately: RecentFigures { p50: None, p95: Some(ms(195)), p99: None, success_percent: Some(75) },
+            last_checked: Some(Timestamp::from_millis(9)),
+            last_seen: Some(Timestamp::from_millis(8)),
+            successes: 7,
+            failures: 6,
+            slower: Some(SlowerThan { latency: ms(10), than: 1, other: ms(1) }),
+            ..node_reporting(NodeState::Failed, "{}")
+        };
+
+        let expected = json!([{ "index": 2, "url": "http://node-0.test", "state": "failed", "reason": "timed-out",
+            "latencyMs": 10, "p50Ms": 50, "p95Ms": 95, "p99Ms": 99, "latelyP95Ms": 195, "latelySuccessPercent": 75,
+            "lastChecked": 1_009, "lastSeen": 1_008, "successes": 7, "failures": 6, "slowerThan": 1 }]);
+        assert_eq!(exported(&[], &ClusterSnapshot { nodes: vec![node], ..empty_cluster() }, &[])["nodes"], expected);
+    }
+
+    #[test]
+    fn an_exported_event_tells_its_nodes_and_figures_apart() {
+        use JournalEvent::*;
+        let (a, b) = (|| "a".into(), || "b".into());
+        let (call, reason, waited) = (CallId(1), FailureReason::Silent, ms(40));
+
+        for (event, expected) in [
+            (
+                AttemptFailed { call, node: a(), reason, waited },
+                json!({ "call": 1, "node": "a", "reason": "silent", "waitedMs": 40 }),
+            ),
+            (
+                RequestMoved { call, from: a(), to: b(), reason, waited },
+                json!({ "call": 1, "from": "a", "to": "b", "reason": "silent", "waitedMs": 40 }),
+            ),
+            (Hedged { call, from: a(), to: b() }, json!({ "call": 1, "from": "a", "to": "b" })),
+            (CallFailed { call, waited, attempts: 3 }, json!({ "call": 1, "waitedMs": 40, "attempts": 3 })),
+            (
+                NodeChanged { node: a(), from: NodeState::Healthy, to: NodeState::Failed, reason: Some(reason) },
+                json!({ "node": "a", "from": "healthy", "to": "failed", "reason": "silent" }),
+            ),
+            (
+                CurrentChanged { from: a(), to: b(), by: Actor::Automatic, waited: Some(waited) },
+                json!({ "from": "a", "to": "b", "by": "automatic", "waitedMs": 40 }),
+            ),
+            (PreferenceChanged { node: Some(a()) }, json!({ "node": "a", "by": "operator" })),
+            (
+                FoundSlow { node: a(), latency: ms(90), than: b(), other: ms(5), kept: true },
+                json!({ "node": "a", "latencyMs": 90, "than": "b", "otherMs": 5, "kept": true }),
+            ),
+            (LowSuccessRate { node: a(), percent: 40, usual: 99 }, json!({ "node": "a", "percent": 40, "usual": 99 })),
+            (ForeignNode { node: a(), cluster: b() }, json!({ "node": "a", "cluster": "b" })),
+            (ClusterFollowed { node: a(), cluster: b() }, json!({ "node": "a", "cluster": "b", "by": "operator" })),
+            (SameNode { node: a(), first: b() }, json!({ "node": "a", "first": "b" })),
+            (WallClockMoved { by: waited, forward: false }, json!({ "byMs": 40, "forward": false })),
+        ] {
+            assert_eq!(details(&event), expected);
+        }
+    }
+
+    #[test]
+    fn every_reason_is_read_back_from_its_word() {
+        use FailureReason::*;
+        for reason in [
+            Network,
+            TimedOut,
+            Silent,
+            StreamLost,
+            Status(502),
+            Malformed,
+            Draining,
+            Marked,
+            Unsendable,
+            LowSuccessRate,
+        ] {
+            assert_eq!(reason_of(&reason_word(reason)), Some(reason));
+        }
+    }
+}

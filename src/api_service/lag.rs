@@ -69,3 +69,28 @@ fn last_applied(node: &NodeSnapshot) -> Option<u64> {
 fn has_quorum(node: &NodeSnapshot) -> bool {
     node.state.usable() && node.health.as_ref().is_some_and(|health| health.quorum != Some(false))
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::api_service::scripted::Stage;
+
+    #[test]
+    fn older_data_is_a_lag_unless_a_majority_with_the_leader_has_gone_back() {
+        let leader = |applied: u8| format!(r#"{{"role":"leader","term":1,"lastApplied":{applied}}}"#);
+        let follower = |applied: u8| format!(r#"{{"role":"follower","term":1,"lastApplied":{applied}}}"#);
+        let without_role = |applied: u8| format!(r#"{{"lastApplied":{applied}}}"#);
+        let cut_off = || r#"{"role":"follower","term":1,"lastApplied":5,"quorum":false}"#.to_owned();
+
+        for (nodes, lags) in [
+            (vec![leader(5), follower(5), follower(9)], false),
+            (vec![leader(9), follower(5), follower(5)], true),
+            (vec![leader(5), follower(9), follower(9)], true),
+            (vec![leader(5), follower(5), follower(9), follower(9)], true),
+            (vec![leader(5), cut_off(), follower(9)], true),
+            (vec![without_role(5), without_role(5), without_role(9)], false),
+        ] {
+            let api = Stage::reporting(&nodes.iter().map(String::as_str).collect::<Vec<_>>()).api;
+            assert_eq!((api.lags(5, 9), api.lags(9, 9)), (lags, false), "{nodes:?}");
+        }
+    }
+}

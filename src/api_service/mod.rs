@@ -51,6 +51,7 @@ mod new_password;
 pub mod operator;
 pub mod pending;
 mod prefetch;
+pub(crate) mod scripted;
 mod tests;
 
 use std::cell::{Cell, RefCell};

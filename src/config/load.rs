@@ -228,4 +228,25 @@ mod tests {
             assert!(!is_loopback(host), "{host}");
         }
     }
+
+    #[test]
+    fn the_pauses_between_the_questions_grow() {
+        let mut pauses = Vec::new();
+        let pause = |ms| {
+            pauses.push(ms);
+            std::future::ready(())
+        };
+
+        assert!(block_on(load_by(|| std::future::ready(None), pause, false)).is_err());
+        assert_eq!(pauses, [300, 1_000, 2_500]);
+    }
+
+    #[test]
+    fn a_file_comes_with_its_gateways_and_with_what_was_left_out_of_them() {
+        let text = r#"{"nodes":["/node/0"],"gateways":["https://a.test"],"maintenance":"/node/0"}"#;
+
+        let file = read_file(Some((200, text.into())), false).unwrap();
+        assert_eq!(file.topology.gateways(), ["https://a.test"]);
+        assert_eq!(file.omitted, [Problem::MaintenanceNotAList]);
+    }
 }

@@ -194,4 +194,30 @@ mod tests {
         let rollout = Rollout::new(list("a"), second(0));
         assert_eq!([true, false].map(|has| rollout.pause(has, second(900))), [READ_EVERY, PAUSE_WITHOUT_NODES]);
     }
+
+    #[test]
+    fn the_earlier_list_is_ignored_for_forty_seconds_after_the_present_one_was_last_read() {
+        let mut rollout = Rollout::new(list("old"), second(0));
+        rollout.read(list("new"), second(100));
+        assert_eq!(rollout.read(list("new"), second(130)), Decision::Same);
+
+        assert_eq!(rollout.read(list("old"), second(160)), Decision::Ignore);
+        assert_eq!(rollout.pause(true, second(160)), Duration::from_secs(10));
+        assert_eq!(rollout.read(list("old"), second(170)), Decision::Adopt);
+        assert_eq!(rollout.present(), &list("old"));
+    }
+
+    #[test]
+    fn after_a_sign_of_change_the_pause_is_twice_the_time_since() {
+        let mut rollout = Rollout::new(list("a"), second(0));
+        rollout.expect_change(second(100));
+
+        assert_eq!([100, 104, 120, 130].map(|at| rollout.pause(true, second(at)).as_secs()), [2, 8, 40, 55]);
+    }
+
+    #[test]
+    fn an_edition_that_was_not_named_for_forty_seconds_is_news_again() {
+        let mut rollout = Rollout::new(list("a"), second(0));
+        assert_eq!([0, 39, 79].map(|at| rollout.see_edition("b", second(at))), [true, false, true]);
+    }
 }

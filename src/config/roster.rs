@@ -263,4 +263,24 @@ mod tests {
         enrol(&mut roster, "/a Lyon=/b");
         assert!(roster.is_worth_storing());
     }
+
+    #[test]
+    fn a_merge_keeps_the_machines_that_only_this_tab_knows() {
+        let (mut own, mut stored) = (Roster::default(), Roster::default());
+        enrol(&mut own, "Paris=/a /b");
+        enrol(&mut stored, "Lyon=/a");
+
+        own.merge(stored);
+        assert_eq!(own.get("/a").map(|machine| machine.entry.key()), Some("Lyon"));
+        assert_eq!(ids(own.0), "/a /b");
+    }
+
+    #[test]
+    fn a_machine_without_a_name_that_has_left_is_found_by_the_key_of_its_gateway() {
+        let mut roster = Roster::default();
+        enrol_keys(&mut roster, "~a ~b", "ab");
+        enrol_keys(&mut roster, "~a", "a");
+
+        assert_eq!(["~a", "~b"].map(|key| roster.former(key).map(|machine| &*machine.id)), [None, Some("/1")]);
+    }
 }

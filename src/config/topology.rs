@@ -153,4 +153,35 @@ mod tests {
         let described: Value = serde_json::from_str(&describe_machines_in(export.to_owned())).unwrap();
         assert_eq!(described, serde_json::json!({ "nodes": ["/node/0 (Paris)", "/node/0"], "note": "a/b" }));
     }
+
+    #[test]
+    fn a_machine_is_known_by_its_id_after_it_has_moved_or_left() {
+        adopt_names(&["Paris", "Lyon"]);
+        adopt_names(&["Lyon"]);
+
+        assert_eq!([address_of("/node/1"), key_of("/node/1"), describe("/node/1")], ["/node/0", "Lyon", "/node/0"]);
+        assert_eq!(name_of("/node/0").as_deref(), Some("Paris"));
+        assert_eq!(["Paris", "Lyon"].map(former_id), [Some("/node/0".to_owned()), None]);
+        assert_eq!(behind_gateway(), ["/node/1"]);
+    }
+
+    #[test]
+    fn maintenance_in_the_file_names_an_address_and_applies_to_the_machine_that_is_there() {
+        adopt_names(&["Paris", "Lyon"]);
+        adopt_names(&["Lyon", "Paris"]);
+        let owner = Owner::new();
+        let out = owner.with(|| Memo::new(|_| in_maintenance()));
+        assert!(out.get_untracked().is_empty());
+
+        set(Topology::read(r#"{"nodes": ["/node/0", "/node/1"], "maintenance": ["/node/0"]}"#).0);
+        assert_eq!(out.get_untracked(), [Arc::<str>::from("/node/1")]);
+    }
+
+    #[test]
+    fn nodes_are_behind_a_gateway_only_if_each_is_at_its_position() {
+        let nodes = ["/node/0", "http://b"].map(failover::NodeUrl::from_normalized);
+        change(|directory| directory.adopt(&nodes, Topology::default()));
+
+        assert!(behind_gateway().is_empty());
+    }
 }

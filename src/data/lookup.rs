@@ -103,4 +103,37 @@ mod tests {
         owner.cleanup();
         assert_eq!(state("three"), (None, false, false));
     }
+
+    #[test]
+    fn a_lookup_forgets_only_the_values_that_may_have_changed() {
+        let owner = Owner::new();
+        let lengths: Lookup<usize> = owner.with(Lookup::default);
+        block_on(lengths.load(vec!["one", "three", "gone"], |id| {
+            let refused = ApiError::Refused { status: 404, code: None, message: None };
+            Box::pin(std::future::ready(if id == "gone" { Err(refused) } else { Ok(id.len()) }))
+        }));
+        let known = owner.with(|| {
+            Memo::new(move |_| {
+                lengths.track();
+                ["one", "three", "gone"].map(|id| lengths.knows(id))
+            })
+        });
+        assert_eq!(known.get_untracked(), [true; 3]);
+
+        lengths.forget(|length| *length == 3);
+        assert_eq!(known.get_untracked(), [false, true, true]);
+    }
+
+    #[test]
+    fn a_lookup_asks_for_three_ids_at_a_time_and_for_no_more_once_its_page_is_closed() {
+        let owner = Owner::new();
+        let (lengths, asked) = (owner.with(Lookup::default), RefCell::new(String::new()));
+        owner.cleanup();
+
+        block_on(lengths.load(vec!["a", "b", "c", "d"], |id| {
+            asked.borrow_mut().push_str(id);
+            Box::pin(std::future::ready(Ok(id.len())))
+        }));
+        assert_eq!(asked.take(), "abc");
+    }
 }

@@ -150,4 +150,22 @@ mod tests {
         assert_eq!(Failure::of(refused(405, None)), Some(Failure::Unsupported(refused(405, None))));
         assert_eq!([ApiError::Unauthorized { message: None }, ApiError::Cancelled].map(Failure::of), [None, None]);
     }
+
+    #[test]
+    fn a_write_may_have_applied_if_its_answer_was_lost_withheld_or_no_longer_awaited() {
+        for error in [ApiError::OutcomeUnknown { node: None }, ApiError::Withheld, ApiError::Cancelled] {
+            assert!(may_have_applied(&error), "{error}");
+        }
+        for error in [ApiError::Unreachable { tried: 3 }, ApiError::Throttled { wait: None }, ApiError::NoNodes] {
+            assert!(!may_have_applied(&error), "{error}");
+        }
+    }
+
+    #[test]
+    fn a_404_means_unsupported_only_without_a_message() {
+        let not_found = |message| ApiError::Refused { status: 404, code: None, message };
+
+        assert!(matches!(Failure::of(not_found(None)), Some(Failure::Unsupported(_))));
+        assert!(matches!(Failure::of(not_found(Some("No such seat".into()))), Some(Failure::Rejected(_))));
+    }
 }

@@ -89,3 +89,31 @@ impl<T: PartialEq + Send + Sync + 'static> Query<T> {
 fn on_change(track: Box<dyn Fn()>, restart: Box<dyn Fn()>) {
     Effect::watch(track, move |(), _, _| restart(), false);
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::scripted::Stage;
+
+    #[test]
+    fn a_query_is_repeated_only_with_a_pause_which_may_depend_on_its_value() {
+        let query = || Query::new(|_| async { Ok(7_u64) });
+        let seconds = |query: Query<u64>| [None, Some(&7)].map(|value| (query.pause)(value).as_secs());
+
+        assert_eq!(seconds(query()), [0, 0]);
+        assert_eq!(seconds(query().every(Duration::from_secs(5))), [5, 5]);
+        assert_eq!(seconds(query().paced(|value| Duration::from_secs(*value.unwrap_or(&1)))), [1, 7]);
+    }
+
+    #[test]
+    fn a_keyed_query_asks_for_the_present_key_and_follows_it() {
+        Owner::new().with(|| {
+            let (api, chosen) = (Stage::reporting(&[]).api, RwSignal::new(1));
+            let query = Query::keyed(Memo::new(move |_| chosen.get()), |_, key| async move { Ok(Partial::whole(key)) });
+            assert!(query.key.is_some());
+
+            chosen.set(2);
+            assert_eq!(futures_executor::block_on((query.fetch)(api)), Ok(Partial::whole(2)));
+        });
+    }
+}

@@ -244,4 +244,19 @@ mod tests {
             .map(|(value, error)| Freshness::of(value, error).as_str());
         assert_eq!(words, ["loading", "ready", "stale", "error"]);
     }
+
+    #[test]
+    fn only_a_different_value_wakes_its_readers() {
+        Owner::new().with(|| {
+            let value = RwSignal::new(1);
+            let runs = Memo::new(move |before: Option<&u32>| value.with(|_| before.map_or(1, |runs| runs + 1)));
+            assert_eq!(runs.get_untracked(), 1);
+
+            set_if_changed(value, 1);
+            assert_eq!(runs.get_untracked(), 1);
+
+            set_if_changed(value, 5);
+            assert_eq!((runs.get_untracked(), value.get_untracked()), (2, 5));
+        });
+    }
 }

@@ -33,3 +33,27 @@ impl InProgress {
         self.0.with(|ids| ids.iter().any(|known| known == id))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_action_begins_only_if_none_of_its_ids_is_in_progress_and_each_id_ends_by_itself() {
+        Owner::new().with(|| {
+            let actions = InProgress::default();
+            let begin = |ids: [&str; 2]| actions.begin_all(&ids.map(str::to_owned));
+            let state = Memo::new(move |_| (["a", "b", "c"].map(|id| actions.contains(id)), actions.is_empty()));
+            assert_eq!(state.get_untracked(), ([false; 3], true));
+
+            assert_eq!([begin(["a", "b"]), begin(["b", "c"])], [true, false]);
+            assert_eq!(state.get_untracked(), ([true, true, false], false));
+
+            actions.end("a");
+            assert_eq!(state.get_untracked(), ([false, true, false], false));
+
+            assert!(begin(["a", "c"]));
+            assert_eq!(state.get_untracked(), ([true; 3], false));
+        });
+    }
+}

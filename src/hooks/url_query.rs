@@ -72,4 +72,9 @@ mod tests {
         assert_eq!(with(None), "?nodes=trouble");
         assert_eq!(with_query_value("", "nodes", None), "");
     }
+
+    #[test]
+    fn a_parameter_whose_name_only_begins_alike_stays() {
+        assert_eq!(with_query_value("?seats=2&seat=1&seat=3", "seat", Some("a&b")), "?seats=2&seat=a%26b");
+    }
 }

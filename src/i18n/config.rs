@@ -91,3 +91,33 @@ pub fn site_text(text: Option<&SiteText>) -> Option<String> {
 pub fn url_words(problem: UrlProblem) -> &'static str {
     site_config::url_reason(problem, language())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::speaking;
+
+    #[test]
+    fn what_the_site_says_and_what_is_wrong_with_it_are_in_the_language_of_the_page() {
+        let greeting = SiteText { fr: "Bonjour".into(), en: "Hello".into() };
+
+        for (lang, expected, written) in
+            [(Lang::Fr, Language::French, "Bonjour"), (Lang::En, Language::English, "Hello")]
+        {
+            assert_eq!(speaking(lang, language), expected);
+            assert_eq!(speaking(lang, || site_text(Some(&greeting))).as_deref(), Some(written));
+        }
+    }
+
+    #[test]
+    fn a_file_that_cannot_be_loaded_is_explained_by_what_the_server_did() {
+        for (why, part) in [
+            (Unavailable::NoAnswer, "did not respond"),
+            (Unavailable::Status(503), "HTTP 503"),
+            (Unavailable::WebPage, "a web page"),
+            (Unavailable::Missing, "was not found"),
+        ] {
+            assert!(speaking(Lang::En, || unavailable_text(why)).contains(part), "{why:?}");
+        }
+    }
+}

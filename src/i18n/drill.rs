@@ -63,3 +63,15 @@ impl DrillText {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_description_of_a_drill_names_its_failure() {
+        for (kind, word) in DrillKind::ALL.into_iter().zip(["down", "hung", "slow", "500", "503"]) {
+            assert!(DrillText::EN.kind_words(kind).contains(word), "{kind:?}");
+        }
+    }
+}

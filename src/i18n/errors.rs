@@ -240,4 +240,57 @@ mod tests {
         assert_eq!(seconds(Duration::from_secs(5)), "5\u{a0}s");
         assert_eq!(seconds(Duration::from_millis(12_700)), "12\u{a0}s");
     }
+
+    fn english(error: ApiError) -> String {
+        speaking(Lang::En, || error_text(&error)).replace('\u{a0}', " ")
+    }
+
+    #[test]
+    fn the_advice_for_a_refusal_follows_from_its_status_and_its_code() {
+        let text = &ErrorText::EN;
+        for (status, code, advice) in [
+            (400, None, text.invalid),
+            (422, None, text.invalid),
+            (403, Some("forbidden"), text.forbidden),
+            (404, Some("not_found"), text.not_found),
+            (404, None, text.no_route),
+            (405, None, text.no_route),
+            (409, Some("mixed_versions"), text.mixed_versions),
+            (409, Some("seat_taken"), text.conflict),
+            (418, None, text.other),
+        ] {
+            let refused = ApiError::Refused { status, code: code.map(str::to_owned), message: None };
+            assert_eq!(english(refused), format!("{advice} (HTTP {status})"));
+        }
+    }
+
+    #[test]
+    fn the_message_of_a_node_is_quoted_after_the_advice_unless_it_is_blank() {
+        let refused =
+            |message: &str| english(ApiError::Refused { status: 409, code: None, message: Some(message.into()) });
+        let unauthorized = english(ApiError::Unauthorized { message: Some("expired".into()) });
+
+        assert!(refused(" taken ").ends_with("(HTTP 409) Response from the server: “taken”."));
+        assert!(refused(" ").ends_with("(HTTP 409)"));
+        assert!(unauthorized.ends_with("Sign in again. Response from the server: “expired”."));
+    }
+
+    #[test]
+    fn an_error_says_what_sets_it_apart() {
+        for (error, part) in [
+            (ApiError::Unreachable { tried: 0 }, "cannot be reached"),
+            (ApiError::TimedOut { waited: Duration::from_secs(5) }, "within 5 s"),
+            (ApiError::Throttled { wait: Some(Duration::from_secs(12)) }, "overloaded. Try again in 12 s"),
+            (ApiError::Throttled { wait: None }, "overloaded. Try again in a moment"),
+            (ApiError::NoLeader, "nothing was changed"),
+            (ApiError::OutcomeUnknown { node: None }, "may or may not have been applied"),
+            (ApiError::Unsendable { what: Unsendable::Header }, "one of its headers"),
+            (ApiError::Server { status: 502 }, "could not process the request (HTTP 502)"),
+            (ApiError::RequiredNode { node: "http://a".into() }, "pinned node, http://a,"),
+            (ApiError::not_json("/x"), "from /x does not have the expected format (the body is not JSON)"),
+        ] {
+            let text = english(error);
+            assert!(text.contains(part), "{part:?} is not in {text:?}");
+        }
+    }
 }

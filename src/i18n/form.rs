@@ -101,3 +101,30 @@ impl FieldProblem {
         words.to_owned()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    #[test]
+    fn a_problem_names_the_values_that_would_be_valid() {
+        let english = |problem: FieldProblem| speaking(Lang::En, || problem.text());
+        let instead = LocalTime::parse("2026-03-29T03:30").unwrap();
+
+        assert_eq!(english(FieldProblem::OutOfBounds { least: 1, most: 99 }), "Enter a number from 1 to 99.");
+        assert_eq!(english(FieldProblem::TooShort { least: 8 }), "At least 8 characters.");
+        assert!(english(FieldProblem::SkippedTime { instead }).ends_with("Enter 03:30, for example."));
+    }
+
+    #[test]
+    fn no_two_problems_have_the_same_sentence() {
+        use FieldProblem::*;
+        let of_numbers = [NotAWholeNumber, NotANumber, Negative, Ambiguous];
+        let others = [Missing, NotAnEmail, NotATime, Past, BeforeDeparture, EmailTaken, WrongPassword];
+
+        let sentences: std::collections::BTreeSet<_> =
+            of_numbers.iter().chain(&others).map(FieldProblem::text).collect();
+        assert_eq!(sentences.len(), of_numbers.len() + others.len());
+    }
+}

@@ -156,4 +156,13 @@ mod tests {
         assert!(in_order(FaultKind::ALL.map(|kind| kind as usize).into()));
         assert!(in_order(Routing::ALL.map(|routing| routing as usize).into()));
     }
+
+    #[test]
+    fn a_fault_is_worded_as_a_choice_as_a_state_and_as_an_event() {
+        let (text, kind) = (&LabText::EN, FaultKind::Repair);
+        assert_eq!(
+            [text.fault(kind), text.fault_state(kind), text.becomes(kind)],
+            ["Repair", "repaired", "is repaired"]
+        );
+    }
 }

@@ -298,4 +298,12 @@ mod tests {
         assert_eq!(Lang::first_of(Some("tlh"), browser()), Lang::En);
         assert_eq!(Lang::first_of(None, ["de".to_owned()]), Lang::Fr);
     }
+
+    #[test]
+    fn a_language_is_found_again_by_its_tag_and_its_locale_and_is_not_its_other() {
+        for lang in Lang::ALL {
+            assert_eq!([lang.tag(), lang.locale()].map(Lang::parse), [Some(lang); 2]);
+            assert_ne!(lang.other(), lang);
+        }
+    }
 }

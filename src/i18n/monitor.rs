@@ -204,3 +204,15 @@ impl MonitorText {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn in_english_a_role_has_the_name_that_nodes_give_it() {
+        for role in Role::ALL {
+            assert_eq!(MonitorText::EN.role_word(role), role.as_str().to_lowercase());
+        }
+    }
+}

@@ -115,3 +115,15 @@ async fn forbids_this_origin(api: ApiService, node: &NodeSnapshot) -> bool {
         // The node may have been started since its last check.
         && matches!(api.client().probe_node(node.index).await, Ok(Some(check)) if check.result.is_err())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::scripted::{Stage, always, json};
+
+    #[test]
+    fn nodes_that_all_redirect_mean_an_expired_sign_in_to_the_site() {
+        let mut stage = Stage::of([(); 2].map(|()| always(json(REDIRECTED, ""))));
+        assert_eq!(stage.run(search(stage.api)), Some(Barrier::SignIn));
+    }
+}

@@ -213,3 +213,70 @@ impl DrillStore {
 fn stored_reports() -> Vec<DrillReport> {
     DRILLS.read().unwrap_or_default()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::drill::DrillImpact;
+    use crate::api_service::failover::Timestamp;
+    use crate::api_service::scripted::{Stage, base};
+
+    #[test]
+    fn a_drill_runs_for_its_node_until_it_is_stopped() {
+        let stage = Stage::reporting(&["{}"; 2]);
+        Owner::new().with(|| {
+            let drills = DrillStore::new(stage.api);
+            let of_nodes = [0, 1].map(|node| drills.of_node(base(node).into()));
+            let running = || of_nodes.map(|drill| drill.get_untracked().map(|it| (it.kind, it.until.since(it.began))));
+
+            drills.begin(1, DrillKind::Hung, Duration::from_secs(30)).unwrap();
+            assert_eq!(running(), [None, Some((DrillKind::Hung, Duration::from_secs(30)))]);
+
+            drills.stop(&base(1));
+            assert_eq!(running(), [None, None]);
+        });
+    }
+
+    #[test]
+    fn a_drill_that_was_stopped_early_is_reported_with_its_real_length_and_its_findings() {
+        let (ms, at) = (Duration::from_millis, Timestamp::from_millis);
+        let drill = Drill { url: "http://a".into(), kind: DrillKind::Dead, began: at(1_000), until: at(31_000) };
+        let mut seen = Observation::new(drill, 77);
+        (seen.detected_after, seen.moved_after, seen.back_after) = (Some(ms(10)), Some(ms(20)), Some(ms(30)));
+        assert_eq!(DrillReport::of(&seen), None, "it still runs");
+
+        seen.end(at(6_000), DrillImpact { calls: 9, failed: 2, longest: Some(ms(40)) });
+        let expected = DrillReport {
+            url: "http://a".into(),
+            kind: "dead".into(),
+            began_ms: 77,
+            lasted_ms: 5_000,
+            detected_ms: Some(10),
+            moved_ms: Some(20),
+            longest_ms: Some(40),
+            calls: 9,
+            failed: 2,
+            back_ms: Some(30),
+        };
+        assert_eq!(DrillReport::of(&seen), Some(expected));
+    }
+
+    #[test]
+    fn a_running_drill_is_observed_once_and_from_its_beginning() {
+        let mut stage = Stage::reporting(&["{}"; 2]);
+        let api = stage.api;
+        Owner::new().with(|| {
+            let drills = DrillStore::new(api);
+            let began_ms = api.wall_clock_ms(api.now()) as u64;
+            drills.begin(1, DrillKind::Slow, Duration::from_secs(30)).unwrap();
+            stage.advance(200);
+            drills.look();
+
+            api.mark_node_as_failed(1).unwrap();
+            drills.look();
+            let seen = drills.watch.with_value(|watch| watch.seen.clone());
+            let seen: Vec<_> = seen.iter().map(|seen| (seen.began_ms, seen.detected_after, seen.ended)).collect();
+            assert_eq!(seen, [(began_ms, Some(Duration::from_millis(200)), None)]);
+        });
+    }
+}

@@ -66,11 +66,24 @@ fn apply(api: ApiService, url: &str) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api_service::scripted::{Stage, base};
 
     /// Regression test: the preferred node of an earlier version was forgotten.
     #[test]
     fn a_stored_address_with_accents_or_capitals_is_found_in_the_list() {
         assert_eq!(normalised("http://B\u{fc}cher.example:8080/"), "http://xn--bcher-kva.example:8080");
         assert_eq!((normalised("/node/0"), normalised("")), ("/node/0".to_owned(), String::new()));
+    }
+
+    #[test]
+    fn the_choice_of_another_tab_is_taken_over_and_one_that_is_not_listed_clears_the_preference() {
+        let api = Stage::reporting(&["{}"; 3]).api;
+        for other in ["", "http://elsewhere"] {
+            apply(api, &base(2));
+            assert_eq!(preferred_url(api), base(2));
+
+            apply(api, other);
+            assert_eq!(preferred_url(api), "");
+        }
     }
 }

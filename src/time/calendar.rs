@@ -176,4 +176,19 @@ mod tests {
         let next = time.on(time.day().plus(7));
         assert_eq!((next.to_string().as_str(), next.day().since(time.day())), ("2026-03-06T10:20", 7));
     }
+
+    #[test]
+    fn a_local_time_has_no_zone_and_its_seconds_are_components_only_if_it_has_any() {
+        let components = |text| LocalTime::parse(text).map(LocalTime::components);
+
+        assert_eq!(components("2026-05-04T10:20"), Some(vec![2026, 5, 4, 10, 20]));
+        assert_eq!(components("2026-05-04T10:20:30.250"), Some(vec![2026, 5, 4, 10, 20, 30, 250_000_000]));
+        assert_eq!(components("2026-05-04T10:20Z"), None);
+    }
+
+    #[test]
+    fn a_day_begins_at_midnight_in_utc_whatever_the_zone_of_the_site() {
+        crate::time::zone::set_site(Some("America/Toronto".into()));
+        assert_eq!(Day::parse("2026-05-04").unwrap().midnight_in_utc().to_iso(), "2026-05-04T00:00:00.000Z");
+    }
 }

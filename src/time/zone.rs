@@ -49,3 +49,16 @@ fn device_offset_ms(at: Moment) -> i64 {
 pub fn differs_from_device(at: Moment) -> bool {
     site().is_some() && offset_ms(at) != device_offset_ms(at)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_zone_of_the_site_differs_from_the_device_only_if_its_clocks_do() {
+        for (site, differs) in [(None, false), (Some("UTC"), false), (Some("Europe/Paris"), true)] {
+            set_site(site.map(Arc::from));
+            assert_eq!(differs_from_device(Moment(0.0)), differs, "{site:?}");
+        }
+    }
+}

@@ -22,3 +22,22 @@ pub fn advice(barrier: Barrier, origin: &str) -> String {
         Barrier::SignIn => texts().sign_in_advice.to_owned(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    #[test]
+    fn each_barrier_is_named_and_comes_with_the_advice_that_removes_it() {
+        for (barrier, cause, remedy) in [
+            (Barrier::OtherOrigin, "do not allow this address", "add https://seats.test to"),
+            (Barrier::PermissionAsked, "is asking", "choose “Allow”"),
+            (Barrier::PermissionDenied, "does not let", "in the settings"),
+            (Barrier::SignIn, "expired", "redirect"),
+        ] {
+            let (title, advice) = speaking(Lang::En, || (title(barrier), advice(barrier, "https://seats.test")));
+            assert!(title.contains(cause) && advice.contains(remedy), "{title}: {advice}");
+        }
+    }
+}

@@ -192,6 +192,7 @@ fn and(mut words: String, more: Option<String>) -> String {
 
 #[cfg(test)]
 mod tests {
+    use super::Severity::{Bad, Good, Neutral, Warning};
     use super::*;
     use crate::api_service::failover::CallId;
     use crate::i18n::{Lang, speaking};
@@ -261,5 +262,153 @@ mod tests {
     fn a_node_that_left_the_list_is_named_by_its_address() {
         let event = JournalEvent::LeaderChanged { node: "http://gone:9".into(), term: 4 };
         assert_eq!(speaking(Lang::En, || words(&event)), "http://gone:9 found to be the leader, term 4");
+    }
+
+    const A: &str = "http://a:1";
+    const B: &str = "http://b:2";
+
+    fn assert_told(group: Group, cases: &[(JournalEvent, Severity, &str)]) {
+        for (event, weight, told) in cases {
+            assert_eq!(speaking(Lang::En, || words(event)), *told);
+            assert_eq!((Group::of(event), severity(event)), (group, *weight), "{told}");
+        }
+    }
+
+    #[test]
+    fn what_happens_to_a_request_names_its_nodes_in_order() {
+        use JournalEvent::*;
+        let (call, reason, waited) = (CallId(1), FailureReason::TimedOut, Duration::from_millis(40));
+
+        assert_told(
+            Group::Requests,
+            &[
+                (
+                    AttemptFailed { call, node: A.into(), reason, waited },
+                    Warning,
+                    "Node 0: request failed after 40 ms, timed out",
+                ),
+                (
+                    RequestMoved { call, from: A.into(), to: B.into(), reason, waited },
+                    Warning,
+                    "Request failed over from node 0 to node 1 after 40 ms: timed out",
+                ),
+                (
+                    LeaderHop { call, from: A.into(), to: B.into() },
+                    Neutral,
+                    "Request redirected from node 0 to the leader, node 1",
+                ),
+                (Hedged { call, from: A.into(), to: B.into() }, Neutral, "Node 0 is slow: read also sent to node 1"),
+                (CallFailed { call, waited, attempts: 1 }, Bad, "Request abandoned after 40 ms, 1 attempt"),
+                (BudgetRefused { call }, Warning, "Request not retried: too many retries in progress"),
+            ],
+        );
+    }
+
+    #[test]
+    fn a_finding_about_a_node_is_a_warning_and_its_end_is_good_news() {
+        use JournalEvent::*;
+        let (latency, other) = (Duration::from_millis(90), Duration::from_millis(12));
+        let slow = |kept| FoundSlow { node: A.into(), latency, than: B.into(), other, kept };
+        let changed = |from, to| NodeChanged { node: A.into(), from, to, reason: Some(FailureReason::TimedOut) };
+
+        assert_told(
+            Group::States,
+            &[
+                (changed(NodeState::Healthy, NodeState::Suspect), Warning, "Node 0: healthy → suspect, timed out"),
+                (changed(NodeState::Probing, NodeState::Recovering), Neutral, "Node 0: probing → recovering"),
+                (changed(NodeState::Recovering, NodeState::Healthy), Good, "Node 0: recovering → healthy"),
+                (slow(false), Warning, "Node 0 takes 90 ms, node 1 takes 12 ms: requests go to the faster node"),
+                (slow(true), Warning, "Node 0 takes 90 ms, node 1 takes 12 ms: kept because it was selected manually"),
+                (NoLongerSlow { node: A.into(), than: Some(B.into()) }, Good, "Node 0 is as fast as the others again"),
+                (
+                    LowSuccessRate { node: A.into(), percent: 40, usual: 99 },
+                    Warning,
+                    "Node 0: 40% of requests succeed, compared with 99% elsewhere; requests go to another node",
+                ),
+                (SuccessRateRestored { node: A.into() }, Good, "Node 0: requests succeed again"),
+                (
+                    ForeignNode { node: A.into(), cluster: "c2".into() },
+                    Warning,
+                    "Node 0 belongs to another cluster, “c2”: it receives no requests",
+                ),
+                (NoLongerForeign { node: A.into() }, Good, "Node 0 belongs to this cluster again"),
+                (
+                    SameNode { node: B.into(), first: A.into() },
+                    Warning,
+                    "Node 1 and node 0 are the same node: counted once",
+                ),
+            ],
+        );
+    }
+
+    #[test]
+    fn an_action_of_the_operator_is_told_with_or_without_its_node() {
+        use JournalEvent::*;
+        let moved = CurrentChanged { from: B.into(), to: A.into(), by: Actor::Operator, waited: None };
+
+        assert_told(Group::Moves, &[(moved, Neutral, "Manual failover from node 1 to node 0")]);
+        assert_told(
+            Group::Operator,
+            &[
+                (FailuresReset { node: Some(B.into()) }, Neutral, "Failures of node 1 reset manually"),
+                (FailuresReset { node: None }, Neutral, "Failures of all nodes reset manually"),
+                (RequirementChanged { node: Some(B.into()) }, Neutral, "Node 1 pinned manually: no failover"),
+                (RequirementChanged { node: None }, Neutral, "No node is pinned"),
+                (
+                    ClusterFollowed { node: B.into(), cluster: "c2".into() },
+                    Neutral,
+                    "Cluster “c2” of node 1 selected manually",
+                ),
+            ],
+        );
+    }
+
+    #[test]
+    fn an_outage_is_told_from_a_fault_of_the_device() {
+        use JournalEvent::*;
+        let (by, lasted) = (Duration::from_secs(20), Duration::from_secs(30));
+
+        assert_told(
+            Group::Cluster,
+            &[
+                (OutageBegan, Bad, "No node is responding"),
+                (OutageEnded { lasted }, Good, "A node is responding again after 30 s"),
+                (LocalFaultBegan, Bad, "Neither this site nor any node can be reached: no node is at fault"),
+                (LocalFaultEnded { lasted }, Good, "This site can be reached again after 30 s"),
+                (
+                    WallClockMoved { by, forward: true },
+                    Neutral,
+                    "Device clock moved forward by 20 s: no node is at fault",
+                ),
+                (
+                    WallClockMoved { by, forward: false },
+                    Neutral,
+                    "Device clock moved back by 20 s: no node is at fault",
+                ),
+                (
+                    ClockJumped { by },
+                    Neutral,
+                    "Page suspended for 20 s (device asleep or tab frozen): no node is at fault",
+                ),
+            ],
+        );
+    }
+
+    #[test]
+    fn an_event_between_two_nodes_concerns_both_and_no_third() {
+        use JournalEvent::*;
+        let (call, waited) = (CallId(1), Duration::ZERO);
+
+        for event in [
+            RequestMoved { call, from: A.into(), to: B.into(), reason: FailureReason::Network, waited },
+            LeaderHop { call, from: A.into(), to: B.into() },
+            Hedged { call, from: A.into(), to: B.into() },
+            FoundSlow { node: A.into(), latency: waited, than: B.into(), other: waited, kept: false },
+            SameNode { node: A.into(), first: B.into() },
+            CurrentChanged { from: A.into(), to: B.into(), by: Actor::Automatic, waited: None },
+        ] {
+            assert_eq!([A, B, "http://c:3"].map(|url| concerns(&event, url)), [true, true, false], "{event:?}");
+        }
+        assert!(!concerns(&OutageBegan, A));
     }
 }

@@ -212,8 +212,12 @@ pub fn is_stale(since_last_check: Option<Duration>, interval: Duration) -> bool 
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
+    use crate::api_service::failover::SlowerThan;
     use crate::api_service::failover::{Failover, HealthReport, NodeUrl, Policy, Timestamp};
+    use crate::api_service::scripted::node_reporting;
     use crate::i18n::{Lang, speaking};
 
     fn plain(text: &str) -> String {
@@ -316,5 +320,64 @@ mod tests {
         assert!(!is_stale(Some(ms(30_000)), interval));
         assert!(is_stale(Some(ms(30_001)), interval));
         assert!(!is_stale(None, interval));
+    }
+
+    fn english(words: impl FnOnce() -> String) -> String {
+        plain(&speaking(Lang::En, words))
+    }
+
+    #[test]
+    fn a_node_is_called_by_its_name_or_by_its_number_at_the_site_also_after_it_has_left() {
+        topology::adopt_names(&["Paris", "Lyon", "Nice"]);
+        topology::adopt_names(&["Paris", "Lyon"]);
+        topology::change(|directory| directory.display(&["http://own", "/node/1"]));
+
+        assert_eq!([0, 1].map(|index| english(|| node_name(index))), ["node 2", "node Lyon"]);
+        assert_eq!([" 1", "id 7"].map(|id| english(|| named_node(id))), ["node Lyon", "id 7"]);
+        assert_eq!(english(|| numbered_node(1)), "node 1");
+        assert_eq!(english(|| node_name_of(&[], "/node/2")), "node Nice");
+    }
+
+    #[test]
+    fn each_stored_reason_has_words_of_its_own_and_an_unknown_one_is_shown_as_it_is() {
+        let stored =
+            "network timed-out silent stream-lost malformed draining marked unsendable low-success-rate slow suspected";
+        let words: BTreeSet<String> = stored.split(' ').map(|word| english(|| reason_of_word(word))).collect();
+
+        assert_eq!(words.len(), 11, "{words:?}");
+        assert!(stored.split(' ').all(|word| !words.contains(word)), "{words:?}");
+        assert_eq!(english(|| reason_of_word("meteor")), "meteor");
+    }
+
+    #[test]
+    fn only_the_status_of_a_proxy_means_that_a_node_cannot_be_reached() {
+        let words = [500, 502, 503, 504].map(|status| english(|| reason(FailureReason::Status(status))));
+        assert_eq!(words, ["HTTP 500", "cannot be reached (HTTP 502)", "HTTP 503", "cannot be reached (HTTP 504)"]);
+    }
+
+    #[test]
+    fn a_slow_node_is_compared_with_the_faster_one_and_a_balancer_is_named() {
+        let slower = Some(SlowerThan { latency: ms(90), than: 2, other: ms(12) });
+        let node = NodeSnapshot { slower, balancer: true, ..node_reporting(NodeState::Healthy, "{}") };
+
+        assert_eq!(english(|| slower_than(&node).unwrap()), "slow: 90 ms, compared with 12 ms for node 2");
+        assert_eq!(english(|| identity_words(&node).unwrap()), "load balancer in front of several nodes");
+    }
+
+    #[test]
+    fn the_response_time_is_that_of_the_latest_check_that_was_answered() {
+        let checks =
+            [Ok(ms(30)), Ok(ms(20)), Err(FailureReason::TimedOut)].map(|result| Check { at: Timestamp::ZERO, result });
+        let node = NodeSnapshot { checks: checks.into(), ..node_reporting(NodeState::Suspect, "{}") };
+
+        assert_eq!(response_time(&node), Some(ms(20)));
+        assert_eq!(english(|| check_result(&checks[1])), "responded in 20 ms");
+        assert_eq!(english(|| check_result(&checks[2])), "did not respond: timed out");
+    }
+
+    #[test]
+    fn a_whole_minute_or_hour_is_written_without_the_smaller_unit() {
+        let words = [59, 60, 3_599, 3_600].map(|seconds| plain(&whole_seconds(seconds)));
+        assert_eq!(words, ["59 s", "1 min", "59 min 59 s", "1 h"]);
     }
 }

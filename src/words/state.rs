@@ -78,3 +78,32 @@ impl Presentation for NodeState {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::i18n::{Lang, speaking};
+
+    #[test]
+    fn each_state_has_its_own_word_meaning_and_shape() {
+        for state in NodeState::ALL {
+            assert_eq!(speaking(Lang::En, || state.word()), state.as_str());
+
+            for other in NodeState::ALL.into_iter().filter(|other| *other != state) {
+                assert!(
+                    state.meaning() != other.meaning() && state.outline() != other.outline(),
+                    "{state:?}, {other:?}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn only_a_healthy_node_looks_well_and_only_a_failed_one_looks_down() {
+        let with = |class| NodeState::ALL.into_iter().filter(|state| state.badge().contains(class)).collect::<Vec<_>>();
+
+        assert_eq!(with("badge-ok"), [NodeState::Healthy]);
+        assert_eq!(with("badge-down"), [NodeState::Failed]);
+        assert_eq!(with("badge-warn"), [NodeState::Probing, NodeState::Suspect]);
+    }
+}

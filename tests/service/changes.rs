@@ -1,24 +1,13 @@
 //! Tests that a list is transferred again only as far as it has changed.
 
-use std::rc::Rc;
-
 use failover_client::http::{Request, TransportError};
-use vcube_raft_frontend::api_service::Identity;
 
 use crate::BOOKED;
 use crate::Stage;
-use crate::scripted::{HEALTH, Reaction, json, json_with};
+use crate::scripted::{Reaction, healthy, in_turn, json, json_with};
 
 fn node(answer: impl Fn(&Request) -> Reaction + 'static) -> Stage {
-    let script =
-        move |request: &Request| if request.url().ends_with("/health") { json(200, HEALTH) } else { answer(request) };
-    let stage = Stage::with_scripts(1, [(0, Rc::new(script) as _)], |_| {});
-    sign_in(&stage);
-    stage
-}
-
-fn sign_in(stage: &Stage) {
-    stage.api.identify(Some(Identity { user_id: "u".into(), role: "PROVIDER".into(), token: Some("t".into()) }));
+    Stage::serving(healthy(answer))
 }
 
 fn is_conditional(request: &Request) -> bool {
@@ -42,7 +31,7 @@ fn an_unchanged_list_comes_from_memory_until_the_session_ends() {
     assert_eq!(read(&mut stage), (2_000, vec![false]));
     assert_eq!([read(&mut stage), read(&mut stage)], [(2_000, vec![true]), (2_000, vec![true])]);
     stage.api.identify(None);
-    sign_in(&stage);
+    stage.sign_in("USER");
     assert_eq!(read(&mut stage), (2_000, vec![false]));
 }
 
@@ -91,7 +80,7 @@ fn a_list_of_vehicles_takes_over_changes_and_is_loaded_again_when_one_has_left_i
     assert_eq!(names(&mut stage), ("a b".into(), "whole".into()));
     assert_eq!(names(&mut stage), ("A b c".into(), "changedSince=5".into()));
     assert_eq!(names(&mut stage), ("a b".into(), "changedSince=7 whole".into()));
-    sign_in(&stage);
+    stage.sign_in("USER");
     assert_eq!(names(&mut stage).1, "whole", "another session knows nothing of the list");
 }
 
@@ -102,4 +91,62 @@ fn a_list_without_free_seats_or_with_an_unreadable_entry_is_always_loaded_whole(
         names(&mut stage);
         assert_eq!(names(&mut stage).1, "whole", "{other}");
     }
+}
+
+fn unchanged_list() -> Stage {
+    node(|request| match request.url().contains("changedSince") {
+        true => at_index(5, r#"{"changed":[],"count":1}"#.to_owned()),
+        false => at_index(5, format!("[{}]", vehicle("1", "a"))),
+    })
+}
+
+fn query_after(stage: &mut Stage, seconds: u64) -> String {
+    stage.advance(seconds * 1_000);
+    names(stage).1
+}
+
+#[test]
+fn a_list_is_loaded_whole_after_a_minute_without_a_confirmation() {
+    let mut stage = unchanged_list();
+
+    let queries = [0, 59, 59, 60].map(|seconds| query_after(&mut stage, seconds));
+    assert_eq!(queries, ["whole", "changedSince=5", "changedSince=5", "whole"]);
+}
+
+#[test]
+fn a_list_that_keeps_changing_is_loaded_whole_every_ten_minutes() {
+    let mut stage = node(|request| match request.url().contains("changedSince") {
+        true => at_index(5, format!(r#"{{"changed":[{}],"count":1}}"#, vehicle("1", "A"))),
+        false => at_index(5, format!("[{}]", vehicle("1", "a"))),
+    });
+    names(&mut stage);
+
+    let first_whole = (1..=20).find(|_| query_after(&mut stage, 50) == "whole");
+    assert_eq!(first_whole, Some(12));
+}
+
+#[test]
+fn the_changes_of_a_log_that_has_gone_back_are_not_applied() {
+    let whole = |index, name| at_index(index, format!("[{}]", vehicle("1", name)));
+    let no_change = at_index(3, r#"{"changed":[],"count":1}"#.to_owned());
+    let mut stage = Stage::serving(in_turn([whole(5, "new"), no_change, whole(3, "old")]));
+
+    names(&mut stage);
+    assert_eq!(names(&mut stage), ("old".into(), "changedSince=5 whole".into()));
+}
+
+#[test]
+fn each_list_of_vehicles_is_remembered_by_itself() {
+    let mut stage = unchanged_list();
+    let api = stage.api;
+
+    for call in [api.vehicles_of("p"), api.vehicles(), api.vehicles_of("p")] {
+        stage.run(call).expect("a list");
+    }
+    let expected = [
+        "GET /api/integrated/providers/p/vehicles",
+        "GET /api/integrated/vehicles",
+        "GET /api/integrated/providers/p/vehicles?changedSince=5",
+    ];
+    assert_eq!(stage.take_calls(), expected);
 }

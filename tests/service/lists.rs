@@ -3,11 +3,12 @@
 use std::rc::Rc;
 
 use serde_json::Value;
+use vcube_raft_frontend::api_service::failover::NodeUrl;
 use vcube_raft_frontend::api_service::{Access, ApiError, ApiRequest, Identity};
 
 use crate::BOOKED;
 use crate::Stage;
-use crate::scripted::{Reaction, Script, healthy_with, json};
+use crate::scripted::{Reaction, Script, base, healthy_with, in_turn, json, json_with};
 
 /// Starts a node that answers a signed-in user with 2,000 reservations, followed by `end`.
 fn with_long_list(end: &str) -> Stage {
@@ -79,4 +80,63 @@ fn a_backend_that_reports_no_features_is_asked_nothing_before_the_login() {
     let mut stage = Stage::with_scripts(1, [(0, older)], |_| {});
     stage.run(stage.api.prefetch_vehicles());
     assert_eq!(stage.requests().len(), 0);
+}
+
+#[test]
+fn departures_are_prefetched_once_and_dropped_when_the_nodes_change() {
+    let mut stage = Stage::serving(healthy_with(json(200, "[]")));
+    let api = stage.api;
+
+    stage.run(api.prefetch_vehicles());
+    stage.run(api.prefetch_vehicles());
+    stage.run(api.vehicles_of("p")).expect("a list");
+    stage.run(api.vehicles()).expect("a list");
+    assert_eq!(stage.take_calls(), ["GET /api/integrated/vehicles", "GET /api/integrated/providers/p/vehicles"]);
+
+    stage.run(api.prefetch_vehicles());
+    api.set_nodes(&[NodeUrl::from_normalized(base(0))]);
+    stage.run(api.vehicles()).expect("a list");
+    assert_eq!(stage.take_calls(), ["GET /api/integrated/vehicles"; 2]);
+}
+
+#[test]
+fn departures_that_were_prefetched_more_than_thirty_seconds_ago_are_requested_again() {
+    for (seconds, requests) in [(29, 1), (31, 2)] {
+        let mut stage = Stage::serving(healthy_with(json(200, "[]")));
+        stage.run(stage.api.prefetch_vehicles());
+
+        stage.advance(seconds * 1_000);
+        stage.run(stage.api.vehicles()).expect("a list");
+        assert_eq!(stage.requests().len(), requests, "after {seconds} s");
+    }
+}
+
+#[test]
+fn what_visitors_may_read_is_requested_without_the_token() {
+    let mut stage = Stage::serving(healthy_with(json(200, "[]")));
+    let api = stage.api;
+
+    stage.run(async move {
+        let _ = (api.providers().await, api.vehicles().await, api.free_seats("v").await);
+        let _ = (api.vehicles_of("p").await, api.own_vehicle("v").await);
+    });
+    let has_token: Vec<_> = stage.requests().iter().map(|request| request.header("Authorization").is_some()).collect();
+    assert_eq!(has_token[..5], [false, false, false, true, true]);
+}
+
+#[test]
+fn free_seats_are_counted_only_if_every_seat_can_be_read() {
+    let seats = r#"{"id":1,"available":true},{"id":2,"reserved":false},{"id":3,"available":true,"isReserved":true}"#;
+    let mut stage = Stage::serving(in_turn([json(200, &format!("[{seats}]")), json(200, &format!("[{seats},{{}}]"))]));
+
+    assert_eq!(stage.run(stage.api.free_seats("v")), Ok(2));
+    assert!(matches!(stage.run(stage.api.free_seats("v")), Err(ApiError::Decode { .. })));
+}
+
+#[test]
+fn a_list_from_a_node_that_lags_is_marked_as_outdated() {
+    let mut stage = Stage::serving(in_turn([9, 8].map(|index| json_with(200, "[]", "X-Raft-Index", index))));
+
+    let outdated = [(); 2].map(|()| stage.run(stage.api.reservations()).expect("a list").outdated);
+    assert_eq!(outdated, [false, true]);
 }

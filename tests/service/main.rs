@@ -2,9 +2,13 @@
 
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
+mod accounts;
 mod changes;
+mod figures;
 mod lists;
 mod maintenance;
+mod removals;
+mod research;
 mod scripted;
 mod sign_in;
 
@@ -22,6 +26,25 @@ fn booking() -> NewReservation {
 }
 
 const BOOKED: &str = r#"{"id":"r1","userId":"u","providerId":"p","vehicleId":"v","seatId":"s","status":"COMMITTED"}"#;
+
+impl Stage {
+    /// Starts one node that follows `script`, with a signed-in user.
+    fn serving(script: Script) -> Self {
+        let stage = Self::with_scripts(1, [(0, script)], |_| {});
+        stage.sign_in("USER");
+        stage
+    }
+
+    fn sign_in(&self, role: &str) {
+        self.api.identify(Some(Identity { user_id: "u".into(), role: role.into(), token: Some("t".into()) }));
+    }
+
+    /// Returns the body of each request so far.
+    fn bodies(&self) -> Vec<serde_json::Value> {
+        let body = |request: &Request| serde_json::from_slice(request.body().unwrap_or(b"null")).expect("JSON");
+        self.requests().iter().map(body).collect()
+    }
+}
 
 #[test]
 fn a_booking_keeps_its_key_over_every_node_that_it_is_sent_to() {

@@ -3,8 +3,9 @@
 use std::rc::Rc;
 
 use failover_client::http::TransportError;
+use vcube_raft_frontend::api_service::endpoints::maintenance::{Absence, Progress};
 
-use crate::scripted::{HEALTH, Reaction, Script, Stage, json};
+use crate::scripted::{HEALTH, Reaction, Script, Stage, healthy_with, json};
 
 const WITH_MAINTENANCE: &str = r#"{"status":"UP","features":["maintenance"],"maintenance":[],"clusterId":"c1"}"#;
 const DOWN: Reaction = Reaction::Fail { after_ms: 1, error: TransportError::Network };
@@ -37,4 +38,17 @@ fn maintenance_is_used_only_while_every_node_lists_it() {
 #[test]
 fn a_node_of_another_cluster_does_not_prevent_maintenance() {
     assert!(is_used_after(&mut Stage::new(3), json(200, r#"{"status":"UP","clusterId":"c2"}"#)));
+}
+
+#[test]
+fn maintenance_is_begun_and_ended_for_the_named_node_and_an_unknown_state_is_not_safe() {
+    let nodes = r#"{"nodes":[{"state":"ready"},{"state":"returning"},{"state":"leaving"},{"state":"other"}]}"#;
+    let mut stage = Stage::serving(healthy_with(json(200, nodes)));
+
+    let begun = stage.run(stage.api.begin_maintenance("a")).expect("it is accepted");
+    let progress: Vec<_> = begun.nodes.iter().map(Absence::progress).collect();
+    assert_eq!(progress, [Progress::Ready, Progress::Returning, Progress::Leaving, Progress::Leaving]);
+
+    stage.run(stage.api.end_maintenance("b")).expect("it is accepted");
+    assert_eq!(stage.take_calls(), ["PUT /api/cluster/maintenance/a", "DELETE /api/cluster/maintenance/b"]);
 }

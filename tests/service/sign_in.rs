@@ -7,7 +7,7 @@ use vcube_raft_frontend::api_service::endpoints::auth::{ProviderRegistration, Us
 use vcube_raft_frontend::api_service::failover::Duration;
 use vcube_raft_frontend::api_service::{ApiError, ApiService};
 
-use crate::scripted::{HEALTH, Reaction, Script, Stage, json};
+use crate::scripted::{HEALTH, Reaction, Script, Stage, in_turn, json};
 
 const EMAIL: &str = "ana@example.org";
 const PASSWORD: &str = "her own";
@@ -60,7 +60,7 @@ fn node(health: &'static str, knows: impl Fn() -> bool + 'static) -> Script {
 }
 
 /// The first node is a follower that never catches up.
-fn follower_and_leader() -> Stage {
+pub fn follower_and_leader() -> Stage {
     let follower = node(r#"{"nodeId":0,"role":"follower","term":1,"leaderId":1,"quorum":true}"#, || false);
     let leader = node(r#"{"nodeId":1,"role":"leader","term":1,"leaderId":1,"quorum":true}"#, || true);
     Stage::with_scripts(2, [(0, follower), (1, leader)], |_| {})
@@ -129,4 +129,23 @@ fn a_sign_in_after_a_write_needs_no_quorum() {
             assert!(waited < Duration::from_secs(3), "{lost_leader:?}, {is_noticed}: {waited:?}");
         }
     }
+}
+
+#[test]
+fn the_leader_checks_a_new_password_for_thirty_seconds() {
+    for (seconds, is_at_leader) in [(29, true), (30, false)] {
+        let mut stage = follower_and_leader();
+        stage.run(Write::Change.send(stage.api)).expect("it is accepted");
+
+        stage.advance(seconds * 1_000);
+        assert_eq!(sign_in(&mut stage, EMAIL, PASSWORD), (is_at_leader, 1), "after {seconds} s");
+    }
+}
+
+#[test]
+fn a_password_whose_registration_was_refused_is_tried_once() {
+    let mut stage = Stage::serving(in_turn([json(409, r#"{"error":"email_taken"}"#), json(401, "{}")]));
+
+    assert!(stage.run(Write::RegisterUser.send(stage.api)).is_err());
+    assert_eq!(sign_in(&mut stage, EMAIL, PASSWORD), (false, 1));
 }

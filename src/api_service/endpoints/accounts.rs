@@ -118,3 +118,18 @@ impl ApiService {
         self.record_password_change(Some((&address, new)), send_ignoring_body(request)).await
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::decode;
+
+    #[test]
+    fn a_listed_account_is_named_by_its_address_or_else_by_its_id() {
+        let read = |account| decode::from_value::<ListedAccount>(&account).unwrap();
+
+        let ana = read(json!({ "id": 7, "email": "ana@example.org", "name": "Ana", "hasTemporaryPassword": true }));
+        assert_eq!((ana.address().as_str(), ana.has_temporary_password), ("ana@example.org", Some(true)));
+        assert_eq!(read(json!({ "id": 7, "name": "Ana" })).address(), "7");
+    }
+}

@@ -71,3 +71,69 @@ impl ApiService {
         Err(ApiError::OutcomeUnknown { node: None })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::scripted::{Reaction, Stage, in_turn, json, json_with};
+
+    fn tickets(tickets: &[(&str, &str, Option<&str>)]) -> String {
+        let ticket = |(id, status, reason): &(&str, &str, Option<&str>)| {
+            json!({ "id": id, "userId": "u", "providerId": "p", "vehicleId": "v", "seatId": id, "status": status,
+                "calledOff": reason.map(|reason| json!({ "reason": reason })) })
+        };
+        tickets.iter().map(ticket).collect::<serde_json::Value>().to_string()
+    }
+
+    fn call_off(answers: impl Into<Vec<Reaction>>) -> (Result<CalledOff, ApiError>, Stage) {
+        let mut stage = Stage::of([in_turn(answers)]);
+        (stage.run(stage.api.call_off("v", "Snow", |_, _| {})), stage)
+    }
+
+    #[test]
+    fn passengers_are_told_the_reason_only_if_the_node_has_stored_this_one() {
+        for (listed, expected) in [
+            (tickets(&[("1", "CANCELLED", None), ("2", "CANCELLED", Some("Snow"))]), CalledOff::WithReason),
+            (tickets(&[("1", "CANCELLED", Some("Strike"))]), CalledOff::WithoutPassengers),
+            (tickets(&[]), CalledOff::WithoutPassengers),
+        ] {
+            let (outcome, stage) = call_off([json(200, "{}"), json(200, &listed)]);
+
+            assert_eq!(outcome, Ok(expected), "{listed}");
+            assert_eq!(stage.requests()[0].body(), Some(&br#"{"callOff":{"reason":"Snow"}}"#[..]));
+            assert_eq!(
+                stage.take_calls(),
+                ["POST /api/integrated/vehicles/v/unpublish", "GET /reservations/?vehicleId=v"]
+            );
+        }
+    }
+
+    #[test]
+    fn the_seats_that_an_older_node_leaves_booked_are_cancelled_one_by_one() {
+        let listed = tickets(&[("1", "COMMITTED", None), ("2", "CANCELLED", None), ("3", "PENDING", None)]);
+        let mut stage = Stage::of([in_turn([json(200, "{}"), json(200, &listed), json(200, "{}")])]);
+        let (report, progress) = std::sync::mpsc::channel();
+
+        let outcome = stage.run(stage.api.call_off("v", "Snow", move |done, all| report.send((done, all)).unwrap()));
+        assert_eq!(outcome, Ok(CalledOff::WithoutReason));
+        assert_eq!(progress.try_iter().collect::<Vec<_>>(), [(0, 2), (1, 2)]);
+        assert_eq!(stage.take_calls()[2..], ["PUT /reservations/1/cancel", "PUT /reservations/3/cancel"]);
+    }
+
+    #[test]
+    fn a_list_that_lags_is_read_again_and_proves_nothing() {
+        let at = |index, body: &str| json_with(200, body, "X-Raft-Index", index);
+        let told = tickets(&[("1", "CANCELLED", Some("Snow"))]);
+
+        assert_eq!(call_off([at(9, "{}"), at(8, "[]"), at(9, &told)]).0, Ok(CalledOff::WithReason));
+        assert_eq!(call_off([at(9, "{}"), at(8, "[]")]).0, Err(ApiError::OutcomeUnknown { node: None }));
+    }
+
+    #[test]
+    fn a_passenger_who_may_be_left_with_a_seat_makes_the_call_off_fail() {
+        let (done, held) = (json(200, "{}"), json(200, &tickets(&[("1", "COMMITTED", None)])));
+
+        assert!(matches!(call_off([done.clone(), json(200, "[{}]")]).0, Err(ApiError::Decode { .. })));
+        assert!(matches!(call_off([done, held, json(409, "{}")]).0, Err(ApiError::Refused { status: 409, .. })));
+    }
+}

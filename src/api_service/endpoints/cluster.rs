@@ -370,6 +370,7 @@ fn decode_answer<T: DeserializeOwned>(answer: NodeAnswer<Body>, path: &str) -> R
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::api_service::scripted::{Stage, always, json};
 
     #[test]
     fn a_view_is_read_with_ids_of_both_kinds_and_with_anything_missing() {
@@ -399,5 +400,24 @@ mod tests {
         zone::set_site(Some("UTC".into()));
         assert_eq!(guessed(), [false; 4]);
         zone::set_site(None);
+    }
+
+    #[test]
+    fn the_view_of_the_monitor_keeps_every_field() {
+        let body = serde_json::json!({ "nodeId": "0", "term": 3, "leaderId": "1", "quorum": true, "tests": ["2"],
+            "interval": 1_000, "broadcast": { "tree": [["0", "1"]] },
+            "peers": [{ "nodeId": "2", "url": "http://c", "state": "correct", "since": "2026-05-04T08:20:00Z",
+                "testedBy": "3", "heardFrom": "4", "ageMs": 5, "roundTripMs": 6.5, "clockOffsetMs": -7.5 }] });
+
+        assert_eq!(Ok(ClusterView::of(&View::parse(&body).unwrap())), decode::from_value(&body));
+    }
+
+    #[test]
+    fn a_gateway_says_why_it_cannot_reach_the_node_that_is_asked_for() {
+        let unreachable = json(502, r#"{"error":"node_unreachable","cause":"refused"}"#);
+        let mut stage = Stage::of([always(json(200, "{}")), always(unreachable)]);
+
+        let causes = [0, 1].map(|node| stage.run(stage.api.gateway_cause(node)));
+        assert_eq!(causes, [Ok(None), Ok(Some("refused".to_owned()))]);
     }
 }

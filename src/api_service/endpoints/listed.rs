@@ -216,4 +216,22 @@ mod tests {
         assert!((0..100).all(|number| lists.note(&number.to_string(), Some(&some(1)))));
         assert_eq!(lists.lists().len(), MAX_LISTS);
     }
+
+    #[test]
+    fn only_a_current_list_proves_that_it_has_an_entry_and_only_a_whole_one_that_it_has_none() {
+        let has_1_and_2 = |listed: Listed<Thing>| [1, 2].map(|id| listed.has(|thing| thing.id == id));
+        let whole = || read(json!([{ "id": 1 }])).unwrap();
+
+        assert_eq!(has_1_and_2(whole()), [Some(true), Some(false)]);
+        assert_eq!(has_1_and_2(read(json!([{ "id": 1 }, {}])).unwrap()), [Some(true), None]);
+        assert_eq!(has_1_and_2(Listed { outdated: true, ..whole() }), [None, None]);
+    }
+
+    #[test]
+    fn what_is_made_of_an_outdated_list_is_outdated() {
+        let outdated = Listed { outdated: true, ..read(json!([{}])).unwrap() };
+
+        let made = outdated.with_entries(|things| things).map(|things| things.len()).map(|count| count + 1);
+        assert_eq!((made.value, made.outdated, made.unreadable.len()), (1, true, 1));
+    }
 }

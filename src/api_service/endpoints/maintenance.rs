@@ -94,3 +94,26 @@ impl ApiService {
         fetch_json(self.client().delete(&maintenance_path(node_id)).idempotent())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::scripted::{Stage, healthy_with, json};
+
+    #[test]
+    fn a_reason_is_trimmed_and_cut_and_a_blank_one_is_none() {
+        let reason = |text: &str| Absence { reason: Some(text.to_owned()), ..Absence::default() }.reason();
+
+        assert_eq!([" New disk ", " "].map(reason), [Some("New disk".to_owned()), None]);
+        assert_eq!(reason(&"é".repeat(201)), Some("é".repeat(200)));
+    }
+
+    #[test]
+    fn the_reason_of_a_maintenance_is_sent_for_its_node() {
+        let mut stage = Stage::of([healthy_with(json(200, r#"{"nodes":[]}"#))]);
+
+        stage.run(stage.api.begin_maintenance_because("2", "New disk")).unwrap();
+        assert_eq!(stage.requests()[0].body(), Some(&br#"{"reason":"New disk"}"#[..]));
+        assert_eq!(stage.take_calls(), ["PUT /api/cluster/maintenance/2"]);
+    }
+}

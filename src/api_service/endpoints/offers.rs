@@ -200,3 +200,47 @@ impl ApiService {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::api_service::scripted::{Stage, in_turn, json};
+
+    fn offer(published: bool, called_off: bool) -> Value {
+        let called_off = called_off.then(|| json!({ "reason": "Snow" }));
+        json!({ "id": "v", "providerId": "p", "published": published, "freeSeats": 3, "calledOff": called_off })
+    }
+
+    #[test]
+    fn a_departure_is_called_off_until_it_is_published_again() {
+        let states = [(false, true), (true, true), (false, false)];
+        let is_called_off =
+            |(published, called_off)| Offer::read(&offer(published, called_off)).unwrap().is_called_off();
+        assert_eq!(states.map(is_called_off), [true, false, false]);
+    }
+
+    #[test]
+    fn a_change_replaces_the_free_seats_and_the_call_off_too() {
+        let before = Offer { free_seats: Some(9), ..Offer::read(&offer(true, false)).unwrap() };
+
+        let after = apply_changes(&[before], &json!({ "changed": [offer(false, true)], "count": 1 })).unwrap();
+        assert_eq!((after[0].free_seats, after[0].is_called_off()), (Some(3), true));
+    }
+
+    #[test]
+    fn seat_counts_are_expected_of_a_node_with_features_until_a_list_lacks_one() {
+        let lists =
+            [json!([offer(true, false), { "id": "w", "providerId": "p" }]), json!([]), json!([offer(true, false)])];
+        let mut stage = Stage::of([in_turn(lists.map(|list| json(200, &list.to_string())))]);
+        assert!(stage.api.has_seat_counts());
+        assert!(!Stage::reporting(&["{}"]).api.has_seat_counts());
+
+        let after_each_list = [(); 3].map(|()| {
+            stage.run(stage.api.offers()).unwrap();
+            stage.api.has_seat_counts()
+        });
+        assert_eq!(after_each_list, [false, false, true]);
+    }
+}

@@ -207,6 +207,7 @@ mod tests {
 
     use super::*;
     use crate::api_service::decode;
+    use crate::api_service::scripted::Stage;
 
     #[test]
     fn a_status_has_two_names_for_running_or_a_word_and_may_say_nothing() {
@@ -217,5 +218,13 @@ mod tests {
         assert_eq!(running(json!({ "state": "completed", "running": null })), Ok(Some(false)));
         assert_eq!((running(json!({})), running(json!({ "status": 200 }))), (Ok(None), Ok(None)));
         assert!(running(json!({ "running": "soon" })).is_err_and(|error| error.path == "running"));
+    }
+
+    #[test]
+    fn a_status_comes_with_the_time_that_the_test_has_run() {
+        let mut stage = Stage::reporting(&[r#"{"running":true,"testId":"t1","progress":40,"elapsed":12.5}"#]);
+
+        let status = TestStatus { running: Some(true), test_id: Some("t1".into()), progress: Some(40.0) };
+        assert_eq!(stage.run(stage.api.timed_test_status()), Ok((status, Some(12.5))));
     }
 }

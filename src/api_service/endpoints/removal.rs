@@ -85,3 +85,21 @@ impl ApiService {
 fn cancel_unless_same_user(is_same_user: bool) -> Result<(), ApiError> {
     if is_same_user { Ok(()) } else { Err(ApiError::Cancelled) }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::scripted::Stage;
+
+    #[test]
+    fn a_removal_without_an_answer_is_done_only_if_the_list_proves_it() {
+        for error in [ApiError::OutcomeUnknown { node: None }, ApiError::TimedOut { waited: Duration::from_secs(5) }] {
+            let mut stage = Stage::reporting(&[]);
+            let api = stage.api;
+
+            let outcomes = [Some(false), Some(true), None]
+                .map(|listed| stage.run(api.verify_failed_removal(error.clone(), async move || listed)));
+            assert_eq!(outcomes, [Ok(Removal::Done), Err(error.clone()), Err(error)]);
+        }
+    }
+}

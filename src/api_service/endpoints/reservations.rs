@@ -324,4 +324,12 @@ mod tests {
             passenger_phone: None,
         }
     }
+
+    #[test]
+    fn a_passenger_without_a_name_is_named_by_the_account() {
+        for (name, expected) in [(Some(" Ana "), "Ana"), (Some(" "), "u"), (None, "u")] {
+            let named = Reservation { passenger_name: name.map(str::to_owned), ..reservation("COMMITTED") };
+            assert_eq!(named.passenger(), expected);
+        }
+    }
 }

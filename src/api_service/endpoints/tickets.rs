@@ -157,6 +157,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::api_service::scripted::{Stage, healthy_with, json_with};
 
     #[test]
     fn a_ticket_is_read_like_a_reservation_and_an_unreadable_extra_does_not_lose_it() {
@@ -169,5 +170,67 @@ mod tests {
         assert_eq!(Ok(ticket.reservation), decode::from_value(&body));
         assert_eq!((ticket.seat_label.as_deref(), ticket.vehicle, ticket.cancelled_by), (Some("7"), None, None));
         assert_eq!(ticket.booked.and_then(|booked| booked.price), Some(20.5));
+    }
+
+    /// Starts a node that ignores the query, and lists reservations with this id, vehicle and day in May.
+    fn listing(reservations: &[(&str, &str, u32)]) -> Stage {
+        let reservation = |(id, vehicle, day): &(&str, &str, u32)| {
+            json!({ "id": id, "userId": "u", "providerId": "p", "vehicleId": vehicle, "seatId": "s",
+                "status": "COMMITTED", "createdAt": [2026, 5, day] })
+        };
+        let list: serde_json::Value = reservations.iter().map(reservation).collect();
+        Stage::of([healthy_with(json_with(200, &list.to_string(), "X-Raft-Index", 41))])
+    }
+
+    fn ids(listed: Listed<Ticket>) -> Vec<String> {
+        listed.entries.into_iter().map(|ticket| ticket.reservation.id).collect()
+    }
+
+    #[test]
+    fn the_reservations_of_a_vehicle_are_picked_out_if_the_node_sends_all() {
+        let mut stage = listing(&[("a", "v", 1), ("b", "w", 1), ("c", "v", 1)]);
+        assert_eq!(ids(stage.run(stage.api.reservations_of_vehicle("v")).unwrap()), ["a", "c"]);
+    }
+
+    #[test]
+    fn the_latest_reservations_are_sorted_and_cut_if_the_node_sends_all() {
+        let mut stage = listing(&[("d", "v", 1), ("a", "v", 3), ("b", "v", 2), ("c", "v", 2)]);
+
+        assert_eq!(ids(stage.run(stage.api.latest_reservations(3)).unwrap()), ["a", "c", "b"]);
+        assert_eq!(stage.take_calls(), ["GET /reservations/?limit=3"]);
+    }
+
+    #[test]
+    fn the_tickets_of_a_user_come_with_the_index_of_the_log() {
+        let mut stage = listing(&[("a", "v", 1)]);
+
+        let (tickets, index) = stage.run(stage.api.tickets_of("u")).unwrap();
+        assert_eq!((ids(tickets), index), (vec!["a".to_owned()], Some(41)));
+        assert_eq!(stage.take_calls(), ["GET /reservations/byUser/u"]);
+    }
+
+    #[test]
+    fn the_terms_of_a_booking_are_what_the_traveller_was_shown() {
+        let terms = json!({ "price": 20.5, "departureTime": "2026-05-04T08:00Z", "departure": "Lyon",
+            "destination": "Nice", "boardingPoint": "Gate 4" });
+        let mut vehicle = terms.clone();
+        for (name, value) in [("id", "v"), ("providerId", "p"), ("arrivalTime", "2026-05-04T12:00Z")] {
+            vehicle[name] = value.into();
+        }
+
+        let vehicle: Vehicle = decode::from_value(&vehicle).unwrap();
+        assert_eq!(json!(vehicle.terms()), terms);
+        assert_eq!(vehicle.arrives_at(), Moment::parse("2026-05-04T12:00Z"));
+    }
+
+    #[test]
+    fn a_provider_is_named_by_its_company_before_its_contact() {
+        for (company, name, expected) in
+            [(Some("Cars"), Some("Ana"), Some("Cars")), (None, Some("Ana"), Some("Ana")), (None, Some(" "), None)]
+        {
+            let provider: Provider =
+                decode::from_value(&json!({ "id": "p", "companyName": company, "name": name })).unwrap();
+            assert_eq!(provider.display_name(), expected);
+        }
     }
 }

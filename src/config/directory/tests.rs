@@ -260,3 +260,39 @@ proptest! {
         }
     }
 }
+
+fn adopted(file: Value) -> Directory {
+    let nodes: Vec<String> = serde_json::from_value(file["nodes"].clone()).unwrap();
+    let nodes: Vec<NodeUrl> = nodes.iter().map(NodeUrl::from_normalized).collect();
+    let mut directory = Directory::default();
+    directory.adopt(&nodes, Topology::read(&file.to_string()).0);
+    directory
+}
+
+#[test]
+fn a_blocked_gateway_is_news_once_and_is_no_longer_used() {
+    let mut directory = adopted(json!({ "nodes": ["/node/0"], "gateways": ["https://a.test", "https://b.test"] }));
+
+    assert_eq!([directory.block("https://a.test"), directory.block("https://a.test")], [true, false]);
+    assert_eq!(directory.setup(&[]).gateways, ["https://b.test"]);
+}
+
+#[test]
+fn a_node_of_the_site_keeps_its_route_when_a_user_leaves_it_out() {
+    let mut directory = adopted(json!({ "nodes": ["/node/0", "/node/1"] }));
+
+    let setup = directory.setup(&["http://own", "/node/1"].map(NodeUrl::from_normalized));
+    let routed: Vec<&str> = setup.routes.iter().map(|route| route.address.as_str()).collect();
+    let listed: Vec<&str> = setup.nodes.iter().map(|node| node.address.as_str()).collect();
+    assert_eq!((routed, listed), (vec!["/node/0", "/node/1", "http://own"], vec!["http://own", "/node/1"]));
+}
+
+#[test]
+fn a_displayed_node_has_the_number_and_the_name_that_the_site_gives_it() {
+    let mut directory = adopted(json!({ "nodes": ["/node/0", "/node/1"], "nodeNames": { "/node/1": "Lyon" } }));
+    let ids = ["/node/1", "http://own", "/node/0"];
+
+    assert_eq!([directory.display(&ids), directory.display(&ids)], [true, false]);
+    let labels = [0, 1, 2].map(|index| (directory.number_at(index), directory.name_at(index)));
+    assert_eq!(labels, [(1, Some("Lyon")), (2, None), (0, None)]);
+}

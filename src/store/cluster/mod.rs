@@ -341,3 +341,136 @@ impl ClusterStore {
         self.readers.journal
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use failover_client::http::TransportError::Network;
+
+    use super::*;
+    use crate::api_service::failover::NodeUrl;
+    use crate::api_service::scripted::{Reaction, Stage, always, base};
+
+    /// Runs `test` with nodes that give these health answers, and a store that follows them whenever it is refreshed.
+    fn with_store(health: &[&str], test: impl FnOnce(&mut Stage, ClusterStore)) {
+        let mut stage = Stage::reporting(health);
+        Owner::new().with(|| {
+            // A change of the service that it was created for would need a timer of the browser.
+            let store = ClusterStore::follow(Stage::reporting(&[]).api);
+            store.seen.set_value((0, 0));
+            store.refresh(stage.api);
+            untrack(|| test(&mut stage, store));
+        });
+    }
+
+    #[test]
+    fn a_change_of_one_node_reaches_its_signal_the_states_and_the_overview() {
+        with_store(&["{}"; 3], |stage, store| {
+            let state = store.node(1).unwrap().part(|node| node.state);
+            let counts = store.part(|overview| (overview.healthy, overview.total));
+            assert_eq!((state.get(), counts.get()), (NodeState::Healthy, (3, 3)));
+
+            stage.api.mark_node_as_failed(1).unwrap();
+            store.refresh(stage.api);
+            assert_eq!((state.get(), counts.get()), (NodeState::Failed, (2, 3)));
+            assert_eq!(store.states().get(), [NodeState::Healthy, NodeState::Failed, NodeState::Healthy]);
+        });
+    }
+
+    #[test]
+    fn a_node_keeps_its_signal_when_the_list_changes() {
+        with_store(&["{}"; 3], |stage, store| {
+            let last = store.node(2).unwrap();
+
+            stage.api.set_nodes(&[2, 0].map(|node| NodeUrl::from_normalized(base(node))));
+            store.refresh(stage.api);
+            assert_eq!(store.urls(), [2, 0].map(|node| Arc::<str>::from(base(node))));
+            assert_eq!(last.with(|node| node.index), 0);
+            assert_eq!([0, 1, 2].map(|node| store.index_of(&base(node))), [Some(1), None, Some(0)]);
+            assert_eq!([0, 1, 2].map(|node| store.index_at(&base(node))), [Some(1), None, Some(0)]);
+        });
+    }
+
+    #[test]
+    fn the_journal_has_each_entry_once_and_drops_the_oldest_when_it_is_full() {
+        with_store(&["{}"; 2], |stage, store| {
+            for switches in [1, JOURNAL_CAPACITY, 3] {
+                (1..=switches).for_each(|switch| stage.api.switch_to_node(switch % 2).unwrap());
+                store.refresh(stage.api);
+                assert_eq!(store.journal().get(), stage.api.client().journal_since(0));
+            }
+            assert_eq!(store.journal().get().len(), JOURNAL_CAPACITY);
+        });
+    }
+
+    #[test]
+    fn a_preferred_node_is_unavailable_while_another_is_used() {
+        with_store(&["{}"; 3], |stage, store| {
+            let preference = store.part(|overview| (overview.preferred_state, overview.preferred_but_unavailable()));
+
+            stage.api.switch_to_node(1).unwrap();
+            store.refresh(stage.api);
+            assert_eq!(preference.get(), (Some(NodeState::Healthy), None));
+
+            stage.api.mark_node_as_failed(1).unwrap();
+            store.refresh(stage.api);
+            assert_eq!(preference.get(), (Some(NodeState::Failed), Some(1)));
+        });
+    }
+
+    #[test]
+    fn a_node_in_maintenance_is_out_of_service_and_its_state_as_the_preferred_one_is_not_told() {
+        with_store(&["{}"; 3], |stage, store| {
+            stage.api.switch_to_node(1).unwrap();
+            stage.api.client().maintenance_configured(&[&base(1)]);
+            store.refresh(stage.api);
+
+            assert_eq!((store.in_maintenance(), store.out_of_service()), (vec![1], vec![1]));
+            assert_eq!([0, 1].map(|node| store.is_out_of_service(node)), [false, true]);
+            assert_eq!(
+                store.overview().with(|overview| (overview.preferred, overview.preferred_state)),
+                (Some(1), None)
+            );
+        });
+    }
+
+    #[test]
+    fn a_returning_node_is_in_maintenance_but_not_out_of_service() {
+        with_store(&["{}"; 2], |_, store| {
+            store.maintenance.set(vec![(1, base(1).into(), Maintenance::Returning)]);
+
+            assert_eq!((store.in_maintenance(), store.maintenance_of(1)), (vec![1], Some(Maintenance::Returning)));
+            assert!(store.out_of_service().is_empty() && !store.is_out_of_service(1));
+        });
+    }
+
+    #[test]
+    fn a_node_with_several_addresses_is_healthy_once_while_any_of_them_is() {
+        with_store(&[r#"{"nodeId":"a","clusterId":"c1"}"#; 3], |stage, store| {
+            let counts = store.part(|overview| (overview.healthy, overview.total));
+            assert_eq!(counts.get(), (1, 1));
+
+            store.node(0).unwrap().snapshot.update(|first| first.state = NodeState::Failed);
+            store.summarise(&stage.api.client().snapshot());
+            assert_eq!(counts.get(), (1, 1));
+        });
+    }
+
+    #[test]
+    fn the_device_is_offline_only_if_it_says_so_and_nothing_can_be_reached() {
+        with_store(&["{}"; 3], |stage, store| {
+            let api = stage.api;
+            let is_offline_when = |online| {
+                api.client().set_online(online);
+                store.refresh(api);
+                store.is_device_offline()
+            };
+            assert!(!is_offline_when(true));
+
+            (0..3).for_each(|node| stage.script(node, always(Reaction::Fail { after_ms: 1, error: Network })));
+            assert!(stage.run(api.providers()).is_err());
+            stage.advance(2_000);
+            assert_eq!([true, false].map(is_offline_when), [false, true]);
+            assert!(store.overview().get().local_fault.is_some());
+        });
+    }
+}

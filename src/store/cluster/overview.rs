@@ -67,3 +67,51 @@ impl Overview {
         self.preferred.filter(|&preferred| self.current != Some(preferred))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::scripted::{empty_cluster, node_reporting};
+
+    fn counted(nodes: &[NodeSnapshot]) -> Overview {
+        let mut overview = Overview::without_nodes(&empty_cluster());
+        nodes.iter().for_each(|node| overview.count(node));
+        overview
+    }
+
+    #[test]
+    fn a_foreign_node_is_listed_but_not_usable_and_a_second_address_is_usable_but_not_counted() {
+        let healthy = || node_reporting(NodeState::Healthy, "{}");
+        for (node, expected) in [
+            (healthy(), (1, 1, 1)),
+            (node_reporting(NodeState::Recovering, "{}"), (1, 0, 1)),
+            (node_reporting(NodeState::Failed, "{}"), (1, 0, 0)),
+            (NodeSnapshot { foreign: true, ..healthy() }, (1, 0, 0)),
+            (NodeSnapshot { same_as: Some(1), ..healthy() }, (0, 0, 1)),
+        ] {
+            let Overview { total, healthy, usable, .. } = counted(std::slice::from_ref(&node));
+            assert_eq!((total, healthy, usable), expected, "{node:?}");
+        }
+    }
+
+    #[test]
+    fn there_is_a_quorum_if_any_usable_node_of_the_cluster_has_one() {
+        let with = node_reporting(NodeState::Healthy, r#"{"quorum":true}"#);
+        let without = node_reporting(NodeState::Healthy, r#"{"quorum":false}"#);
+        let failed = NodeSnapshot { state: NodeState::Failed, ..with.clone() };
+        let foreign = NodeSnapshot { foreign: true, ..with.clone() };
+
+        assert_eq!(counted(&[with, without.clone()]).quorum, Some(true));
+        assert_eq!(counted(&[without, failed, foreign]).quorum, Some(false));
+    }
+
+    #[test]
+    fn the_highest_commit_may_be_that_of_a_failed_node_but_not_of_a_foreign_one() {
+        let nodes = [
+            node_reporting(NodeState::Failed, r#"{"commitIndex":9,"lastApplied":8}"#),
+            NodeSnapshot { foreign: true, ..node_reporting(NodeState::Healthy, r#"{"commitIndex":99}"#) },
+            node_reporting(NodeState::Healthy, r#"{"commitIndex":7}"#),
+        ];
+        assert_eq!(counted(&nodes).highest_commit, Some(9));
+    }
+}

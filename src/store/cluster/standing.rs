@@ -50,3 +50,21 @@ pub struct Leader {
     /// Whether it still leads.
     pub leads: bool,
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::scripted::node_reporting;
+
+    #[test]
+    fn only_a_leader_claims_its_term() {
+        for (health, expected) in [
+            (r#"{"role":"leader","term":4,"quorum":true}"#, (Some(4), Some(4), Some(true))),
+            (r#"{"role":"leader"}"#, (Some(0), None, None)),
+            (r#"{"role":"follower","term":4,"quorum":false}"#, (None, Some(4), Some(false))),
+        ] {
+            let Standing { claim, term, quorum, .. } = Standing::from(&node_reporting(NodeState::Healthy, health));
+            assert_eq!((claim, term, quorum), expected, "{health}");
+        }
+    }
+}

@@ -74,3 +74,18 @@ impl Servers {
         self.nodes.iter().any(|node| node.origin() == origin)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_origin_is_that_of_a_node_of_a_gateway_or_of_neither() {
+        let servers =
+            Servers { nodes: vec![NodeUrl::from_normalized("https://a/node/0")], gateways: vec!["https://b".into()] };
+
+        let known =
+            ["https://a", "https://b", "https://c"].map(|origin| (servers.has(origin), servers.has_node(origin)));
+        assert_eq!(known, [(true, true), (true, false), (false, false)]);
+    }
+}

@@ -79,3 +79,21 @@ fn change<T>(change: impl FnOnce(&mut Directory) -> T) -> T {
     shared_roster::store();
     result
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::scripted::{Stage, base};
+
+    #[test]
+    fn the_maintenance_of_the_file_reaches_the_client_and_a_second_list_does_not_replace_the_first() {
+        let api = Stage::reporting(&["{}"; 2]).api;
+        let file = serde_json::json!({ "nodes": [base(0), base(1)], "maintenance": [base(1)] });
+        topology::set(site_config::Topology::read(&file.to_string()).0);
+        adopt_unless_connected(&[0, 1].map(|node| NodeUrl::from_normalized(base(node))));
+        adopt_unless_connected(&[NodeUrl::from_normalized("http://other")]);
+
+        apply_maintenance(api);
+        assert_eq!(api.client().in_maintenance(), [(1, base(1).into(), failover::Maintenance::OutOfService)]);
+    }
+}

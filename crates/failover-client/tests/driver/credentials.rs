@@ -1,23 +1,16 @@
 //! Tests calls to nodes whose framework requires credentials for everything, and answers 403 where the contract has 401.
 
-use std::rc::Rc;
-
 use failover_client::failover::NodeUrl;
 use failover_client::http::Request;
 use failover_client::{ApiError, Identity, RequestBuilder};
 
-use crate::scripted::{HEALTH, Reaction, Script, base, json};
+use crate::scripted::{Reaction, base, healthy, json};
 use crate::{Stage, submit};
 
 const FORBIDDEN: &str = r#"{"timestamp":1,"status":403,"error":"Forbidden","path":"/"}"#;
 
 fn has_token(request: &Request) -> bool {
     request.header("Authorization") == Some("Bearer t")
-}
-
-/// Answers health checks, and other requests as `answer` says.
-fn healthy(answer: impl Fn(&Request) -> Reaction + 'static) -> Script {
-    Rc::new(move |request| if request.url().ends_with("/api/health") { json(200, HEALTH) } else { answer(request) })
 }
 
 /// Starts two nodes that answer like this to a signed-in user.

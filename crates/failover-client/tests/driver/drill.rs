@@ -1,9 +1,10 @@
 //! Tests drills with scripted nodes.
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use failover_client::failover::{Duration, NodeState};
-use failover_client::{Client, Drill, DrillError, DrillKind};
+use failover_client::{Client, Drill, DrillError, DrillImpact, DrillKind};
 
 use crate::scripted::base;
 use crate::{Stage, ask};
@@ -89,4 +90,55 @@ fn a_drill_that_is_ended_by_hand_lets_the_next_request_through() {
     stage.run(api.perform_health_check());
     let asked = Rc::clone(&stage.log);
     assert!(asked.requests.borrow().iter().rev().take(2).any(|request| request.url().starts_with(&*drill.url)));
+}
+
+#[test]
+fn a_drill_counts_the_calls_that_met_its_node_and_those_that_failed() {
+    let mut stage = Stage::new(2);
+    let api = stage.api;
+    let impact = || api.last_drill(&base(0)).expect("a drill").1;
+    api.begin_drill(0, DrillKind::Slow, LENGTH).expect("the other node is healthy");
+
+    api.pin_node(1).expect("the node is listed");
+    assert!(stage.run(read(api)));
+    assert_eq!(impact(), DrillImpact::default());
+
+    api.pin_node(0).expect("the node is listed");
+    assert!(stage.run(read(api)));
+    assert!(stage.run(api.get("/x").timeout(Duration::from_millis(100)).send()).is_err());
+    assert_eq!(impact(), DrillImpact { calls: 2, failed: 1, longest: Some(Duration::from_millis(1_005)) });
+}
+
+#[test]
+fn a_drill_of_errors_answers_with_its_status() {
+    for (kind, status) in [(DrillKind::Status500, 500), (DrillKind::Status503, 503)] {
+        let mut stage = Stage::new(2);
+        stage.api.begin_drill(1, kind, LENGTH).expect("the other node is healthy");
+
+        let error = stage.run(stage.api.get("/x").node(1).send()).expect_err("the node fails");
+        assert_eq!(error.response().map(|response| response.status()), Some(status));
+    }
+}
+
+#[test]
+fn a_node_that_has_failed_by_itself_is_neither_drilled_nor_an_alternative() {
+    let stage = Stage::new(2);
+    stage.api.mark_node_as_failed(0).expect("the node is listed");
+
+    let refusals = [0, 1].map(|node| stage.api.begin_drill(node, DrillKind::Dead, LENGTH).err());
+    assert_eq!(refusals, [Some(DrillError::Failed), Some(DrillError::NoOther)]);
+}
+
+#[test]
+fn listeners_hear_when_a_drill_begins_and_when_it_is_ended() {
+    let stage = Stage::new(2);
+    let (api, running) = (stage.api, Rc::new(Cell::new(0)));
+    let heard = Rc::clone(&running);
+    let _subscription = api.on_change(move || heard.set(api.drills().len()));
+
+    api.begin_drill(1, DrillKind::Dead, LENGTH).expect("the other node is healthy");
+    assert_eq!(running.get(), 1);
+
+    api.end_drill(&base(1));
+    assert_eq!(running.get(), 0);
 }

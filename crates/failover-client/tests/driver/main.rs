@@ -2,11 +2,14 @@
 
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
+mod conditional;
 mod credentials;
 mod drill;
+mod errors;
 mod gateways;
 mod lines;
 mod moving;
+mod operator;
 mod released;
 mod requests;
 mod scripted;

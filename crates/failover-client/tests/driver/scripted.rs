@@ -98,9 +98,21 @@ pub fn base(node: usize) -> String {
 
 pub const HEALTH: &str = r#"{"status":"UP","features":["idempotency-key","min-index"],"clusterId":"c1"}"#;
 
+/// Answers health checks, and other requests as `answer` says.
+pub fn healthy(answer: impl Fn(&Request) -> Reaction + 'static) -> Script {
+    Rc::new(move |request| if request.url().ends_with("/api/health") { json(200, HEALTH) } else { answer(request) })
+}
+
 /// Answers health checks successfully, and everything else with this reaction.
 pub fn healthy_with(reaction: Reaction) -> Script {
-    Rc::new(move |request| if request.url().ends_with("/api/health") { json(200, HEALTH) } else { reaction.clone() })
+    healthy(move |_| reaction.clone())
+}
+
+/// Answers health checks, and other requests with one reaction after the other. The last one is repeated.
+pub fn in_turn(reactions: impl Into<Vec<Reaction>>) -> Script {
+    let reactions = reactions.into();
+    let turn = Cell::new(0);
+    healthy(move |_| reactions[turn.replace(turn.get() + 1).min(reactions.len() - 1)].clone())
 }
 
 impl<A> Stage<A> {
@@ -137,6 +149,14 @@ impl<A> Stage<A> {
             .filter(|request| request.url().starts_with("http") && !request.url().ends_with("/api/health"))
             .cloned()
             .collect()
+    }
+
+    /// Returns the method and address of each request, without the base of the first node, and empties the log.
+    pub fn take_calls(&self) -> Vec<String> {
+        let call = |request: &Request| format!("{} {}", request.method(), request.url().replace(&base(0), ""));
+        let calls = self.requests().iter().map(call).collect();
+        self.log.requests.take();
+        calls
     }
 
     /// Lets `ms` milliseconds pass. Every timer fires at its own time.

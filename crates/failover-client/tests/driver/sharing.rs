@@ -3,14 +3,14 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use failover_client::failover::Target;
+use failover_client::failover::{Duration, Target};
 use failover_client::http::TransportError;
-use failover_client::{ApiError, Identity, PendingWrite, WriteStore};
+use failover_client::{ApiError, Identity, PendingWrite, RequestBuilder, WriteStore};
 
-use crate::scripted::{HEALTH, Reaction, Script, base, healthy_with, json, json_with};
+use crate::scripted::{HEALTH, Reaction, Script, base, healthy, healthy_with, in_turn, json, json_with};
 use crate::{Stage, ask, submit};
 
-fn identify(stage: &Stage) {
+pub fn identify(stage: &Stage) {
     let identity = Identity { user_id: "u".into(), role: "USER".into(), token: Some("t".into()) };
     stage.api.set_identity(Some(identity));
 }
@@ -288,4 +288,124 @@ fn a_resumed_write_that_is_refused_says_so_in_the_words_of_the_server_and_a_401_
     assert_eq!(refused, Err(ApiError::Refused { status: 409, code: Some("seat_taken".into()), message }));
     assert!(matches!(resumed(401, "{}"), Err(ApiError::Unauthorized { .. })));
     assert!(resumed(201, "").is_ok(), "the body does not matter");
+}
+
+#[test]
+fn reads_that_differ_in_any_way_are_not_shared() {
+    let differences: [fn(RequestBuilder) -> RequestBuilder; 5] = [
+        |read| read.header("X-Language", "fr"),
+        |read| read.timeout(Duration::from_secs(1)),
+        |read| read.max_body_bytes(100),
+        |read| read.validate(|_| true),
+        RequestBuilder::anonymous,
+    ];
+    for (case, differ) in differences.into_iter().enumerate() {
+        let mut stage = Stage::new(1);
+        identify(&stage);
+
+        stage.start(stage.api.get("/x").send());
+        stage.start(differ(stage.api.get("/x")).send());
+        assert_eq!(stage.take_calls(), ["GET /x"; 2], "case {case}");
+    }
+}
+
+#[test]
+fn a_read_joins_none_from_before_the_beginning_or_the_end_of_a_write_or_from_another_session() {
+    let mut stage = Stage::new(1);
+    let api = stage.api;
+    identify(&stage);
+    stage.script(0, healthy(|request| if request.method() == "GET" { Reaction::Hang } else { json(201, "{}") }));
+
+    stage.start(api.get("/x").send());
+    stage.start(api.post("/x").send());
+    stage.start(api.get("/x").send());
+    assert_eq!(stage.take_calls(), ["GET /x", "POST /x", "GET /x"]);
+
+    stage.advance(10);
+    stage.start(api.get("/x").send());
+    assert_eq!(stage.take_calls(), ["GET /x"], "the write has ended");
+
+    identify(&stage);
+    stage.start(api.get("/x").send());
+    assert_eq!(stage.take_calls(), ["GET /x"], "the user has signed in again");
+}
+
+#[test]
+fn a_write_with_an_unknown_outcome_is_kept_until_it_is_discarded() {
+    let mut stage = Stage::new(1);
+    let (api, memory) = (stage.api, Memory::default());
+    identify(&stage);
+    api.store_writes_in(Box::new(memory.clone()));
+    stage.script(0, healthy_with(json(500, "")));
+
+    stage.start(api.put("/seats/7").json(&1).idempotency_key("k").send());
+    stage.advance(120_000);
+    let [write] = &api.unfinished_writes()[..] else { panic!("{:?}", api.unfinished_writes()) };
+    assert_eq!([&write.user, &write.key, &write.method, &write.path], ["u", "k", "PUT", "/seats/7"]);
+
+    api.discard_write("k");
+    assert_eq!((api.pending_writes().len(), memory.load().as_deref()), (0, Some("[]")));
+}
+
+#[test]
+fn a_refused_write_leaves_the_store_too() {
+    let mut stage = Stage::new(1);
+    let memory = Memory::default();
+    identify(&stage);
+    stage.api.store_writes_in(Box::new(memory.clone()));
+    stage.script(0, healthy_with(json(409, r#"{"error":"taken"}"#)));
+
+    assert!(stage.run(submit(stage.api.post("/x").json(&1))).is_err());
+    assert_eq!(memory.load().as_deref(), Some("[]"));
+}
+
+#[test]
+fn an_identity_counts_as_accepted_once_a_call_that_carries_it_has_succeeded() {
+    let mut stage = Stage::new(1);
+    let api = stage.api;
+    identify(&stage);
+    stage.script(0, in_turn([json(200, "{}"), json(404, "{}"), json(200, "{}")]));
+
+    let accepted = [api.get("/x").public(), api.get("/x"), api.get("/x")].map(|read| {
+        stage.run(read.send()).expect("a response");
+        api.identity_was_accepted()
+    });
+    assert_eq!(accepted, [false, false, true]);
+
+    identify(&stage);
+    assert!(!api.identity_was_accepted());
+}
+
+#[test]
+fn an_answer_from_before_the_newest_known_index_is_stale_until_that_index_is_forgotten() {
+    let mut stage = Stage::new(1);
+    let api = stage.api;
+    stage.script(0, in_turn([9, 9, 8].map(|index| json_with(200, "{}", "X-Raft-Index", index))));
+    let mut is_stale = || stage.run(api.get("/x").send()).expect("a response").is_stale();
+
+    assert_eq!([is_stale(), is_stale(), is_stale()], [false, false, true]);
+    assert_eq!(api.newest_log_index(), 9);
+
+    api.forget_log_index();
+    assert!(!is_stale());
+}
+
+#[test]
+fn only_a_write_that_may_be_repeated_gets_a_key() {
+    let mut stage = Stage::new(1);
+    let api = stage.api;
+    identify(&stage);
+
+    for (request, has_key) in [
+        (api.post("/plain"), true),
+        (api.post("/idempotent").idempotent(), true),
+        (api.post("/login").public().idempotent(), false),
+        (api.post("/once").once(), false),
+        (api.post("/search").read_only(), false),
+        (api.get("/read"), false),
+    ] {
+        stage.run(request.send()).expect("a response");
+        let sent = stage.requests().pop().expect("a request");
+        assert_eq!(sent.header("Idempotency-Key").is_some(), has_key, "{}", sent.url());
+    }
 }

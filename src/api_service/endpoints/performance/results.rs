@@ -483,4 +483,62 @@ mod tests {
         let [unreadable] = results.unreadable() else { panic!("{:?}", results.unreadable()) };
         assert_eq!((unreadable.count, unreadable.total, unreadable.first.path.as_str()), (1, 4, "throughput[1]"));
     }
+
+    fn ended(phase: &str, events: Value) -> TestResults {
+        let bookings = json!({ "requested": 9, "booked": 9, "refused": 0, "failed": 0, "unknown": 0,
+            "longestPause": { "from": 2, "to": 5 }, "events": events });
+        read(json!({ "phase": phase, "successRate": 90, "securityValidations": 7, "bookings": bookings }))
+    }
+
+    #[test]
+    fn a_test_that_did_not_see_its_end_has_neither_rates_nor_an_interruption() {
+        for (phase, early_end, has_seen_it) in [
+            ("completed", None, true),
+            ("stopped", Some(EarlyEnd::Stopped), true),
+            ("aborted", Some(EarlyEnd::Aborted), false),
+            ("failed", Some(EarlyEnd::Failed), false),
+        ] {
+            let results = ended(phase, json!([]));
+
+            assert_eq!((results.early_end(), results.was_disturbed()), (early_end, !has_seen_it), "{phase}");
+            assert_eq!(results.rate(Rate::Success), has_seen_it.then_some(90.0), "{phase}");
+            assert_eq!(results.interruption(), has_seen_it.then_some(3.0), "{phase}");
+            assert_eq!(results.rate(Rate::SecurityValidations), Some(7.0), "{phase}");
+            assert_eq!(read(json!({ "phase": phase })).has_outcome(), !has_seen_it, "{phase}");
+        }
+    }
+
+    #[test]
+    fn an_event_disturbs_a_test_and_a_stall_of_its_own_node_is_no_interruption() {
+        let stall = json!({ "kind": "stall", "at": 2, "until": 5 });
+        let down = |at: u8| json!({ "kind": "down", "at": at });
+
+        for (events, interruption) in [(json!([stall, down(6)]), None), (json!([stall, down(4)]), Some(3.0))] {
+            let results = ended("completed", events);
+            assert_eq!((results.was_disturbed(), results.interruption()), (true, interruption));
+        }
+    }
+
+    #[test]
+    fn a_test_that_has_requested_a_booking_is_not_empty() {
+        let with = |requested: u8| {
+            read(
+                json!({ "bookings": { "requested": requested, "booked": 0, "refused": 0, "failed": 0, "unknown": 0 } }),
+            )
+        };
+        assert_eq!([0, 1].map(|requested| with(requested).is_empty()), [true, false]);
+    }
+
+    #[test]
+    fn each_figure_is_read_under_its_own_name_and_the_newer_shape_comes_first() {
+        let figures = json!({ "vcubeLatency": [1], "raftConsensusTime": [2], "throughput": [3], "successRate": [0, 40],
+            "conflictRate": 50, "hotProducerEfficiency": 60, "securityValidations": 70 });
+        let mut both: Value = figures.as_object().unwrap().keys().map(|name| (name.clone(), 99)).collect();
+        both["metrics"] = figures.clone();
+
+        for results in [figures, both].map(read) {
+            assert_eq!(Measure::ALL.map(|measure| results.series(measure)[0]), [1.0, 2.0, 3.0]);
+            assert_eq!(Rate::ALL.map(|rate| results.rate(rate)), [40.0, 50.0, 60.0, 70.0].map(Some));
+        }
+    }
 }
