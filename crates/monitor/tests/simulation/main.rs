@@ -3,6 +3,7 @@
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
 mod cases;
+mod checks;
 mod cluster;
 mod courses;
 mod dice;
@@ -10,6 +11,8 @@ mod gateway;
 mod network;
 mod page;
 mod properties;
+mod reports;
 mod rules;
 mod schedule;
 mod story;
+mod witnesses;

@@ -1,7 +1,7 @@
 //! An example of each rule, behind a gateway through which a traveller books every second. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Attempt, Bookings, Failing, Fault, Key, Ledger, Outcome, Remedy};
+use monitor::{Attempt, Bookings, Experience, Failing, Fault, Key, Ledger, Outcome, Remedy};
 use status_record::Kind;
 
 use crate::cluster::Defect::{self, *};
@@ -342,4 +342,46 @@ fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_ser
 
     ledger.count(&[(1, Attempt { booking: None, outcome: Outcome::Succeeded })], page.status(), second(21));
     assert_eq!(ledger.review(0, second(21)).failing_nodes, [(0, Failing::Bookings)].into());
+}
+
+#[test]
+fn twenty_attempts_over_five_seconds_are_failing_bookings_for_ten_minutes() {
+    let page = after(0, &[]);
+    let are_failing =
+        |seconds, attempts, at| failing(&page, 0, seconds, attempts).review(0, second(at)).failures.is_some();
+
+    assert_eq!([are_failing(19, 1, 20), are_failing(20, 1, 20)], [false, true]);
+    assert_eq!([are_failing(5, 9, 6), are_failing(6, 9, 6)], [false, true]);
+    assert_eq!([are_failing(20, 1, 619), are_failing(20, 1, 620)], [true, false]);
+}
+
+#[test]
+fn attempts_that_fail_during_a_stop_are_lost_and_told_to_other_gateways_but_are_no_problem_of_their_own() {
+    let mut ledger = failing(&after(30, &[(1, Killed), (2, Killed)]), 0, 20, 2);
+
+    let experience = ledger.review(0, second(20));
+    assert_eq!((experience.failures, experience.lost_at), (None, Some(second(20))));
+    assert_eq!((experience.is_success_outdated, ledger.failed_in_a_row()), (true, 40));
+
+    ledger.hear_of_success(second(21));
+    ledger.hear_of_success(second(3));
+    assert_eq!(ledger.review(0, second(21)), Experience { succeeded_at: Some(second(21)), ..Experience::default() });
+    assert_eq!(ledger.failed_in_a_row(), 0);
+}
+
+#[test]
+fn a_node_is_blamed_after_three_bookings_that_another_has_served_and_trusted_again_after_ten() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    let mut is_blamed_after = |at, attempts: &[(usize, Outcome)]| {
+        let attempts: Vec<_> =
+            attempts.iter().map(|&(node, outcome)| (node, Attempt { booking: Some(at), outcome })).collect();
+        ledger.count(&attempts, page.status(), second(at));
+        ledger.review(0, second(at)).failing_nodes.contains_key(&1)
+    };
+
+    let moved = [(1, Outcome::Failed), (0, Outcome::Succeeded)];
+    assert_eq!([1, 7, 8].map(|at| is_blamed_after(at, &moved)), [false, false, true]);
+    assert!(is_blamed_after(9, &[(1, Outcome::Succeeded); 9]));
+    assert!(!is_blamed_after(10, &[(1, Outcome::Succeeded)]));
 }

@@ -1,11 +1,12 @@
 //! What a page asks, and when.
 
-use failover::Timestamp;
-use monitor::{Demand, Focus, Key, Member, Sight, Task};
+use failover::{FailureReason, Timestamp};
+use monitor::{Attention, Demand, Focus, Key, Member, Pace, Schedule, Sight, Task};
 
+use crate::checks::Observer;
 use crate::cluster::Cluster;
 use crate::cluster::Defect::Killed;
-use crate::page::Page;
+use crate::page::{Page, SECOND};
 
 /// Returns a page with gateways that has been open for a while.
 fn settled(size: usize, change: impl FnOnce(&mut Demand)) -> Page {
@@ -105,4 +106,101 @@ fn a_record_with_an_open_incident_is_read_although_all_is_calm_and_the_refresh_i
         demand.has_recorded_trouble = true;
     });
     assert_eq!(counts(&mut page, 60, ALL), [0, 0, 30, 0]);
+}
+
+/// Returns the tasks of the next second, which end at once. No node gives a report.
+fn next_tasks(schedule: &mut Schedule, observer: &mut Observer, demand: &Demand) -> Vec<Task> {
+    observer.pass(1);
+    let tasks = schedule.due(&observer.monitor, demand.clone(), observer.now);
+    tasks.iter().for_each(|task| schedule.end(*task, matches!(task, Task::Report(_)), observer.now));
+    tasks
+}
+
+#[test]
+fn only_a_visible_page_follows_a_load_test_and_a_maintenance_every_second_even_with_the_refresh_off() {
+    for (is_visible, expected) in [(true, vec![Task::CheckAll, Task::Absences]), (false, vec![])] {
+        let (mut schedule, mut observer) = (Schedule::default(), Observer::settled());
+        let demand = Demand { is_visible, focus: vec![Focus::LoadTest], has_absences: true, ..Demand::default() };
+        next_tasks(&mut schedule, &mut observer, &demand);
+
+        assert_eq!(next_tasks(&mut schedule, &mut observer, &demand), expected);
+    }
+}
+
+#[test]
+fn what_comes_into_view_is_asked_for_at_once_and_only_once() {
+    for (focus, task) in [
+        (Focus::Nodes, Task::CheckAll),
+        (Focus::Node(1), Task::Check(1)),
+        (Focus::Reports, Task::Gateways),
+        (Focus::History, Task::Records),
+    ] {
+        let (mut schedule, mut observer) = (Schedule::default(), Observer::settled());
+        let is_asked = [vec![focus], vec![], vec![focus], vec![focus]].map(|focus| {
+            let demand = Demand { is_visible: true, focus, has_records: true, has_gateways: true, ..Demand::default() };
+            next_tasks(&mut schedule, &mut observer, &demand).contains(&task)
+        });
+
+        assert_eq!(is_asked, [true, false, true, false], "{focus:?}");
+    }
+}
+
+#[test]
+fn a_node_that_gives_no_report_is_asked_again_only_every_half_minute_while_all_is_calm() {
+    let (mut schedule, mut observer) = (Schedule::default(), Observer::settled());
+    let demand = Demand { every: Some(10 * SECOND), is_visible: true, ..Demand::default() };
+
+    let asked: Vec<_> =
+        (0..=60).filter(|_| next_tasks(&mut schedule, &mut observer, &demand).contains(&Task::Report(0))).collect();
+    assert_eq!(asked, [0, 30, 60]);
+}
+
+#[test]
+fn a_task_is_not_begun_again_before_it_has_ended() {
+    let (mut schedule, observer) = (Schedule::default(), Observer::settled());
+    let demand = Demand { every: Some(SECOND), is_visible: true, has_records: true, ..Demand::default() };
+    let reports = [0, 1, 2].map(Task::Report);
+    assert_eq!(
+        schedule.due(&observer.monitor, demand.clone(), observer.now),
+        [&reports[..], &[Task::Records]].concat()
+    );
+
+    assert_eq!(schedule.due(&observer.monitor, demand, observer.now + 5 * SECOND), []);
+    for report in reports {
+        assert!(schedule.awaits_reports());
+        schedule.end(report, false, observer.now);
+    }
+    assert!(!schedule.awaits_reports());
+}
+
+#[test]
+fn when_a_node_fails_another_is_asked_once_whether_that_was_planned() {
+    let (mut schedule, mut observer) = (Schedule::default(), Observer::settled());
+    let demand = Demand { is_visible: true, knows_maintenance: Some(1), ..Demand::default() };
+    assert_eq!(next_tasks(&mut schedule, &mut observer, &demand), []);
+
+    observer.nodes[2].failure = Some(FailureReason::Network);
+    assert_eq!(
+        (0..10).filter(|_| next_tasks(&mut schedule, &mut observer, &demand).contains(&Task::Check(1))).count(),
+        1
+    );
+}
+
+#[test]
+fn the_nodes_are_asked_more_often_the_more_is_wrong_and_the_closer_the_operator_looks() {
+    let attentions = [Attention::Close, Attention::Every(10 * SECOND), Attention::Off, Attention::Hidden];
+    let mut status = Observer::settled().monitor.status().clone();
+
+    for (pace, expected) in [
+        (Pace::Calm, [Some(1), Some(10), None, Some(60)]),
+        (Pace::Troubled, [1, 1, 30, 30].map(Some)),
+        (Pace::Deciding, [Some(1); 4]),
+    ] {
+        status.pace = pace;
+        assert_eq!(
+            attentions.map(|attention| status.interval(attention).map(|time| time.as_secs())),
+            expected,
+            "{pace:?}"
+        );
+    }
 }

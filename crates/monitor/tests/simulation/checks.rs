@@ -1,0 +1,295 @@
+//! The exact seconds at which problems begin, end and are told, for an observer that checks three nodes every second.
+
+use failover::{Duration, FailureReason, HealthReport, Role, Timestamp};
+use monitor::{
+    Bookings, Contact, Failing, Fault, Key, Leadership, Monitor, NodeFacts, Notifier, Observation, Obstacle, Remedy,
+    Reply, Sight, Status, TwoLeaders,
+};
+
+use crate::page::SECOND;
+
+/// How a node answers.
+#[derive(Clone)]
+pub struct Node {
+    health: HealthReport,
+    pub failure: Option<FailureReason>,
+    took_ms: u64,
+    reply: Reply,
+    is_in_maintenance: bool,
+    is_foreign: bool,
+}
+
+pub struct Observer {
+    pub nodes: [Node; 3],
+    pub monitor: Monitor,
+    pub now: Timestamp,
+    facts: [NodeFacts; 3],
+}
+
+impl Observer {
+    /// Starts to watch a healthy cluster that node 0 leads.
+    fn start() -> Self {
+        let node = |role| Node {
+            health: HealthReport {
+                role: Some(role),
+                term: Some(1),
+                quorum: Some(true),
+                commit_index: Some(1_000),
+                ..HealthReport::default()
+            },
+            failure: None,
+            took_ms: 0,
+            reply: Reply::Unsupported,
+            is_in_maintenance: false,
+            is_foreign: false,
+        };
+        let nodes = [Role::Leader, Role::Follower, Role::Follower].map(node);
+        Self { nodes, monitor: Monitor::new(3, Timestamp::ZERO), now: Timestamp::ZERO, facts: Default::default() }
+    }
+
+    pub fn settled() -> Self {
+        let mut observer = Self::start();
+        observer.pass(20);
+        observer
+    }
+
+    pub fn pass(&mut self, seconds: u64) {
+        for _ in 0..seconds {
+            self.now = self.now + SECOND;
+            let mut observations = Vec::new();
+            for (position, (node, facts)) in self.nodes.iter().zip(&mut self.facts).enumerate() {
+                facts.record_check(node.failure.map_or(Ok(&node.health), Err), self.now, self.now);
+                let reply = if node.failure.is_some() { Reply::Silent } else { node.reply.clone() };
+                observations.push(Observation::Asked {
+                    node: position,
+                    took: Duration::from_millis(node.took_ms),
+                    reply,
+                });
+                observations
+                    .push(Observation::Node(position, facts.among_others(node.is_in_maintenance, node.is_foreign)));
+            }
+            self.monitor.handle(observations, self.now);
+        }
+    }
+
+    /// Returns the number of checks after which something holds; `None` if it does not within 100.
+    fn checks_until(&mut self, mut holds: impl FnMut(&Status, Timestamp) -> bool) -> Option<u64> {
+        (1..=100).find(|_| {
+            self.pass(1);
+            holds(self.monitor.status(), self.now)
+        })
+    }
+
+    fn status(&self) -> &Status {
+        self.monitor.status()
+    }
+
+    fn remedies(&self) -> Vec<(Remedy, Vec<usize>)> {
+        self.status().advice.iter().map(|advice| (advice.remedy, advice.nodes.clone())).collect()
+    }
+}
+
+const REFUSED: Option<FailureReason> = Some(FailureReason::Network);
+
+type Change = fn(&mut Node);
+
+#[test]
+fn each_problem_of_a_node_begins_and_ends_after_its_own_time_with_its_figure_and_its_remedy() {
+    let cases: [(Change, Fault, Remedy, [u64; 2]); 8] = [
+        (|node| node.failure = REFUSED, Fault::Down(REFUSED), Remedy::Start, [2, 1]),
+        (
+            |node| node.failure = Some(FailureReason::TimedOut),
+            Fault::Down(Some(FailureReason::TimedOut)),
+            Remedy::Restart,
+            [3, 1],
+        ),
+        (
+            |node| node.failure = Some(FailureReason::Status(500)),
+            Fault::Down(Some(FailureReason::Status(500))),
+            Remedy::ReadLog,
+            [2, 1],
+        ),
+        (|node| node.health.quorum = Some(false), Fault::CutOff, Remedy::RepairLink, [4, 2]),
+        (|node| node.reply = Reply::Failed, Fault::FailingCalls(Failing::Calls), Remedy::ReadLog, [4, 4]),
+        (|node| node.health.last_applied = Some(993), Fault::Lagging { entries: 7 }, Remedy::ReadLog, [6, 4]),
+        (|node| node.took_ms = 500, Fault::Slow(Duration::from_millis(500)), Remedy::ReadLog, [6, 6]),
+        (|node| node.is_foreign = true, Fault::OtherCluster, Remedy::CorrectList, [1, 1]),
+    ];
+
+    for (change, fault, remedy, [begins, ends]) in cases {
+        let mut observer = Observer::settled();
+        change(&mut observer.nodes[2]);
+        assert_eq!(observer.checks_until(|status, _| !status.problems.is_empty()), Some(begins), "{fault:?}");
+        assert_eq!(observer.status().problems[0].fault, fault);
+        assert_eq!(observer.remedies(), [(remedy, vec![2])], "{fault:?}");
+        assert_eq!(observer.checks_until(|status, _| status.problems[0].is_confirmed), Some(1), "{fault:?}");
+
+        observer.nodes[2] = observer.nodes[1].clone();
+        assert_eq!(observer.checks_until(|status, _| status.problems.is_empty()), Some(ends), "{fault:?}");
+    }
+}
+
+#[test]
+fn a_cluster_without_a_leader_cannot_serve_at_once_but_has_stopped_only_after_the_time_of_an_election() {
+    let mut observer = Observer::settled();
+    observer.nodes.iter_mut().for_each(|node| node.health.quorum = Some(false));
+    observer.pass(3);
+    assert_eq!((observer.status().can_serve, observer.status().bookings), (false, Bookings::Unknown));
+    assert_eq!((observer.status().may_fail(), observer.status().leadership()), (None, Leadership::Nobody));
+
+    observer.pass(1);
+    assert!(observer.status().is_stopped() && observer.status().is_quorum_lost());
+    assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![])]);
+
+    observer.nodes = Observer::start().nodes;
+    observer.pass(2);
+    assert_eq!((observer.status().can_serve, observer.remedies()), (true, vec![(Remedy::Wait, vec![])]));
+
+    observer.pass(1);
+    assert_eq!(observer.status().bookings, Bookings::Yes);
+}
+
+#[test]
+fn dead_nodes_share_their_advice_and_one_in_maintenance_is_started_last_and_only_for_a_majority() {
+    let mut observer = Observer::settled();
+    (observer.nodes[0].failure, observer.nodes[0].is_in_maintenance) = (REFUSED, true);
+    observer.nodes[1].health.role = Some(Role::Leader);
+    observer.pass(5);
+    assert_eq!(observer.remedies(), []);
+
+    (observer.nodes[1].failure, observer.nodes[2].failure) = (REFUSED, REFUSED);
+    observer.pass(5);
+    assert_eq!(observer.remedies(), [(Remedy::Start, vec![1, 2]), (Remedy::Start, vec![0])]);
+}
+
+#[test]
+fn a_node_that_is_still_down_after_its_maintenance_is_a_problem_only_from_then_on() {
+    let mut observer = Observer::settled();
+    (observer.nodes[2].failure, observer.nodes[2].is_in_maintenance) = (REFUSED, true);
+    observer.pass(30);
+    observer.nodes[2].is_in_maintenance = false;
+    observer.pass(1);
+
+    let problem = observer.status().problems[0];
+    assert_eq!((problem.key, problem.since, problem.is_exact), (Key::Absent(2), observer.now, true));
+}
+
+#[test]
+fn an_old_leader_is_named_when_it_has_insisted_for_three_seconds() {
+    let mut observer = Observer::settled();
+    observer.nodes[1].health.role = Some(Role::Leader);
+    observer.nodes[1..].iter_mut().for_each(|node| node.health.term = Some(4));
+
+    observer.pass(3);
+    assert_eq!(observer.status().leadership(), Leadership::One { node: 1, term: Some(4) });
+
+    observer.pass(1);
+    let two = Leadership::Two(TwoLeaders { leader: 1, term: 4, deposed: 0, old_term: 1 });
+    assert_eq!(observer.status().leadership(), two);
+    assert_eq!(Leadership::among(&[(0, 1), (1, 4), (2, 0)]), two);
+    assert_eq!(Leadership::among(&[(2, 3)]), Leadership::One { node: 2, term: Some(3) });
+    assert_eq!(Leadership::among(&[]), Leadership::Nobody);
+}
+
+#[test]
+fn a_node_may_lack_two_hundred_entries_to_lead_and_the_one_that_lacks_fewer_is_preferred() {
+    let mut observer = Observer::settled();
+    observer.nodes[1].health.last_applied = Some(800);
+    observer.nodes[2].health.last_applied = Some(799);
+    observer.pass(1);
+    assert_eq!([1, 2].map(|node| observer.status().can_lead(node)), [Ok(()), Err(Obstacle::Behind { entries: 201 })]);
+
+    observer.nodes[2].health.last_applied = Some(801);
+    observer.pass(1);
+    assert_eq!(observer.status().successor(&[0, 1, 2]), Ok(2));
+    assert_eq!(observer.status().successor(&[0]), Err(Obstacle::Leads));
+}
+
+#[test]
+fn what_was_known_before_the_machine_slept_no_longer_counts() {
+    for (seconds, contact) in [(90, Contact::Steady), (91, Contact::Unchecked)] {
+        let mut observer = Observer::settled();
+        observer.monitor.handle([], observer.now + Duration::from_secs(seconds));
+
+        assert_eq!(observer.status().nodes[0].contact, contact);
+    }
+}
+
+#[test]
+fn a_gateway_waits_longer_only_for_a_node_whose_last_check_has_passed_late() {
+    let is_slow = |took_ms, result| {
+        let mut facts = NodeFacts::default();
+        facts.record_check(result, Timestamp::ZERO, Timestamp::from_millis(took_ms));
+        facts.is_slow()
+    };
+    let health = HealthReport::default();
+
+    assert_eq!(
+        [is_slow(499, Ok(&health)), is_slow(500, Ok(&health)), is_slow(500, Err(FailureReason::TimedOut))],
+        [false, true, false]
+    );
+}
+
+#[test]
+fn an_alert_comes_after_the_delay_and_its_all_clear_half_a_minute_after_the_end() {
+    let (mut observer, mut notifier) = (Observer::settled(), Notifier::new(None, Timestamp::ZERO));
+    let mut is_told = |status: &Status, now| notifier.poll(status, 10 * SECOND, false, now).is_some();
+
+    observer.nodes[2].failure = REFUSED;
+    assert_eq!(observer.checks_until(&mut is_told), Some(11));
+
+    observer.nodes[2].failure = None;
+    assert_eq!(observer.checks_until(&mut is_told), Some(30));
+    assert_eq!(observer.checks_until(&mut is_told), None);
+}
+
+#[test]
+fn a_problem_that_is_over_before_the_delay_is_never_told() {
+    let (mut observer, mut notifier) = (Observer::settled(), Notifier::new(None, Timestamp::ZERO));
+    observer.nodes[2].failure = REFUSED;
+    observer.pass(5);
+    assert_eq!(notifier.poll(observer.status(), 10 * SECOND, false, observer.now), None);
+    assert!(notifier.is_pending(observer.now));
+
+    observer.nodes[2].failure = None;
+    assert_eq!(observer.checks_until(|status, now| notifier.poll(status, 10 * SECOND, false, now).is_some()), None);
+    assert!(!notifier.is_pending(observer.now));
+}
+
+#[test]
+fn a_problem_that_was_there_at_the_start_waits_only_for_the_rest_of_the_delay_of_an_earlier_page() {
+    for (pending_for, told_after) in [(Some(20 * SECOND), Some(11)), (None, None)] {
+        let (mut observer, mut notifier) = (Observer::start(), Notifier::new(pending_for, Timestamp::ZERO));
+        assert_eq!(notifier.is_pending(Timestamp::ZERO), pending_for.is_some());
+        observer.nodes[2].failure = REFUSED;
+
+        assert_eq!(
+            observer.checks_until(|status, now| notifier.poll(status, 30 * SECOND, false, now).is_some()),
+            told_after
+        );
+    }
+}
+
+#[test]
+fn an_observer_that_reaches_nothing_is_told_only_if_it_has_a_network() {
+    for has_network in [false, true] {
+        let (mut observer, mut notifier) = (Observer::settled(), Notifier::new(None, Timestamp::ZERO));
+        observer.monitor.handle([Observation::Sight(Sight::Offline { has_network })], observer.now);
+        observer.pass(2);
+
+        let alert = notifier.poll(observer.status(), Duration::ZERO, false, observer.now);
+        assert_eq!(alert.map(|alert| alert.began[0].key), has_network.then_some(Key::Offline));
+    }
+}
+
+#[test]
+fn one_sentence_names_several_nodes_only_if_they_fail_in_the_same_way() {
+    let failing = Fault::FailingCalls;
+
+    assert!(Fault::Lagging { entries: 1 }.is_alike(Fault::Lagging { entries: 2 }));
+    assert!(failing(Failing::Calls).is_alike(failing(Failing::Calls)));
+    assert!(!failing(Failing::Calls).is_alike(failing(Failing::Bookings)));
+    for of_pair in [Fault::SameAs(0), Fault::LinkCut { is_one_way: false }] {
+        assert!(!of_pair.is_alike(of_pair));
+    }
+}
