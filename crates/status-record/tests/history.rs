@@ -1,7 +1,7 @@
 //! The history that follows from several records. Times are in seconds, and the present is 1,000.
 
 use status_record::Kind::{self, *};
-use status_record::{Agreement, End, Entry, History, Impact, Incident, Machines, Page, Replica};
+use status_record::{Agreement, End, Entry, History, Impact, Incident, Machines, Page, Replica, Requests, Source};
 
 const NOW: u64 = 1_000;
 
@@ -143,6 +143,17 @@ fn a_stop_that_is_not_on_the_latest_page_is_known_and_is_counted_once_when_its_p
     assert_eq!(history(&[&replica]).incidents[0].failed_attempts, 5);
 }
 
+/// Regression test: the page said "Last booking: just now" for as long as the cache answered.
+#[test]
+fn a_record_whose_clock_stands_still_is_lost_until_it_moves() {
+    let mut replica = gateway(&[(Watched, 1, NOW)]);
+    let mut is_lost_at = |clock: u64, at: u64| {
+        replica.take_latest(replica.page().clone(), clock * 1_000, at * 1_000..=at * 1_000);
+        replica.is_lost()
+    };
+    assert_eq!([is_lost_at(NOW, NOW), is_lost_at(NOW, NOW + 10), is_lost_at(NOW + 20, NOW + 20)], [false, true, false]);
+}
+
 /// Regression test: the past of a gateway was moved by its present error, and then refuted what all three had seen.
 #[test]
 fn an_outage_stays_when_the_clock_of_one_gateway_goes_back_later() {
@@ -254,4 +265,163 @@ fn nodes_that_share_an_incident_in_the_browser_are_not_listed_again_beside_those
     let joined = Incident { subject: words("a b"), ended: None, ..own((Down, 100, NOW), "") };
     let all = history(&[&gateway(&[(Watched, 1, NOW), (Down, 100, NOW)])]).with_browser(&[joined]).incidents;
     assert_eq!(all.iter().map(fact).collect::<Vec<_>>(), [(Down, 100, NOW)]);
+}
+
+#[test]
+fn an_incident_of_the_gateways_gets_the_requests_of_the_browser_and_who_began_it_but_only_one_note() {
+    let seen = |began, note, moved, longest_ms| Incident {
+        requests: Requests { moved, failed: 1, longest_ms: Some(longest_ms) },
+        ..own((Maintenance, began, began + 5), note)
+    };
+    let first = Incident { by: Some("Ada".into()), reason: Some("disk".into()), ..seen(100, "one", 2, 900) };
+    let shared = history(&[&gateway(&[(Watched, 1, NOW), (Maintenance, 100, 200)])]);
+
+    let all = shared.with_browser(&[first, seen(120, "", 3, 400), seen(140, "other", 9, 9)]).incidents;
+    assert_eq!(all.iter().map(|one| &*one.note).collect::<Vec<_>>(), ["other", "one"]);
+    assert_eq!(all[1].requests, Requests { moved: 5, failed: 2, longest_ms: Some(900) });
+    assert_eq!((all[1].by.as_deref(), all[1].reason.as_deref()), (Some("Ada"), Some("disk")));
+}
+
+#[test]
+fn the_browser_has_seen_the_same_incident_only_of_the_same_kind_and_node_within_three_seconds() {
+    let shared = history(&[&gateway(&[(Watched, 1, NOW), (Slow, 100, 200)])]);
+    let cases = [
+        (own((Slow, 90, 97), ""), 1),
+        (own((Slow, 90, 96), ""), 2),
+        (own((Slow, 203, 210), ""), 1),
+        (own((Slow, 204, 210), ""), 2),
+        (own((Unreachable, 100, 200), ""), 2),
+        (Incident { subject: words("a"), ..own((Slow, 100, 200), "") }, 2),
+    ];
+
+    for (seen, count) in cases {
+        assert_eq!(shared.with_browser(std::slice::from_ref(&seen)).incidents.len(), count, "{seen:?}");
+    }
+}
+
+#[test]
+fn gateways_refute_only_what_is_over_is_the_same_for_everybody_and_concerns_a_node_that_they_have_watched() {
+    let shared = history(&[&gateway(&[(Watched, 1, NOW)])]);
+    let stays = |seen| !shared.with_browser(&[seen]).incidents.is_empty();
+
+    for kind in [Gateway, Unreachable, Slow, Misconfigured, FailingCalls, Maintenance] {
+        assert!(stays(own((kind, 100, 200), "")), "{kind:?}");
+    }
+    for kind in [Stopped, Down, CutOff, Lagging, Unstable, LinkCut] {
+        assert!(!stays(own((kind, 100, 200), "")), "{kind:?}");
+    }
+    assert!(stays(Incident { ended: None, ..own((Down, 100, 200), "") }));
+    assert!(stays(Incident { subject: words("a"), ..own((Down, 100, 200), "") }));
+}
+
+#[test]
+fn what_the_browser_has_seen_before_the_record_began_extends_the_incident_that_the_record_begins_with() {
+    for (record_began, began) in [(100, 50), (90, 100)] {
+        let shared = history(&[&gateway(&[(Watched, record_began, NOW), (Down, 100, 200)])]);
+        assert_eq!(fact(&shared.with_browser(&[own((Down, 50, 200), "")]).incidents[0]), (Down, began, 200));
+    }
+}
+
+#[test]
+fn an_incident_over_a_time_without_a_network_was_partly_watched_and_is_seen_again_from_its_end() {
+    let lasting = |began| Incident { ended: None, ..own((Down, began, NOW), "") };
+    let all = History::default().with_browser(&[lasting(10), own((Network, 20, 30), ""), lasting(40)]).incidents;
+
+    let found: Vec<_> = all.iter().map(|one| (one.found_at, one.impact)).collect();
+    assert_eq!(found, [(None, Impact::Unsaid), (None, Impact::Unsaid), (Some(30_000), Impact::PartlyWatched)]);
+}
+
+#[test]
+fn a_gateway_does_not_refute_what_another_problem_has_hidden_from_it() {
+    let cases = [
+        (Slow, Down, true),
+        (Unreachable, Down, true),
+        (Unstable, Unreachable, true),
+        (Gateway, Stopped, true),
+        (Slow, Lagging, false),
+        (Unstable, Down, false),
+        (Down, Unreachable, false),
+        (Lagging, Slow, true),
+    ];
+
+    for (kind, of_other, stays) in cases {
+        let [one, other] = [kind, of_other].map(|kind| gateway(&[(Watched, 1, NOW), (kind, 100, 200)]));
+        assert_eq!(facts(&[&one, &other]).contains(&(kind, 100, 200)), stays, "{kind:?} and {of_other:?}");
+    }
+}
+
+#[test]
+fn an_incident_has_the_cause_and_the_nodes_of_the_gateway_with_the_best_view() {
+    let stop = |nodes: Vec<usize>, cause: &str| {
+        let mut page = page(&[(Stopped, 100, 200), (Watched, 1, NOW)], 0);
+        page.ended[0] = Entry { nodes, cause: Some(cause.into()), ..page.ended[0].clone() };
+        of_page(page)
+    };
+    let merged = history(&[&stop(vec![0, 1, 2], "blind"), &stop(vec![1, 2], "silent")]).incidents.remove(0);
+
+    assert_eq!(
+        (merged.subject, merged.cause.as_deref(), merged.source),
+        (words("b c"), Some("silent"), Source::Gateways)
+    );
+}
+
+#[test]
+fn the_ends_of_a_link_may_be_named_in_either_order_and_a_lost_gateway_by_its_origin() {
+    let lasting = |entry| of_page(Page { open: vec![entry], ..Page::default() });
+    let [one, other] =
+        [vec![0, 2], vec![2, 0]].map(|nodes| lasting(Entry { kind: LinkCut, nodes, ..Entry::default() }));
+    let lost = lasting(Entry { kind: Gateway, gateway: Some("https://g".into()), ..Entry::default() });
+
+    let subjects: Vec<_> = history(&[&one, &other, &lost]).open().map(|one| one.subject.join(" ")).collect();
+    assert_eq!(subjects, ["a c", "https://g"]);
+}
+
+#[test]
+fn a_machine_that_has_left_the_list_is_found_by_its_key_or_its_name() {
+    let open = vec![Entry { kind: Stopped, nodes: vec![0, 1], former: words("Lyon"), ..Entry::default() }];
+    let replica = of_page(Page { keys: words("gone key"), open, ..Page::default() });
+    let machines = Machines { ids: &words("id"), keys: &words("key"), find_former: &|name| Some(name.to_uppercase()) };
+
+    assert_eq!(History::of(&[&replica], &machines).incidents[0].subject, words("GONE id LYON"));
+}
+
+#[test]
+fn a_node_is_watched_only_in_the_runs_that_list_it() {
+    let mut page = page(&[(Watched, 100, 200), (Watched, 300, 400)], 0);
+    page.ended[1].nodes = vec![1, 2];
+    let shared = history(&[&of_page(page)]);
+
+    let watched: Vec<_> = shared.watched_nodes.iter().map(|(node, spans)| (&**node, spans.total_ms())).collect();
+    assert_eq!(watched, [("b", 200_000), ("c", 100_000)]);
+    assert_eq!((shared.began(), shared.is_shared, history(&[]).is_shared), (Some(100_000), true, false));
+}
+
+#[test]
+fn the_history_is_complete_only_as_far_as_every_gateway_that_still_answers_has_been_loaded() {
+    let whole = gateway(&[(Lagging, 100, 110), (Watched, 1, 120), (Watched, 200, NOW)]);
+    let partial = |ended| of_page(Page { has_earlier: true, ..page(&[(CutOff, 250, ended)], 0) });
+    let (one, mut other) = (partial(300), partial(500));
+
+    assert_eq!(history(&[&whole, &one, &other]).complete_from, 500_000);
+    assert_eq!((facts(&[&whole, &one]), gaps(&[&whole, &one])), (vec![(CutOff, 250, 300)], vec![]));
+
+    other.lose();
+    assert_eq!(history(&[&whole, &one, &other]).complete_from, 300_000);
+
+    load(&mut other, Page::default(), NOW, 0);
+    assert!(!other.is_lost());
+}
+
+#[test]
+fn the_clock_of_a_gateway_is_corrected_only_beyond_a_second_and_the_last_booking_with_it() {
+    for (ahead_ms, booked_ms) in [(1_000, 900_000), (300_000, 600_000)] {
+        let mut replica = Replica::default();
+        replica.take_latest(
+            Page { last_booking: Some(900_000), ..Page::default() },
+            1_000_000 + ahead_ms,
+            999_900..=1_000_100,
+        );
+
+        assert_eq!(replica.last_booking(), Some(booked_ms));
+    }
 }

@@ -1,8 +1,10 @@
-//! The incidents that follow from the checks of one node. Each letter of a story is a second.
+//! The incidents that follow from the status of a monitor. Each letter of a story is a second.
 
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
-use monitor::{Monitor, NodeFacts, Observation, Sight};
-use status_record::{End, Incident, Kind, Moment, Recorder};
+use monitor::{
+    Contact, Failing, Fault, Key, Monitor, NodeFacts, Observation, PeerReport, Problem, Reply, Sight, Status,
+};
+use status_record::{Agreement, Attempts, End, Impact, Incident, Kind, Moment, Recorder};
 
 /// Returns what has ended in a story in which the node is `u`p or `d`own, or the observer is `h`idden. A digit is the
 /// maintenance that the cluster has announced at that second.
@@ -72,4 +74,254 @@ fn the_incident_of_a_machine_that_was_taken_off_the_list_ends() {
 fn a_maintenance_begins_when_the_cluster_says_so_and_does_not_continue_the_one_before() {
     let expected = [(Kind::Maintenance, 3, Some(End::Unseen)), (Kind::Maintenance, 7, None)];
     assert_eq!(recorded(Recorder::default(), "uuuu33377uu"), expected);
+}
+
+/// A gateway that has watched the healthy nodes `a` and `b` since second 0, and whose status a test dictates.
+struct Gateway {
+    recorder: Recorder,
+    status: Status,
+    conditions: Vec<Incident>,
+    booked: Option<u64>,
+    is_simulated: bool,
+    is_undecided: bool,
+}
+
+impl Gateway {
+    fn new() -> Self {
+        let (mut monitor, mut facts) = (Monitor::new(2, second(0)), NodeFacts::default());
+        facts.record_check(Ok(&HealthReport::default()), second(10), second(10));
+        let reply = Reply::Report(PeerReport { size: 2, ..PeerReport::default() });
+        let report = Observation::Asked { node: 0, took: Duration::ZERO, reply };
+        monitor.handle([Observation::Node(0, facts), Observation::Node(1, facts), report], second(10));
+
+        let status = monitor.status().clone();
+        Self {
+            recorder: Recorder::new(0),
+            status,
+            conditions: Vec::new(),
+            booked: None,
+            is_simulated: false,
+            is_undecided: false,
+        }
+    }
+
+    /// Returns what has changed at a second with these problems, in which so many attempts have `failed`.
+    fn at(&mut self, at: u64, problems: &[Problem], failed: u32) -> Vec<Incident> {
+        self.status.problems = problems.to_vec();
+        self.recorder.update(&Moment {
+            status: &self.status,
+            keys: &["a", "b"].map(str::to_owned),
+            conditions: self.conditions.clone(),
+            is_undecided: &|_| self.is_undecided,
+            is_simulated: &|_| self.is_simulated,
+            attempts: Some(Attempts { failed, succeeded_at: self.booked.map(second) }),
+            now: second(at),
+            now_ms: at * 1_000,
+        })
+    }
+}
+
+const fn second(second: u64) -> Timestamp {
+    Timestamp::from_millis(second * 1_000)
+}
+
+const fn problem(key: Key, fault: Fault, since: u64) -> Problem {
+    Problem {
+        key,
+        fault,
+        recorded_as: fault,
+        since: second(since),
+        is_exact: true,
+        is_confirmed: true,
+        is_relapse: false,
+        clearing_since: None,
+    }
+}
+
+const DOWN: Problem = problem(Key::Absent(1), Fault::Down(None), 20);
+const STOPPED: Problem = problem(Key::Stopped, Fault::Stopped, 20);
+const FAILING: Problem = problem(Key::FailingBookings, Fault::FailingBookings { attempts: 20 }, 20);
+
+fn spans(incidents: &[Incident]) -> Vec<(Kind, u64, Option<u64>)> {
+    incidents.iter().map(|one| (one.kind, one.began / 1_000, one.ended.map(|ms| ms / 1_000))).collect()
+}
+
+#[test]
+fn each_problem_is_recorded_with_its_kind_and_its_nodes_and_ends_when_it_is_ruled_out() {
+    let cases = [
+        (Key::UnlistedDown, Fault::UnlistedDown { count: 1 }, Kind::UnlistedDown, ""),
+        (Key::Absent(1), Fault::UnreachableLeader, Kind::Unreachable, "b"),
+        (Key::CutOff(1), Fault::CutOff, Kind::CutOff, "b"),
+        (Key::FailingCalls(0), Fault::FailingCalls(Failing::Calls), Kind::FailingCalls, "a"),
+        (Key::Lagging(1), Fault::Lagging { entries: 1 }, Kind::Lagging, "b"),
+        (Key::Unstable(1), Fault::Unstable { occurrences: 3 }, Kind::Unstable, "b"),
+        (Key::Slow(1), Fault::Slow(Duration::ZERO), Kind::Slow, "b"),
+        (Key::Link(0, 1), Fault::LinkCut { is_one_way: true }, Kind::LinkCut, "ab"),
+        (Key::Misconfigured(1), Fault::SameAs(0), Kind::Misconfigured, "b"),
+    ];
+
+    for (key, fault, kind, subject) in cases {
+        let (mut gateway, problem) = (Gateway::new(), problem(key, fault, 20));
+        let begun = gateway.at(22, &[problem], 0);
+        assert_eq!((spans(&begun), &*begun[0].subject.concat()), (vec![(kind, 20, None)], subject));
+
+        gateway.status.sight = Sight::Paused;
+        assert_eq!(gateway.at(23, &[], 0), [], "{kind:?}");
+        gateway.status.sight = Sight::Clear;
+        assert_eq!(gateway.at(24, &[problem], 0), [], "{kind:?}");
+
+        assert_eq!(gateway.at(31, &[Problem { clearing_since: Some(second(30)), ..problem }], 0), [], "{kind:?}");
+        assert_eq!(spans(&gateway.at(33, &[], 0)), [(kind, 20, Some(30))]);
+    }
+}
+
+#[test]
+fn the_record_says_why_a_node_is_down_and_which_requests_it_fails() {
+    let begun = |key, fault| Gateway::new().at(22, &[problem(key, fault, 20)], 0).remove(0);
+
+    let down = begun(Key::Absent(0), Fault::Down(Some(FailureReason::Status(502))));
+    assert_eq!((down.cause.as_deref(), down.failing()), (Some("status-502"), None));
+
+    let failing = [Failing::Bookings, Failing::Checks, Failing::Calls]
+        .map(|what| begun(Key::FailingCalls(0), Fault::FailingCalls(what)).failing());
+    assert_eq!(failing, [Failing::Bookings, Failing::Checks, Failing::CallsOfGateway].map(Some));
+}
+
+#[test]
+fn no_incident_begins_with_a_problem_that_is_unconfirmed_simulated_or_not_seen_now() {
+    assert_eq!(Gateway::new().at(22, &[Problem { is_confirmed: false, ..DOWN }], 0), []);
+    assert_eq!(Gateway { is_simulated: true, ..Gateway::new() }.at(22, &[DOWN], 0), []);
+
+    let (mut paused, mut unchecked) = (Gateway::new(), Gateway::new());
+    paused.status.sight = Sight::Paused;
+    unchecked.status.nodes[1].contact = Contact::Unchecked;
+    assert_eq!(paused.at(22, &[DOWN], 0), []);
+    assert_eq!(unchecked.at(22, &[STOPPED, DOWN], 0), []);
+}
+
+#[test]
+fn what_is_found_soon_after_the_start_is_dated_from_then_unless_its_beginning_was_seen() {
+    let cases = [
+        (DOWN, false, 11, 0),
+        (DOWN, false, 12, 12),
+        (DOWN, true, 1, 1),
+        (FAILING, true, 2, 0),
+        (FAILING, false, 3, 3),
+    ];
+
+    for (problem, is_exact, since, began) in cases {
+        let begun = Gateway::new().at(22, &[Problem { is_exact, since: second(since), ..problem }], 0);
+        assert_eq!(begun[0].began, began * 1_000, "{:?} since {since}", problem.key);
+    }
+}
+
+#[test]
+fn an_incident_has_the_attempts_that_have_failed_since_it_began_also_before_it_was_found() {
+    let mut gateway = Gateway::new();
+    gateway.at(19, &[], 1);
+    gateway.at(20, &[], 2);
+
+    assert_eq!(gateway.at(22, &[DOWN], 4)[0].failed_attempts, 6);
+    assert_eq!(gateway.at(23, &[DOWN], 8)[0].failed_attempts, 14);
+}
+
+#[test]
+fn bookings_have_continued_only_if_one_was_made_while_the_problem_of_a_node_lasted() {
+    let clearing = Problem { clearing_since: Some(second(21)), ..DOWN };
+
+    for (problem, booked, has_continued) in
+        [(DOWN, 21, true), (DOWN, 20, false), (clearing, 22, false), (STOPPED, 22, false)]
+    {
+        let mut gateway = Gateway::new();
+        gateway.at(21, &[Problem { clearing_since: None, ..problem }], 0);
+        gateway.booked = Some(booked);
+        gateway.at(23, &[problem], 0);
+
+        assert_eq!(gateway.at(24, &[], 0)[0].impact == Impact::Continued, has_continued, "{problem:?} {booked}");
+    }
+}
+
+#[test]
+fn a_stop_names_every_node_that_was_lost_and_ends_with_the_first_booking_shortly_before_it_clears() {
+    for (booked, ended) in [(28, 28), (24, 31)] {
+        let mut gateway = Gateway::new();
+        for (at, lost) in [(22, 1), (23, 2), (24, 0)] {
+            for (place, node) in gateway.status.nodes.iter_mut().enumerate() {
+                node.contact = if place < lost { Contact::Lost } else { Contact::Steady };
+            }
+            gateway.at(at, &[STOPPED], 0);
+        }
+        gateway.booked = Some(booked);
+        gateway.at(30, &[STOPPED], 0);
+
+        let stop = gateway.at(31, &[], 0);
+        assert_eq!((spans(&stop), &*stop[0].subject.concat()), (vec![(Kind::Stopped, 20, Some(ended))], "ab"));
+    }
+}
+
+#[test]
+fn failing_bookings_end_with_a_success_or_else_with_the_last_attempt() {
+    for (booked, ended) in [(Some(40), 40), (Some(5), 26), (None, 26)] {
+        let mut gateway = Gateway::new();
+        gateway.at(25, &[FAILING], 20);
+        gateway.at(26, &[FAILING], 1);
+        gateway.booked = booked;
+
+        assert_eq!(spans(&gateway.at(40, &[], 0)), [(Kind::FailingBookings, 20, Some(ended))]);
+    }
+}
+
+#[test]
+fn a_node_that_turns_out_to_be_unreachable_is_no_longer_down_from_then_on() {
+    let mut gateway = Gateway::new();
+    gateway.at(22, &[DOWN], 0);
+    let unreachable = problem(Key::Absent(1), Fault::Unreachable { by_gateway: false }, 30);
+
+    assert_eq!(gateway.at(31, &[Problem { fault: unreachable.fault, ..DOWN }], 0), []);
+    assert_eq!(spans(&gateway.at(34, &[unreachable], 0)), [(Kind::Down, 20, Some(30)), (Kind::Unreachable, 30, None)]);
+}
+
+#[test]
+fn a_correction_of_the_clock_moves_what_is_open_its_pending_end_and_the_failed_attempts() {
+    let mut gateway = Gateway::new();
+    gateway.at(22, &[DOWN], 0);
+    gateway.at(31, &[Problem { clearing_since: Some(second(30)), ..DOWN }], 7);
+    gateway.recorder.correct(100_000);
+
+    let changed = gateway.at(133, &[Problem { since: second(131), ..STOPPED }], 0);
+    assert_eq!(spans(&changed), [(Kind::Down, 120, Some(130)), (Kind::Stopped, 131, None)]);
+    assert_eq!(changed[1].failed_attempts, 7);
+}
+
+#[test]
+fn a_maintenance_keeps_who_began_it_and_why_and_lasts_while_that_is_undecided() {
+    let mut gateway = Gateway::new();
+    let bare = Incident::new(Kind::Maintenance, vec!["a".into()], 20_000);
+    let explained =
+        Incident { announced: Some(15_000), by: Some("Ada".into()), reason: Some("disk".into()), ..bare.clone() };
+    for condition in [&bare, &explained, &bare] {
+        gateway.conditions = vec![condition.clone()];
+        gateway.at(20, &[], 0);
+    }
+
+    gateway.conditions.clear();
+    gateway.is_undecided = true;
+    assert_eq!(gateway.at(25, &[], 0), []);
+
+    gateway.is_undecided = false;
+    assert_eq!(gateway.at(30, &[], 0), [Incident { began: 15_000, ended: Some(30_000), ..explained }]);
+}
+
+#[test]
+fn a_run_is_divided_where_its_clock_comes_into_dispute_but_not_where_it_is_first_confirmed() {
+    let mut gateway = Gateway::new();
+    let changes =
+        [(0, Agreement::Unconfirmed), (10, Agreement::Agreed), (20, Agreement::Disputed)].map(|(at, clock)| {
+            gateway.conditions =
+                vec![Incident { clock: Some(clock), ..Incident::new(Kind::Watched, Vec::new(), at * 1_000) }];
+            gateway.at(at, &[], 0)
+        });
+
+    assert_eq!(spans(&changes[2]), [(Kind::Watched, 0, Some(20)), (Kind::Watched, 20, None)]);
+    assert_eq!([changes[2][0].clock, changes[2][1].clock], [Some(Agreement::Agreed), Some(Agreement::Disputed)]);
 }
