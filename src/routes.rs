@@ -354,4 +354,39 @@ mod tests {
         addresses.dedup();
         assert_eq!(addresses.len(), count);
     }
+
+    #[test]
+    fn each_role_begins_on_its_own_page_and_may_open_only_those_of_its_work() {
+        for (role, home, pages) in [
+            (
+                Admin,
+                "/admin",
+                "/admin /admin/incidents /nodes /cluster /bookings /live /performance /research /settings",
+            ),
+            (Researcher, "/research", "/cluster /live /performance /research /settings"),
+            (Provider, "/provider", "/provider /live /settings"),
+            (User, "/user", "/user /trips /live /settings"),
+        ] {
+            assert_eq!(home_of(Some(role)).path(), home);
+            assert_eq!(pages_of(role).map(AppRoute::path).collect::<Vec<_>>().join(" "), pages);
+        }
+    }
+
+    #[test]
+    fn a_login_leads_back_to_a_page_that_is_open_to_everybody_or_unknown() {
+        for next in ["/guide#seats", "/departures?vehicle=3", "/user-dashboard"] {
+            assert_eq!(after_login(Some(next), User), next);
+        }
+    }
+
+    #[test]
+    fn the_incidents_and_a_node_belong_to_the_overview() {
+        assert_eq!([AppRoute::Incidents, AppRoute::Node, AppRoute::Admin].map(AppRoute::entry), [AppRoute::Admin; 3]);
+    }
+
+    #[test]
+    fn the_page_of_a_node_without_a_key_is_at_its_place_in_the_list() {
+        assert_eq!(node_page(2, "http://c"), "/nodes/2");
+        assert_eq!(route_at("/nodes2"), None);
+    }
 }

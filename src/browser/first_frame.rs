@@ -181,3 +181,19 @@ fn exists(selector: &str) -> bool {
 fn input(id: &str) -> Option<HtmlInputElement> {
     document().get_element_by_id(id)?.dyn_into().ok()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_first_form_gets_what_was_typed() {
+        let caret = Some(Caret { field: PASSWORD.to_owned(), selection: None });
+        let typed = FormInput { password: "secret".to_owned(), caret: caret.clone(), ..FormInput::default() };
+        let early = EarlyInput::new(Some(typed.clone()));
+
+        assert_eq!(early.caret(), caret);
+        assert_eq!(early.clone().take(), Some(typed));
+        assert_eq!((early.take(), early.caret()), (None, None));
+    }
+}

@@ -211,4 +211,39 @@ mod tests {
         assert_eq!(Account { name: Some("  ".into()), ..account() }.display_name(), "7");
         assert_eq!(Account { name: None, ..account() }.display_name(), "7");
     }
+
+    #[test]
+    fn a_change_replaces_only_what_it_names() {
+        let before = Account { expires_ms: Some(5), ..account() };
+
+        assert_eq!(
+            before.clone().changed(Some("Eve".into()), None),
+            Account { name: Some("Eve".into()), ..before.clone() }
+        );
+        assert_eq!(before.changed(None, Some("new".into())), Account { token: Some("new".into()), ..account() });
+    }
+
+    #[test]
+    fn a_session_is_told_by_its_id_and_its_user_or_without_an_id_by_its_token() {
+        let renewed = |account: Account| account.changed(None, Some("new".into()));
+        let early = Account { session: None, ..account() };
+
+        assert!(account().is_same_session(&renewed(account())));
+        assert!(!account().is_same_session(&account().in_session("6a".into())));
+        assert!(!account().is_same_session(&Account { user_id: "8".into(), ..account() }));
+        assert!(early.is_same_session(&early));
+        assert!(!early.is_same_session(&renewed(early.clone())));
+    }
+
+    #[test]
+    fn a_token_has_expired_only_after_a_time_that_is_known() {
+        let expired = |expires_ms| Account { expires_ms, ..account() }.has_expired(Moment(1_000.0));
+        assert_eq!([Some(999), Some(1_001), None].map(expired), [true, false, false]);
+    }
+
+    #[test]
+    fn requests_name_the_id_and_the_role() {
+        let Identity { user_id, role, .. } = account().identity();
+        assert_eq!([user_id, role], ["7", "PROVIDER"]);
+    }
 }

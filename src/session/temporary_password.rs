@@ -88,4 +88,24 @@ mod tests {
     fn a_password_of_another_form_is_only_trimmed() {
         assert_eq!(as_issued(" From a-script\t"), "From a-script");
     }
+
+    #[test]
+    fn a_password_of_another_length_or_with_a_sign_that_is_never_issued_stays_as_it_is() {
+        for typed in ["K7QF 2M9X WD4", "K7QF 2M9X WD4CC", "K7QF 2M9X WD40"] {
+            assert_eq!(as_issued(typed), typed);
+        }
+    }
+
+    #[test]
+    fn unread_passwords_are_shown_oldest_first() {
+        let unread = UnreadPasswords(RwSignal::default());
+        for address in ["ana", "bob", "eve"] {
+            unread.add(Issued { address: address.into(), password: generate(0) });
+        }
+        let first = || unread.first().map(|issued| issued.address);
+
+        assert_eq!(first().as_deref(), Some("ana"));
+        unread.dismiss_first();
+        assert_eq!(first().as_deref(), Some("bob"));
+    }
 }

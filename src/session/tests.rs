@@ -97,6 +97,10 @@ struct Tab {
     is_frozen: bool,
     /// The user in whose name requests are sent.
     identified: Option<String>,
+    /// What was asked of the notices, in order.
+    cleared: Vec<&'static str>,
+    /// The users whose pending writes were deleted, in order.
+    forgotten: Vec<String>,
 }
 
 impl Tab {
@@ -203,7 +207,8 @@ impl Device {
                 Action::Identify(identity) => self.tabs[tab].identified = identity.map(|identity| identity.user_id),
                 Action::ForgetWrites => {
                     self.has_last_signed_out |= self.tabs[tab].identified == self.last;
-                    assert!(self.tabs[tab].identified.is_some(), "writes are found by their author")
+                    let author = self.tabs[tab].identified.clone().expect("writes are found by their author");
+                    self.tabs[tab].forgotten.push(author);
                 }
                 Action::AnnounceSignOut(account) => {
                     let hearing: Vec<usize> = (0..TABS).filter(|other| !self.tabs[*other].is_frozen).collect();
@@ -211,7 +216,8 @@ impl Device {
                         .into_iter()
                         .for_each(|other| self.handle(other, Event::SignedOutElsewhere(account.clone())));
                 }
-                Action::EndNotices | Action::RemoveErrors => {}
+                Action::EndNotices => self.tabs[tab].cleared.push("all"),
+                Action::RemoveErrors => self.tabs[tab].cleared.push("errors"),
             }
         }
     }
@@ -286,6 +292,7 @@ const ANA_KEPT: Step = Step::SignIn { person: 0, keeps: true };
 const BOB: Step = Step::SignIn { person: 1, keeps: false };
 const NEW_TAB: Step = Step::Open { is_new_tab: true, form: FormUse::Untouched, was_long_absent: false };
 const REOPENED_LATE: Step = Step::Open { is_new_tab: false, form: FormUse::Untouched, was_long_absent: true };
+const RELOAD: Step = Step::Open { is_new_tab: false, form: FormUse::Untouched, was_long_absent: false };
 
 fn in_one_tab(steps: &[Step]) -> Tab {
     let [tab, ..] = Device::after(steps.iter().map(|step| (0, *step))).tabs;
@@ -349,4 +356,108 @@ fn the_newest_hundred_sessions_that_ended_are_remembered() {
     let ids: Vec<&str> = ended.split(' ').collect();
     assert_eq!((ids.len(), ids[0], ids[99]), (100, "50", "149"));
     assert_eq!(with_signed_out("a b", "a"), "b a");
+}
+
+#[test]
+fn a_tab_knows_who_is_signed_in_or_else_how_the_session_ended() {
+    let typing = Step::Open { is_new_tab: false, form: FormUse::SigningIn, was_long_absent: false };
+    for (steps, user, ending) in [
+        (&[ANA, RELOAD][..], Some("ana"), Ending::None),
+        (&[ANA, REOPENED_LATE], None, Ending::Expired),
+        (&[ANA, Step::ReturnLate], None, Ending::Expired),
+        (&[ANA_KEPT, Step::ReturnLate], Some("ana"), Ending::None),
+        (&[ANA, typing], None, Ending::None),
+        (&[ANA, Step::Reject], None, Ending::Expired),
+        (&[ANA, Step::Reject, ANA], Some("ana"), Ending::None),
+        (&[ANA_KEPT, Step::Reject, NEW_TAB], None, Ending::None),
+        (&[ANA, Step::Rename, NEW_TAB], None, Ending::None),
+        (&[ANA, Step::Freeze, Step::Show], Some("ana"), Ending::None),
+    ] {
+        let tab = in_one_tab(steps);
+        assert_eq!((tab.user().as_deref(), tab.machine.ending()), (user, ending), "{steps:?}");
+    }
+}
+
+#[test]
+fn a_session_was_never_known_only_if_it_began_on_this_page_and_was_never_accepted() {
+    for (steps, ending) in [(&[ANA][..], Ending::NeverKnown), (&[ANA, RELOAD], Ending::Expired)] {
+        let Tab { storage, mut machine, .. } = in_one_tab(steps);
+        machine.handle(&storage, Event::Rejected { was_ever_accepted: false });
+        assert_eq!(machine.ending(), ending, "{steps:?}");
+    }
+}
+
+#[test]
+fn the_address_may_be_another_users_after_their_session_ended_without_a_sign_out() {
+    for (steps, follows) in [
+        (&[ANA][..], false),
+        (&[ANA, Step::Reject, BOB], true),
+        (&[ANA, Step::Reject, RELOAD, BOB], true),
+        (&[ANA, REOPENED_LATE, BOB], true),
+        (&[ANA, Step::SignOut, BOB], false),
+        (&[ANA, Step::SignOut, RELOAD, BOB], false),
+    ] {
+        assert_eq!(in_one_tab(steps).machine.follows_another_user(), follows, "{steps:?}");
+    }
+}
+
+#[test]
+fn notices_end_with_a_session_and_the_errors_of_the_login_with_the_next_one() {
+    for (steps, cleared) in [
+        (&[ANA, ANA][..], &["errors"][..]),
+        (&[ANA, BOB], &["errors", "all"]),
+        (&[ANA, Step::Reject, ANA], &["errors", "all", "errors"]),
+        (&[ANA, Step::SignOut, ANA], &["errors", "all", "all"]),
+    ] {
+        assert_eq!(in_one_tab(steps).cleared, cleared, "{steps:?}");
+    }
+}
+
+#[test]
+fn pending_writes_outlast_an_expired_session_but_no_sign_out() {
+    assert_eq!(in_one_tab(&[ANA, Step::Reject]).forgotten, [""; 0]);
+    assert_eq!(in_one_tab(&[ANA, Step::SignOut]).forgotten, ["ana"]);
+}
+
+#[test]
+fn a_tab_that_missed_the_sign_out_keeps_nothing_when_it_opens_again() {
+    let steps = [(1, ANA), (0, NEW_TAB), (0, Step::Work), (0, Step::Freeze), (1, Step::SignOut), (0, RELOAD)];
+    let [tab, ..] = Device::after(steps).tabs;
+
+    assert_eq!(tab.forgotten, ["ana"]);
+    assert_eq!(tab.storage.mentions("ana"), [keys::SESSION_ENDED.name]);
+}
+
+#[test]
+fn a_new_tab_prefers_the_session_that_it_is_handed_to_the_one_that_is_kept() {
+    let device = Device::after([(1, BOB), (2, ANA_KEPT), (0, NEW_TAB)]);
+    assert_eq!(device.tabs[0].user().as_deref(), Some("bob"));
+}
+
+#[test]
+fn the_end_of_another_persons_session_leaves_what_the_device_keeps() {
+    for end in [Step::SignOut, Step::Reject] {
+        let [tab, ..] = Device::after([(2, BOB), (0, ANA_KEPT), (0, Step::Work), (2, end), (0, NEW_TAB)]).tabs;
+        assert_eq!(tab.machine.read_own(&tab.storage, keys::TRIPS_SEEN).as_deref(), Some("ana"), "{end:?}");
+    }
+}
+
+#[test]
+fn a_rejected_token_leaves_the_kept_session_that_another_tab_has_renewed() {
+    let mut device = Device::after([(1, ANA_KEPT), (0, NEW_TAB)]);
+    let renewed = device.tabs[1].machine.account().cloned().unwrap().changed(None, Some("new".into()));
+    device.handle(1, Event::Changed(renewed));
+    device.step(0, Step::Reject);
+    device.step(0, RELOAD);
+
+    assert_eq!(device.tabs[0].machine.account().and_then(Account::token), Some("new"));
+}
+
+#[test]
+fn a_change_in_another_session_of_the_same_user_is_not_taken_over() {
+    let mut device = Device::after([(0, ANA), (1, ANA), (1, Step::Rename)]);
+    let other = device.tabs[1].machine.account().cloned().unwrap();
+    device.handle(0, Event::Changed(other));
+
+    assert_eq!(device.tabs[0].machine.account().map(Account::display_name), Some("ana"));
 }

@@ -216,3 +216,19 @@ fn requirement(required: Requirement) -> impl IntoView {
         </section>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_traveller_is_told_what_to_do_about_each_barrier() {
+        for (barrier, advice) in [
+            (Barrier::OtherOrigin, "Prévenez le responsable"),
+            (Barrier::PermissionAsked, "choisissez"),
+            (Barrier::PermissionDenied, "paramètres du site"),
+        ] {
+            assert!(plain_words(barrier).1.contains(advice), "{advice}");
+        }
+    }
+}

@@ -80,3 +80,16 @@ fn tell_trouble_with_file(list: SiteList, notices: NoticeStore) {
         }
     });
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_headline_ends_in_exactly_one_mark() {
+        assert_eq!(
+            ["All is well", "All is well.", "Checking…"].map(as_sentence),
+            ["All is well.", "All is well.", "Checking…"]
+        );
+    }
+}

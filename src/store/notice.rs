@@ -481,4 +481,59 @@ mod tests {
         let texts: Vec<String> = store.shown().get_untracked().into_iter().map(|notice| notice.text).collect();
         assert_eq!(texts, ["z is withdrawn", "all are published"]);
     }
+
+    #[test]
+    fn a_notice_has_the_kind_and_the_button_that_were_asked_for() {
+        let (_owner, store) = store();
+        let cases: [(&dyn Fn(), NoticeKind, Option<&str>); 9] = [
+            (&|| store.info("a"), NoticeKind::Info, None),
+            (&|| store.success("a"), NoticeKind::Success, None),
+            (&|| store.error("a"), NoticeKind::Error, None),
+            (&|| store.with_undo("a", || ()), NoticeKind::Success, None),
+            (&|| store.with_undo_of(Subject::Settings, "a".into(), || ()), NoticeKind::Success, None),
+            (&|| store.success_with_action("a".into(), "Next", || ()), NoticeKind::Success, Some("Next")),
+            (&|| store.error_of(Subject::Settings, "a".into(), "Retry", || ()), NoticeKind::Error, Some("Retry")),
+            (&|| store.error_with_action("a", "Check", || ()), NoticeKind::Error, Some("Check")),
+            (&|| store.error_with_choice("a", "Finish", || (), || ()), NoticeKind::Error, Some("Finish")),
+        ];
+
+        for (place, (add, kind, label)) in cases.into_iter().enumerate() {
+            add();
+            let notice = store.shown().get_untracked().pop().unwrap();
+            let button = notice.action.and_then(|action| action.label);
+            assert_eq!((notice.kind, button.as_deref()), (kind, label), "case {place}");
+        }
+    }
+
+    #[test]
+    fn a_success_that_offers_a_next_step_stays() {
+        let (_owner, store) = store();
+        store.success_with_action("saved".to_owned(), "Publish", || ());
+        assert!(store.shown().with_untracked(|shown| shown[0].stays()));
+    }
+
+    #[test]
+    fn a_notice_that_is_withdrawn_goes_alone_and_is_not_declined() {
+        let (_owner, store) = store();
+        store.error_with_choice("the file is broken", "Reload", || panic!("accepted"), || panic!("declined"));
+        store.error("not exported");
+        store.withdraw("the file is broken");
+        assert_eq!(texts(store), ["not exported"]);
+    }
+
+    #[test]
+    fn what_is_only_spoken_is_not_displayed_and_ends_with_the_session() {
+        let (_owner, store) = store();
+        let spoken = || [store.status(), store.alert()].map(|region| region.get_untracked());
+        store.announce("booked");
+        store.alert_only("wrong password");
+        assert_eq!(spoken(), ["booked", "wrong password"]);
+        assert!(texts(store).is_empty());
+
+        store.withdraw_alert();
+        assert_eq!(spoken(), ["booked", ""]);
+
+        store.end_session();
+        assert_eq!(spoken(), ["", ""]);
+    }
 }

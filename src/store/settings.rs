@@ -170,7 +170,96 @@ impl SettingsStore {
 
 #[cfg(test)]
 mod tests {
+    use std::cell::Cell;
+    use std::rc::Rc;
+    use std::time::Duration;
+
+    use failover_client::VirtualTime;
+    use failover_client::http::{Incoming, Request, Runtime, TransportError};
+
     use super::*;
+
+    /// A store with scripted nodes, which take a second for everything but a health check.
+    struct Page {
+        store: SettingsStore,
+        time: VirtualTime,
+        checks: Rc<Cell<u32>>,
+    }
+
+    impl Page {
+        fn open(file: Config, config: Config) -> Self {
+            let (time, checks) = (VirtualTime::default(), Rc::new(Cell::new(0)));
+            let (clock, counted) = (time.clone(), Rc::clone(&checks));
+            let network = move |request: Request| {
+                let (clock, is_check) = (clock.clone(), request.url().contains("health"));
+                counted.set(counted.get() + u32::from(is_check));
+                async move {
+                    clock.sleep(Duration::from_millis(if is_check { 1 } else { 1_000 })).await;
+                    Ok::<_, TransportError>(Incoming::new(200, r#"{"status":"UP"}"#))
+                }
+            };
+
+            let api = ApiService::with_transport(config.options(1), network, time.clone());
+            Self { store: SettingsStore::new(&Loaded { file, config, refused: Vec::new() }, api), time, checks }
+        }
+    }
+
+    /// Returns a configuration with one node for each letter.
+    fn with_nodes(letters: &str) -> Config {
+        let nodes = letters.chars().map(|letter| NodeUrl::from_normalized(format!("http://{letter}")));
+        Config { nodes: nodes.collect(), ..Config::default() }
+    }
+
+    #[test]
+    fn the_nodes_of_a_browser_are_named_unless_they_are_those_of_the_site_in_some_order() {
+        let store = Page::open(with_nodes("ab"), with_nodes("a")).store;
+        let named = ["ab", "ba", "b", "abc"].map(|letters| store.own_nodes(&with_nodes(letters)));
+        assert_eq!(named, ["", "", "http://b", "http://a, http://b, http://c"]);
+    }
+
+    #[test]
+    fn the_nodes_of_the_site_and_those_in_use_are_trusted() {
+        let store = Page::open(with_nodes("a"), with_nodes("b")).store;
+        let trusted: Vec<bool> = with_nodes("abc").nodes.iter().map(|node| store.is_trusted(node)).collect();
+        assert_eq!(trusted, [true, true, false]);
+    }
+
+    #[test]
+    fn only_a_change_of_the_headers_since_the_start_waits_for_a_reload() {
+        let started = Config { idempotency_keys: Some(true), ..with_nodes("a") };
+        let store = Page::open(with_nodes("a"), started.clone()).store;
+        for (config, waits) in [
+            (Config { request_timeout_ms: 900, ..started.clone() }, false),
+            (Config { idempotency_keys: None, ..started.clone() }, true),
+            (Config { legacy_identity_headers: Some(true), ..started }, true),
+        ] {
+            store.apply(config.clone());
+            assert_eq!(store.waits_for_reload(), waits, "{config:?}");
+        }
+    }
+
+    #[test]
+    fn a_new_timeout_applies_to_the_next_request() {
+        let Page { store, time, .. } = Page::open(with_nodes("a"), with_nodes("a"));
+        let is_answered = || time.run(store.api.own_account()).is_some_and(|answer| answer.is_ok());
+        assert!(is_answered());
+
+        store.apply(Config { request_timeout_ms: 200, ..store.now() });
+        assert!(!is_answered());
+    }
+
+    #[test]
+    fn a_new_interval_applies_to_the_health_checks() {
+        let slow = Config { health_check_interval_ms: 600_000, ..with_nodes("a") };
+        let Page { store, time, checks } = Page::open(slow.clone(), slow);
+        store.api.client().start_checks();
+        time.advance(Duration::from_secs(60));
+        checks.set(0);
+
+        store.apply(Config { health_check_interval_ms: 2_000, ..store.now() });
+        time.advance(Duration::from_secs(60));
+        assert!((20..=40).contains(&checks.get()), "{} checks in a minute", checks.get());
+    }
 
     #[test]
     fn a_browser_that_keeps_nothing_runs_what_the_file_says() {

@@ -431,3 +431,21 @@ fn form_view(form: LoginForm) -> impl IntoView {
         </form>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refused_login_does_not_repeat_what_the_node_says_about_the_account() {
+        let refused = ApiError::Unauthorized { message: Some("no such address".into()) };
+        assert_eq!(Problem::Answer(refused).text(), login().wrong);
+    }
+
+    #[test]
+    fn only_a_response_that_the_browser_withholds_is_probably_a_wrong_password() {
+        let unreachable = ApiError::Unreachable { tried: 3 };
+        assert_eq!(Problem::Answer(ApiError::Withheld).text(), login().probably_wrong);
+        assert_eq!(Problem::Answer(unreachable.clone()).text(), error_text(&unreachable));
+    }
+}

@@ -80,3 +80,15 @@ impl LoginForm {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_for_another_reason_asks_for_no_new_password() {
+        let refused = |code: Option<&str>| ApiError::Refused { status: 403, code: code.map(Into::into), message: None };
+        let asks = [Some("temporary_password"), Some("locked"), None].map(|code| is_temporary(&refused(code)));
+        assert_eq!(asks, [true, false, false]);
+    }
+}

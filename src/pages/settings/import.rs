@@ -197,4 +197,16 @@ mod tests {
         assert_eq!(found, expected);
         assert_eq!(differences(&before, &before), []);
     }
+
+    #[test]
+    fn each_setting_that_a_file_turns_on_has_its_own_warning() {
+        let off = with(&Config::default(), r#"{"idempotencyKeys":false,"legacyIdentityHeaders":false}"#);
+        for (file, warning) in [
+            (r#"{"idempotencyKeys":true}"#, settings().risk_keys),
+            (r#"{"legacyIdentityHeaders":true}"#, settings().risk_identity),
+        ] {
+            let warnings: Vec<String> = risks(&off, &with(&off, file), |_| true).iter().map(risk_words).collect();
+            assert_eq!(warnings, [warning]);
+        }
+    }
 }

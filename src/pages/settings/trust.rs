@@ -87,3 +87,23 @@ pub fn test_words(test: &NodeTest) -> String {
         NodeTest::TimedOut { waited } => text.timed_out.fill([&duration(*waited)]),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::failover::{Duration, Role};
+
+    #[test]
+    fn the_test_of_a_new_node_is_told_with_its_figure() {
+        let took = Duration::from_millis(12);
+        for (test, words) in [
+            (NodeTest::Healthy { took, cluster_id: None, role: Some(Role::Follower) }, "a répondu en 12 ms, suiveur"),
+            (NodeTest::Answered { status: 404 }, "réponse HTTP 404"),
+            (NodeTest::TimedOut { waited: took }, "n’a pas répondu en 12 ms"),
+            (NodeTest::NoAnswer, "n’a pas répondu (arrêté"),
+        ] {
+            let told = test_words(&test).replace('\u{a0}', " ");
+            assert!(told.starts_with(words), "{told}");
+        }
+    }
+}

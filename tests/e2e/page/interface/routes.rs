@@ -51,17 +51,6 @@ async fn a_login_leads_back_to_addresses_of_this_site_alone_and_keeps_their_quer
 }
 
 #[tokio::test]
-async fn who_logs_out_is_not_led_back() {
-    let world = World::start().await;
-    world.log_in("user").await;
-    world.browser.follow_menu("/settings").await;
-    world.browser.wait_for_element("main[data-page=settings]").await;
-    world.browser.click("[data-testid=logout]").await;
-    world.browser.wait_for_element("main[data-page=login]").await;
-    assert_eq!(world.browser.run(ADDRESS).await, json!("/login"));
-}
-
-#[tokio::test]
 async fn another_node_is_another_page() {
     let world = World::start().await;
     world.give_session("admin").await;

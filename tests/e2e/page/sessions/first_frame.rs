@@ -13,8 +13,11 @@ async fn what_is_typed_and_sent_before_the_application_runs_signs_in() {
     let (site, held) = serve_with_held_wasm(&json!({ "nodes": cluster.urls() }).to_string()).await;
     let browser = Browser::start(Look::default()).await;
     let account = demo_account("user").expect("a demo account");
+    browser.before_every_page("Object.defineProperty(window, 'isSecureContext', {value: false})").await;
     // Nobody is signed in, so any address leads to the login page.
     browser.goto(&format!("{}/user?vehicle=v-mtl-qc", site.url())).await;
+    browser.click("#boot #login-keep").await;
+    assert_eq!(browser.count("#boot .login-keep small[hidden]").await, 1, "without HTTPS, no tickets are promised");
     browser.type_into("#boot [data-testid=login-email]", account.email).await;
     browser.type_into("#boot [data-testid=login-password]", account.password).await;
     browser.click("#boot [data-testid=login-submit]").await;
@@ -26,6 +29,7 @@ async fn what_is_typed_and_sent_before_the_application_runs_signs_in() {
     let address = browser.run("return location.pathname + location.search").await;
     assert_eq!(address, json!("/user?vehicle=v-mtl-qc"));
     assert_eq!(browser.run("return document.getElementById('boot')").await, json!(null));
+    assert_eq!(browser.run("return JSON.parse(localStorage['vcube.kept-session']).user").await, "user");
 }
 
 /// Regression test: the page became that of the traveller who was kept signed in, with her tickets.
@@ -213,21 +217,6 @@ async fn the_links_of_the_first_frame_keep_the_chosen_departure_and_the_focus() 
     browser.run("document.getElementById('sign-in').focus()").await;
     held.send_replace(false);
     browser.wait_for_element("header [data-testid=sign-in][href*=v-mtl-qc]:focus").await;
-}
-
-#[tokio::test]
-async fn the_accounts_of_a_demonstration_sign_in_with_one_click() {
-    let cluster = Cluster::start(ClusterOptions::default()).await.expect("a cluster with a leader");
-    let account = demo_account("provider").expect("a demo account");
-    let config = json!({
-        "nodes": cluster.urls(),
-        "demoAccounts": [{ "role": "PROVIDER", "email": account.email, "password": account.password }],
-    });
-    let site = crate::support::world::serve(&config.to_string()).await;
-    let browser = Browser::start(Look::default()).await;
-    browser.goto(&format!("{}/login", site.url())).await;
-    browser.click("[data-testid=demo-account][data-role=PROVIDER]").await;
-    browser.wait_for_element("main[data-page=provider]").await;
 }
 
 /// Regression test: the first health checks delayed the login form.

@@ -251,7 +251,7 @@ async fn the_field_for_a_file_speaks_the_language_of_the_page_and_names_the_file
 }
 
 /// Imports `file` into the settings like a user who selects it.
-async fn import(world: &World, file: &Value) {
+pub async fn import(world: &World, file: &Value) {
     world.browser.wait_for_element("[data-testid=settings-import]").await;
     let choose = format!(
         "const input = document.querySelector('[data-testid=settings-import]'); const files = new DataTransfer(); \
