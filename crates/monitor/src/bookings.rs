@@ -33,7 +33,7 @@ pub enum Outcome {
     Failed,
     /// It was answered with 429. A client can bring that about at one node, so it is held against none.
     Throttled,
-    /// It was answered with 503, which is also how a follower says that it does not forward bookings to the leader.
+    /// It was answered with 503 or a redirect, which is also how a follower says that it does not forward bookings to the leader.
     Unavailable,
     /// Its client or the gateway has given up waiting.
     Unanswered,

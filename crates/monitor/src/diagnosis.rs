@@ -104,6 +104,12 @@ impl<'a> Diagnosis<'a> {
         self.by_peers[node].is_some()
     }
 
+    /// Returns whether a peer has heard from another that the node runs, however old that news is.
+    pub fn is_reached_by_hearsay(&self, node: usize) -> bool {
+        let mut tests = self.nodes.iter().flat_map(Evidence::tests);
+        tests.any(|test| test.peer == node && !test.is_own && test.passed == Some(true))
+    }
+
     pub fn reports_quorum(&self) -> bool {
         self.claims.iter().any(|claim| claim.quorum.is_some())
     }

@@ -7,8 +7,8 @@ use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::policy::{
     ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FAILING_FOR,
-    FAILURES_SHOW_WITHIN, FIRST_LOOK, LOSS_SHOWS_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
-    RECORD_ARRIVES_WITHIN, STABLE_AFTER,
+    FAILURES_SHOW_WITHIN, FIRST_LOOK, HEARSAY_ARRIVES_WITHIN, LOSS_SHOWS_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR,
+    RECONNECTS_WITHIN, RECORD_ARRIVES_WITHIN, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::status::majority;
@@ -32,6 +32,8 @@ pub struct Monitor {
     progressed: Option<Timestamp>,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
+    /// When bookings last began to fail.
+    failed_since: Option<Timestamp>,
     reign: Reign,
     status: Status,
 }
@@ -48,6 +50,7 @@ impl Monitor {
             committed: None,
             progressed: None,
             lacked_majority: None,
+            failed_since: None,
             reign: Reign::default(),
             status: Status::default(),
         }
@@ -159,7 +162,9 @@ impl Monitor {
             failing.map_or(Finding::Absent, Finding::Certain),
             now,
         );
-        self.tracks.failing_bookings.backdate(self.tracks.experience.failures.map(|failures| failures.since));
+        let failing_since = self.tracks.experience.failures.map(|failures| failures.since);
+        self.tracks.failing_bookings.backdate(failing_since);
+        self.failed_since = failing_since.or(self.failed_since);
 
         let any_answers = diagnosis.witnesses().next().is_some();
         let is_back = any_answers || stop != Finding::Unknown;
@@ -173,7 +178,14 @@ impl Monitor {
                 let Some(problem) = track.problem() else { continue };
                 let awaits_peers =
                     has_reports && matches!(problem.key, Key::Absent(node) if !diagnosis.is_tested_by_peers(node));
-                track.confirm(if awaits_peers || !any_answers { DISPUTED_FOR } else { CONFIRMED_AFTER }, now);
+                let age = match problem.key {
+                    Key::Absent(node) if awaits_peers && diagnosis.is_reached_by_hearsay(node) => {
+                        HEARSAY_ARRIVES_WITHIN
+                    }
+                    _ if awaits_peers || !any_answers => DISPUTED_FOR,
+                    _ => CONFIRMED_AFTER,
+                };
+                track.confirm(age, now);
             }
         }
 
@@ -196,7 +208,7 @@ impl Monitor {
         lost.any(|node| self.handled.since(node.contact_since()) < time)
     }
 
-    /// Returns whether attempts were lost in a stop, and none has succeeded since.
+    /// Returns whether attempts were lost while nobody could book, and none has succeeded since.
     fn awaits_booking(&self) -> bool {
         self.tracks.experience.lost_at.is_some_and(|at| self.handled.since(at) < FAILURES_SHOW_WITHIN)
     }
@@ -219,12 +231,18 @@ impl Monitor {
         }
         self.committed = self.committed.max(committed);
 
+        let tracks = &self.tracks;
         let review = |(node, evidence): (usize, &mut Evidence)| {
             evidence.measure_lag(committed, now);
             if evidence.is_witness() && evidence.claim(node).quorum != Some(false) {
                 return evidence.review_log(committed.unwrap_or(0), now);
             }
-            evidence.excuse_log();
+
+            // A node that loses its leader for a moment, again and again, must not gain new time with each.
+            let is_explained = tracks.nodes[node].cut_off.problem().or(tracks.stopped.problem()).is_some();
+            if is_explained || !evidence.is_witness() {
+                evidence.excuse_log();
+            }
             Finding::Unknown
         };
         self.evidence.iter_mut().enumerate().map(review).collect()
@@ -261,6 +279,7 @@ impl Monitor {
             stops_recur: self.tracks.stopped.relapses.recurs() || self.tracks.failing_bookings.relapses.recurs(),
             awaits_booking: self.awaits_booking(),
             has_booked: self.tracks.experience.telling_success() > Some(self.sighted),
+            has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,
             is_settling: bookings == Bookings::Yes && has_just_lost_node && self.proof(diagnosis).is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
@@ -393,6 +412,7 @@ impl Monitor {
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
             failure: evidence.facts().and_then(|facts| facts.check?.result.err()),
+            is_named_by_peers: diagnosis.is_tested_by_peers(node),
             is_surely_missed: diagnosis.is_surely_missed(node),
             is_member: diagnosis.is_member(node),
             runs: diagnosis.is_running(node) || tracks.is_unreachable(),

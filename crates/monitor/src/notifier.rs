@@ -131,6 +131,10 @@ fn may_last(key: Key, status: &Status) -> bool {
     {
         return true;
     }
+    // The gateway that saw them fail may be gone, or nobody may have tried.
+    if key == Key::FailingBookings && !status.has_booked_since_failures {
+        return true;
+    }
 
     let is_unsteady = |node: &usize| {
         let is_unstable = status.problem(Key::Unstable(*node)).is_some();

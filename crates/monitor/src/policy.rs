@@ -61,6 +61,8 @@ pub const RECORD_ARRIVES_WITHIN: Duration = secs(5);
 pub const TEST_TAKES: Duration = secs(1);
 /// What a peer has heard from others lags behind until they have failed three tests.
 pub const HEARSAY_TAKES: Duration = secs(6);
+/// What waits for such news is confirmed at this age.
+pub const HEARSAY_ARRIVES_WITHIN: Duration = secs(9);
 /// A page that opens needs this time to find out whether the nodes serve calls.
 pub const FIRST_LOOK: Duration = secs(2);
 /// What two nodes say is compared only if they said it within this time.

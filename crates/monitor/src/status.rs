@@ -78,6 +78,8 @@ pub struct NodeStatus {
     pub sole_tester: Option<usize>,
     /// Why its last health check has failed.
     pub(crate) failure: Option<FailureReason>,
+    /// It is known which member it is, and whether its peers reach that.
+    pub(crate) is_named_by_peers: bool,
     /// Its peers do not reach it either, so a restart takes nothing from them.
     pub(crate) is_surely_missed: bool,
     pub(crate) is_member: bool,
@@ -140,6 +142,8 @@ pub struct Status {
     pub(crate) awaits_booking: bool,
     /// A booking has succeeded since the observer last was blind.
     pub(crate) has_booked: bool,
+    /// One has succeeded since bookings last began to fail.
+    pub(crate) has_booked_since_failures: bool,
     /// A node has just been lost, and the leader may have yet to notice that bookings have stopped with it.
     pub(crate) is_settling: bool,
     /// Bookings have stopped, but a majority has just returned and has not had the time to elect a leader.
@@ -258,7 +262,7 @@ impl Status {
     pub fn has_unidentified_voter(&self) -> bool {
         let lost = || self.nodes.iter().filter(|node| node.is_member && node.contact == Contact::Lost);
         let explained = self.size.saturating_sub(self.listed()) + lost().filter(|node| node.votes).count();
-        self.unlisted > explained && lost().any(|node| !node.votes)
+        self.unlisted > explained && lost().any(|node| !node.votes && !node.is_named_by_peers)
     }
 
     /// Returns how many nodes are a majority.
@@ -388,5 +392,9 @@ mod tests {
         status.nodes.push(lost);
         assert_eq!(status.may_fail(), Some(0));
         assert!(status.has_unidentified_voter());
+
+        // It then is the one behind a load balancer in the list.
+        status.nodes[2].is_named_by_peers = true;
+        assert!(!status.has_unidentified_voter());
     }
 }

@@ -86,10 +86,12 @@ impl Page {
 
     /// Passes on a gateway's word that a booking has just succeeded.
     pub fn hear_of_booking(&mut self) {
-        self.monitor.handle(
-            [Observation::Bookings(Experience { succeeded_at: Some(self.now), ..Experience::default() })],
-            self.now,
-        );
+        self.hear_of_booking_at(self.now);
+    }
+
+    pub fn hear_of_booking_at(&mut self, at: Timestamp) {
+        let experience = Experience { succeeded_at: Some(at), ..Experience::default() };
+        self.monitor.handle([Observation::Bookings(experience)], self.now);
         self.pass(3);
     }
 

@@ -1,0 +1,74 @@
+//! What is said while a witness is missing, or changes its word from one second to the next.
+
+use failover::{Duration, HealthReport, Timestamp};
+use monitor::{Fault, Key, Monitor, NodeFacts, Observation, PeerTest, Reply};
+
+use crate::cluster::{Cluster, Defect};
+use crate::page::{Page, SECOND};
+
+fn check(facts: &mut NodeFacts, node: usize, health: &HealthReport, now: Timestamp) -> Observation {
+    facts.record_check(Ok(health), now, now);
+    Observation::Node(node, *facts)
+}
+
+#[test]
+fn failing_bookings_have_no_all_clear_until_one_succeeds_although_their_witness_is_gone() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.pass(20);
+    let booked_at = page.now;
+    page.pass(5);
+    page.hear_of_failures(page.now);
+
+    page.hear_of_booking_at(booked_at);
+    page.pass(120);
+    assert_eq!(page.told(Key::FailingBookings), (1, 0));
+
+    page.hear_of_booking();
+    assert_eq!(page.told(Key::FailingBookings), (1, 1));
+}
+
+#[test]
+fn a_node_that_receives_no_entries_lags_although_it_keeps_losing_its_leader_for_a_moment() {
+    let mut cluster = Cluster::new(3);
+    cluster.defects.push((2, Defect::Stuck));
+    let mut facts = [NodeFacts::default(); 3];
+    let mut monitor = Monitor::new(3, Timestamp::ZERO);
+
+    for second in 1..=12 {
+        let now = Timestamp::ZERO + second * SECOND;
+        cluster.advance();
+        let checks = cluster.nodes().map(|node| {
+            let health = HealthReport { quorum: Some(node != 2 || second % 3 != 0), ..cluster.health(node) };
+            check(&mut facts[node], node, &health, now)
+        });
+        monitor.handle(checks, now);
+    }
+    assert!(monitor.status().problem(Key::Lagging(2)).is_some(), "{:?}", monitor.status().problems);
+}
+
+#[test]
+fn a_node_of_which_the_only_witness_has_good_hearsay_is_never_recorded_as_down() {
+    let cluster = Cluster::new(3);
+    let mut facts = [NodeFacts::default(); 3];
+    let mut monitor = Monitor::new(3, Timestamp::ZERO);
+
+    for second in 1..=30 {
+        let now = Timestamp::ZERO + second * SECOND;
+        let mut report = cluster.report(1, now);
+        report.tests[1] = PeerTest { is_own: false, at: now.saturating_sub(SECOND), ..report.tests[1] };
+        let mut observations = vec![Observation::Asked { node: 1, took: Duration::ZERO, reply: Reply::Report(report) }];
+        for node in cluster.nodes() {
+            if node == 1 || second < 15 {
+                observations.push(check(&mut facts[node], node, &cluster.health(node), now));
+            } else {
+                facts[node].record_check(Err(failover::FailureReason::Network), now, now);
+                observations.push(Observation::Node(node, facts[node]));
+            }
+        }
+        monitor.handle(observations, now);
+
+        let problem = monitor.status().problem(Key::Absent(2)).filter(|problem| problem.is_confirmed);
+        assert!(!matches!(problem.map(|problem| problem.recorded_as), Some(Fault::Down(_))), "at {second} s");
+    }
+    assert!(monitor.status().problem(Key::Absent(2)).is_some_and(|problem| problem.is_confirmed));
+}
