@@ -139,8 +139,8 @@ texts! {
             "L’historique des passerelles est inaccessible.",
             "The gateways’ record cannot be loaded.";
         records_advice =
-            "Cette page ne verrait pas des réservations qui échouent. Vérifiez que /status.json parvient à ce navigateur.",
-            "This page would not see bookings fail. Check that /status.json reaches this browser.";
+            "Cette page ne verrait pas des réservations qui échouent. Vérifiez que /status.json parvient à ce navigateur, sans cache.",
+            "This page would not see bookings fail. Check that /status.json reaches this browser, and is not cached.";
         gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is down");
         gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was down");
 

@@ -24,12 +24,23 @@ pub struct Replica {
     pub(crate) ahead_ms: i64,
     /// When the gateway last answered, by its own clock.
     pub(crate) heard_ms: u64,
+    /// When that answer arrived, by the browser's clock.
+    arrived_ms: Option<u64>,
     is_lost: bool,
 }
 
 impl Replica {
     /// Takes the latest page. The gateway's clock showed `clock_ms` at some time `during` the request.
     pub fn take_latest(&mut self, page: Page, clock_ms: u64, during: RangeInclusive<u64>) {
+        // A clock that stands still is that of a copy, which a cache has kept.
+        if let Some(arrived_ms) = self.arrived_ms.filter(|_| clock_ms == self.heard_ms) {
+            if during.start().abs_diff(arrived_ms) > CLOCKS_AGREE_WITHIN_MS {
+                return self.lose();
+            }
+        } else {
+            self.arrived_ms = Some(*during.end());
+        }
+
         // A small difference is not corrected, so that all browsers display the same times.
         let least = difference(clock_ms, *during.end());
         let most = difference(clock_ms, *during.start());
