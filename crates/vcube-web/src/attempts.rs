@@ -87,6 +87,8 @@ impl Drop for Attempt<'_> {
             Some(status) if status.is_success() => Outcome::Succeeded,
             Some(StatusCode::GATEWAY_TIMEOUT) => Outcome::Unanswered,
             Some(StatusCode::SERVICE_UNAVAILABLE) => Outcome::Unavailable,
+            // Pages follow no redirect.
+            Some(status) if status.is_redirection() => Outcome::Unavailable,
             Some(StatusCode::TOO_MANY_REQUESTS) => Outcome::Throttled,
             Some(status) if status.is_server_error() => Outcome::Failed,
             Some(_) => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
@@ -129,9 +131,9 @@ mod tests {
     }
 
     #[test]
-    fn a_taken_seat_or_a_redirect_is_refused_and_throttling_or_an_error_of_the_server_has_failed() {
+    fn a_taken_seat_is_refused_and_a_redirect_throttling_or_an_error_of_the_server_has_failed() {
         let attempts = counted(Method::POST, "/reservations/?x=1", &[201, 307, 401, 409, 429, 500, 503]);
-        assert_eq!(attempts, Attempts { succeeded: 1, refused: 3, failed: 3 });
+        assert_eq!(attempts, Attempts { succeeded: 1, refused: 2, failed: 4 });
     }
 
     #[test]

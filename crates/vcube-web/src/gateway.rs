@@ -32,7 +32,7 @@ use crate::failure::Failure;
 use crate::node::Node;
 use crate::proxies::Caller;
 use crate::server::places::{Place, Places};
-use crate::siblings::{self, Lineup, Sibling};
+use crate::siblings::{self, Agreement, Finding, Lineup, Sibling};
 use crate::upstream::{Connector, UpstreamBody};
 use crate::{headers, listing, maintenance, request};
 use references::{Call, References};
@@ -226,6 +226,13 @@ impl Gateway {
         self.nodes.iter().position(|node| node.upstream.address == address)
     }
 
+    /// Returns whether every node is silent here, while another gateway reaches them. A page asks that one only if it is told
+    /// that the node cannot be reached, so a call must not be left to hang.
+    fn is_cut_off(&self) -> bool {
+        let reaches_nodes = |finding: Finding| finding.state == siblings::State::Up && finding.nodes == Agreement::Same;
+        self.nodes.iter().all(Node::is_silent) && self.siblings.iter().map(Sibling::finding).any(reaches_nodes)
+    }
+
     async fn pass_on(
         &self,
         node: &Node,
@@ -236,6 +243,10 @@ impl Gateway {
     ) -> Result<Response, Failure> {
         let (mut head, body) = request.into_parts();
         let route = contract::route(&head.method, call.split('?').next().unwrap_or_default())?;
+        if self.is_cut_off() {
+            return Err(Failure::Unreachable { cause: Cause::NoRoute, detail: Cause::NoRoute.words().into() });
+        }
+
         let place = places.map(|places| places.take(Some(caller.address)).ok_or(Failure::Busy)).transpose()?;
         let may_compress =
             head.method != Method::HEAD && !route.carries_token && headers::accepts(&head.headers, "gzip");

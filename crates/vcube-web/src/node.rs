@@ -121,6 +121,13 @@ impl Node {
         locked(&self.health).clone()
     }
 
+    /// Returns whether the node is down without refusing connections.
+    pub fn is_silent(&self) -> bool {
+        let health = locked(&self.health);
+        !health.answers()
+            && health.fault.as_ref().is_some_and(|fault| fault.reason == failover::FailureReason::TimedOut)
+    }
+
     /// Records whether the node is in maintenance, and logs a change.
     pub fn note_maintenance(&self, is_in_maintenance: bool) {
         let was_in_maintenance = std::mem::replace(&mut locked(&self.health).is_in_maintenance, is_in_maintenance);

@@ -73,6 +73,33 @@ async fn a_gateway_that_reaches_no_node_and_one_that_is_lost_are_each_logged_onc
     assert_eq!((eventually("the loss", losses).await, first.log().matches(&no_node).count()), (1, 1));
 }
 
+/// Regression test: the page waited for such a gateway, and took the nodes behind it for dead.
+#[tokio::test]
+async fn a_gateway_that_alone_hears_from_no_node_says_so_at_once() {
+    let mut gates = Vec::new();
+    let mut nodes = Vec::new();
+    for _ in 0..2 {
+        let (gate, is_open) = tokio::sync::watch::channel(true);
+        let answer = async move || {
+            is_open.clone().wait_for(|is_open| *is_open).await.unwrap();
+            Json(json!({ "nodeId": 0 }))
+        };
+        gates.push(gate);
+        nodes.push(node(Router::new().fallback(answer)).await);
+    }
+    let [first, _second] = start([&nodes[..1], &nodes[1..]], &[]);
+    wait_for(&first, &[["up", "same"], ["up", "same"]]).await;
+
+    gates[0].send(false).unwrap();
+    wait_for(&first, &[["no_node", "same"], ["up", "same"]]).await;
+    let answer = first.ask("GET /node/0/api/health", &[]).await;
+    assert_eq!((answer.status.as_u16(), answer.text.contains("no_route")), (502, true), "{}", answer.text);
+
+    gates[0].send(true).unwrap();
+    wait_for(&first, &[["up", "same"], ["up", "same"]]).await;
+    assert_eq!(first.ask("GET /node/0/api/health", &[]).await.status, 200);
+}
+
 /// Regression test: the log kept "refused" for a gateway that had started with an untrusted certificate.
 #[tokio::test]
 async fn a_gateway_that_stays_lost_for_another_reason_is_logged_again() {
