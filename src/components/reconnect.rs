@@ -103,4 +103,25 @@ mod tests {
         let words = |at| speaking(Lang::En, || next_words(Timestamp::from_millis(at), now)).replace('\u{a0}', " ");
         assert_eq!([words(12_500), words(9_000)], ["Trying again in 3 s.", "Trying again…"]);
     }
+
+    #[test]
+    fn the_connection_is_lost_without_a_usable_node_or_without_a_network_but_not_without_a_list() {
+        let is_lost = |total, usable, local_fault| {
+            is_connection_lost(&Overview {
+                healthy: 0,
+                total,
+                usable,
+                quorum: None,
+                current: None,
+                preferred: None,
+                preferred_state: None,
+                highest_commit: None,
+                mode: ClusterMode::Degraded,
+                local_fault,
+                required: None,
+            })
+        };
+        assert!(is_lost(3, 0, None) && is_lost(3, 3, Some(Timestamp::ZERO)));
+        assert!(!is_lost(3, 1, None) && !is_lost(0, 0, None));
+    }
 }

@@ -241,3 +241,16 @@ const fn sign(kind: Severity) -> &'static str {
         | Severity::Degraded => "M8 3.5v5.5M8 12.5v.01",
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::operator::examples::{english, well, with_dead};
+
+    #[test]
+    fn experts_read_the_findings_with_the_margin_unless_no_node_has_reported() {
+        let words = english(|| for_experts(&well(3)));
+        assert!(words.ends_with(". One may fail without any interruption."), "{words}");
+        assert_eq!(for_experts(&with_dead(3, &[0, 1, 2])), "");
+    }
+}

@@ -106,4 +106,11 @@ mod tests {
         }
         assert_eq!(AlertRules::from_stored("7").grace_s, 0);
     }
+
+    #[test]
+    fn the_delay_is_in_seconds_and_quiet_hours_need_two_different_times_of_a_day() {
+        assert_eq!(AlertRules::from_stored("30").grace(), Duration::from_secs(30));
+        assert_eq!(["07:00", "24:00", "22:60"].map(|from| QuietHours::parse(from, "07:00")), [None; 3]);
+        assert_eq!(QuietHours::parse("9:05", "23:59").map(QuietHours::written), Some(("09:05".into(), "23:59".into())));
+    }
 }

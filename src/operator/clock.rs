@@ -67,3 +67,20 @@ fn began_for(incident: &Incident, nodes: &[String]) -> Option<u64> {
     let mut open = incident.periods.iter().filter(|period| period.ended.is_none());
     Some(open.find(|period| nodes.contains(&period.node))?.began)
 }
+
+#[cfg(test)]
+mod tests {
+    use status_record::Period;
+
+    use super::*;
+
+    #[test]
+    fn a_node_that_has_joined_an_incident_is_down_since_its_own_failure() {
+        let mut incident = Incident::new(Kind::Down, vec!["a".into(), "b".into()], 100);
+        assert_eq!(began_for(&incident, &["b".into()]), Some(100));
+
+        let period = |node: &str, began, ended| Period { node: node.into(), began, ended };
+        incident.periods = vec![period("a", 100, Some(150)), period("c", 120, None), period("b", 200, None)];
+        assert_eq!(["a", "b"].map(|node| began_for(&incident, &[node.into()])), [None, Some(200)]);
+    }
+}

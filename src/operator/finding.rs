@@ -134,3 +134,51 @@ fn of_consensus(consensus: &Consensus) -> Finding {
         Consensus::Reported { about, .. } => Finding::Waiting { about },
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use monitor::{Cut, Key, Partition, Remedy};
+
+    use super::*;
+    use crate::operator::examples::{changed, well, with_dead, with_problems};
+
+    #[test]
+    fn without_other_findings_the_nodes_agree_or_are_waited_for() {
+        let with = |consensus| findings(&changed(well(3), |status| status.network.consensus = consensus));
+        assert_eq!(with(Consensus::Reported { about: vec![], down: vec![2] }), [Finding::Agree { faulty: vec![2] }]);
+        assert_eq!(with(Consensus::Reported { about: vec![1], down: vec![2] }), [Finding::Waiting { about: vec![1] }]);
+        assert_eq!(with(Consensus::Pending), [Finding::Waiting { about: vec![] }]);
+        assert_eq!(with(Consensus::Untold), [Finding::Untold]);
+    }
+
+    #[test]
+    fn findings_come_the_gravest_first_and_end_with_the_nodes_that_are_down() {
+        let mut status = with_problems(&[
+            (Key::Absent(0), Fault::Unreachable { by_gateway: false }, Remedy::RepairLink),
+            (Key::Misconfigured(1), Fault::OtherCluster, Remedy::CorrectList),
+            (Key::Misconfigured(2), Fault::SameAs(0), Remedy::CorrectList),
+        ]);
+        status.two_leaders = Some(TwoLeaders { leader: 0, term: 8, deposed: 2, old_term: 7 });
+        status.network.cuts.push(Cut { from: 2, to: 1, is_one_way: true });
+        status.network.consensus = Consensus::Reported { about: vec![], down: vec![3] };
+
+        let expected = [
+            Finding::Foreign { nodes: vec![1] },
+            Finding::TwoLeaders { leader: 0, term: 8, deposed: 2, old_term: 7 },
+            Finding::Cut { from: Party::Node(2), to: 1, back: true },
+            Finding::Cut { from: Party::Browser, to: 0, back: false },
+            Finding::SameNode { first: 0, again: 2 },
+            Finding::Unreachable { nodes: vec![3] },
+        ];
+        assert_eq!(findings(&status), expected);
+    }
+
+    #[test]
+    fn a_finding_about_the_majority_stands_for_the_nodes_that_are_down() {
+        assert_eq!(findings(&with_dead(3, &[1, 2])), [Finding::NoQuorum { together: 1, needed: 2, size: 3 }]);
+
+        let mut split = with_dead(5, &[4]);
+        split.network.partition = Some(Partition { majority: vec![0, 1, 2], others: vec![vec![3]] });
+        assert_eq!(findings(&split), [Finding::Split { majority: vec![0, 1, 2], others: vec![vec![3]] }]);
+    }
+}

@@ -221,8 +221,10 @@ impl Losses {
 #[cfg(test)]
 mod tests {
     use serde_json::json;
+    use status_record::Page;
 
     use super::*;
+    use crate::operator::examples::{well, with_dead};
 
     #[test]
     fn the_trouble_of_a_gateway_ends_with_a_report_and_not_with_a_request_that_fails() {
@@ -230,5 +232,56 @@ mod tests {
         let known = trouble_after(GatewayTrouble::default(), &report("no_node"));
         assert_eq!(trouble_after(known.clone(), &Value::Null).without_nodes, ["https://b"]);
         assert_eq!(trouble_after(known, &report("up")).without_nodes, [""; 0]);
+    }
+
+    #[test]
+    fn a_gateway_disagrees_by_its_machines_or_in_an_earlier_version_by_its_positions() {
+        let answer = json!({ "gateways": [
+            { "origin": "a", "machines": "same", "nodes": "other_order" },
+            { "origin": "b", "machines": "other_nodes", "nodes": "same" },
+            { "origin": "c", "nodes": "other_order" },
+        ] });
+        let known =
+            GatewayTrouble { lost: vec!["d".into()], with_other_nodes: vec!["a".into()], ..GatewayTrouble::default() };
+        let trouble = trouble_after(known, &answer);
+        assert_eq!([trouble.with_other_nodes, trouble.lost], [vec!["b", "c"], vec!["d"]]);
+        assert!(trouble.is_asked && trouble_after(GatewayTrouble::default(), &Value::Null).is_asked);
+    }
+
+    #[test]
+    fn the_records_of_gateways_with_other_nodes_do_not_count_and_a_silent_one_has_no_storage() {
+        let record = |origin: &str, booked_ms| {
+            let mut replica = Replica::default();
+            let page = Page { storage: Storage::Disk, last_booking: Some(booked_ms), ..Page::default() };
+            replica.take_latest(page, 9_000, 9_000..=9_000);
+            Record { origin: origin.into(), replica: Some(replica), exists: true }
+        };
+        let mut records = Records(vec![record("a", 1_000), record("b", 2_000), record("c", 3_000)]);
+        records.0[0].replica.iter_mut().for_each(Replica::lose);
+
+        let (_, sources) = records.merge(&["c".into()]);
+        assert_eq!(sources.last_booking_ms, Some(2_000));
+        assert_eq!(sources.gateways[..2], [("a".into(), None), ("b".into(), Some(Storage::Disk))]);
+        assert!(!sources.are_unreadable() && !Sources::default().are_unreadable());
+
+        records.0.truncate(1);
+        assert!(records.merge(&[]).1.are_unreadable());
+    }
+
+    #[test]
+    fn the_loss_of_a_gateway_keeps_its_beginning_and_does_not_count_while_no_node_is_reached() {
+        let at = Timestamp::from_millis;
+        let mut trouble = GatewayTrouble { lost: vec!["a".into()], ..GatewayTrouble::default() };
+        let mut losses = Losses::default();
+        losses.follow(&trouble, &well(3), at(500));
+
+        trouble.is_asked = true;
+        losses.follow(&trouble, &well(3), at(1_000));
+        trouble.without_nodes.push("b".into());
+        losses.follow(&trouble, &with_dead(3, &[1, 2]), at(2_000));
+        assert_eq!(losses.since, [("a".into(), at(1_000)), ("b".into(), at(2_000))]);
+
+        losses.follow(&trouble, &with_dead(3, &[0, 1, 2]), at(3_000));
+        assert_eq!(losses.since, []);
     }
 }

@@ -129,4 +129,31 @@ mod tests {
         assert_eq!(Interval::from_config(15_000).offered(), [5, 10, 15, 30, 60]);
         assert_eq!(Interval::from_config(10_000).offered(), CHOICES);
     }
+
+    #[test]
+    fn the_interval_of_the_configuration_is_rounded_up_and_none_applies_while_it_is_off() {
+        let every = [0, 1_001, 90_000].map(|ms| Interval::from_config(ms).every());
+        assert_eq!(every, [1, 2, 90].map(|seconds| Some(Duration::from_secs(seconds))));
+        assert_eq!(Interval { on: false, seconds: 5 }.every(), None);
+        assert_eq!(Interval::from_config(90_000).offered(), [5, 10, 30, 60, 90]);
+    }
+
+    #[test]
+    fn the_choice_of_the_operator_outranks_what_a_page_offers_while_it_is_open() {
+        Owner::new().with(|| {
+            let choice =
+                IntervalChoice { chosen: RwSignal::default(), offered_ms: RwSignal::default(), settings: None };
+            let seconds = || untrack(|| choice.get().seconds);
+            let page = Owner::new();
+            page.with(|| choice.offer(7_000));
+            assert_eq!(seconds(), 7);
+
+            choice.chosen.set(Some(Interval { on: true, seconds: 30 }));
+            assert_eq!(seconds(), 30);
+
+            choice.chosen.set(None);
+            page.cleanup();
+            assert_eq!(seconds(), 10);
+        });
+    }
 }

@@ -308,4 +308,64 @@ mod tests {
         }
         assert_eq!(all.iter().map(|one| (one.began, one.ended)).collect::<Vec<_>>(), [(10, None)]);
     }
+
+    #[test]
+    fn incidents_of_the_same_moment_are_stored_apart_and_an_episode_keeps_its_time() {
+        let mut all = Vec::new();
+        let mut changes = Changes::default();
+        assert!(changes.is_empty());
+
+        changes.add(insert(&mut all, Incident::new(Kind::Maintenance, vec!["3".into()], 500)));
+        assert!(!changes.is_empty());
+
+        (0..3).for_each(|node| changes.add(insert(&mut all, down(node, None))));
+        assert_eq!(all.iter().map(|one| one.began).collect::<Vec<_>>(), [1_002, 1_001, 1_000, 500]);
+        assert_eq!((changes.stored, &changes.episodes[..]), (vec![1_000, 1_001, 1_002], &all[3..]));
+    }
+
+    #[test]
+    fn a_request_counts_for_an_open_failure_only_which_keeps_the_longest_wait() {
+        let mut all =
+            vec![Incident::new(Kind::Maintenance, vec!["0".into()], 2_000), down(0, Some(1_500)), down(0, None)];
+        for (from, waited_ms) in [(Some("0"), 40), (None, 900), (None, 70)] {
+            count(&mut all, from, Duration::from_millis(waited_ms));
+        }
+        assert_eq!(all[2].requests, Requests { moved: 1, failed: 2, longest_ms: Some(900) });
+    }
+
+    #[test]
+    fn an_incident_takes_over_further_nodes_and_its_end_which_is_never_before_its_beginning() {
+        let stop =
+            |nodes: &[&str]| Incident::new(Kind::Stopped, nodes.iter().map(|&node| node.into()).collect(), 1_000);
+        let mut all = Vec::new();
+        write(&mut all, stop(&["a"]));
+        write(&mut all, stop(&["a", "b"]));
+
+        let ended = write(&mut all, Incident { ended: Some(900), end: Some(End::Unseen), ..stop(&["b"]) });
+        assert_eq!((ended.subject.join(","), ended.ended, ended.end), ("a,b".into(), Some(1_000), Some(End::Unseen)));
+    }
+
+    #[test]
+    fn a_maintenance_takes_over_what_the_cluster_says_about_it_later() {
+        let noticed = Incident::new(Kind::Maintenance, vec!["a".into()], 1_000);
+        let (by, reason) = (Some("Alice".into()), Some("disk".into()));
+        let said = Incident { began: 800, announced: Some(800), by, reason, ..noticed.clone() };
+        let mut all = vec![noticed];
+        write(&mut all, said.clone());
+        assert_eq!(all, [said]);
+    }
+
+    #[test]
+    fn a_note_goes_to_its_own_incident_and_never_to_an_episode() {
+        let mut all = vec![Incident::new(Kind::Maintenance, vec!["0".into()], 3_000)];
+        let own = write(&mut all, down(0, Some(2_000))).clone();
+        let of_gateways = Incident { began: 500, ..down(1, Some(700)) };
+        assert_eq!(
+            [annotate(&mut all, of_gateways, "fuse", 9_000), annotate(&mut all, own, "disk", 9_000)],
+            [500, 1_000]
+        );
+
+        let notes: Vec<_> = all.iter().map(|one| (&*one.note, one.ended)).collect();
+        assert_eq!(notes, [("", None), ("disk", Some(2_000)), ("fuse", Some(700))]);
+    }
 }

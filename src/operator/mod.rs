@@ -24,6 +24,7 @@ pub mod alert_rules;
 pub mod alerts;
 pub mod clock;
 mod driver;
+pub mod examples;
 pub mod finding;
 pub mod gateways;
 pub mod interval;

@@ -98,3 +98,44 @@ impl Severity {
         matches!(self, Self::Unreachable | Self::Stopped)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use monitor::{Key, Remedy};
+
+    use super::*;
+    use crate::api_service::failover::Maintenance;
+    use crate::operator::examples::{changed, offline, well, with_dead, with_problems};
+
+    #[test]
+    fn the_worst_that_can_be_said_decides_the_severity_and_its_tone() {
+        let with_contact = |contact| changed(well(3), |status| status.nodes[1].contact = contact);
+        let planned = changed(with_contact(Contact::Lost), |status| {
+            status.nodes[1].maintenance = Some(Maintenance::OutOfService)
+        });
+        let cut = (Key::CutOff(0), Fault::CutOff, Remedy::RepairLink);
+        let lagging = (Key::Lagging(1), Fault::Lagging { entries: 40 }, Remedy::ReadLog);
+        let twice = (Key::Misconfigured(2), Fault::SameAs(0), Remedy::CorrectList);
+        let cases = [
+            (offline(true), "offline", "down"),
+            (with_dead(3, &[0, 1, 2]), "unreachable", "down"),
+            (with_dead(3, &[1, 2]), "stopped", "down"),
+            (with_problems(&[cut, lagging, twice]), "misconfigured", "warn"),
+            (with_problems(&[cut, lagging]), "cut", "warn"),
+            (with_problems(&[lagging]), "degraded", "warn"),
+            (with_contact(Contact::Irregular), "degraded", "warn"),
+            (changed(well(3), |status| status.stops_recur = true), "degraded", "warn"),
+            (with_contact(Contact::Returning), "recovering", "wait"),
+            (with_contact(Contact::Unchecked), "checking", "wait"),
+            (changed(well(3), |status| status.bookings = Bookings::Unknown), "checking", "wait"),
+            (Status::default(), "checking", "wait"),
+            (planned, "ok", "ok"),
+            (well(3), "ok", "ok"),
+        ];
+        for (status, kind, tone) in cases {
+            let severity = Severity::of(&status);
+            assert_eq!((severity.as_str(), severity.tone()), (kind, tone));
+            assert_eq!(severity.stops_bookings(), status.bookings == Bookings::No, "{kind}");
+        }
+    }
+}

@@ -261,3 +261,21 @@ fn take_notes(all: &mut Vec<Incident>, stored: Vec<Incident>) {
 fn now_ms() -> u64 {
     js_sys::Date::now() as u64
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_recording_tab_takes_nothing_but_notes_from_the_others() {
+        let stored = |began, note: &str| Incident {
+            stored_as: Some(began),
+            note: note.into(),
+            ..Incident::new(Kind::Down, vec!["a".into()], began)
+        };
+        let ended = |note| Incident { ended: Some(400), ..stored(300, note) };
+        let mut all = vec![ended("")];
+        take_notes(&mut all, vec![stored(100, "fuse"), stored(200, ""), stored(300, "disk")]);
+        assert_eq!(all, [ended("disk"), stored(100, "fuse")]);
+    }
+}

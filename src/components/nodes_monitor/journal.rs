@@ -213,3 +213,29 @@ fn filters(
         </select>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::failover::{JournalEvent, NodeState, Timestamp};
+
+    #[test]
+    fn rechecks_are_listed_only_on_request_and_both_filters_apply_together() {
+        let changed = |node: &str, from| JournalEvent::NodeChanged {
+            node: node.into(),
+            from,
+            to: NodeState::Failed,
+            reason: None,
+        };
+        let events =
+            [changed("a", NodeState::Healthy), changed("a", NodeState::Probing), changed("b", NodeState::Probing)];
+        let entries = events.map(|event| Entry { sequence: 0, at: Timestamp::ZERO, event });
+        let admitted = |group, node: Option<&str>| {
+            let filter = Filter { group, node: node.map(Arc::from) };
+            entries.each_ref().map(|entry| filter.admits(entry))
+        };
+        assert_eq!(admitted(None, None), [true, false, false]);
+        assert_eq!(admitted(Some(Group::Rechecks), None), [false, true, true]);
+        assert_eq!(admitted(Some(Group::Rechecks), Some("a")), [false, true, false]);
+    }
+}

@@ -368,3 +368,15 @@ fn actions(
         </div>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::operator::examples::english;
+
+    #[test]
+    fn a_gateway_that_answers_in_place_of_a_node_means_no_connection() {
+        let reasons = [502, 504, 500].map(FailureReason::Status);
+        assert_eq!(reasons.map(|code| english(|| reason_words(code))), ["no connection", "no connection", "HTTP 500"]);
+    }
+}

@@ -110,4 +110,41 @@ mod tests {
         let words = [stopped, Evidence { runs_unreached: true, ..stopped }].map(|one| one.status().unwrap().words);
         assert_eq!(words, [maintenance().stopped, maintenance().unreached]);
     }
+
+    #[test]
+    fn a_node_that_is_out_of_service_says_what_it_waits_for() {
+        let text = maintenance();
+        let (own, said) = (Some(Maintenance::OutOfService), Some(Progress::Ready));
+        let ready = Evidence { own, said, can_be_spared: true, answers: true, ..Evidence::default() };
+        let leaving = Evidence { said: Some(Progress::Leaving), ..ready };
+        let by_file = Evidence { said: None, is_by_file: true, ..ready };
+        let needed = Evidence { can_be_spared: false, ..ready };
+        let cases = [
+            (ready, text.ready, ""),
+            (leaving, text.leaving, problems().why_leaving),
+            (Evidence { answers: false, ..leaving }, text.stopped, ""),
+            (Evidence { are_bookings_in_doubt: true, ..ready }, text.leaving, problems().why_unconfirmed),
+            (by_file, text.leaving, text.why_waits),
+            (Evidence { is_known_to_all: true, ..by_file }, text.ready, text.why_election),
+            (Evidence { may_be_forgotten: true, ..ready }, text.ready, text.why_forgotten),
+            (Evidence { may_be_forgotten: true, answers: false, ..ready }, text.stopped, text.why_forgotten),
+            (needed, text.needed, text.why_needed),
+            (Evidence { answers: false, ..needed }, text.stopped, text.why_needed),
+        ];
+        for (evidence, words, why) in cases {
+            let status = evidence.status().unwrap();
+            assert_eq!((status.words, status.why, status.is_needed), (words, why, !evidence.can_be_spared));
+        }
+    }
+
+    #[test]
+    fn a_node_is_returning_as_soon_as_the_cluster_says_so_and_is_then_not_marked_as_needed() {
+        let told = Evidence { said: Some(Progress::Returning), answers: true, ..Evidence::default() };
+        for evidence in [told, Evidence { own: Some(Maintenance::OutOfService), answers: false, ..told }] {
+            assert_eq!(
+                evidence.status().map(|status| (status.progress, status.is_needed)),
+                Some((Progress::Returning, false))
+            );
+        }
+    }
 }

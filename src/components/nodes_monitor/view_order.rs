@@ -122,4 +122,15 @@ mod tests {
         assert_eq!(StateFilter::ALL.map(|filter| StateFilter::parse(filter.as_str())), StateFilter::ALL.map(Some));
         assert_eq!(StateFilter::parse("broken"), None);
     }
+
+    #[test]
+    fn a_cluster_is_large_from_twenty_four_nodes_on() {
+        let first = |count: usize| {
+            let mut states = vec![NodeState::Healthy; count];
+            states[5] = NodeState::Failed;
+            ordered(&states, StateFilter::All, |_| true)[0]
+        };
+        assert_eq!([23, 24].map(first), [0, 5]);
+        assert_eq!([23, 24].map(|count| window(count, 0.0, 640.0, 64.0)), [0..23, 0..15]);
+    }
 }

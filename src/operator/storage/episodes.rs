@@ -110,4 +110,31 @@ mod tests {
         let again: Vec<_> = episodes.into_iter().filter_map(|episode| Episode::of(&episode.into_incident())).collect();
         assert_eq!(serde_json::to_string(&again).unwrap(), stored);
     }
+
+    #[test]
+    fn each_kind_of_episode_is_read_back_with_its_reason_and_an_end_that_nobody_saw() {
+        for kind in [Kind::Maintenance, Kind::Gateway, Kind::CutOff] {
+            let incident = Incident {
+                ended: Some(20),
+                end: Some(End::Unseen),
+                reason: Some("disk".into()),
+                announced: Some(9),
+                ..Incident::new(kind, vec!["a".into()], 10)
+            };
+            assert!(is_episode(kind));
+            assert_eq!(Episode::of(&incident).map(Episode::into_incident), Some(incident));
+        }
+    }
+
+    #[test]
+    fn an_episode_replaces_its_earlier_version_and_no_other_one() {
+        let episode = |node: &str, began, ended, announced| {
+            Episode::of(&Incident { ended, announced, ..Incident::new(Kind::Maintenance, vec![node.into()], began) })
+                .unwrap()
+        };
+        let new = episode("a", 50, Some(60), None);
+        assert!(new.replaces(&episode("a", 40, None, None)) && new.replaces(&episode("a", 50, Some(55), None)));
+        assert!(!new.replaces(&episode("b", 50, None, None)) && !new.replaces(&episode("a", 10, Some(20), None)));
+        assert!(episode("a", 50, None, Some(7)).replaces(&episode("a", 10, Some(20), Some(7))));
+    }
 }

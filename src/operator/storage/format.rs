@@ -224,3 +224,60 @@ const fn stored_kind(incident: &Incident) -> StoredKind {
         _ => StoredKind::NodeFailed,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use status_record::Source;
+
+    use super::*;
+
+    fn stored(kind: Kind) -> Incident {
+        Incident {
+            ended: Some(900),
+            periods: vec![Period { node: "a".into(), began: 200, ended: Some(800) }],
+            requests: Requests { moved: 2, failed: 3, longest_ms: Some(40) },
+            note: "disk".into(),
+            stored_as: Some(100),
+            ..Incident::new(kind, vec!["a".into()], 100)
+        }
+    }
+
+    fn read_back(incident: &Incident) -> Incident {
+        serde_json::from_value::<StoredIncident>(json!(StoredIncident::of(incident))).unwrap().into_incident()
+    }
+
+    #[test]
+    fn every_kind_is_read_back_and_exported_under_the_name_that_gateways_use() {
+        for kind in CAUSES.map(|(kind, _)| kind).into_iter().chain([Kind::Slow, Kind::Stopped, Kind::Network]) {
+            assert_eq!(read_back(&stored(kind)), stored(kind));
+            assert_eq!(exported(&stored(kind))["kind"], json!(kind));
+        }
+    }
+
+    #[test]
+    fn a_failure_is_read_back_with_its_cause_its_outage_and_how_it_ended() {
+        let ends = [
+            (End::Recovered, "recovered"),
+            (End::Reset, "reset"),
+            (End::Removed, "removed"),
+            (End::Unseen, "found-well"),
+        ];
+        for (end, name) in ends {
+            let down = Incident { end: Some(end), cause: Some("timed-out".into()), ..stored(Kind::Down) };
+            let outage = Incident { outage: Some(Outage { lasted_ms: Some(300), is_ongoing: true }), ..down.clone() };
+            assert_eq!([kind_name(&down), kind_name(&outage), end_name(&down)], ["node-failed", "outage", name]);
+            assert_eq!([read_back(&down), read_back(&outage)], [down, outage]);
+        }
+    }
+
+    #[test]
+    fn an_export_says_who_began_a_maintenance_and_why_and_what_a_stop_has_cost() {
+        let planned = Incident { by: Some("Alice".into()), reason: Some("fan".into()), ..stored(Kind::Maintenance) };
+        let stop = Incident { source: Source::Gateways, failed_attempts: 7, ..stored(Kind::Stopped) };
+        let all: Value = serde_json::from_str(&to_json(&[planned, stop])).unwrap();
+        assert_eq!(
+            json!([all[0]["by"], all[0]["reason"], all[1]["booking_attempts_failed"]]),
+            json!(["Alice", "fan", 7])
+        );
+    }
+}

@@ -72,3 +72,72 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
         },
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use monitor::{Key, Sight};
+
+    use super::*;
+    use crate::operator::examples::{changed, english, failing_bookings, with_dead, with_problems};
+
+    fn lines(status: &Status) -> Vec<String> {
+        let line =
+            |advice| english(|| format!("{}|{}", cause(advice, status).unwrap_or_default(), remedy(advice, status)));
+        shown(status).iter().map(line).collect()
+    }
+
+    #[test]
+    fn a_line_names_its_cause_unless_the_title_does() {
+        assert_eq!(lines(&with_dead(3, &[2])), ["|Start node 2."]);
+        assert_eq!(lines(&with_dead(3, &[1, 2])), ["Nodes 1 and 2 are down.|Start nodes 1 and 2."]);
+        assert_eq!(lines(&failing_bookings()), ["7 attempts in a row have failed.|Look at the logs of the nodes."]);
+
+        let stopped = with_problems(&[(Key::Stopped, Fault::Stopped, Remedy::Wait)]);
+        assert_eq!(lines(&stopped), ["|Wait a few seconds: enough nodes are back for bookings to resume."]);
+    }
+
+    #[test]
+    fn each_of_several_problems_has_a_line_and_a_node_has_only_its_own_remedies() {
+        let status = with_problems(&[
+            (Key::Absent(0), Fault::Down(None), Remedy::Restart),
+            (Key::Lagging(2), Fault::Lagging { entries: 40 }, Remedy::ReadLog),
+        ]);
+        assert_eq!(
+            lines(&status),
+            ["Node 0 is down.|Restart node 0.", "Node 2 is lagging behind.|Read the log of node 2."]
+        );
+
+        let own = [0, 1, 2].map(|node| english(|| remedies_of(node, &status).concat()));
+        assert_eq!(own, ["Restart node 0.", "", "Read the log of node 2."]);
+    }
+
+    #[test]
+    fn no_node_is_blamed_while_none_answers() {
+        let dead = with_dead(3, &[0, 1, 2]);
+        assert_eq!(lines(&dead), ["|Check that the nodes are running, and then the network to them."]);
+        assert_eq!(lines(&changed(dead, |status| status.sight = Sight::Offline { has_network: true })), [""; 0]);
+    }
+
+    #[test]
+    fn a_remedy_says_where_to_apply_it() {
+        let link = Fault::LinkCut { is_one_way: false };
+        let cases = [
+            (Key::Absent(1), Fault::UnreachableLeader, Remedy::Stop, "Stop node 1, or open its ports."),
+            (Key::Absent(1), Fault::Down(None), Remedy::Unknown, "Look at the log and the network of node 1 before"),
+            (Key::Stopped, Fault::Stopped, Remedy::Unknown, "The cause is unknown"),
+            (Key::UnlistedDown, Fault::UnlistedDown { count: 1 }, Remedy::Start, "Start the missing members"),
+            (Key::Absent(1), Fault::UnreachableLeader, Remedy::RepairLink, "Check the network on the way to node 1"),
+            (Key::Link(0, 2), link, Remedy::RepairLink, "Check the network between nodes 0 and 2."),
+            (Key::CutOff(1), Fault::CutOff, Remedy::RepairLink, "Check the network between the nodes."),
+            (Key::Misconfigured(1), Fault::OtherCluster, Remedy::CorrectList, "Correct the list of nodes."),
+        ];
+        let first = |status: Status| english(|| remedy(&status.advice[0], &status));
+        for (key, fault, remedy, expected) in cases {
+            let words = first(with_problems(&[(key, fault, remedy)]));
+            assert!(words.starts_with(expected), "{words}");
+        }
+
+        let known = [(Key::CutOff(1), Fault::CutOff, Remedy::RepairLink), (Key::Link(1, 2), link, Remedy::RepairLink)];
+        assert_eq!(first(with_problems(&known)), "Check the network between node 1 and node 2.");
+    }
+}

@@ -53,3 +53,65 @@ impl GatewayTrouble {
         if self.with_other_nodes.is_empty() { Severity::Degraded } else { Severity::Misconfigured }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::operator::examples::{english, offline, well, with_dead};
+
+    fn every_trouble() -> GatewayTrouble {
+        GatewayTrouble {
+            is_asked: true,
+            lost: vec!["https://a".into(), "https://b".into()],
+            without_nodes: vec!["https://c".into()],
+            with_other_nodes: vec!["https://d".into()],
+            are_records_unreadable: true,
+        }
+    }
+
+    #[test]
+    fn gateways_are_not_blamed_for_dead_nodes_or_for_the_network_of_this_device() {
+        let sentence = |status| english(|| every_trouble().sentence(&status).unwrap_or_default());
+        assert_eq!(
+            sentence(well(3)),
+            "Gateways a and b cannot be reached. Gateway c reaches no node. Gateway d lists the nodes differently. \
+             The gateways’ record cannot be loaded."
+        );
+        assert_eq!(
+            sentence(with_dead(3, &[0, 1, 2])),
+            "Gateways a and b cannot be reached. Gateway d lists the nodes differently."
+        );
+        assert_eq!(sentence(offline(true)), "");
+        assert_eq!(GatewayTrouble::default().sentence(&well(3)), None);
+    }
+
+    #[test]
+    fn the_gravest_trouble_of_the_gateways_decides_the_advice() {
+        let lost = GatewayTrouble { with_other_nodes: Vec::new(), ..every_trouble() };
+        let without_nodes = GatewayTrouble { lost: Vec::new(), ..lost.clone() };
+        let unreadable = GatewayTrouble { without_nodes: Vec::new(), ..without_nodes.clone() };
+        let text = maintenance();
+        assert_eq!(
+            [every_trouble(), lost, without_nodes, unreadable].map(|trouble| trouble.advice()),
+            [text.same_nodes_advice, situation().gateway_advice, text.no_node_advice, text.records_advice]
+        );
+    }
+
+    #[test]
+    fn any_trouble_of_a_gateway_is_the_situation_while_the_nodes_are_well() {
+        let (none, one) = (GatewayTrouble::default, || vec!["https://a".to_owned()]);
+        let cases = [
+            (none(), Severity::Ok),
+            (GatewayTrouble { lost: one(), ..none() }, Severity::Degraded),
+            (GatewayTrouble { without_nodes: one(), ..none() }, Severity::Degraded),
+            (GatewayTrouble { are_records_unreadable: true, ..none() }, Severity::Degraded),
+            (GatewayTrouble { with_other_nodes: one(), ..none() }, Severity::Misconfigured),
+        ];
+        for (trouble, expected) in cases {
+            assert_eq!(
+                [well(3), with_dead(3, &[1, 2])].map(|status| trouble.severity(&status)),
+                [expected, Severity::Stopped]
+            );
+        }
+    }
+}

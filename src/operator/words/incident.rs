@@ -91,3 +91,86 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     let news = sentences.join(" ");
     if alert.ended.iter().any(|problem| problem.key.is_of_bookings()) { news } else { after_bookings(status, &news) }
 }
+
+#[cfg(test)]
+mod tests {
+    use monitor::{Fault, Remedy};
+
+    use super::*;
+    use crate::operator::examples::{english, problem, well, with_dead, with_problems};
+
+    fn told(began: &[Problem], ended: &[Problem], status: &Status) -> String {
+        english(|| alert_text(&Alert { began: began.to_vec(), ended: ended.to_vec() }, status))
+    }
+
+    #[test]
+    fn what_lasts_counts_whole_seconds_and_what_has_ended_is_rounded() {
+        let cases = [(2_900, true), (2_500, false), (2_499, false), (0, true)];
+        assert_eq!(cases.map(|(ms, is_open)| english(|| lasted(ms, is_open))), ["2 s", "3 s", "2 s", "1 s"]);
+    }
+
+    #[test]
+    fn what_lasts_is_told_in_the_present_and_what_has_ended_in_the_past() {
+        let cases = [
+            (Kind::Down, "Node 1 is down", "Node 1 was down"),
+            (Kind::Slow, "Node 1 is slow", "Node 1 was slow"),
+            (Kind::Maintenance, "Node 1 is out of service", "Node 1 was out of service"),
+            (Kind::CutOff, "Node 1 is cut off from the majority", "Node 1 was cut off from the majority"),
+            (Kind::Unreachable, "Node 1 is unreachable", "Node 1 was unreachable"),
+            (Kind::FailingCalls, "Node 1 fails requests", "Node 1 failed requests"),
+            (Kind::Lagging, "Node 1 is lagging behind", "Node 1 was lagging behind"),
+            (Kind::Unstable, "Node 1 is unstable", "Node 1 was unstable"),
+            (Kind::LinkCut, "The link between node 1 is cut", "The link between node 1 was cut"),
+            (Kind::FailingBookings, "Bookings are failing", "Bookings were failing"),
+            (
+                Kind::UnlistedDown,
+                "Members that are not in the list are down",
+                "Members that are not in the list were down",
+            ),
+        ];
+        for (kind, now, then) in cases {
+            assert_eq!([true, false].map(|is_open| english(|| matter(kind, is_open, "node 1", 1))), [now, then]);
+        }
+    }
+
+    #[test]
+    fn an_alert_names_only_the_new_problem_and_its_remedy() {
+        let status = with_problems(&[
+            (Key::Absent(0), Fault::Down(None), Remedy::Start),
+            (Key::Lagging(2), Fault::Lagging { entries: 40 }, Remedy::ReadLog),
+        ]);
+        assert_eq!(
+            told(&status.problems[1..], &[], &status),
+            "Bookings continue. Node 2 is lagging behind. 1 of 3 nodes is healthy. Read the log of node 2."
+        );
+    }
+
+    #[test]
+    fn an_alert_of_a_stop_has_the_remedies_of_earlier_problems_too() {
+        assert_eq!(
+            told(&[problem(Key::Stopped, Fault::Stopped)], &[], &with_dead(3, &[1, 2])),
+            "Bookings stopped. 1 of 3 nodes can be reached. Start nodes 1 and 2."
+        );
+
+        let offline = problem(Key::Offline, Fault::Offline { has_network: true });
+        assert_eq!(told(&[offline], &[], &well(3)), "This site and its nodes cannot be reached");
+    }
+
+    #[test]
+    fn an_all_clear_says_what_has_ended_as_it_was_recorded() {
+        let down =
+            Problem { fault: Fault::Unreachable { by_gateway: false }, ..problem(Key::Absent(2), Fault::Down(None)) };
+        let cases = [
+            (down, "Bookings continue. Resolved: Node 2 was down."),
+            (problem(Key::Stopped, Fault::Stopped), "Bookings have resumed."),
+            (problem(Key::FailingBookings, Fault::FailingBookings { attempts: 3 }), "Bookings are no longer failing."),
+            (
+                problem(Key::Offline, Fault::Offline { has_network: true }),
+                "Bookings continue. The site can be reached again.",
+            ),
+        ];
+        for (ended, expected) in cases {
+            assert_eq!(told(&[], &[ended], &well(3)), format!("{expected} 3 of 3 nodes are healthy."));
+        }
+    }
+}

@@ -88,6 +88,7 @@ pub fn preferred_sentence(overview: &Overview) -> Option<String> {
 mod tests {
     use super::*;
     use crate::i18n::speaking;
+    use crate::operator::examples::english;
 
     #[test]
     fn a_sentence_counts_the_nodes_that_are_too_many_to_name() {
@@ -117,7 +118,24 @@ mod tests {
             words(Lang::Fr).as_deref(),
             Some("Le nœud 1 est préféré mais indisponible : les requêtes vont au nœud 2.")
         );
+
+        let returning = Overview { preferred_state: Some(NodeState::Recovering), ..overview.clone() };
+        let alone = Overview { current: None, ..overview.clone() };
+        assert_eq!(
+            [returning, alone].map(|overview| english(|| preferred_sentence(&overview).unwrap_or_default())),
+            [
+                "Node 1 is preferred and recovering: requests still go to node 2.",
+                "Node 1 is preferred but unavailable."
+            ]
+        );
+
         let served = Overview { current: Some(1), ..overview };
         assert_eq!(preferred_sentence(&served), None);
+    }
+
+    #[test]
+    fn french_has_an_article_before_one_node_and_before_several() {
+        let named = |nodes: &[usize]| speaking(Lang::Fr, || with_article(nodes)).replace('\u{a0}', " ");
+        assert_eq!([named(&[]), named(&[1]), named(&[0, 1, 3])], ["", "le nœud 1", "les nœuds 0, 1 et 3"]);
     }
 }

@@ -74,3 +74,86 @@ fn describe(problem: &Problem, lasted: &dyn Fn(&Problem) -> String) -> String {
         | Fault::UnlistedDown { .. } => String::new(),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use monitor::Key;
+
+    use super::*;
+    use crate::api_service::failover::Duration;
+    use crate::operator::examples::{english, problem, well, with_dead};
+
+    fn node(contact: Contact, faults: &[Fault]) -> NodeStatus {
+        let mut node = well(3).nodes.remove(0);
+        node.contact = contact;
+        node.problems = faults.iter().map(|fault| problem(Key::Absent(0), *fault)).collect();
+        node
+    }
+
+    fn words(node: &NodeStatus) -> String {
+        english(|| condition(node, &|_| "9 s".into()))
+    }
+
+    #[test]
+    fn a_node_without_a_problem_is_described_and_drawn_by_how_it_answers() {
+        let cases = [
+            (Contact::Steady, "healthy", NodeState::Healthy),
+            (Contact::Unchecked, "checking", NodeState::Unknown),
+            (Contact::Returning, "coming back", NodeState::Recovering),
+            (Contact::Doubtful, "not responding normally", NodeState::Suspect),
+            (Contact::Lost, "not responding normally", NodeState::Failed),
+        ];
+        for (contact, expected, state) in cases {
+            let node = node(contact, &[]);
+            assert_eq!((&*words(&node), appearance(&node)), (expected, state));
+        }
+
+        let mut alone = node(Contact::Steady, &[]);
+        alone.lacks_majority = true;
+        assert_eq!((&*words(&alone), appearance(&alone)), ("healthy, alone", NodeState::Suspect));
+    }
+
+    #[test]
+    fn a_node_that_answers_and_has_problems_names_all_of_them_and_looks_suspect() {
+        for contact in [Contact::Steady, Contact::Returning] {
+            let node = node(contact, &[Fault::Lagging { entries: 40 }, Fault::Slow(Duration::from_millis(300))]);
+            assert_eq!([words(&node), problem_names(&node)], ["40 entries behind, slow: 300 ms", "lagging slow"]);
+            assert_eq!(appearance(&node), NodeState::Suspect);
+        }
+    }
+
+    #[test]
+    fn a_problem_is_described_with_its_figure_and_with_who_notices_it() {
+        let cases = [
+            (Fault::Down(None), "down for 9 s"),
+            (Fault::Unreachable { by_gateway: true }, "unreachable for the gateway"),
+            (Fault::Unreachable { by_gateway: false }, "unreachable from here"),
+            (Fault::UnreachableLeader, "unreachable, but still leads"),
+            (Fault::CutOff, "cut off from the majority"),
+            (Fault::FailingCalls(Failing::Calls), "fails requests"),
+            (Fault::FailingCalls(Failing::Bookings), "fails bookings"),
+            (Fault::FailingCalls(Failing::Checks), "fails health checks"),
+            (Fault::Unstable { occurrences: 3 }, "unstable: 3 faults in quick succession"),
+            (Fault::OtherCluster, "other cluster"),
+            (Fault::SameAs(1), "listed twice"),
+        ];
+        for (fault, expected) in cases {
+            assert_eq!(words(&node(Contact::Steady, &[fault])), expected);
+        }
+    }
+
+    #[test]
+    fn a_node_in_maintenance_is_called_stopped_only_if_its_peers_miss_it_too() {
+        let mut dead = with_dead(3, &[2]).nodes.remove(2);
+        dead.problems.clear();
+        let mut nodes = [node(Contact::Steady, &[]), node(Contact::Lost, &[]), dead];
+        nodes.iter_mut().for_each(|node| node.maintenance = Some(Maintenance::OutOfService));
+        assert_eq!(
+            nodes.each_ref().map(words),
+            ["maintenance", "out of service: running, but unreachable", "out of service: stopped"]
+        );
+
+        nodes[0].excused.push(problem(Key::Lagging(0), Fault::Lagging { entries: 1 }));
+        assert_eq!(english(|| excused(&nodes[0]).concat()), "1 entry behind");
+    }
+}

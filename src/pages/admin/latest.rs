@@ -55,3 +55,34 @@ fn chosen(all: &[&Incident], now_ms: u64) -> Vec<Key> {
     failover::sort::by(&mut places, Ord::cmp);
     open_first(places.into_iter().map(|place| all[place]))
 }
+
+#[cfg(test)]
+mod tests {
+    use status_record::Kind;
+
+    use super::*;
+
+    const NOW_MS: u64 = 2 * DAY_MS;
+
+    /// Returns the places of the chosen incidents, of which each has a kind and an end.
+    fn places(all: &[(Kind, Option<u64>)]) -> Vec<usize> {
+        let incident =
+            |(&(kind, ended), age): (_, u64)| Incident { ended, ..Incident::new(kind, Vec::new(), 100 - age) };
+        let all: Vec<Incident> = all.iter().zip(0..).map(incident).collect();
+        let keys = chosen(&Vec::from_iter(&all), NOW_MS);
+        keys.iter().filter_map(|key| all.iter().position(|one| key.is_of(one))).collect()
+    }
+
+    #[test]
+    fn what_is_open_comes_first_and_a_stop_of_the_last_day_is_not_buried() {
+        let down = (Kind::Down, Some(NOW_MS));
+        let [recent, old] = [DAY_MS + 1, DAY_MS].map(|ended| (Kind::Stopped, Some(ended)));
+        assert_eq!(places(&[down, down, down, down, recent, old, (Kind::Slow, None)]), [6, 0, 1, 4]);
+    }
+
+    #[test]
+    fn all_that_is_open_is_listed_however_much_it_is() {
+        let open = (Kind::Down, None);
+        assert_eq!(places(&[(Kind::Stopped, Some(NOW_MS)), open, open, open, open, open]), [1, 2, 3, 4, 5]);
+    }
+}

@@ -77,4 +77,10 @@ mod tests {
         assert_eq!(path(&[0, 0], 2), "");
         assert_eq!(path(&[1, 0, 1_000], 1_000), "M0 100v-1h7v1ZM20 100v-100h7v100Z");
     }
+
+    #[test]
+    fn the_oldest_minute_is_59_minutes_ago_and_a_time_far_ahead_is_left_out() {
+        let counts = by_minute([40.0, 41.0, 102.0].into_iter().map(|minute| minute * MINUTE_MS), 100.0 * MINUTE_MS);
+        assert_eq!((counts[0], counts.iter().sum::<u32>()), (1, 1));
+    }
 }

@@ -184,3 +184,27 @@ impl Entry {
         .into_any()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn incident(kind: Kind, nodes: &[&str]) -> Incident {
+        Incident::new(kind, nodes.iter().map(|&node| node.into()).collect(), 100)
+    }
+
+    #[test]
+    fn an_entry_stays_the_same_when_nodes_join_it_or_the_gateways_correct_its_beginning() {
+        let key = Key::of(&incident(Kind::Down, &["a"]));
+        assert!(key.is_of(&incident(Kind::Down, &["a", "b"])));
+        assert!(key.is_of(&Incident { began: 90, stored_as: Some(100), ..incident(Kind::Down, &["a"]) }));
+        assert!(Key::of(&incident(Kind::Stopped, &["a"])).is_of(&incident(Kind::Stopped, &["b"])));
+    }
+
+    #[test]
+    fn incidents_of_the_same_moment_are_told_apart_by_their_kind_and_their_nodes() {
+        let key = Key::of(&incident(Kind::Down, &["a"]));
+        assert!(!key.is_of(&incident(Kind::Down, &["b"])) && !key.is_of(&incident(Kind::Slow, &["a"])));
+        assert!(!Key::of(&incident(Kind::LinkCut, &["a", "b"])).is_of(&incident(Kind::LinkCut, &["a", "c"])));
+    }
+}

@@ -173,4 +173,26 @@ mod tests {
         assert_eq!(nodes(listed.clone(), &all[7..8], 0..300), ["7"]);
         assert_eq!(nodes(listed.clone(), &all, 0..300), listed[..MAX_LANES]);
     }
+
+    #[test]
+    fn only_a_stop_counts_against_bookings_and_a_slow_node_is_impaired_but_available() {
+        let all = [
+            entry(Kind::Stopped, "a", 100, Some(200)),
+            entry(Kind::Slow, "a", 300, Some(500)),
+            entry(Kind::Down, "b", 0, Some(400)),
+        ];
+        let watched = [0..500, 1_000..OPEN].into_iter().collect();
+        let lanes = [None, Some("a"), Some("b")].map(|url| Lane::new(&all, url, Some(&watched), 0..1_000));
+        assert_eq!(lanes.each_ref().map(Lane::availability), [Some(0.8), Some(1.0), Some(0.2)]);
+        assert_eq!(lanes[1].outline(Shade::Impaired).as_deref(), Some("M300.0 3h200.0v14h-200.0z"));
+        assert_eq!(lanes[1].outline(Shade::Unwatched).as_deref(), Some("M500.0 3h500.0v14h-500.0z"));
+    }
+
+    #[test]
+    fn a_bar_is_placed_within_its_window_and_one_that_has_just_begun_grows_to_the_left() {
+        let all = [entry(Kind::Down, "a", 500, Some(1_200)), entry(Kind::Down, "a", 2_999, None)];
+        let lane = Lane::new(&all, Some("a"), None, 1_000..3_000);
+        assert_eq!(lane.outline(Shade::Failed).as_deref(), Some("M0.0 3h100.0v14h-100.0z"));
+        assert_eq!(lane.outline(Shade::StillFailed).as_deref(), Some("M996.0 3h4.0v14h-4.0z"));
+    }
 }

@@ -60,7 +60,7 @@ pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
-    use status_record::{End, Kind, Requests};
+    use status_record::{End, Kind, Requests, Source};
 
     #[test]
     fn a_row_has_the_duration_in_seconds_and_the_note_in_one_field() {
@@ -92,5 +92,23 @@ mod tests {
         let written = speaking(Lang::En, || csv(&all, |ms| ms.to_string())).replace('"', "");
         let nodes: Vec<_> = written.lines().filter_map(|row| row.split(',').nth(5)).collect();
         assert_eq!(nodes, ["nodes", "/node/1", "/node/2 (Nice)"]);
+    }
+
+    #[test]
+    fn a_row_has_the_author_and_the_reason_of_a_maintenance_and_the_cost_of_a_stop() {
+        let (by, reason) = (Some("Alice".into()), Some("fan".into()));
+        let planned = Incident { by, reason, ..Incident::new(Kind::Maintenance, vec!["http://a".into()], 1_000) };
+        let stop = Incident {
+            source: Source::Gateways,
+            failed_attempts: 7,
+            ..Incident::new(Kind::Stopped, Vec::new(), 2_000)
+        };
+
+        crate::time::zone::set_site(Some("UTC".into()));
+        let written = speaking(Lang::En, || csv(&[planned, stop], |ms| ms.to_string())).replace('"', "");
+        assert_eq!(
+            written.lines().skip(1).collect::<Vec<_>>(),
+            ["1000,,,,maintenance,http://a,,0,0,,,Alice,UTC+00:00,,,fan", "2000,,,,stopped,,,0,0,,,,UTC+00:00,,7,"]
+        );
     }
 }

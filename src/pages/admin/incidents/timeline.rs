@@ -215,3 +215,17 @@ fn legend(operator: Operator, window: Memo<Range<u64>>) -> impl IntoView {
         </p>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_is_watched_only_while_it_was_listed_and_as_far_back_as_the_record_is_loaded() {
+        let since = |began| std::iter::once(began..1_000).collect::<Spans>();
+        let watched_nodes = [("late".to_owned(), since(700))].into();
+        let history = History { watched: since(0), watched_nodes, complete_from: 200, ..History::default() };
+        let totals = [None, Some("late"), Some("never")].map(|url| watched(&history, url, 100..900).total_ms());
+        assert_eq!(totals, [700, 200, 0]);
+    }
+}

@@ -144,6 +144,7 @@ pub fn length(incident: &Incident, now_ms: u64) -> String {
 mod tests {
     use super::*;
     use crate::i18n::{Lang, speaking};
+    use crate::operator::examples::english;
 
     fn incident(kind: Kind, nodes: &[&str], began: u64, ended: Option<u64>) -> Incident {
         Incident { ended, ..Incident::new(kind, nodes.iter().map(|node| (*node).to_owned()).collect(), began) }
@@ -183,5 +184,90 @@ mod tests {
         };
         let plain = speaking(Lang::En, || facts(&incident, false)).replace('\u{a0}', " ");
         assert_eq!(plain, "cause: timed out · 2 requests failed over · longest wait 900 ms · recovered");
+    }
+
+    fn of_gateways(kind: Kind, nodes: &[&str]) -> Incident {
+        Incident { source: Source::Gateways, ..incident(kind, nodes, 0, Some(34_000)) }
+    }
+
+    fn open(incident: Incident) -> Incident {
+        Incident { ended: None, ..incident }
+    }
+
+    #[test]
+    fn an_incident_names_a_gateway_a_former_node_and_the_requests_that_fail() {
+        topology::adopt_names(&["Paris", "Lyon"]);
+        topology::adopt_names(&["Paris"]);
+        let checks =
+            Incident { cause: Some("only-health-checks".into()), ..of_gateways(Kind::FailingCalls, &["/node/0"]) };
+        let cases = [
+            (of_gateways(Kind::Gateway, &["https://b.example"]), "Gateway b.example was down"),
+            (open(of_gateways(Kind::Gateway, &["https://b.example"])), "Gateway b.example is down"),
+            (of_gateways(Kind::Down, &[]), "A former node was down"),
+            (of_gateways(Kind::Down, &["/node/1"]), "Node Lyon was down"),
+            (open(checks.clone()), "Node 0 fails health checks"),
+            (checks, "Node 0 failed requests"),
+        ];
+        for (incident, expected) in cases {
+            assert_eq!(
+                english(|| what(&incident, &["/node/0".into()]).replace(['\u{2068}', '\u{2069}'], "")),
+                expected
+            );
+        }
+    }
+
+    #[test]
+    fn the_effect_of_an_incident_says_no_more_about_bookings_than_was_seen() {
+        let with = |kind, impact| Incident { impact, ..of_gateways(kind, &["a"]) };
+        let cases = [
+            (with(Kind::Down, Impact::Continued), "bookings continued"),
+            (with(Kind::Down, Impact::PartlyWatched), "partly not watched"),
+            (
+                Incident { by: Some("Alice".into()), ..with(Kind::Maintenance, Impact::NoStopSeen) },
+                "maintenance, by Alice",
+            ),
+            (of_gateways(Kind::Stopped, &[]), "no booking attempt failed"),
+            (Incident { failed_attempts: 1, ..of_gateways(Kind::FailingBookings, &[]) }, "1 booking attempt failed"),
+            (incident(Kind::Unwatched, &[], 0, Some(1)), ""),
+        ];
+        for (incident, expected) in cases {
+            assert_eq!(english(|| effect(&incident, &[])), expected);
+        }
+    }
+
+    #[test]
+    fn the_facts_of_an_incident_depend_on_who_has_seen_it() {
+        let (shared, own) = (|| of_gateways(Kind::Down, &["a"]), || incident(Kind::Down, &["a"], 0, Some(34_000)));
+        let failing = |cause: &str| Incident { cause: Some(cause.into()), ..of_gateways(Kind::FailingCalls, &["a"]) };
+        let stop = || Incident { failed_attempts: 7, ..of_gateways(Kind::Stopped, &[]) };
+        let cases = [
+            (Incident { cause: Some("network".into()), ..shared() }, "cause: connection refused or lost"),
+            (
+                Incident { cause: Some("network".into()), ..open(own()) },
+                "cause: connection failed (network, CORS or TLS)",
+            ),
+            (failing("only-bookings"), "only bookings"),
+            (failing("only-health-checks"), "only health checks"),
+            (Incident { requests: Requests { failed: 3, ..Requests::default() }, ..shared() }, "3 requests unanswered"),
+            (stop(), "none succeeded for 34 s"),
+            (open(stop()), ""),
+            (Incident { impact: Impact::PartlyWatched, ..stop() }, ""),
+            (Incident { failed_attempts: 0, ..stop() }, ""),
+            (Incident { end: Some(End::Unseen), ..shared() }, "its end was not seen"),
+            (Incident { end: Some(End::Unseen), ..own() }, "healthy at the next visit · seen only by this browser"),
+            (Incident { end: Some(End::Removed), ..shared() }, "removed from the list"),
+            (Incident { is_time_uncertain: true, ..shared() }, "time uncertain: a gateway’s clock was wrong"),
+            (incident(Kind::Unwatched, &[], 0, Some(1)), ""),
+        ];
+        for (incident, expected) in cases {
+            assert_eq!(english(|| facts(&incident, true)), expected);
+        }
+    }
+
+    #[test]
+    fn the_length_of_an_incident_whose_end_nobody_saw_is_an_upper_bound() {
+        let ended = incident(Kind::Down, &["a"], 1_000, Some(3_100));
+        let all = [Incident { end: Some(End::Unseen), ..ended.clone() }, open(ended.clone()), ended];
+        assert_eq!(all.map(|one| english(|| length(&one, 9_900))), ["at most 3 s", "8 s", "2 s"]);
     }
 }
