@@ -186,4 +186,17 @@ mod tests {
         assert!(file.lines().all(|line| line.len() <= LONGEST_LINE), "{file}");
         assert!(file.replace("\r\n ", "").contains(&title));
     }
+
+    #[test]
+    fn a_file_has_every_part_that_calendars_require_and_no_empty_one() {
+        zone::set_site(Some("America/Toronto".into()));
+        let file = CalendarEvent { end: Some(trip().start), place: "", ..trip() }.to_ics();
+        zone::set_site(None);
+
+        let names: Vec<&str> = file.lines().filter_map(|line| line.split([':', ';']).next()).collect();
+        let expected = "BEGIN VERSION PRODID BEGIN TZID BEGIN DTSTART TZOFFSETFROM TZOFFSETTO END END \
+                        BEGIN UID DTSTAMP SEQUENCE STATUS DTSTART SUMMARY DESCRIPTION END END";
+        assert_eq!(names.join(" "), expected);
+        assert!(file.ends_with("\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"), "{file}");
+    }
 }

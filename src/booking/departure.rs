@@ -88,4 +88,25 @@ mod tests {
         assert!(!is_ready(&Vehicle { price: None, ..ready.clone() }, now));
         assert!(!is_ready(&Vehicle { destination: None, ..ready }, now));
     }
+
+    #[test]
+    fn a_message_adds_the_name_of_a_departure_only_if_it_says_more_than_the_route() {
+        let named = |name: &str| Vehicle { name: name.to_owned(), ..vehicle("v", Some("le matin")) };
+        assert_eq!(title(&named(" Express ")), "Express");
+        assert_eq!(called(&named(" Express ")), "Lyon → Paris, le matin (Express)");
+        for name in ["", &default_name("Lyon", "Paris")] {
+            assert_eq!(called(&named(name)), "Lyon → Paris, le matin");
+        }
+
+        assert_eq!(own_name(&named("Lyon → Paris")), None);
+        assert_eq!(own_name(&Vehicle { departure: None, ..named("Nuit") }), Some("Nuit"));
+        assert_eq!(own_name(&Vehicle { departure: None, destination: None, ..named("Nuit") }), None);
+    }
+
+    #[test]
+    fn a_departure_is_not_ready_at_the_moment_it_leaves_nor_without_its_origin() {
+        let bus = vehicle("v", Some("2026-05-04T12:00Z"));
+        assert!(!is_ready(&bus, Moment::parse("2026-05-04T12:00Z").unwrap()));
+        assert!(!is_ready(&Vehicle { departure: None, ..bus }, Moment(0.0)));
+    }
 }

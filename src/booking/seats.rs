@@ -151,4 +151,24 @@ mod tests {
         let plan = SeatPlan::new("v".to_owned(), vec![seat("1", "1A"), seat("2", "1B"), seat("1", "1C")]);
         assert_eq!(plan.seats.iter().map(|seat| seat.label.as_str()).collect::<Vec<_>>(), ["1A", "1B"]);
     }
+
+    #[test]
+    fn a_vehicle_is_called_by_its_route_or_its_name_or_its_model_or_its_id() {
+        let body = serde_json::json!({ "id": "v", "providerId": "p", "departure": "Lyon", "destination": "Paris",
+                                       "name": " Nuit ", "make": "Setra ", "model": "S 515", "licensePlate": " " });
+        let mut bus: Vehicle = serde_json::from_value(body).unwrap();
+        assert_eq!([vehicle_name(&bus), description(&bus)], ["Lyon → Paris", "Setra S 515"]);
+
+        bus.destination = None;
+        assert_eq!(vehicle_name(&bus), "Nuit");
+        bus.name.clear();
+        assert_eq!(vehicle_name(&bus), "Setra S 515");
+        (bus.make, bus.model) = (None, Some(" ".into()));
+        assert_eq!([vehicle_name(&bus), description(&bus)], ["v", ""]);
+    }
+
+    #[test]
+    fn labels_are_sorted_whatever_their_case() {
+        assert!(label_order("1a") < label_order("1B"));
+    }
 }

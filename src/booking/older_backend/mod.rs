@@ -45,3 +45,26 @@ pub fn keeps_terms(offers: &[Offer]) -> bool {
     let has_terms = |it: &Vehicle| it.departure.is_some() || it.departure_time.is_some() || it.price.is_some();
     offers.iter().any(|offer| has_terms(&offer.vehicle)) || !offers.iter().any(|offer| offer.vehicle.published)
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_backend_keeps_terms_unless_all_that_it_sells_lacks_them() {
+        let offer = |published: bool, field: &str| {
+            let body = json!({ "id": "v", "providerId": "p", "published": published, field: "12" });
+            Offer::from(serde_json::from_value::<Vehicle>(body).unwrap())
+        };
+        assert!(keeps_terms(&[]) && keeps_terms(&[offer(false, "name")]));
+        assert!(!keeps_terms(&[offer(false, "name"), offer(true, "name")]));
+
+        for term in ["departure", "departureTime"] {
+            assert!(keeps_terms(&[offer(true, "name"), offer(true, term)]), "{term}");
+        }
+        let priced = Vehicle { price: Some(12.0), ..offer(true, "name").vehicle };
+        assert!(keeps_terms(&[priced.into()]));
+    }
+}

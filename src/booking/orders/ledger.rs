@@ -119,3 +119,23 @@ impl Ledger {
         Effects { actions, outcomes }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::super::order::tests::request;
+    use super::*;
+
+    #[test]
+    fn one_order_is_booked_at_a_time_and_only_that_one_can_be_overdue() {
+        let mut ledger = Ledger::default();
+        assert!(ledger.place(request(&[], true)).outcomes.is_empty());
+        assert_eq!(ledger.place(request(&["1A"], true)).actions.len(), 1);
+        assert_eq!(ledger.place(request(&["1B"], true)).actions, []);
+        assert_eq!([3_600_000.0, 3_600_001.0].map(|now_ms| ledger.is_overdue(now_ms)), [false, true]);
+
+        ledger.stop();
+        assert!(!ledger.is_overdue(3_600_001.0));
+        assert_eq!(ledger.place(request(&["1B"], true)).actions.len(), 1);
+        assert_eq!(ledger.orders().count(), 2, "the first one is still looked up");
+    }
+}

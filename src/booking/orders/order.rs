@@ -382,3 +382,155 @@ impl Order {
 fn give_up(seat: &RequestedSeat, why: NotBooked) -> Stage {
     if seat.was_sent { Stage::Due(Task::Find(why)) } else { Stage::Ended(Err(why)) }
 }
+
+#[cfg(test)]
+pub(super) mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::api_service::decode;
+
+    const UNREACHABLE: ApiError = ApiError::Unreachable { tried: 1 };
+    const LOST: ApiError = ApiError::OutcomeUnknown { node: None };
+
+    /// Returns a request for seats whose ids, labels and keys are the same.
+    pub fn request(labels: &[&str], is_keyed: bool) -> Request {
+        let seat = |label: &&str| {
+            let [user_id, provider_id, vehicle_id, seat_id] = ["u", "p", "v", *label].map(str::to_owned);
+            let (label, key) = (seat_id.clone(), seat_id.clone());
+            let wanted = NewReservation { user_id, provider_id, vehicle_id, seat_id };
+            RequestedSeat { wanted, label, key, was_sent: false }
+        };
+        let seats = labels.iter().map(seat).collect();
+        Request { departure: "Alma → Amos".into(), seen: None, is_keyed, placed_ms: 0.0, is_stopped: false, seats }
+    }
+
+    pub fn made(seat: &str, status: &str) -> Reservation {
+        let body =
+            json!({ "id": "r", "userId": "u", "providerId": "p", "vehicleId": "v", "seatId": seat, "status": status });
+        decode::from_value(&body).unwrap()
+    }
+
+    fn sent(labels: &[&str], is_keyed: bool) -> Order {
+        let mut order = Order::new(request(labels, is_keyed));
+        order.advance();
+        order
+    }
+
+    fn answer(order: &mut Order, seat: &str, result: Result<Reservation, ApiError>) -> Vec<Action> {
+        order.handle(Event::Answered(seat.into(), result))
+    }
+
+    fn refused(code: &str) -> ApiError {
+        ApiError::Refused { status: 409, code: Some(code.to_owned()), message: None }
+    }
+
+    /// Returns why the only seat of an order that has ended is not booked.
+    fn failure(order: &Order) -> Option<NotBooked> {
+        order.outcome().unwrap().failed.pop().map(|(why, _)| why)
+    }
+
+    #[test]
+    fn six_seats_are_sent_at_a_time_and_the_next_when_one_is_answered() {
+        let mut order = Order::new(request(&["1", "2", "3", "4", "5", "6", "7", "8"], true));
+        assert_eq!(order.advance().len(), 6);
+
+        let next = answer(&mut order, "2", Ok(made("2", "COMMITTED")));
+        assert!(matches!(&next[..], [Action::Send(key, _)] if &**key == "7"), "{next:?}");
+        assert_eq!(order.open_seats().map(|seat| seat.label.as_str()).collect::<String>(), "1345678");
+
+        let was_sent: Vec<bool> = order.to_stored().seats.iter().map(|seat| seat.was_sent).collect();
+        assert_eq!(was_sent, [true, true, true, true, true, true, true, false]);
+    }
+
+    #[test]
+    fn seats_that_fail_together_share_a_pause_which_doubles_up_to_eight_seconds() {
+        let mut order = sent(&["1A", "1B"], true);
+        assert!(!order.has_waited());
+
+        for pause in [500, 1_000, 2_000, 4_000, 8_000, 8_000] {
+            assert_eq!(answer(&mut order, "1A", Err(UNREACHABLE)), [Action::Pause(pause)]);
+            assert_eq!(answer(&mut order, "1B", Err(UNREACHABLE)), []);
+            assert!(order.has_waited());
+            assert_eq!(order.handle(Event::PauseEnded).len(), 2);
+        }
+    }
+
+    #[test]
+    fn a_request_that_the_nodes_fail_to_process_is_repeated_three_times_and_then_looked_up() {
+        let mut order = sent(&["1A"], true);
+        for _ in 0..3 {
+            answer(&mut order, "1A", Err(ApiError::Server { status: 500 }));
+            assert!(matches!(order.handle(Event::PauseEnded)[..], [Action::Send(..)]));
+        }
+
+        assert!(matches!(answer(&mut order, "1A", Err(ApiError::Server { status: 500 }))[..], [Action::Find(..)]));
+    }
+
+    #[test]
+    fn who_has_the_seat_decides_what_is_said_after_an_unclear_answer() {
+        let own = Holder::Traveller(Box::new(made("1A", "COMMITTED")));
+        for (error, found, expected) in [
+            (LOST, Ok(own), None),
+            (LOST, Ok(Holder::Another), Some(NotBooked::Taken)),
+            (LOST, Ok(Holder::Nobody), Some(NotBooked::NoResponse)),
+            (LOST, Err(refused("forbidden")), Some(NotBooked::NoResponse)),
+            (refused("odd"), Ok(Holder::Another), Some(NotBooked::Taken)),
+            (refused("odd"), Ok(Holder::Nobody), Some(NotBooked::Other(refused("odd")))),
+            (refused("seat_taken"), Ok(Holder::Nobody), Some(NotBooked::Taken)),
+        ] {
+            let mut order = sent(&["1A"], false);
+            answer(&mut order, "1A", Err(error));
+            order.handle(Event::Found("1A".into(), found.clone()));
+            assert_eq!(failure(&order), expected, "{found:?}");
+        }
+    }
+
+    #[test]
+    fn a_clear_refusal_ends_the_order_with_its_reason() {
+        for (code, why) in [
+            ("departed", NotBooked::Departed),
+            ("not_published", NotBooked::Withdrawn),
+            ("terms_changed", NotBooked::TermsChanged),
+        ] {
+            let mut order = sent(&["1A"], true);
+            assert_eq!(answer(&mut order, "1A", Err(refused(code))), []);
+            assert_eq!(failure(&order), Some(why));
+        }
+    }
+
+    #[test]
+    fn the_answer_to_a_repeated_request_is_believed_only_if_the_seat_was_not_cancelled_since() {
+        for (holds, expected) in
+            [(Ok(true), None), (Ok(false), Some(NotBooked::CancelledSince)), (Err(refused("forbidden")), None)]
+        {
+            let mut order = sent(&["1A"], true);
+            answer(&mut order, "1A", Err(LOST));
+            order.handle(Event::PauseEnded);
+            assert!(matches!(answer(&mut order, "1A", Ok(made("1A", "COMMITTED")))[..], [Action::Confirm(..)]));
+
+            assert_eq!(order.handle(Event::Confirmed("1A".into(), Err(UNREACHABLE))), [Action::Pause(1_000)]);
+            assert!(matches!(order.handle(Event::PauseEnded)[..], [Action::Confirm(..)]));
+
+            order.handle(Event::Confirmed("1A".into(), holds));
+            assert_eq!(failure(&order), expected);
+        }
+    }
+
+    #[test]
+    fn a_stop_aborts_the_request_and_stays_the_reason_whoever_has_the_seat() {
+        let mut order = sent(&["1A"], true);
+        assert!(matches!(order.handle(Event::Stop)[..], [Action::Abort(_), Action::Find(..)]));
+
+        order.handle(Event::Found("1A".into(), Ok(Holder::Another)));
+        assert_eq!(failure(&order), Some(NotBooked::Stopped));
+        assert!(order.outcome().unwrap().is_stopped);
+    }
+
+    #[test]
+    fn an_order_is_overdue_after_an_hour_even_if_the_clock_was_put_back() {
+        let request = Request { placed_ms: 7_200_000.0, ..request(&["1A"], true) };
+        let overdue = [10_800_000.0, 10_800_001.0, 3_599_999.0].map(|now_ms| request.is_overdue(now_ms));
+        assert_eq!(overdue, [false, true, true]);
+    }
+}

@@ -328,3 +328,75 @@ pub(crate) fn order_progress(orders: Orders) -> impl IntoView {
         </div>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::super::order::tests::{made, request};
+    use super::*;
+
+    /// Returns the outcome for the seats 1A and 1B. Only the request for the first is known to have left.
+    fn outcome(first: NotBooked, second: &str, is_stopped: bool) -> Outcome {
+        let mut request = Request { is_stopped, ..request(&["1A", "1B"], true) };
+        request.seats[0].was_sent = true;
+        Outcome::of(&request, vec![Err(first), Ok(made("1B", second))])
+    }
+
+    #[test]
+    fn each_reason_for_a_seat_that_is_not_booked_has_its_own_sentence() {
+        for (why, words) in [
+            (NotBooked::Taken, "Les places 1A, 1B viennent d’être prises"),
+            (NotBooked::NoResponse, "Les places 1A, 1B ne sont pas réservées, car la connexion"),
+            (NotBooked::Withdrawn, "Ce départ n’est plus proposé"),
+            (NotBooked::Departed, "Ce départ a déjà eu lieu"),
+            (NotBooked::Other(ApiError::NoLeader), "Les places 1A, 1B ne sont pas réservées. "),
+            (NotBooked::TermsChanged, "Ce départ vient de changer"),
+            (NotBooked::Stopped, "Réservation arrêtée"),
+            (NotBooked::CancelledSince, "Les places 1A, 1B ont été réservées, puis annulées"),
+        ] {
+            let said = reason(&why, &["1A".into(), "1B".into()]);
+            assert!(said.starts_with(words), "{why:?}: {said}");
+        }
+    }
+
+    #[test]
+    fn a_stopped_order_says_what_may_still_arrive_and_what_was_booked_before() {
+        let expected = [
+            "Réservation arrêtée\u{a0}: la place 1A n’est pas réservée.",
+            "Si la demande déjà envoyée arrive en retard, la place 1A figurera dans «\u{a0}Mes voyages\u{a0}».",
+            "La demande était déjà partie à l’arrêt\u{a0}: la place 1B est réservée.",
+        ];
+        assert_eq!(problems(&outcome(NotBooked::Stopped, "PENDING", true), None), expected);
+        assert_eq!(
+            problems(&outcome(NotBooked::Stopped, "REJECTED", true), None)[1..],
+            ["La réservation de la place 1B a été refusée\u{a0}: Alma → Amos.", expected[1]]
+        );
+    }
+
+    #[test]
+    fn a_final_refusal_leaves_no_doubt_about_a_request_that_has_left() {
+        for why in [NotBooked::Taken, NotBooked::Withdrawn, NotBooked::Departed] {
+            assert_eq!(problems(&outcome(why.clone(), "COMMITTED", false), None).len(), 1, "{why:?}");
+        }
+    }
+
+    #[test]
+    fn signing_out_calls_seats_not_booked_only_if_no_request_has_left() {
+        let mut open = [request(&["1A"], true), request(&["1B"], true)];
+        assert_eq!(stopped_by_sign_out(&open), "Réservation arrêtée\u{a0}: les places 1A, 1B ne sont pas réservées.");
+
+        open[1].seats[0].was_sent = true;
+        assert_eq!(stopped_by_sign_out(&open), ticket().stopped_by_sign_out);
+    }
+
+    #[test]
+    fn an_order_that_knew_only_ids_names_its_seats_whatever_became_of_them() {
+        let seat = |id: &str, label: &str| Seat { id: id.into(), label: label.into(), available: false };
+        for status in ["COMMITTED", "PENDING", "REJECTED"] {
+            let mut outcome = outcome(NotBooked::NoResponse, status, false);
+            name_seats(&mut outcome, &[seat("1B", "8"), seat("1A", "7")]);
+
+            assert_eq!([&outcome.failed[0].1[0], &outcome.in_transit[0]], ["7", "7"]);
+            assert_eq!(labels(&outcome.held()) + &outcome.rejected.concat(), "8", "{status}");
+        }
+    }
+}

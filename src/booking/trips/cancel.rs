@@ -153,3 +153,20 @@ fn failure(error: &ApiError, seats: &str, trip: &str) -> Option<String> {
         Failure::Rejected(error) => error_text(&error),
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cancellation_without_a_clear_answer_names_its_seats_and_a_refused_one_its_reason() {
+        let said = |error: &ApiError| failure(error, "1A", "Alma → Amos");
+        for error in [ApiError::OutcomeUnknown { node: None }, ApiError::Unreachable { tried: 3 }] {
+            assert!(said(&error).unwrap().contains("sans réponse claire (place 1A, Alma → Amos)"), "{error}");
+        }
+
+        let refused = ApiError::Refused { status: 403, code: Some("forbidden".into()), message: None };
+        assert_eq!(said(&refused), Some(error_text(&refused)));
+        assert_eq!(said(&ApiError::Unauthorized { message: None }), None);
+    }
+}

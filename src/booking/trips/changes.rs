@@ -104,3 +104,41 @@ pub fn new_terms(seen: &Vehicle, now: &Vehicle, currency: &Currency) -> Option<S
     let changes: Vec<String> = changed.map(|(now, seen)| text.instead_of.fill([&now, &seen])).collect();
     (!changes.is_empty()).then(|| text.new_terms.fill([&changes.join(text.and_also)]))
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::super::record::tests::vehicle;
+    use super::*;
+    use crate::api_service::decode;
+
+    fn daily(leaves: &str, to: &str, boarding_point: &str) -> Vehicle {
+        let fields =
+            json!({ "departureTime": leaves, "departure": "Alma", "destination": to, "boardingPoint": boarding_point });
+        decode::from_value(&vehicle(fields)).unwrap()
+    }
+
+    #[test]
+    fn a_change_names_the_new_value_before_the_booked_one_even_if_one_is_missing() {
+        let booked = daily("le matin", "Amos", "Quai 3");
+        for (now, words) in [
+            (daily("le soir", "Amos", "Quai 3"), "Nouvel horaire : le soir, au lieu de le matin."),
+            (daily("le matin", "Amos", " "), "Embarquement : « non précisé » au lieu de Quai 3."),
+            (booked.clone(), "Le départ est de nouveau tel que vous l’avez réservé."),
+        ] {
+            assert_eq!(in_words(&booked, &now).replace('\u{a0}', " "), words);
+        }
+    }
+
+    #[test]
+    fn new_terms_name_only_what_differs() {
+        let seen = daily("le matin", "Amos", "");
+        let terms = |now: &Vehicle| new_terms(&seen, now, &Currency::default()).map(|it| it.replace('\u{a0}', " "));
+        assert_eq!(terms(&seen), None);
+
+        let expected = "Désormais : Alma → Baie au lieu de Alma → Amos ; Quai 9 au lieu de non précisé. \
+                        Réservez à nouveau si cela vous convient.";
+        assert_eq!(terms(&daily("le matin", "Baie", "Quai 9")).as_deref(), Some(expected));
+    }
+}

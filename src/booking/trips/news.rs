@@ -133,3 +133,15 @@ fn change_words(trip: &Trip, record: &Record, change: &Change) -> Option<String>
         Change::SeatsGone(labels) => Some(text.seats_gone.of(labels.len()).fill([&labels.join(", ")])),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api_service::endpoints::tickets::CallOff;
+
+    #[test]
+    fn a_blank_reason_is_none_and_a_cancellation_by_the_site_is_not_blamed_on_the_company() {
+        assert_eq!(reason(Some(&Disruption::CalledOff(CallOff { reason: Some(" ".into()) }))), None);
+        assert_eq!(disruption_words(&Disruption::CancelledBy(UserRole::Admin)), words().cancelled_by_site);
+    }
+}

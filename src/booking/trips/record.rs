@@ -192,4 +192,14 @@ pub(super) mod tests {
             trip(json!({}), &[&first, &moved].map(|booked| json!({ "booked": booked, "vehicle": first })));
         assert_eq!(record.booked.unwrap().leaves_at(), Moment::parse("2026-12-26T19:00:00Z"));
     }
+
+    #[test]
+    fn a_trip_is_as_booked_with_its_first_seat_that_is_still_held() {
+        let at = |price: u32| json!({ "booked": vehicle(json!({ "price": price })) });
+        let cancelled = |price| with(at(price), json!({ "status": "CANCELLED" }));
+        let last_known = |fields: &[Value]| trip(json!({}), fields).1.last_known().map(|it| (it.price, it.published));
+
+        assert_eq!(last_known(&[cancelled(1), at(2), at(3)]), Some((Some(2.0), false)));
+        assert_eq!(last_known(&[cancelled(1), cancelled(2)]), Some((Some(2.0), false)));
+    }
 }

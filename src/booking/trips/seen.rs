@@ -441,4 +441,66 @@ mod tests {
         seen.note(&withdrawn, &Record::default());
         assert_eq!(seen.changes(&withdrawn, &Record::default()), [Change::Withdrawn]);
     }
+
+    #[test]
+    fn the_end_of_a_trip_is_known_from_its_confirmation_until_a_seat_is_booked_again() {
+        let (booked, mut seen) = (trip(AT, true, &["2A"]), SeenTrips::default());
+        let mut ended = booked.clone();
+        ended.seats[0].reservation.status = ReservationStatus::Cancelled;
+        seen.confirm(&booked);
+        seen.note(&ended, &Record::default());
+        assert!(!seen.knows_the_end_of(&ended));
+
+        seen.confirm(&ended);
+        seen.note(&ended, &Record::default());
+        assert!(seen.knows_the_end_of(&ended));
+
+        seen.note(&booked, &Record::default());
+        assert!(!seen.knows_the_end_of(&booked));
+    }
+
+    #[test]
+    fn a_departure_that_is_on_sale_again_can_be_withdrawn_again() {
+        let (withdrawn, mut seen) = (trip(AT, false, &["2A"]), SeenTrips::default());
+        seen.confirm(&withdrawn);
+        seen.note(&trip(AT, true, &["2A"]), &Record::default());
+        assert_eq!(seen.changes(&withdrawn, &Record::default()), [Change::Withdrawn]);
+    }
+
+    #[test]
+    fn a_further_seat_hides_no_change_but_a_booking_after_all_were_given_up_begins_anew() {
+        let (first, moved) = (trip(AT, true, &["2A"]), trip("2026-12-24T20:00:00Z", true, &["2A"]));
+        for (given_up, changes) in [(vec![], vec![Change::Terms]), (vec!["2A".to_owned()], vec![])] {
+            let mut seen = SeenTrips::default();
+            seen.note(&first, &Record::default());
+            seen.give_up("another trip", &["2A".to_owned()]);
+            seen.give_up(&first.reference(), &given_up);
+
+            seen.book(&moved.reference(), &moved.seats, moved.vehicle.as_ref().unwrap(), false);
+            assert_eq!(seen.changes(&moved, &Record::default()), changes);
+        }
+    }
+
+    #[test]
+    fn what_the_backend_records_counts_before_what_this_browser_remembers() {
+        let (trip, mut seen) = (trip(AT, true, &["2A"]), SeenTrips::default());
+        let at = |price| Vehicle { price: Some(price), ..trip.vehicle.clone().unwrap() };
+        seen.book(&trip.reference(), &trip.seats, &at(10.0), true);
+
+        let recorded = Record { booked: Some(at(20.0)), prices: [("2A".into(), 20.0)].into(), ..Record::default() };
+        let mut completed = recorded.clone();
+        seen.complete(&trip, &mut completed);
+        assert_eq!(completed, recorded);
+    }
+
+    #[test]
+    fn a_trip_without_a_seat_has_no_news_about_its_departure() {
+        let mut seen = SeenTrips::default();
+        seen.note(&trip(AT, true, &["2A"]), &Record::default());
+
+        let mut moved = trip("2026-12-24T20:00:00Z", false, &["2A"]);
+        moved.seats[0].reservation.status = ReservationStatus::Cancelled;
+        let on_another_device = Record { cancelled_by: [("2A".into(), UserRole::User)].into(), ..Record::default() };
+        assert_eq!(seen.changes(&moved, &on_another_device), []);
+    }
 }

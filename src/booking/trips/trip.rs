@@ -253,4 +253,18 @@ mod tests {
         assert_eq!(of(7, 7), of(7, 7));
         assert!(all.iter().all(|one| !one.contains(['0', 'O', '1', 'I'])));
     }
+
+    #[test]
+    fn a_past_trip_that_was_cancelled_is_not_listed_and_has_no_price() {
+        let listed = trips(vec![reservation("1", "old", "s-1A", "CANCELLED")]);
+        assert_eq!(divided(&listed, NOW), (vec![], vec![]));
+        assert_eq!(listed[0].price(), None);
+    }
+
+    #[test]
+    fn seats_keep_their_ids_until_all_their_labels_are_known() {
+        let seats = vec![reservation("1", "soon", "s-1A", "COMMITTED"), reservation("2", "soon", "x", "COMMITTED")];
+        let trip = trips(seats).remove(0);
+        assert_eq!((trip.has_labels, trip.seats[0].label.as_str()), (false, "s-1A"));
+    }
 }

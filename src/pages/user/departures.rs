@@ -318,4 +318,25 @@ mod tests {
         let sizes = |sort| grouped(found.to_vec(), sort).iter().map(|group| group.vehicles.len()).collect::<Vec<_>>();
         assert_eq!((sizes(Sort::Time), sizes(Sort::Price)), (vec![2, 1], vec![3]));
     }
+
+    #[test]
+    fn seats_are_counted_for_the_soonest_departures_however_many_each_has() {
+        let entry = |id: &str, at: f64, free: usize| {
+            let vehicle = serde_json::from_value(serde_json::json!({ "id": id, "providerId": "p" })).unwrap();
+            (Offer { at: Some(at), free: Some(free), ..Offer::default() }, vehicle)
+        };
+        assert_eq!(soonest(&[entry("a", 2.0, 9), entry("c", 1.0, 5), entry("b", 1.0, 1)]), ["b", "c", "a"]);
+    }
+
+    #[test]
+    fn a_row_is_rendered_anew_after_any_edit_that_it_displays() {
+        let key = |field: &str, value: serde_json::Value| {
+            let body = serde_json::json!({ "id": "v", "providerId": "p", field: value });
+            row_key(&serde_json::from_value(body).unwrap())
+        };
+        for field in ["name", "departureTime", "arrivalTime", "boardingPoint"] {
+            assert_ne!(key(field, "2090-05-04T08:00Z".into()), key(field, "2090-05-04T09:00Z".into()), "{field}");
+        }
+        assert_ne!(key("price", 10.into()), key("price", 20.into()));
+    }
 }

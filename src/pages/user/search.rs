@@ -291,4 +291,15 @@ mod tests {
     fn each_place_is_suggested_once() {
         assert_eq!(places(["Québec", "montréal", " ", "Montréal", "Quebec"]), ["Montréal", "Quebec"]);
     }
+
+    #[test]
+    fn a_place_counts_before_a_company_that_is_named_after_it() {
+        let of = |from: &str, company: &str| Offer { others: vec![company.to_owned()], ..offer(from, "Amos", "") };
+        let offers = [(of("Québec", "Orléans"), 'a'), (of("Alma", "Autocars Québec"), 'b'), (of("", "Québec"), 'c')];
+        let found = |from: &str| -> String {
+            let search = Search { from: from.to_owned(), ..Search::default() };
+            search.on_any_day(&offers, Direction::Wanted).into_iter().map(|(_, name)| *name).collect()
+        };
+        assert_eq!(["quebec", "alma autocars", "autocars quebec"].map(found), ["a", "b", ""]);
+    }
 }

@@ -98,6 +98,7 @@ async fn a_seat_is_booked_shown_and_cancelled() {
     world.browser.wait_for_element("[data-testid=reservation][data-status=CANCELLED]").await;
     world.browser.wait_for_element(&format!("[data-seat-id='{seat}'][data-available=true]")).await;
     assert_eq!(times_held(&world, 1, "user", &seat).await, 0);
+    assert_eq!(world.browser.count(&format!("{CONFIRMATION}, [data-mine=true]")).await, 0);
     world.browser.wait_for_element("[data-testid=reservation][data-status=CANCELLED]:focus").await;
     world.browser.run("document.querySelector('[data-testid=reservation] button').focus()").await;
     world.browser.click("[data-testid=reservation] button").await;
@@ -120,6 +121,7 @@ async fn a_departure_of_the_past_is_not_listed_and_cannot_be_booked() {
     world.browser.wait_for_text("[data-testid=has-left]:not([hidden])", "2 janvier 2026").await;
     world.browser.wait_for_element("[data-testid=seat]").await;
     assert_eq!(world.browser.count("[data-testid=seat] input:enabled").await, 0);
+    assert_eq!(world.browser.count(".reserve-bar[hidden]").await, 1);
 }
 
 /// Regression test: the link to a departure that was withdrawn displayed an error about the server.
@@ -177,7 +179,8 @@ async fn a_booking_that_a_reload_interrupted_ends_in_one_sentence() {
     let wanted = client.wanted_seat("v-mtl-qc", "1A").await.expect("a seat");
     client.book(&wanted, None).await.expect("an answer").success().expect("a reservation");
     reload_during(&world, &json!(wanted)).await;
-    world.browser.wait_for_text("[data-testid=notice][class*=ok]", "La place 1A est réservée").await;
+    let booked = "La place 1A est réservée\u{a0}: Montréal → Québec.";
+    world.browser.wait_for_text("[data-testid=notice][class*=ok]", booked).await;
     assert_eq!(world.browser.count("[data-testid=notice-action]").await, 0);
     assert_eq!(times_held(&world, 1, "user", "v-mtl-qc-1A").await, 1);
 }
@@ -338,10 +341,18 @@ async fn a_booking_made_offline_waits_and_is_made_once_when_the_network_is_back(
     world.browser.run("document.querySelector('[data-testid=reserve]').click()").await;
     world.browser.wait_for_text("[data-testid=reserve-waits]:not([hidden])", "Vous êtes hors ligne").await;
     world.browser.wait_for_element(".banner").await;
+
+    world.browser.click("[data-testid=stop-waiting]").await;
+    world.browser.wait_for_text("[data-testid=reserve-problem]", "la place 1A n’est pas réservée").await;
+    world.browser.wait_for_element("[data-testid=reserve-waits][hidden]").await;
+    world.browser.click("[data-testid=reserve]").await;
+    world.browser.wait_for_element("[data-testid=reserve-waits]:not([hidden])").await;
+
     // The booking goes on while another page is displayed, which has a line of its own in place of the banner.
     world.browser.click("[data-testid=to-reservations]").await;
     world.browser.wait_for_element("main[data-page=trips] [data-testid=connection-lost]").await;
     assert_eq!(world.browser.count(".banner").await, 0);
+    world.browser.wait_for_text("[data-testid=reserve-waits]:not([hidden])", "Montréal → Québec").await;
     network(false).await;
     world.browser.wait_for_text("[data-testid=notice][class*=ok]", "est réservée").await;
     world.browser.wait_for_element("[data-testid=trip] [data-testid=reservation][data-status=COMMITTED]").await;
@@ -363,6 +374,7 @@ async fn a_booking_that_waits_in_an_outage_is_sent_while_the_nodes_are_still_rec
     world.browser.run("document.querySelector('[data-testid=reserve]').click()").await;
     world.browser.wait_for_element("[data-testid=reserve-waits]:not([hidden])").await;
     world.browser.wait_for_element("[data-testid=connection-lost]").await;
+    world.browser.wait_for_text("[data-testid=reserve-waits]", "Le service ne répond pas").await;
 
     turn(&world.browser, "back").await;
     world.cluster.restart(0).await.unwrap();
@@ -410,6 +422,12 @@ async fn a_stored_ticket_is_not_hidden_by_a_node_that_is_behind() {
     world.open("/trips").await;
     world.browser.wait_for_element("[data-testid=trips][data-state=ready] [data-testid=outdated]").await;
     assert_eq!(world.browser.count("[data-testid=trip] [data-testid=reservation][data-status=COMMITTED]").await, 1);
+
+    answer_with(&world.browser, "throw new TypeError('Failed to fetch')").await;
+    world.browser.reload().await;
+    for words in ["Montréal → Québec", "Navettes du Fleuve", "Place 1A", "Dernière mise à jour"] {
+        world.browser.wait_for_text("[data-testid=trips][data-state=stale] [data-testid=trip]", words).await;
+    }
 }
 
 #[tokio::test]

@@ -19,7 +19,7 @@ const COMMITTED: &str = "[data-testid=reservation][data-status=COMMITTED]";
 const CANCELLED: &str = "[data-testid=reservation][data-status=CANCELLED]";
 
 /// Waits until a notice contains `words`, and dismisses it.
-async fn is_told(world: &World, words: &str) {
+pub async fn is_told(world: &World, words: &str) {
     world.browser.wait_for_text("[data-testid=notice]", words).await;
     world.browser.click("[data-testid=notice] [data-testid=dismiss]").await;
     world.browser.wait_for("no notice", "return !document.querySelector('[data-testid=notice]')").await;

@@ -93,19 +93,6 @@ async fn three_seats_are_booked_by_a_call_each_and_leave_the_url() {
 }
 
 #[tokio::test]
-async fn a_seat_that_is_chosen_again_is_not_booked() {
-    let world = World::start().await;
-    world.log_in("user").await;
-    let seats = choose_seats(&world, 2).await;
-    world.browser.click(&format!("[data-seat-id='{}'] input", seats[0])).await;
-    let one = format!("return new URLSearchParams(location.search).getAll('seat').join() === {}", js(&seats[1]));
-    world.browser.wait_for("one seat is left", &one).await;
-    world.browser.click(RESERVE).await;
-    wait_until_mine(&world, &seats[1]).await;
-    assert_eq!(times_held(&world, 1, "user", &seats).await, [0, 1]);
-}
-
-#[tokio::test]
 async fn of_three_seats_the_one_that_somebody_took_is_named_and_the_others_are_booked() {
     let world = World::start().await;
     world.browser.before_every_page(WATCH_BOOKINGS).await;

@@ -27,13 +27,17 @@ async fn client(world: &World, account: &str) -> Client {
 
 /// Changes fields of the departure as its provider.
 async fn change(world: &World, fields: Value) {
-    let provider = client(world, "provider").await;
-    let mut vehicle = provider.get(VEHICLE).await.unwrap().value();
-    vehicle.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
-    provider.put(VEHICLE, &vehicle).await.unwrap().success().unwrap();
+    change_departure(world, "v-mtl-qc", fields).await;
 }
 
-async fn book_elsewhere(world: &World, vehicle: &str, seat: &str) -> String {
+pub async fn change_departure(world: &World, id: &str, fields: Value) {
+    let (provider, path) = (client(world, "provider").await, format!("/api/integrated/vehicles/{id}"));
+    let mut vehicle = provider.get(&path).await.unwrap().value();
+    vehicle.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+    provider.put(&path, &vehicle).await.unwrap().success().unwrap();
+}
+
+pub async fn book_elsewhere(world: &World, vehicle: &str, seat: &str) -> String {
     let user = client(world, "user").await;
     let made = user.book(&user.wanted_seat(vehicle, seat).await.unwrap(), None).await.unwrap().success().unwrap();
     made.value()["id"].as_str().unwrap().to_owned()
@@ -49,7 +53,7 @@ async fn choose(world: &World, seats: &[&str]) {
     world.browser.wait_for_text(RESERVE, &seats.join(", ")).await;
 }
 
-async fn set_offline(browser: &Browser, offline: bool) {
+pub async fn set_offline(browser: &Browser, offline: bool) {
     browser.devtools("Network.enable", json!({})).await;
     let conditions = json!({ "offline": offline, "latency": 0, "downloadThroughput": -1, "uploadThroughput": -1 });
     browser.devtools("Network.emulateNetworkConditions", conditions).await;
@@ -96,13 +100,6 @@ async fn ordered_offline() -> World {
     world.browser.click(RESERVE).await;
     world.browser.wait_for_text(WAITS, "places 2A, 2B").await;
     world
-}
-
-#[tokio::test]
-async fn signing_out_says_that_an_order_made_offline_is_not_booked() {
-    let world = ordered_offline().await;
-    world.browser.click("[data-testid=logout]").await;
-    world.browser.wait_for_text("[data-testid=notice]", "les places 2A, 2B ne sont pas réservées").await;
 }
 
 /// Regression test: after nine hours without a network the seats were booked, although a reload would have given them up.
@@ -333,6 +330,7 @@ async fn a_past_trip_can_be_opened() {
     world.open("/trips").await;
     world.browser.click("[data-testid=earlier-trip] summary").await;
     world.browser.wait_for_text("[data-testid=earlier-trip] [data-testid=trip]", "Référence").await;
+    world.browser.wait_for_text("p:not([hidden]):has(> a[href='/user'])", "aucun voyage à venir").await;
 }
 
 #[tokio::test]

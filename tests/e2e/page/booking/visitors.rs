@@ -3,6 +3,8 @@
 use reference_cluster::harness::cluster::ClusterOptions;
 use serde_json::json;
 
+use crate::booking::removals::is_told;
+use crate::booking::tickets::change_departure;
 use crate::provider::departures::{VEHICLES, client, list};
 use crate::support::browser::{Browser, Look, js};
 use crate::support::world::{World, log_in};
@@ -37,8 +39,10 @@ async fn a_visitor_chooses_seats_registers_books_them_and_is_offered_the_way_bac
     {
         browser.type_into(&format!("#register-{field}"), text).await;
     }
+    change_departure(&world, "v-mtl-qc", json!({ "price": 99 })).await;
     browser.click("[data-testid=register-submit]").await;
     browser.wait_for_text("main[data-page=user] [data-testid=reserve]", "2A, 2B").await;
+    is_told(&world, "99,00 au lieu de 34,50").await;
     book_and_go_back(browser).await;
 }
 
