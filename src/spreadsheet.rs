@@ -85,4 +85,9 @@ mod tests {
             assert_eq!([time(at), zone(at)], cells);
         }
     }
+
+    #[test]
+    fn every_beginning_of_a_formula_is_guarded() {
+        assert_eq!(["+1", "-1", "@a", "\ta", "\ra", "a=1"].map(text), ["'+1", "'-1", "'@a", "'\ta", "'\ra", "a=1"]);
+    }
 }

@@ -127,4 +127,12 @@ mod tests {
         let names: Vec<Option<String>> = each_once(sent).into_iter().map(|one| one.user.name).collect();
         assert_eq!(names, ["a", "b", "d"].map(|name| Some(name.to_owned())));
     }
+
+    #[test]
+    fn an_account_is_found_by_any_part_of_its_name_or_address() {
+        let user = User { name: Some("Maya Côté".into()), email: Some("mc@bus.test".into()), ..User::default() };
+        let all = [ListedAccount { user, has_temporary_password: None }];
+        let found = ["", " COTE ", "ôté", "@bus", "louis"].map(|typed| matching(&all, typed).len());
+        assert_eq!(found, [1, 1, 1, 1, 0]);
+    }
 }

@@ -96,3 +96,14 @@ fn figures() -> impl IntoView {
 fn processing_time(ms: f64) -> Option<String> {
     Duration::try_from_secs_f64(ms / 1_000.0).ok().map(duration)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_processing_time_is_in_milliseconds_and_never_negative() {
+        assert_eq!(processing_time(2_000.0), Some(duration(Duration::from_secs(2))));
+        assert_eq!([-1.0, f64::NAN].map(processing_time), [None, None]);
+    }
+}

@@ -256,4 +256,13 @@ mod tests {
         assert_eq!((ids(None), ids(Some("CANCELLED")), ids(Some("PENDING"))), ("21".into(), "2".into(), String::new()));
         assert_eq!(all.listed(reservation("1", "COMMITTED")).vehicle, "v");
     }
+
+    #[test]
+    fn only_published_vehicles_are_counted_and_none_if_their_list_is_missing() {
+        let vehicle = |published: bool| {
+            serde_json::from_value(serde_json::json!({ "id": "v", "providerId": "p", "published": published })).unwrap()
+        };
+        let all = All { vehicles: Some([true, false, true].map(vehicle).into()), ..All::default() };
+        assert_eq!((all.published(), All::default().published()), (Some(2), None));
+    }
 }

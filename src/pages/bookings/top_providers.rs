@@ -121,4 +121,12 @@ mod tests {
         assert_eq!((ranked[0].share, ranked[1].share), (0.75, 0.25));
         assert_eq!(ranked[1].name, None);
     }
+
+    #[test]
+    fn a_provider_without_a_company_has_its_own_name_and_no_reservations_are_no_share() {
+        let top = ["b", "a"].map(|id| TopProvider { provider_id: id.into(), reservation_count: 0 });
+        let known = serde_json::from_str(r#"{"id": "a", "name": "Al", "companyName": " "}"#).unwrap();
+        let ranked = ranking(top.into(), &[known]);
+        assert_eq!(ranked[0], Ranked { id: "a".into(), name: Some("Al".into()), reservations: 0, share: 0.0 });
+    }
 }

@@ -148,4 +148,28 @@ mod tests {
             assert_eq!(read(&[("page", page), ("day", "2026-02-30"), ("when", "x")]), Address::default());
         }
     }
+
+    #[test]
+    fn every_part_of_a_link_is_read_and_written_again() {
+        let address =
+            read(&[("vehicle", "1"), ("edit", "2"), ("like", "3"), ("repeat", "4"), ("page", "2"), ("at", "5")]);
+        assert_eq!(address.link(), "/provider?vehicle=1&edit=2&like=3&repeat=4&page=2&at=5");
+        assert_eq!((address.page, address.in_view()), (1, Some("1")));
+    }
+
+    #[test]
+    fn the_list_stays_at_the_departure_that_was_worked_on_until_the_provider_goes_elsewhere() {
+        let address = || read(&[("edit", "new"), ("like", "3"), ("repeat", "4"), ("at", "5")]);
+        assert_eq!(address().without_form(None).link(), "/provider?at=5");
+        assert_eq!(address().without_form(Some("6")).link(), "/provider?at=6");
+        assert_eq!(address().editing("6").link(), "/provider?edit=6&at=5");
+        assert_eq!(address().on_page(1).link(), "/provider?edit=new&like=3&repeat=4&page=2");
+    }
+
+    #[test]
+    fn a_deleted_departure_leaves_the_url_and_the_others_stay() {
+        let address = || read(&[("vehicle", "1"), ("edit", "1"), ("repeat", "1"), ("at", "1"), ("q", "lyon")]);
+        assert_eq!(address().forgetting("1").link(), "/provider?q=lyon");
+        assert_eq!(address().forgetting("2"), address());
+    }
 }

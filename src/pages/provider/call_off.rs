@@ -240,3 +240,16 @@ fn line(state: Fleet, id: StoredValue<String>) -> impl IntoView {
         </div>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_backend_that_forbids_or_lacks_cancelling_is_said_to_be_unable() {
+        let refused = |status| Failure::of(ApiError::Refused { status, code: None, message: None }).unwrap();
+        let is_unable = |status| why(&refused(status)).as_deref() == Some(booking().cannot_cancel);
+        assert_eq!([403, 405, 409].map(is_unable), [true, true, false]);
+        assert_eq!(why(&Failure::Unknown(ApiError::OutcomeUnknown { node: None })), None);
+    }
+}

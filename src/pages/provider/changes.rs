@@ -72,4 +72,16 @@ mod tests {
         assert_eq!((lost_seat(&seats, 2), lost_seat(&seats, 3)), (Some((&seats[2], 3)), None));
         assert_eq!(lost_seat(&seats[..2], 1), None);
     }
+
+    #[test]
+    fn another_town_of_departure_concerns_passengers() {
+        let from = Change::From([Some("Lyon".into()), Some("Nice".into())]);
+        assert_eq!(changes(|typed| typed.departure = "Nice".into()), [from]);
+    }
+
+    #[test]
+    fn of_several_booked_seats_the_last_one_decides() {
+        let seats = ["1A", "1B", "1C"].map(|label| Seat { id: label.into(), label: label.into(), available: false });
+        assert_eq!(lost_seat(&seats, 1), Some((&seats[2], 3)));
+    }
 }

@@ -77,4 +77,11 @@ mod tests {
         assert_ne!(Draft::key_of("p-71", "new"), Draft::key_of("p-72", "new"));
         assert_ne!(Draft::key_of("p-71", "new"), Draft::key_of("p-71", "v-1"));
     }
+
+    #[test]
+    fn a_draft_is_offered_for_24_hours_also_when_the_clock_was_put_back() {
+        let draft = Draft::parse(r#"{"provider": "p", "vehicle": "v", "typed": {}, "since_ms": 0}"#).unwrap();
+        let is_offered = |hours: f64| draft.clone().offered_to("p", "v", hours * 3_600_000.0).is_some();
+        assert_eq!([-25.0, -1.0, 24.0, 25.0].map(is_offered), [false, true, true, false]);
+    }
 }

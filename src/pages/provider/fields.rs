@@ -486,4 +486,61 @@ mod tests {
             );
         }
     }
+
+    #[test]
+    fn a_vehicle_that_differs_in_any_field_is_not_the_one_that_was_sent() {
+        let (typed, times) = filled_in(&vehicle(None));
+        let fields = read(&typed, "p", &times, None, None).unwrap();
+        let other = || Some("other".to_owned());
+
+        for stored in [
+            Vehicle { name: "other".into(), ..vehicle(None) },
+            Vehicle { make: other(), ..vehicle(None) },
+            Vehicle { model: other(), ..vehicle(None) },
+            Vehicle { license_plate: other(), ..vehicle(None) },
+            Vehicle { departure: other(), ..vehicle(None) },
+            Vehicle { price: Some(35.0), ..vehicle(None) },
+            vehicle(Some("2026-05-04T10:20:00Z")),
+        ] {
+            assert!(!is_written(&stored, &fields), "{stored:?}");
+        }
+    }
+
+    #[test]
+    fn each_value_that_a_backend_drops_is_named_by_its_own_label() {
+        let arrival_time = Some(WireTime::Text("2026-05-04T12:20:00Z".into()));
+        let whole =
+            Vehicle { arrival_time, boarding_point: Some("Quai 2".into()), ..vehicle(Some("2026-05-04T10:20:00Z")) };
+        let (typed, times) = filled_in(&whole);
+        let fields = read(&typed, "p", &times, None, None).unwrap();
+
+        for (stored, label) in [
+            (Vehicle { departure: None, ..whole.clone() }, "Route"),
+            (Vehicle { departure_time: None, ..whole.clone() }, "Departure time"),
+            (Vehicle { arrival_time: None, ..whole.clone() }, "Arrival time"),
+            (Vehicle { boarding_point: None, ..whole.clone() }, "Boarding point"),
+            (Vehicle { price: None, ..whole }, "Price"),
+        ] {
+            assert_eq!(crate::i18n::speaking(crate::i18n::Lang::En, || not_kept(&stored, &fields)), [label]);
+        }
+    }
+
+    #[test]
+    fn a_deleted_arrival_is_deleted_at_the_node_and_one_that_never_was_is_not_sent() {
+        let sent = |arrival: Option<&str>| {
+            let arrival_time = arrival.map(|time| WireTime::Text(time.into()));
+            let (typed, times) = filled_in(&Vehicle { arrival_time, ..vehicle(Some("2026-05-04T10:20:00Z")) });
+            read(&FormInput { arrival: String::new(), ..typed }, "p", &times, None, None).unwrap().arrival_time
+        };
+        assert_eq!((sent(Some("2026-05-04T12:20:00Z")), sent(None)), (Some(None), None));
+    }
+
+    #[test]
+    fn a_name_that_was_made_of_the_route_follows_it() {
+        let unnamed =
+            Vehicle { name: "Montréal → Québec".into(), destination: Some("Québec".into()), ..vehicle(None) };
+        let (typed, times) = filled_in(&unnamed);
+        let sent = read(&FormInput { destination: "Lévis".into(), ..typed }, "p", &times, None, None).unwrap();
+        assert_eq!(sent.name, "Montréal → Lévis");
+    }
 }

@@ -187,6 +187,7 @@ impl FoundPassengers {
 
 #[cfg(test)]
 mod tests {
+    use super::super::samples::booked;
     use super::*;
 
     #[test]
@@ -204,5 +205,37 @@ mod tests {
             let booked = Reservation { passenger_phone: Some(stored.to_owned()), ..booked.clone() };
             assert!(describes(typed, &booked), "{typed}");
         }
+    }
+
+    #[test]
+    fn a_plate_or_a_short_number_finds_nobody_by_the_phone() {
+        let is_found = |(stored, typed): (&str, &str)| {
+            let passenger_phone = Some(stored.to_owned());
+            describes(typed, &Reservation { passenger_phone, ..booked("v", "1A", "COMMITTED").reservation })
+        };
+        let strangers = [("555 0142", "FLV 5550"), ("555 0142", "142"), ("5142", "418 555 5142"), ("", "5550")];
+        assert_eq!(strangers.map(is_found), [false; 4]);
+        assert!(is_found(("555 0142", "418 555 0142")));
+    }
+
+    #[test]
+    fn a_passenger_has_the_labelled_seats_that_are_held_on_this_departure() {
+        let labelled = |vehicle, label: &str, status| SeatBooking {
+            seat: label.to_owned(),
+            ..booked(vehicle, &format!("seat-{label}"), status)
+        };
+        let mut of_another = labelled("v", "3A", "COMMITTED");
+        of_another.reservation.user_id = "another".into();
+        let known = [
+            labelled("v", "10A", "COMMITTED"),
+            labelled("v", "2B", "PENDING"),
+            labelled("v", "1A", "CANCELLED"),
+            labelled("w", "1B", "COMMITTED"),
+            labelled("v", "", "COMMITTED"),
+            booked("v", "only-an-id", "COMMITTED"),
+            of_another,
+        ];
+
+        assert_eq!(seats_of(&known[0].reservation, &known), "2B, 10A");
     }
 }

@@ -190,4 +190,60 @@ mod tests {
         let searching = Address::default().filtered(|filter| filter.words = "Rome".into());
         assert_eq!(place(searching.without_form(Some("44"))), (0, 1, false));
     }
+
+    #[test]
+    fn a_departure_is_found_by_each_of_its_texts_and_a_route_only_in_its_direction() {
+        let text = |text: &str| Some(text.to_owned());
+        let bus = Vehicle {
+            name: "Nuit".into(),
+            boarding_point: text("Perrache"),
+            license_plate: text("AB-123"),
+            make: text("Setra"),
+            model: text("Comfort"),
+            ..vehicle("v", None)
+        };
+        let is_found = |typed: &str| Words::read(typed).describe(&bus);
+
+        for typed in ["nuit", "lyon", "paris", "perrache", "AB-123", "ab123", "setra", "comfort", "lyon >", "> paris"] {
+            assert!(is_found(typed), "{typed}");
+        }
+        assert_eq!(["paris > lyon", "lyon > nice", "nice > paris"].map(is_found), [false; 3]);
+    }
+
+    #[test]
+    fn a_day_begins_at_its_midnight_and_a_bus_that_leaves_now_has_not_left() {
+        zone::set_site(Some("Europe/Paris".into()));
+        let times = [("a", "2026-05-03T22:00Z"), ("b", "2026-05-04T12:00Z"), ("c", "2026-05-04T22:00Z")];
+        let offers = times.map(|(id, at)| offer(vehicle(id, Some(at))));
+
+        assert_eq!(shown(&offers, Filter { day: Day::parse("2026-05-04"), ..Filter::default() }), "|b|a");
+        assert_eq!(shown(&offers, Filter { only_past: true, ..Filter::default() }), "|a");
+    }
+
+    #[test]
+    fn a_full_last_page_has_no_next_one() {
+        let offers: Vec<Offer> = (0..40).map(|number| offer(vehicle(&format!("{number:02}"), None))).collect();
+        let listing = Listing::of(&offers, &Address::default().on_page(2), now());
+        assert_eq!((listing.page, listing.total, listing.has_next()), (1, 40, false));
+        assert_eq!((listing.entries[0].offer.vehicle.id.as_str(), listing.entries[0].is_first), ("20", true));
+    }
+
+    #[test]
+    fn drafts_are_the_listed_departures_that_could_go_on_sale() {
+        let draft = |id, leaves| Vehicle { published: false, ..vehicle(id, Some(leaves)) };
+        let tomorrow = "2026-05-05T10:00Z";
+        let called_off = serde_json::from_str(r#"{"reason": "Snow"}"#).unwrap();
+        let offers = [
+            offer(draft("later", "2026-05-06T10:00Z")),
+            offer(draft("next", tomorrow)),
+            offer(draft("past", "2026-05-03T10:00Z")),
+            offer(Vehicle { published: true, ..draft("on sale", tomorrow) }),
+            offer(Vehicle { price: None, ..draft("no price", tomorrow) }),
+            offer(Vehicle { destination: Some("Nice".into()), ..draft("not searched", tomorrow) }),
+            Offer { called_off, ..offer(draft("called off", tomorrow)) },
+        ];
+
+        let address = Address::default().filtered(|filter| filter.words = "Paris".into());
+        assert_eq!(Listing::of(&offers, &address, now()).drafts, ["next", "later"]);
+    }
 }

@@ -222,4 +222,27 @@ mod tests {
         let expected = ["2026-05-12T06:00", "2026-03-29T07:00", "2026-10-25T05:00"];
         assert_eq!(["2026-05-11", "2026-03-28", "2026-10-24"].map(arrives), expected, "after eight hours");
     }
+
+    #[test]
+    fn a_departure_of_the_past_is_repeated_from_today_if_its_time_is_to_come_and_copied_to_tomorrow() {
+        let all = [leaving("2026-02-02T08:20Z")];
+        assert_eq!(planned(&all, [true; 7], "2026-03-02").0, [1, 2]);
+        assert_eq!(planned(&[leaving("2026-02-01T23:30Z")], [true; 7], "2026-03-02").0, [2], "it is 01:00 in Paris");
+        assert_eq!(next_free(&all[0], &offers(&all), now()).map(|times| times.leaves.day()), Some(day("2026-03-02")));
+    }
+
+    #[test]
+    fn the_day_on_which_the_clocks_skip_the_time_is_named() {
+        zone::set_site(Some("Europe/Paris".into()));
+        let plan = Plan::of(&leaving("2026-03-28T01:30Z"), &[], [true; 7], day("2026-03-30"), now());
+        assert_eq!((plan.new.len(), plan.existing, plan.skipped), (1, vec![], vec![day("2026-03-29")]));
+    }
+
+    #[test]
+    fn departures_without_a_route_are_told_apart_by_their_names() {
+        let named =
+            |name: &str| Vehicle { name: name.into(), departure: None, destination: None, ..vehicle("v", None) };
+        assert!(is_alike(&named("Navette 1"), &named("navette1")));
+        assert!(!is_alike(&named("Navette 1"), &named("Navette 2")));
+    }
 }

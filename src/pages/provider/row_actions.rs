@@ -215,4 +215,12 @@ mod tests {
         assert_eq!(of(true, json!(null), true), [Copy, Edit, Repeat, Unpublish, Delete]);
         assert_eq!(of(false, json!({ "reason": "Snow" }), false), [Copy, Repeat, Delete]);
     }
+
+    #[test]
+    fn a_departure_without_a_time_is_not_repeated_and_one_with_passengers_can_be_called_off_off_sale() {
+        let undated = Offer::from(super::super::samples::vehicle("v", None));
+        let withdrawn = Offer { vehicle: Vehicle { published: false, ..undated.vehicle.clone() }, ..undated };
+        assert_eq!(possible(&withdrawn, false, true), [Publish, Edit, Copy, CallOff, Delete]);
+        assert_eq!(possible(&withdrawn, true, true), [Copy, Edit, Publish, CallOff, Delete]);
+    }
 }

@@ -339,3 +339,22 @@ impl Sent {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_new_departure_is_one_that_was_not_there_before_and_an_edited_one_has_its_id() {
+        let stored =
+            |id: &str| Vehicle { name: "Nuit".into(), capacity: 4, ..super::super::samples::vehicle(id, None) };
+        let (typed, times) = fields::filled_in(&stored("old"));
+        let fields = fields::read(&typed, "p", &times, None, None).unwrap();
+        let created = Sent { vehicle: NEW.into(), fields, typed, known: vec!["old".into()] };
+        let edited = Sent { vehicle: "old".into(), ..created.clone() };
+
+        let found = [stored("old"), stored("fresh"), Vehicle { capacity: 5, ..stored("fresh") }];
+        assert_eq!(found.each_ref().map(|vehicle| created.is(vehicle)), [false, true, false]);
+        assert_eq!(found.each_ref().map(|vehicle| edited.is(vehicle)), [true, false, false]);
+    }
+}

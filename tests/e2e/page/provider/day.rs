@@ -140,20 +140,3 @@ async fn a_passenger_is_found_and_the_list_is_printed_with_boxes_to_tick() {
 async fn a_passenger_is_found_before_an_older_backend_too() {
     a_passenger_is_found(true).await;
 }
-
-/// Regression test: the arrival was moved along, to a trip of 61 hours.
-#[tokio::test]
-async fn an_arrival_that_is_typed_before_its_departure_stays() {
-    let world = one_node(false).await;
-    let (browser, row) = (&world.browser, with_a_draft(&world).await);
-    browser.choose(&format!("{row} [data-testid=edit]")).await;
-    browser.wait_for_element("#vehicle-name:focus").await;
-    set(&world, "vehicle-arrival", "2090-05-03T13:00").await;
-    set(&world, "vehicle-time", "2090-05-03T10:00").await;
-    browser.wait_for_text("[data-testid=vehicle-form]", "Durée\u{a0}: 3\u{a0}h.").await;
-    browser.click("#vehicle-price").await;
-    set(&world, "vehicle-time", "2090-05-03T12:45").await;
-    browser
-        .wait_for("the same length", "return document.getElementById('vehicle-arrival').value === '2090-05-03T15:45'")
-        .await;
-}

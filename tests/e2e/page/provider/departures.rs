@@ -11,11 +11,11 @@ use crate::support::browser::{Look, js};
 use crate::support::world::World;
 
 pub const VEHICLES: &str = "/api/integrated/vehicles";
-pub(super) const ROW: &str = "[data-testid=vehicle][data-vehicle-id=v-mtl-qc]";
-pub(super) const ACCEPT: &str = "dialog[open] [data-testid=confirm-accept]";
+pub const ROW: &str = "[data-testid=vehicle][data-vehicle-id=v-mtl-qc]";
+pub const ACCEPT: &str = "dialog[open] [data-testid=confirm-accept]";
 const ENTER: &str = "\u{e007}";
 
-pub(super) async fn one_node(older: bool) -> World {
+pub async fn one_node(older: bool) -> World {
     World::with(ClusterOptions { nodes: 1, older, ..ClusterOptions::default() }, Look::default()).await
 }
 
@@ -24,7 +24,7 @@ pub async fn client(world: &World, account: &str) -> Client {
 }
 
 /// Books seats of the departure in [`ROW`].
-pub(super) async fn book(user: &Client, labels: &[&str]) {
+pub async fn book(user: &Client, labels: &[&str]) {
     for label in labels {
         let seat = json!({
             "userId": "user", "providerId": "provider", "vehicleId": "v-mtl-qc", "seatId": format!("v-mtl-qc-{label}")
@@ -46,7 +46,7 @@ pub async fn list(client: &Client, path: &str) -> Vec<Value> {
     client.get(path).await.unwrap().success().unwrap().json().unwrap()
 }
 
-pub(super) async fn set(world: &World, id: &str, value: &str) {
+pub async fn set(world: &World, id: &str, value: &str) {
     let set = format!(
         "const field = document.getElementById('{id}'); field.value = {}; \
          field.dispatchEvent(new Event('input', {{bubbles: true}}))",
@@ -55,7 +55,7 @@ pub(super) async fn set(world: &World, id: &str, value: &str) {
     world.browser.run(&set).await;
 }
 
-pub(super) async fn wait_for_count(world: &World, css: &str, count: usize) {
+pub async fn wait_for_count(world: &World, css: &str, count: usize) {
     let script = format!("return document.querySelectorAll({}).length === {count}", js(css));
     world.browser.wait_for(&format!("{count} of {css}"), &script).await;
 }
@@ -195,30 +195,6 @@ async fn without_counts_a_new_passenger_appears_at_the_open_row_and_no_reason_is
     browser.wait_for_text(&note, "1 place est encore réservée").await;
     browser.wait_for_element(&format!("{note} [data-testid=call-off-finish][hidden]")).await;
     browser.wait_for_element(&format!("{ROW}[data-published=false]:not(:has([data-testid=call-off]))")).await;
-}
-
-#[tokio::test]
-async fn a_change_says_whom_it_concerns_before_it_is_saved_and_a_booked_seat_is_not_removed() {
-    let world = one_node(false).await;
-    let (browser, user) = (&world.browser, client(&world, "user").await);
-    book(&user, &["1A"]).await;
-    world.log_in("provider").await;
-    browser.choose(&format!("{ROW} [data-testid=edit]")).await;
-    browser.wait_for_text("[data-testid=vehicle-passengers]", "1 passager").await;
-    book(&user, &["3C"]).await;
-    set(&world, "vehicle-destination", "Lévis").await;
-    set(&world, "vehicle-capacity", "10").await;
-    browser.click("[data-testid=vehicle-save]").await;
-    browser.wait_for_text("#vehicle-capacity-note", "La place 3C est réservée\u{a0}: gardez au moins 11 places").await;
-    set(&world, "vehicle-capacity", "11").await;
-    browser.click("[data-testid=vehicle-save]").await;
-    browser.wait_for_text("dialog[open] h2", "concerne 2 passagers").await;
-    browser.wait_for_text("dialog[open] ins", "Lévis").await;
-    let destination = async || user.vehicle("v-mtl-qc").await.unwrap().destination.unwrap();
-    assert_eq!(destination().await, "Québec");
-    browser.click(ACCEPT).await;
-    browser.wait_for_text(&format!("{ROW} strong"), "Lévis").await;
-    assert_eq!(destination().await, "Lévis");
 }
 
 /// Regression test: a departure that was repeated twice over the same weeks was on sale twice.

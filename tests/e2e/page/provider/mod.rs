@@ -3,6 +3,8 @@
 
 pub mod day;
 pub mod departures;
+mod refusals;
+pub mod timetable;
 
 use reference_cluster::wire::Vehicle;
 use serde_json::Value;

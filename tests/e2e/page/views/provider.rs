@@ -1,1 +1,6 @@
-//! .
+//! The provider's page.
+
+mod form;
+mod list;
+mod older_backend;
+mod sale;
