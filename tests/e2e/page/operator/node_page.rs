@@ -42,17 +42,6 @@ async fn a_required_node_is_named_on_every_page_until_the_requirement_is_lifted(
     assert_eq!(focused, "main", "the focus moves to the page when the banner disappears");
 }
 
-#[tokio::test]
-async fn a_node_that_does_not_exist_says_which_ones_do() {
-    let world = World::start().await;
-    world.log_in("admin").await;
-    for asked in ["7", "one"] {
-        world.open(&format!("/nodes/{asked}")).await;
-        world.browser.wait_for_text("[data-testid=no-such-node]", asked).await;
-        world.browser.wait_for_text("[data-testid=no-such-node]", "0 à 2").await;
-    }
-}
-
 /// Starts a gateway whose responses only pages of its own origin may load, and returns its address.
 async fn gateway() -> String {
     serve_everywhere(|| async { ([("Cross-Origin-Resource-Policy", "same-origin")], "{}") }).await

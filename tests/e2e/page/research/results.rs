@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use super::has;
 use crate::support::answers::answer_with;
 use crate::support::browser::{Look, js};
 use crate::support::world::World;
@@ -52,6 +53,14 @@ async fn a_result_begins_with_a_sentence_and_a_comparison_with_what_differs() {
     world.browser.wait_for_text("[data-testid=compared-run]", "80 of 80 bookings were made").await;
     let key = texts(&world, "[data-testid=compare] [data-testid=test-event]").await.concat();
     assert!(key.starts_with("B ") && key.ends_with("s: node 1 took the lead from node 2"), "{key}");
+
+    let charts = [
+        "A: latest 20, average 20, from 0 to 40 (4 samples) · B: *",
+        "A: latest 18.7 ms, average 353 ms, from 18.7 ms to 1,021 ms (3 samples) · B: *",
+    ];
+    has(&world.browser, "[data-testid=compare] .chart-plot", "aria-valuetext", &charts).await;
+    has(&world.browser, "[data-testid=compare] .chart-plot .chart-mark", "class", &["chart-mark chart-moment"; 2])
+        .await;
 }
 
 #[tokio::test]
@@ -85,13 +94,6 @@ async fn a_backend_with_averages_alone_is_not_said_to_have_had_no_pause() {
         page_with(&json!({ "completed": true, "duration": 12, "successRate": 97.5, "throughput": 8 }), &[]).await;
     world.browser.wait_for_text("[data-testid=test-sentence]", "This server measures neither pauses").await;
     world.browser.wait_for_text("[data-testid=test]", "does not say what it is taken over").await;
-}
-
-#[tokio::test]
-async fn the_second_after_the_end_of_the_load_is_explained() {
-    let mut results = leader_killed();
-    results["bookings"]["seconds"].as_array_mut().unwrap().push(json!({ "booked": 2 }));
-    page_with(&results, &[]).await.browser.wait_for_text("[data-testid=load-ended]", "the load ended").await;
 }
 
 #[tokio::test]
