@@ -4,7 +4,8 @@
 use reference_cluster::harness::cluster::ClusterOptions;
 use reference_cluster::harness::proxy::Fault;
 
-use crate::support::browser::Look;
+use super::display::{PARTS, has, shows};
+use crate::support::browser::{Browser, Look};
 use crate::support::world::{World, log_in};
 
 const INCIDENT: &str = "[data-testid=incident]";
@@ -19,8 +20,12 @@ async fn a_killed_node_is_one_incident_that_stays_over_a_reload_with_its_note_an
     let open = format!("{INCIDENT}[data-kind=node-failed][data-nodes='1'][data-open=true]");
     world.browser.wait_for_element(&open).await;
     world.browser.click("[data-testid=to-incidents]").await;
+    shows(&world.browser, "[data-testid=incidents] > p", &["Ce que ce navigateur a vu*", "Sans l’historique*"]).await;
+    has(&world.browser, ".incident-head", PARTS, &["Le nœud 1 est en panne|depuis *|* s jusqu’ici"]).await;
+    the_timeline_has_a_lane_for_each_node_and_is_zoomed(&world.browser).await;
+
     let note = format!("{INCIDENT} [data-testid=incident-note]");
-    world.browser.type_into(&note, "power supply").await;
+    world.browser.type_into(&note, "power supply ").await;
     world.browser.press("\u{e007}").await;
     let kept =
         "const kept = await window.apiService.incidents(); return kept.length === 1 && kept[0].note === 'power supply'";
@@ -35,6 +40,28 @@ async fn a_killed_node_is_one_incident_that_stays_over_a_reload_with_its_note_an
     let listed = format!("return [...document.querySelectorAll('{INCIDENT}')].map(one => ({{ ...one.dataset }}))");
     let listed = world.browser.run(&listed).await;
     assert_eq!(listed.as_array().unwrap().len(), 1, "one failure is one incident: {listed}");
+}
+
+async fn the_timeline_has_a_lane_for_each_node_and_is_zoomed(browser: &Browser) {
+    let lane = "`${one.textContent} ${one.querySelectorAll('.timeline-open[d]').length}`";
+    has(browser, ".timeline-lane", lane, &["Nœud 0 0", "Nœud 1 1", "Nœud 2 0"]).await;
+    shows(browser, ".timeline-head h3, .timeline-legend", &["Chronologie"]).await;
+
+    let spans = async |minutes| has(browser, ".timeline", "one.dataset.spanMs / 60_000", &[minutes]).await;
+    let turn_wheel_up =
+        "document.querySelector('.timeline').dispatchEvent(new WheelEvent('wheel', {deltaY: -1, bubbles: true}))";
+    browser.run(turn_wheel_up).await;
+    spans("60").await;
+
+    browser.run("document.querySelector('.timeline').focus()").await;
+    for (key, minutes) in [("+", "15"), ("-", "60"), ("-", "360"), ("-", "1440")] {
+        browser.press(key).await;
+        spans(minutes).await;
+    }
+    browser.run(turn_wheel_up).await;
+    spans("360").await;
+    browser.click("[data-testid=timeline-closer]").await;
+    spans("60").await;
 }
 
 /// Regression test: the first tab recorded the incidents even while it was hidden, when it does not check the nodes.
@@ -98,27 +125,6 @@ async fn a_node_that_hangs_for_a_while_is_one_incident_however_often_it_is_tried
     world.cluster.clear(2).await.unwrap();
     world.browser.wait_for_element(&format!("{INCIDENT}[data-nodes='2'][data-open=false]")).await;
     assert_eq!(world.browser.count(INCIDENT).await, 1);
-}
-
-#[tokio::test]
-async fn the_timeline_has_a_lane_a_node_and_is_brought_closer_and_farther_by_keyboard() {
-    let world = World::start().await;
-    world.log_in("admin").await;
-    world.wait_until_all_healthy().await;
-    world.browser.click("[data-testid=to-incidents]").await;
-    world.cluster.kill(2).unwrap();
-    world.browser.wait_for_element("[data-testid=incident-timeline] .timeline-open[d]").await;
-    assert_eq!(world.browser.count(".timeline-lane").await, 3);
-    let span = |ms: u32| format!("[data-testid=incident-timeline][data-span-ms='{ms}']");
-    world.browser.wait_for_element(&span(3_600_000)).await;
-    world.browser.run("document.querySelector('[data-testid=incident-timeline]').focus()").await;
-    world.browser.press("+").await;
-    world.browser.wait_for_element(&span(900_000)).await;
-    world.browser.press("-").await;
-    world.browser.press("-").await;
-    world.browser.wait_for_element(&span(21_600_000)).await;
-    world.browser.click("[data-testid=timeline-closer]").await;
-    world.browser.wait_for_element(&span(3_600_000)).await;
 }
 
 /// Regression test: the page advised to allow notifications in the browser's settings, which cannot allow them.

@@ -1,9 +1,12 @@
 //! Tests "Take out of service" and "Return to service", with the reference cluster and with a backend that lacks the feature.
 
+use std::time::Duration;
+
 use reference_cluster::harness::cluster::ClusterOptions;
 use reference_cluster::harness::static_site::StaticSite;
 use serde_json::json;
 
+use super::display::shows;
 use crate::support::browser::{Browser, Look};
 use crate::support::world::{World, link_site, log_in};
 
@@ -61,7 +64,11 @@ async fn quiet_hours_follow_the_clock_of_the_operator() {
     assert_eq!(browser.run("return told").await, json!([]));
 
     move_to("Asia/Tokyo").await;
-    browser.wait_for("the alert", "return told.length === 1").await;
+    browser.wait_for("the alert", "return told.length === 1 && !localStorage['vcube.alerts.pending']").await;
+
+    // Silence must not be taken for good news.
+    browser.click("[data-testid=logout]").await;
+    browser.wait_for("the end of the watch", "return told.at(-1).includes('Les alertes sont interrompues')").await;
 }
 
 #[tokio::test]
@@ -91,6 +98,13 @@ async fn the_leader_is_restarted_without_an_alert_and_with_one_entry_that_says_w
     browser.wait_for_text(SITUATION, "One may fail without any interruption.").await;
     browser.wait_for_text(&format!("{INCIDENT}[data-kind=maintenance][data-open=false]"), "maintenance, by ").await;
     assert_eq!((kinds(browser).await, browser.evaluate("told").await), (json!(["maintenance"]), json!([])));
+
+    browser.click("[data-testid=to-incidents]").await;
+    let planned = format!(".journal-line[data-node-index='{leader}']:has(.mark-neutral)");
+    let is_listed = format!(
+        "return [...document.querySelectorAll(\"{planned}\")].some(line => /→ failed.*\\(maintenance\\)/.test(line.textContent))"
+    );
+    browser.wait_for("the absence is planned in the journal", &is_listed).await;
 }
 
 #[tokio::test]
@@ -103,7 +117,7 @@ async fn a_node_that_the_majority_needs_is_refused_and_is_no_longer_safe_to_stop
     browser.click(&row(2, " [data-testid=node-maintenance]")).await;
     browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "no majority").await;
     browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "Node\u{a0}1 cannot be counted on.").await;
-    assert_eq!(browser.count("dialog[open] [data-testid=confirm-accept]").await, 0);
+    shows(browser, "dialog[open] :is(h2, button)", &["The cluster needs node 2", "Close"]).await;
     browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     world.cluster.kill(2).unwrap();
     browser.wait_for_text(&row(1, ".is-needed[data-maintenance=leaving]"), "do not stop").await;
@@ -164,30 +178,27 @@ async fn before_an_older_backend_the_page_shows_the_line_for_the_file_and_follow
     let site = StaticSite::start(folder.path(), None, None).await.unwrap();
     log_in(&browser, &site.url(), "admin").await;
     browser.wait_for_text("[data-testid=cluster-status]", "3 of 3").await;
-    for (button, expected) in [
-        ("node-maintenance", "[data-maintenance=leaving][data-current=false]"),
-        ("node-maintenance-end", ":not([data-maintenance])"),
+
+    let line = format!(r#""maintenance": ["{}"]"#, cluster.url(0));
+    let risk = "If another node fails while it is stopped, bookings stop. This backend cannot hand over*";
+    let take_out = ["Take node 0 out of service", "Write this line*", &line, risk, "The other nodes answer, but*"];
+    let give_back = ["Return node 0 to service", "Write this line*", r#""maintenance": []"#];
+    for (button, steps, expected) in [
+        ("node-maintenance", &take_out[..], "[data-maintenance=leaving][data-current=false]"),
+        ("node-maintenance-end", &give_back[..], ":not([data-maintenance])"),
     ] {
         browser.click(&row(0, &format!(" [data-testid={button}]"))).await;
-        browser.wait_for_text("dialog[open] [data-testid=maintenance-line]", "maintenance").await;
+        shows(&browser, "dialog[open] :is(h2, p)", steps).await;
         let line = browser.evaluate("document.querySelector('[data-testid=maintenance-line]').textContent").await;
         let file = format!(r#"{{"nodes": {}, {}}}"#, json!(cluster.urls()), line.as_str().unwrap());
-        std::fs::write(folder.path().join("config.json"), file).unwrap();
+        let path = folder.path().join("config.json");
+        // The server tells two versions apart by the second in which they were written.
+        let later = path.metadata().unwrap().modified().unwrap() + Duration::from_secs(60);
+        std::fs::write(&path, file).unwrap();
+        std::fs::File::open(&path).unwrap().set_modified(later).unwrap();
         browser.wait_for_element(&row(0, expected)).await;
         browser.wait_for("the dialog closes", "return !document.querySelector('dialog[open]')").await;
     }
-}
-
-/// Regression test: the watch ended in silence.
-#[tokio::test]
-async fn alerts_say_that_they_have_stopped_when_the_session_ends() {
-    let world = operator_of(ClusterOptions::default()).await;
-    world
-        .browser
-        .wait_for("the watch", "return (await navigator.locks.query()).held.some(lock => lock.name === 'vcube.alerts')")
-        .await;
-    world.browser.click("[data-testid=logout]").await;
-    world.browser.wait_for("a notification", "return told.some(text => text.includes('Alerts have stopped'))").await;
 }
 
 /// Regression test: "Reset" and a reload restarted the clock of the row, and the notice of "Use" moved it.

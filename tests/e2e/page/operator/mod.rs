@@ -3,6 +3,7 @@
 pub mod advice;
 mod calm;
 pub mod cluster_page;
+pub mod display;
 pub mod drill;
 pub mod identity;
 pub mod incidents;
@@ -17,6 +18,7 @@ pub mod truth;
 use reference_cluster::wire::Reservation;
 
 use crate::support::world::World;
+use display::{has, select, shows};
 
 #[tokio::test]
 async fn an_operator_sees_a_killed_node_fail_and_come_back() {
@@ -70,6 +72,15 @@ async fn a_switch_to_a_failed_node_shows_the_evidence_and_asks_first() {
     world.wait_for_state(2, "failed").await;
     let switch = "[data-testid=node][data-node-index='2'] [data-testid=node-switch]";
     world.browser.click(switch).await;
+    let evidence = [
+        "Utiliser quand même le nœud 2 ?",
+        "en *, depuis *:*:* (*)",
+        "n’a pas répondu : échec de connexion*",
+        "Le nœud 2 devient le nœud préféré. Jusqu’à son rétablissement, le nœud 0 continue*",
+        "Annuler",
+        "Utiliser ce nœud",
+    ];
+    shows(&world.browser, "dialog[open] :is(h2, dd, button)", &evidence).await;
     world.browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     world.browser.wait_for("the dialog is gone", "return !document.querySelector('dialog[open]')").await;
     assert_eq!(world.browser.count("[data-preferred=true]").await, 0, "nothing was changed");
@@ -84,6 +95,7 @@ async fn a_switch_to_a_failed_node_shows_the_evidence_and_asks_first() {
     world.cluster.restart(2).await.unwrap();
     // The operator knows that the node has recovered and need not wait.
     world.browser.click("[data-testid=node][data-node-index='2'] [data-testid=node-reset]").await;
+    shows(&world.browser, ".notice-text", &["Les échecs du nœud 2 sont réinitialisés.*"]).await;
     world.wait_for_current(2).await;
 }
 
@@ -122,7 +134,13 @@ async fn with_every_node_down_the_page_says_so_and_goes_on_when_one_is_back() {
         .browser
         .wait_for_text("[data-testid=remedy][data-kind=unknown]", "Vérifiez que les nœuds sont démarrés")
         .await;
+    shows(&world.browser, ".reconnect > *", &["Nouvel essai dans * s.", "*"]).await;
     world.browser.wait_for_element("[data-testid=stats][data-state=stale]").await;
+    let checks = "let checks = 0; const send = fetch; \
+        window.fetch = (request, ...rest) => { checks += (request.url ?? request).includes('/api/health'); return send(request, ...rest); }; \
+        const button = document.querySelector('[data-testid=try-now]'); button.click(); \
+        await new Promise(done => setTimeout(done)); window.fetch = send; return checks > 0";
+    assert_eq!(world.browser.run_async(checks).await, true, "the button has the nodes checked at once");
     for index in 0..3 {
         world.cluster.restart(index).await.unwrap();
     }
@@ -162,6 +180,37 @@ async fn the_journal_tells_the_story_and_is_exported_without_a_token() {
     world.browser.click("[data-testid=to-incidents]").await;
     world.browser.wait_for_element("[data-testid=failover-event][data-kind=node-changed]").await;
     world.browser.wait_for_element("[data-testid=failover-event][data-kind=current-changed]").await;
+    the_journal_is_filtered_and_comes_a_page_at_a_time(&world).await;
+}
+
+async fn the_journal_is_filtered_and_comes_a_page_at_a_time(world: &World) {
+    const COUNT: &str = ".journal-head .muted, .journal-empty, [data-testid=journal-more]";
+    const MANUAL_ACTIONS: &str = "3";
+    let browser = &world.browser;
+    has(
+        browser,
+        ".journal-line[data-node-index='0']:has(.mark-down)[data-kind=node-changed]",
+        "one.lastElementChild.textContent",
+        &["Nœud 0 : * → en panne*"],
+    )
+    .await;
+    select(browser, "journal-kind", MANUAL_ACTIONS).await;
+    shows(browser, COUNT, &["0 sur 0", "Aucun événement ne correspond au filtre."]).await;
+
+    let switches = "for (let turn = 0; turn < 23; turn += 1) { \
+                      await apiService.switchToNode(1 + turn % 2); await new Promise(done => setTimeout(done)); \
+                    }";
+    browser.run_async(switches).await;
+    shows(browser, COUNT, &["20 sur 23", "Afficher 3 événements de plus"]).await;
+    browser.click("[data-testid=journal-more]").await;
+    shows(browser, COUNT, &["23 sur 23"]).await;
+
+    select(browser, "journal-node", &world.cluster.url(2)).await;
+    shows(browser, ".journal-text", &["Nœud 2 choisi manuellement comme nœud préféré"; 11]).await;
+    browser.run_async("await apiService.switchToNode(2)").await;
+    select(browser, "journal-node", "").await;
+    shows(browser, COUNT, &["20 sur 24", "Afficher 4 événements de plus"]).await;
+    shows(browser, ".journal-line:nth-child(-n+2) .journal-text", &["Nœud 2 choisi*", "Nœud 1 choisi*"]).await;
 }
 
 #[tokio::test]
@@ -170,6 +219,16 @@ async fn auto_refresh_can_be_turned_off_and_stays_off_over_a_reload() {
     world.log_in("admin").await;
     world.wait_for_state(0, "healthy").await;
     let toggle = "[data-testid=nodes-auto-refresh]";
+    let interval = "[data-testid=nodes-interval]";
+    shows(&world.browser, "[data-testid=nodes-refreshed]", &["contrôlés *"]).await;
+    has(
+        &world.browser,
+        interval,
+        "[one.value, ...[...one.options].map(option => option.text)]",
+        &["10,5 s,10 s,30 s,60 s"],
+    )
+    .await;
+    select(&world.browser, "nodes-interval", "30").await;
     world.browser.click(toggle).await;
     world
         .browser
@@ -182,6 +241,12 @@ async fn auto_refresh_can_be_turned_off_and_stays_off_over_a_reload() {
     world.browser.wait_for_element(toggle).await;
     let checked = world.browser.run("return document.querySelector('[data-testid=nodes-auto-refresh]').checked").await;
     assert_eq!(checked, false);
+    has(&world.browser, interval, "one.value", &["30"]).await;
+    shows(&world.browser, "[data-testid=nodes-refreshed]", &["actualisation automatique désactivée"]).await;
+    world.wait_for_state(2, "healthy").await;
+
+    world.browser.click(toggle).await;
+    shows(&world.browser, "[data-testid=nodes-refreshed]", &["contrôlés *"]).await;
 }
 
 #[tokio::test]
