@@ -77,34 +77,45 @@ impl Offer {
         let is_booking = |write: &PendingWrite| write.path.starts_with("/reservations");
         let (bookings, others) = writes.into_iter().partition::<Vec<_>, _>(is_booking);
         self.orders.resume(bookings);
-        others.into_iter().for_each(|write| self.make(write));
+        self.make(others);
     }
 
-    /// Offers to finish this write, unless its user has signed out meanwhile.
-    fn make(self, write: PendingWrite) {
-        if !self.api.client().pending_writes().contains(&write) {
-            return;
-        }
+    /// Offers to finish the first of these writes, and the next after each answer. Offers look alike, so one would replace another.
+    fn make(self, mut writes: Vec<PendingWrite>) {
+        // A write is no longer pending when the cluster has answered it, or its user has signed out.
+        let pending = self.api.client().pending_writes();
+        writes.retain(|write| pending.contains(write));
+        let Some(first) = writes.first().cloned() else { return };
+
         let text = common();
-        let key = write.key.clone();
-        let decline = move || self.api.client().discard_write(&key);
-        self.notices.error_with_choice(text.unfinished, text.finish, move || self.finish(write.clone()), decline);
+        let (key, rest) = (first.key.clone(), writes[1..].to_vec());
+        let decline = move || {
+            self.api.client().discard_write(&key);
+            self.make(rest.clone());
+        };
+        self.notices.error_with_choice(
+            text.unfinished,
+            text.finish,
+            move || self.finish(&first, writes.clone()),
+            decline,
+        );
     }
 
-    fn finish(self, write: PendingWrite) {
+    /// Finishes one of `all` the writes.
+    fn finish(self, write: &PendingWrite, all: Vec<PendingWrite>) {
         // The offer may have been displayed for a long time, so the write may no longer be pending.
-        if !self.api.client().pending_writes().contains(&write) {
-            return;
+        if !self.api.client().pending_writes().contains(write) {
+            return self.make(all);
         }
+
         let sent = write.clone();
         let call = async move { self.api.client().resume_write(&sent).await };
-        self.finishing.run(&write.key.clone(), call, move |result| match result {
-            Ok(()) => self.notices.success(common().finished),
-            Err(failure) => {
-                self.notices.error(error_text(failure.error()));
-                // It is still pending unless the cluster has answered.
-                self.make(write);
+        self.finishing.run(&write.key, call, move |result| {
+            match result {
+                Ok(()) => self.notices.success(common().finished),
+                Err(failure) => self.notices.error(error_text(failure.error())),
             }
+            self.make(all);
         });
     }
 }

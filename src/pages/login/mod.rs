@@ -92,6 +92,14 @@ pub fn LoginPage() -> impl IntoView {
     let chosen = Memo::new(move |_| [AS_USER, AS_PROVIDER].into_iter().find(is_named).unwrap_or(SIGN_IN));
     let set_tab = use_set_query_value("tab");
     let choose = Callback::new(move |tab: &'static str| set_tab.run((tab != SIGN_IN).then(|| tab.to_owned())));
+    let is_sent_to_form = RwSignal::new(false);
+    Effect::new(move |_| {
+        // The address changes first, and the form appears after that.
+        if is_sent_to_form.get() && chosen.get() == SIGN_IN {
+            is_sent_to_form.set(false);
+            request_animation_frame(|| focus("login-submit"));
+        }
+    });
     let register = Registration::new(
         form.email,
         Callback::new(move |password: String| {
@@ -99,7 +107,7 @@ pub fn LoginPage() -> impl IntoView {
                 form.password.set(password);
             }
             choose.run(SIGN_IN);
-            focus("login-submit");
+            is_sent_to_form.set(true);
         }),
     );
     let title = Signal::derive(move || {

@@ -274,6 +274,7 @@ async fn an_address_that_is_taken_leads_to_the_login(browser: &Browser) {
     press(browser, "register-sign-in").await;
     expect_address(browser, "/login").await;
     expect(browser, "values('#login-email, #login-password')", json!(["user@vcube.test", ""])).await;
+    browser.wait_for_element("#login-submit:focus").await;
 }
 
 async fn a_provider_without_a_clear_answer_checks_and_sends_the_form_again(world: &World) {
@@ -474,7 +475,7 @@ async fn an_administrator_is_told_of_what_was_left_behind_of_the_node_in_use_and
     browser.before_every_page(HELD_TIMERS).await;
 
     an_interrupted_change_is_finished_and_broken_settings_wait_behind_it(&world).await;
-    an_interrupted_change_that_is_dismissed_is_forgotten(&world).await;
+    interrupted_changes_are_offered_in_turn_and_forgotten_when_dismissed(&world).await;
     the_pill_lists_the_nodes_and_switches_to_one(&world).await;
     a_pinned_node_has_a_banner_until_it_is_unpinned(&world).await;
     a_drill_has_a_banner_until_it_is_stopped(browser).await;
@@ -484,11 +485,15 @@ async fn an_administrator_is_told_of_what_was_left_behind_of_the_node_in_use_and
 }
 
 /// Opens the page of node 2 as if it had been closed while the administrator's name was being changed to `name`.
-async fn open_after_interrupted_change(world: &World, name: &str) {
-    let body = json!({ "name": name }).to_string();
-    let write = json!({ "user": "admin", "key": name, "method": "PUT", "path": "/api/auth/account", "body": body });
-    let keep =
-        format!("sessionStorage['vcube-raft.pending-writes'] = JSON.stringify([{{...{write}, since_ms: Date.now()}}])");
+async fn open_after_interrupted_changes(world: &World, names: &[&str]) {
+    let write = |name: &&str| {
+        let body = json!({ "name": name }).to_string();
+        json!({ "user": "admin", "key": name, "method": "PUT", "path": "/api/auth/account", "body": body })
+    };
+    let writes: serde_json::Value = names.iter().map(write).collect();
+    let keep = format!(
+        "sessionStorage['vcube-raft.pending-writes'] = JSON.stringify({writes}.map(write => ({{...write, since_ms: Date.now()}})))"
+    );
     world.browser.run(&keep).await;
     world.open("/nodes/2").await;
     world.browser.wait_for_text(".notice-down .notice-text", "A request was in progress").await;
@@ -498,7 +503,7 @@ async fn an_interrupted_change_is_finished_and_broken_settings_wait_behind_it(wo
     const PARTS: &str = "[data-testid=notice] :is(.muted, .notice-waiting, .btn-small)";
     let browser = &world.browser;
     browser.run("localStorage['vcube.settings'] = JSON.stringify({requestTimeoutMs: 'soon'})").await;
-    open_after_interrupted_change(world, "Alice").await;
+    open_after_interrupted_changes(world, &["Alice"]).await;
     browser.run("passTenSeconds()").await;
     expect_texts(browser, PARTS, &["(1 more waiting)", "Finish"]).await;
 
@@ -519,8 +524,10 @@ async fn an_interrupted_change_is_finished_and_broken_settings_wait_behind_it(wo
     expect(browser, &format!("[texts('{NOTICE}'), localStorage['vcube.settings']]"), json!([[], null])).await;
 }
 
-async fn an_interrupted_change_that_is_dismissed_is_forgotten(world: &World) {
-    open_after_interrupted_change(world, "Alicia").await;
+async fn interrupted_changes_are_offered_in_turn_and_forgotten_when_dismissed(world: &World) {
+    open_after_interrupted_changes(world, &["Alicia", "Alicia Roy"]).await;
+    press(&world.browser, "dismiss").await;
+    expect(&world.browser, "JSON.parse(sessionStorage['vcube-raft.pending-writes']).length", json!(1)).await;
     press(&world.browser, "dismiss").await;
 
     expect_texts(&world.browser, NOTICE, &[]).await;
