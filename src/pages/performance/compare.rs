@@ -8,6 +8,7 @@ use super::fields::{CHOICES, FIELDS};
 use super::figures::{Figure, Unit, counts, pause, timed};
 use super::history::{Run, difference, setting};
 use super::runs::unsure_note;
+use super::sentence::claims_rates;
 use super::state::Performance;
 use crate::api_service::endpoints::performance::{NUMBERS, SWITCHES, TestResults};
 use crate::components::section::section;
@@ -105,7 +106,9 @@ fn figures(runs: [&TestResults; 2]) -> Vec<Row> {
         Some(Row { change, is_unsure, ..Row::of(&a.name, [a.written(), b.written()])? })
     };
     // A last reading is no mean.
-    a.iter().zip(&b).filter(|(a, b)| a.name == b.name).filter_map(row).collect()
+    let has_rates = runs.iter().all(|run| claims_rates(run, false));
+    let is_shown = |(a, b): &(&Figure, &Figure)| a.name == b.name && (has_rates || a.unit != Unit::Percent);
+    a.iter().zip(&b).filter(is_shown).filter_map(row).collect()
 }
 
 fn value_columns(column: fn(usize) -> Column<Row>, first: fn() -> &'static str) -> Vec<Column<Row>> {

@@ -30,7 +30,10 @@ impl Form {
     fn new(state: Performance) -> Self {
         let kept = keys::LOAD_TEST_FORM.read().unwrap_or_default();
         let mut kept = kept.split('\n');
-        let begun = FIRST.map(|first| kept.next().filter(|text| !text.is_empty()).unwrap_or(first).to_owned());
+        // In a form that was stored with all its fields, an empty one was meant to be empty.
+        let is_whole = kept.clone().count() == NUMBERS.len() + SWITCHES.len();
+        let begun =
+            FIRST.map(|first| kept.next().filter(|text| is_whole || !text.is_empty()).unwrap_or(first).to_owned());
         Self {
             state,
             typed: begun.map(RwSignal::new),
