@@ -169,7 +169,7 @@ texts! {
             Counted { one: t("{0} departure has been created: {1}."), many: t("{0} departures have been created: {1}.") };
         /// Values: how many of how many departures were created, the first one that was not, and the reason.
         repeated_in_part: Template<4> =
-            t("{0} départs sur {1} ont été créés. Celui du {2} ne l’est pas\u{a0}: {3}"),
-            t("{0} of {1} departures have been created. The one on {2} has not: {3}");
+            t("Départs créés\u{a0}: {0} sur {1}. Celui du {2} ne l’est pas\u{a0}: {3}"),
+            t("Departures created: {0} of {1}. The one on {2} has not been: {3}");
     }
 }

@@ -141,8 +141,8 @@ texts! {
         records_advice =
             "Cette page ne verrait pas des réservations qui échouent. Vérifiez que /status.json parvient à ce navigateur, sans cache.",
             "This page would not see bookings fail. Check that /status.json reaches this browser, and is not cached.";
-        gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is down");
-        gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was down");
+        gateway_is_out: Template<1> = t("La passerelle {0} est en panne"), t("Gateway {0} is out of order");
+        gateway_was_out: Template<1> = t("La passerelle {0} était en panne"), t("Gateway {0} was out of order");
 
         /// Value of these two: the node with the article that French requires.
         was_out: Template<1> = t("{0} était en maintenance"), t("{0} was out of service");

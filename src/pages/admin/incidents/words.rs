@@ -201,8 +201,8 @@ mod tests {
         let checks =
             Incident { cause: Some("only-health-checks".into()), ..of_gateways(Kind::FailingCalls, &["/node/0"]) };
         let cases = [
-            (of_gateways(Kind::Gateway, &["https://b.example"]), "Gateway b.example was down"),
-            (open(of_gateways(Kind::Gateway, &["https://b.example"])), "Gateway b.example is down"),
+            (of_gateways(Kind::Gateway, &["https://b.example"]), "Gateway b.example was out of order"),
+            (open(of_gateways(Kind::Gateway, &["https://b.example"])), "Gateway b.example is out of order"),
             (of_gateways(Kind::Down, &[]), "A former node was down"),
             (of_gateways(Kind::Down, &["/node/1"]), "Node Lyon was down"),
             (open(checks.clone()), "Node 0 fails health checks"),

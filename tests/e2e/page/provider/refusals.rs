@@ -61,8 +61,7 @@ async fn an_interrupted_repetition_goes_on(world: &World, id: &str) {
     refuse_after(world, 1).await;
     act(world, id, "repeat").await;
     world.browser.click("[data-testid=repeat-save]").await;
-    let problem =
-        format!("1 départs sur 4 ont été créés. Celui du vendredi 19 mai 2090 à 10:00 ne l’est pas : {REFUSED}");
+    let problem = format!("Départs créés : 1 sur 4. Celui du vendredi 19 mai 2090 à 10:00 ne l’est pas : {REFUSED}");
     shows(world, ".form-problem, [data-testid=repeat-save]", &[&problem, "Créer 3 départs"]).await;
 
     turn(&world.browser, "").await;
