@@ -485,7 +485,7 @@ mod tests {
     #[test]
     fn a_notice_has_the_kind_and_the_button_that_were_asked_for() {
         let (_owner, store) = store();
-        let cases: [(&dyn Fn(), NoticeKind, Option<&str>); 9] = [
+        let cases: [(&dyn Fn(), _, _); 9] = [
             (&|| store.info("a"), NoticeKind::Info, None),
             (&|| store.success("a"), NoticeKind::Success, None),
             (&|| store.error("a"), NoticeKind::Error, None),

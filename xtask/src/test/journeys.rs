@@ -69,6 +69,7 @@ pub const OF_PAGES: Journeys = &[
         &[
             "provider::a_vehicle_is_made_once_when_the_leader_is_killed_under_it_and_then_published_and_deleted",
             "provider::a_departure_is_repeated_every_week",
+            "provider::refusals::a_change_that_is_refused_or_not_confirmed_is_said_and_can_be_finished",
             "provider::the_passenger_list_names_those_on_board_by_seat",
             "provider::day::a_passenger_is_found_and_the_list_is_printed_with_boxes_to_tick",
             "provider::departures::a_departure_is_called_off_although_the_leader_is_killed_under_it",
@@ -80,6 +81,7 @@ pub const OF_PAGES: Journeys = &[
         &[
             "operator::rehearsal::whatever_happens_to_the_nodes_the_page_says_one_thing",
             "operator::maintenance::quiet_hours_follow_the_clock_of_the_operator",
+            "operator::maintenance::before_an_older_backend_the_page_shows_the_line_for_the_file_and_follows_it",
             "operator::maintenance::the_leader_is_restarted_without_an_alert_and_with_one_entry_that_says_who_did_it",
             "operator::maintenance::a_node_that_the_majority_needs_is_refused_and_is_no_longer_safe_to_stop",
             "interface::header::on_a_phone_the_header_is_one_row_with_the_page_the_node_in_use_and_a_menu_with_the_rest",

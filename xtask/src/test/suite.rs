@@ -54,13 +54,14 @@ pub const OF_RELEASES: [&str; 4] = [
 pub const OF_SERVERS: [(&str, Suite); 2] =
     [("backends::spring::", Suite::Spring), ("deployment::proxies::", Suite::Proxies)];
 /// The tests that run alone, by the beginnings of their names: those with a thousand nodes or with constant load,
-/// and those in which a busy machine would hide which node is slow.
-pub const ALONE: [&str; 7] = [
+/// and those in which a busy machine would hide which node is slow, or make a promised time look missed.
+pub const ALONE: [&str; 8] = [
     "openapi::performance_tests_generated",
     "research::observer::when_the_majority",
     "failover::scale::",
     "failover::endurance::",
     "operator::incidents::a_node_that_hangs",
+    "operator::cluster_page::a_split_is_named",
     "failover::a_home_that_is_far_slower",
     "deployment::gateways::a_seat_is_booked_within",
 ];

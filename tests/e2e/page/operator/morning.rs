@@ -64,6 +64,29 @@ async fn failing_bookings_are_the_headline_an_incident_and_an_alert() {
     assert_eq!(browser.count("[data-testid=incident]").await, 1);
 }
 
+/// Regression test: the page said "Everything is working" while every booking failed.
+#[tokio::test]
+async fn a_page_that_cannot_read_the_record_says_so_until_it_can() {
+    const FAIL_ON_DEMAND: &str = "const send = window.fetch;
+        window.fetch = (request, ...rest) => window.isBlocked && (request.url ?? request).endsWith('/status.json')
+            ? Promise.resolve(new Response('Bad Gateway', {status: 502}))
+            : send(request, ...rest)";
+
+    let cluster = Cluster::start(ClusterOptions::default()).await.unwrap();
+    let night = Night::begin(&cluster.urls()).await;
+    let browser = administrator(&night.site).await;
+    browser.wait_for_text(SITUATION, "Last booking").await;
+
+    browser.run(&format!("{FAIL_ON_DEMAND}; window.isBlocked = true")).await;
+    browser.click("[data-testid=nodes-refresh]").await;
+    browser.wait_for_text(&format!("{SITUATION}[data-tone=warn] h2"), "record cannot be loaded").await;
+    assert_eq!(browser.count("[data-testid=last-booking]").await, 0);
+
+    browser.run("window.isBlocked = false").await;
+    browser.click("[data-testid=nodes-refresh]").await;
+    browser.wait_for_text(SITUATION, "Everything is working").await;
+}
+
 /// Regression test: the gateway recorded all three as down, and the page listed a stop below "Bookings continue".
 #[tokio::test]
 async fn nodes_that_answer_three_seconds_late_are_slow_for_the_gateway_and_the_page() {

@@ -3,7 +3,6 @@
 mod bookings;
 mod cluster;
 mod frame;
-mod kit;
 mod monitor;
 mod provider;
 mod research;

@@ -302,7 +302,7 @@ async fn trouble_with_the_record_is_said(browser: &Browser) {
         browser.click(REFRESH).await;
     };
     becomes("failing").await;
-    let situation = "The gateways’ record cannot be loaded.|3 of 3 nodes are healthy. This page would not see bookings fail.* this browser.";
+    let situation = "The gateways’ record cannot be loaded.|3 of 3 nodes are healthy. This page would not see bookings fail.* is not cached.";
     has(browser, &format!(".situation[data-tone=warn] {SITUATION}"), PARTS, &[situation]).await;
     shows(browser, CAVEATS, &["The record of 127.0.0.1:* cannot be loaded*"]).await;
 
