@@ -56,6 +56,8 @@ struct Majority {
     is_dependable: bool,
     /// Bookings have stopped, and a node is there to confirm it.
     is_known_lost: bool,
+    /// The silent nodes are enough for a majority. It may be serving others, on the far side of a partition.
+    may_be_silent: bool,
 }
 
 impl Status {
@@ -65,6 +67,7 @@ impl Status {
             answers: self.short_of_majority() == 0,
             is_dependable: self.tolerance(&[]).is_some(),
             is_known_lost: self.is_stopped() && self.answering() > 0,
+            may_be_silent: self.nodes.iter().filter(|node| node.is_member && is_silent(node)).count() >= self.needed(),
         };
 
         let mut all: Vec<Advice> = Vec::new();
@@ -124,12 +127,12 @@ impl Status {
             (Fault::UnreachableLeader, _) if majority.answers => Remedy::Stop,
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
             (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
-            (_, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(504))) => {
+            _ if is_silent(status) => {
                 // A silent node may still vote.
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();
                 let is_harmless =
                     has_nothing_to_lose || status.is_surely_missed || (majority.is_dependable && status.is_member);
-                if is_harmless { Remedy::Restart } else { Remedy::Unknown }
+                if is_harmless && !majority.may_be_silent { Remedy::Restart } else { Remedy::Unknown }
             }
             _ => Remedy::Start,
         }
@@ -154,6 +157,11 @@ impl Status {
         }
         Some(Remedy::Unknown)
     }
+}
+
+/// Returns whether the node neither answers nor refuses, as if it were frozen.
+fn is_silent(node: &NodeStatus) -> bool {
+    matches!(node.failure, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(504)))
 }
 
 fn is_stopped_for_maintenance(node: &NodeStatus) -> bool {

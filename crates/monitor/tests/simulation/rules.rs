@@ -95,6 +95,14 @@ fn a_dead_node_is_to_be_started_and_a_frozen_one_restarted_before_anything_else(
     assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Restart, vec![1]), (Remedy::ReadLog, vec![0])]);
 }
 
+/// Regression test: the advice was to restart the majority, which was serving everybody else.
+#[test]
+fn silent_nodes_that_may_be_the_majority_beyond_a_partition_are_not_to_be_restarted() {
+    let silent = Requests(Class::All, Effect::Hang, 100);
+    let page = after(40, &[(1, Isolated), (0, silent), (2, silent)]);
+    assert_eq!(remedies(&page), [(Remedy::Unknown, vec![0, 2])]);
+}
+
 #[test]
 fn the_node_that_holds_a_majority_of_five_together_freezes_and_is_to_be_restarted() {
     let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
