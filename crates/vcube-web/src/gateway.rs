@@ -45,6 +45,9 @@ pub(crate) const PREFIX: &str = "/node/";
 /// default of the pages, and a page that gives up earlier cancels its call.
 const CALL_TIMEOUT: Duration = Duration::from_millis(site_config::REQUEST_TIMEOUT_MS.most as u64);
 
+/// The longest response to a booking. A confirmation has less than a kilobyte.
+const CONFIRMATION_LIMIT_BYTES: usize = 1 << 20;
+
 pub(crate) struct Gateway {
     pub nodes: Vec<Node>,
     /// The other gateways, whose keys are valid here too if they have the same nodes.
@@ -166,13 +169,19 @@ impl Gateway {
         let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
         let attempt = Attempt::begin(&head, call, &body, &node.attempts);
-        let response = self.pass_on(node, call, Request::from_parts(head, body), caller, places).await;
+        let mut response = self.pass_on(node, call, Request::from_parts(head, body), caller, places).await;
+        if attempt.is_some()
+            && let Ok(begun) = response
+        {
+            response = Box::pin(whole(begun)).await;
+        }
+
         let mut response = response.unwrap_or_else(Failure::response);
         let call = Call { node: index, target: call, public_host: public_host.as_deref() };
         self.references.translate(response.headers_mut(), call);
         node.calls.count(response.status());
         if let Some(attempt) = attempt {
-            attempt.end(response.status());
+            attempt.end(status_for_page(&response));
         }
         response
     }
@@ -297,6 +306,21 @@ impl Gateway {
         (*response.status_mut(), *response.headers_mut()) = (head.status, head.headers);
         Ok(response)
     }
+}
+
+/// Waits for the end of a response. A booking whose confirmation hangs or breaks off has not succeeded for its traveller.
+async fn whole(response: Response) -> Result<Response, Failure> {
+    let (head, body) = response.into_parts();
+    match axum::body::to_bytes(body, CONFIRMATION_LIMIT_BYTES).await {
+        Ok(body) => Ok(Response::from_parts(head, Body::from(body))),
+        Err(_) => Err(Failure::Unreachable { cause: Cause::Closed, detail: Cause::Closed.words().into() }),
+    }
+}
+
+/// Returns what a response amounts to for a page. A web page is that of a proxy or a firewall, whatever its status says.
+fn status_for_page(response: &Response) -> StatusCode {
+    let is_web_page = headers::media_type(response.headers()).eq_ignore_ascii_case("text/html");
+    if is_web_page && response.status().is_success() { StatusCode::BAD_GATEWAY } else { response.status() }
 }
 
 /// Splits a target that has lost its prefix, such as `1/api/health`, into the position and the rest.
