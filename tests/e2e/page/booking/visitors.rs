@@ -5,7 +5,7 @@ use serde_json::json;
 
 use crate::booking::removals::is_told;
 use crate::booking::tickets::change_departure;
-use crate::provider::departures::{VEHICLES, client, list};
+use crate::support::api::{VEHICLES, client, list};
 use crate::support::browser::{Browser, Look, js};
 use crate::support::world::{World, log_in};
 

@@ -1,7 +1,7 @@
 //! Tests how the monitor treats a node of another cluster and two addresses of one node.
 
-use super::display::{has, shows};
 use crate::failover::scale::crowd;
+use crate::support::display::{CONTENT, visible, yields};
 
 const FOREIGN: &str = "[data-testid=node][data-node-index='1'][data-foreign=true]";
 
@@ -17,17 +17,17 @@ async fn a_node_that_names_another_cluster_is_said_to_be_foreign_and_followed_on
     crowd.browser.reload().await;
     crowd.browser.wait_for_element(FOREIGN).await;
     assert_eq!(crowd.browser.count("[data-testid=node-follow]").await, 1, "only one node belongs to another cluster");
-    has(&crowd.browser, ".node-service", "one.closest('.node').dataset.nodeIndex", &["0", "2"]).await;
-    has(
+    yields(&crowd.browser, ".node-service", &visible("one.closest('.node').dataset.nodeIndex"), &["0", "2"]).await;
+    yields(
         &crowd.browser,
         "[data-testid=way-out]",
-        "`${one.textContent} ${one.pathname}`",
+        &visible("`${one.textContent} ${one.pathname}`"),
         &["Vérifier la liste /settings"],
     )
     .await;
 
     crowd.browser.click("[data-testid=node-follow]").await;
-    shows(&crowd.browser, "dialog[open] h2", &["Utiliser le cluster « elsewhere » ?"]).await;
+    yields(&crowd.browser, "dialog[open] h2", CONTENT, &["Utiliser le cluster « elsewhere » ?"]).await;
     crowd.browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     crowd.browser.wait_for("the dialog is gone", "return !document.querySelector('dialog[open]')").await;
     assert_eq!(crowd.browser.count(FOREIGN).await, 1, "nothing was changed");

@@ -4,8 +4,8 @@
 use reference_cluster::harness::cluster::ClusterOptions;
 use reference_cluster::harness::proxy::Fault;
 
-use super::display::{PARTS, has, shows};
 use crate::support::browser::{Browser, Look};
+use crate::support::display::{CONTENT, PARTS, visible, yields};
 use crate::support::world::{World, log_in};
 
 const INCIDENT: &str = "[data-testid=incident]";
@@ -20,8 +20,14 @@ async fn a_killed_node_is_one_incident_that_stays_over_a_reload_with_its_note_an
     let open = format!("{INCIDENT}[data-kind=node-failed][data-nodes='1'][data-open=true]");
     world.browser.wait_for_element(&open).await;
     world.browser.click("[data-testid=to-incidents]").await;
-    shows(&world.browser, "[data-testid=incidents] > p", &["Ce que ce navigateur a vu*", "Sans l’historique*"]).await;
-    has(&world.browser, ".incident-head", PARTS, &["Le nœud 1 est en panne|depuis *|* s jusqu’ici"]).await;
+    yields(
+        &world.browser,
+        "[data-testid=incidents] > p",
+        CONTENT,
+        &["Ce que ce navigateur a vu*", "Sans l’historique*"],
+    )
+    .await;
+    yields(&world.browser, ".incident-head", PARTS, &["Le nœud 1 est en panne|depuis *|* s jusqu’ici"]).await;
     the_timeline_has_a_lane_for_each_node_and_is_zoomed(&world.browser).await;
 
     let note = format!("{INCIDENT} [data-testid=incident-note]");
@@ -44,10 +50,10 @@ async fn a_killed_node_is_one_incident_that_stays_over_a_reload_with_its_note_an
 
 async fn the_timeline_has_a_lane_for_each_node_and_is_zoomed(browser: &Browser) {
     let lane = "`${one.textContent} ${one.querySelectorAll('.timeline-open[d]').length}`";
-    has(browser, ".timeline-lane", lane, &["Nœud 0 0", "Nœud 1 1", "Nœud 2 0"]).await;
-    shows(browser, ".timeline-head h3, .timeline-legend", &["Chronologie"]).await;
+    yields(browser, ".timeline-lane", &visible(lane), &["Nœud 0 0", "Nœud 1 1", "Nœud 2 0"]).await;
+    yields(browser, ".timeline-head h3, .timeline-legend", CONTENT, &["Chronologie"]).await;
 
-    let spans = async |minutes| has(browser, ".timeline", "one.dataset.spanMs / 60_000", &[minutes]).await;
+    let spans = async |minutes| yields(browser, ".timeline", &visible("one.dataset.spanMs / 60_000"), &[minutes]).await;
     let turn_wheel_up =
         "document.querySelector('.timeline').dispatchEvent(new WheelEvent('wheel', {deltaY: -1, bubbles: true}))";
     browser.run(turn_wheel_up).await;

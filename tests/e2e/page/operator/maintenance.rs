@@ -6,8 +6,8 @@ use reference_cluster::harness::cluster::ClusterOptions;
 use reference_cluster::harness::static_site::StaticSite;
 use serde_json::json;
 
-use super::display::shows;
 use crate::support::browser::{Browser, Look};
+use crate::support::display::{CONTENT, yields};
 use crate::support::world::{World, link_site, log_in};
 
 const SITUATION: &str = "main [data-testid=situation]";
@@ -117,7 +117,7 @@ async fn a_node_that_the_majority_needs_is_refused_and_is_no_longer_safe_to_stop
     browser.click(&row(2, " [data-testid=node-maintenance]")).await;
     browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "no majority").await;
     browser.wait_for_text("dialog[open] [data-testid=maintenance-refused]", "Node\u{a0}1 cannot be counted on.").await;
-    shows(browser, "dialog[open] :is(h2, button)", &["The cluster needs node 2", "Close"]).await;
+    yields(browser, "dialog[open] :is(h2, button)", CONTENT, &["The cluster needs node 2", "Close"]).await;
     browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     world.cluster.kill(2).unwrap();
     browser.wait_for_text(&row(1, ".is-needed[data-maintenance=leaving]"), "do not stop").await;
@@ -188,7 +188,7 @@ async fn before_an_older_backend_the_page_shows_the_line_for_the_file_and_follow
         ("node-maintenance-end", &give_back[..], ":not([data-maintenance])"),
     ] {
         browser.click(&row(0, &format!(" [data-testid={button}]"))).await;
-        shows(&browser, "dialog[open] :is(h2, p)", steps).await;
+        yields(&browser, "dialog[open] :is(h2, p)", CONTENT, steps).await;
         let line = browser.evaluate("document.querySelector('[data-testid=maintenance-line]').textContent").await;
         let file = format!(r#"{{"nodes": {}, {}}}"#, json!(cluster.urls()), line.as_str().unwrap());
         let path = folder.path().join("config.json");

@@ -3,7 +3,6 @@
 pub mod advice;
 mod calm;
 pub mod cluster_page;
-pub mod display;
 pub mod drill;
 pub mod identity;
 pub mod incidents;
@@ -17,8 +16,14 @@ pub mod truth;
 
 use reference_cluster::wire::Reservation;
 
+use crate::support::browser::Browser;
+use crate::support::display::{CONTENT, visible, yields};
 use crate::support::world::World;
-use display::{has, select, shows};
+
+/// Chooses an option of a list.
+async fn select(browser: &Browser, test_id: &str, value: &str) {
+    browser.click(&format!("[data-testid={test_id}] option[value='{value}']")).await;
+}
 
 #[tokio::test]
 async fn an_operator_sees_a_killed_node_fail_and_come_back() {
@@ -80,7 +85,7 @@ async fn a_switch_to_a_failed_node_shows_the_evidence_and_asks_first() {
         "Annuler",
         "Utiliser ce nœud",
     ];
-    shows(&world.browser, "dialog[open] :is(h2, dd, button)", &evidence).await;
+    yields(&world.browser, "dialog[open] :is(h2, dd, button)", CONTENT, &evidence).await;
     world.browser.click("dialog[open] [data-testid=confirm-cancel]").await;
     world.browser.wait_for("the dialog is gone", "return !document.querySelector('dialog[open]')").await;
     assert_eq!(world.browser.count("[data-preferred=true]").await, 0, "nothing was changed");
@@ -95,7 +100,7 @@ async fn a_switch_to_a_failed_node_shows_the_evidence_and_asks_first() {
     world.cluster.restart(2).await.unwrap();
     // The operator knows that the node has recovered and need not wait.
     world.browser.click("[data-testid=node][data-node-index='2'] [data-testid=node-reset]").await;
-    shows(&world.browser, ".notice-text", &["Les échecs du nœud 2 sont réinitialisés.*"]).await;
+    yields(&world.browser, ".notice-text", CONTENT, &["Les échecs du nœud 2 sont réinitialisés.**"]).await;
     world.wait_for_current(2).await;
 }
 
@@ -134,7 +139,7 @@ async fn with_every_node_down_the_page_says_so_and_goes_on_when_one_is_back() {
         .browser
         .wait_for_text("[data-testid=remedy][data-kind=unknown]", "Vérifiez que les nœuds sont démarrés")
         .await;
-    shows(&world.browser, ".reconnect > *", &["Nouvel essai dans * s.", "*"]).await;
+    yields(&world.browser, ".reconnect > *", CONTENT, &["Nouvel essai dans * s.", "*"]).await;
     world.browser.wait_for_element("[data-testid=stats][data-state=stale]").await;
     let checks = "let checks = 0; const send = fetch; \
         window.fetch = (request, ...rest) => { checks += (request.url ?? request).includes('/api/health'); return send(request, ...rest); }; \
@@ -187,30 +192,31 @@ async fn the_journal_is_filtered_and_comes_a_page_at_a_time(world: &World) {
     const COUNT: &str = ".journal-head .muted, .journal-empty, [data-testid=journal-more]";
     const MANUAL_ACTIONS: &str = "3";
     let browser = &world.browser;
-    has(
+    yields(
         browser,
         ".journal-line[data-node-index='0']:has(.mark-down)[data-kind=node-changed]",
-        "one.lastElementChild.textContent",
-        &["Nœud 0 : * → en panne*"],
+        &visible("one.lastElementChild.textContent"),
+        &["Nœud 0 : * → en panne**"],
     )
     .await;
     select(browser, "journal-kind", MANUAL_ACTIONS).await;
-    shows(browser, COUNT, &["0 sur 0", "Aucun événement ne correspond au filtre."]).await;
+    yields(browser, COUNT, CONTENT, &["0 sur 0", "Aucun événement ne correspond au filtre."]).await;
 
     let switches = "for (let turn = 0; turn < 23; turn += 1) { \
                       await apiService.switchToNode(1 + turn % 2); await new Promise(done => setTimeout(done)); \
                     }";
     browser.run_async(switches).await;
-    shows(browser, COUNT, &["20 sur 23", "Afficher 3 événements de plus"]).await;
+    yields(browser, COUNT, CONTENT, &["20 sur 23", "Afficher 3 événements de plus"]).await;
     browser.click("[data-testid=journal-more]").await;
-    shows(browser, COUNT, &["23 sur 23"]).await;
+    yields(browser, COUNT, CONTENT, &["23 sur 23"]).await;
 
     select(browser, "journal-node", &world.cluster.url(2)).await;
-    shows(browser, ".journal-text", &["Nœud 2 choisi manuellement comme nœud préféré"; 11]).await;
+    yields(browser, ".journal-text", CONTENT, &["Nœud 2 choisi manuellement comme nœud préféré"; 11]).await;
     browser.run_async("await apiService.switchToNode(2)").await;
     select(browser, "journal-node", "").await;
-    shows(browser, COUNT, &["20 sur 24", "Afficher 4 événements de plus"]).await;
-    shows(browser, ".journal-line:nth-child(-n+2) .journal-text", &["Nœud 2 choisi*", "Nœud 1 choisi*"]).await;
+    yields(browser, COUNT, CONTENT, &["20 sur 24", "Afficher 4 événements de plus"]).await;
+    yields(browser, ".journal-line:nth-child(-n+2) .journal-text", CONTENT, &["Nœud 2 choisi*", "Nœud 1 choisi*"])
+        .await;
 }
 
 #[tokio::test]
@@ -220,11 +226,11 @@ async fn auto_refresh_can_be_turned_off_and_stays_off_over_a_reload() {
     world.wait_for_state(0, "healthy").await;
     let toggle = "[data-testid=nodes-auto-refresh]";
     let interval = "[data-testid=nodes-interval]";
-    shows(&world.browser, "[data-testid=nodes-refreshed]", &["contrôlés *"]).await;
-    has(
+    yields(&world.browser, "[data-testid=nodes-refreshed]", CONTENT, &["contrôlés *"]).await;
+    yields(
         &world.browser,
         interval,
-        "[one.value, ...[...one.options].map(option => option.text)]",
+        &visible("[one.value, ...[...one.options].map(option => option.text)].join()"),
         &["10,5 s,10 s,30 s,60 s"],
     )
     .await;
@@ -241,12 +247,12 @@ async fn auto_refresh_can_be_turned_off_and_stays_off_over_a_reload() {
     world.browser.wait_for_element(toggle).await;
     let checked = world.browser.run("return document.querySelector('[data-testid=nodes-auto-refresh]').checked").await;
     assert_eq!(checked, false);
-    has(&world.browser, interval, "one.value", &["30"]).await;
-    shows(&world.browser, "[data-testid=nodes-refreshed]", &["actualisation automatique désactivée"]).await;
+    yields(&world.browser, interval, &visible("one.value"), &["30"]).await;
+    yields(&world.browser, "[data-testid=nodes-refreshed]", CONTENT, &["actualisation automatique désactivée"]).await;
     world.wait_for_state(2, "healthy").await;
 
     world.browser.click(toggle).await;
-    shows(&world.browser, "[data-testid=nodes-refreshed]", &["contrôlés *"]).await;
+    yields(&world.browser, "[data-testid=nodes-refreshed]", CONTENT, &["contrôlés *"]).await;
 }
 
 #[tokio::test]

@@ -2,8 +2,10 @@
 
 use serde_json::json;
 
-use super::departures::{ACCEPT, ROW, VEHICLES, book, client, list, one_node, set, wait_for_count};
+use super::departures::{ACCEPT, ROW, book, one_node, wait_for_count};
 use crate::support::answers::answer_with;
+use crate::support::api::{VEHICLES, client, list};
+use crate::support::display::edit;
 use crate::support::world::World;
 
 /// Signs in beside a draft from Alma to Amos, 08:30 to 11:00. Returns the selector of its row.
@@ -20,7 +22,7 @@ async fn with_a_draft(world: &World) -> String {
         ("price", "20"),
         ("capacity", "4"),
     ] {
-        set(world, &format!("vehicle-{field}"), text).await;
+        edit(&world.browser, &format!("vehicle-{field}"), text).await;
     }
     world.browser.click("[data-testid=vehicle-save]").await;
     super::row_of(world, "Amos").await
@@ -33,20 +35,20 @@ async fn a_departure_needs_no_name_and_its_trip_keeps_its_length_when_it_is_move
     let arrives = |at: &str| format!("return document.getElementById('vehicle-arrival')?.value === '{at}'");
     browser.choose(&format!("{row} [data-testid=copy]")).await;
     browser.wait_for("the next day", &arrives("2090-05-02T11:00")).await;
-    set(&world, "vehicle-time", "2090-05-06T23:00").await;
+    edit(browser, "vehicle-time", "2090-05-06T23:00").await;
     browser.wait_for("an arrival after midnight", &arrives("2090-05-07T01:30")).await;
     browser.click("[data-testid=vehicle-close]").await;
 
     browser.choose(&format!("{row} [data-testid=edit]")).await;
     browser.wait_for("the form", &arrives("2090-05-01T11:00")).await;
     browser.wait_for_text("#vehicle-form-title", "Alma → Amos, lun. 1 mai, 08:30").await;
-    set(&world, "vehicle-time", "2020-05-01T10:45").await;
+    edit(browser, "vehicle-time", "2020-05-01T10:45").await;
     browser.click("[data-testid=vehicle-save]").await;
     browser.wait_for_text("[data-testid=vehicle-form]", "Cette heure est passée").await;
-    set(&world, "vehicle-time", "2090-05-01T10:45").await;
+    edit(browser, "vehicle-time", "2090-05-01T10:45").await;
     browser.wait_for("the same length", &arrives("2090-05-01T13:15")).await;
-    set(&world, "vehicle-arrival", "2090-05-01T12:45").await;
-    set(&world, "vehicle-time", "2090-05-01T11:00").await;
+    edit(browser, "vehicle-arrival", "2090-05-01T12:45").await;
+    edit(browser, "vehicle-time", "2090-05-01T11:00").await;
     browser.wait_for("the provider's new length", &arrives("2090-05-01T13:00")).await;
     browser.click("[data-testid=vehicle-save]").await;
     browser.wait_for_text(&format!("{row} [data-testid=vehicle-leaves]"), "11:00").await;
@@ -72,7 +74,7 @@ async fn a_week_is_published(older: bool) {
     browser
         .run("document.querySelectorAll('[data-testid=repeat-weekday]:not(:checked)').forEach(day => day.click())")
         .await;
-    set(&world, "repeat-until", "2090-05-07").await;
+    edit(browser, "repeat-until", "2090-05-07").await;
     browser.click("[data-testid=repeat-form] [type=submit]").await;
     browser.click("[data-testid=notice-action]").await;
     wait_for_count(&world, "dialog[open] [data-testid=draft]", 7).await;

@@ -7,20 +7,16 @@ use serde_json::{Value, json};
 
 use crate::interface::accessibility::{axe, check};
 use crate::support::answers::{answer_with, turn};
+use crate::support::api::{VEHICLES, client, list};
 use crate::support::browser::{Look, js};
 use crate::support::world::World;
 
-pub const VEHICLES: &str = "/api/integrated/vehicles";
 pub const ROW: &str = "[data-testid=vehicle][data-vehicle-id=v-mtl-qc]";
 pub const ACCEPT: &str = "dialog[open] [data-testid=confirm-accept]";
 const ENTER: &str = "\u{e007}";
 
 pub async fn one_node(older: bool) -> World {
     World::with(ClusterOptions { nodes: 1, older, ..ClusterOptions::default() }, Look::default()).await
-}
-
-pub async fn client(world: &World, account: &str) -> Client {
-    world.cluster.client(0).unwrap().login_demo(account).await.unwrap()
 }
 
 /// Books seats of the departure in [`ROW`].
@@ -40,19 +36,6 @@ async fn create(provider: &Client, to: &str, leaves: &str) -> String {
     });
     let made = provider.post(VEHICLES, &fields).await.unwrap().success().unwrap().value();
     made["id"].as_str().unwrap().to_owned()
-}
-
-pub async fn list(client: &Client, path: &str) -> Vec<Value> {
-    client.get(path).await.unwrap().success().unwrap().json().unwrap()
-}
-
-pub async fn set(world: &World, id: &str, value: &str) {
-    let set = format!(
-        "const field = document.getElementById('{id}'); field.value = {}; \
-         field.dispatchEvent(new Event('input', {{bubbles: true}}))",
-        js(value)
-    );
-    world.browser.run(&set).await;
 }
 
 pub async fn wait_for_count(world: &World, css: &str, count: usize) {

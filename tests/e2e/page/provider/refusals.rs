@@ -3,9 +3,11 @@
 use reference_cluster::harness::client::Client;
 use serde_json::{Value, json};
 
-use super::departures::{ACCEPT, ROW, client, set};
-use super::timetable::{EXPRESS, act, add, fill, notice_says, query_is, reserve, shows, stored_with, timetable};
+use super::departures::{ACCEPT, ROW};
+use super::timetable::{EXPRESS, act, add, fill, notice_says, query_is, reserve, stored_with, timetable};
 use crate::support::answers::{answer_with, turn};
+use crate::support::api::client;
+use crate::support::display::{edit, shows};
 use crate::support::world::World;
 
 /// Gives the answer in `turn` to all writes but the first `after` ones. The node receives them if they are `applied`.
@@ -62,11 +64,11 @@ async fn an_interrupted_repetition_goes_on(world: &World, id: &str) {
     act(world, id, "repeat").await;
     world.browser.click("[data-testid=repeat-save]").await;
     let problem = format!("Départs créés : 1 sur 4. Celui du vendredi 19 mai 2090 à 10:00 ne l’est pas : {REFUSED}");
-    shows(world, ".form-problem, [data-testid=repeat-save]", &[&problem, "Créer 3 départs"]).await;
+    shows(&world.browser, ".form-problem, [data-testid=repeat-save]", &[&problem, "Créer 3 départs"]).await;
 
     turn(&world.browser, "").await;
     world.browser.click("[data-testid=repeat-save]").await;
-    shows(world, "[data-testid=drafts] span", &["5 brouillons sont prêts à être publiés."]).await;
+    shows(&world.browser, "[data-testid=drafts] span", &["5 brouillons sont prêts à être publiés."]).await;
 }
 
 async fn an_interrupted_publication_goes_on(world: &World) {
@@ -74,7 +76,7 @@ async fn an_interrupted_publication_goes_on(world: &World) {
     world.browser.click("[data-testid=notice-action]").await;
     world.browser.click(ACCEPT).await;
     notice_says(world, &format!("Départs modifiés : 2 sur 5. {REFUSED} La liste montre ceux qui restent.")).await;
-    shows(world, "[data-testid=drafts] span", &["3 brouillons sont prêts à être publiés."]).await;
+    shows(&world.browser, "[data-testid=drafts] span", &["3 brouillons sont prêts à être publiés."]).await;
 
     turn(&world.browser, "").await;
     world.browser.click("[data-testid=notice-action]").await;
@@ -85,20 +87,25 @@ async fn an_interrupted_call_off_outlives_a_reload_and_goes_on(world: &World) {
     refuse_after(world, 0).await;
     act(world, "v-mtl-qc", "call-off").await;
     world.browser.wait_for_element("#call-off-reason:focus").await;
-    set(world, "call-off-reason", "Panne").await;
+    edit(&world.browser, "call-off-reason", "Panne").await;
     world.browser.click(ACCEPT).await;
     let note = format!("L’annulation n’est pas terminée : {EXPRESS}. 1 place est encore réservée.");
-    shows(world, ".call-off-note > *", &[&format!("{note} {REFUSED}"), "Terminer l’annulation", "En rester là"]).await;
+    shows(
+        &world.browser,
+        ".call-off-note > *",
+        &[&format!("{note} {REFUSED}"), "Terminer l’annulation", "En rester là"],
+    )
+    .await;
 
     turn(&world.browser, "").await;
     world.open("/provider?q=amos").await;
-    shows(world, ".call-off-note p", &[&note]).await;
+    shows(&world.browser, ".call-off-note p", &[&note]).await;
     world.browser.click("[data-testid=call-off-finish]").await;
-    shows(world, ".call-off-note", &[]).await;
+    shows(&world.browser, ".call-off-note", &[]).await;
 
-    set(world, "departure-search", "").await;
+    edit(&world.browser, "departure-search", "").await;
     act(world, "v-mtl-qc", "show-seats").await;
-    shows(world, &format!("{ROW} .fleet-reason"), &["Motif : Panne"]).await;
+    shows(&world.browser, &format!("{ROW} .fleet-reason"), &["Motif : Panne"]).await;
     world.browser.click("[data-testid=show-all]").await;
     query_is(world, "").await;
 }
@@ -115,8 +122,8 @@ async fn a_refused_form_stays_open(world: &World) {
     world.browser.click(SAVE).await;
     let booked =
         "Ce nombre supprimerait une place réservée. Annulez d’abord cette réservation, ou gardez plus de places.";
-    shows(world, PROBLEM, &[booked]).await;
-    shows(world, "#vehicle-capacity:focus", &["3"]).await;
+    shows(&world.browser, PROBLEM, &[booked]).await;
+    shows(&world.browser, "#vehicle-capacity:focus", &["3"]).await;
 }
 
 async fn a_form_without_confirmation_is_checked(world: &World, provider: &Client) {
@@ -127,12 +134,12 @@ async fn a_form_without_confirmation_is_checked(world: &World, provider: &Client
     let save_and_check = async |applied: bool| {
         answer(world, json!({ "status": 500, "applied": applied })).await;
         world.browser.click(SAVE).await;
-        shows(world, PROBLEM, &[unknown, "Recharger mes départs"]).await;
+        shows(&world.browser, PROBLEM, &[unknown, "Recharger mes départs"]).await;
         world.browser.click("[data-testid=vehicle-check]").await;
     };
 
     save_and_check(false).await;
-    shows(world, PROBLEM, &[not_there, "Recharger mes départs"]).await;
+    shows(&world.browser, PROBLEM, &[not_there, "Recharger mes départs"]).await;
 
     save_and_check(true).await;
     query_is(world, "?at=v-mtl-shk").await;

@@ -1,10 +1,11 @@
-//! A provider's departures at fixed times, and exact expectations of what a page displays.
+//! A provider's departures at fixed times, and what the tests of their page share.
 
 use reference_cluster::harness::client::Client;
 use serde_json::{Value, json};
 
-use super::departures::{VEHICLES, client, list, one_node, set};
-use crate::support::browser::js;
+use super::departures::one_node;
+use crate::support::api::{VEHICLES, client, list};
+use crate::support::display::{edit, expect, shows};
 use crate::support::world::{World, serve};
 
 /// What messages call the first departure, `v-mtl-qc`.
@@ -96,32 +97,14 @@ pub async fn act(world: &World, id: &str, action: &str) {
 /// Sets fields of the open form of a departure.
 pub async fn fill(world: &World, fields: &[(&str, &str)]) {
     for (field, text) in fields {
-        set(world, &format!("vehicle-{field}"), text).await;
+        edit(&world.browser, &format!("vehicle-{field}"), text).await;
     }
 }
 
-/// Waits until the visible elements that match `css` have exactly these texts or values. Any white space counts as one space.
-pub async fn shows(world: &World, css: &str, texts: &[&str]) {
-    let text =
-        r"one.checkVisibility() ? (one.matches('input') ? one.value : one.innerText).replace(/\s+/g, ' ').trim() : []";
-    yields(world, css, text, texts).await;
-}
-
-/// Waits until the elements that match `css` yield `values`, each as `one` in the expression `read`.
-pub async fn yields(world: &World, css: &str, read: &str, values: &[&str]) {
-    let (selector, values) = (js(css), json!(values));
-    let script = format!(
-        "const found = JSON.stringify([...document.querySelectorAll({selector})].flatMap(one => {read}));
-         if (found !== JSON.stringify({values})) throw new Error(found);
-         return true"
-    );
-    world.browser.wait_for(&format!("{values} in {css}"), &script).await;
-}
-
 pub async fn notice_says(world: &World, words: &str) {
-    shows(world, ".notice-text", &[words]).await;
+    shows(&world.browser, ".notice-text", &[words]).await;
 }
 
 pub async fn query_is(world: &World, query: &str) {
-    yields(world, "html", "location.search", &[query]).await;
+    expect(&world.browser, "location.search", json!(query)).await;
 }

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use super::has;
 use crate::support::answers::answer_with;
 use crate::support::browser::{Look, js};
+use crate::support::display::{attribute, yields};
 use crate::support::world::World;
 use reference_cluster::ClusterOptions;
 
@@ -58,9 +58,14 @@ async fn a_result_begins_with_a_sentence_and_a_comparison_with_what_differs() {
         "A: latest 20, average 20, from 0 to 40 (4 samples) · B: *",
         "A: latest 18.7 ms, average 353 ms, from 18.7 ms to 1,021 ms (3 samples) · B: *",
     ];
-    has(&world.browser, "[data-testid=compare] .chart-plot", "aria-valuetext", &charts).await;
-    has(&world.browser, "[data-testid=compare] .chart-plot .chart-mark", "class", &["chart-mark chart-moment"; 2])
-        .await;
+    yields(&world.browser, "[data-testid=compare] .chart-plot", &attribute("aria-valuetext"), &charts).await;
+    yields(
+        &world.browser,
+        "[data-testid=compare] .chart-plot .chart-mark",
+        &attribute("class"),
+        &["chart-mark chart-moment"; 2],
+    )
+    .await;
 }
 
 #[tokio::test]

@@ -3,9 +3,10 @@
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use serde_json::{Value, json};
 
-use super::frame::{ALERT, NOTICE, STATUS, english, enter, expect, expect_texts, press, submit};
+use super::frame::{ALERT, NOTICE, STATUS, english, submit};
 use crate::sessions::import;
 use crate::support::browser::Browser;
+use crate::support::display::{MARKUP, enter, expect, press, yields};
 use crate::support::world::World;
 
 const STORED: &str = "JSON.parse(localStorage['vcube.settings'] ?? null)";
@@ -21,7 +22,7 @@ async fn a_traveller_changes_account_display_and_timeouts_and_another_tab_follow
     user.put("/api/auth/account", &json!({ "name": "Louis B.", "phone": "555" })).await.unwrap().success().unwrap();
     world.give_session("user").await;
     world.open("/settings").await;
-    expect_texts(browser, "main h2", &["My account", "Display", "Advanced"]).await;
+    yields(browser, "main h2", MARKUP, &["My account", "Display", "Advanced"]).await;
     let first = browser.tab().await;
     browser.open_tab().await;
     world.open("/settings").await;
@@ -32,7 +33,7 @@ async fn a_traveller_changes_account_display_and_timeouts_and_another_tab_follow
     a_traveller_has_two_figures_under_advanced(browser).await;
 
     browser.close_tab(&first).await;
-    expect_texts(browser, "[data-testid=account] bdi", &["Louis Roy"]).await;
+    yields(browser, "[data-testid=account] bdi", MARKUP, &["Louis Roy"]).await;
     expect(browser, FIGURES, json!(["7000", "30000"])).await;
     expect(browser, "values('[data-testid=theme], [name=settings-theme]:checked')", json!(["light", "light"])).await;
 }
@@ -40,14 +41,14 @@ async fn a_traveller_changes_account_display_and_timeouts_and_another_tab_follow
 async fn the_name_and_the_phone_are_changed(world: &World) {
     let browser = &world.browser;
     expect(browser, "values('[data-testid=account-form] input')", json!(["Louis B.", "555"])).await;
-    expect_texts(browser, "[data-testid=account-form] > .field-note", &["Email address: user@vcube.test"]).await;
+    yields(browser, "[data-testid=account-form] > .field-note", MARKUP, &["Email address: user@vcube.test"]).await;
 
     submit(browser, &[("account-name", " ")], "account-save").await;
-    expect_texts(browser, "#account-name-note", &["This field is required."]).await;
+    yields(browser, "#account-name-note", MARKUP, &["This field is required."]).await;
 
     submit(browser, &[("account-name", " Louis Roy "), ("account-phone", "556")], "account-save").await;
-    expect_texts(browser, NOTICE, &["Your account has been saved."]).await;
-    expect_texts(browser, "[data-testid=account] bdi", &["Louis Roy"]).await;
+    yields(browser, NOTICE, MARKUP, &["Your account has been saved."]).await;
+    yields(browser, "[data-testid=account] bdi", MARKUP, &["Louis Roy"]).await;
     let user = world.cluster.client(0).unwrap().login_demo("user").await.unwrap();
     let saved = user.get("/api/auth/account").await.unwrap().value();
     assert_eq!([&saved["name"], &saved["phone"]], ["Louis Roy", "556"]);
@@ -65,33 +66,33 @@ async fn the_password_is_changed_and_the_session_goes_on(world: &World) {
         ("wrong", "123456", ["This is not your current password.", ""]),
     ] {
         change(current, new).await;
-        expect_texts(browser, "[data-testid=password-form] .field-note", &notes).await;
+        yields(browser, "[data-testid=password-form] .field-note", MARKUP, &notes).await;
     }
 
     change("user-demo", "12345 ").await;
-    expect_texts(browser, NOTICE, &["Your password has been changed. Other devices have to sign in again."]).await;
+    yields(browser, NOTICE, MARKUP, &["Your password has been changed. Other devices have to sign in again."]).await;
     expect(browser, "values('[data-testid=password-form] input')", json!(["", ""])).await;
     world.cluster.client(0).unwrap().login("user@vcube.test", "12345 ").await.unwrap();
 
     submit(browser, &[("account-phone", "")], "account-save").await;
-    expect_texts(browser, &format!("{NOTICE}, .form-problem"), &["Your account has been saved."]).await;
+    yields(browser, &format!("{NOTICE}, .form-problem"), MARKUP, &["Your account has been saved."]).await;
     let saved = "apiService.fetchWithFailover('/api/auth/account').then(({body}) => [body.name, body.phone])";
     expect(browser, saved, json!(["Louis Roy", null])).await;
 }
 
 async fn language_and_theme_are_chosen(browser: &Browser) {
     const CHOSEN: &str = ".choice:has(:checked)";
-    expect_texts(browser, "main legend", &["Language", "Theme"]).await;
-    expect_texts(browser, ".choice", &["Français", "English", "System", "Light", "Dark"]).await;
-    expect_texts(browser, CHOSEN, &["English", "System"]).await;
+    yields(browser, "main legend", MARKUP, &["Language", "Theme"]).await;
+    yields(browser, ".choice", MARKUP, &["Français", "English", "System", "Light", "Dark"]).await;
+    yields(browser, CHOSEN, MARKUP, &["English", "System"]).await;
 
     press(browser, "theme-light").await;
     press(browser, "language-fr").await;
-    expect_texts(browser, CHOSEN, &["Français", "Clair"]).await;
+    yields(browser, CHOSEN, MARKUP, &["Français", "Clair"]).await;
     expect(browser, "document.documentElement.dataset.theme", json!("light")).await;
 
     press(browser, "language-en").await;
-    expect_texts(browser, "h1", &["Settings"]).await;
+    yields(browser, "h1", MARKUP, &["Settings"]).await;
 }
 
 async fn a_traveller_has_two_figures_under_advanced(browser: &Browser) {
@@ -99,7 +100,7 @@ async fn a_traveller_has_two_figures_under_advanced(browser: &Browser) {
     browser.click("[data-testid=advanced]").await;
 
     submit(browser, &[("settings-timeout", "7000"), ("settings-health", "30000")], "settings-save").await;
-    expect_texts(browser, NOTICE, &["Settings saved."]).await;
+    yields(browser, NOTICE, MARKUP, &["Settings saved."]).await;
 }
 
 #[tokio::test]
@@ -110,7 +111,7 @@ async fn an_administrator_changes_alerts_figures_and_nodes_and_takes_them_to_a_f
     browser.run("localStorage['vcube.alerts.rules'] = '10 22:00-07:00'").await;
     world.open("/settings").await;
     let sections = ["My account", "Display", "Nodes", "Advanced", "Export, import, reset"];
-    expect_texts(browser, "main section > h2, details[open] h2", &sections).await;
+    yields(browser, "main section > h2, details[open] h2", MARKUP, &sections).await;
 
     each_rule_of_the_alerts_is_changed_without_the_others(browser).await;
     figures_are_checked_saved_and_undone(browser).await;
@@ -139,22 +140,23 @@ async fn figures_are_checked_saved_and_undone(browser: &Browser) {
     const NOTES: &str = "[data-testid=settings-form] .field-note";
     const INTERVAL: &str = "localStorage['vcube.monitor.interval']";
     let labels = ["Request timeout (ms)", "Health check interval (ms)", "Monitor refresh interval (ms)"];
-    expect_texts(browser, "[data-testid=settings-form] label", &labels).await;
+    yields(browser, "[data-testid=settings-form] label", MARKUP, &labels).await;
     expect(browser, FIGURES, json!(["5000", "30000", "10000"])).await;
     browser.wait_for_text(CHANGED, "No changes in this browser").await;
     browser.run(&format!("{INTERVAL} = '60'")).await;
 
     submit(browser, &[("settings-timeout", "7000"), ("settings-health", "1999")], "settings-save").await;
-    expect_texts(browser, "main .field-problem", &["Enter a number from 2000 to 600000."]).await;
+    yields(browser, "main .field-problem", MARKUP, &["Enter a number from 2000 to 600000."]).await;
     expect(browser, STORED, Value::Null).await;
 
     submit(browser, &[("settings-health", "40000")], "settings-save").await;
     let saved = json!({ "requestTimeoutMs": 7000, "healthCheckIntervalMs": 40000 });
     expect(browser, &format!("[{STORED}, {INTERVAL}]"), json!([saved, "60"])).await;
-    expect_texts(browser, CHANGED, &["Changed in this browser: requestTimeoutMs, healthCheckIntervalMs."]).await;
-    expect_texts(
+    yields(browser, CHANGED, MARKUP, &["Changed in this browser: requestTimeoutMs, healthCheckIntervalMs."]).await;
+    yields(
         browser,
         NOTES,
+        MARKUP,
         &[
             "From 200 to 60,000. Site value: 5,000.",
             "From 2,000 to 600,000. Site value: 30,000.",
@@ -177,55 +179,60 @@ async fn press_in_row(browser: &Browser, url: &str, button: &str) {
 async fn a_node_is_tested_and_moved(world: &World) {
     let (browser, urls) = (&world.browser, world.cluster.urls());
     expect(browser, &format!("attributes('{ROW}', 'data-node-state')"), json!(["healthy", "healthy", "healthy"])).await;
-    expect_texts(browser, &format!("{ROW} [data-problems]"), &["healthy"; 3]).await;
+    yields(browser, &format!("{ROW} [data-problems]"), MARKUP, &["healthy"; 3]).await;
 
     press_in_row(browser, &urls[1], "node-test").await;
     let tested = format!("texts('{ROW} .row-note').map(note => note.startsWith('responded in'))");
     expect(browser, &tested, json!([false, true, false])).await;
 
     press_in_row(browser, &urls[0], "node-down").await;
-    expect_texts(browser, NOTICE, &[&format!("{} is now at position 2 of 3.", urls[0])]).await;
-    expect_texts(browser, &format!("{ROW} :is(.number, code)"), &["0 ·", &urls[1], "1 ·", &urls[0], "2 ·", &urls[2]])
+    yields(browser, NOTICE, MARKUP, &[&format!("{} is now at position 2 of 3.", urls[0])]).await;
+    yields(browser, &format!("{ROW} :is(.number, code)"), MARKUP, &["0 ·", &urls[1], "1 ·", &urls[0], "2 ·", &urls[2]])
         .await;
     let disabled = format!("attributes('{ROW} [aria-disabled=true]', 'aria-label')");
     expect(browser, &disabled, json!([format!("Move up: {}", urls[1]), format!("Move down: {}", urls[2])])).await;
 
     press(browser, "node-up").await;
-    expect_texts(browser, STATUS, &["This node is already first."]).await;
+    yields(browser, STATUS, MARKUP, &["This node is already first."]).await;
 }
 
 async fn nodes_are_removed_but_for_the_last(world: &World) {
     let (browser, urls) = (&world.browser, world.cluster.urls());
     for url in [&urls[1], &urls[0]] {
         press(browser, "node-remove").await;
-        expect_texts(browser, NOTICE, &[&format!("{url} has been removed from the list.")]).await;
+        yields(browser, NOTICE, MARKUP, &[&format!("{url} has been removed from the list.")]).await;
     }
 
     browser.wait_for_element("[data-testid=node-remove][aria-disabled=true]").await;
     press(browser, "node-remove").await;
-    expect_texts(browser, NOTICE, &["The last node cannot be removed: the application needs at least one."]).await;
+    yields(browser, NOTICE, MARKUP, &["The last node cannot be removed: the application needs at least one."]).await;
 }
 
 async fn a_node_is_added_after_a_test_and_a_yes(world: &World, other: &Cluster) {
     const WARNING: &str = "dialog[open] .section-note";
     let (browser, urls) = (&world.browser, world.cluster.urls());
     submit(browser, &[("node-add-url", &urls[2])], "node-add").await;
-    expect_texts(browser, "main .field-problem", &["This node is already in the list."]).await;
+    yields(browser, "main .field-problem", MARKUP, &["This node is already in the list."]).await;
     enter(browser, &[("node-add-url", &other.url(0))]).await;
-    expect_texts(browser, "main .field-problem", &[]).await;
+    yields(browser, "main .field-problem", MARKUP, &[]).await;
 
     press(browser, "node-add").await;
-    expect_texts(browser, WARNING, &["Warning: this node reports that it belongs to another cluster."]).await;
+    yields(browser, WARNING, MARKUP, &["Warning: this node reports that it belongs to another cluster."]).await;
     browser.wait_for_text("[data-testid=trust-nodes]", &format!("{} responded in", other.url(0))).await;
     browser.click("dialog[open] [data-testid=confirm-cancel]").await;
-    expect_texts(browser, &format!("{ROW} code, dialog[open]"), &[&urls[2]]).await;
+    yields(browser, &format!("{ROW} code, dialog[open]"), MARKUP, &[&urls[2]]).await;
 
     submit(browser, &[("node-add-url", &urls[0])], "node-add").await;
-    expect_texts(browser, &format!("dialog[open] :is(h2, button), {WARNING}"), &["Trust this node?", "Cancel", "Add"])
-        .await;
+    yields(
+        browser,
+        &format!("dialog[open] :is(h2, button), {WARNING}"),
+        MARKUP,
+        &["Trust this node?", "Cancel", "Add"],
+    )
+    .await;
     browser.click("dialog[open] [data-testid=confirm-accept]").await;
-    expect_texts(browser, NOTICE, &[&format!("{} has been added to the list.", urls[0])]).await;
-    expect_texts(browser, &format!("{ROW} code, dialog[open]"), &[&urls[2], &urls[0]]).await;
+    yields(browser, NOTICE, MARKUP, &[&format!("{} has been added to the list.", urls[0])]).await;
+    yields(browser, &format!("{ROW} code, dialog[open]"), MARKUP, &[&urls[2], &urls[0]]).await;
     expect(browser, "values('#node-add-url')", json!([""])).await;
 }
 
@@ -238,7 +245,7 @@ async fn the_settings_are_exported_and_reset(world: &World) {
 
     browser.run("localStorage['vcube.monitor.interval'] = '60'").await;
     submit(browser, &[("settings-refresh", "typed")], "settings-reset").await;
-    expect_texts(browser, NOTICE, &["The values of config.json have been restored."]).await;
+    yields(browser, NOTICE, MARKUP, &["The values of config.json have been restored."]).await;
     let state = format!("[{STORED}, localStorage['vcube.monitor.interval'], {FIGURES}]");
     expect(browser, &state, json!([null, null, ["5000", "30000", "10000"]])).await;
 }
@@ -248,9 +255,9 @@ async fn a_file_is_refused_or_imported(world: &World) {
     let browser = &world.browser;
     import(world, &json!({ "requestTimeoutMs": 1, "monitorRefreshMs": 2000 })).await;
     let refused = "The file was not imported. Nothing has changed:";
-    expect_texts(browser, &format!("{ALERT}, {NOTES}, dialog[open]"), &[refused, refused]).await;
+    yields(browser, &format!("{ALERT}, {NOTES}, dialog[open]"), MARKUP, &[refused, refused]).await;
     browser.wait_for_text("[data-testid=import-problems] li:only-child", "requestTimeoutMs").await;
-    expect_texts(browser, "[data-testid=settings-import-name]", &["config.json"]).await;
+    yields(browser, "[data-testid=settings-import-name]", MARKUP, &["config.json"]).await;
 
     import(world, &json!({ "requestTimeoutMs": 9000, "idempotencyKeys": true })).await;
     let changes = json!(["idempotencyKeys as reported by the nodes → true", "requestTimeoutMs 5000 → 9000"]);
@@ -260,7 +267,7 @@ async fn a_file_is_refused_or_imported(world: &World) {
     enter(browser, &[("settings-refresh", "typed")]).await;
     browser.click("dialog[open] [data-testid=confirm-accept]").await;
     let notes = ["Settings imported.", "Reload the page to apply these changes."];
-    expect_texts(browser, &format!("{NOTICE}, {NOTES}, dialog[open]"), &notes).await;
+    yields(browser, &format!("{NOTICE}, {NOTES}, dialog[open]"), MARKUP, &notes).await;
     expect(browser, FIGURES, json!(["9000", "30000", "10000"])).await;
 
     import(world, &json!(" ".repeat(1_000_000))).await;

@@ -3,11 +3,12 @@
 use reference_cluster::harness::client::Client;
 use serde_json::json;
 
-use crate::provider::departures::{ACCEPT, client};
+use crate::provider::departures::ACCEPT;
 use crate::provider::timetable::{
-    DECLINE, EXPRESS, act, add, assert_has, change, fill, notice_says, query_is, reserve, shows, stored_with,
-    timetable, yields,
+    DECLINE, EXPRESS, act, add, assert_has, change, fill, notice_says, query_is, reserve, stored_with, timetable,
 };
+use crate::support::api::client;
+use crate::support::display::{shows, yields};
 use crate::support::world::World;
 
 const SAVE: &str = "[data-testid=vehicle-save]";
@@ -54,17 +55,17 @@ async fn a_departure_is_created_copied_and_changed_in_the_form() {
 }
 
 async fn refuses(world: &World, fields: &[&str]) {
-    yields(world, "[aria-invalid=true]", "one.id.replace('vehicle-', '')", fields).await;
+    yields(&world.browser, "[aria-invalid=true]", "one.id.replace('vehicle-', '')", fields).await;
 }
 
 async fn a_new_departure_names_what_its_sale_needs(world: &World) {
     world.browser.click("[data-testid=vehicle-new]").await;
     world.browser.wait_for_element("#vehicle-name:focus").await;
-    shows(world, FRAME, &["Nouveau départ", PUBLISH, "Créer le départ", GIVE_UP]).await;
+    shows(&world.browser, FRAME, &["Nouveau départ", PUBLISH, "Créer le départ", GIVE_UP]).await;
     let labels = "Nom|De|À|Heure de départ|Heure d’arrivée (facultatif)|Lieu d’embarquement (facultatif)|Prix|\
                   Nombre de places|Immatriculation|Marque|Modèle";
-    shows(world, "[data-testid=vehicle-form] .field-label", &labels.split('|').collect::<Vec<_>>()).await;
-    shows(world, "#vehicle-capacity-note", &["De 1 à 80. Les places sont créées avec le départ."]).await;
+    shows(&world.browser, "[data-testid=vehicle-form] .field-label", &labels.split('|').collect::<Vec<_>>()).await;
+    shows(&world.browser, "#vehicle-capacity-note", &["De 1 à 80. Les places sont créées avec le départ."]).await;
 
     world.browser.click(SAVE).await;
     refuses(world, &["name", "capacity"]).await;
@@ -75,12 +76,21 @@ async fn a_new_departure_names_what_its_sale_needs(world: &World) {
 
 async fn what_was_typed_outlives_a_reload(world: &World) {
     fill(world, &NIGHT_BUS).await;
-    shows(world, "#vehicle-arrival-note, #vehicle-price-note", &["Durée : 3 h. L’arrivée suit le départ.", "19,50 €"])
-        .await;
+    shows(
+        &world.browser,
+        "#vehicle-arrival-note, #vehicle-price-note",
+        &["Durée : 3 h. L’arrivée suit le départ.", "19,50 €"],
+    )
+    .await;
 
     world.browser.reload().await;
-    shows(world, VALUES, &NIGHT_BUS.map(|(_, text)| text)).await;
-    shows(world, "[data-testid=vehicle-form] > p", &["Vos modifications non enregistrées ont été restaurées."]).await;
+    shows(&world.browser, VALUES, &NIGHT_BUS.map(|(_, text)| text)).await;
+    shows(
+        &world.browser,
+        "[data-testid=vehicle-form] > p",
+        &["Vos modifications non enregistrées ont été restaurées."],
+    )
+    .await;
     world.browser.wait_for_element("[data-testid=vehicle-publish]:checked").await;
 }
 
@@ -110,12 +120,12 @@ async fn a_copy_leaves_on_the_next_day_and_keeps_its_length(world: &World, id: &
     act(world, id, "copy").await;
     let mut copy = NIGHT_BUS.map(|(_, text)| text);
     (copy[3], copy[4]) = ("2090-05-04T20:00", "2090-05-04T23:00");
-    shows(world, VALUES, &copy).await;
+    shows(&world.browser, VALUES, &copy).await;
 
     fill(world, &[("time", "2090-05-06T22:00")]).await;
-    shows(world, "#vehicle-arrival", &["2090-05-07T01:00"]).await;
+    shows(&world.browser, "#vehicle-arrival", &["2090-05-07T01:00"]).await;
     fill(world, &[("arrival", "2090-05-07T00:00"), ("time", "2090-05-06T21:00")]).await;
-    shows(world, "#vehicle-arrival", &["2090-05-06T23:00"]).await;
+    shows(&world.browser, "#vehicle-arrival", &["2090-05-06T23:00"]).await;
 
     world.browser.click(SAVE).await;
     let draft =
@@ -128,17 +138,17 @@ async fn an_arrival_that_is_typed_before_its_departure_stays(world: &World, id: 
     act(world, id, "edit").await;
     world.browser.wait_for_element("#vehicle-name:focus").await;
     fill(world, &[("arrival", "2090-05-08T13:00"), ("time", "2090-05-08T09:00")]).await;
-    shows(world, "#vehicle-arrival, #vehicle-arrival-note", &["2090-05-08T13:00", "Durée : 4 h."]).await;
+    shows(&world.browser, "#vehicle-arrival, #vehicle-arrival-note", &["2090-05-08T13:00", "Durée : 4 h."]).await;
     world.browser.click("#vehicle-price").await;
     fill(world, &[("time", "2090-05-08T10:00")]).await;
-    shows(world, "#vehicle-arrival", &["2090-05-08T14:00"]).await;
+    shows(&world.browser, "#vehicle-arrival", &["2090-05-08T14:00"]).await;
 }
 
 async fn a_closed_form_forgets_what_was_typed(world: &World, id: &str) {
     world.browser.click(CLOSE).await;
     world.browser.wait_for_element(&format!("#edit-{id}:focus")).await;
     act(world, id, "edit").await;
-    shows(world, VALUES, &NIGHT_BUS.map(|(_, text)| text)).await;
+    shows(&world.browser, VALUES, &NIGHT_BUS.map(|(_, text)| text)).await;
 
     fill(world, &[("destination", "Percé")]).await;
     world.browser.click(SAVE).await;
@@ -148,7 +158,7 @@ async fn a_closed_form_forgets_what_was_typed(world: &World, id: &str) {
 async fn a_booked_seat_and_a_time_to_come_are_kept(world: &World, user: &Client) {
     act(world, "v-mtl-qc", "edit").await;
     let booked = "1 passager a réservé ce départ. Un nouveau prix ne vaut que pour les prochaines réservations.";
-    shows(world, FRAME, &[&format!("Modifier {EXPRESS}"), booked, "Enregistrer", GIVE_UP]).await;
+    shows(&world.browser, FRAME, &[&format!("Modifier {EXPRESS}"), booked, "Enregistrer", GIVE_UP]).await;
 
     fill(world, &[("time", "2090-04-30T09:00")]).await;
     world.browser.click(SAVE).await;
@@ -157,7 +167,7 @@ async fn a_booked_seat_and_a_time_to_come_are_kept(world: &World, user: &Client)
     reserve(user, "v-mtl-qc", "2B").await;
     fill(world, &[("time", "2090-05-01T09:00"), ("capacity", "5")]).await;
     world.browser.click(SAVE).await;
-    shows(world, ".field-problem", &["La place 2B est réservée : gardez au moins 6 places."]).await;
+    shows(&world.browser, ".field-problem", &["La place 2B est réservée : gardez au moins 6 places."]).await;
 }
 
 async fn a_change_of_the_tickets_is_confirmed_first(world: &World, provider: &Client) {
@@ -171,11 +181,12 @@ async fn a_change_of_the_tickets_is_confirmed_first(world: &World, provider: &Cl
         "Revenir au formulaire",
         "Enregistrer",
     ];
-    shows(world, "dialog[open] :is(h2, p, button)", &question).await;
-    shows(world, ".changes dt", &["De", "À", "Heure de départ", "Heure d’arrivée", "Lieu d’embarquement"]).await;
-    shows(world, ".changes del", &["Montréal", "Québec", "lundi 1 mai 2090 à 08:30"]).await;
+    shows(&world.browser, "dialog[open] :is(h2, p, button)", &question).await;
+    shows(&world.browser, ".changes dt", &["De", "À", "Heure de départ", "Heure d’arrivée", "Lieu d’embarquement"])
+        .await;
+    shows(&world.browser, ".changes del", &["Montréal", "Québec", "lundi 1 mai 2090 à 08:30"]).await;
     let after = ["Laval", "Lévis", "lundi 1 mai 2090 à 09:00", "lundi 1 mai 2090 à 12:00", "Quai 1"];
-    shows(world, ".changes ins", &after).await;
+    shows(&world.browser, ".changes ins", &after).await;
 
     world.browser.click(DECLINE).await;
     assert_eq!(stored_with(provider, "id", "v-mtl-qc").await["destination"], "Québec");
@@ -191,11 +202,11 @@ async fn a_change_of_the_tickets_is_confirmed_first(world: &World, provider: &Cl
 async fn a_new_price_needs_no_confirmation(world: &World, provider: &Client) {
     query_is(world, "?at=v-mtl-qc").await;
     act(world, "v-mtl-qc", "edit").await;
-    shows(world, "#vehicle-price", &["34.5"]).await;
+    shows(&world.browser, "#vehicle-price", &["34.5"]).await;
     fill(world, &[("price", "40")]).await;
     world.browser.click(SAVE).await;
 
-    shows(world, "[data-vehicle-id=v-mtl-qc] .fleet-price", &["40,00 €"]).await;
+    shows(&world.browser, "[data-vehicle-id=v-mtl-qc] .fleet-price", &["40,00 €"]).await;
     assert_eq!(stored_with(provider, "id", "v-mtl-qc").await["price"], 40.0);
 }
 

@@ -3,11 +3,13 @@
 use reference_cluster::harness::client::Client;
 use serde_json::json;
 
-use crate::provider::departures::{ACCEPT, ROW, client, set};
+use crate::provider::departures::{ACCEPT, ROW};
 use crate::provider::timetable::{
-    DECLINE, EXPRESS, SHUTTLE, act, add, assert_has, notice_says, query_is, reserve, row, shows, stored, stored_with,
-    timetable, yields,
+    DECLINE, EXPRESS, SHUTTLE, act, add, assert_has, notice_says, query_is, reserve, row, stored, stored_with,
+    timetable,
 };
+use crate::support::api::client;
+use crate::support::display::{edit, shows, yields};
 use crate::support::world::World;
 
 const PLAN: &str = "[data-testid=repeat-summary]:not(:empty), [data-testid=repeat-save]";
@@ -38,7 +40,7 @@ async fn departures_are_repeated_published_together_withdrawn_called_off_and_del
 }
 
 async fn the_form_says_what_a_repetition_comes_to(world: &World, id: &str) {
-    shows(world, DRAFTS, &["3 brouillons sont prêts à être publiés."]).await;
+    shows(&world.browser, DRAFTS, &["3 brouillons sont prêts à être publiés."]).await;
     act(world, id, "repeat").await;
     let start = [
         "Répéter : Alma → Amos, ven. 5 mai, 10:00 (Bus)",
@@ -46,9 +48,9 @@ async fn the_form_says_what_a_repetition_comes_to(world: &World, id: &str) {
         "vendredi",
         "2090-06-02",
     ];
-    shows(world, "[data-testid=repeat] :is(h2, .field-note, :checked + span, #repeat-until)", &start).await;
+    shows(&world.browser, "[data-testid=repeat] :is(h2, .field-note, :checked + span, #repeat-until)", &start).await;
     let exists = "Existe déjà, donc ignoré : vendredi 12 mai.";
-    shows(world, PLAN, &[exists, "Créer 3 départs"]).await;
+    shows(&world.browser, PLAN, &[exists, "Créer 3 départs"]).await;
 
     for (until, summary, button) in [
         ("2090-05-05", "Choisissez des jours, et une date après ce départ.", "Créer les départs"),
@@ -56,11 +58,11 @@ async fn the_form_says_what_a_repetition_comes_to(world: &World, id: &str) {
         ("2090-12-01", &format!("{exists} Au plus 28 départs à la fois."), "Créer les départs"),
         ("2090-05-19", exists, "Créer 1 départ"),
     ] {
-        set(world, "repeat-until", until).await;
-        shows(world, PLAN, &[summary, button]).await;
+        edit(&world.browser, "repeat-until", until).await;
+        shows(&world.browser, PLAN, &[summary, button]).await;
     }
     world.browser.click("[data-testid=repeat-form] .choice").await;
-    shows(world, PLAN, &[exists, "Créer 3 départs"]).await;
+    shows(&world.browser, PLAN, &[exists, "Créer 3 départs"]).await;
 }
 
 async fn the_repetitions_resemble_their_draft(world: &World, provider: &Client, id: &str) {
@@ -90,21 +92,21 @@ async fn days_on_sale(provider: &Client) -> Vec<String> {
 
 async fn the_chosen_drafts_go_on_sale_and_come_back(world: &World, provider: &Client) {
     let browser = &world.browser;
-    shows(world, DRAFTS, &["6 brouillons sont prêts à être publiés."]).await;
+    shows(browser, DRAFTS, &["6 brouillons sont prêts à être publiés."]).await;
     browser.click("[data-testid=notice-action]").await;
     let to_amos =
         ["ven. 5", "lun. 8", "ven. 12", "lun. 15", "ven. 19"].map(|day| format!("Alma → Amos, {day} mai, 10:00 (Bus)"));
-    shows(world, "label:has([data-testid=draft]:checked)", &to_amos.each_ref().map(String::as_str)).await;
+    shows(browser, "label:has([data-testid=draft]:checked)", &to_amos.each_ref().map(String::as_str)).await;
     browser.click("[data-testid=all-drafts]").await;
-    shows(world, "dialog[open] :is(:checked, button)", &["En rester là", "Publier (0)"]).await;
+    shows(browser, "dialog[open] :is(:checked, button)", &["En rester là", "Publier (0)"]).await;
     browser.click(DECLINE).await;
 
     browser.click("[data-testid=publish-drafts]").await;
-    shows(world, ACCEPT, &["Publier (6)"]).await;
+    shows(browser, ACCEPT, &["Publier (6)"]).await;
     browser.click(".draft-choices label:nth-child(3) input").await;
     browser.click(ACCEPT).await;
     notice_says(world, "5 départs sont publiés.").await;
-    shows(world, DRAFTS, &[]).await;
+    shows(browser, DRAFTS, &[]).await;
     assert_eq!(days_on_sale(provider).await, ["05", "08", "12", "15", "19"]);
 
     browser.click("[data-testid=undo]").await;
@@ -115,15 +117,15 @@ async fn the_chosen_drafts_go_on_sale_and_come_back(world: &World, provider: &Cl
 async fn a_withdrawn_departure_with_passengers_is_no_draft(world: &World) {
     act(world, "v-mtl-qc", "unpublish").await;
     notice_says(world, &format!("{EXPRESS} n’est plus publié. Les réservations existantes restent valables.")).await;
-    shows(world, &format!("{ROW} .fleet-state"), &["non publié"]).await;
-    shows(world, DRAFTS, &["6 brouillons sont prêts à être publiés."]).await;
-    shows(world, "[data-testid=provider-figures] dd", &["9", "2", "36", "1", "2,8 %"]).await;
+    shows(&world.browser, &format!("{ROW} .fleet-state"), &["non publié"]).await;
+    shows(&world.browser, DRAFTS, &["6 brouillons sont prêts à être publiés."]).await;
+    shows(&world.browser, "[data-testid=provider-figures] dd", &["9", "2", "36", "1", "2,8 %"]).await;
     let actions = ["publish", "vehicle-menu", "edit", "copy", "repeat", "call-off", "delete"];
-    yields(world, &format!("{ROW} .fleet-actions [data-testid]"), "one.dataset.testid", &actions).await;
+    yields(&world.browser, &format!("{ROW} .fleet-actions [data-testid]"), "one.dataset.testid", &actions).await;
 
     act(world, "v-mtl-qc", "publish").await;
     notice_says(world, &format!("{EXPRESS} est publié : ses places peuvent être réservées.")).await;
-    shows(world, &format!("{ROW} .fleet-state"), &["publié"]).await;
+    shows(&world.browser, &format!("{ROW} .fleet-state"), &["publié"]).await;
 }
 
 async fn a_departure_with_passengers_is_called_off_in_place_of_being_deleted(world: &World, user: &Client) {
@@ -137,31 +139,31 @@ async fn a_departure_with_passengers_is_called_off_in_place_of_being_deleted(wor
         "Conserver",
         "Annuler le départ",
     ];
-    shows(world, QUESTION, &question).await;
+    shows(&world.browser, QUESTION, &question).await;
 
     let longest = "n".repeat(200);
     for (reason, problem) in [(" ", "Ce champ est obligatoire."), (&format!("{longest}n"), "Au plus 200 caractères.")]
     {
-        set(world, "call-off-reason", reason).await;
+        edit(&world.browser, "call-off-reason", reason).await;
         world.browser.click(ACCEPT).await;
-        shows(world, ".field-problem", &[problem]).await;
+        shows(&world.browser, ".field-problem", &[problem]).await;
     }
-    set(world, "call-off-reason", &longest).await;
+    edit(&world.browser, "call-off-reason", &longest).await;
     world.browser.click(ACCEPT).await;
     notice_says(world, &format!("{EXPRESS} est annulé. Ses passagers en lisent le motif sur leur billet.")).await;
 
     act(world, "v-mtl-qc", "show-seats").await;
     let row = format!("{ROW} :is(.fleet-state, .fleet-reason, .seats, .call-off-note)");
-    shows(world, &row, &["annulé", &format!("Motif : {longest}")]).await;
-    shows(world, "[data-testid=provider-figures] dd", &["9", "2", "28", "0", "0 %"]).await;
+    shows(&world.browser, &row, &["annulé", &format!("Motif : {longest}")]).await;
+    shows(&world.browser, "[data-testid=provider-figures] dd", &["9", "2", "28", "0", "0 %"]).await;
 }
 
 async fn a_departure_without_passengers_is_called_off(world: &World) {
     act(world, "v-mtl-shk", "call-off").await;
     let without_the_last_reason = ["La vente s’arrête. Aucune place n’est réservée.", ""];
-    shows(world, "dialog[open] :is(form > p, input)", &without_the_last_reason).await;
+    shows(&world.browser, "dialog[open] :is(form > p, input)", &without_the_last_reason).await;
 
-    set(world, "call-off-reason", "Panne").await;
+    edit(&world.browser, "call-off-reason", "Panne").await;
     world.browser.click(ACCEPT).await;
     notice_says(world, &format!("{SHUTTLE} est annulé : il n’est plus en vente et aucune place n’est réservée.")).await;
 }
@@ -177,10 +179,10 @@ async fn a_draft_is_deleted_after_a_question(world: &World, id: &str) {
         "Conserver",
         "Supprimer le départ",
     ];
-    shows(world, QUESTION, &question).await;
+    shows(&world.browser, QUESTION, &question).await;
 
     world.browser.click(ACCEPT).await;
     notice_says(world, &format!("{name} a été supprimé.")).await;
-    shows(world, &row(id), &[]).await;
+    shows(&world.browser, &row(id), &[]).await;
     assert!(!world.browser.address().await.contains(id));
 }
