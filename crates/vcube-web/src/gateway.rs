@@ -32,7 +32,7 @@ use crate::failure::Failure;
 use crate::node::Node;
 use crate::proxies::Caller;
 use crate::server::places::{Place, Places};
-use crate::siblings::{self, Agreement, Finding, Lineup, Sibling};
+use crate::siblings::{self, Agreement, Lineup, Sibling};
 use crate::upstream::{Connector, UpstreamBody};
 use crate::{headers, listing, maintenance, request};
 use references::{Call, References};
@@ -235,11 +235,12 @@ impl Gateway {
         self.nodes.iter().position(|node| node.upstream.address == address)
     }
 
-    /// Returns whether every node is silent here, while another gateway reaches them. A page asks that one only if it is told
-    /// that the node cannot be reached, so a call must not be left to hang.
-    fn is_cut_off(&self) -> bool {
-        let reaches_nodes = |finding: Finding| finding.state == siblings::State::Up && finding.nodes == Agreement::Same;
-        self.nodes.iter().all(Node::is_silent) && self.siblings.iter().map(Sibling::finding).any(reaches_nodes)
+    /// Returns whether a node is silent here, while another gateway reaches it. A page asks that one only if it is told that the
+    /// node cannot be reached, so a call must not be left to hang.
+    fn is_cut_off_from(&self, node: &Node) -> bool {
+        let agreeing = self.siblings.iter().filter(|sibling| sibling.finding().nodes == Agreement::Same);
+        let mut reached = agreeing.flat_map(Sibling::answering).filter_map(|key| self.index_of(&key));
+        !self.siblings.is_empty() && node.is_silent() && reached.any(|index| self.nodes[index].key == node.key)
     }
 
     async fn pass_on(
@@ -252,7 +253,7 @@ impl Gateway {
     ) -> Result<Response, Failure> {
         let (mut head, body) = request.into_parts();
         let route = contract::route(&head.method, call.split('?').next().unwrap_or_default())?;
-        if self.is_cut_off() {
+        if self.is_cut_off_from(node) {
             return Err(Failure::Unreachable { cause: Cause::NoRoute, detail: Cause::NoRoute.words().into() });
         }
 

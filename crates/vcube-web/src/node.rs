@@ -121,6 +121,11 @@ impl Node {
         locked(&self.health).clone()
     }
 
+    /// Returns whether the node has passed a check so recently that no gateway can have found it silent since.
+    pub fn has_just_answered(&self) -> bool {
+        locked(&self.health).heard_at.is_some_and(|at| at.elapsed() < crate::check::CHECK_TIMEOUT)
+    }
+
     /// Returns whether the node is down without refusing connections.
     pub fn is_silent(&self) -> bool {
         let health = locked(&self.health);

@@ -11,7 +11,7 @@
 //! - `nodes` compares its list with this gateway's, position by position: `same`, `other_order`, `other_nodes`, or `unknown`, as for a lost
 //!   gateway or another kind of server.
 //! - `machines` has the same values, but ignores the order of nodes that all have names.
-//! - `own` and `bookings` are for the other gateways: the keys of the nodes, the order of the private addresses with a digest of 16 bits (of
+//! - `own` and `bookings` are for the other gateways: the keys of the nodes and of those that answer, the order of the private addresses with a digest of 16 bits (of
 //!   their aliases, where there is a secret), the age of the last booking, and the failures since.
 //! - `clocks` has the time of the machine and that of the record, by which the others check theirs.
 

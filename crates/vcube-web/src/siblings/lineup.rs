@@ -26,6 +26,9 @@ pub struct Lineup {
     /// The key of each node. Earlier versions have none.
     #[serde(default)]
     pub keys: Vec<String>,
+    /// The keys of the nodes that have just answered. Earlier versions have none.
+    #[serde(default)]
+    answering: Vec<String>,
     /// Whether every node has a name.
     #[serde(default)]
     are_named: bool,
@@ -47,6 +50,7 @@ impl Lineup {
     pub fn of(nodes: &[Node], aliases: &[String]) -> Self {
         Self {
             keys: nodes.iter().map(|node| node.key.clone()).collect(),
+            answering: nodes.iter().filter(|node| node.has_just_answered()).map(|node| node.key.clone()).collect(),
             are_named: nodes.iter().all(Node::is_named),
             ..Self::new(aliases, &nodes.iter().map(Node::health).collect::<Vec<_>>())
         }
@@ -65,6 +69,7 @@ impl Lineup {
             ranks: addresses.iter().map(|address| sorted.iter().filter(|other| **other < address).count()).collect(),
             ids: healths.iter().map(id).collect(),
             keys: Vec::new(),
+            answering: Vec::new(),
             are_named: false,
         }
     }

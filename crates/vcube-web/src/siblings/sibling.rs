@@ -41,6 +41,8 @@ struct Known {
     clocks: Option<Heard>,
     /// Its keys, each with the address at which this gateway reaches that machine. They outlast its loss, as its pages do.
     keys: Vec<(String, NodeAddress)>,
+    /// Its keys of the nodes that it reached when it was last checked.
+    answering: Vec<String>,
 }
 
 /// What the checks of a gateway have shown.
@@ -107,6 +109,11 @@ impl Sibling {
         locked(&self.known).keys.iter().find(|(known, _)| known == key).map(|(_, address)| address.clone())
     }
 
+    /// Returns its keys of the nodes that it reaches.
+    pub fn answering(&self) -> Vec<String> {
+        locked(&self.known).answering.clone()
+    }
+
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, which have these `addresses`, and
     /// logs what has changed.
     pub async fn check(self, own: Arc<Lineup>, addresses: Arc<[NodeAddress]>) {
@@ -121,11 +128,13 @@ impl Sibling {
         let bookings = Latest::deserialize(&body["bookings"]).ok();
         let clocks = Clocks::deserialize(&body["clocks"]).ok().and_then(|clocks| clocks.heard(began));
         let keys = Vec::<String>::deserialize(&body["own"]["keys"]).unwrap_or_default();
+        let answering = Vec::<String>::deserialize(&body["own"]["answering"]).unwrap_or_default();
         let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
 
         locked(&self.known).record(result.ok(), bookings, began);
         locked(&self.known).take_keys(keys, &addresses);
+        locked(&self.known).answering = answering;
         if clocks.is_some() {
             locked(&self.known).clocks = clocks;
         }
@@ -171,9 +180,8 @@ impl Known {
         let booked_at = succeeded_ms_ago.map(|ms| began.saturating_sub(Duration::from_millis(ms)));
         let out_since = (finding.state != State::Up).then(|| self.out_since.unwrap_or(began));
         let keys = std::mem::take(&mut self.keys);
-        let reason = String::new();
         let clocks = self.clocks;
-        *self = Self { finding, failing_since: None, reason, out_since, booked_at, failed_in_a_row, clocks, keys };
+        *self = Self { finding, out_since, booked_at, failed_in_a_row, clocks, keys, ..Self::default() };
     }
 
     /// Takes the `keys` that the last check has brought, if it has shown that they are those of the nodes at these `addresses`.

@@ -75,7 +75,7 @@ async fn a_gateway_that_reaches_no_node_and_one_that_is_lost_are_each_logged_onc
 
 /// Regression test: the page waited for such a gateway, and took the nodes behind it for dead.
 #[tokio::test]
-async fn a_gateway_that_alone_hears_from_no_node_says_so_at_once() {
+async fn a_gateway_that_alone_does_not_hear_from_a_node_says_so_at_once() {
     let mut gates = Vec::new();
     let mut nodes = Vec::new();
     for _ in 0..2 {
@@ -87,17 +87,18 @@ async fn a_gateway_that_alone_hears_from_no_node_says_so_at_once() {
         gates.push(gate);
         nodes.push(node(Router::new().fallback(answer)).await);
     }
-    let [first, _second] = start([&nodes[..1], &nodes[1..]], &[]);
+    let other = node(Router::new().fallback(async || Json(json!({ "nodeId": 1 })))).await;
+    let [first, _second] = start([&[nodes[0], other], &[nodes[1], other]], &[]);
     wait_for(&first, &[["up", "same"], ["up", "same"]]).await;
 
     gates[0].send(false).unwrap();
-    wait_for(&first, &[["no_node", "same"], ["up", "same"]]).await;
+    first.wait_for_log("is down").await;
     let answer = first.ask("GET /node/0/api/health", &[]).await;
     assert_eq!((answer.status.as_u16(), answer.text.contains("no_route")), (502, true), "{}", answer.text);
 
     gates[0].send(true).unwrap();
-    wait_for(&first, &[["up", "same"], ["up", "same"]]).await;
-    assert_eq!(first.ask("GET /node/0/api/health", &[]).await.status, 200);
+    let is_served = async || (first.ask("GET /node/0/api/health", &[]).await.status == 200).then_some(());
+    eventually("the node is served again", is_served).await;
 }
 
 /// Regression test: the log kept "refused" for a gateway that had started with an untrusted certificate.
