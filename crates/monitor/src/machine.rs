@@ -194,7 +194,9 @@ impl Monitor {
 
     /// A stop follows from the checks alone, so that no client can change `/health`. What bookings show is `FailingBookings`.
     fn stop(&self, diagnosis: &Diagnosis<'_>) -> Finding {
-        diagnosis.stop(|node| self.tracks.nodes[node].serves_observer())
+        // A node that serves the page's own calls may fail nothing but the requests for its report.
+        let has_served_call = |node: usize| self.evidence[node].facts().is_some_and(|facts| facts.has_served_call);
+        diagnosis.stop(|node| self.tracks.nodes[node].serves_observer() || has_served_call(node))
     }
 
     /// Returns whether the gateways may be about to disprove a stop that a page infers only from the silence of nodes.

@@ -101,6 +101,8 @@ pub struct NodeFacts {
     /// A gateway has made the checks.
     pub(crate) is_of_gateway: bool,
     pub(crate) is_avoided_for_calls: bool,
+    /// The last call that the page itself has made to it has succeeded.
+    pub(crate) has_served_call: bool,
     pub(crate) slow_reads: Option<Duration>,
     pub(crate) is_foreign: bool,
     pub(crate) same_as: Option<usize>,
@@ -123,6 +125,7 @@ impl Default for NodeFacts {
             check: None,
             is_of_gateway: false,
             is_avoided_for_calls: false,
+            has_served_call: false,
             slow_reads: None,
             is_foreign: false,
             same_as: None,
@@ -145,6 +148,7 @@ impl NodeFacts {
             reason: node.reason,
             check: node.checks.last().copied(),
             is_avoided_for_calls: is_avoided_for_calls(node),
+            has_served_call: node.latest_request == Some(true),
             slow_reads: node.slower.map(|slower| slower.latency),
             is_foreign: node.foreign,
             same_as: node.same_as,

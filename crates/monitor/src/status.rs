@@ -237,12 +237,12 @@ impl Status {
     }
 
     pub fn healthy(&self) -> usize {
-        self.nodes.iter().filter(|node| node.is_healthy()).count()
+        self.nodes.iter().filter(|node| node.is_healthy()).count().saturating_sub(self.counted_twice())
     }
 
     /// Returns how many nodes are healthy or coming back. A majority can count on both.
     pub fn working(&self) -> usize {
-        self.nodes.iter().filter(|node| node.works()).count()
+        self.nodes.iter().filter(|node| node.works()).count().saturating_sub(self.counted_twice())
     }
 
     pub fn answering(&self) -> usize {

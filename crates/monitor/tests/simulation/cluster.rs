@@ -59,6 +59,7 @@ pub enum Effect {
 pub enum Request {
     Check,
     Report,
+    Read,
     Booking,
 }
 

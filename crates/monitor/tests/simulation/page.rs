@@ -1,7 +1,7 @@
 //! An administrator's page in virtual time: the real failover, monitor, schedule, notifier and merge. It moves the cluster and the
 //! gateways along.
 
-use failover::{Action, Answer, Duration, Event, Failover, NodeUrl, Policy, Timestamp};
+use failover::{Action, Answer, CallId, CallSpec, Duration, Event, Failover, NodeUrl, Policy, Timestamp};
 use monitor::{
     Alert, Demand, Experience, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Problem, Recorded,
     Reply, Schedule, Sight, Status, Task,
@@ -104,6 +104,11 @@ impl Page {
     pub fn hear_of_record(&mut self, recorded: Recorded) {
         self.monitor.handle([Observation::Recorded(Some(recorded))], self.now);
         self.pass(15);
+    }
+
+    /// Makes a read of the page's own, as for the figures of `/admin`.
+    pub fn read(&mut self) {
+        self.core.handle(self.now, Event::Submit { call: CallId(self.now.as_millis()), spec: CallSpec::READ });
     }
 
     pub fn reload(&mut self) {
@@ -245,14 +250,15 @@ impl Page {
             Action::StartProbe { probe, node, .. } => {
                 let node = self.core.index_of(node).expect("a listed node");
                 let effect = self.response(node, Request::Check);
-                let answer = |status| failover::Reply::Answer(Answer { status, ..Answer::default() });
-                let (reply, report) = match effect {
-                    Effect::Delay(_) => (answer(200), Some(self.cluster.health(node))),
-                    Effect::Fail => (answer(500), None),
-                    Effect::Refuse | Effect::Hang => (failover::Reply::NetworkError, None),
-                };
-                self.arriving.push((self.now + effect.took(), Event::ProbeEnded { probe, reply, report }));
+                let report = matches!(effect, Effect::Delay(_)).then(|| self.cluster.health(node));
+                let ended = Event::ProbeEnded { probe, reply: reply_of(effect), report };
+                self.arriving.push((self.now + effect.took(), ended));
                 self.requests += 1;
+            }
+            Action::StartAttempt { attempt, node, .. } => {
+                let effect = self.response(self.core.index_of(node).expect("a listed node"), Request::Read);
+                let ended = Event::AttemptEnded { attempt, reply: reply_of(effect) };
+                self.arriving.push((self.now + effect.took(), ended));
             }
             Action::StartControl { control } => {
                 self.arriving.push((self.now, Event::ControlEnded { control, reached: true }))
@@ -290,5 +296,14 @@ impl Page {
             self.alerts.push(alert);
             self.alerted = now;
         }
+    }
+}
+
+fn reply_of(effect: Effect) -> failover::Reply {
+    let answer = |status| failover::Reply::Answer(Answer { status, ..Answer::default() });
+    match effect {
+        Effect::Delay(_) => answer(200),
+        Effect::Fail => answer(500),
+        Effect::Refuse | Effect::Hang => failover::Reply::NetworkError,
     }
 }

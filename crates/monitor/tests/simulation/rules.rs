@@ -174,6 +174,7 @@ fn a_dead_node_whose_proxy_asks_another_one_is_down_and_no_spare() {
         let page = after(15, &[(node, FallsBackTo(other))]);
         for status in [page.status(), page.gateways[0].status()] {
             assert_eq!((status.bookings, status.may_fail()), (Bookings::Yes, Some(0)), "{node} to {other}");
+            assert_eq!((status.healthy(), status.working()), (2, 2), "{node} to {other}");
         }
         assert_eq!((problems(&page), remedies(&page)), (vec![Key::UnlistedDown], vec![(Remedy::Start, Vec::new())]));
     }
@@ -313,6 +314,25 @@ fn bookings_that_succeed_continue_although_no_node_gives_its_report() {
     page.cluster.defects.extend([0, 1, 2].map(|node| (node, Requests(Class::Reports, Effect::Fail, 100))));
     page.pass(30);
     assert_eq!(page.status().bookings, Bookings::Yes);
+}
+
+#[test]
+fn without_a_gateway_failing_reports_are_a_stop_only_if_the_reads_of_the_page_fail_too() {
+    for effect in [Effect::Fail, Effect::Hang, Effect::Refuse] {
+        for (class, bookings, stops) in [(Class::Reports, Bookings::Unknown, 0), (Class::Calls, Bookings::No, 1)] {
+            let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+            for round in 0..6 {
+                if round == 2 {
+                    page.cluster.defects.extend([0, 1, 2].map(|node| (node, Requests(class, effect, 100))));
+                }
+                page.read();
+                page.pass(10);
+            }
+
+            let seen = (page.status().bookings, page.told(Key::Stopped).0);
+            assert_eq!(seen, (bookings, stops), "{class:?} {effect:?}");
+        }
+    }
 }
 
 /// Regression test: the page alerted of a stop before it had read the record again.
