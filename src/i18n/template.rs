@@ -73,13 +73,18 @@ impl<const N: usize> Counted<N> {
 
 fn fill(text: &str, values: &[&str]) -> String {
     let mut filled = String::with_capacity(text.len() + values.len() * 16);
-    let mut letters = text.chars();
+    let mut letters = text.chars().peekable();
     while let Some(letter) = letters.next() {
         if letter == '{' {
             let place = letters.next().and_then(|digit| digit.to_digit(10));
             let value = place.and_then(|place| values.get(place as usize)).copied().unwrap_or_default();
             filled.push_str(&isolated(value));
             letters.next();
+
+            // A server's message, or an abbreviation, may end the sentence by itself.
+            if value.ends_with(['.', '!', '?', '…']) {
+                letters.next_if_eq(&'.');
+            }
         } else {
             filled.push(letter);
         }
@@ -143,6 +148,15 @@ fn upper_case(letter: char) -> String {
 mod tests {
     use super::super::speaking;
     use super::*;
+
+    #[test]
+    fn a_value_that_ends_a_sentence_gets_no_second_full_stop() {
+        let template: Template<1> = t("Refused: {0}. Try again.");
+
+        assert_eq!(template.fill(["sold out"]), "Refused: sold out. Try again.");
+        assert_eq!(template.fill(["Sold out."]), "Refused: Sold out. Try again.");
+        assert_eq!(template.fill(["Sold out!"]), "Refused: Sold out! Try again.");
+    }
 
     const MOVED: Template<2> = t("{1} → {0}, {1} ✓");
 
