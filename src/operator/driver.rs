@@ -100,12 +100,12 @@ impl Driver {
             let list = lists.get();
             operator.cluster.track();
             let demand = self.demand();
-            let sight = self.sight();
+            let own = [Observation::Sight(self.sight()), Observation::Read(operator.has_read.get())];
             untrack(|| {
                 if list != self.state.read_value().list {
                     self.begin_list(list);
                 }
-                self.tell(facts(operator).chain([Observation::Sight(sight)]).collect());
+                self.tell(facts(operator).chain(own).collect());
                 self.begin_tasks(demand);
             });
         });

@@ -69,6 +69,8 @@ pub(crate) struct Operator {
     absences: RwSignal<Absences>,
     matrix: RwSignal<OpinionMatrix>,
     round: RwSignal<Round>,
+    /// Whether the last of the open page's regular reads has succeeded.
+    has_read: RwSignal<bool>,
     /// What the open page displays.
     focus: RwSignal<Vec<Focus>>,
     running: StoredValue<Running>,
@@ -112,6 +114,7 @@ impl Operator {
             absences: RwSignal::default(),
             matrix: RwSignal::default(),
             round: RwSignal::default(),
+            has_read: RwSignal::default(),
             focus: RwSignal::default(),
             running: StoredValue::new(Running { parent: Owner::current(), driver: None, users: 0, lay_out: None }),
         }
@@ -164,6 +167,14 @@ impl Operator {
     pub fn focus_on_reports(self) {
         self.focus_on(Focus::Reports);
         self.running.write_value().lay_out = Some(reports::matrix);
+    }
+
+    /// Takes a regular read as evidence that nodes serve while it `succeeds`, until the current owner is cleaned up.
+    pub fn follow_read(self, succeeds: impl Fn() -> bool + 'static) {
+        Effect::new(move |_| self.has_read.set(succeeds()));
+        on_cleanup(move || {
+            self.has_read.try_set(false);
+        });
     }
 
     /// Has the nodes and the gateways asked at once.

@@ -22,6 +22,7 @@ pub struct Monitor {
     evidence: Vec<Evidence>,
     tracks: Tracks,
     sight: Sight,
+    has_read: bool,
     /// When the observer started, or last was blind.
     sighted: Timestamp,
     /// Until then, no problem is confirmed.
@@ -44,6 +45,7 @@ impl Monitor {
             evidence: vec![Evidence::default(); nodes],
             tracks: Tracks { nodes: vec![NodeTracks::default(); nodes], ..Tracks::default() },
             sight: Sight::Clear,
+            has_read: false,
             sighted: now,
             reconnects_until: now,
             handled: now,
@@ -91,6 +93,7 @@ impl Monitor {
     fn observe(&mut self, observation: Observation, now: Timestamp) {
         match observation {
             Observation::Sight(sight) => self.sight = sight,
+            Observation::Read(has_succeeded) => self.has_read = has_succeeded,
             Observation::Recorded(recorded) => self.tracks.by_gateways = recorded,
             Observation::Bookings(experience) => self.tracks.experience = experience,
             Observation::Node(node, facts) => {
@@ -194,9 +197,9 @@ impl Monitor {
 
     /// A stop follows from the checks alone, so that no client can change `/health`. What bookings show is `FailingBookings`.
     fn stop(&self, diagnosis: &Diagnosis<'_>) -> Finding {
-        // A node that serves the page's own calls may fail nothing but the requests for its report.
-        let has_served_call = |node: usize| self.evidence[node].facts().is_some_and(|facts| facts.has_served_call);
-        diagnosis.stop(|node| self.tracks.nodes[node].serves_observer() || has_served_call(node))
+        // A node that serves the page's reads may fail nothing but the requests for its report.
+        let serves_reads = |node: &Evidence| self.has_read && node.facts().is_some_and(|facts| facts.has_served_call);
+        diagnosis.stop(|node| self.tracks.nodes[node].serves_observer() || serves_reads(&self.evidence[node]))
     }
 
     /// Returns whether the gateways may be about to disprove a stop that a page infers only from the silence of nodes.

@@ -21,6 +21,8 @@ pub enum Observation {
     Bookings(Experience),
     /// What the gateways have on record as lasting; `None` without a record. It holds until the next such observation.
     Recorded(Option<Recorded>),
+    /// Whether the last of a page's regular reads has succeeded. It holds until the next such observation.
+    Read(bool),
     Sight(Sight),
 }
 
@@ -101,7 +103,7 @@ pub struct NodeFacts {
     /// A gateway has made the checks.
     pub(crate) is_of_gateway: bool,
     pub(crate) is_avoided_for_calls: bool,
-    /// The last call that the page itself has made to it has succeeded.
+    /// It has served the page's last call to it. An error that all nodes answer alike is held against none.
     pub(crate) has_served_call: bool,
     pub(crate) slow_reads: Option<Duration>,
     pub(crate) is_foreign: bool,

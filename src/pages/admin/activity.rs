@@ -7,9 +7,10 @@ use leptos::prelude::*;
 use super::minute_bars::{HEIGHT, WIDTH, by_minute, path, top};
 use crate::api_service::endpoints::reservations::Reservation;
 use crate::components::section::{data_section, figures_section};
-use crate::data::Query;
+use crate::data::{Freshness, Query};
 use crate::i18n::admin::admin;
 use crate::i18n::format;
+use crate::operator::Operator;
 use crate::routes::AppRoute;
 
 /// The shortest refresh interval of the seats.
@@ -93,6 +94,9 @@ pub(super) fn activity() -> impl IntoView {
 /// Renders the number of active reservations and of free seats in one line.
 fn seats(active: Memo<Option<usize>>) -> impl IntoView {
     let stats = Query::new(|api| api.admin_stats()).start_for_operator(SEATS_EVERY);
+    let freshness = stats.request().freshness();
+    expect_context::<Operator>().follow_read(move || freshness.get() == Freshness::Ready);
+
     let words = move || {
         let number = |value: Option<u64>| value.map_or_else(|| format::ABSENT.to_owned(), format::integer);
         let active = number(active.get().map(|active| active as u64));

@@ -168,6 +168,16 @@ fn a_node_that_others_name_but_that_follows_in_the_same_term_is_not_the_leader()
 }
 
 #[test]
+fn of_two_nodes_that_claim_to_lead_the_one_with_the_higher_term_does_wherever_it_is_listed() {
+    for (terms, leader) in [([2, 1], 0), ([1, 2], 1)] {
+        let reports = (0..).zip(terms).map(|(id, term)| Some(report(id, Role::Leader, term, id))).collect();
+        let mut world = World::reporting(reports, 7);
+        world.advance(100);
+        assert_eq!(world.snapshot().leader, Some(leader));
+    }
+}
+
+#[test]
 fn a_leader_that_is_slow_to_read_from_still_gets_the_writes() {
     let mut world = led_by_the_first();
     world.nodes[0] = Behaviour::Answers { after_ms: 300 };

@@ -1,7 +1,9 @@
 //! An administrator's page in virtual time: the real failover, monitor, schedule, notifier and merge. It moves the cluster and the
 //! gateways along.
 
-use failover::{Action, Answer, CallId, CallSpec, Duration, Event, Failover, NodeUrl, Policy, Timestamp};
+use failover::{
+    Action, Answer, AttemptId, CallId, CallResult, CallSpec, Duration, Event, Failover, NodeUrl, Policy, Timestamp,
+};
 use monitor::{
     Alert, Demand, Experience, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Problem, Recorded,
     Reply, Schedule, Sight, Status, Task,
@@ -40,6 +42,8 @@ pub struct Page {
     notifier: Notifier,
     arriving: Vec<(Timestamp, Event)>,
     asked: Vec<Option<(Timestamp, Observation)>>,
+    /// The attempts of reads that were served.
+    served: Vec<AttemptId>,
     revision: u64,
 }
 
@@ -68,6 +72,7 @@ impl Page {
             notifier: Notifier::new(None, now),
             arriving: Vec::new(),
             asked: vec![None; urls.len()],
+            served: Vec::new(),
             revision: 0,
         }
     }
@@ -257,8 +262,17 @@ impl Page {
             }
             Action::StartAttempt { attempt, node, .. } => {
                 let effect = self.response(self.core.index_of(node).expect("a listed node"), Request::Read);
+                if matches!(effect, Effect::Delay(_)) {
+                    self.served.push(attempt);
+                }
+
                 let ended = Event::AttemptEnded { attempt, reply: reply_of(effect) };
                 self.arriving.push((self.now + effect.took(), ended));
+            }
+            Action::Complete { completion, .. } => {
+                let has_succeeded =
+                    matches!(completion.result, CallResult::Answered { attempt } if self.served.contains(&attempt));
+                self.monitor.handle([Observation::Read(has_succeeded)], self.now);
             }
             Action::StartControl { control } => {
                 self.arriving.push((self.now, Event::ControlEnded { control, reached: true }))

@@ -80,6 +80,9 @@ async fn gateways_with_named_nodes_agree_in_any_order() {
     let report = json_at(&first, "/gateways.json").await["gateways"][1].clone();
     assert_eq!([&report["machines"], &report["nodes"]], ["same", "other_order"], "earlier pages are still warned");
     assert!(!first.log().contains("another order"), "{}", first.log());
+
+    let metrics = first.metrics().await;
+    assert!(metrics.contains(&format!("vcube_sibling_same_nodes{{gateway=\"http://{b}\"}} 1")), "{metrics}");
 }
 
 #[tokio::test]

@@ -299,6 +299,13 @@ async fn an_administrator_filters_the_reservations_by_status_and_a_link_keeps_th
         let chosen = "return document.querySelector('[data-testid=reservations-status]').value";
         assert_eq!(world.browser.run(chosen).await, serde_json::Value::from(status));
     }
+
+    world.open("/admin?status=COMMITTED").await;
+    world.browser.wait_for("the first rows", &format!("{listed}.split(',').length === 20")).await;
+    world.browser.click("[data-testid=all-reservations] [data-testid=show-more]").await;
+    let labelled = r"return [...document.querySelectorAll('[data-testid=reservation] td:first-of-type')]
+                     .filter(seat => /^\d+[A-Z]$/.test(seat.innerText.trim())).length === 23";
+    world.browser.wait_for("the labels of the added seats", labelled).await;
 }
 
 #[tokio::test]

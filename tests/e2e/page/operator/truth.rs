@@ -8,6 +8,7 @@ use reference_cluster::harness::proxy::Fault;
 use serde_json::json;
 
 use super::maintenance::{ALERTS, row};
+use crate::support::answers::{answer_with, turn};
 use crate::support::browser::Look;
 use crate::support::world::World;
 
@@ -176,6 +177,31 @@ async fn a_page_that_opens_while_a_node_behind_a_proxy_is_unreachable_does_not_c
     world.browser.reload().await;
     world.browser.wait_for_element(&row(node, "[data-problems=unreachable]")).await;
     world.browser.wait_for_element(&format!("{SITUATION}[data-bookings=yes][data-may-fail='0']")).await;
+}
+
+#[tokio::test]
+async fn failing_reports_are_a_stop_only_when_the_reads_of_the_page_fail_too() {
+    let world = World::with(ClusterOptions::default(), Look { language: "en", ..Look::default() }).await;
+    let browser = &world.browser;
+    let failing = "if (turn === 'reports' ? path === '/api/cluster/view' : turn && path !== '/api/health') \
+                   return {status: 500, json: {}};";
+    answer_with(browser, failing).await;
+    world.log_in("admin").await;
+    browser.wait_for_element(&format!("{SITUATION}[data-bookings=yes] [data-kind=agree]")).await;
+
+    turn(browser, "reports").await;
+    browser.click("[data-testid=nodes-refresh]").await;
+    for node in 0..3 {
+        browser.wait_for_element(&row(node, "[data-problems=failing-calls]")).await;
+    }
+
+    // Five more rounds outlast the hold time of a stop.
+    browser.run("asked['GET /api/cluster/view'] = 0").await;
+    browser.wait_for("five rounds", "return asked['GET /api/cluster/view'] >= 15").await;
+    assert_eq!(browser.count(&format!("{SITUATION}[data-bookings=unknown]")).await, 1);
+
+    turn(browser, "calls").await;
+    browser.wait_for_element(&format!("{SITUATION}[data-bookings=no]")).await;
 }
 
 /// Regression test: this caused four incidents "Bookings stopped" and nine notifications in a minute.
