@@ -84,7 +84,7 @@ pub async fn measure(api: ApiService, nodes: Vec<(usize, Arc<str>)>, signed: boo
 
 async fn measure_node(api: ApiService, index: usize, url: &str, signed: bool) -> NodeMeasurement {
     let nothing = NodeMeasurement { streams: open_streams(url).await, ..NodeMeasurement::default() };
-    let (first, is_zone_guessed) = match ask_with_zone(api, index, 0, false).await {
+    let (first, is_zone_guessed) = match insist(api, index, 0, false).await {
         Ok(first) => first,
         Err(NoReading::Silence) if browser::reach(&topology::address_of(url), REACH_LIMIT).await == Reach::Answers => {
             return NodeMeasurement { access: Access::Closed, ..nothing };
@@ -102,7 +102,7 @@ async fn measure_node(api: ApiService, index: usize, url: &str, signed: bool) ->
         return plain;
     }
     for question in 0..*QUESTIONS.end() {
-        if matches!(ask(api, index, question, true).await, Err(NoReading::Silence)) {
+        if matches!(insist(api, index, question, true).await, Err(NoReading::Silence)) {
             return NodeMeasurement { access: Access::Closed, ..plain };
         }
     }
@@ -135,6 +135,19 @@ enum NoReading {
 /// Reads the clock of a node. The node's own error response counts as an answer.
 async fn ask(api: ApiService, index: usize, question: usize, signed: bool) -> Result<ClockReading, NoReading> {
     Ok(ask_with_zone(api, index, question, signed).await?.0)
+}
+
+/// Like [`ask_with_zone`], but tries twice. One request may be lost to a busy moment, as while the page opens.
+async fn insist(
+    api: ApiService,
+    index: usize,
+    question: usize,
+    signed: bool,
+) -> Result<(ClockReading, bool), NoReading> {
+    match ask_with_zone(api, index, question, signed).await {
+        Ok(reading) => Ok(reading),
+        Err(_) => ask_with_zone(api, index, question, signed).await,
+    }
 }
 
 /// Like [`ask`], and returns whether the zone of the node's time had to be guessed.

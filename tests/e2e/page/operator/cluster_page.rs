@@ -9,6 +9,7 @@ use reference_cluster::harness::cluster::ClusterOptions;
 use serde_json::{Value, json};
 
 use crate::interface::accessibility::{ENTER, axe, check, check_in_both_languages, tab_to};
+use crate::support::answers::answer_with;
 use crate::support::browser::{Look, js};
 use crate::support::world::World;
 
@@ -398,4 +399,18 @@ async fn the_page_has_no_violation_whatever_is_the_case_and_fits_the_narrowest_s
         assert!(over.as_f64().is_some_and(|over| over <= 0.0), "{over} px");
         world.browser.run("document.querySelector('[data-testid=language]').click()").await;
     }
+}
+
+/// Regression test: on a busy machine, the check of access left a node out.
+#[tokio::test]
+async fn a_node_is_accessible_although_one_request_of_the_measurement_is_lost() {
+    let world = World::start().await;
+    let lose_the_first = "if (path !== '/api/metrics/raft/current' || window.hasLost) return;
+                          window.hasLost = true;
+                          throw new TypeError('Failed to fetch');";
+    answer_with(&world.browser, lose_the_first).await;
+    world.give_session("admin").await;
+
+    world.open("/cluster").await;
+    world.browser.wait_for_text("[data-check=cors][data-grade=pass]", "3 nœuds").await;
 }
