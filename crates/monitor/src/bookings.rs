@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use failover::Timestamp;
 
 use crate::policy::{
-    ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN, SERVED_IN_A_ROW,
-    STABLE_AFTER, TELLING_ATTEMPTS,
+    ELECTS_WITHIN, FAILED_TOGETHER_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN,
+    SERVED_IN_A_ROW, STABLE_AFTER, TELLING_ATTEMPTS,
 };
 use crate::relapses::Relapses;
 use crate::streak::Streak;
@@ -71,12 +71,20 @@ pub struct Ledger {
     explained: Streak,
     /// The nodes that have failed an attempt lately.
     suspects: BTreeMap<usize, Suspect>,
-    /// The bookings that have just failed, each with its node and its time.
-    unserved: VecDeque<(u64, usize, Timestamp)>,
+    unserved: VecDeque<Unserved>,
     succeeded_at: Option<Timestamp>,
     lost_at: Option<Timestamp>,
     /// The leader, and since when it is known.
     leader: (Option<Leader>, Timestamp),
+}
+
+/// A booking that has just failed at a node.
+#[derive(Debug)]
+struct Unserved {
+    booking: u64,
+    node: usize,
+    outcome: Outcome,
+    at: Timestamp,
 }
 
 #[derive(Debug, Default)]
@@ -161,7 +169,7 @@ impl Ledger {
         // A node that is restarted begins anew.
         let is_gone = |node: usize| status.nodes.get(node).is_none_or(NodeStatus::is_gone);
         self.suspects.retain(|node, suspect| !is_gone(*node) && (suspect.is_known_to_fail() || !is_excused(*node)));
-        self.unserved.retain(|(_, node, at)| now.since(*at) <= REPEATED_WITHIN && !is_excused(*node));
+        self.unserved.retain(|failed| now.since(failed.at) <= REPEATED_WITHIN && !is_excused(failed.node));
     }
 
     fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {
@@ -199,7 +207,7 @@ impl Ledger {
             if self.unserved.len() == MOST_REMEMBERED {
                 self.unserved.pop_front();
             }
-            self.unserved.push_back((booking, node, now));
+            self.unserved.push_back(Unserved { booking, node, outcome: attempt.outcome, at: now });
         }
     }
 
@@ -218,10 +226,14 @@ impl Ledger {
             suspect.serve(now);
         }
 
-        self.unserved.retain(|(unserved, failed_at, at)| {
-            let is_served = Some(*unserved) == booking;
-            if is_served && *failed_at != node && !has_failed_too {
-                self.suspects.entry(*failed_at).or_default().contrast(*at);
+        // An attempt that was lost to a fault of both nodes may time out long after the cure.
+        let has_failed_lately =
+            self.suspects.get(&node).is_some_and(|suspect| now.since(suspect.failed_at) < FAILED_TOGETHER_WITHIN);
+        self.unserved.retain(|failed| {
+            let is_served = Some(failed.booking) == booking;
+            let may_share_fault = has_failed_too || (has_failed_lately && failed.outcome == Outcome::Unanswered);
+            if is_served && failed.node != node && !may_share_fault {
+                self.suspects.entry(failed.node).or_default().contrast(failed.at);
             }
             !is_served
         });

@@ -7,6 +7,7 @@ use failover::{Duration, FailureReason, Timestamp, sort};
 use crate::evidence::{Claim, Evidence};
 use crate::policy::{ELECTS_WITHIN, HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
 use crate::problem::Finding;
+use crate::relapses::Relapses;
 use crate::status::majority;
 use crate::unlisted::Unlisted;
 use crate::{Contact, Failing, Fault, Leader, PeerReport};
@@ -19,6 +20,8 @@ pub struct Diagnosis<'a> {
     /// Whether each address stands for a node of this cluster. Of several addresses of one node, one does.
     members: Vec<bool>,
     fastest: Duration,
+    /// There are several nodes, and requests have failed lately at each.
+    have_all_erred: bool,
     /// When a node that answers last said that it follows a working leader.
     quorum_seen: Option<Timestamp>,
     /// The pairs of running nodes of which the first has failed to reach the second.
@@ -45,6 +48,7 @@ impl<'a> Diagnosis<'a> {
             by_peers: by_peers(nodes),
             members,
             fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
+            have_all_erred: nodes.len() > 1 && nodes.iter().all(|node| node.errors().occurrences() > 0),
             quorum_seen: None,
             failing_tests: BTreeSet::new(),
             failing_links: BTreeSet::new(),
@@ -213,6 +217,15 @@ impl<'a> Diagnosis<'a> {
             Some(false) => Finding::present_if(evidence.fails_only_checks(), Fault::FailingCalls(Failing::Checks)),
             None => Finding::Unknown,
         }
+    }
+
+    /// Returns how often requests to a node have begun to fail. If they have at every node, a page's own connection may be at fault.
+    pub fn errors(&self, node: usize) -> Relapses {
+        let is_of_gateway = self.nodes[node].facts().is_some_and(|facts| facts.is_of_gateway);
+        if self.have_all_erred && !is_of_gateway {
+            return Relapses::NONE;
+        }
+        self.nodes[node].errors()
     }
 
     /// If all nodes are slow, a page's own connection may be. It needs the word of a gateway, which `is_confirmed`.

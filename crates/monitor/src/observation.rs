@@ -161,6 +161,12 @@ impl NodeFacts {
         if let Some(health) = &node.health {
             facts.read(health);
         }
+
+        // A check that is answered with 429 passes, but the health is then still that of an earlier one.
+        if node.throttled_until > facts.reported_at {
+            facts.quorum.take_if(|has_quorum| *has_quorum);
+            facts.applied = None;
+        }
         facts
     }
 

@@ -76,7 +76,7 @@ impl Tracks {
         tracks.slow.update(Key::Slow(node), seen(slowness), now);
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
 
-        let relapses = tracks.relapses().or_more_frequent(diagnosis.evidence()[node].errors());
+        let relapses = tracks.relapses().or_more_frequent(diagnosis.errors(node));
         let occurrences = relapses.occurrences().max(if recurs_at_gateways { RECURS_FROM } else { 0 });
         let instability = Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences });
         tracks.unstable.update(Key::Unstable(node), instability, now);

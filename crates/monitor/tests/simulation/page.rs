@@ -28,6 +28,10 @@ pub struct Page {
     pub sight: Sight,
     pub delay: Duration,
     pub is_quiet: bool,
+    /// The nodes whose proxy answers this page with 429.
+    pub throttling: Vec<usize>,
+    /// This page's own connection loses its next request for the report of each of these nodes.
+    pub losing: Vec<usize>,
     pub alerts: Vec<Alert>,
     /// When the last one was raised.
     pub alerted: Timestamp,
@@ -61,6 +65,8 @@ impl Page {
             sight: Sight::Clear,
             delay: Duration::ZERO,
             is_quiet: false,
+            throttling: Vec::new(),
+            losing: Vec::new(),
             alerts: Vec::new(),
             alerted: now,
             incidents: Vec::new(),
@@ -211,7 +217,10 @@ impl Page {
     fn ask(&mut self, node: usize) {
         let effect = self.response(node, Request::Report);
         let took = effect.took();
+        let is_lost = self.losing.extract_if(.., |losing| *losing == node).count() > 0;
         let reply = match effect {
+            _ if is_lost => Reply::Silent,
+            _ if self.throttling.contains(&node) => Reply::Unsupported,
             Effect::Refuse | Effect::Hang => Reply::Silent,
             Effect::Fail => Reply::Failed,
             Effect::Delay(_) if self.cluster.is_terse => Reply::Unsupported,
@@ -256,7 +265,11 @@ impl Page {
                 let node = self.core.index_of(node).expect("a listed node");
                 let effect = self.response(node, Request::Check);
                 let report = matches!(effect, Effect::Delay(_)).then(|| self.cluster.health(node));
-                let ended = Event::ProbeEnded { probe, reply: reply_of(effect), report };
+                let ended = if self.throttling.contains(&node) {
+                    Event::ProbeEnded { probe, reply: answer(429), report: None }
+                } else {
+                    Event::ProbeEnded { probe, reply: reply_of(effect), report }
+                };
                 self.arriving.push((self.now + effect.took(), ended));
                 self.requests += 1;
             }
@@ -313,8 +326,11 @@ impl Page {
     }
 }
 
+fn answer(status: u16) -> failover::Reply {
+    failover::Reply::Answer(Answer { status, ..Answer::default() })
+}
+
 fn reply_of(effect: Effect) -> failover::Reply {
-    let answer = |status| failover::Reply::Answer(Answer { status, ..Answer::default() });
     match effect {
         Effect::Delay(_) => answer(200),
         Effect::Fail => answer(500),

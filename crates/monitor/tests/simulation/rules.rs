@@ -413,3 +413,21 @@ fn a_node_is_blamed_after_three_bookings_that_another_has_served_and_trusted_aga
     assert!(is_blamed_after(9, &[(1, Outcome::Succeeded); 9]));
     assert!(!is_blamed_after(10, &[(1, Outcome::Succeeded)]));
 }
+
+/// Regression test: a node was blamed after the cure, for attempts that had been lost before it.
+#[test]
+fn a_node_that_has_just_failed_a_booking_itself_is_no_contrast_to_one_that_times_out() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    let mut is_blamed_after = |at, attempts: &[(usize, Outcome)]| {
+        let attempts: Vec<_> =
+            attempts.iter().map(|&(node, outcome)| (node, Attempt { booking: Some(at), outcome })).collect();
+        ledger.count(&attempts, page.status(), second(at));
+        ledger.review(0, second(at)).failing_nodes.contains_key(&1)
+    };
+    let moved = [(1, Outcome::Unanswered), (0, Outcome::Succeeded)];
+
+    assert!(!is_blamed_after(20, &[(0, Outcome::Unanswered), (1, Outcome::Unanswered)]));
+    assert_eq!([21, 22, 23, 29].map(|at| is_blamed_after(at, &moved)), [false; 4]);
+    assert_eq!([30, 31, 35].map(|at| is_blamed_after(at, &moved)), [false, false, true]);
+}

@@ -1,7 +1,7 @@
 //! What is said while a witness is missing, or changes its word from one second to the next.
 
 use failover::{Duration, HealthReport, Timestamp};
-use monitor::{Fault, Key, Monitor, NodeFacts, Observation, PeerTest, Reply};
+use monitor::{Bookings, Fault, Key, Monitor, NodeFacts, Observation, PeerTest, Reply};
 
 use crate::cluster::{Cluster, Defect};
 use crate::page::{Page, SECOND};
@@ -71,4 +71,45 @@ fn a_node_of_which_the_only_witness_has_good_hearsay_is_never_recorded_as_down()
         assert!(!matches!(problem.map(|problem| problem.recorded_as), Some(Fault::Down(_))), "at {second} s");
     }
     assert!(monitor.status().problem(Key::Absent(2)).is_some_and(|problem| problem.is_confirmed));
+}
+
+fn calm_page() -> Page {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.pass(20);
+    page
+}
+
+/// Regression test: the last log index before the first 429 was taken for the present one.
+#[test]
+fn a_node_that_throttles_the_checks_of_a_page_does_not_lag() {
+    for throttling in [vec![0], vec![2], vec![0, 1]] {
+        let mut page = calm_page();
+        page.throttling = throttling;
+        page.pass(90);
+
+        assert_eq!(page.incidents, [], "{:?}", page.throttling);
+    }
+}
+
+#[test]
+fn nothing_is_promised_while_every_check_is_throttled() {
+    let mut page = calm_page();
+    page.throttling = vec![0, 1, 2];
+    page.pass(15);
+
+    assert_eq!((page.status().bookings, page.status().reports_quorum), (Bookings::Unknown, false));
+}
+
+/// Regression test: a bad connection of the administrator made every node unstable.
+#[test]
+fn lost_requests_make_a_node_unstable_only_if_another_loses_none() {
+    for (losing, unstable) in [(vec![0, 1, 2], vec![]), (vec![1, 2], vec![Key::Unstable(1), Key::Unstable(2)])] {
+        let mut page = calm_page();
+        for _ in 0..4 {
+            page.losing = losing.clone();
+            page.pass(12);
+        }
+
+        assert_eq!(page.incidents, unstable);
+    }
 }
