@@ -94,6 +94,8 @@ pub(super) fn activity() -> impl IntoView {
 /// Renders the number of active reservations and of free seats in one line.
 fn seats(active: Memo<Option<usize>>) -> impl IntoView {
     let stats = Query::new(|api| api.admin_stats()).start_for_operator(SEATS_EVERY);
+
+    // While this read succeeds, nodes that fail the requests for their reports have not stopped.
     let freshness = stats.request().freshness();
     expect_context::<Operator>().follow_read(move || freshness.get() == Freshness::Ready);
 
