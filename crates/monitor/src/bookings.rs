@@ -98,6 +98,8 @@ struct Suspect {
     served: u32,
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
+    /// When it last left an attempt unanswered, which no traveller's mistake causes.
+    timed_out_at: Option<Timestamp>,
     is_blamed: bool,
     /// Each time that it fails again after serving is a relapse.
     relapses: Relapses,
@@ -199,6 +201,9 @@ impl Ledger {
         }
 
         suspect.streak.fail(Outcome::Failed, now);
+        if attempt.outcome == Outcome::Unanswered {
+            suspect.timed_out_at = Some(now);
+        }
         if !suspect.is_known_to_fail() {
             suspect.failed_at = now;
         }
@@ -227,11 +232,11 @@ impl Ledger {
         }
 
         // An attempt that was lost to a fault of both nodes may time out long after the cure.
-        let has_failed_lately =
-            self.suspects.get(&node).is_some_and(|suspect| now.since(suspect.failed_at) < FAILED_TOGETHER_WITHIN);
+        let timed_out_at = self.suspects.get(&node).and_then(|suspect| suspect.timed_out_at);
+        let has_timed_out_too = timed_out_at.is_some_and(|at| now.since(at) < FAILED_TOGETHER_WITHIN);
         self.unserved.retain(|failed| {
             let is_served = Some(failed.booking) == booking;
-            let may_share_fault = has_failed_too || (has_failed_lately && failed.outcome == Outcome::Unanswered);
+            let may_share_fault = has_failed_too || (has_timed_out_too && failed.outcome == Outcome::Unanswered);
             if is_served && failed.node != node && !may_share_fault {
                 self.suspects.entry(failed.node).or_default().contrast(failed.at);
             }

@@ -108,7 +108,7 @@ pub const FAILING_ATTEMPTS: u32 = 20;
 pub const TELLING_ATTEMPTS: u32 = 3;
 /// Failed attempts have to be spread over this time, which outlasts an election.
 pub const FAILING_FOR: Duration = secs(5);
-/// Nodes whose attempts fail within this time of each other may share one fault.
+/// Nodes whose attempts time out within this time of each other may share one fault.
 pub const FAILED_TOGETHER_WITHIN: Duration = secs(10);
 /// A node that has failed bookings has recovered when it has served this many in a row.
 pub const SERVED_IN_A_ROW: u32 = 10;

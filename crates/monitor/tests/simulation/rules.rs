@@ -416,7 +416,7 @@ fn a_node_is_blamed_after_three_bookings_that_another_has_served_and_trusted_aga
 
 /// Regression test: a node was blamed after the cure, for attempts that had been lost before it.
 #[test]
-fn a_node_that_has_just_failed_a_booking_itself_is_no_contrast_to_one_that_times_out() {
+fn a_node_at_which_a_booking_has_just_timed_out_is_no_contrast_to_another_that_times_out() {
     let page = after(0, &[]);
     let mut ledger = failing(&page, 0, 0, 0);
     let mut is_blamed_after = |at, attempts: &[(usize, Outcome)]| {
