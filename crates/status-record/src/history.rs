@@ -11,6 +11,8 @@ use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
 use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
+/// For this time, a booking at one gateway outweighs the failures at another.
+const BOOKING_COUNTS_FOR_MS: u64 = 30_000;
 
 /// Its times are those of the middle one of the gateways' clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -54,6 +56,7 @@ impl History {
             }
         }
         incidents.retain(|one| one.span().end >= complete_from || one.kind.is_of_bookings());
+        incidents.retain_mut(|one| outlasts_bookings(one, &witnesses));
 
         Self { incidents, is_shared: !replicas.is_empty(), watched, watched_nodes, complete_from, ahead_ms }
     }
@@ -161,6 +164,19 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
         }
     }
     spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched)).collect()
+}
+
+/// Gateways that cannot reach each other do not hear of each other's successes. This dates bookings that are still said to fail
+/// from the last success at any of them, and returns whether that is long enough ago.
+fn outlasts_bookings(incident: &mut Incident, witnesses: &[Witness]) -> bool {
+    if incident.kind != Kind::FailingBookings || !incident.is_open() {
+        return true;
+    }
+
+    let booked_at = witnesses.iter().filter_map(|witness| witness.booked_at).max();
+    let Some(booked_at) = booked_at.filter(|at| *at > incident.began.saturating_add(TOLERANCE_MS)) else { return true };
+    incident.began = booked_at;
+    witnesses.iter().any(|witness| witness.heard_at.saturating_sub(booked_at) >= BOOKING_COUNTS_FOR_MS)
 }
 
 /// Returns when any gateway knows better than one that has recorded `topic` about these `nodes`.

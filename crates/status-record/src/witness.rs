@@ -15,6 +15,10 @@ pub(crate) struct Witness {
     pub runs: Vec<Run>,
     /// From when on none of its entries is missing; `None` if all have been loaded, or the rest will not come.
     pub complete_from: Option<u64>,
+    /// When it last answered.
+    pub heard_at: u64,
+    /// When a booking last succeeded there.
+    pub booked_at: Option<u64>,
     /// When it would have recorded a problem, at a time that is known on the other clocks.
     attentive: Spans,
     /// When it would have recorded a problem that lasts until now. The present is the same on all clocks.
@@ -62,6 +66,8 @@ impl Witness {
             incidents,
             runs: runs.into_iter().map(run).collect(),
             complete_from: horizon.filter(|_| !replica.is_lost()),
+            heard_at: now,
+            booked_at: replica.last_booking().map(|at| at.saturating_add_signed(common_ms)),
             attentive,
             attentive_now,
         }

@@ -76,6 +76,24 @@ fn one_outage_is_one_event_with_the_attempts_of_all_gateways_although_a_clock_is
     assert_eq!(history(&all).incidents[0].failed_attempts, 15);
 }
 
+/// Regression test: "none has succeeded for 28 s" stood above "Last booking: 2 s ago".
+#[test]
+fn bookings_are_not_failing_at_one_gateway_while_they_succeed_at_another_that_it_does_not_hear() {
+    let deaf = gateway(&[(Watched, 1, NOW), (FailingBookings, 900, NOW)]);
+    let with_booking_at = |second: u64, ahead: u64| {
+        let mut other = Replica::default();
+        let last_booking = Some((second + ahead) * 1_000);
+        load(&mut other, Page { last_booking, ..page(&[(Watched, 1, NOW)], ahead) }, NOW, ahead);
+        facts(&[&deaf, &other, &gateway(&[(Watched, 1, NOW)])])
+    };
+
+    for ahead in [0, 300] {
+        assert_eq!(with_booking_at(990, ahead), []);
+        assert_eq!(with_booking_at(950, ahead), [(FailingBookings, 950, NOW)]);
+        assert_eq!(with_booking_at(902, ahead), [(FailingBookings, 900, NOW)]);
+    }
+}
+
 #[test]
 fn a_browser_with_a_wrong_clock_has_the_times_of_the_gateway() {
     assert_eq!(facts(&[&with_clock(&[(Watched, 1, NOW), (Down, 100, 137)], 300)]), [(Down, 400, 437)]);
