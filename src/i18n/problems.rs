@@ -134,7 +134,10 @@ texts! {
             t("Vérifiez le réseau vers {0}, et l’adresse dans la liste."),
             t("Check the network on the way to {0}, and the address in the list.");
         repair_link: Template<1> = t("Vérifiez le réseau entre {0}."), t("Check the network between {0}.");
-        repair_links: Template<2> = t("Vérifiez le réseau entre {0} et {1}."), t("Check the network between {0} and {1}.");
+        repair_links: Template<2> = t("Vérifiez le réseau entre {0} et {1}, puis leurs journaux."),
+            t("Check the network between {0} and {1}, then their logs.");
+        repair_network = "Vérifiez le réseau entre les nœuds, puis leurs journaux.",
+            "Check the network between the nodes, then their logs.";
         read_log: Counted<1> =
             Counted { one: t("Examinez {0} et son journal."), many: t("Examinez {0} et leurs journaux.") },
             Counted { one: t("Read the log of {0}."), many: t("Read the logs of {0}.") };

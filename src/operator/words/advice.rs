@@ -6,7 +6,6 @@ use super::summary::statement;
 use super::with_article;
 use crate::i18n::problems::{problems, remedies};
 use crate::i18n::record::record;
-use crate::i18n::situation::situation;
 use crate::operator::severity::Severity;
 
 /// While no node answers, there is no witness who could tell dead nodes from a broken way to them.
@@ -68,7 +67,7 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
             }
             Some((_, Fault::Unreachable { .. } | Fault::UnreachableLeader)) => text.repair_way.fill([&nodes]),
             Some((Subject::Link(..), _)) => text.repair_link.fill([&nodes]),
-            _ => situation().check_network.to_owned(),
+            _ => text.repair_network.to_owned(),
         },
     }
 }
@@ -128,7 +127,7 @@ mod tests {
             (Key::UnlistedDown, Fault::UnlistedDown { count: 1 }, Remedy::Start, "Start the missing members"),
             (Key::Absent(1), Fault::UnreachableLeader, Remedy::RepairLink, "Check the network on the way to node 1"),
             (Key::Link(0, 2), link, Remedy::RepairLink, "Check the network between nodes 0 and 2."),
-            (Key::CutOff(1), Fault::CutOff, Remedy::RepairLink, "Check the network between the nodes."),
+            (Key::CutOff(1), Fault::CutOff, Remedy::RepairLink, "Check the network between the nodes, then"),
             (Key::Misconfigured(1), Fault::OtherCluster, Remedy::CorrectList, "Correct the list of nodes."),
         ];
         let first = |status: Status| english(|| remedy(&status.advice[0], &status));
@@ -138,6 +137,6 @@ mod tests {
         }
 
         let known = [(Key::CutOff(1), Fault::CutOff, Remedy::RepairLink), (Key::Link(1, 2), link, Remedy::RepairLink)];
-        assert_eq!(first(with_problems(&known)), "Check the network between node 1 and node 2.");
+        assert_eq!(first(with_problems(&known)), "Check the network between node 1 and node 2, then their logs.");
     }
 }
