@@ -28,7 +28,7 @@ pub struct Lineup {
     pub keys: Vec<String>,
     /// The keys of the nodes that have just answered. Earlier versions have none.
     #[serde(default)]
-    answering: Vec<String>,
+    pub answering: Vec<String>,
     /// Whether every node has a name.
     #[serde(default)]
     are_named: bool,

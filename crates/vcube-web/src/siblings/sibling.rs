@@ -127,8 +127,8 @@ impl Sibling {
         let body = answer.as_ref().map_or(&Value::Null, Response::body);
         let bookings = Latest::deserialize(&body["bookings"]).ok();
         let clocks = Clocks::deserialize(&body["clocks"]).ok().and_then(|clocks| clocks.heard(began));
-        let keys = Vec::<String>::deserialize(&body["own"]["keys"]).unwrap_or_default();
-        let answering = Vec::<String>::deserialize(&body["own"]["answering"]).unwrap_or_default();
+        let lineup = Lineup::deserialize(&body["own"]);
+        let (keys, answering) = lineup.map(|lineup| (lineup.keys, lineup.answering)).unwrap_or_default();
         let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
 
