@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use failover::Timestamp;
 
 use crate::policy::{
-    ELECTS_WITHIN, FAILED_TOGETHER_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN,
-    SERVED_IN_A_ROW, STABLE_AFTER, TELLING_ATTEMPTS,
+    ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN, SERVED_IN_A_ROW,
+    STABLE_AFTER, TELLING_ATTEMPTS,
 };
 use crate::relapses::Relapses;
 use crate::streak::Streak;
@@ -23,6 +23,9 @@ const MOST_REMEMBERED: usize = 256;
 pub struct Attempt {
     /// Identifies the booking that it is an attempt of; `None` without an idempotency key.
     pub booking: Option<u64>,
+    /// Identifies who wants which seat. It stays the same when a traveller tries again.
+    pub order: u64,
+    pub began: Timestamp,
     pub outcome: Outcome,
 }
 
@@ -31,8 +34,8 @@ pub enum Outcome {
     Succeeded,
     /// It was answered with a server error.
     Failed,
-    /// It was answered with 429. A client can bring that about at one node, so it is held against none.
-    Throttled,
+    /// It was turned away by a limiter or a firewall. A client can bring that about at one node, so it is held against none.
+    Blocked,
     /// It was answered with 503 or a redirect, which is also how a follower says that it does not forward bookings to the leader.
     Unavailable,
     /// Its client or the gateway has given up waiting.
@@ -74,6 +77,8 @@ pub struct Ledger {
     unserved: VecDeque<Unserved>,
     succeeded_at: Option<Timestamp>,
     lost_at: Option<Timestamp>,
+    /// When bookings were last known to fail at every node.
+    outage_at: Timestamp,
     /// The leader, and since when it is known.
     leader: (Option<Leader>, Timestamp),
 }
@@ -83,7 +88,7 @@ pub struct Ledger {
 struct Unserved {
     booking: u64,
     node: usize,
-    outcome: Outcome,
+    began: Timestamp,
     at: Timestamp,
 }
 
@@ -94,12 +99,12 @@ struct Suspect {
     contrasts: u32,
     first: Timestamp,
     last: Timestamp,
+    /// When the other node served the last of them.
+    contrasted_at: Timestamp,
     /// How many it has served since.
     served: u32,
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
-    /// When it last left an attempt unanswered, which no traveller's mistake causes.
-    timed_out_at: Option<Timestamp>,
     is_blamed: bool,
     /// Each time that it fails again after serving is a relapse.
     relapses: Relapses,
@@ -111,9 +116,9 @@ impl Ledger {
         Self { streak: Streak::resumed(now), ..Self::default() }
     }
 
-    /// Returns how many attempts in a row have failed here.
+    /// Returns how many attempts in a row have failed here, without the many repetitions of one order.
     pub fn failed_in_a_row(&self) -> u32 {
-        self.streak.attempts().saturating_add(self.explained.attempts())
+        self.streak.weight().saturating_add(self.explained.weight())
     }
 
     /// Takes the attempts that have ended since the last call, each with its node.
@@ -162,6 +167,9 @@ impl Ledger {
         if status.is_stopped() {
             self.streak.excuse();
         }
+        if status.bookings == Bookings::No || self.streak.is_long() {
+            self.outage_at = now;
+        }
         if status.leader != self.leader.0 {
             self.leader = (status.leader, now);
         }
@@ -182,7 +190,7 @@ impl Ledger {
         let answers = status.nodes.get(node).is_some_and(|node| node.contact.answers());
         if status.is_stopped() {
             // The other gateways may still go by a booking that preceded the stop.
-            self.explained.fail(attempt.outcome, now);
+            self.explained.fail(attempt, now);
             return;
         }
         if !answers || status.problem(Key::CutOff(node)).is_some() {
@@ -191,19 +199,17 @@ impl Ledger {
 
         let suspect = self.suspects.entry(node).or_default();
         if status.problem(Key::FailingCalls(node)).is_some() && !suspect.is_blamed {
-            self.explained.fail(attempt.outcome, now);
+            self.explained.fail(attempt, now);
         } else {
-            self.streak.fail(attempt.outcome, now);
+            self.streak.fail(attempt, now);
         }
 
         if !is_fault_of_node(attempt.outcome, node, status) {
             return;
         }
 
-        suspect.streak.fail(Outcome::Failed, now);
-        if attempt.outcome == Outcome::Unanswered {
-            suspect.timed_out_at = Some(now);
-        }
+        // A few timeouts show that bookings fail, but not whose fault that is.
+        suspect.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
         if !suspect.is_known_to_fail() {
             suspect.failed_at = now;
         }
@@ -212,33 +218,27 @@ impl Ledger {
             if self.unserved.len() == MOST_REMEMBERED {
                 self.unserved.pop_front();
             }
-            self.unserved.push_back(Unserved { booking, node, outcome: attempt.outcome, at: now });
+            self.unserved.push_back(Unserved { booking, node, began: attempt.began, at: now });
         }
     }
 
     fn succeed(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
         self.hear_of_success(now);
 
-        // A node that has just been failing too is no contrast. The others may have recovered with it, without being asked.
-        let has_failed_too = self.suspects.get(&node).is_some_and(|suspect| suspect.streak.attempts() > 0);
-        if has_failed_too {
-            self.suspects
-                .values_mut()
-                .filter(|other| !other.is_blamed)
-                .for_each(|other| other.streak = Streak::default());
+        // If this node has been failing too, the others may have recovered with it, without being asked.
+        if self.suspects.get(&node).is_some_and(|suspect| suspect.streak.weight() > 0) {
+            let unblamed = self.suspects.values_mut().filter(|other| !other.is_blamed);
+            unblamed.for_each(|other| other.streak = Streak::default());
         }
         if let Some(suspect) = self.suspects.get_mut(&node) {
             suspect.serve(now);
         }
 
-        // An attempt that was lost to a fault of both nodes may time out long after the cure.
-        let timed_out_at = self.suspects.get(&node).and_then(|suspect| suspect.timed_out_at);
-        let has_timed_out_too = timed_out_at.is_some_and(|at| now.since(at) < FAILED_TOGETHER_WITHIN);
+        // The booking was sound, so its failures were real. But an attempt that was lost to an outage may end long after that.
         self.unserved.retain(|failed| {
             let is_served = Some(failed.booking) == booking;
-            let may_share_fault = has_failed_too || (has_timed_out_too && failed.outcome == Outcome::Unanswered);
-            if is_served && failed.node != node && !may_share_fault {
-                self.suspects.entry(failed.node).or_default().contrast(failed.at);
+            if is_served && failed.node != node && failed.began > self.outage_at {
+                self.suspects.entry(failed.node).or_default().contrast(failed, now);
             }
             !is_served
         });
@@ -246,7 +246,14 @@ impl Ledger {
 }
 
 impl Suspect {
-    fn contrast(&mut self, at: Timestamp) {
+    /// Attempts that were in progress together count once, because a moment's failure of all nodes loses them all.
+    fn contrast(&mut self, failed: &Unserved, now: Timestamp) {
+        if failed.began < self.contrasted_at {
+            return;
+        }
+
+        let at = failed.at;
+        self.contrasted_at = now;
         if self.contrasts == 0 {
             self.first = at;
         }
@@ -299,7 +306,7 @@ impl Suspect {
 /// Returns whether a failed attempt may be held against its node.
 fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
     match outcome {
-        Outcome::Succeeded | Outcome::Throttled => false,
+        Outcome::Succeeded | Outcome::Blocked => false,
         Outcome::Unavailable => status.leading() == Some(node),
         // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
         Outcome::Failed | Outcome::Unanswered => status.reports_quorum,

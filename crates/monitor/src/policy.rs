@@ -104,12 +104,12 @@ pub const BOOKING_COUNTS_FOR: Duration = secs(30);
 /// Bookings are failing after this many failed attempts in a row. Some backends answer a taken seat with 500, so it takes
 /// more than a traveller's mistakes.
 pub const FAILING_ATTEMPTS: u32 = 20;
+/// No more than this many of them count for one traveller and one seat, which is two tries at three nodes.
+pub const ATTEMPTS_OF_ONE_ORDER: u32 = 6;
 /// This many failed attempts suffice if they went unanswered, or another node has then served the same bookings, because no mistake causes that.
 pub const TELLING_ATTEMPTS: u32 = 3;
 /// Failed attempts have to be spread over this time, which outlasts an election.
 pub const FAILING_FOR: Duration = secs(5);
-/// Nodes whose attempts time out within this time of each other may share one fault.
-pub const FAILED_TOGETHER_WITHIN: Duration = secs(10);
 /// A node that has failed bookings has recovered when it has served this many in a row.
 pub const SERVED_IN_A_ROW: u32 = 10;
 /// After a stop in which attempts were lost, bookings are in doubt until one succeeds, or further failures would have shown.

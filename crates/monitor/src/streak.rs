@@ -1,9 +1,13 @@
 //! Attempts to book that fail in a row, at one node or at all.
 
+use std::collections::BTreeMap;
+
 use failover::Timestamp;
 
-use crate::Outcome;
-use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, TELLING_ATTEMPTS};
+use crate::policy::{
+    ATTEMPTS_OF_ONE_ORDER, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, TELLING_ATTEMPTS,
+};
+use crate::{Attempt, Outcome};
 
 /// So many attempts have failed, and none has succeeded, that bookings count as failing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,6 +19,9 @@ pub struct Failures {
 #[derive(Debug, Default)]
 pub struct Streak {
     attempts: u32,
+    /// How many of them count, and how many have been made for each order.
+    weight: u32,
+    by_order: BTreeMap<u64, u32>,
     unanswered: u32,
     first: Timestamp,
     last: Timestamp,
@@ -28,18 +35,30 @@ impl Streak {
         Self { first: now, last: now, is_long: true, ..Self::default() }
     }
 
-    /// Returns how many attempts in a row have failed here.
-    pub fn attempts(&self) -> u32 {
-        self.attempts
+    /// Returns how many attempts in a row have failed, without the many repetitions of one order.
+    pub fn weight(&self) -> u32 {
+        self.weight
     }
 
-    pub fn fail(&mut self, outcome: Outcome, now: Timestamp) {
+    pub fn is_long(&self) -> bool {
+        self.is_long
+    }
+
+    pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {
         if self.attempts == 0 && !self.is_long {
             self.first = now;
         }
         self.attempts = self.attempts.saturating_add(1);
-        self.unanswered = self.unanswered.saturating_add(u32::from(outcome == Outcome::Unanswered));
+        self.unanswered = self.unanswered.saturating_add(u32::from(attempt.outcome == Outcome::Unanswered));
         self.last = now;
+
+        if self.weight < FAILING_ATTEMPTS {
+            let tries = self.by_order.entry(attempt.order).or_default();
+            *tries = tries.saturating_add(1);
+            self.weight += u32::from(*tries <= ATTEMPTS_OF_ONE_ORDER);
+        } else {
+            self.weight = self.weight.saturating_add(1);
+        }
     }
 
     /// Forgets the attempts that have turned out to be the first of another problem.
@@ -62,7 +81,7 @@ impl Streak {
             *self = Self::default();
         }
 
-        let are_many = self.attempts > 0 && self.attempts.max(everywhere) >= FAILING_ATTEMPTS;
+        let are_many = self.attempts > 0 && self.weight.max(everywhere) >= FAILING_ATTEMPTS;
         let are_telling = self.unanswered >= TELLING_ATTEMPTS;
         self.is_long |= (are_many || are_telling) && self.last.since(self.first) >= FAILING_FOR;
         self.is_long.then_some(Failures { since: self.first, attempts: self.attempts })

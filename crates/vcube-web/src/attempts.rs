@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
-use axum::http::{Method, StatusCode};
+use axum::http::{Method, Response, StatusCode};
 use monitor::Outcome;
 use serde::{Deserialize, Serialize};
 
-use crate::locked;
+use crate::{clock, headers, locked};
 
 /// A client that leaves after this time has given up waiting. One that leaves earlier says nothing about the node.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(1);
@@ -23,7 +23,7 @@ static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Attempts {
     pub succeeded: u32,
-    /// Answered with 3xx or 4xx, as for a taken seat. One that is throttled has failed, because nothing was wrong with it.
+    /// Answered with 4xx, as for a taken seat. One that a limiter or a firewall blocks has failed, because nothing was wrong with it.
     pub refused: u32,
     pub failed: u32,
 }
@@ -56,8 +56,17 @@ pub struct Tally {
 pub struct Attempt<'a> {
     tally: &'a Mutex<Tally>,
     booking: Option<u64>,
+    order: u64,
     began: Instant,
-    status: Option<StatusCode>,
+    end: End,
+}
+
+#[derive(Clone, Copy)]
+enum End {
+    Open,
+    /// The backend has refused it, which says nothing about the cluster.
+    Refused,
+    With(Outcome),
 }
 
 impl<'a> Attempt<'a> {
@@ -67,39 +76,48 @@ impl<'a> Attempt<'a> {
             return None;
         }
 
+        let order = HASHER.hash_one((head.headers.get(AUTHORIZATION), body));
         // With the rest in it, a client cannot have a node blamed by sending it a faulty request under the key of a sound one.
-        let booking = head
-            .headers
-            .get("idempotency-key")
-            .map(|key| HASHER.hash_one((key, head.headers.get(AUTHORIZATION), call, body)));
-        Some(Self { tally, booking, began: Instant::now(), status: None })
+        let booking = head.headers.get("idempotency-key").map(|key| HASHER.hash_one((key, call, order)));
+        Some(Self { tally, booking, order, began: Instant::now(), end: End::Open })
     }
 
-    pub fn end(mut self, status: StatusCode) {
-        self.status = Some(status);
+    pub fn end<Body>(mut self, response: &Response<Body>) {
+        self.end = End::of(response.status(), &headers::media_type(response.headers()).to_ascii_lowercase());
+    }
+}
+
+impl End {
+    /// A backend answers in JSON, and some explain a mistake in plain text. A web page is that of a proxy or a firewall.
+    fn of(status: StatusCode, media_type: &str) -> Self {
+        Self::With(match (status.as_u16(), media_type) {
+            (200..300, "text/html") => Outcome::Failed,
+            (200..300, _) => Outcome::Succeeded,
+            // Pages follow no redirect.
+            (300..400 | 503, _) => Outcome::Unavailable,
+            (429, _) | (400..500, "text/html") | (403..=405, "text/plain") => Outcome::Blocked,
+            (400..500, _) => return Self::Refused,
+            (504, _) => Outcome::Unanswered,
+            _ => Outcome::Failed,
+        })
     }
 }
 
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
         let mut tally = locked(self.tally);
-        let outcome = match self.status {
-            Some(status) if status.is_success() => Outcome::Succeeded,
-            Some(StatusCode::GATEWAY_TIMEOUT) => Outcome::Unanswered,
-            Some(StatusCode::SERVICE_UNAVAILABLE) => Outcome::Unavailable,
-            // Pages follow no redirect.
-            Some(status) if status.is_redirection() => Outcome::Unavailable,
-            Some(StatusCode::TOO_MANY_REQUESTS) => Outcome::Throttled,
-            Some(status) if status.is_server_error() => Outcome::Failed,
-            Some(_) => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
-            None if self.began.elapsed() < GIVEN_UP_AFTER => return,
-            None => Outcome::Unanswered,
+        let outcome = match self.end {
+            End::With(outcome) => outcome,
+            End::Refused => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
+            End::Open if self.began.elapsed() < GIVEN_UP_AFTER => return,
+            End::Open => Outcome::Unanswered,
         };
 
         let has_succeeded = outcome == Outcome::Succeeded;
         tally.counts += Attempts { succeeded: has_succeeded.into(), refused: 0, failed: (!has_succeeded).into() };
         if tally.attempts.len() < MOST_KEPT {
-            tally.attempts.push(monitor::Attempt { booking: self.booking, outcome });
+            let began = clock::now().saturating_sub(self.began.elapsed());
+            tally.attempts.push(monitor::Attempt { booking: self.booking, order: self.order, began, outcome });
         }
     }
 }
@@ -118,13 +136,17 @@ mod tests {
         request.body(()).unwrap().into_parts().0
     }
 
+    fn answer(status: u16, media_type: &str) -> Response<()> {
+        Response::builder().status(status).header("content-type", media_type).body(()).unwrap()
+    }
+
     /// Counts one call for each of these statuses.
     fn counted(method: Method, call: &str, statuses: &[u16]) -> Attempts {
         let head = head(method, None);
         let tally = Mutex::default();
         for status in statuses {
             if let Some(attempt) = Attempt::begin(&head, call, b"", &tally) {
-                attempt.end(StatusCode::from_u16(*status).unwrap());
+                attempt.end(&answer(*status, "application/json"));
             }
         }
         tally.into_inner().unwrap().counts
@@ -142,13 +164,42 @@ mod tests {
         assert_eq!(counted(Method::POST, "/api/auth/login", &[500]), Attempts::default());
     }
 
+    /// Regression test: the page said that everything was working while a firewall answered every booking with 403.
+    #[test]
+    fn a_refusal_by_a_proxy_has_failed_and_one_by_the_backend_has_not() {
+        let has_failed = |(status, media_type): (u16, &str)| {
+            let tally = Mutex::default();
+            let attempt = Attempt::begin(&head(Method::POST, None), "/reservations/", b"", &tally);
+            attempt.unwrap().end(&answer(status, media_type));
+            tally.into_inner().unwrap().counts.failed == 1
+        };
+
+        let of_proxy = [(403, "text/plain"), (404, "Text/HTML; charset=utf-8"), (401, "text/html"), (200, "text/html")];
+        let of_backend = [(403, "application/json"), (403, ""), (400, "text/plain"), (409, "text/plain")];
+        assert_eq!((of_proxy.map(has_failed), of_backend.map(has_failed)), ([true; 4], [false; 4]));
+    }
+
     #[test]
     fn an_attempt_without_an_answer_has_failed_only_if_its_client_has_waited() {
-        for (waited, failed) in [(Duration::ZERO, 0), (GIVEN_UP_AFTER, 1)] {
+        for (waited, outcomes) in [(Duration::ZERO, vec![]), (GIVEN_UP_AFTER, vec![Outcome::Unanswered])] {
             let tally = Mutex::default();
-            drop(Attempt { tally: &tally, booking: None, began: Instant::now() - waited, status: None });
-            assert_eq!(tally.into_inner().unwrap().counts, Attempts { failed, ..Attempts::default() });
+            drop(Attempt { tally: &tally, booking: None, order: 0, began: Instant::now() - waited, end: End::Open });
+
+            let Tally { counts, attempts } = tally.into_inner().unwrap();
+            assert_eq!(counts, Attempts { failed: outcomes.len() as u32, ..Attempts::default() });
+            assert_eq!(Vec::from_iter(attempts.iter().map(|attempt| attempt.outcome)), outcomes);
         }
+    }
+
+    #[test]
+    fn a_traveller_who_tries_a_seat_again_makes_the_same_order() {
+        let tally = Mutex::default();
+        let order = |key, body: &[u8]| {
+            Attempt::begin(&head(Method::POST, Some(key)), "/reservations/", body, &tally).unwrap().order
+        };
+
+        assert_eq!(order("a", b"seat"), order("b", b"seat"));
+        assert_ne!(order("a", b"seat"), order("a", b"other seat"));
     }
 
     #[test]
@@ -168,9 +219,8 @@ mod tests {
         let tally = Mutex::default();
         for status in [201, 409, 429, 500, 502, 503, 504] {
             let attempt = Attempt::begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally);
-            attempt.unwrap().end(StatusCode::from_u16(status).unwrap());
+            attempt.unwrap().end(&answer(status, "application/json"));
         }
-        drop(Attempt { tally: &tally, booking: Some(1), began: Instant::now() - GIVEN_UP_AFTER, status: None });
 
         let attempts = tally.into_inner().unwrap().attempts;
         let outcomes: Vec<_> = attempts.iter().map(|attempt| attempt.outcome).collect();
@@ -178,11 +228,10 @@ mod tests {
             outcomes,
             [
                 Outcome::Succeeded,
-                Outcome::Throttled,
+                Outcome::Blocked,
                 Outcome::Failed,
                 Outcome::Failed,
                 Outcome::Unavailable,
-                Outcome::Unanswered,
                 Outcome::Unanswered
             ]
         );

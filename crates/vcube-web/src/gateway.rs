@@ -181,7 +181,7 @@ impl Gateway {
         self.references.translate(response.headers_mut(), call);
         node.calls.count(response.status());
         if let Some(attempt) = attempt {
-            attempt.end(status_for_page(&response));
+            attempt.end(&response);
         }
         response
     }
@@ -238,9 +238,13 @@ impl Gateway {
     /// Returns whether a node is silent here, while another gateway reaches it. A page asks that one only if it is told that the
     /// node cannot be reached, so a call must not be left to hang.
     fn is_cut_off_from(&self, node: &Node) -> bool {
+        if self.siblings.is_empty() || !node.is_silent() {
+            return false;
+        }
+
         let agreeing = self.siblings.iter().filter(|sibling| sibling.finding().nodes == Agreement::Same);
         let mut reached = agreeing.flat_map(Sibling::answering).filter_map(|key| self.index_of(&key));
-        !self.siblings.is_empty() && node.is_silent() && reached.any(|index| self.nodes[index].key == node.key)
+        reached.any(|index| self.nodes[index].key == node.key)
     }
 
     async fn pass_on(
@@ -316,12 +320,6 @@ async fn whole(response: Response) -> Result<Response, Failure> {
         Ok(body) => Ok(Response::from_parts(head, Body::from(body))),
         Err(_) => Err(Failure::Unreachable { cause: Cause::Closed, detail: Cause::Closed.words().into() }),
     }
-}
-
-/// Returns what a response amounts to for a page. A web page is that of a proxy or a firewall, whatever its status says.
-fn status_for_page(response: &Response) -> StatusCode {
-    let is_web_page = headers::media_type(response.headers()).eq_ignore_ascii_case("text/html");
-    if is_web_page && response.status().is_success() { StatusCode::BAD_GATEWAY } else { response.status() }
 }
 
 /// Splits a target that has lost its prefix, such as `1/api/health`, into the position and the rest.

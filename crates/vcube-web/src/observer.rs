@@ -198,7 +198,7 @@ mod tests {
         for node in &nodes {
             let mut tally = locked(&node.attempts);
             tally.counts = Attempts { succeeded: 0, refused: 2, failed: 1 };
-            tally.attempts.push(Attempt { booking: None, outcome: Outcome::Failed });
+            tally.attempts.push(Attempt { booking: None, order: 0, began: clock::now(), outcome: Outcome::Failed });
         }
         observer.run = Run::new(&nodes);
         observer.run.monitor.handle(observe(&nodes), clock::now());

@@ -95,8 +95,10 @@ impl Gateway {
                     Effect::Refuse | Effect::Fail => Outcome::Failed,
                 };
 
-                client.next_attempt = client.next_attempt + effect.took();
-                self.attempts.push((client.next_attempt, node, Attempt { booking: Some(client.booking), outcome }));
+                let began = client.next_attempt;
+                let attempt = Attempt { booking: Some(client.booking), order: client.booking, began, outcome };
+                client.next_attempt = began + effect.took();
+                self.attempts.push((client.next_attempt, node, attempt));
                 if outcome == Outcome::Succeeded {
                     client.nodes.clear();
                 }
@@ -107,7 +109,8 @@ impl Gateway {
 
     /// Passes on a booking of a taken seat, which some backends answer with 500 at every node.
     pub fn book_taken_seat(&mut self, cluster: &Cluster, now: Timestamp) {
-        let attempt = Attempt { booking: Some(u64::MAX - now.as_millis()), outcome: Outcome::Failed };
+        let order = u64::MAX - now.as_millis();
+        let attempt = Attempt { booking: Some(order), order, began: now, outcome: Outcome::Failed };
         self.attempts.extend(cluster.nodes().map(|node| (now, node, attempt)));
     }
 

@@ -8,6 +8,7 @@ mod cluster;
 mod courses;
 mod dice;
 mod gateway;
+mod ledger;
 mod network;
 mod page;
 mod properties;

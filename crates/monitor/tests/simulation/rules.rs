@@ -1,7 +1,7 @@
 //! An example of each rule, behind a gateway through which a traveller books every second. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Attempt, Bookings, Experience, Failing, Fault, Key, Ledger, Outcome, Remedy};
+use monitor::{Bookings, Failing, Fault, Key, Remedy};
 use status_record::Kind;
 
 use crate::cluster::Defect::{self, *};
@@ -10,7 +10,7 @@ use crate::gateway::{Gateway, calendar_ms};
 use crate::page::Page;
 
 /// Returns a page some seconds after these defects began.
-fn after(seconds: u64, defects: &[(usize, Defect)]) -> Page {
+pub fn after(seconds: u64, defects: &[(usize, Defect)]) -> Page {
     let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
     page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
     page.pass(20);
@@ -215,66 +215,6 @@ fn a_fault_that_comes_and_goes_is_listed_once_and_told_once() {
     }
 }
 
-/// Returns the ledger after so many attempts without a key have failed at a node in each of the first seconds.
-fn failing(page: &Page, node: usize, seconds: u64, attempts: usize) -> Ledger {
-    let failures = vec![(node, Attempt { booking: None, outcome: Outcome::Failed }); attempts];
-    let mut ledger = Ledger::default();
-    ledger.count(&[], page.status(), Timestamp::ZERO);
-    for at in 1..=seconds {
-        ledger.count(&failures, page.status(), second(at));
-    }
-    ledger
-}
-
-const fn second(second: u64) -> Timestamp {
-    Timestamp::from_millis((10 + second) * 1_000)
-}
-
-#[test]
-fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
-    let page = after(30, &[(2, Killed)]);
-    assert_eq!(failing(&page, 0, 19, 1).review(0, second(20)).failures, None, "a traveller's mistakes");
-    assert_eq!(failing(&page, 0, 3, 500).review(0, second(20)).failures, None, "an election");
-    assert_eq!(failing(&page, 2, 20, 2).review(0, second(20)).failures, None, "a dead node");
-    assert_eq!(failing(&page, 0, 20, 2).review(0, second(700)).failures, None, "nobody has tried for long");
-    assert!(failing(&page, 0, 7, 1).review(21, second(8)).failures.is_some(), "spread over three gateways");
-
-    let mut ledger = failing(&page, 0, 20, 2);
-    ledger.hear_of_success(second(0));
-    let failures = ledger.review(0, second(20)).failures;
-    assert_eq!(failures.map(|found| (found.since, found.attempts)), Some((second(1), 40)));
-    ledger.hear_of_success(second(20));
-    assert_eq!(ledger.review(0, second(20)).failures, None);
-}
-
-#[test]
-fn three_bookings_that_hang_are_enough_because_no_mistake_causes_that() {
-    let page = after(0, &[]);
-    let mut ledger = Ledger::default();
-    for at in [5, 10, 15] {
-        assert_eq!(ledger.review(0, second(at)).failures, None);
-        ledger.count(&[(0, Attempt { booking: None, outcome: Outcome::Unanswered })], page.status(), second(at));
-    }
-    assert!(ledger.review(0, second(15)).failures.is_some());
-}
-
-/// Regression test: the nodes that nobody had asked since were said to fail requests.
-#[test]
-fn a_failure_of_all_nodes_leaves_none_blamed_when_the_first_serves_again() {
-    let page = after(0, &[]);
-    let mut ledger = failing(&page, 0, 0, 0);
-    for at in 1..100 {
-        let attempt = |node, outcome| (node, Attempt { booking: Some(at), outcome });
-        let attempts = match at % 14 {
-            0..8 => vec![attempt(0, Outcome::Failed), attempt(1, Outcome::Failed), attempt(2, Outcome::Failed)],
-            8 => vec![attempt(1, Outcome::Failed), attempt(0, Outcome::Succeeded)],
-            _ => vec![attempt(0, Outcome::Succeeded)],
-        };
-        ledger.count(&attempts, page.status(), second(at));
-        assert_eq!(ledger.review(0, second(at)).failing_nodes, [].into(), "after {at} s");
-    }
-}
-
 #[test]
 fn a_node_that_has_failed_some_bookings_and_serves_all_again_is_only_unstable() {
     let mut page = after(60, &[(0, Requests(Class::Bookings, Effect::Fail, 50))]);
@@ -283,29 +223,6 @@ fn a_node_that_has_failed_some_bookings_and_serves_all_again_is_only_unstable() 
     page.cluster.defects.clear();
     page.pass(45);
     assert_eq!(problems(&page), [Key::Unstable(0)]);
-}
-
-/// Regression test: the followers of an older backend were said to fail bookings.
-#[test]
-fn a_node_is_not_blamed_for_throttling_or_for_an_error_that_may_only_say_that_it_is_not_the_leader() {
-    for (is_terse, outcome, blamed) in [
-        (false, Outcome::Failed, 1),
-        (false, Outcome::Unavailable, 0),
-        (false, Outcome::Throttled, 0),
-        (true, Outcome::Failed, 0),
-    ] {
-        let mut page = after(0, &[]);
-        page.cluster.is_terse = is_terse;
-        page.reload();
-        page.pass(20);
-
-        let mut ledger = failing(&page, 0, 0, 0);
-        for at in 1..20 {
-            let attempt = |node, outcome| (node, Attempt { booking: Some(at), outcome });
-            ledger.count(&[attempt(1, outcome), attempt(0, Outcome::Succeeded)], page.status(), second(at));
-        }
-        assert_eq!(ledger.review(0, second(20)).failing_nodes.len(), blamed, "{outcome:?}");
-    }
 }
 
 #[test]
@@ -360,74 +277,4 @@ fn a_gateway_that_has_just_started_rules_out_failing_bookings_with_the_first_suc
     page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
     page.pass(2);
     assert!(page.gateways[0].status().rules_out(Key::FailingBookings));
-}
-
-#[test]
-fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_serves() {
-    let page = after(0, &[]);
-    let mut ledger = failing(&page, 0, 20, 2);
-    assert_eq!(ledger.review(0, second(20)).failing_nodes, [].into());
-
-    ledger.count(&[(1, Attempt { booking: None, outcome: Outcome::Succeeded })], page.status(), second(21));
-    assert_eq!(ledger.review(0, second(21)).failing_nodes, [(0, Failing::Bookings)].into());
-}
-
-#[test]
-fn twenty_attempts_over_five_seconds_are_failing_bookings_for_ten_minutes() {
-    let page = after(0, &[]);
-    let are_failing =
-        |seconds, attempts, at| failing(&page, 0, seconds, attempts).review(0, second(at)).failures.is_some();
-
-    assert_eq!([are_failing(19, 1, 20), are_failing(20, 1, 20)], [false, true]);
-    assert_eq!([are_failing(5, 9, 6), are_failing(6, 9, 6)], [false, true]);
-    assert_eq!([are_failing(20, 1, 619), are_failing(20, 1, 620)], [true, false]);
-}
-
-#[test]
-fn attempts_that_fail_during_a_stop_are_lost_and_told_to_other_gateways_but_are_no_problem_of_their_own() {
-    let mut ledger = failing(&after(30, &[(1, Killed), (2, Killed)]), 0, 20, 2);
-
-    let experience = ledger.review(0, second(20));
-    assert_eq!((experience.failures, experience.lost_at), (None, Some(second(20))));
-    assert_eq!((experience.is_success_outdated, ledger.failed_in_a_row()), (true, 40));
-
-    ledger.hear_of_success(second(21));
-    ledger.hear_of_success(second(3));
-    assert_eq!(ledger.review(0, second(21)), Experience { succeeded_at: Some(second(21)), ..Experience::default() });
-    assert_eq!(ledger.failed_in_a_row(), 0);
-}
-
-#[test]
-fn a_node_is_blamed_after_three_bookings_that_another_has_served_and_trusted_again_after_ten() {
-    let page = after(0, &[]);
-    let mut ledger = failing(&page, 0, 0, 0);
-    let mut is_blamed_after = |at, attempts: &[(usize, Outcome)]| {
-        let attempts: Vec<_> =
-            attempts.iter().map(|&(node, outcome)| (node, Attempt { booking: Some(at), outcome })).collect();
-        ledger.count(&attempts, page.status(), second(at));
-        ledger.review(0, second(at)).failing_nodes.contains_key(&1)
-    };
-
-    let moved = [(1, Outcome::Failed), (0, Outcome::Succeeded)];
-    assert_eq!([1, 7, 8].map(|at| is_blamed_after(at, &moved)), [false, false, true]);
-    assert!(is_blamed_after(9, &[(1, Outcome::Succeeded); 9]));
-    assert!(!is_blamed_after(10, &[(1, Outcome::Succeeded)]));
-}
-
-/// Regression test: a node was blamed after the cure, for attempts that had been lost before it.
-#[test]
-fn a_node_at_which_a_booking_has_just_timed_out_is_no_contrast_to_another_that_times_out() {
-    let page = after(0, &[]);
-    let mut ledger = failing(&page, 0, 0, 0);
-    let mut is_blamed_after = |at, attempts: &[(usize, Outcome)]| {
-        let attempts: Vec<_> =
-            attempts.iter().map(|&(node, outcome)| (node, Attempt { booking: Some(at), outcome })).collect();
-        ledger.count(&attempts, page.status(), second(at));
-        ledger.review(0, second(at)).failing_nodes.contains_key(&1)
-    };
-    let moved = [(1, Outcome::Unanswered), (0, Outcome::Succeeded)];
-
-    assert!(!is_blamed_after(20, &[(0, Outcome::Unanswered), (1, Outcome::Unanswered)]));
-    assert_eq!([21, 22, 23, 29].map(|at| is_blamed_after(at, &moved)), [false; 4]);
-    assert_eq!([30, 31, 35].map(|at| is_blamed_after(at, &moved)), [false, false, true]);
 }

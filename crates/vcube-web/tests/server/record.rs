@@ -99,7 +99,7 @@ async fn failing_bookings_are_counted_leave_the_probes_alone_and_end_with_a_succ
 
     let (mut attempts, began) = (0, now_ms());
     let try_to_book = async || {
-        one.ask("POST /node/0/reservations/", &[]).await;
+        one.ask("POST /node/0/reservations/", &[("authorization", &format!("Bearer traveller-{attempts}"))]).await;
         attempts += 1;
         open(&one, Kind::FailingBookings).await
     };

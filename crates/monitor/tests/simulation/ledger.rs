@@ -1,0 +1,194 @@
+//! What a gateway concludes from the attempts to book.
+
+use failover::Timestamp;
+use monitor::{Attempt, Experience, Failing, Ledger, Outcome};
+
+use crate::cluster::Defect::Killed;
+use crate::page::Page;
+use crate::rules::after;
+
+const fn second(second: u64) -> Timestamp {
+    Timestamp::from_millis((10 + second) * 1_000)
+}
+
+/// Returns an attempt of the booking that is made in this second.
+const fn keyed(at: u64, outcome: Outcome) -> Attempt {
+    Attempt { booking: Some(at), order: at, began: second(at), outcome }
+}
+
+const fn keyless(at: u64, outcome: Outcome) -> Attempt {
+    Attempt { booking: None, ..keyed(at, outcome) }
+}
+
+/// Returns the ledger after so many attempts without a key have failed at a node in each of the first seconds.
+fn failing(page: &Page, node: usize, seconds: u64, attempts: usize) -> Ledger {
+    let mut ledger = Ledger::default();
+    ledger.count(&[], page.status(), Timestamp::ZERO);
+    for at in 1..=seconds {
+        ledger.count(&vec![(node, keyless(at, Outcome::Failed)); attempts], page.status(), second(at));
+    }
+    ledger
+}
+
+/// Ends these attempts of the booking that `began` in one second, and returns the nodes that are blamed.
+fn blamed_after(
+    ledger: &mut Ledger,
+    page: &Page,
+    (began, ended): (u64, u64),
+    attempts: &[(usize, Outcome)],
+) -> Vec<usize> {
+    let attempts: Vec<_> = attempts.iter().map(|&(node, outcome)| (node, keyed(began, outcome))).collect();
+    ledger.count(&attempts, page.status(), second(ended));
+    ledger.review(0, second(ended)).failing_nodes.into_keys().collect()
+}
+
+#[test]
+fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
+    let page = after(30, &[(2, Killed)]);
+    assert_eq!(failing(&page, 0, 19, 1).review(0, second(20)).failures, None, "a traveller's mistakes");
+    assert_eq!(failing(&page, 0, 3, 500).review(0, second(20)).failures, None, "an election");
+    assert_eq!(failing(&page, 2, 20, 2).review(0, second(20)).failures, None, "a dead node");
+    assert_eq!(failing(&page, 0, 20, 2).review(0, second(700)).failures, None, "nobody has tried for long");
+    assert!(failing(&page, 0, 7, 1).review(21, second(8)).failures.is_some(), "spread over three gateways");
+
+    let mut ledger = failing(&page, 0, 20, 2);
+    ledger.hear_of_success(second(0));
+    let failures = ledger.review(0, second(20)).failures;
+    assert_eq!(failures.map(|found| (found.since, found.attempts)), Some((second(1), 40)));
+    ledger.hear_of_success(second(20));
+    assert_eq!(ledger.review(0, second(20)).failures, None);
+}
+
+#[test]
+fn three_bookings_that_hang_are_enough_because_no_mistake_causes_that() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    for at in [5, 10, 15] {
+        assert_eq!(ledger.review(0, second(at)).failures, None);
+        ledger.count(&[(0, keyless(at, Outcome::Unanswered))], page.status(), second(at));
+    }
+    assert!(ledger.review(0, second(15)).failures.is_some());
+}
+
+/// Regression test: the nodes that nobody had asked since were said to fail requests.
+#[test]
+fn a_failure_of_all_nodes_leaves_none_blamed_when_the_first_serves_again() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 1..100 {
+        let attempt = |node, outcome| (node, keyed(at, outcome));
+        let attempts = match at % 14 {
+            0..8 => vec![attempt(0, Outcome::Failed), attempt(1, Outcome::Failed), attempt(2, Outcome::Failed)],
+            8 => vec![attempt(1, Outcome::Failed), attempt(0, Outcome::Succeeded)],
+            _ => vec![attempt(0, Outcome::Succeeded)],
+        };
+        ledger.count(&attempts, page.status(), second(at));
+        assert_eq!(ledger.review(0, second(at)).failing_nodes, [].into(), "after {at} s");
+    }
+}
+
+/// Regression test: the followers of an older backend were said to fail bookings.
+#[test]
+fn a_node_is_not_blamed_for_a_limiter_or_for_an_error_that_may_only_say_that_it_is_not_the_leader() {
+    for (is_terse, outcome, blamed) in [
+        (false, Outcome::Failed, 1),
+        (false, Outcome::Unavailable, 0),
+        (false, Outcome::Blocked, 0),
+        (true, Outcome::Failed, 0),
+    ] {
+        let mut page = after(0, &[]);
+        page.cluster.is_terse = is_terse;
+        page.reload();
+        page.pass(20);
+
+        let mut ledger = failing(&page, 0, 0, 0);
+        for at in 1..20 {
+            let attempt = |node, outcome| (node, keyed(at, outcome));
+            ledger.count(&[attempt(1, outcome), attempt(0, Outcome::Succeeded)], page.status(), second(at));
+        }
+        assert_eq!(ledger.review(0, second(20)).failing_nodes.len(), blamed, "{outcome:?}");
+    }
+}
+
+#[test]
+fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_serves() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 20, 2);
+    assert_eq!(ledger.review(0, second(20)).failing_nodes, [].into());
+
+    ledger.count(&[(1, keyless(21, Outcome::Succeeded))], page.status(), second(21));
+    assert_eq!(ledger.review(0, second(21)).failing_nodes, [(0, Failing::Bookings)].into());
+}
+
+#[test]
+fn twenty_attempts_over_five_seconds_are_failing_bookings_for_ten_minutes() {
+    let page = after(0, &[]);
+    let are_failing =
+        |seconds, attempts, at| failing(&page, 0, seconds, attempts).review(0, second(at)).failures.is_some();
+
+    assert_eq!([are_failing(19, 1, 20), are_failing(20, 1, 20)], [false, true]);
+    assert_eq!([are_failing(5, 9, 6), are_failing(6, 9, 6)], [false, true]);
+    assert_eq!([are_failing(20, 1, 619), are_failing(20, 1, 620)], [true, false]);
+}
+
+#[test]
+fn attempts_that_fail_during_a_stop_are_lost_and_told_to_other_gateways_but_are_no_problem_of_their_own() {
+    let mut ledger = failing(&after(30, &[(1, Killed), (2, Killed)]), 0, 20, 2);
+
+    let experience = ledger.review(0, second(20));
+    assert_eq!((experience.failures, experience.lost_at), (None, Some(second(20))));
+    assert_eq!((experience.is_success_outdated, ledger.failed_in_a_row()), (true, 40));
+
+    ledger.hear_of_success(second(21));
+    ledger.hear_of_success(second(3));
+    assert_eq!(ledger.review(0, second(21)), Experience { succeeded_at: Some(second(21)), ..Experience::default() });
+    assert_eq!(ledger.failed_in_a_row(), 0);
+}
+
+#[test]
+fn a_node_is_blamed_after_three_bookings_that_another_has_served_and_trusted_again_after_ten() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    let mut is_blamed = |at, attempts: &[_]| blamed_after(&mut ledger, &page, (at, at), attempts) == [1];
+
+    let moved = [(1, Outcome::Failed), (0, Outcome::Succeeded)];
+    assert_eq!([1, 7, 8].map(|at| is_blamed(at, &moved)), [false, false, true]);
+    assert!(is_blamed(9, &[(1, Outcome::Succeeded); 9]));
+    assert!(!is_blamed(10, &[(1, Outcome::Succeeded)]));
+}
+
+/// Regression test: a node was blamed after the cure, for attempts that had been lost before it.
+#[test]
+fn attempts_that_hang_together_count_once_against_their_node() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    let moved = [(1, Outcome::Unanswered), (0, Outcome::Succeeded)];
+    let mut is_blamed = |began| blamed_after(&mut ledger, &page, (began, began + 10), &moved) == [1];
+
+    assert_eq!([1, 2, 3, 9].map(&mut is_blamed), [false; 4]);
+    assert_eq!([11, 21].map(&mut is_blamed), [false, true]);
+}
+
+/// Regression test: the page said that everything was working.
+#[test]
+fn nodes_are_blamed_for_sound_bookings_although_the_one_that_serves_them_fails_most_too() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    let mut blamed = Vec::new();
+    for at in 1..=9 {
+        let last = if at % 3 == 0 { Outcome::Succeeded } else { Outcome::Failed };
+        blamed = blamed_after(&mut ledger, &page, (at, at), &[(0, Outcome::Failed), (1, Outcome::Failed), (2, last)]);
+    }
+    assert_eq!(blamed, [0, 1]);
+}
+
+#[test]
+fn one_traveller_who_keeps_trying_one_seat_raises_no_alarm_and_has_no_node_blamed() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 1..100 {
+        ledger.count(&[(1, Attempt { order: 7, ..keyed(at, Outcome::Failed) })], page.status(), second(at));
+    }
+    assert_eq!((ledger.review(0, second(100)).failures, ledger.failed_in_a_row()), (None, 6));
+    assert_eq!(blamed_after(&mut ledger, &page, (100, 100), &[(0, Outcome::Succeeded)]), [0; 0]);
+}
