@@ -417,6 +417,7 @@ fn untracked<F: Future>(task: F) -> impl Future<Output = F::Output> {
 fn facts(operator: Operator) -> impl Iterator<Item = Observation> {
     let cluster = operator.cluster;
     cluster.nodes().get().into_iter().enumerate().map(move |(index, node)| {
-        Observation::Node(index, node.with_untracked(|node| NodeFacts::new(node, cluster.maintenance_of(index))))
+        let facts = node.with_untracked(|node| NodeFacts::new(node, cluster.maintenance_of(index)));
+        Observation::Node(index, facts.throttled_at(operator.api.client().check_throttled_at(index)))
     })
 }

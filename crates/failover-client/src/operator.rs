@@ -200,6 +200,10 @@ impl Client {
         self.0.driver.read(|core, _| core.watched_until(index))
     }
 
+    pub fn check_throttled_at(&self, index: usize) -> Option<Timestamp> {
+        self.0.driver.read(|core, _| core.check_throttled_at(index))
+    }
+
     pub fn in_maintenance(&self) -> Vec<(usize, Arc<str>, Maintenance)> {
         self.0.driver.read(|core, _| core.in_maintenance())
     }

@@ -270,6 +270,12 @@ impl Failover {
         self.nodes.get(index)?.health.probation_until()
     }
 
+    /// Returns when a health check of the node at `index` was last answered with 429. Such a check passes, but brings no report.
+    #[doc(hidden)]
+    pub fn check_throttled_at(&self, index: usize) -> Option<Timestamp> {
+        self.nodes.get(index)?.stats.probe_throttled_at
+    }
+
     /// Returns the changes after `revision`. With a thousand nodes, a page must not copy all of them for every
     /// answer.
     pub fn changes_since(&self, revision: u64, now: Timestamp) -> Changes {

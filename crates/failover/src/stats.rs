@@ -45,6 +45,8 @@ pub(crate) struct Stats {
     pub load: Load,
     /// The last probes, oldest first, at most [`CHECKS_KEPT`].
     pub probe_results: VecDeque<Check>,
+    /// When a probe was last answered with 429.
+    pub probe_throttled_at: Option<Timestamp>,
 }
 
 impl Hash for Stats {
@@ -62,6 +64,7 @@ impl Hash for Stats {
             recent_reads,
             load,
             probe_results: _,
+            probe_throttled_at: _,
         } = self;
 
         for latency in [reads, writes] {

@@ -22,6 +22,8 @@ pub struct Diagnosis<'a> {
     fastest: Duration,
     /// There are several nodes, and requests have failed lately at each.
     have_all_erred: bool,
+    /// No node answers, and some have only just ceased to. The first one to be lost is then merely the first that was asked again.
+    may_be_disconnected: bool,
     /// When a node that answers last said that it follows a working leader.
     quorum_seen: Option<Timestamp>,
     /// The pairs of running nodes of which the first has failed to reach the second.
@@ -49,6 +51,8 @@ impl<'a> Diagnosis<'a> {
             members,
             fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
             have_all_erred: nodes.len() > 1 && nodes.iter().all(|node| node.errors().occurrences() > 0),
+            may_be_disconnected: !nodes.iter().any(Evidence::is_witness)
+                && nodes.iter().any(|node| node.contact() == Contact::Doubtful),
             quorum_seen: None,
             failing_tests: BTreeSet::new(),
             failing_links: BTreeSet::new(),
@@ -165,6 +169,7 @@ impl<'a> Diagnosis<'a> {
         let reason = evidence.facts().and_then(|facts| facts.reason);
         match evidence.contact() {
             Contact::Unchecked | Contact::Doubtful => Finding::Unknown,
+            Contact::Lost if self.may_be_disconnected => Finding::Unknown,
             Contact::Lost if self.is_running(node) => {
                 let failure = evidence.facts().and_then(|facts| facts.check?.result.err());
                 let by_gateway = matches!(failure, Some(FailureReason::Status(502 | 504)));

@@ -129,6 +129,7 @@ impl Evidence {
         match facts.state {
             _ if is_outdated => Contact::Unchecked,
             NodeState::Unknown => Contact::Unchecked,
+            NodeState::Healthy | NodeState::Recovering if self.is_hidden_by_limiter() => Contact::Irregular,
             NodeState::Healthy => Contact::Steady,
             NodeState::Recovering => Contact::Returning,
             _ if facts.is_avoided_for_calls || self.serves_despite_checks(facts, now) => Contact::Irregular,
@@ -140,6 +141,11 @@ impl Evidence {
             _ if facts.is_refused() || now.since(facts.since) >= SILENT_FOR => Contact::Lost,
             _ => Contact::Doubtful,
         }
+    }
+
+    /// Returns whether nothing but 429 is heard from the node.
+    pub fn is_hidden_by_limiter(&self) -> bool {
+        self.report.is_none() && self.facts.is_some_and(|facts| facts.is_throttled)
     }
 
     /// Returns whether a node that fails its health checks serves the requests for its report.
@@ -161,6 +167,9 @@ impl Evidence {
 
     /// Compares the node's log with the highest index that any node has `committed`.
     pub fn review_log(&mut self, committed: u64, now: Timestamp) -> Finding {
+        if self.facts.is_some_and(|facts| facts.is_throttled) {
+            return Finding::Unknown;
+        }
         let Some(NodeFacts { applied: Some(applied), reported_at: Some(at), .. }) = self.facts else {
             return Finding::Absent;
         };

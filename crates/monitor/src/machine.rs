@@ -370,7 +370,8 @@ impl Monitor {
             node.has_failed_request()
                 || node.errors().occurrences() > 0
                 || node.has_failed_check_alone()
-                || node.contact() == Contact::Irregular
+                // Asking more often would only keep a limiter busy.
+                || (node.contact() == Contact::Irregular && !node.is_hidden_by_limiter())
                 || node.tests().iter().any(|test| test.passed != Some(true))
                 || node.report().is_some_and(doubts_stranger)
         };

@@ -102,6 +102,8 @@ pub struct NodeFacts {
     pub(crate) check: Option<Check>,
     /// A gateway has made the checks.
     pub(crate) is_of_gateway: bool,
+    /// The last one was answered with 429, possibly by a proxy in front of a dead node.
+    pub(crate) is_throttled: bool,
     pub(crate) is_avoided_for_calls: bool,
     /// It has served the page's last call to it. An error that all nodes answer alike is held against none.
     pub(crate) has_served_call: bool,
@@ -126,6 +128,7 @@ impl Default for NodeFacts {
             reason: None,
             check: None,
             is_of_gateway: false,
+            is_throttled: false,
             is_avoided_for_calls: false,
             has_served_call: false,
             slow_reads: None,
@@ -161,13 +164,18 @@ impl NodeFacts {
         if let Some(health) = &node.health {
             facts.read(health);
         }
-
-        // A check that is answered with 429 passes, but the health is then still that of an earlier one.
-        if node.throttled_until > facts.reported_at {
-            facts.quorum.take_if(|has_quorum| *has_quorum);
-            facts.applied = None;
-        }
         facts
+    }
+
+    /// Adds when a check was last answered with 429. Such a check passes, but says nothing about the node.
+    pub fn throttled_at(self, at: Option<Timestamp>) -> Self {
+        if self.check.is_none_or(|check| Some(check.at) != at) {
+            return self;
+        }
+
+        // That it has no majority stays, because an all-clear needs evidence.
+        let quorum = self.quorum.filter(|has_quorum| !has_quorum);
+        Self { is_throttled: true, quorum, applied: None, ..self }
     }
 
     /// Records a check of a gateway. A node that was up is down after two failures in a row.
@@ -181,6 +189,7 @@ impl NodeFacts {
             Err(_) => NodeState::Failed,
         };
         self.is_of_gateway = true;
+        self.is_throttled = false;
         self.reason = result.err();
         self.check = Some(Check { at: now, result: result.map(|_| now.since(began)) });
 

@@ -262,8 +262,14 @@ impl Health {
         self.reports_error = answer
             .as_ref()
             .is_ok_and(|answer| matches!(answer.status().as_u16(), 500 | 503) && answer.body().is_object());
+        let is_throttled = answer.as_ref().is_ok_and(|answer| answer.status() == StatusCode::TOO_MANY_REQUESTS);
         let result = answer.and_then(Report::read);
         match &result {
+            // It is still the same node, and may still give its view.
+            Ok(_) if is_throttled => {
+                self.last_report.raft = HealthReport::default();
+                self.heard_at = self.checked_at;
+            }
             Ok(report) => {
                 // A node that is starting may not have read the id of its cluster yet.
                 let cluster_id = report.cluster_id.clone().or(self.last_report.cluster_id.take());
@@ -273,6 +279,7 @@ impl Health {
             Err(_) => self.interruptions += u64::from(self.facts.has_passed() && !self.is_in_maintenance),
         }
         self.facts.record_check(result.as_ref().map(|report| &report.raft).map_err(|fault| fault.reason), began, now);
+        self.facts = self.facts.throttled_at(is_throttled.then_some(now));
         self.fault = result.err();
     }
 }
@@ -399,6 +406,17 @@ mod tests {
             [429, 200, 401].map(failure),
             [None, Some(FailureReason::Malformed), Some(FailureReason::Status(401))]
         );
+    }
+
+    #[test]
+    fn a_throttled_check_leaves_the_node_its_id_and_its_view_but_not_its_quorum() {
+        let mut health = Health::default();
+        let body = json!({ "nodeId": 2, "quorum": true, "features": ["cluster-view"] });
+        health.record(Ok(Response::new(body)), clock::now());
+        health.record(Ok(Response::builder().status(429).body(Value::Null).unwrap()), clock::now());
+
+        let report = health.report().unwrap();
+        assert_eq!((report.id.as_deref(), report.has_view, report.raft.quorum), (Some("2"), true, None));
     }
 
     #[test]

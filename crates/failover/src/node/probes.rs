@@ -68,6 +68,9 @@ impl Node {
         self.success_rate.probe_ended(true);
         self.trials.probe_succeeded();
 
+        if matches!(probe.outcome, Outcome::Throttled { .. }) {
+            self.stats.probe_throttled_at = Some(cx.now);
+        }
         if let Some(report) = probe.report {
             self.identity.record_node_id(report.node_id.as_ref(), &cx.policy.identity);
             self.reported.receive(report);

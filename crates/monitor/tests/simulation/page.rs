@@ -32,6 +32,8 @@ pub struct Page {
     pub throttling: Vec<usize>,
     /// This page's own connection loses its next request for the report of each of these nodes.
     pub losing: Vec<usize>,
+    /// This page's own connection loses all requests that are sent before this time, and they fail then.
+    pub disconnected_until: Timestamp,
     pub alerts: Vec<Alert>,
     /// When the last one was raised.
     pub alerted: Timestamp,
@@ -67,6 +69,7 @@ impl Page {
             is_quiet: false,
             throttling: Vec::new(),
             losing: Vec::new(),
+            disconnected_until: now,
             alerts: Vec::new(),
             alerted: now,
             incidents: Vec::new(),
@@ -215,8 +218,7 @@ impl Page {
     }
 
     fn ask(&mut self, node: usize) {
-        let effect = self.response(node, Request::Report);
-        let took = effect.took();
+        let (effect, took) = self.response(node, Request::Report);
         let is_lost = self.losing.extract_if(.., |losing| *losing == node).count() > 0;
         let reply = match effect {
             _ if is_lost => Reply::Silent,
@@ -239,8 +241,14 @@ impl Page {
         self.core.ask_for_probe_of(node, self.now);
     }
 
-    fn response(&self, node: usize, request: Request) -> Effect {
-        self.cluster.answer(node, request, 0, luck(self.now, 1_000 + self.requests))
+    /// Returns what becomes of a request, and after which time.
+    fn response(&self, node: usize, request: Request) -> (Effect, Duration) {
+        if self.now < self.disconnected_until {
+            return (Effect::Hang, self.disconnected_until.since(self.now));
+        }
+
+        let effect = self.cluster.answer(node, request, 0, luck(self.now, 1_000 + self.requests));
+        (effect, effect.took())
     }
 
     fn run_core(&mut self, until: Timestamp) {
@@ -263,24 +271,24 @@ impl Page {
         match action {
             Action::StartProbe { probe, node, .. } => {
                 let node = self.core.index_of(node).expect("a listed node");
-                let effect = self.response(node, Request::Check);
+                let (effect, took) = self.response(node, Request::Check);
                 let report = matches!(effect, Effect::Delay(_)).then(|| self.cluster.health(node));
                 let ended = if self.throttling.contains(&node) {
                     Event::ProbeEnded { probe, reply: answer(429), report: None }
                 } else {
                     Event::ProbeEnded { probe, reply: reply_of(effect), report }
                 };
-                self.arriving.push((self.now + effect.took(), ended));
+                self.arriving.push((self.now + took, ended));
                 self.requests += 1;
             }
             Action::StartAttempt { attempt, node, .. } => {
-                let effect = self.response(self.core.index_of(node).expect("a listed node"), Request::Read);
+                let (effect, took) = self.response(self.core.index_of(node).expect("a listed node"), Request::Read);
                 if matches!(effect, Effect::Delay(_)) {
                     self.served.push(attempt);
                 }
 
                 let ended = Event::AttemptEnded { attempt, reply: reply_of(effect) };
-                self.arriving.push((self.now + effect.took(), ended));
+                self.arriving.push((self.now + took, ended));
             }
             Action::Complete { completion, .. } => {
                 let has_succeeded =
@@ -288,7 +296,8 @@ impl Page {
                 self.monitor.handle([Observation::Read(has_succeeded)], self.now);
             }
             Action::StartControl { control } => {
-                self.arriving.push((self.now, Event::ControlEnded { control, reached: true }))
+                let reached = self.now >= self.disconnected_until;
+                self.arriving.push((self.now.max(self.disconnected_until), Event::ControlEnded { control, reached }));
             }
             _ => {}
         }
@@ -302,12 +311,13 @@ impl Page {
         let before = confirmed(self.status());
 
         let changes = self.core.changes_since(self.revision, now);
+        let is_offline = self.sight == Sight::Clear && changes.snapshot.local_fault.is_some();
+        let sight = if is_offline { Sight::Offline { has_network: true } } else { self.sight };
         self.revision = changes.revision;
-        let facts = changes
-            .snapshot
-            .nodes
-            .iter()
-            .map(|node| Observation::Node(node.index, NodeFacts::new(node, self.core.maintenance_of(node.index))));
+        let facts = changes.snapshot.nodes.iter().map(|node| {
+            let facts = NodeFacts::new(node, self.core.maintenance_of(node.index));
+            Observation::Node(node.index, facts.throttled_at(self.core.check_throttled_at(node.index)))
+        });
         let mut replies = Vec::new();
         for (node, asked) in self.asked.iter_mut().enumerate() {
             if let Some((_, reply)) = asked.take_if(|(at, _)| *at <= now) {
@@ -316,7 +326,7 @@ impl Page {
                 replies.push(reply);
             }
         }
-        self.monitor.handle(facts.chain(replies).chain([Observation::Sight(self.sight)]), now);
+        self.monitor.handle(facts.chain(replies).chain([Observation::Sight(sight)]), now);
 
         self.incidents.extend(confirmed(self.status()).into_iter().filter(|key| !before.contains(key)));
         if let Some(alert) = self.notifier.poll(self.monitor.status(), self.delay, self.is_quiet, now) {

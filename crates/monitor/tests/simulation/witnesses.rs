@@ -1,7 +1,9 @@
 //! What is said while a witness is missing, or changes its word from one second to the next.
 
 use failover::{Duration, HealthReport, Timestamp};
-use monitor::{Bookings, Fault, Key, Monitor, NodeFacts, Observation, PeerTest, Reply};
+use monitor::{
+    Bookings, Contact, Fault, Key, Monitor, NodeFacts, NodeStatus, Observation, Pace, PeerTest, Reply, Sight,
+};
 
 use crate::cluster::{Cluster, Defect};
 use crate::page::{Page, SECOND};
@@ -111,5 +113,53 @@ fn lost_requests_make_a_node_unstable_only_if_another_loses_none() {
         }
 
         assert_eq!(page.incidents, unstable);
+    }
+}
+
+#[test]
+fn a_node_of_which_only_a_limiter_is_heard_is_not_counted_on_and_not_asked_more_often() {
+    let mut page = calm_page();
+    page.throttling = vec![2];
+    page.pass(15);
+
+    assert_eq!((page.status().healthy(), page.status().without(1)), (2, None));
+    assert_eq!((page.status().bookings, page.status().pace), (Bookings::Yes, Pace::Calm));
+}
+
+#[test]
+fn a_lag_does_not_end_because_the_checks_of_its_node_are_throttled() {
+    let mut page = calm_page();
+    page.cluster.defects.push((2, Defect::Stuck));
+    page.pass(30);
+    page.throttling = vec![2];
+    page.pass(60);
+
+    assert_eq!(page.told(Key::Lagging(2)), (1, 0));
+    assert!(page.status().problem(Key::Lagging(2)).is_some());
+}
+
+/// Regression test: the node in use failed first, and was "down" for a second each time, and then "unstable".
+#[test]
+fn a_connection_of_the_page_that_keeps_dropping_out_is_held_against_no_node() {
+    for (off, on, phase) in [3, 5, 8].into_iter().flat_map(|off| (0..10).map(move |phase| (off, 6, phase))) {
+        let mut page = calm_page();
+        page.pass(phase);
+        for second in 0..6 * (off + on) {
+            if second % (off + on) == 0 {
+                // The second ends before the page has asked again.
+                page.disconnected_until = page.now + Duration::from_millis(off * 1_000 - 5);
+            }
+            if second % 10 == phase {
+                page.read();
+            }
+            page.pass(1);
+
+            let status = page.status();
+            let is_blamed = |node: &NodeStatus| !node.problems.is_empty();
+            let are_all_lost = status.nodes.iter().all(|node| node.contact == Contact::Lost);
+            let is_fair = are_all_lost || status.sight != Sight::Clear || !status.nodes.iter().any(is_blamed);
+            assert!(is_fair, "{off} s off, from {phase} s, at {second} s: {:?}", status.problems);
+        }
+        assert!(page.incidents.iter().all(|key| key.nodes().is_empty()), "{off} s, {phase} s: {:?}", page.incidents);
     }
 }
