@@ -170,7 +170,8 @@ async fn bookings_still_count_as_failing_after_a_restart() {
     let options = format!("--node http://{} --state {}", booking(500, json!({})).await, folder.path().display());
     let mut gateway = Running::start(&options);
     let try_to_book = async || {
-        gateway.ask("POST /node/0/reservations/", &[]).await;
+        let traveller = format!("Bearer traveller-{}", now_ms());
+        gateway.ask("POST /node/0/reservations/", &[("authorization", &traveller)]).await;
         saved(folder.path(), "failing-bookings")
     };
     eventually("failing bookings", try_to_book).await;
