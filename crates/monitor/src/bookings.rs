@@ -15,7 +15,7 @@ use crate::relapses::Relapses;
 use crate::streak::Streak;
 use crate::{Bookings, Contact, Failing, Failures, Key, Leader, NodeStatus, Status};
 
-/// How many failed attempts wait to be served by another node.
+/// How many failed attempts wait to be served by another node, and how many times of success are kept.
 const MOST_REMEMBERED: usize = 256;
 
 /// An attempt to book that has ended at a node. One that is refused, as for a taken seat, says nothing and is left out.
@@ -23,7 +23,7 @@ const MOST_REMEMBERED: usize = 256;
 pub struct Attempt {
     /// Identifies the booking that it is an attempt of; `None` without an idempotency key.
     pub booking: Option<u64>,
-    /// Identifies who wants which seat. It stays the same when a traveller tries again.
+    /// Identifies who wants which seat, or only who if it was blocked. It stays the same when a traveller tries again.
     pub order: u64,
     pub began: Timestamp,
     pub outcome: Outcome,
@@ -75,7 +75,8 @@ pub struct Ledger {
     /// The nodes that have failed an attempt lately.
     suspects: BTreeMap<usize, Suspect>,
     unserved: VecDeque<Unserved>,
-    succeeded_at: Option<Timestamp>,
+    /// When bookings have succeeded lately, the oldest first.
+    successes: VecDeque<Timestamp>,
     lost_at: Option<Timestamp>,
     /// When bookings were last known to fail at every node.
     outage_at: Timestamp,
@@ -89,6 +90,8 @@ struct Unserved {
     booking: u64,
     node: usize,
     began: Timestamp,
+    /// The last success before it began.
+    follows: Option<Timestamp>,
     at: Timestamp,
 }
 
@@ -99,8 +102,8 @@ struct Suspect {
     contrasts: u32,
     first: Timestamp,
     last: Timestamp,
-    /// When the other node served the last of them.
-    contrasted_at: Timestamp,
+    /// The success that the last of them followed.
+    followed: Option<Timestamp>,
     /// How many it has served since.
     served: u32,
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
@@ -135,7 +138,9 @@ impl Ledger {
 
     /// Records that a booking has succeeded at this time, through any gateway.
     pub fn hear_of_success(&mut self, at: Timestamp) {
-        self.succeeded_at = self.succeeded_at.max(Some(at));
+        if self.succeeded_at() < Some(at) {
+            remember(&mut self.successes, at);
+        }
         self.lost_at.take_if(|lost| *lost <= at);
         self.streak.succeed(at);
         self.explained.succeed(at);
@@ -145,10 +150,11 @@ impl Ledger {
     pub fn review(&mut self, everywhere: u32, now: Timestamp) -> Experience {
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
 
+        let succeeded_at = self.succeeded_at();
         let mut failing_nodes = BTreeMap::new();
         let mut unstable_nodes = BTreeSet::new();
         for (node, suspect) in &mut self.suspects {
-            suspect.review(self.succeeded_at, now);
+            suspect.review(succeeded_at, now);
             if suspect.is_blamed {
                 failing_nodes.insert(*node, Failing::Bookings);
             } else if suspect.relapses.recurs() {
@@ -158,8 +164,11 @@ impl Ledger {
 
         let failures = self.streak.review(everywhere, now);
         let is_success_outdated = self.explained.review(everywhere, now).is_some() || everywhere >= FAILING_ATTEMPTS;
-        let Self { succeeded_at, lost_at, .. } = *self;
-        Experience { failures, succeeded_at, is_success_outdated, lost_at, failing_nodes, unstable_nodes }
+        Experience { failures, succeeded_at, is_success_outdated, lost_at: self.lost_at, failing_nodes, unstable_nodes }
+    }
+
+    fn succeeded_at(&self) -> Option<Timestamp> {
+        self.successes.back().copied()
     }
 
     /// Attempts fail before their cause is found. This forgets those that a stop, an election or another problem explains.
@@ -215,10 +224,8 @@ impl Ledger {
         }
 
         if let Some(booking) = attempt.booking {
-            if self.unserved.len() == MOST_REMEMBERED {
-                self.unserved.pop_front();
-            }
-            self.unserved.push_back(Unserved { booking, node, began: attempt.began, at: now });
+            let follows = self.successes.iter().copied().rfind(|at| *at <= attempt.began);
+            remember(&mut self.unserved, Unserved { booking, node, began: attempt.began, follows, at: now });
         }
     }
 
@@ -238,7 +245,7 @@ impl Ledger {
         self.unserved.retain(|failed| {
             let is_served = Some(failed.booking) == booking;
             if is_served && failed.node != node && failed.began > self.outage_at {
-                self.suspects.entry(failed.node).or_default().contrast(failed, now);
+                self.suspects.entry(failed.node).or_default().contrast(failed);
             }
             !is_served
         });
@@ -246,14 +253,14 @@ impl Ledger {
 }
 
 impl Suspect {
-    /// Attempts that were in progress together count once, because a moment's failure of all nodes loses them all.
-    fn contrast(&mut self, failed: &Unserved, now: Timestamp) {
-        if failed.began < self.contrasted_at {
+    /// Attempts that began without a success in between count once, because a moment's failure of all nodes loses them all.
+    fn contrast(&mut self, failed: &Unserved) {
+        if self.contrasts > 0 && failed.follows <= self.followed {
             return;
         }
 
         let at = failed.at;
-        self.contrasted_at = now;
+        self.followed = failed.follows;
         if self.contrasts == 0 {
             self.first = at;
         }
@@ -301,6 +308,13 @@ impl Suspect {
     fn is_known_to_fail(&self) -> bool {
         self.is_blamed || self.relapses.recurs()
     }
+}
+
+fn remember<T>(recent: &mut VecDeque<T>, newest: T) {
+    if recent.len() == MOST_REMEMBERED {
+        recent.pop_front();
+    }
+    recent.push_back(newest);
 }
 
 /// Returns whether a failed attempt may be held against its node.

@@ -249,6 +249,11 @@ impl Status {
         self.nodes.iter().filter(|node| node.is_member && node.contact.answers()).count()
     }
 
+    /// Returns how many different nodes answer. The proxy of a dead one may ask another.
+    pub fn reached(&self) -> usize {
+        self.answering().saturating_sub(self.counted_twice())
+    }
+
     pub fn nodes_where(&self, holds: impl Fn(&NodeStatus) -> bool) -> Vec<usize> {
         (0..self.nodes.len()).filter(|node| holds(&self.nodes[*node])).collect()
     }

@@ -56,6 +56,8 @@ pub struct Tally {
 pub struct Attempt<'a> {
     tally: &'a Mutex<Tally>,
     booking: Option<u64>,
+    /// `None` without a token.
+    caller: Option<u64>,
     order: u64,
     began: Instant,
     end: End,
@@ -76,10 +78,11 @@ impl<'a> Attempt<'a> {
             return None;
         }
 
-        let order = HASHER.hash_one((head.headers.get(AUTHORIZATION), body));
+        let caller = head.headers.get(AUTHORIZATION).map(|token| HASHER.hash_one(token));
+        let order = HASHER.hash_one((caller, body));
         // With the rest in it, a client cannot have a node blamed by sending it a faulty request under the key of a sound one.
         let booking = head.headers.get("idempotency-key").map(|key| HASHER.hash_one((key, call, order)));
-        Some(Self { tally, booking, order, began: Instant::now(), end: End::Open })
+        Some(Self { tally, booking, caller, order, began: Instant::now(), end: End::Open })
     }
 
     pub fn end<Body>(mut self, response: &Response<Body>) {
@@ -117,7 +120,9 @@ impl Drop for Attempt<'_> {
         tally.counts += Attempts { succeeded: has_succeeded.into(), refused: 0, failed: (!has_succeeded).into() };
         if tally.attempts.len() < MOST_KEPT {
             let began = clock::now().saturating_sub(self.began.elapsed());
-            tally.attempts.push(monitor::Attempt { booking: self.booking, order: self.order, began, outcome });
+            // A limiter or a firewall may block one caller, whichever seat that wants.
+            let order = self.caller.filter(|_| outcome == Outcome::Blocked).unwrap_or(self.order);
+            tally.attempts.push(monitor::Attempt { booking: self.booking, order, began, outcome });
         }
     }
 }
@@ -183,7 +188,14 @@ mod tests {
     fn an_attempt_without_an_answer_has_failed_only_if_its_client_has_waited() {
         for (waited, outcomes) in [(Duration::ZERO, vec![]), (GIVEN_UP_AFTER, vec![Outcome::Unanswered])] {
             let tally = Mutex::default();
-            drop(Attempt { tally: &tally, booking: None, order: 0, began: Instant::now() - waited, end: End::Open });
+            drop(Attempt {
+                tally: &tally,
+                booking: None,
+                caller: None,
+                order: 0,
+                began: Instant::now() - waited,
+                end: End::Open,
+            });
 
             let Tally { counts, attempts } = tally.into_inner().unwrap();
             assert_eq!(counts, Attempts { failed: outcomes.len() as u32, ..Attempts::default() });
@@ -200,6 +212,22 @@ mod tests {
 
         assert_eq!(order("a", b"seat"), order("b", b"seat"));
         assert_ne!(order("a", b"seat"), order("a", b"other seat"));
+    }
+
+    /// Regression test: a limiter that held back one script made the page say that bookings were failing.
+    #[test]
+    fn all_that_is_blocked_of_one_caller_is_one_order() {
+        for (status, is_one) in [(429, true), (500, false)] {
+            let tally = Mutex::default();
+            let mut head = head(Method::POST, None);
+            head.headers.insert(AUTHORIZATION, "Bearer one".parse().unwrap());
+            for seat in [b"1", b"2"] {
+                Attempt::begin(&head, "/reservations/", seat, &tally).unwrap().end(&answer(status, ""));
+            }
+
+            let attempts = tally.into_inner().unwrap().attempts;
+            assert_eq!(attempts[0].order == attempts[1].order, is_one, "{status}");
+        }
     }
 
     #[test]

@@ -46,11 +46,11 @@ pub fn after_bookings(status: &Status, news: &str) -> String {
 pub fn tally(status: &Status) -> String {
     let total = count(status.total);
     if Severity::of(status) <= Severity::Stopped {
-        return texts().reached.fill([&count(status.answering()), &total]);
+        return texts().reached.fill([&count(status.reached()), &total]);
     }
     // "0 of 3 nodes are healthy" would seem to contradict bookings that continue.
     if !status.reports_quorum || status.working() == 0 {
-        return problems().answering.of(status.answering()).fill([&count(status.answering()), &total]);
+        return problems().answering.of(status.reached()).fill([&count(status.reached()), &total]);
     }
     // What is said next about failures counts the nodes that are coming back too.
     if status.working() > status.healthy() {

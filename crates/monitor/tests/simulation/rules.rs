@@ -43,6 +43,16 @@ fn nodes_that_fail_only_bookings_are_not_counted_on_and_do_not_change_the_health
 }
 
 #[test]
+fn the_one_node_of_five_at_which_bookings_do_not_hang_is_no_spare() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+    page.pass(15);
+    page.cluster.defects.extend([0, 1, 2, 3].map(|node| (node, on_bookings(Effect::Hang))));
+    page.pass(35);
+    assert_eq!(page.status().without(4), None);
+}
+
+#[test]
 fn nodes_that_answer_in_the_time_that_pages_wait_are_slow_and_stop_nothing() {
     let late = Requests(Class::All, Effect::Delay(3_000), 100);
     let page = after(40, &[(2, Killed), (0, late), (1, late)]);
@@ -174,7 +184,7 @@ fn a_dead_node_whose_proxy_asks_another_one_is_down_and_no_spare() {
         let page = after(15, &[(node, FallsBackTo(other))]);
         for status in [page.status(), page.gateways[0].status()] {
             assert_eq!((status.bookings, status.may_fail()), (Bookings::Yes, Some(0)), "{node} to {other}");
-            assert_eq!((status.healthy(), status.working()), (2, 2), "{node} to {other}");
+            assert_eq!((status.healthy(), status.working(), status.reached()), (2, 2, 2), "{node} to {other}");
         }
         assert_eq!((problems(&page), remedies(&page)), (vec![Key::UnlistedDown], vec![(Remedy::Start, Vec::new())]));
     }
