@@ -159,9 +159,9 @@ impl Status {
     }
 }
 
-/// Returns whether the node neither answers nor refuses, as if it were frozen.
+/// Returns whether the node neither answers nor refuses, as if it were frozen. A proxy that has given up on it says 503 in either case.
 fn is_silent(node: &NodeStatus) -> bool {
-    matches!(node.failure, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(504)))
+    matches!(node.failure, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(503 | 504)))
 }
 
 fn is_stopped_for_maintenance(node: &NodeStatus) -> bool {

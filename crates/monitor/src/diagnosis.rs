@@ -233,19 +233,22 @@ impl<'a> Diagnosis<'a> {
         self.nodes[node].errors()
     }
 
-    /// If all nodes are slow, a page's own connection may be. It needs the word of a gateway, which `is_confirmed`.
-    pub fn slowness(&self, node: usize, is_confirmed: bool) -> Finding {
+    /// A page's own connection may be slow, or one of its gateways. So it goes by their verdict, if there are any, and otherwise
+    /// by the contrast to another node.
+    pub fn slowness(&self, node: usize, is_slow_at_gateways: Option<bool>) -> Finding {
         let evidence = &self.nodes[node];
         if let Some(latency) = evidence.facts().and_then(|facts| facts.slow_reads) {
             return Finding::Certain(Fault::Slow(latency));
         }
 
         let Some(latency) = evidence.latency().filter(|latency| *latency >= SLOW_FROM) else { return Finding::Absent };
-        let is_of_gateway = is_confirmed || evidence.facts().is_some_and(|facts| facts.is_of_gateway);
-        if is_of_gateway || latency / SLOW_FACTOR > self.fastest {
-            return Finding::Present(Fault::Slow(latency));
+        let is_of_gateway = evidence.facts().is_some_and(|facts| facts.is_of_gateway);
+        match is_slow_at_gateways {
+            Some(true) => Finding::Certain(Fault::Slow(latency)),
+            Some(false) => Finding::Absent,
+            None if is_of_gateway || latency / SLOW_FACTOR > self.fastest => Finding::Present(Fault::Slow(latency)),
+            None => Finding::Unknown,
         }
-        Finding::Unknown
     }
 
     pub fn misconfiguration(&self, node: usize) -> Finding {

@@ -59,7 +59,7 @@ impl Tracks {
             finding => finding,
         };
         let seen = |finding| diagnosis.if_answering(node, finding);
-        let is_slow_at_gateways = self.by_gateways.as_ref().is_some_and(|recorded| recorded.slow.contains(&node));
+        let is_slow_at_gateways = self.by_gateways.as_ref().map(|recorded| recorded.slow.contains(&node));
         let slowness = diagnosis.slowness(node, is_slow_at_gateways);
         let recurs_at_gateways = self.experience.unstable_nodes.contains(&node);
         let failing_calls = match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {

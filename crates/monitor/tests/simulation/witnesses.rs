@@ -2,7 +2,7 @@
 
 use failover::{Duration, HealthReport, Timestamp};
 use monitor::{
-    Bookings, Contact, Fault, Key, Monitor, NodeFacts, NodeStatus, Observation, Pace, PeerTest, Reply, Sight,
+    Bookings, Contact, Fault, Key, Monitor, NodeFacts, NodeStatus, Observation, Pace, PeerTest, Recorded, Reply, Sight,
 };
 
 use crate::cluster::{Cluster, Defect};
@@ -161,5 +161,18 @@ fn a_connection_of_the_page_that_keeps_dropping_out_is_held_against_no_node() {
             assert!(is_fair, "{off} s off, from {phase} s, at {second} s: {:?}", status.problems);
         }
         assert!(page.incidents.iter().all(|key| key.nodes().is_empty()), "{off} s, {phase} s: {:?}", page.incidents);
+    }
+}
+
+/// Regression test: the page reached that node through a gateway with a slow network, and the others through another.
+#[test]
+fn a_node_that_is_slow_only_for_the_page_is_not_slow_if_gateways_watch_it() {
+    for (slow, problems) in [([].into(), vec![]), ([0].into(), vec![Key::Slow(0)])] {
+        let mut page = calm_page();
+        page.cluster.defects.push((0, Defect::Late));
+        page.hear_of_record(Recorded { slow, ..Recorded::default() });
+        page.pass(30);
+
+        assert_eq!(page.incidents, problems);
     }
 }
