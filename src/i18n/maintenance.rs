@@ -135,6 +135,9 @@ texts! {
         no_node_advice =
             "Vérifiez ses options --node, et le réseau entre elle et les nœuds.",
             "Check its --node options, and the network between it and the nodes.";
+        gateways_withholding: Counted<1> =
+            Counted { one: t("L’historique de la passerelle {0} est inaccessible."), many: t("L’historique des passerelles {0} est inaccessible.") },
+            Counted { one: t("The record of gateway {0} cannot be loaded."), many: t("The records of gateways {0} cannot be loaded.") };
         records_unreadable =
             "L’historique des passerelles est inaccessible.",
             "The gateways’ record cannot be loaded.";

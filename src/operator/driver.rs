@@ -17,6 +17,7 @@ use crate::api_service::endpoints::maintenance::Absences;
 use crate::config::topology;
 use crate::hooks::{use_timer, use_visibility};
 use crate::session::Session;
+use crate::store::cluster::NodeHandle;
 
 /// A handle, which is `Copy`.
 #[derive(Clone, Copy)]
@@ -184,10 +185,17 @@ impl Driver {
         if !self.visible.get() && !watches_while_hidden {
             return Sight::Paused;
         }
-        if self.operator.cluster.overview().read().local_fault.is_some() {
+        if self.operator.cluster.overview().read().local_fault.is_some() || self.reaches_only_intermediary() {
             return Sight::Offline { has_network: !self.operator.cluster.is_device_offline() };
         }
         Sight::Clear
+    }
+
+    /// Returns whether neither a node nor a gateway answers as itself. A load balancer or a captive portal may answer for all.
+    fn reaches_only_intermediary(self) -> bool {
+        let has_failed = |node: &NodeHandle| node.with_untracked(|node| node.last_check_failure().is_some());
+        self.operator.gateways.read().are_records_unreadable
+            && self.operator.cluster.nodes().with(|nodes| nodes.iter().all(has_failed))
     }
 
     fn demand(self) -> Demand {
@@ -304,8 +312,11 @@ impl Driver {
         let api = self.operator.api;
         let observations =
             shared.observations(&self.operator.ids(), sources.last_booking_ms, browser_ms(api), api.now());
-        let trouble =
-            GatewayTrouble { are_records_unreadable: sources.are_unreadable(), ..self.operator.gateways.get() };
+        let trouble = GatewayTrouble {
+            are_records_unreadable: sources.are_unreadable(),
+            withholding: records.withheld(),
+            ..self.operator.gateways.get()
+        };
         publish(self.operator.gateways, trouble);
         publish(self.operator.sources, sources);
 

@@ -50,6 +50,8 @@ pub(crate) struct GatewayTrouble {
     pub with_other_nodes: Vec<String>,
     /// None of their records can be read.
     pub are_records_unreadable: bool,
+    /// They have given their records before, and now answer with something else.
+    pub withholding: Vec<String>,
 }
 
 /// What has been loaded of the records.
@@ -62,6 +64,8 @@ struct Record {
     replica: Option<Replica>,
     /// The server has not said that it keeps none.
     exists: bool,
+    /// It has last answered with something else than a record, which a proxy may do in its place.
+    is_withheld: bool,
 }
 
 impl Records {
@@ -75,11 +79,21 @@ impl Records {
         if origins.is_empty() {
             origins.extend(location().origin());
         }
-        Self(origins.into_iter().map(|origin| Record { origin, replica: None, exists: true }).collect())
+        Self(
+            origins
+                .into_iter()
+                .map(|origin| Record { origin, replica: None, exists: true, is_withheld: false })
+                .collect(),
+        )
     }
 
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
+    }
+
+    /// Returns the origins of those that are withheld.
+    pub fn withheld(&self) -> Vec<String> {
+        self.0.iter().filter(|record| record.is_withheld).map(|record| record.origin.clone()).collect()
     }
 
     /// Has the servers asked again that have said that they keep no record. A proxy may have answered in their place.
@@ -129,7 +143,9 @@ impl Records {
 impl Record {
     async fn load_latest(&mut self, api: ApiService) {
         let asked_ms = browser_ms(api);
-        match (gateway_status(&self.origin, None, ANSWER_WITHIN).await, &mut self.replica) {
+        let answer = gateway_status(&self.origin, None, ANSWER_WITHIN).await;
+        self.is_withheld = matches!(answer, StatusAnswer::Unsupported);
+        match (answer, &mut self.replica) {
             (StatusAnswer::Page(page, clock_ms), replica) => {
                 replica.get_or_insert_default().take_latest(
                     page,
@@ -254,7 +270,7 @@ mod tests {
             let mut replica = Replica::default();
             let page = Page { storage: Storage::Disk, last_booking: Some(booked_ms), ..Page::default() };
             replica.take_latest(page, 9_000, 9_000..=9_000);
-            Record { origin: origin.into(), replica: Some(replica), exists: true }
+            Record { origin: origin.into(), replica: Some(replica), exists: true, is_withheld: false }
         };
         let mut records = Records(vec![record("a", 1_000), record("b", 2_000), record("c", 3_000)]);
         records.0[0].replica.iter_mut().for_each(Replica::lose);

@@ -3,7 +3,9 @@
 
 use failover::{Duration, NodeState, Timestamp};
 
-use crate::policy::{ASK_AGAIN_AFTER, ASK_CLOSELY, CHECK_AGAIN_AFTER, MOST_ASKED, READ_RECORDS_CLOSELY};
+use crate::policy::{
+    ASK_AGAIN_AFTER, ASK_CLOSELY, CHECK_AGAIN_AFTER, MOST_ASKED, READ_RECORDS_CLOSELY, RECONNECTS_WITHIN,
+};
 use crate::{Attention, Monitor, Pace, Sight};
 
 /// The period of the driver's timer.
@@ -260,10 +262,11 @@ impl Schedule {
 
         // The end of an incident has to arrive, also while the refresh is off.
         let status = monitor.status();
-        let read_every = if demand.has_recorded_trouble && status.sight == Sight::Clear {
-            Some(READ_RECORDS_CLOSELY)
-        } else {
-            status.interval(demand.attention()).map(|interval| interval.max(READ_RECORDS_CLOSELY))
+        let read_every = match status.sight {
+            Sight::Clear if demand.has_recorded_trouble => Some(READ_RECORDS_CLOSELY),
+            // A gateway may return without any node.
+            Sight::Offline { has_network: true } => Some(RECONNECTS_WITHIN),
+            _ => status.interval(demand.attention()).map(|interval| interval.max(READ_RECORDS_CLOSELY)),
         };
         if demand.has_records && self.is_due(Task::Records, read_every, now) {
             tasks.push(Task::Records);

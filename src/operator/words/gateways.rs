@@ -19,6 +19,7 @@ impl GatewayTrouble {
             gateways_lost(&self.lost),
             say(text.gateways_without_nodes, &self.without_nodes).filter(|_| nodes != Severity::Unreachable),
             say(text.gateways_with_other_nodes, &self.with_other_nodes),
+            say(text.gateways_withholding, &self.withholding).filter(|_| !self.are_records_unreadable),
             (self.are_records_unreadable && nodes != Severity::Unreachable).then(|| text.records_unreadable.to_owned()),
         ];
 
@@ -39,10 +40,15 @@ impl GatewayTrouble {
         }
     }
 
+    /// Returns whether bookings may fail at a gateway without this page hearing of it.
+    pub fn lacks_record(&self) -> bool {
+        self.are_records_unreadable || !self.withholding.is_empty()
+    }
+
     /// Returns whether they are all that is wrong.
     pub fn is_the_only_trouble(&self, status: &Status) -> bool {
         let are_all_well = self.lost.is_empty() && self.without_nodes.is_empty() && self.with_other_nodes.is_empty();
-        (!are_all_well || self.are_records_unreadable) && Severity::of(status) == Severity::Ok
+        (!are_all_well || self.lacks_record()) && Severity::of(status) == Severity::Ok
     }
 
     /// Returns how grave the situation of nodes and gateways together is.
@@ -66,7 +72,17 @@ mod tests {
             without_nodes: vec!["https://c".into()],
             with_other_nodes: vec!["https://d".into()],
             are_records_unreadable: true,
+            withholding: vec!["https://e".into()],
         }
+    }
+
+    /// Regression test: the page said that everything was working, while bookings failed at that gateway.
+    #[test]
+    fn a_gateway_that_withholds_its_record_is_named_although_the_others_give_theirs() {
+        let trouble = GatewayTrouble { withholding: vec!["https://b".into()], ..GatewayTrouble::default() };
+        let sentence = english(|| trouble.sentence(&well(3)).unwrap_or_default());
+        assert_eq!(sentence, "The record of gateway b cannot be loaded.");
+        assert!(trouble.is_the_only_trouble(&well(3)));
     }
 
     #[test]

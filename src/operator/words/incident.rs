@@ -3,7 +3,7 @@
 use monitor::{Advice, Alert, Key, Problem, Status};
 use status_record::{End, Kind};
 
-use super::advice::remedy;
+use super::advice::{remedy, shown};
 use super::summary::{after_bookings, name_problems, tally};
 use super::with_article;
 use crate::i18n::incidents::{IncidentText, incidents};
@@ -86,7 +86,7 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     let has_stopped = alert.began.iter().any(|problem| problem.key.is_of_bookings());
     let is_new = |problem: &Problem| alert.began.iter().any(|new| new.key == problem.key);
     let is_news = |advice: &&Advice| has_stopped || advice.problems.iter().any(is_new);
-    sentences.extend(status.advice.iter().filter(is_news).map(|advice| remedy(advice, status)));
+    sentences.extend(shown(status).iter().filter(is_news).map(|advice| remedy(advice, status)));
 
     let news = sentences.join(" ");
     if alert.ended.iter().any(|problem| problem.key.is_of_bookings()) { news } else { after_bookings(status, &news) }
@@ -101,6 +101,14 @@ mod tests {
 
     fn told(began: &[Problem], ended: &[Problem], status: &Status) -> String {
         english(|| alert_text(&Alert { began: began.to_vec(), ended: ended.to_vec() }, status))
+    }
+
+    /// Regression test: the alert said to start all nodes, and the page did not.
+    #[test]
+    fn an_alert_gives_the_advice_of_the_page_while_no_node_answers() {
+        let status = with_dead(3, &[0, 1, 2]);
+        let text = told(&status.problems, &[], &status);
+        assert!(text.ends_with("reached. Check that the nodes are running, and then the network to them."), "{text}");
     }
 
     #[test]

@@ -87,6 +87,16 @@ fn a_hidden_page_asks_nothing_and_everything_when_it_is_shown_again() {
 }
 
 #[test]
+fn a_page_that_reaches_nothing_goes_on_asking_for_the_records_if_it_has_a_network() {
+    for (has_network, reads) in [(true, 6), (false, 0)] {
+        let mut page = settled(3, |_| ());
+        page.sight = Sight::Offline { has_network };
+        page.pass(5);
+        assert_eq!(counts(&mut page, 30, [Task::Records, Task::Report(0)]), [reads, 0]);
+    }
+}
+
+#[test]
 fn of_many_nodes_only_the_worst_are_asked_and_only_where_their_reports_are_displayed() {
     let mut page = settled(40, |_| ());
     page.cluster.defects.push((39, Killed));
