@@ -107,6 +107,8 @@ impl Status {
             (_, Fault::Stopped) => return self.remedy_for_stop(problem, majority),
             (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,
             (Key::Unstable(node), _) if self.nodes[node].problems[0].key != problem.key => return None,
+            // The proxy of a dead member may have fallen back to another node.
+            (_, Fault::SameAs(_)) if self.problem(Key::UnlistedDown).is_some() => return None,
             (Key::Absent(node), fault) => self.remedy_for_absence(node, fault, majority),
             (_, Fault::Down(_) | Fault::UnlistedDown { .. }) => Remedy::Start,
             (_, Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::CutOff | Fault::LinkCut { .. }) => {

@@ -274,8 +274,12 @@ impl Monitor {
         let has_just_returned = self.lacked_majority.is_some_and(|at| now.since(at) < ELECTS_WITHIN);
         let has_just_lost_node = self.has_lost_node_within(LOSS_SHOWS_WITHIN);
         let repeated = self.evidence.iter().filter_map(|node| node.facts()?.same_as).count();
+        let unlisted_down = match self.tracks.unlisted_down.problem().map(|problem| problem.fault) {
+            Some(Fault::UnlistedDown { count }) => count,
+            _ => 0,
+        };
         let mut status = Status {
-            total: nodes.len() - repeated,
+            total: nodes.len() - repeated.saturating_sub(unlisted_down),
             nodes,
             problems,
             advice: Vec::new(),

@@ -156,7 +156,7 @@ pub struct Status {
     pub network: Network,
     pub sight: Sight,
     pub pace: Pace,
-    /// The number of listed nodes. Several addresses of one count once.
+    /// The number of listed nodes. Several addresses of one count once, unless they may be those of dead members.
     pub total: usize,
     /// The members that the nodes name and the list lacks, as far as they can be told from the listed ones.
     pub unlisted_members: Vec<Member>,

@@ -96,6 +96,8 @@ pub struct Cluster {
     pub defects: Vec<(usize, Defect)>,
     /// Its nodes report only that they are up.
     pub is_terse: bool,
+    /// Its health checks name the node that has answered.
+    pub tells_ids: bool,
     /// What the reports say about further members, which the page does not list.
     pub unlisted: Vec<Member>,
     leader: usize,
@@ -109,6 +111,7 @@ impl Cluster {
         Self {
             defects: Vec::new(),
             is_terse: false,
+            tells_ids: false,
             unlisted: Vec::new(),
             leader: 0,
             heard: vec![(1, 0); size],
@@ -204,6 +207,7 @@ impl Cluster {
         let (term, leader) = self.heard[node];
         HealthReport {
             role: Some(if leader == node { Role::Leader } else { Role::Follower }),
+            node_id: self.tells_ids.then(|| node.to_string().into()),
             term: Some(term),
             commit_index: Some(self.logs[node]),
             quorum: Some(self.claims_quorum(node)),

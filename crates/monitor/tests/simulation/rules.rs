@@ -190,6 +190,19 @@ fn a_dead_node_whose_proxy_asks_another_one_is_down_and_no_spare() {
     }
 }
 
+/// Regression test: the page said "2 of 2 nodes", and to correct a list that was right.
+#[test]
+fn an_address_that_leads_to_another_node_while_a_member_is_dead_is_no_reason_to_correct_the_list() {
+    let mut page = after(0, &[]);
+    page.cluster.tells_ids = true;
+    page.cluster.defects.push((2, FallsBackTo(0)));
+    page.pass_until(|status| status.problem(Key::Misconfigured(2)).is_some());
+    page.pass(15);
+
+    assert_eq!((page.status().reached(), page.status().total), (2, 3));
+    assert_eq!(remedies(&page), [(Remedy::Start, Vec::new())]);
+}
+
 #[test]
 fn a_node_is_unstable_from_its_third_crash_and_not_before() {
     for node in 0..3 {
