@@ -2,7 +2,7 @@
 //!
 //! A page that is busy itself, for example in a background tab or on a slow device, reads responses late. If a timer of
 //! the failover fires more than 50 ms late, the responses that have arrived in the meantime are read first, before a node
-//! is charged with a timeout.
+//! is charged with a timeout. The short timeout of a health check also leaves out that delay.
 
 use std::time::Duration;
 
@@ -79,6 +79,7 @@ impl Failover {
         if delay <= self.policy.clock_jump {
             // Browsers delay the timers of hidden pages by up to a second, but not the responses.
             if delay > self.policy.busy_page && self.page.visible {
+                self.leave_busy_time_out_of_probes(delay);
                 self.extend_for_busy_page(now);
             }
             return;
@@ -207,6 +208,16 @@ impl Failover {
             }
 
             self.nodes[index].begin_epoch();
+        }
+    }
+
+    /// Gives the probes in flight the time back that the page has lost, because it may not even have sent them yet. Their
+    /// timeout doubles at most, so that a page which is always busy still finds a hanging node.
+    fn leave_busy_time_out_of_probes(&mut self, busy_for: Duration) {
+        for node in self.nodes.iter_mut() {
+            let Some(probe) = &mut node.probes.in_flight else { continue };
+            probe.deadline.leave_out(busy_for, self.policy.probe_timeout);
+            self.timers.set(probe.due(), Timer::ProbeInFlight(node.id));
         }
     }
 

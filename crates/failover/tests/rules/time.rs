@@ -86,6 +86,31 @@ fn a_busy_page_blames_no_node_for_answers_that_it_has_not_read_yet() {
     assert_eq!(world.events("node-changed").len(), 3, "only the first checks changed a state");
 }
 
+/// Regression test: a page that took most of a second to be built read two responses, and then blamed the third node.
+#[test]
+fn a_check_that_a_busy_page_has_sent_late_does_not_time_out() {
+    for busy_ms in [800, 950, 1_100, 1_600] {
+        let mut world = World::healthy(3);
+        world.nodes[2] = Behaviour::Answers { after_ms: busy_ms + 250 };
+        world.command(|core, now| core.ask_for_round(now));
+        world.be_busy(busy_ms);
+        world.advance(300);
+        assert_eq!(world.events("node-changed").len(), 3, "busy for {busy_ms} ms");
+    }
+}
+
+#[test]
+fn a_hanging_node_fails_its_check_on_a_page_that_is_always_busy() {
+    let mut world = World::healthy(3);
+    world.hang(2);
+    world.command(|core, now| core.ask_for_round(now));
+    for _ in 0..10 {
+        world.be_busy(280);
+        world.advance(20);
+    }
+    assert_ne!(world.state(2), NodeState::Healthy);
+}
+
 #[test]
 fn a_hanging_node_is_found_by_a_page_that_is_always_busy() {
     let mut world = World::healthy(3);

@@ -8,7 +8,7 @@ use crate::support::browser::{Browser, js};
 use crate::support::display::{CELLS, attribute, click, enter, shows, yields};
 use crate::support::world::World;
 
-const HOME: &str = "\u{e011}";
+const END: &str = "\u{e010}";
 
 #[tokio::test]
 async fn the_page_of_a_node_shows_what_it_reports_and_its_controls_act_on_that_node() {
@@ -69,7 +69,7 @@ async fn the_statistics_have_the_checks(browser: &Browser, node: usize) {
 
     let bar = ".node-checks [role=slider]";
     yields(browser, bar, &attribute("aria-label"), &[&format!("*, node {node}")]).await;
-    browser.type_into(bar, HOME).await;
+    browser.type_into(bar, END).await;
     yields(browser, bar, &attribute("aria-valuetext"), &["* · *s"]).await;
     yields(browser, ".node-checks .bar-selected", &attribute("d"), &["M* 0h4V20h-4Z"]).await;
 }
