@@ -93,7 +93,7 @@ fn badges() -> impl IntoView {
 fn glyphs() -> impl IntoView {
     let one = |state: NodeState| {
         view! {
-            <span data-node-state=state.as_str()>
+            <span data-node-state=state.as_str() data-appearance=state.as_str()>
                 <span class="node-state">
                     <Glyph outline=state.outline() />
                     {state.as_str()}

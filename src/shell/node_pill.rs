@@ -122,6 +122,7 @@ fn entry(store: ClusterStore, controls: NodeControls, clock: ProblemClock, node:
         <li
             class="pill-node"
             data-node-state=move || state.get().as_str()
+            data-appearance=move || status.with(appearance).as_str()
             data-problems=move || status.with(problem_names)
         >
             <Glyph outline=shape />

@@ -22,7 +22,7 @@ use crate::i18n::problems::problems;
 use crate::i18n::template::capitalised;
 use crate::operator::Operator;
 use crate::operator::clock::ProblemClock;
-use crate::operator::words::node::{excused, problem_names};
+use crate::operator::words::node::{appearance, excused, problem_names};
 use crate::routes::node_page;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::site_list::SiteList;
@@ -134,6 +134,7 @@ pub fn NodeRow(
             data-node-key=cells.listed(topology::key_of)
             data-node-url=cells.listed(topology::address_of)
             data-node-state=move || state.get().as_str()
+            data-appearance=move || status.with(appearance).as_str()
             data-problems=move || status.with(problem_names)
             data-current=move || is_current.get().to_string()
             data-preferred=move || is_preferred.get().to_string()

@@ -181,6 +181,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
             data-node-index=move || index.get().to_string()
             data-node-url=subject.address()
             data-node-state=move || state.get().as_str()
+            data-appearance=move || status.with(appearance).as_str()
             data-problems=move || status.with(problem_names)
             data-current=move || is_current.get().to_string()
             data-preferred=move || is_preferred.get().to_string()
