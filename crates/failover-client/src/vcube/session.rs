@@ -6,7 +6,7 @@
 //! Frameworks confuse the two refusals: some answer 403 to an expired session, and some answer 401 to a write in a
 //! valid one when any other error has occurred, because the page of the error requires a login. Without a code of the
 //! contract, such a refusal ends the session only if the user is refused even what that user may always read
-//! (`Builder::session_check`).
+//! (`Builder::session_check`), and only if it does not come from a firewall.
 //!
 //! Many frameworks also require credentials for everything, so a public read that is refused is repeated with them.
 
@@ -135,11 +135,26 @@ async fn has_session_ended(
     let response = client.0.driver.send(read, caller.clone()).await.ok()?;
     if response.is_success() {
         Some(false)
-    } else if is_auth_error(response.status) {
+    } else if is_auth_error(response.status) && !is_from_firewall(client, refused, &response).await {
         Some(true)
     } else {
         None
     }
+}
+
+/// Returns whether a refusal has nothing to do with the token, because even the health check is now refused with a 403 that is
+/// no JSON, although it has worked without credentials before.
+async fn is_from_firewall(client: &Client, refused: &CallRequest, refusal: &Response) -> bool {
+    if refusal.status != 403 || super::is_json(refusal) || client.features().is_none() {
+        return false;
+    }
+
+    let check = CallRequest {
+        access: Access::Anonymous,
+        timeout: refused.timeout,
+        ..CallRequest::new("GET", &refused.protocol.health_path, refused.protocol.clone())
+    };
+    client.0.driver.send(check, None).await.is_ok_and(|response| response.status == 403)
 }
 
 /// Returns whether a response with this status refuses the caller.

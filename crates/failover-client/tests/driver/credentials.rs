@@ -1,5 +1,7 @@
 //! Tests calls to nodes whose framework requires credentials for everything, and answers 403 where the contract has 401.
 
+use std::rc::Rc;
+
 use failover_client::failover::NodeUrl;
 use failover_client::http::Request;
 use failover_client::{ApiError, Identity, RequestBuilder};
@@ -70,4 +72,18 @@ fn a_403_without_a_reason_ends_the_session_if_even_the_users_own_list_is_refused
     let mut stage = signed_in(|_| json(403, r#"{"error":"forbidden","message":"Administrators only."}"#));
     assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Refused { status: 403, .. })));
     assert_eq!(stage.requests().len(), 1, "the node itself has given a reason");
+}
+
+/// Regression test: a firewall that banned an administrator's address also signed them out.
+#[test]
+fn a_web_page_with_403_ends_the_session_only_if_health_checks_still_pass() {
+    const PAGE: &str = "<html>Forbidden</html>";
+    let mut stage = signed_in(|_| json(403, PAGE));
+    assert!(matches!(read(&mut stage, |read| read), Err(ApiError::Unauthorized { .. })));
+
+    let mut stage = signed_in(|_| json(200, "[]"));
+    assert_eq!(read(&mut stage, |read| read), Ok(()));
+    (0..2).for_each(|node| stage.script(node, Rc::new(|_| json(403, PAGE))));
+    let refused = read(&mut stage, |read| read);
+    assert!(matches!(refused, Err(ApiError::Refused { status: 403, .. })), "{refused:?}");
 }

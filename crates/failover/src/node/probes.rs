@@ -68,7 +68,7 @@ impl Node {
         self.success_rate.probe_ended(true);
         self.trials.probe_succeeded();
 
-        if matches!(probe.outcome, Outcome::Throttled { .. }) {
+        if matches!(probe.outcome, Outcome::Throttled { .. }) || (probe.report.is_none() && self.has_reported()) {
             self.stats.probe_throttled_at = Some(cx.now);
         }
         if let Some(report) = probe.report {

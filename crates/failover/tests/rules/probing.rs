@@ -271,6 +271,17 @@ fn a_check_that_is_throttled_or_refused_by_path_finds_the_node_alive() {
     assert_ne!(world.current(), 1);
 }
 
+#[test]
+fn a_check_that_a_firewall_answers_is_marked_once_the_node_has_reported() {
+    for report in [None, Some(HealthReport::default())] {
+        let mut world = World::reporting(vec![report.clone(); 3], 7);
+        world.advance(100);
+        (world.nodes[0], world.reports[0]) = (status(403), None);
+        world.round();
+        assert_eq!([0, 1].map(|node| world.core.check_throttled_at(node).is_some()), [report.is_some(), false]);
+    }
+}
+
 /// Regression test: when a container stops, some reverse proxies answer 404 in its place. The node was considered
 /// healthy, and every read returned the 404.
 #[test]
