@@ -59,6 +59,7 @@ pub use policy::{
     ANSWERS_WITHIN, ASK_CLOSELY, MOST_ASKED, RECONNECTS_WITHIN, SILENT_FOR, USUAL_TEST_INTERVAL, outdated_after,
 };
 pub use problem::{Failing, Fault, Key, Problem, Subject};
+pub use relapses::Relapses;
 pub use report::{Peer, View, is_own_test};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};
 pub use status::{Bookings, Contact, Leader, NodeStatus, Remainder, Status, majority};

@@ -285,7 +285,7 @@ impl Monitor {
             advice: Vec::new(),
             bookings,
             can_serve,
-            stops_recur: self.tracks.stopped.relapses.recurs() || self.tracks.failing_bookings.relapses.recurs(),
+            stops_recur: self.tracks.stops_recur(),
             awaits_booking: self.awaits_booking(),
             has_booked: self.tracks.experience.telling_success() > Some(self.sighted),
             has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,

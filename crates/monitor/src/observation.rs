@@ -34,6 +34,10 @@ pub struct Recorded {
     pub slow: BTreeSet<usize>,
     /// The lower position comes first.
     pub cut_links: BTreeSet<(usize, usize)>,
+    /// Those among them that count as cut because they keep failing, although they may work at this moment.
+    pub recurring_links: BTreeSet<(usize, usize)>,
+    /// Bookings keep stopping or failing.
+    pub stops_recur: bool,
     /// When a problem last ended, if that was after the page had opened.
     pub last_end: Option<Timestamp>,
 }
@@ -102,7 +106,7 @@ pub struct NodeFacts {
     pub(crate) check: Option<Check>,
     /// A gateway has made the checks.
     pub(crate) is_of_gateway: bool,
-    /// The last one was answered with 429, possibly by a proxy in front of a dead node.
+    /// A limiter or a firewall has answered the last one, possibly in front of a dead node.
     pub(crate) is_throttled: bool,
     pub(crate) is_avoided_for_calls: bool,
     /// It has served the page's last call to it. An error that all nodes answer alike is held against none.
@@ -167,7 +171,7 @@ impl NodeFacts {
         facts
     }
 
-    /// Adds when a check was last answered with 429. Such a check passes, but says nothing about the node.
+    /// Adds when a limiter or a firewall last answered a check. Such a check passes, but says nothing about the node.
     pub fn throttled_at(self, at: Option<Timestamp>) -> Self {
         if self.check.is_none_or(|check| Some(check.at) != at) {
             return self;

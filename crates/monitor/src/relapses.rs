@@ -6,7 +6,7 @@ use crate::policy::{RECURS_FROM, STABLE_AFTER};
 
 /// How often a problem has begun since it was last stable, which it is after a long time without a change.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Relapses {
+pub struct Relapses {
     occurrences: u32,
     /// When the first of these occurrences began.
     first: Timestamp,

@@ -83,6 +83,12 @@ impl Tracks {
         tracks.unstable.backdate(relapses.recurs_since());
     }
 
+    /// Returns whether bookings keep stopping or failing, by what this observer or the gateways have seen.
+    pub fn stops_recur(&self) -> bool {
+        let is_recorded = self.by_gateways.as_ref().is_some_and(|recorded| recorded.stops_recur);
+        is_recorded || self.stopped.relapses.recurs() || self.failing_bookings.relapses.recurs()
+    }
+
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.
     fn is_missed(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
         let is_recorded = |link| self.by_gateways.as_ref().is_some_and(|recorded| recorded.cut_links.contains(&link));
@@ -119,6 +125,8 @@ impl Tracks {
             is_unexplained(link.0) && is_unexplained(link.1) && diagnosis.hides_link(*link)
         };
         cut.extend(self.by_gateways.iter().flat_map(|recorded| &recorded.cut_links).copied().filter(is_hidden));
+        let is_news = |link: &(usize, usize)| self.links.get(link).is_none_or(|track| !track.relapses.recurs());
+        cut.extend(self.by_gateways.iter().flat_map(|recorded| &recorded.recurring_links).copied().filter(is_news));
         for link in &cut {
             self.links.entry(*link).or_insert(if is_opening { Track::default() } else { Track::SEEN_ABSENT });
         }
@@ -126,7 +134,8 @@ impl Tracks {
         for (link, track) in &mut self.links {
             let is_unseen = is_opening || (self.by_gateways.is_none() && is_hidden(link));
             let otherwise = if is_unseen { Finding::Unknown } else { Finding::Absent };
-            let is_one_way = diagnosis.reaches(link.0, link.1) || diagnosis.reaches(link.1, link.0);
+            let is_one_way = diagnosis.failing_links.contains(link)
+                && (diagnosis.reaches(link.0, link.1) || diagnosis.reaches(link.1, link.0));
             let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut { is_one_way }) } else { otherwise };
             track.update(Key::Link(link.0, link.1), finding, now);
             track.backdate(track.relapses.recurs_since());

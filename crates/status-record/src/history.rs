@@ -18,6 +18,8 @@ const BOOKING_COUNTS_FOR_MS: u64 = 30_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct History {
     pub incidents: Vec<Incident>,
+    /// The open cuts of links that keep failing. The merge has joined their occurrences.
+    pub recurring_links: Vec<Incident>,
     /// Whether any gateway has a record.
     pub is_shared: bool,
     /// When any gateway was watching.
@@ -58,7 +60,16 @@ impl History {
         incidents.retain(|one| one.span().end >= complete_from || one.kind.is_of_bookings());
         incidents.retain_mut(|one| outlasts_bookings(one, &witnesses));
 
-        Self { incidents, is_shared: !replicas.is_empty(), watched, watched_nodes, complete_from, ahead_ms }
+        let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();
+        Self {
+            incidents,
+            recurring_links,
+            is_shared: !replicas.is_empty(),
+            watched,
+            watched_nodes,
+            complete_from,
+            ahead_ms,
+        }
     }
 
     /// Returns this history with the incidents of the browser and the gaps of the gateways, newest first.

@@ -3,6 +3,7 @@
 use failover::{Duration, Timestamp};
 use monitor::{Experience, Failures, Observation, Recorded};
 
+use crate::recurrence::recurs;
 use crate::{History, Kind, Positions};
 
 impl History {
@@ -39,6 +40,14 @@ impl History {
                 _ => {}
             }
         }
+
+        for cut in &self.recurring_links {
+            if let [one, other] = positions.of_subject(cut)[..] {
+                recorded.recurring_links.insert((one.min(other), one.max(other)));
+            }
+        }
+        let recurs = |kind| recurs(self.incidents.iter().filter(|one| one.kind == kind), now_ms);
+        recorded.stops_recur = recurs(Kind::Stopped) || recurs(Kind::FailingBookings);
 
         // The monitor's clock begins with the page, and that of a gateway may be a second ahead.
         let since_opening = |age_ms: u64| now.as_millis().checked_sub(age_ms).map(Timestamp::from_millis);

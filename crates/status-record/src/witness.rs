@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crate::clock::CLOCKS_AGREE_WITHIN_MS;
-use crate::incident::Topic;
+use crate::incident::{TOLERANCE_MS, Topic};
 use crate::{Agreement, Incident, Kind, Machines, Replica, Spans};
 
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
@@ -71,6 +71,15 @@ impl Witness {
             attentive,
             attentive_now,
         }
+    }
+
+    /// Returns the links that count as cut because they keep failing.
+    pub fn recurring_links(&self) -> impl Iterator<Item = &Incident> {
+        let of_links = self.incidents.iter().filter(|((kind, _), _)| *kind == Kind::LinkCut);
+        of_links.filter_map(|(_, cuts)| {
+            let open = cuts.iter().find(|cut| cut.is_open())?;
+            cuts.iter().any(|cut| cut.ended > Some(open.began + TOLERANCE_MS)).then_some(open)
+        })
     }
 
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. For a stop,

@@ -301,3 +301,37 @@ fn a_gateway_that_has_just_started_rules_out_failing_bookings_with_the_first_suc
     page.pass(2);
     assert!(page.gateways[0].status().rules_out(Key::FailingBookings));
 }
+
+/// Returns a page that is opened after these defects have come and gone three times.
+fn opened_after_relapses(defects: &[(usize, Defect)]) -> Page {
+    let mut page = after(0, &[]);
+    for _ in 0..3 {
+        page.cluster.defects.extend(defects);
+        page.pass(10);
+        page.cluster.defects.clear();
+        page.pass(10);
+    }
+
+    page.reload();
+    page.pass(15);
+    page
+}
+
+/// Regression test: after a reload, a node was "safe to stop" between two stops of bookings.
+#[test]
+fn a_page_that_opens_between_two_stops_spares_no_node_until_they_have_ceased_for_a_minute() {
+    let mut page = opened_after_relapses(&[(0, Isolated), (1, Isolated)]);
+    assert_eq!((page.status().stops_recur, page.status().without(2)), (true, None));
+
+    page.pass(60);
+    assert_eq!((page.status().stops_recur, page.status().may_fail()), (false, Some(1)));
+}
+
+#[test]
+fn a_page_that_opens_between_two_cuts_of_a_link_counts_it_as_cut_until_it_has_worked_for_a_minute() {
+    let mut page = opened_after_relapses(&[(1, CutFrom(2))]);
+    assert_eq!((problems(&page), page.status().may_fail()), (vec![Key::Link(1, 2)], Some(0)));
+
+    page.pass(50);
+    assert_eq!((problems(&page), page.status().may_fail()), (vec![], Some(1)));
+}
