@@ -107,7 +107,7 @@ texts! {
         was_unreachable: Template<1> = t("{0} était injoignable"), t("{0} was unreachable");
         is_unreachable: Template<1> = t("{0} est injoignable"), t("{0} is unreachable");
         was_link: Template<1> = t("La liaison entre {0} était coupée"), t("The link between {0} was cut");
-        misconfigured: Template<1> = t("Erreur dans la liste\u{a0}: {0}"), t("Mistake in the list: {0}");
+        misconfigured: Template<1> = t("Mauvais nœud à l’adresse indiquée\u{a0}: {0}"), t("Wrong node at the listed address: {0}");
         /// Value: one of the sentences above.
         resolved: Template<1> = t("Résolu\u{a0}: {0}."), t("Resolved: {0}.");
         site_is_back = "Le site est de nouveau joignable.", "The site can be reached again.";

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use failover::Timestamp;
+use failover::{FailureReason, Timestamp};
 
 use crate::policy::{
     ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN, SERVED_IN_A_ROW,
@@ -23,7 +23,7 @@ const MOST_REMEMBERED: usize = 256;
 pub struct Attempt {
     /// Identifies the booking that it is an attempt of; `None` without an idempotency key.
     pub booking: Option<u64>,
-    /// Identifies who wants which seat, or only who if it was blocked. It stays the same when a traveller tries again.
+    /// Identifies who wants which seat, or only who if it was blocked or impatient. It stays the same when a traveller tries again.
     pub order: u64,
     pub began: Timestamp,
     pub outcome: Outcome,
@@ -32,13 +32,13 @@ pub struct Attempt {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     Succeeded,
-    /// It was answered with a server error.
+    /// It was answered with a server error, or its client has left sooner than a page would.
     Failed,
     /// It was turned away by a limiter or a firewall. A client can bring that about at one node, so it is held against none.
     Blocked,
     /// It was answered with 503 or a redirect, which is also how a follower says that it does not forward bookings to the leader.
     Unavailable,
-    /// Its client or the gateway has given up waiting.
+    /// It has had no answer for as long as pages wait.
     Unanswered,
 }
 
@@ -185,8 +185,7 @@ impl Ledger {
 
         let is_electing = !status.can_serve || now.since(self.leader.1) < ELECTS_WITHIN;
         let is_excused = |node: usize| is_electing || status.nodes.get(node).is_none_or(has_other_problem);
-        // A node that is restarted begins anew.
-        let is_gone = |node: usize| status.nodes.get(node).is_none_or(NodeStatus::is_gone);
+        let is_gone = |node: usize| status.nodes.get(node).is_none_or(may_be_restarting);
         self.suspects.retain(|node, suspect| !is_gone(*node) && (suspect.is_known_to_fail() || !is_excused(*node)));
         self.unserved.retain(|failed| now.since(failed.at) <= REPEATED_WITHIN && !is_excused(failed.node));
     }
@@ -325,6 +324,12 @@ fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
         // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
         Outcome::Failed | Outcome::Unanswered => status.reports_quorum,
     }
+}
+
+/// A node that is restarted begins anew. If that is quick, it fails only one check.
+fn may_be_restarting(node: &NodeStatus) -> bool {
+    let is_refusing = matches!(node.failure, Some(FailureReason::Network | FailureReason::Status(502)));
+    node.is_gone() || (is_refusing && node.contact == Contact::Doubtful)
 }
 
 fn has_other_problem(node: &NodeStatus) -> bool {

@@ -268,7 +268,8 @@ impl<'a> Diagnosis<'a> {
                 // A restarted node is called faulty until it has been tested again.
                 let is_recent =
                     self.nodes.get(test.peer).is_some_and(|peer| test.at >= peer.contact_since() + TEST_TAKES);
-                if is_recent && self.is_running(test.peer) {
+                // What answers at the address of a dead member does not make that member run.
+                if is_recent && self.members[test.peer] && self.is_running(test.peer) {
                     failing.insert((from, test.peer));
                 }
             }

@@ -2,8 +2,8 @@
 
 use failover::{Duration, FailureReason, HealthReport, Role, Timestamp};
 use monitor::{
-    Bookings, Contact, Failing, Fault, Key, Leadership, Monitor, NodeFacts, Notifier, Observation, Obstacle, Remedy,
-    Reply, Sight, Status, TwoLeaders,
+    Bookings, Contact, Failing, Fault, Key, Leadership, Monitor, NodeFacts, Notifier, Observation, Obstacle,
+    PeerReport, PeerTest, Remedy, Reply, Sight, Status, TwoLeaders,
 };
 
 use crate::page::SECOND;
@@ -292,4 +292,18 @@ fn one_sentence_names_several_nodes_only_if_they_fail_in_the_same_way() {
     for of_pair in [Fault::SameAs(0), Fault::LinkCut { is_one_way: false }] {
         assert!(!of_pair.is_alike(of_pair));
     }
+}
+
+/// Regression test: the advice was to check the network.
+#[test]
+fn no_link_is_cut_because_a_node_of_another_cluster_answers_at_the_address_of_a_dead_member() {
+    let mut observer = Observer::settled();
+    observer.nodes[2].is_foreign = true;
+    for _ in 0..20 {
+        let tests = vec![PeerTest { peer: 2, passed: Some(false), is_own: true, at: observer.now }];
+        observer.nodes[0].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
+        observer.pass(1);
+    }
+
+    assert_eq!(observer.remedies(), [(Remedy::CorrectList, vec![2])]);
 }

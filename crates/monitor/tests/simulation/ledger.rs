@@ -1,8 +1,9 @@
 //! What a gateway concludes from the attempts to book.
 
-use failover::Timestamp;
+use failover::{FailureReason, Timestamp};
 use monitor::{Attempt, Experience, Failing, Ledger, Outcome};
 
+use crate::checks::Observer;
 use crate::cluster::Defect::Killed;
 use crate::page::Page;
 use crate::rules::after;
@@ -191,4 +192,22 @@ fn one_traveller_who_keeps_trying_one_seat_raises_no_alarm_and_has_no_node_blame
     }
     assert_eq!((ledger.review(0, second(100)).failures, ledger.failed_in_a_row()), (None, 6));
     assert_eq!(blamed_after(&mut ledger, &page, (100, 100), &[(0, Outcome::Succeeded)]), [0; 0]);
+}
+
+/// Regression test: the advice was followed, and the node still "failed bookings" for ten minutes.
+#[test]
+fn a_node_that_refuses_one_check_has_been_restarted_and_one_that_is_silent_has_not() {
+    for (failure, blamed) in
+        [(FailureReason::Network, 0), (FailureReason::Status(502), 0), (FailureReason::TimedOut, 1)]
+    {
+        let page = after(0, &[]);
+        let mut ledger = failing(&page, 0, 20, 2);
+        assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
+
+        let mut observer = Observer::settled();
+        observer.nodes[0].failure = Some(failure);
+        observer.pass(1);
+        ledger.count(&[], observer.monitor.status(), second(22));
+        assert_eq!(ledger.review(0, second(22)).failing_nodes.len(), blamed, "{failure:?}");
+    }
 }
