@@ -60,6 +60,8 @@ pub struct Attempt<'a> {
     caller: Option<u64>,
     order: u64,
     began: Instant,
+    /// How long pages wait for an answer.
+    page_timeout: Duration,
     end: End,
 }
 
@@ -73,7 +75,13 @@ enum End {
 
 impl<'a> Attempt<'a> {
     /// Returns `None` for a call that is no booking.
-    pub fn begin(head: &Parts, call: &str, body: &[u8], tally: &'a Mutex<Tally>) -> Option<Self> {
+    pub fn begin(
+        head: &Parts,
+        call: &str,
+        body: &[u8],
+        tally: &'a Mutex<Tally>,
+        page_timeout: Duration,
+    ) -> Option<Self> {
         if head.method != Method::POST || call.split('?').next() != Some("/reservations/") {
             return None;
         }
@@ -82,7 +90,7 @@ impl<'a> Attempt<'a> {
         let order = HASHER.hash_one((caller, body));
         // With the rest in it, a client cannot have a node blamed by sending it a faulty request under the key of a sound one.
         let booking = head.headers.get("idempotency-key").map(|key| HASHER.hash_one((key, call, order)));
-        Some(Self { tally, booking, caller, order, began: Instant::now(), end: End::Open })
+        Some(Self { tally, booking, caller, order, began: Instant::now(), page_timeout, end: End::Open })
     }
 
     pub fn end<Body>(mut self, response: &Response<Body>) {
@@ -109,19 +117,23 @@ impl End {
 impl Drop for Attempt<'_> {
     fn drop(&mut self) {
         let mut tally = locked(self.tally);
+        let waited = self.began.elapsed();
+        // A page starts its timer before its request arrives here.
+        let is_impatient = matches!(self.end, End::Open) && waited < self.page_timeout * 4 / 5;
         let outcome = match self.end {
             End::With(outcome) => outcome,
             End::Refused => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
-            End::Open if self.began.elapsed() < GIVEN_UP_AFTER => return,
+            End::Open if waited < GIVEN_UP_AFTER => return,
+            End::Open if is_impatient => Outcome::Failed,
             End::Open => Outcome::Unanswered,
         };
 
         let has_succeeded = outcome == Outcome::Succeeded;
         tally.counts += Attempts { succeeded: has_succeeded.into(), refused: 0, failed: (!has_succeeded).into() };
         if tally.attempts.len() < MOST_KEPT {
-            let began = clock::now().saturating_sub(self.began.elapsed());
-            // A limiter or a firewall may block one caller, whichever seat that wants.
-            let order = self.caller.filter(|_| outcome == Outcome::Blocked).unwrap_or(self.order);
+            let began = clock::now().saturating_sub(waited);
+            // What one caller brings about by itself counts as one order, whichever seats it wants.
+            let order = self.caller.filter(|_| outcome == Outcome::Blocked || is_impatient).unwrap_or(self.order);
             tally.attempts.push(monitor::Attempt { booking: self.booking, order, began, outcome });
         }
     }
@@ -132,6 +144,23 @@ mod tests {
     use axum::http::Request;
 
     use super::*;
+
+    const PAGE_TIMEOUT: Duration = Duration::from_secs(5);
+
+    fn begin<'a>(head: &Parts, call: &str, body: &[u8], tally: &'a Mutex<Tally>) -> Option<Attempt<'a>> {
+        Attempt::begin(head, call, body, tally, PAGE_TIMEOUT)
+    }
+
+    /// Returns what is counted if one caller asks for two seats, and leaves each time after it has `waited`.
+    fn left_after(waited: Duration) -> Tally {
+        let tally = Mutex::default();
+        let mut head = head(Method::POST, None);
+        head.headers.insert(AUTHORIZATION, "Bearer one".parse().unwrap());
+        for seat in [b"1", b"2"] {
+            begin(&head, "/reservations/", seat, &tally).unwrap().began -= waited;
+        }
+        tally.into_inner().unwrap()
+    }
 
     fn head(method: Method, key: Option<&str>) -> Parts {
         let mut request = Request::builder().method(method);
@@ -150,7 +179,7 @@ mod tests {
         let head = head(method, None);
         let tally = Mutex::default();
         for status in statuses {
-            if let Some(attempt) = Attempt::begin(&head, call, b"", &tally) {
+            if let Some(attempt) = begin(&head, call, b"", &tally) {
                 attempt.end(&answer(*status, "application/json"));
             }
         }
@@ -174,7 +203,7 @@ mod tests {
     fn a_refusal_by_a_proxy_has_failed_and_one_by_the_backend_has_not() {
         let has_failed = |(status, media_type): (u16, &str)| {
             let tally = Mutex::default();
-            let attempt = Attempt::begin(&head(Method::POST, None), "/reservations/", b"", &tally);
+            let attempt = begin(&head(Method::POST, None), "/reservations/", b"", &tally);
             attempt.unwrap().end(&answer(status, media_type));
             tally.into_inner().unwrap().counts.failed == 1
         };
@@ -186,29 +215,27 @@ mod tests {
 
     #[test]
     fn an_attempt_without_an_answer_has_failed_only_if_its_client_has_waited() {
-        for (waited, outcomes) in [(Duration::ZERO, vec![]), (GIVEN_UP_AFTER, vec![Outcome::Unanswered])] {
-            let tally = Mutex::default();
-            drop(Attempt {
-                tally: &tally,
-                booking: None,
-                caller: None,
-                order: 0,
-                began: Instant::now() - waited,
-                end: End::Open,
-            });
+        assert_eq!(left_after(Duration::ZERO).counts, Attempts::default());
 
-            let Tally { counts, attempts } = tally.into_inner().unwrap();
-            assert_eq!(counts, Attempts { failed: outcomes.len() as u32, ..Attempts::default() });
-            assert_eq!(Vec::from_iter(attempts.iter().map(|attempt| attempt.outcome)), outcomes);
-        }
+        let Tally { counts, attempts } = left_after(PAGE_TIMEOUT);
+        assert_eq!(counts, Attempts { failed: 2, ..Attempts::default() });
+        assert_eq!([attempts[0].outcome, attempts[1].outcome], [Outcome::Unanswered; 2]);
+        assert_ne!(attempts[0].order, attempts[1].order);
+    }
+
+    /// Regression test: a script that gave up after 1.3 s made the page say that bookings were failing, which took 2 s.
+    #[test]
+    fn a_caller_with_less_patience_than_a_page_has_no_timeouts_and_makes_one_order() {
+        let attempts = left_after(GIVEN_UP_AFTER).attempts;
+        assert_eq!([attempts[0].outcome, attempts[1].outcome], [Outcome::Failed; 2]);
+        assert_eq!(attempts[0].order, attempts[1].order);
     }
 
     #[test]
     fn a_traveller_who_tries_a_seat_again_makes_the_same_order() {
         let tally = Mutex::default();
-        let order = |key, body: &[u8]| {
-            Attempt::begin(&head(Method::POST, Some(key)), "/reservations/", body, &tally).unwrap().order
-        };
+        let order =
+            |key, body: &[u8]| begin(&head(Method::POST, Some(key)), "/reservations/", body, &tally).unwrap().order;
 
         assert_eq!(order("a", b"seat"), order("b", b"seat"));
         assert_ne!(order("a", b"seat"), order("a", b"other seat"));
@@ -222,7 +249,7 @@ mod tests {
             let mut head = head(Method::POST, None);
             head.headers.insert(AUTHORIZATION, "Bearer one".parse().unwrap());
             for seat in [b"1", b"2"] {
-                Attempt::begin(&head, "/reservations/", seat, &tally).unwrap().end(&answer(status, ""));
+                begin(&head, "/reservations/", seat, &tally).unwrap().end(&answer(status, ""));
             }
 
             let attempts = tally.into_inner().unwrap().attempts;
@@ -233,9 +260,8 @@ mod tests {
     #[test]
     fn attempts_are_of_one_booking_only_with_the_same_key_and_the_same_body() {
         let tally = Mutex::default();
-        let booking = |key, body: &[u8]| {
-            Attempt::begin(&head(Method::POST, key), "/reservations/", body, &tally).unwrap().booking
-        };
+        let booking =
+            |key, body: &[u8]| begin(&head(Method::POST, key), "/reservations/", body, &tally).unwrap().booking;
         assert_eq!(booking(Some("a"), b"seat"), booking(Some("a"), b"seat"));
         assert_ne!(booking(Some("a"), b"seat"), booking(Some("a"), b"junk"));
         assert_ne!(booking(Some("a"), b"seat"), booking(Some("b"), b"seat"));
@@ -246,7 +272,7 @@ mod tests {
     fn the_monitor_hears_how_each_attempt_has_ended_unless_it_was_refused() {
         let tally = Mutex::default();
         for status in [201, 409, 429, 500, 502, 503, 504] {
-            let attempt = Attempt::begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally);
+            let attempt = begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally);
             attempt.unwrap().end(&answer(status, "application/json"));
         }
 
@@ -272,7 +298,7 @@ mod tests {
         let booking = |token: &'static str| {
             let mut head = head(Method::POST, Some("a"));
             head.headers.insert(AUTHORIZATION, token.parse().unwrap());
-            Attempt::begin(&head, "/reservations/", b"seat", &tally).unwrap().booking
+            begin(&head, "/reservations/", b"seat", &tally).unwrap().booking
         };
 
         assert_ne!(booking("Bearer one"), booking("Bearer other"));

@@ -57,8 +57,8 @@ pub(crate) struct Gateway {
     edition: HeaderValue,
     rules: headers::Rules,
     references: References,
-    /// How long the response to a health check is awaited. A monitor may have no timeout of its own.
-    health_timeout: Duration,
+    /// How long pages wait for a response.
+    page_timeout: Duration,
     /// Becomes true when streams have to end.
     closing: watch::Receiver<bool>,
 }
@@ -127,7 +127,7 @@ impl Gateway {
             edition: HeaderValue::try_from(&configuration.listing.edition).map_err(io::Error::other)?,
             rules: configuration.rules.clone(),
             references: References::new(&configuration.nodes),
-            health_timeout: configuration.request_timeout.max(CHECK_TIMEOUT),
+            page_timeout: configuration.request_timeout,
             closing,
         })
     }
@@ -168,7 +168,7 @@ impl Gateway {
 
         let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
-        let attempt = Attempt::begin(&head, call, &body, &node.attempts);
+        let attempt = Attempt::begin(&head, call, &body, &node.attempts, self.page_timeout);
         let mut response = self.pass_on(node, call, Request::from_parts(head, body), caller, places).await;
         if attempt.is_some()
             && let Ok(begun) = response
@@ -290,7 +290,8 @@ impl Gateway {
             // Some backends send the headers of a stream with its first event.
             Duration::MAX
         } else if call.split('?').next() == Some("/api/health") {
-            self.health_timeout
+            // A monitor may have no timeout of its own.
+            self.page_timeout.max(CHECK_TIMEOUT)
         } else {
             CALL_TIMEOUT
         };

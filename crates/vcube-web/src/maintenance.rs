@@ -35,13 +35,15 @@ fn in_cluster(nodes: &[Health]) -> Vec<bool> {
     let is_believed = |node: &Health| Some(standing(node)) == best;
     let listed: BTreeSet<&String> =
         nodes.iter().filter(|node| is_believed(node)).flat_map(|node| &node.last_report.maintenance).collect();
-    // A gateway that has started while a node was stopped does not know its id. It can tell only if each node without
-    // an id can have one of the listed ids that no other has.
+    // A gateway that has started while a node was stopped does not know its id. It can tell if each node without an id can
+    // have one of the listed ids that no other has. Otherwise it goes by what it knew before.
     let ids: Vec<&String> = nodes.iter().filter_map(|node| node.last_report.id.as_ref()).collect();
-    let unknown_are_listed = listed.iter().filter(|id| !ids.contains(id)).count() >= nodes.len() - ids.len();
+    let unclaimed = listed.iter().filter(|id| !ids.contains(id)).count();
+    let may_go_on = unclaimed > 0 || nodes.iter().all(|node| node.heard_at.is_none());
     let is_listed = |node: &Health| match &node.last_report.id {
         Some(id) => listed.contains(id),
-        None => unknown_are_listed && node.report().is_none(),
+        None if node.report().is_some() => false,
+        None => unclaimed >= nodes.len() - ids.len() || (may_go_on && node.is_in_maintenance),
     };
     nodes.iter().map(|node| is_listed(node) || (is_believed(node) && node.last_report.is_marked)).collect()
 }
@@ -90,5 +92,19 @@ mod tests {
         assert_eq!(in_cluster(&[up(0, json!([1])), never_seen(), up(2, json!([1]))]), [false, true, false]);
         assert_eq!(in_cluster(&[up(0, json!([2])), never_seen(), up(2, json!([2]))]), [false, false, true]);
         assert_eq!(in_cluster(&[up(0, json!([1])), never_seen(), never_seen()]), [false; 3]);
+    }
+
+    /// Regression test: after a restart of the gateway, a node in maintenance was recorded as down beside a dead one.
+    #[test]
+    fn a_node_that_was_in_maintenance_before_stays_so_while_an_unknown_id_may_be_its_own() {
+        let planned = || {
+            let mut health = never_seen();
+            health.is_in_maintenance = true;
+            health
+        };
+
+        assert_eq!(in_cluster(&[up(0, json!([2])), never_seen(), planned()]), [false, false, true]);
+        assert_eq!(in_cluster(&[never_seen(), never_seen(), planned()]), [false, false, true]);
+        assert_eq!(in_cluster(&[up(0, json!([])), never_seen(), planned()]), [false; 3]);
     }
 }

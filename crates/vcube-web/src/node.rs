@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use axum::http::header::AGE;
 use axum::http::{HeaderMap, Response, StatusCode};
 use failover::{FailureReason, HealthReport, Role, Timestamp};
 use monitor::{ANSWERS_WITHIN, NodeFacts};
@@ -63,7 +64,7 @@ pub struct Health {
     /// How often a check has failed after one that had passed, outside of maintenance. A quick restart fails only one.
     pub interruptions: u64,
     /// As of the last [`Node::note_maintenance`].
-    is_in_maintenance: bool,
+    pub is_in_maintenance: bool,
     checked_at: Option<Instant>,
     /// Whether the node itself has answered the last check with an error. It may serve reads nevertheless.
     reports_error: bool,
@@ -219,13 +220,15 @@ impl Report {
             return Err(Fault::new(FailureReason::Malformed, format!("{HEALTH_PATH} answers with a web page")));
         }
 
+        // The indexes in a cache's copy would make the node seem to lag.
+        let is_cached = head.headers.get(AGE).is_some_and(|age| age != "0");
         let role = body["role"].as_str().unwrap_or_default();
         let raft = HealthReport {
             role: Role::ALL.into_iter().find(|known| known.as_str().eq_ignore_ascii_case(role)),
             term: body["term"].as_u64(),
             quorum: body["quorum"].as_bool(),
-            commit_index: body["commitIndex"].as_u64(),
-            last_applied: body["lastApplied"].as_u64(),
+            commit_index: body["commitIndex"].as_u64().filter(|_| !is_cached),
+            last_applied: body["lastApplied"].as_u64().filter(|_| !is_cached),
             ..HealthReport::default()
         };
         Ok(Self {
@@ -426,6 +429,15 @@ mod tests {
 
         let passed = failed.and_after(&[Some(Value::Null)]);
         assert!(passed.fault.is_none() && passed.heard_at.is_some());
+    }
+
+    #[test]
+    fn a_report_from_a_cache_says_nothing_about_the_log() {
+        for (age, index) in [("0", Some(7)), ("12", None)] {
+            let response = Response::builder().header(AGE, age).body(json!({ "commitIndex": 7, "lastApplied": 7 }));
+            let raft = Report::read(response.unwrap()).unwrap().raft;
+            assert_eq!((raft.commit_index, raft.last_applied), (index, index));
+        }
     }
 
     #[test]

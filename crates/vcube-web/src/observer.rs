@@ -105,6 +105,10 @@ impl Observer {
                 if record.were_bookings_failing(now) {
                     self.run.ledger = Ledger::resumed(now);
                 }
+                let planned = record.addresses_in_maintenance();
+                for node in nodes.iter().filter(|node| planned.contains(&node.upstream.address.to_string())) {
+                    node.note_maintenance(true);
+                }
                 record.begin_run(nodes.iter().enumerate().map(machine).collect(), now);
             }
         }
@@ -273,6 +277,22 @@ mod tests {
         let problems: Vec<_> = status.problems.iter().map(|problem| (problem.key, problem.fault)).collect();
         assert_eq!(problems, [(Key::Misconfigured(2), Fault::OtherCluster)]);
         assert_eq!(status.nodes_where(|node| node.maintenance.is_some()), [1]);
+    }
+
+    #[test]
+    fn a_new_run_takes_a_maintenance_from_the_record_if_the_node_cannot_be_identified() {
+        const LIST: &str = "http://a http://b http://c";
+        let report = |id: usize| Some(json!({ "nodeId": id, "maintenance": [2] }));
+        let mut observer = Observer::new(Some(Record::open(None)));
+        let before = nodes(LIST);
+        before.iter().enumerate().for_each(|(id, node)| node.hear(&[report(id)]));
+        observer.review(&before, &[]);
+
+        let after = nodes(LIST);
+        after.iter().zip([report(0), None, None]).for_each(|(node, report)| node.hear(&[report]));
+        observer.run = Run::new(&[]);
+        observer.review(&after, &[]);
+        assert_eq!(observer.status().nodes_where(|node| node.maintenance.is_some()), [2]);
     }
 
     #[test]

@@ -91,6 +91,11 @@ impl Record {
         locked(&self.content).was_just_open(Kind::FailingBookings, self.clock.ms(now))
     }
 
+    /// Returns the addresses of the nodes that were in maintenance when the last run ended.
+    pub fn addresses_in_maintenance(&self) -> Vec<String> {
+        locked(&self.content).addresses_in_maintenance()
+    }
+
     /// Begins a time of watching the `nodes`, each with its key. What was open ends when it was last seen.
     pub fn begin_run(&mut self, nodes: Vec<(String, Machine)>, now: Timestamp) {
         let (keys, machines) = nodes.into_iter().unzip();

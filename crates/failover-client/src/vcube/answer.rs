@@ -313,6 +313,11 @@ pub(crate) fn health_report(response: &Response) -> Option<HealthReport> {
 
     let body = body(response);
     match &body {
+        // The indexes in a cache's copy would make the node seem to lag.
+        Body::Json(_) if response.header("age").is_some_and(|age| age != "0") => {
+            let report = parse_or_default::<HealthBody>(&body).into_report();
+            Some(HealthReport { commit_index: None, last_applied: None, ..report })
+        }
         Body::Json(_) => Some(parse_or_default::<HealthBody>(&body).into_report()),
         // This is the page of a proxy, or of a site that answers every path.
         Body::Other(text) if text.trim_start().starts_with('<') => None,
@@ -380,6 +385,16 @@ mod tests {
         assert_eq!(health_report(&response), Some(HealthReport::default()));
         let page = self::response(200, "<html>");
         assert_eq!(health_report(&page), None);
+    }
+
+    #[test]
+    fn a_report_from_a_cache_says_nothing_about_the_log() {
+        for (age, index) in [("0", Some(7)), ("12", None)] {
+            let body = r#"{"term":2,"commitIndex":7,"lastApplied":7}"#;
+            let response = crate::http::Incoming::new(200, body).header("Age", age).into_streaming_response();
+            let report = health_report(&response).unwrap_or_default();
+            assert_eq!((report.term, report.commit_index, report.last_applied), (Some(2), index, index));
+        }
     }
 
     #[test]

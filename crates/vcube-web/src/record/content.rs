@@ -145,6 +145,13 @@ impl Content {
         now_ms.abs_diff(self.head.watched_until) < MINUTE_MS && self.head.open.iter().any(|entry| entry.kind == kind)
     }
 
+    /// Returns the addresses of the nodes that were in maintenance when the gateway last watched.
+    pub fn addresses_in_maintenance(&self) -> Vec<String> {
+        let entries = self.head.open.iter().filter(|entry| entry.kind == Kind::Maintenance);
+        let machines = entries.flat_map(|entry| &entry.nodes).filter_map(|place| self.head.machines.get(*place));
+        machines.map(|machine| machine.address.clone()).collect()
+    }
+
     pub fn confirm_saved(&mut self, below: u64) {
         self.saved = self.saved.max(below);
     }

@@ -121,12 +121,10 @@ impl Lineup {
         }
     }
 
-    /// Returns the ids with their positions. If two nodes report the same, none says anything.
+    /// Returns the ids with their positions. One that two addresses report, as behind a load balancer, says nothing.
     fn known_ids(&self) -> Vec<(usize, &String)> {
-        let ids = self.ids.iter().enumerate();
-        let known: Vec<_> = ids.filter_map(|(position, id)| Some((position, id.as_ref()?))).collect();
-        let distinct: BTreeSet<_> = known.iter().map(|(_, id)| id).collect();
-        if distinct.len() == known.len() { known } else { Vec::new() }
+        let known = || self.ids.iter().enumerate().filter_map(|(position, id)| Some((position, id.as_ref()?)));
+        known().filter(|(_, id)| known().filter(|(_, other)| other == id).count() == 1).collect()
     }
 }
 
@@ -169,6 +167,7 @@ mod tests {
             ("a=1 b=2", "x=test/1 y=test/2", OtherNodes),
             ("a= b= c=", "a= b= d=", OtherNodes),
             ("own=1 b=2 c", "a=1 own=2 c", Unknown),
+            ("own=1 b=2 balancer=1", "a=1 own=2 balancer=2", Unknown),
         ];
         for (one, other, expected) in cases {
             assert_eq!(lineup(one).compare(&lineup(other)), expected, "{one} and {other}");
