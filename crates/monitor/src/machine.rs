@@ -364,6 +364,7 @@ impl Monitor {
             |(key, track): (Key, &Track)| track.is_recent() && !matches!(key, Key::Misconfigured(_) | Key::Offline);
         let ended_at_gateways = self.tracks.by_gateways.as_ref().and_then(|recorded| recorded.last_end);
         if self.tracks.all().any(is_trouble)
+            || self.tracks.stops_recur()
             || ended_at_gateways.is_some_and(|at| self.handled.since(at) < STABLE_AFTER)
         {
             return Pace::Troubled;

@@ -19,6 +19,8 @@ pub struct Tracks {
     pub nodes: Vec<NodeTracks>,
     /// Only the links that were found to be cut.
     pub links: BTreeMap<(usize, usize), Track>,
+    /// The links that this observer has seen to keep failing, for as long as the gateways say so too.
+    pub seen_to_recur: BTreeSet<(usize, usize)>,
     pub by_gateways: Option<Recorded>,
     pub experience: Experience,
 }
@@ -125,8 +127,14 @@ impl Tracks {
             is_unexplained(link.0) && is_unexplained(link.1) && diagnosis.hides_link(*link)
         };
         cut.extend(self.by_gateways.iter().flat_map(|recorded| &recorded.cut_links).copied().filter(is_hidden));
-        let is_news = |link: &(usize, usize)| self.links.get(link).is_none_or(|track| !track.relapses.recurs());
-        cut.extend(self.by_gateways.iter().flat_map(|recorded| &recorded.recurring_links).copied().filter(is_news));
+
+        // A page that has opened since has to be told which links keep failing.
+        let recorded = self.by_gateways.as_ref().map(|recorded| recorded.recurring_links.clone()).unwrap_or_default();
+        self.seen_to_recur.retain(|link| recorded.contains(link));
+        self.seen_to_recur
+            .extend(self.links.iter().filter(|(_, track)| track.relapses.recurs()).map(|(link, _)| *link));
+        cut.extend(recorded.difference(&self.seen_to_recur));
+
         for link in &cut {
             self.links.entry(*link).or_insert(if is_opening { Track::default() } else { Track::SEEN_ABSENT });
         }

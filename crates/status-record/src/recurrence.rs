@@ -4,6 +4,7 @@
 use failover::Timestamp;
 use monitor::Relapses;
 
+use crate::incident::TOLERANCE_MS;
 use crate::{Incident, Kind};
 
 /// Returns the incidents to list: all but the occurrences of a problem that is listed as a whole. One with a note stays.
@@ -16,7 +17,8 @@ pub fn listed(all: &[Incident]) -> Vec<&Incident> {
 /// Returns whether these occurrences of one problem, the oldest first, mean that it has to be expected again.
 pub(crate) fn recurs<'a>(occurrences: impl Iterator<Item = &'a Incident>, now_ms: u64) -> bool {
     let mut relapses = Relapses::default();
-    for occurrence in occurrences {
+    // A wrong clock may have dated some in the future.
+    for occurrence in occurrences.filter(|one| one.began <= now_ms.saturating_add(TOLERANCE_MS)) {
         let began = Timestamp::from_millis(occurrence.began);
         relapses.review(began);
         relapses.begin(began, began);

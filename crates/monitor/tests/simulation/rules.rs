@@ -1,7 +1,7 @@
 //! An example of each rule, behind a gateway through which a traveller books every second. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Bookings, Failing, Fault, Key, Remedy};
+use monitor::{Bookings, Failing, Fault, Key, Pace, Remedy};
 use status_record::Kind;
 
 use crate::cluster::Defect::{self, *};
@@ -322,6 +322,7 @@ fn opened_after_relapses(defects: &[(usize, Defect)]) -> Page {
 fn a_page_that_opens_between_two_stops_spares_no_node_until_they_have_ceased_for_a_minute() {
     let mut page = opened_after_relapses(&[(0, Isolated), (1, Isolated)]);
     assert_eq!((page.status().stops_recur, page.status().without(2)), (true, None));
+    assert_ne!(page.status().pace, Pace::Calm, "a calm page may never read the record again");
 
     page.pass(60);
     assert_eq!((page.status().stops_recur, page.status().may_fail()), (false, Some(1)));
