@@ -270,8 +270,8 @@ impl Failover {
         self.nodes.get(index)?.health.probation_until()
     }
 
-    /// Returns when a limiter or a firewall last answered a health check of the node at `index`. Such a check passes, but brings
-    /// no report.
+    /// Returns when a limiter, a firewall or a cache last answered a health check of the node at `index`. Such a check passes,
+    /// but brings no report.
     #[doc(hidden)]
     pub fn check_throttled_at(&self, index: usize) -> Option<Timestamp> {
         self.nodes.get(index)?.stats.probe_throttled_at

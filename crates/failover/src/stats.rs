@@ -45,7 +45,7 @@ pub(crate) struct Stats {
     pub load: Load,
     /// The last probes, oldest first, at most [`CHECKS_KEPT`].
     pub probe_results: VecDeque<Check>,
-    /// When a limiter or a firewall last answered a probe in place of the node.
+    /// When a limiter, a firewall or a cache last answered a probe in place of the node.
     pub probe_throttled_at: Option<Timestamp>,
 }
 

@@ -143,7 +143,7 @@ impl Evidence {
         }
     }
 
-    /// Returns whether nothing but a limiter or a firewall is heard from the node.
+    /// Returns whether nothing but a limiter, a firewall or a cache is heard from the node.
     pub fn is_hidden_by_limiter(&self) -> bool {
         self.report.is_none() && self.facts.is_some_and(|facts| facts.is_throttled)
     }

@@ -106,7 +106,7 @@ pub struct NodeFacts {
     pub(crate) check: Option<Check>,
     /// A gateway has made the checks.
     pub(crate) is_of_gateway: bool,
-    /// A limiter or a firewall has answered the last one, possibly in front of a dead node.
+    /// A limiter, a firewall or a cache has answered the last one, possibly in front of a dead node.
     pub(crate) is_throttled: bool,
     pub(crate) is_avoided_for_calls: bool,
     /// It has served the page's last call to it. An error that all nodes answer alike is held against none.
@@ -171,7 +171,7 @@ impl NodeFacts {
         facts
     }
 
-    /// Adds when a limiter or a firewall last answered a check. Such a check passes, but says nothing about the node.
+    /// Adds when a limiter, a firewall or a cache last answered a check. Such a check passes, but says nothing about the node.
     pub fn throttled_at(self, at: Option<Timestamp>) -> Self {
         if self.check.is_none_or(|check| Some(check.at) != at) {
             return self;

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{Method, Response, StatusCode};
-use monitor::Outcome;
+use monitor::{ANSWERS_WITHIN, Outcome};
 use serde::{Deserialize, Serialize};
 
 use crate::{clock, headers, locked};
@@ -118,8 +118,8 @@ impl Drop for Attempt<'_> {
     fn drop(&mut self) {
         let mut tally = locked(self.tally);
         let waited = self.began.elapsed();
-        // A page starts its timer before its request arrives here.
-        let is_impatient = matches!(self.end, End::Open) && waited < self.page_timeout * 4 / 5;
+        // A page starts its timer before its request arrives here, and people do not sit out a long timeout.
+        let is_impatient = matches!(self.end, End::Open) && waited < self.page_timeout.min(ANSWERS_WITHIN) * 4 / 5;
         let outcome = match self.end {
             End::With(outcome) => outcome,
             End::Refused => return tally.counts += Attempts { refused: 1, ..Attempts::default() },

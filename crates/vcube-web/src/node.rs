@@ -220,15 +220,13 @@ impl Report {
             return Err(Fault::new(FailureReason::Malformed, format!("{HEALTH_PATH} answers with a web page")));
         }
 
-        // The indexes in a cache's copy would make the node seem to lag.
-        let is_cached = head.headers.get(AGE).is_some_and(|age| age != "0");
         let role = body["role"].as_str().unwrap_or_default();
         let raft = HealthReport {
             role: Role::ALL.into_iter().find(|known| known.as_str().eq_ignore_ascii_case(role)),
             term: body["term"].as_u64(),
             quorum: body["quorum"].as_bool(),
-            commit_index: body["commitIndex"].as_u64().filter(|_| !is_cached),
-            last_applied: body["lastApplied"].as_u64().filter(|_| !is_cached),
+            commit_index: body["commitIndex"].as_u64(),
+            last_applied: body["lastApplied"].as_u64(),
             ..HealthReport::default()
         };
         Ok(Self {
@@ -240,6 +238,12 @@ impl Report {
             is_marked: maintenance::is_marked(&head.headers),
         })
     }
+}
+
+/// Returns whether a cache has kept a report for so long that its node would seem to lag. Like a 429, it says nothing.
+fn is_old_copy(answer: &Response<Value>) -> bool {
+    let age = answer.headers().get(AGE).and_then(|age| age.to_str().ok()?.parse().ok());
+    answer.status().is_success() && age > Some(CHECK_TIMEOUT.as_secs())
 }
 
 /// Reads an id, which is a text or a number.
@@ -265,7 +269,9 @@ impl Health {
         self.reports_error = answer
             .as_ref()
             .is_ok_and(|answer| matches!(answer.status().as_u16(), 500 | 503) && answer.body().is_object());
-        let is_throttled = answer.as_ref().is_ok_and(|answer| answer.status() == StatusCode::TOO_MANY_REQUESTS);
+        let is_throttled = answer.as_ref().is_ok_and(|answer| {
+            answer.status() == StatusCode::TOO_MANY_REQUESTS || (self.heard_at.is_some() && is_old_copy(answer))
+        });
         let result = answer.and_then(Report::read);
         match &result {
             // It is still the same node, and may still give its view.
@@ -432,11 +438,12 @@ mod tests {
     }
 
     #[test]
-    fn a_report_from_a_cache_says_nothing_about_the_log() {
-        for (age, index) in [("0", Some(7)), ("12", None)] {
-            let response = Response::builder().header(AGE, age).body(json!({ "commitIndex": 7, "lastApplied": 7 }));
-            let raft = Report::read(response.unwrap()).unwrap().raft;
-            assert_eq!((raft.commit_index, raft.last_applied), (index, index));
+    fn an_old_report_from_a_cache_says_nothing_about_the_log() {
+        for (age, index) in [("2", Some(7)), ("3", None)] {
+            let mut health = Health::after(&[Some(json!({}))]);
+            let response = Response::builder().header(AGE, age).body(json!({ "lastApplied": 7 }));
+            health.record(Ok(response.unwrap()), clock::now());
+            assert_eq!(health.report().unwrap().raft.last_applied, index);
         }
     }
 

@@ -105,7 +105,7 @@ impl Observer {
                 if record.were_bookings_failing(now) {
                     self.run.ledger = Ledger::resumed(now);
                 }
-                let planned = record.addresses_in_maintenance();
+                let planned = record.addresses_in_maintenance(now);
                 for node in nodes.iter().filter(|node| planned.contains(&node.upstream.address.to_string())) {
                     node.note_maintenance(true);
                 }

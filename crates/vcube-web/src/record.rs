@@ -91,9 +91,9 @@ impl Record {
         locked(&self.content).was_just_open(Kind::FailingBookings, self.clock.ms(now))
     }
 
-    /// Returns the addresses of the nodes that were in maintenance when the last run ended.
-    pub fn addresses_in_maintenance(&self) -> Vec<String> {
-        locked(&self.content).addresses_in_maintenance()
+    /// Returns the addresses of the nodes that were in maintenance when the last run ended, a moment ago.
+    pub fn addresses_in_maintenance(&self, now: Timestamp) -> Vec<String> {
+        locked(&self.content).addresses_in_maintenance(self.clock.ms(now))
     }
 
     /// Begins a time of watching the `nodes`, each with its key. What was open ends when it was last seen.

@@ -17,6 +17,9 @@ use failover::{Answer, Author, Features, HealthReport, Role};
 /// The message of the older backend when a write reaches a node that is not the leader.
 const LEGACY_NOT_LEADER_MESSAGE: &str = "This node is not the leader";
 
+/// A health report that a cache has kept for longer says nothing about its node, which would seem to lag.
+const MAX_AGE_SECONDS: u64 = 2;
+
 /// The body of an error response.
 #[derive(Debug, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
@@ -236,7 +239,8 @@ pub(super) fn classify_health_check(response: &Response, has_reported: bool) -> 
     let answer = Answer { malformed: response.is_success() && !is_no_page(response), ..classify_response(response) };
 
     let is_text_after_report = has_reported && matches!(body(response), Body::Other(_));
-    let report = if is_text_after_report { None } else { health_report(response) };
+    let is_old_copy = has_reported && response.header("age").and_then(|age| age.parse().ok()) > Some(MAX_AGE_SECONDS);
+    let report = if is_text_after_report || is_old_copy { None } else { health_report(response) };
     (answer, report)
 }
 
@@ -313,11 +317,6 @@ pub(crate) fn health_report(response: &Response) -> Option<HealthReport> {
 
     let body = body(response);
     match &body {
-        // The indexes in a cache's copy would make the node seem to lag.
-        Body::Json(_) if response.header("age").is_some_and(|age| age != "0") => {
-            let report = parse_or_default::<HealthBody>(&body).into_report();
-            Some(HealthReport { commit_index: None, last_applied: None, ..report })
-        }
         Body::Json(_) => Some(parse_or_default::<HealthBody>(&body).into_report()),
         // This is the page of a proxy, or of a site that answers every path.
         Body::Other(text) if text.trim_start().starts_with('<') => None,
@@ -388,13 +387,12 @@ mod tests {
     }
 
     #[test]
-    fn a_report_from_a_cache_says_nothing_about_the_log() {
-        for (age, index) in [("0", Some(7)), ("12", None)] {
-            let body = r#"{"term":2,"commitIndex":7,"lastApplied":7}"#;
-            let response = crate::http::Incoming::new(200, body).header("Age", age).into_streaming_response();
-            let report = health_report(&response).unwrap_or_default();
-            assert_eq!((report.term, report.commit_index, report.last_applied), (Some(2), index, index));
-        }
+    fn an_old_report_from_a_cache_counts_only_if_the_node_has_given_no_other() {
+        let counts = |age, has_reported| {
+            let response = crate::http::Incoming::new(200, "{}").header("Age", age).into_streaming_response();
+            classify_health_check(&response, has_reported).1.is_some()
+        };
+        assert_eq!([counts("2", true), counts("3", true), counts("3", false)], [true, false, true]);
     }
 
     #[test]

@@ -142,12 +142,18 @@ impl Content {
     }
 
     pub fn was_just_open(&self, kind: Kind, now_ms: u64) -> bool {
-        now_ms.abs_diff(self.head.watched_until) < MINUTE_MS && self.head.open.iter().any(|entry| entry.kind == kind)
+        self.just_open(kind, now_ms).next().is_some()
     }
 
-    /// Returns the addresses of the nodes that were in maintenance when the gateway last watched.
-    pub fn addresses_in_maintenance(&self) -> Vec<String> {
-        let entries = self.head.open.iter().filter(|entry| entry.kind == Kind::Maintenance);
+    /// Returns the entries of this kind that were open when the gateway last watched, if that was a moment ago.
+    fn just_open(&self, kind: Kind, now_ms: u64) -> impl Iterator<Item = &Entry> {
+        let is_recent = now_ms.abs_diff(self.head.watched_until) < MINUTE_MS;
+        self.head.open.iter().filter(move |entry| is_recent && entry.kind == kind)
+    }
+
+    /// Returns the addresses of the nodes that were in maintenance a moment ago.
+    pub fn addresses_in_maintenance(&self, now_ms: u64) -> Vec<String> {
+        let entries = self.just_open(Kind::Maintenance, now_ms);
         let machines = entries.flat_map(|entry| &entry.nodes).filter_map(|place| self.head.machines.get(*place));
         machines.map(|machine| machine.address.clone()).collect()
     }

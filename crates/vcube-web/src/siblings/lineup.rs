@@ -103,6 +103,7 @@ impl Lineup {
         // For each id here and each id there: whether they are equal, and whether their positions are.
         let pairs =
             || own_ids.iter().flat_map(|own| other_ids.iter().map(move |other| (own.1 == other.1, own.0 == other.0)));
+        let have_no_ids = self.ids.iter().chain(&other.ids).all(Option::is_none);
         let has_same_addresses = self.addresses == other.addresses;
         if other.ranks.len() != count || all.len() > count {
             Agreement::OtherNodes
@@ -114,17 +115,19 @@ impl Lineup {
             Agreement::OtherNodes
         } else if has_same_addresses {
             Agreement::Same
-        } else if all.is_empty() && self.reaches_node.is_some() && other.reaches_node.is_some() {
+        } else if have_no_ids && self.reaches_node.is_some() && other.reaches_node.is_some() {
             Agreement::OtherNodes
         } else {
             Agreement::Unknown
         }
     }
 
-    /// Returns the ids with their positions. One that two addresses report, as behind a load balancer, says nothing.
+    /// Returns the ids with their positions. If two addresses report the same, as behind a load balancer, none says anything.
     fn known_ids(&self) -> Vec<(usize, &String)> {
-        let known = || self.ids.iter().enumerate().filter_map(|(position, id)| Some((position, id.as_ref()?)));
-        known().filter(|(_, id)| known().filter(|(_, other)| other == id).count() == 1).collect()
+        let ids = self.ids.iter().enumerate();
+        let known: Vec<_> = ids.filter_map(|(position, id)| Some((position, id.as_ref()?))).collect();
+        let distinct: BTreeSet<_> = known.iter().map(|(_, id)| id).collect();
+        if distinct.len() == known.len() { known } else { Vec::new() }
     }
 }
 
@@ -157,6 +160,7 @@ mod tests {
             ("own=1 b=2 c=3", "a=1 own=2 c=3", Same),
             ("a= b= c", "a= b= c", Same),
             ("a=0 b=0", "a=0 b=0", Same),
+            ("a=3 b=1 c=3", "a=1 b=2 c=3", Same),
             ("a=1 b=2 c=3", "b=2 a=1 c=3", OtherOrder),
             ("own=1 b=2 c", "own=2 a=1 c", OtherOrder),
             ("a b c=3", "b a c=3", OtherOrder),
