@@ -175,17 +175,39 @@ impl Browser {
         self.wait_for_element(css).await;
         let deadline = Instant::now() + TIMEOUT;
         loop {
-            let element = self.client.find(Locator::Css(css)).await;
-            let clicked = match element {
-                Ok(element) => element.click().await,
-                Err(error) => Err(error),
-            };
-            match clicked {
+            match self.try_click(css).await {
                 Ok(()) => return,
                 Err(error) if Instant::now() > deadline => panic!("{css} cannot be clicked: {error}"),
-                // The element was replaced or covered at the same moment.
+                // The element was replaced, covered or moved at the same moment.
                 Err(_) => tokio::time::sleep(PAUSE).await,
             }
+        }
+    }
+
+    /// WebDriver clicks at the place where the element was a moment ago. If the page has moved since, that click is held back.
+    async fn try_click(&self, css: &str) -> Result<(), String> {
+        const GUARD: &str = "
+            window.clickGuard?.listening.abort();
+            const wanted = document.querySelector(arguments[0]);
+            const guard = window.clickGuard = {listening: new AbortController(), hasMissed: false};
+            addEventListener('click', event => {
+                if (!event.isTrusted) return;
+                guard.listening.abort();
+                guard.hasMissed = !!wanted?.isConnected && !event.composedPath().includes(wanted);
+                if (!guard.hasMissed) return;
+                event.preventDefault();
+                event.stopImmediatePropagation();
+            }, {capture: true, signal: guard.listening.signal})";
+        const HAS_MISSED: &str = "window.clickGuard?.listening.abort(); return window.clickGuard?.hasMissed";
+
+        let element = self.client.find(Locator::Css(css)).await.map_err(|error| error.to_string())?;
+        self.client.execute(GUARD, vec![json!(css)]).await.map_err(|error| error.to_string())?;
+        element.click().await.map_err(|error| error.to_string())?;
+
+        // The click may have led to another page, or closed this one.
+        match self.client.execute(HAS_MISSED, Vec::new()).await {
+            Ok(Value::Bool(true)) => Err("it has moved away from under the pointer".to_owned()),
+            _ => Ok(()),
         }
     }
 
@@ -406,4 +428,18 @@ async fn connect(port: u16, capabilities: &serde_json::Map<String, Value>) -> Cl
             Err(_) => panic!("the browser did not start within {START_TIMEOUT:?}"),
         }
     }
+}
+
+#[tokio::test]
+async fn a_click_reaches_its_button_and_no_other_although_the_page_moves_under_the_pointer() {
+    let browser = Browser::start(Look::default()).await;
+    let page = "window.clicked = [];
+        document.body.innerHTML = '<button id=other hidden>button</button><button id=wanted>button</button>';
+        wanted.onpointerover = () => other.hidden = false;
+        document.body.onclick = event => clicked.push(event.target.id)";
+    browser.goto("about:blank").await;
+    browser.run(page).await;
+
+    browser.click("#wanted").await;
+    assert_eq!(browser.run("return clicked").await, json!(["wanted"]));
 }
