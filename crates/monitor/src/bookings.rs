@@ -11,9 +11,10 @@ use crate::policy::{
     ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN, SERVED_IN_A_ROW,
     STABLE_AFTER, TELLING_ATTEMPTS,
 };
+use crate::reads::{FailedReads, Read};
 use crate::relapses::Relapses;
 use crate::streak::Streak;
-use crate::{Bookings, Contact, Failing, Failures, Key, Leader, NodeStatus, Status};
+use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
 
 /// How many failed attempts wait to be served by another node, and how many times of success are kept.
 const MOST_REMEMBERED: usize = 256;
@@ -52,7 +53,8 @@ pub struct Experience {
     pub is_success_outdated: bool,
     /// When an attempt last failed while nobody could book, unless one has succeeded since.
     pub lost_at: Option<Timestamp>,
-    /// The nodes that fail bookings which others serve. A page also hears of those that fail a gateway's own requests.
+    /// The nodes that fail travellers' reads, or bookings which others serve. A page also hears of those that fail a gateway's own
+    /// requests.
     pub failing_nodes: BTreeMap<usize, Failing>,
     /// The nodes that serve at present, but have failed again and again.
     pub unstable_nodes: BTreeSet<usize>,
@@ -75,6 +77,7 @@ pub struct Ledger {
     /// The nodes that have failed an attempt lately.
     suspects: BTreeMap<usize, Suspect>,
     unserved: VecDeque<Unserved>,
+    reads: FailedReads,
     /// When bookings have succeeded lately, the oldest first.
     successes: VecDeque<Timestamp>,
     lost_at: Option<Timestamp>,
@@ -136,6 +139,16 @@ impl Ledger {
         }
     }
 
+    /// Takes a read that has ended at a node. Call it before [`Self::count`], which forgets what another problem explains.
+    pub fn count_read(&mut self, node: usize, read: Read, outcome: Outcome, status: &Status, now: Timestamp) {
+        match outcome {
+            Outcome::Succeeded => self.reads.serve(node, read),
+            // An older backend may answer a route that it lacks with 500.
+            Outcome::Failed | Outcome::Unanswered if status.reports_quorum => self.reads.fail(node, read, now),
+            _ => {}
+        }
+    }
+
     /// Records that a booking has succeeded at this time, through any gateway.
     pub fn hear_of_success(&mut self, at: Timestamp) {
         if self.succeeded_at() < Some(at) {
@@ -151,12 +164,13 @@ impl Ledger {
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
 
         let succeeded_at = self.succeeded_at();
-        let mut failing_nodes = BTreeMap::new();
+        let mut failing_nodes: BTreeMap<_, _> =
+            self.reads.nodes().map(|node| (node, Failing::CallsOfGateway)).collect();
         let mut unstable_nodes = BTreeSet::new();
         for (node, suspect) in &mut self.suspects {
             suspect.review(succeeded_at, now);
             if suspect.is_blamed {
-                failing_nodes.insert(*node, Failing::Bookings);
+                failing_nodes.entry(*node).or_insert(Failing::Bookings);
             } else if suspect.relapses.recurs() {
                 unstable_nodes.insert(*node);
             }
@@ -188,6 +202,12 @@ impl Ledger {
         let is_gone = |node: usize| status.nodes.get(node).is_none_or(may_be_restarting);
         self.suspects.retain(|node, suspect| !is_gone(*node) && (suspect.is_known_to_fail() || !is_excused(*node)));
         self.unserved.retain(|failed| now.since(failed.at) <= REPEATED_WITHIN && !is_excused(failed.node));
+
+        // The gateway's own calls show sooner than travellers do that a node has recovered.
+        let is_explained = |node: usize| {
+            status.is_stopped() || fails_own_calls(node, status) || status.nodes.get(node).is_none_or(has_other_problem)
+        };
+        self.reads.forget(is_explained, now);
     }
 
     fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {
@@ -206,7 +226,7 @@ impl Ledger {
         }
 
         let suspect = self.suspects.entry(node).or_default();
-        if status.problem(Key::FailingCalls(node)).is_some() && !suspect.is_blamed {
+        if fails_own_calls(node, status) && !suspect.is_blamed {
             self.explained.fail(attempt, now);
         } else {
             self.streak.fail(attempt, now);
@@ -324,6 +344,12 @@ fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
         // A backend that reports nothing about Raft may answer with 500 at every node but the leader.
         Outcome::Failed | Outcome::Unanswered => status.reports_quorum,
     }
+}
+
+/// Returns whether the gateway's own requests show that the node fails, whatever travellers experience.
+fn fails_own_calls(node: usize, status: &Status) -> bool {
+    let fault = status.problem(Key::FailingCalls(node)).map(|problem| problem.fault);
+    matches!(fault, Some(Fault::FailingCalls(Failing::Calls | Failing::Checks)))
 }
 
 /// A node that is restarted begins anew. If that is quick, it fails only one check.

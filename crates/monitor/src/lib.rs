@@ -19,6 +19,7 @@
 //! | `relapses` | when a problem that comes and goes has to be expected again |
 //! | `status` | what can be spared |
 //! | `bookings`, `streak` | when failed attempts to book are a problem, and whose |
+//! | `reads` | which nodes fail what a traveller has to load before booking |
 //! | `advice` | what to do about each problem, and in which order |
 //! | `notifier` | what an operator is told, and when |
 //! | `policy` | every time and threshold |
@@ -38,6 +39,7 @@ mod observation;
 mod pace;
 mod policy;
 mod problem;
+mod reads;
 mod relapses;
 mod report;
 mod schedule;
@@ -59,6 +61,7 @@ pub use policy::{
     ANSWERS_WITHIN, ASK_CLOSELY, MOST_ASKED, RECONNECTS_WITHIN, SILENT_FOR, USUAL_TEST_INTERVAL, outdated_after,
 };
 pub use problem::{Failing, Fault, Key, Problem, Subject};
+pub use reads::Read;
 pub use relapses::Relapses;
 pub use report::{Peer, View, is_own_test};
 pub use schedule::{Demand, Focus, Schedule, TICK, Task};

@@ -117,7 +117,7 @@ pub enum Failing {
     Bookings,
     /// It fails health checks, and serves the observer's other requests.
     Checks,
-    /// It fails the calls of a gateway, and serves those of this page.
+    /// It fails calls that a gateway makes or passes on, and serves the observer's own.
     CallsOfGateway,
 }
 

@@ -1,4 +1,4 @@
-//! Counts how the attempts to book end.
+//! Counts how the attempts to book end, and the reads that precede them.
 
 use std::hash::{BuildHasher as _, RandomState};
 use std::ops::AddAssign;
@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{Method, Response, StatusCode};
-use monitor::{ANSWERS_WITHIN, Outcome};
+use monitor::{ANSWERS_WITHIN, Outcome, Read};
 use serde::{Deserialize, Serialize};
 
 use crate::{clock, headers, locked};
@@ -50,6 +50,7 @@ pub struct Tally {
     pub counts: Attempts,
     /// The first of those that were not refused.
     pub attempts: Vec<monitor::Attempt>,
+    pub reads: Vec<(Read, Outcome)>,
 }
 
 /// An attempt in progress. It is counted when it is dropped, which also happens when its client leaves.
@@ -118,8 +119,7 @@ impl Drop for Attempt<'_> {
     fn drop(&mut self) {
         let mut tally = locked(self.tally);
         let waited = self.began.elapsed();
-        // A page starts its timer before its request arrives here, and people do not sit out a long timeout.
-        let is_impatient = matches!(self.end, End::Open) && waited < self.page_timeout.min(ANSWERS_WITHIN) * 4 / 5;
+        let is_impatient = matches!(self.end, End::Open) && waited < patience(self.page_timeout);
         let outcome = match self.end {
             End::With(outcome) => outcome,
             End::Refused => return tally.counts += Attempts { refused: 1, ..Attempts::default() },
@@ -137,6 +137,58 @@ impl Drop for Attempt<'_> {
             tally.attempts.push(monitor::Attempt { booking: self.booking, order, began, outcome });
         }
     }
+}
+
+/// A read in progress. Like an [`Attempt`], it is counted when it is dropped.
+pub struct Reading<'a> {
+    tally: &'a Mutex<Tally>,
+    read: Read,
+    /// A client that leaves earlier may have been served by another node.
+    due: Instant,
+    status: Option<StatusCode>,
+}
+
+impl<'a> Reading<'a> {
+    /// Returns `None` for a call that a traveller can book without.
+    pub fn begin(head: &Parts, call: &str, tally: &'a Mutex<Tally>, page_timeout: Duration) -> Option<Self> {
+        if head.method != Method::GET {
+            return None;
+        }
+
+        let read = match call.strip_prefix("/api/integrated/vehicles")?.split('?').next()? {
+            "" => Read::Departures,
+            rest if rest.ends_with("/seats") => Read::Seats,
+            _ => return None,
+        };
+        Some(Self { tally, read, due: Instant::now() + patience(page_timeout), status: None })
+    }
+
+    pub fn end(mut self, status: StatusCode) {
+        self.status = Some(status);
+    }
+}
+
+impl Drop for Reading<'_> {
+    fn drop(&mut self) {
+        let outcome = match self.status.map(|status| status.as_u16()) {
+            Some(200..300 | 304) => Outcome::Succeeded,
+            // A client can bring a 503 about, by asking for an entry of the log that does not exist yet.
+            Some(500 | 502 | 504) => Outcome::Failed,
+            None if Instant::now() >= self.due => Outcome::Unanswered,
+            _ => return,
+        };
+
+        let mut tally = locked(self.tally);
+        if tally.reads.len() < MOST_KEPT {
+            tally.reads.push((self.read, outcome));
+        }
+    }
+}
+
+/// Returns for how long a page is seen to wait. It starts its timer before its request arrives here, and people do not sit out
+/// a long timeout.
+fn patience(page_timeout: Duration) -> Duration {
+    page_timeout.min(ANSWERS_WITHIN) * 4 / 5
 }
 
 #[cfg(test)]
@@ -217,7 +269,7 @@ mod tests {
     fn an_attempt_without_an_answer_has_failed_only_if_its_client_has_waited() {
         assert_eq!(left_after(Duration::ZERO).counts, Attempts::default());
 
-        let Tally { counts, attempts } = left_after(PAGE_TIMEOUT);
+        let Tally { counts, attempts, .. } = left_after(PAGE_TIMEOUT);
         assert_eq!(counts, Attempts { failed: 2, ..Attempts::default() });
         assert_eq!([attempts[0].outcome, attempts[1].outcome], [Outcome::Unanswered; 2]);
         assert_ne!(attempts[0].order, attempts[1].order);
@@ -229,6 +281,28 @@ mod tests {
         let attempts = left_after(GIVEN_UP_AFTER).attempts;
         assert_eq!([attempts[0].outcome, attempts[1].outcome], [Outcome::Failed; 2]);
         assert_eq!(attempts[0].order, attempts[1].order);
+    }
+
+    #[test]
+    fn a_read_of_departures_or_seats_counts_if_it_is_served_fails_or_is_waited_for_in_vain() {
+        let tally = Mutex::default();
+        let read = |rest: &str| {
+            Reading::begin(&head(Method::GET, None), &format!("/api/integrated/vehicles{rest}"), &tally, PAGE_TIMEOUT)
+        };
+        assert!(read("/7").is_none());
+
+        for (rest, status) in [("?since=3", 304), ("/7/seats", 500), ("/7/seats", 404), ("", 503)] {
+            read(rest).unwrap().end(StatusCode::from_u16(status).unwrap());
+        }
+        drop(read(""));
+        read("").unwrap().due -= PAGE_TIMEOUT;
+
+        let expected = [
+            (Read::Departures, Outcome::Succeeded),
+            (Read::Seats, Outcome::Failed),
+            (Read::Departures, Outcome::Unanswered),
+        ];
+        assert_eq!(tally.into_inner().unwrap().reads, expected);
     }
 
     #[test]

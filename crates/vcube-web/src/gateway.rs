@@ -23,7 +23,7 @@ use http_body_util::Full;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-use crate::attempts::Attempt;
+use crate::attempts::{Attempt, Reading};
 use crate::cause::Cause;
 use crate::check::CHECK_TIMEOUT;
 use crate::configuration::{Configuration, NodeAddress};
@@ -169,6 +169,7 @@ impl Gateway {
         let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
         let attempt = Attempt::begin(&head, call, &body, &node.attempts, self.page_timeout);
+        let reading = Reading::begin(&head, call, &node.attempts, self.page_timeout);
         let mut response = self.pass_on(node, call, Request::from_parts(head, body), caller, places).await;
         if attempt.is_some()
             && let Ok(begun) = response
@@ -182,6 +183,9 @@ impl Gateway {
         node.calls.count(response.status());
         if let Some(attempt) = attempt {
             attempt.end(&response);
+        }
+        if let Some(reading) = reading {
+            reading.end(response.status());
         }
         response
     }

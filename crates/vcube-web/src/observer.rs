@@ -142,6 +142,9 @@ impl Observer {
             let tally = std::mem::take(&mut *locked(&node.attempts));
             all += tally.counts;
             attempts.extend(tally.attempts.into_iter().map(|attempt| (index, attempt)));
+            for (read, outcome) in tally.reads {
+                self.run.ledger.count_read(index, read, outcome, self.run.monitor.status(), now);
+            }
         }
         self.run.ledger.count(&attempts, self.run.monitor.status(), now);
 

@@ -1,7 +1,7 @@
 //! What a gateway concludes from the attempts to book.
 
 use failover::{FailureReason, Timestamp};
-use monitor::{Attempt, Experience, Failing, Ledger, Outcome};
+use monitor::{Attempt, Experience, Failing, Ledger, Outcome, Read};
 
 use crate::checks::Observer;
 use crate::cluster::Defect::Killed;
@@ -210,4 +210,31 @@ fn a_node_that_refuses_one_check_has_been_restarted_and_one_that_is_silent_has_n
         ledger.count(&[], observer.monitor.status(), second(22));
         assert_eq!(ledger.review(0, second(22)).failing_nodes.len(), blamed, "{failure:?}");
     }
+}
+
+/// Regression test: "Everything is working" while no traveller could load the seats, and so none tried to book.
+#[test]
+fn a_node_that_fails_one_kind_of_read_is_blamed_until_it_serves_one_or_is_no_longer_asked() {
+    let page = after(30, &[(2, Killed)]);
+    let mut ledger = Ledger::default();
+    let mut blamed_after = |at, reads: &[(usize, Read, Outcome)]| {
+        for &(node, read, outcome) in reads {
+            ledger.count_read(node, read, outcome, page.status(), second(at));
+        }
+        ledger.count(&[], page.status(), second(at));
+        Vec::from_iter(ledger.review(0, second(at)).failing_nodes.into_keys())
+    };
+    let reads = [
+        (0, Read::Seats, Outcome::Failed),
+        (0, Read::Departures, Outcome::Succeeded),
+        (1, Read::Departures, Outcome::Unanswered),
+        (2, Read::Seats, Outcome::Failed),
+    ];
+
+    for at in 1..20 {
+        assert!(blamed_after(at, &reads).is_empty());
+    }
+    assert_eq!(blamed_after(20, &reads), [0, 1]);
+    assert_eq!(blamed_after(79, &[(0, Read::Seats, Outcome::Succeeded)]), [1]);
+    assert!(blamed_after(80, &[]).is_empty());
 }

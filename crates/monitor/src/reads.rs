@@ -1,0 +1,53 @@
+//! The reads that precede a booking. A traveller who cannot load the seats makes no attempt to book that could fail.
+
+use std::collections::BTreeMap;
+
+use failover::Timestamp;
+
+use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, STABLE_AFTER};
+
+/// What a traveller has to load in order to book. A node may serve the one and fail the other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Read {
+    Departures,
+    Seats,
+}
+
+/// The reads that each node has failed since it last served one of their kind.
+#[derive(Debug, Default)]
+pub struct FailedReads(BTreeMap<(usize, Read), InARow>);
+
+#[derive(Debug)]
+struct InARow {
+    count: u32,
+    first: Timestamp,
+    last: Timestamp,
+}
+
+impl FailedReads {
+    pub fn fail(&mut self, node: usize, read: Read, now: Timestamp) {
+        let failures = self.0.entry((node, read)).or_insert(InARow { count: 0, first: now, last: now });
+        failures.count = failures.count.saturating_add(1);
+        failures.last = now;
+    }
+
+    pub fn serve(&mut self, node: usize, read: Read) {
+        self.0.remove(&(node, read));
+    }
+
+    /// Forgets the failures of the nodes that are excused, and old ones, because pages may not return to a node that has failed.
+    pub fn forget(&mut self, is_excused: impl Fn(usize) -> bool, now: Timestamp) {
+        self.0.retain(|(node, _), failures| !is_excused(*node) && now.since(failures.last) < STABLE_AFTER);
+    }
+
+    /// Returns the nodes that have failed enough of them for a problem.
+    pub fn nodes(&self) -> impl Iterator<Item = usize> {
+        self.0.iter().filter(|(_, failures)| failures.is_long()).map(|((node, _), _)| *node)
+    }
+}
+
+impl InARow {
+    fn is_long(&self) -> bool {
+        self.count >= FAILING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR
+    }
+}
