@@ -61,6 +61,10 @@ impl Tracks {
             finding => finding,
         };
         let seen = |finding| diagnosis.if_answering(node, finding);
+        let isolation = match diagnosis.isolation(node) {
+            Finding::Unknown if self.has_rejoined(node, diagnosis) => Finding::Absent,
+            finding => finding,
+        };
         let is_slow_at_gateways = self.by_gateways.as_ref().map(|recorded| recorded.slow.contains(&node));
         let slowness = diagnosis.slowness(node, is_slow_at_gateways);
         let recurs_at_gateways = self.experience.unstable_nodes.contains(&node);
@@ -72,7 +76,7 @@ impl Tracks {
 
         let tracks = &mut self.nodes[node];
         tracks.absent.update(Key::Absent(node), absence, now);
-        tracks.cut_off.update(Key::CutOff(node), seen(diagnosis.isolation(node)), now);
+        tracks.cut_off.update(Key::CutOff(node), seen(isolation), now);
         tracks.failing_calls.update(Key::FailingCalls(node), seen(failing_calls), now);
         tracks.lagging.update(Key::Lagging(node), seen(log), now);
         tracks.slow.update(Key::Slow(node), seen(slowness), now);
@@ -89,6 +93,16 @@ impl Tracks {
     pub fn stops_recur(&self) -> bool {
         let is_recorded = self.by_gateways.as_ref().is_some_and(|recorded| recorded.stops_recur);
         is_recorded || self.stopped.relapses.recurs() || self.failing_bookings.relapses.recurs()
+    }
+
+    /// Returns whether a node that was cut off is linked to the other side again. Without a leader, only its links can show that.
+    fn has_rejoined(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
+        let is_cut_off = |node: usize| self.nodes[node].cut_off.problem().is_some();
+        if !is_cut_off(node) || diagnosis.failing_links.iter().any(|(one, other)| [*one, *other].contains(&node)) {
+            return false;
+        }
+
+        diagnosis.witnesses().any(|peer| !is_cut_off(peer) && diagnosis.reaches(peer, node))
     }
 
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.

@@ -336,3 +336,18 @@ fn a_page_that_opens_between_two_cuts_of_a_link_counts_it_as_cut_until_it_has_wo
     page.pass(50);
     assert_eq!((problems(&page), page.status().may_fail()), (vec![], Some(1)));
 }
+
+/// Regression test: the advice to check its network stayed after the repair, for as long as the majority was dead.
+#[test]
+fn a_node_is_no_longer_cut_off_once_its_links_work_although_there_is_no_majority() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.cluster.defects.push((4, Isolated));
+    page.pass(20);
+    page.cluster.defects.extend([0, 1, 2].map(|node| (node, Killed)));
+    page.pass(20);
+    assert!(problems(&page).contains(&Key::CutOff(4)));
+
+    page.cluster.defects.remove(0);
+    page.pass(5);
+    assert_eq!(remedies(&page), [(Remedy::Start, vec![0, 1, 2])]);
+}
