@@ -74,6 +74,9 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
+    /// Of a node that was down: another gateway has reached it all that time.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub refuted: bool,
     /// Of a time of watching: how the gateway's clock compared with the others. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<Agreement>,
@@ -93,6 +96,7 @@ impl Entry {
             cause: incident.cause.clone(),
             failed: incident.failed_attempts,
             booked: incident.impact == Impact::Continued,
+            refuted: incident.is_refuted,
             clock: incident.clock,
         }
     }
@@ -105,6 +109,7 @@ impl Entry {
             cause: self.cause.clone(),
             source: Source::Gateways,
             clock: self.clock,
+            is_refuted: self.refuted,
             failed_attempts: self.failed,
             impact: if self.booked { Impact::Continued } else { Impact::Unsaid },
             ..Incident::new(self.kind, subject, self.began)

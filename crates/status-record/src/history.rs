@@ -145,8 +145,12 @@ impl History {
 
 /// Returns the incidents of one topic. What holds before and after a time that nobody watched is one incident.
 fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident> {
-    let accounts: Vec<&Incident> =
-        witnesses.iter().filter_map(|witness| witness.incidents.get(topic)).flatten().collect();
+    let accounts: Vec<&Incident> = witnesses
+        .iter()
+        .filter_map(|witness| witness.incidents.get(topic))
+        .flatten()
+        .filter(|one| !one.is_refuted)
+        .collect();
     // The refutations are the same for all accounts that name the same nodes.
     let mut groups: BTreeMap<(&[String], bool), Vec<Range<u64>>> = BTreeMap::new();
     // Where records cannot be aligned, an incident stays.

@@ -130,6 +130,8 @@ pub struct Incident {
     pub found_at: Option<u64>,
     /// Its gateway's clock was in doubt, so it may have happened at another time.
     pub is_time_uncertain: bool,
+    /// Its gateway has heard from another that this was not so. That holds even when the other's record cannot be read.
+    pub is_refuted: bool,
     /// Of a time of watching: how the gateway's clock compared with the others.
     pub clock: Option<Agreement>,
 

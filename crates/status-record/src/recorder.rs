@@ -16,6 +16,8 @@ use crate::{Agreement, End, Impact, Incident, Kind, Positions, cause_of};
 const FIRST_LOOK_MS: u64 = 2_500;
 /// A booking that ends this soon after a beginning may have been made before it.
 const UNDER_WAY_MS: u64 = 1_000;
+/// For this time, another gateway may still be heard to reach a node that has died.
+const NEWS_TAKES_MS: u64 = 5_000;
 /// How many moments with failed attempts are remembered, for a problem that is found after it began.
 const REMEMBERED: usize = 256;
 
@@ -30,6 +32,8 @@ pub struct Moment<'a> {
     pub is_undecided: &'a dyn Fn(&Incident) -> bool,
     /// Returns whether a drill only makes it seem so.
     pub is_simulated: &'a dyn Fn(&Problem) -> bool,
+    /// Returns whether another gateway reaches the node at a position.
+    pub is_reached_elsewhere: &'a dyn Fn(usize) -> bool,
     /// Only a gateway sees them.
     pub attempts: Option<Attempts>,
     pub now: Timestamp,
@@ -65,7 +69,7 @@ pub struct Recorder {
     failures: VecDeque<(u64, u32)>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Open {
     incident: Incident,
     /// When it ceased to be found. It may still come back.
@@ -74,6 +78,8 @@ struct Open {
     resumed: Option<u64>,
     /// The observer has seen it since it last was blind, and so will see its end.
     is_in_sight: bool,
+    /// Of a node that is down: another gateway has reached it so far.
+    is_reached_elsewhere: bool,
 }
 
 /// Something that is so at this moment, or was a moment ago.
@@ -81,6 +87,7 @@ struct Found {
     incident: Incident,
     cleared: Option<u64>,
     may_begin: bool,
+    is_reached_elsewhere: bool,
 }
 
 impl Recorder {
@@ -92,7 +99,7 @@ impl Recorder {
     pub fn resume(open: impl IntoIterator<Item = Incident>) -> Self {
         let mut recorder = Self::default();
         for incident in open {
-            recorder.open.insert(incident.topic(), Open { incident, cleared: None, resumed: None, is_in_sight: false });
+            recorder.open.insert(incident.topic(), Open { incident, ..Open::default() });
         }
         recorder
     }
@@ -157,7 +164,8 @@ impl Recorder {
         for (topic, new) in found.into_iter().filter(|(_, new)| new.may_begin) {
             let incident = Incident { failed_attempts: self.failures_of(&new.incident), ..new.incident };
             changed.push(incident.clone());
-            self.open.insert(topic, Open { incident, cleared: new.cleared, resumed: None, is_in_sight: true });
+            let Found { cleared, is_reached_elsewhere, .. } = new;
+            self.open.insert(topic, Open { incident, cleared, resumed: None, is_in_sight: true, is_reached_elsewhere });
         }
 
         ended.append(&mut changed);
@@ -190,6 +198,8 @@ impl Recorder {
                 incident: self.incident_of(problem, moment),
                 cleared: problem.clearing_since.map(|at| moment.ms(at)),
                 may_begin: problem.is_confirmed && !(moment.is_simulated)(problem),
+                is_reached_elsewhere: matches!(problem.recorded_as, Fault::Down(_))
+                    && problem.key.nodes().into_iter().all(moment.is_reached_elsewhere),
             };
             all.insert(found.incident.topic(), found);
         }
@@ -198,7 +208,10 @@ impl Recorder {
             if incident.began < self.began_ms + FIRST_LOOK_MS {
                 incident.began = self.began_ms;
             }
-            all.insert(incident.topic(), Found { incident, cleared: None, may_begin: true });
+            all.insert(
+                incident.topic(),
+                Found { incident, cleared: None, may_begin: true, is_reached_elsewhere: false },
+            );
         }
         all
     }
@@ -293,6 +306,9 @@ impl Open {
             known.subject = new.subject;
         }
         known.clock = new.clock;
+
+        self.is_reached_elsewhere &= found.is_reached_elsewhere;
+        known.is_refuted = self.is_reached_elsewhere && known.lasted_ms(moment.now_ms) >= NEWS_TAKES_MS;
 
         known.began = known.began.min(new.announced.unwrap_or(known.began));
         known.announced = new.announced.or(known.announced);

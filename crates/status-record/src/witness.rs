@@ -5,10 +5,12 @@ use std::ops::Range;
 
 use crate::clock::CLOCKS_AGREE_WITHIN_MS;
 use crate::incident::{TOLERANCE_MS, Topic};
-use crate::{Agreement, Incident, Kind, Machines, Replica, Spans};
+use crate::{Agreement, Impact, Incident, Kind, Machines, Replica, Spans};
 
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
 pub(crate) const FINDS_ALL_WITHIN_MS: u64 = 12_000;
+/// A stop that is inferred from the loss of nodes begins and ends within this time of it.
+const FOLLOWS_WITHIN_MS: u64 = 5_000;
 
 pub(crate) struct Witness {
     pub incidents: BTreeMap<Topic, Vec<Incident>>,
@@ -41,6 +43,7 @@ impl Witness {
 
         let mut all = replica.incidents(machines);
         align(&mut all, shift_ms);
+        refute_stops(&mut all);
         if replica.is_lost() {
             cut_to(&mut all, horizon.unwrap_or(0)..now);
         }
@@ -115,6 +118,18 @@ impl Witness {
             |(kind, subject): &Topic| *kind == Kind::Unreachable && subject.iter().any(|node| !nodes.contains(node));
         let absences = self.incidents.iter().filter(move |(topic, _)| is_absence_of_other(topic));
         absences.flat_map(|(_, incidents)| incidents).map(Incident::span)
+    }
+}
+
+/// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked.
+fn refute_stops(incidents: &mut [Incident]) {
+    let losses = incidents.iter().filter(|one| one.is_refuted && one.impact == Impact::Continued);
+    let losses: Vec<_> = losses.map(Incident::span).collect();
+
+    for stop in incidents.iter_mut().filter(|one| one.kind == Kind::Stopped) {
+        let Range { start, end } = stop.span();
+        stop.is_refuted =
+            losses.iter().any(|loss| loss.start.abs_diff(start).max(loss.end.abs_diff(end)) <= FOLLOWS_WITHIN_MS);
     }
 }
 

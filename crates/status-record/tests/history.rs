@@ -109,6 +109,22 @@ fn a_gateway_without_a_network_neither_adds_nor_hides_anything() {
     assert_eq!(history(&[&blind, &gateway(&seen)]).incidents[0].failed_attempts, 5);
 }
 
+/// Regression test: a stop that had never been was listed once the gateway that knew better had died.
+#[test]
+fn what_a_gateway_has_heard_refuted_is_not_listed_even_without_the_record_of_the_other() {
+    let blind = |stop: Fact, booked| {
+        let mut page = page(&[(Watched, 1, NOW), (Down, 100, 200), stop], 0);
+        page.ended[0] = Entry { refuted: true, booked, ..page.ended[0].clone() };
+        of_page(page)
+    };
+    let (same, shorter) = ((Stopped, 101, 199), (Stopped, 150, 199));
+
+    assert_eq!(facts(&[&blind(same, true)]), []);
+    assert_eq!(facts(&[&blind(same, false)]), [same], "nobody has booked");
+    assert_eq!(facts(&[&blind(shorter, true)]), [shorter], "it had another cause");
+    assert_eq!(facts(&[&blind(same, true), &gateway(&[(Watched, 1, NOW), shorter])]), [shorter]);
+}
+
 #[test]
 fn a_gap_of_one_gateway_is_filled_by_another() {
     let restarted = gateway(&[(Watched, 1, 120), (Down, 100, 120), (Watched, 300, NOW)]);

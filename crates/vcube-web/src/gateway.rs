@@ -32,7 +32,7 @@ use crate::failure::Failure;
 use crate::node::Node;
 use crate::proxies::Caller;
 use crate::server::places::{Place, Places};
-use crate::siblings::{self, Agreement, Lineup, Sibling};
+use crate::siblings::{self, Lineup, Sibling};
 use crate::upstream::{Connector, UpstreamBody};
 use crate::{headers, listing, maintenance, request};
 use references::{Call, References};
@@ -242,13 +242,7 @@ impl Gateway {
     /// Returns whether a node is silent here, while another gateway reaches it. A page asks that one only if it is told that the
     /// node cannot be reached, so a call must not be left to hang.
     fn is_cut_off_from(&self, node: &Node) -> bool {
-        if self.siblings.is_empty() || !node.is_silent() {
-            return false;
-        }
-
-        let agreeing = self.siblings.iter().filter(|sibling| sibling.finding().nodes == Agreement::Same);
-        let mut reached = agreeing.flat_map(Sibling::answering).filter_map(|key| self.index_of(&key));
-        reached.any(|index| self.nodes[index].key == node.key)
+        !self.siblings.is_empty() && node.is_silent() && self.siblings.iter().any(|sibling| sibling.reaches(node))
     }
 
     async fn pass_on(

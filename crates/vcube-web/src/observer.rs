@@ -130,7 +130,15 @@ impl Observer {
         if let Some(record) = &mut self.record {
             let lost =
                 siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.review_outage(siblings)?)));
-            record.follow(&Review { status, attempts, booked_at, lost_gateways: lost.collect(), now });
+            let is_reached_elsewhere = &|node: usize| siblings.iter().any(|sibling| sibling.reaches(&nodes[node]));
+            record.follow(&Review {
+                status,
+                attempts,
+                booked_at,
+                lost_gateways: lost.collect(),
+                is_reached_elsewhere,
+                now,
+            });
         }
     }
 

@@ -169,6 +169,7 @@ impl Gateway {
             conditions: vec![Incident { clock: Some(Agreement::Agreed), ..run }],
             is_undecided: &|_| false,
             is_simulated: &|_| false,
+            is_reached_elsewhere: &|_| false,
             attempts: Some(attempts),
             now,
             now_ms: calendar_ms(now),

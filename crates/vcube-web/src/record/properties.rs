@@ -159,6 +159,7 @@ impl Gateway {
             attempts: Attempts::default(),
             booked_at: None,
             lost_gateways: Vec::new(),
+            is_reached_elsewhere: &|_| false,
             now,
         });
     }

@@ -15,6 +15,7 @@ use crate::attempts::Latest;
 use crate::check::{self, Fault};
 use crate::configuration::NodeAddress;
 use crate::failure::BUSY;
+use crate::node::Node;
 use crate::upstream::Upstream;
 use crate::{clock, locked};
 
@@ -109,9 +110,11 @@ impl Sibling {
         locked(&self.known).keys.iter().find(|(known, _)| known == key).map(|(_, address)| address.clone())
     }
 
-    /// Returns its keys of the nodes that it reaches.
-    pub fn answering(&self) -> Vec<String> {
-        locked(&self.known).answering.clone()
+    /// Returns whether it reached this node when it was last checked, possibly under another key.
+    pub fn reaches(&self, node: &Node) -> bool {
+        let known = locked(&self.known);
+        let aliases = known.keys.iter().filter(|(_, address)| *address == node.upstream.address).map(|(key, _)| key);
+        known.finding.nodes == Agreement::Same && aliases.chain([&node.key]).any(|key| known.answering.contains(key))
     }
 
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, which have these `addresses`, and
