@@ -20,8 +20,6 @@ pub struct Diagnosis<'a> {
     /// Whether each address stands for a node of this cluster. Of several addresses of one node, one does.
     members: Vec<bool>,
     fastest: Duration,
-    /// There are several nodes, and requests have failed lately at each.
-    have_all_erred: bool,
     /// No node answers, and some have only just ceased to. The first one to be lost is then merely the first that was asked again.
     may_be_disconnected: bool,
     /// When a node that answers last said that it follows a working leader.
@@ -50,7 +48,6 @@ impl<'a> Diagnosis<'a> {
             by_peers: by_peers(nodes),
             members,
             fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
-            have_all_erred: nodes.len() > 1 && nodes.iter().all(|node| node.errors().occurrences() > 0),
             may_be_disconnected: !nodes.iter().any(Evidence::is_witness)
                 && nodes.iter().any(|node| node.contact() == Contact::Doubtful),
             quorum_seen: None,
@@ -227,7 +224,7 @@ impl<'a> Diagnosis<'a> {
     /// Returns how often requests to a node have begun to fail. If they have at every node, a page's own connection may be at fault.
     pub fn errors(&self, node: usize) -> Relapses {
         let is_of_gateway = self.nodes[node].facts().is_some_and(|facts| facts.is_of_gateway);
-        if self.have_all_erred && !is_of_gateway {
+        if self.nodes[node].are_errors_shared() && !is_of_gateway {
             return Relapses::NONE;
         }
         self.nodes[node].errors()

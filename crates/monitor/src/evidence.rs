@@ -48,6 +48,8 @@ pub struct Evidence {
     failed: Option<(Timestamp, u32)>,
     /// How often they have begun to fail while it passed its checks. Each time may be too short for a problem.
     errors: Relapses,
+    /// Since the last of these, there was a time at which every node had some.
+    are_errors_shared: bool,
     /// A log index that the node has yet to apply, and since when it is known to be committed.
     owed: Option<(u64, Timestamp)>,
     is_lagging: Option<bool>,
@@ -75,6 +77,7 @@ impl Evidence {
         };
         if is_failure && self.served.is_some() && self.contact == Contact::Steady && !self.is_planned() {
             self.errors.begin(now, now);
+            self.are_errors_shared = false;
         }
         if is_failure {
             self.failed.get_or_insert((now, 0)).1 += 1;
@@ -296,6 +299,15 @@ impl Evidence {
 
     pub fn errors(&self) -> Relapses {
         self.errors
+    }
+
+    /// Records that requests have failed lately at every node. That stays true of these errors when the others are forgotten.
+    pub fn share_errors(&mut self) {
+        self.are_errors_shared = true;
+    }
+
+    pub fn are_errors_shared(&self) -> bool {
+        self.are_errors_shared
     }
 
     pub fn has_failed_request(&self) -> bool {

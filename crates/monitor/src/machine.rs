@@ -119,6 +119,9 @@ impl Monitor {
 
     fn evaluate(&mut self, now: Timestamp) {
         self.evidence.iter_mut().for_each(|evidence| evidence.review_contact(now));
+        if self.evidence.len() > 1 && self.evidence.iter().all(|node| node.errors().occurrences() > 0) {
+            self.evidence.iter_mut().for_each(Evidence::share_errors);
+        }
 
         let logs = self.review_logs(now);
         let diagnosis = Diagnosis::new(&self.evidence);

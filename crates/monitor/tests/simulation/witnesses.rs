@@ -176,3 +176,17 @@ fn a_node_that_is_slow_only_for_the_page_is_not_slow_if_gateways_watch_it() {
         assert_eq!(page.incidents, problems);
     }
 }
+
+/// Regression test: a minute after the repair, the errors of one node were forgotten first, and the others became unstable.
+#[test]
+fn requests_that_were_lost_at_every_node_are_held_against_none_afterwards() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.pass(15);
+    for losing in [vec![0, 1, 2], vec![0, 1, 2], vec![0, 1, 2], vec![1, 2]] {
+        page.losing = losing;
+        page.pass(12);
+    }
+
+    page.pass(90);
+    assert_eq!(page.incidents, []);
+}
