@@ -238,6 +238,11 @@ impl<'a> Diagnosis<'a> {
             return Finding::Certain(Fault::Slow(latency));
         }
 
+        // A request that has timed out does not show that the node is quick again.
+        if evidence.has_ceased_to_serve() && is_slow_at_gateways != Some(false) {
+            return Finding::Unknown;
+        }
+
         let Some(latency) = evidence.latency().filter(|latency| *latency >= SLOW_FROM) else { return Finding::Absent };
         let is_of_gateway = evidence.facts().is_some_and(|facts| facts.is_of_gateway);
         match is_slow_at_gateways {
@@ -264,7 +269,7 @@ impl<'a> Diagnosis<'a> {
             for test in self.nodes[from].tests().iter().filter(|test| test.is_own && test.passed == Some(false)) {
                 // A restarted node is called faulty until it has been tested again.
                 let is_recent =
-                    self.nodes.get(test.peer).is_some_and(|peer| test.at >= peer.contact_since() + TEST_TAKES);
+                    self.nodes.get(test.peer).is_some_and(|peer| test.at >= peer.tests_count_from() + TEST_TAKES);
                 // What answers at the address of a dead member does not make that member run.
                 if is_recent && self.members[test.peer] && self.is_running(test.peer) {
                     failing.insert((from, test.peer));
@@ -362,8 +367,9 @@ fn members(nodes: &[Evidence]) -> Vec<bool> {
     members
 }
 
-/// One peer that misses a node may be cut off itself, so those that last reached it have to test it again first.
-fn by_peers(nodes: &[Evidence]) -> Vec<Option<bool>> {
+/// Returns whether its peers reach each node. One that misses it may be cut off itself, so those that last reached it have to
+/// test it again first.
+pub fn by_peers(nodes: &[Evidence]) -> Vec<Option<bool>> {
     let mut tests = vec![Vec::new(); nodes.len()];
     for test in nodes.iter().flat_map(Evidence::tests) {
         if let Some(of_peer) = tests.get_mut(test.peer) {
@@ -374,7 +380,9 @@ fn by_peers(nodes: &[Evidence]) -> Vec<Option<bool>> {
     let verdict = |(index, node): (usize, &Evidence)| {
         let of_node = || tests[index].iter();
         let passed = || of_node().filter(|test| test.passed == Some(true));
-        if passed().any(|test| test.at >= node.contact_since() + if test.is_own { TEST_TAKES } else { HEARSAY_TAKES }) {
+        let own_from = node.tests_count_from() + TEST_TAKES;
+        let hearsay_from = node.contact_since() + HEARSAY_TAKES;
+        if passed().any(|test| test.at >= if test.is_own { own_from } else { hearsay_from }) {
             return Some(true);
         }
         if passed().any(|test| test.is_own) || passed().count() == of_node().count() {

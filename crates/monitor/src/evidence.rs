@@ -27,6 +27,8 @@ pub struct Evidence {
     contact: Contact,
     /// When the node began or ceased to answer.
     contact_since: Timestamp,
+    /// How often it has ceased to answer without its peers missing it.
+    dropouts: Relapses,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
@@ -112,12 +114,20 @@ impl Evidence {
         *self = Self { facts, has_ever_served, valid_from: now, contact_since: now, ..Self::default() };
     }
 
-    /// Decides whether the node answers.
-    pub fn review_contact(&mut self, now: Timestamp) {
+    /// Decides whether the node answers. A page waits long before it rules out its own connection, unless the node
+    /// `is_down_at_gateways` too.
+    pub fn review_contact(&mut self, is_down_at_gateways: bool, now: Timestamp) {
+        self.dropouts.review(now);
         self.errors.review(now);
         self.lone_failures.take_if(|(at, _)| now.since(*at) >= AGAIN_WITHIN);
 
-        let contact = self.find_contact(now);
+        let contact = match self.find_contact(now) {
+            Contact::Doubtful if is_down_at_gateways && self.has_ceased_to_serve() => Contact::Lost,
+            contact => contact,
+        };
+        if self.contact.answers() && !contact.answers() {
+            self.dropouts.begin(now, now);
+        }
         if contact.answers() != self.contact.answers() {
             self.contact_since = now;
             self.silent_since = self.facts.filter(|_| !contact.answers()).map(|facts| facts.since.max(self.valid_from));
@@ -235,6 +245,17 @@ impl Evidence {
         self.contact_since
     }
 
+    /// Returns when the node may last have died or started, so that earlier tests by its peers say nothing. One that keeps
+    /// dropping out while they reach it has done neither.
+    pub fn tests_count_from(&self) -> Timestamp {
+        self.dropouts.recurs_since().unwrap_or(self.contact_since)
+    }
+
+    /// Records that its peers have missed it, so it has not merely dropped out.
+    pub fn forget_dropouts(&mut self) {
+        self.dropouts = Relapses::NONE;
+    }
+
     /// Returns when the node fell silent, if that was a moment ago.
     pub fn fell_silent(&self, now: Timestamp) -> Option<Timestamp> {
         self.silent_since.filter(|at| now.since(*at) <= SILENCE_SHOWS_WITHIN)
@@ -297,6 +318,11 @@ impl Evidence {
         self.served.map(|(_, took)| took)
     }
 
+    /// Returns whether the last request for its report was not served, although an earlier one was.
+    pub fn has_ceased_to_serve(&self) -> bool {
+        self.was_asked && self.served.is_none() && self.has_ever_served
+    }
+
     pub fn errors(&self) -> Relapses {
         self.errors
     }
@@ -327,13 +353,14 @@ impl Evidence {
     pub fn fails_calls(&self) -> Option<bool> {
         let facts = self.facts()?;
         let is_merely_late = self.latency().is_some_and(|took| took >= SLOW_FROM);
-        if facts.is_avoided_for_calls && !is_merely_late {
+        // The failover also avoids a node that is late, or fails too many of its checks.
+        if facts.is_avoided_for_calls && !is_merely_late && !self.fails_only_checks() {
             return Some(true);
         }
 
         match self.failed {
             // A failed check excuses a failed request, but does not show that calls work again.
-            None if self.was_asked && self.served.is_none() && self.has_ever_served => None,
+            None if self.has_ceased_to_serve() => None,
             None => Some(false),
             Some((since, count)) if count >= FAILED_REQUESTS && facts.reported_at > Some(since) => Some(true),
             Some(_) => None,
@@ -353,6 +380,21 @@ mod tests {
 
     use super::*;
 
+    /// Regression test: the summary had no advice for 13 s while the list said that all nodes were down.
+    #[test]
+    fn a_suspect_node_that_gives_no_report_is_lost_once_the_gateways_call_it_down() {
+        let now = Timestamp::ZERO;
+        let mut evidence = Evidence::default();
+        evidence.hear(Reply::Unsupported, Duration::ZERO, true, now);
+        evidence.learn(NodeFacts { state: NodeState::Suspect, ..NodeFacts::default() });
+        evidence.hear(Reply::Silent, Duration::from_secs(5), true, now);
+
+        for (is_down_at_gateways, contact) in [(false, Contact::Doubtful), (true, Contact::Lost)] {
+            evidence.review_contact(is_down_at_gateways, now);
+            assert_eq!(evidence.contact(), contact);
+        }
+    }
+
     #[test]
     fn a_frozen_node_that_wakes_is_lost_again_only_if_a_further_request_goes_unanswered() {
         let second = |second: u64| Timestamp::from_millis(second * 1_000);
@@ -360,7 +402,7 @@ mod tests {
         let mut time_out = |evidence: &mut Evidence, at| {
             facts.record_check(Err(FailureReason::TimedOut), second(at - 3), second(at));
             evidence.learn(facts);
-            evidence.review_contact(second(at));
+            evidence.review_contact(false, second(at));
         };
         time_out(&mut evidence, 4);
         time_out(&mut evidence, 7);
@@ -368,7 +410,7 @@ mod tests {
 
         for (at, took_ms) in [(8, 900), (9, 5)] {
             evidence.hear(Reply::Unsupported, Duration::from_millis(took_ms), true, second(at));
-            evidence.review_contact(second(at));
+            evidence.review_contact(false, second(at));
         }
         assert_eq!(evidence.contact(), Contact::Irregular);
 

@@ -2,7 +2,7 @@
 
 use failover::{Duration, Maintenance, Timestamp};
 
-use crate::diagnosis::Diagnosis;
+use crate::diagnosis::{Diagnosis, by_peers};
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::policy::{
@@ -117,11 +117,23 @@ impl Monitor {
         self.tracks.of_cluster_mut().for_each(|track| track.interrupt(now));
     }
 
-    fn evaluate(&mut self, now: Timestamp) {
-        self.evidence.iter_mut().for_each(|evidence| evidence.review_contact(now));
+    /// Brings the evidence of each node up to date, with what the gateways and the other nodes add to it.
+    fn review_evidence(&mut self, now: Timestamp) {
+        for (node, is_reached) in by_peers(&self.evidence).into_iter().enumerate() {
+            let is_down = self.tracks.by_gateways.as_ref().is_some_and(|recorded| recorded.down.contains(&node));
+            self.evidence[node].review_contact(is_down, now);
+            if is_reached == Some(false) {
+                self.evidence[node].forget_dropouts();
+            }
+        }
+
         if self.evidence.len() > 1 && self.evidence.iter().all(|node| node.errors().occurrences() > 0) {
             self.evidence.iter_mut().for_each(Evidence::share_errors);
         }
+    }
+
+    fn evaluate(&mut self, now: Timestamp) {
+        self.review_evidence(now);
 
         let logs = self.review_logs(now);
         let diagnosis = Diagnosis::new(&self.evidence);

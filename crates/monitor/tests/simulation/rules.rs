@@ -351,3 +351,28 @@ fn a_node_is_no_longer_cut_off_once_its_links_work_although_there_is_no_majority
     page.pass(5);
     assert_eq!(remedies(&page), [(Remedy::Start, vec![0, 1, 2])]);
 }
+
+/// Regression test: each time that it dropped out, the advice was to start it, and the cut of its link seemed to end.
+#[test]
+fn a_node_that_keeps_dropping_out_is_down_only_when_its_peers_miss_it() {
+    let mut page = after(40, &[(1, Requests(Class::All, Effect::Refuse, 50)), (2, CannotReach(1))]);
+    for _ in 0..120 {
+        page.pass(1);
+        assert!(!remedies(&page).contains(&(Remedy::Start, vec![1])));
+        assert!(problems(&page).contains(&Key::Link(1, 2)));
+    }
+
+    page.cluster.defects.push((1, Killed));
+    page.pass(3);
+    assert_eq!(remedies(&page)[0], (Remedy::Start, vec![1]));
+}
+
+#[test]
+fn a_slow_node_stays_slow_while_the_page_loses_its_requests_to_it() {
+    let mut page = after(30, &[(1, Requests(Class::All, Effect::Delay(700), 100))]);
+    for _ in 0..10 {
+        page.losing.push(1);
+        page.pass(1);
+        assert!(problems(&page).contains(&Key::Slow(1)));
+    }
+}
