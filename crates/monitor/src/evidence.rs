@@ -354,7 +354,7 @@ impl Evidence {
         let facts = self.facts()?;
         let is_merely_late = self.latency().is_some_and(|took| took >= SLOW_FROM);
         // The failover also avoids a node that is late, or fails too many of its checks.
-        if facts.is_avoided_for_calls && !is_merely_late && !self.fails_only_checks() {
+        if facts.is_avoided_for_calls && !is_merely_late && !facts.may_be_avoided_for_checks {
             return Some(true);
         }
 

@@ -109,6 +109,8 @@ pub struct NodeFacts {
     /// A limiter, a firewall or a cache has answered the last one, possibly in front of a dead node.
     pub(crate) is_throttled: bool,
     pub(crate) is_avoided_for_calls: bool,
+    /// Some of its recent checks have failed, and the page's last call to it has not.
+    pub(crate) may_be_avoided_for_checks: bool,
     /// It has served the page's last call to it. An error that all nodes answer alike is held against none.
     pub(crate) has_served_call: bool,
     pub(crate) slow_reads: Option<Duration>,
@@ -134,6 +136,7 @@ impl Default for NodeFacts {
             is_of_gateway: false,
             is_throttled: false,
             is_avoided_for_calls: false,
+            may_be_avoided_for_checks: false,
             has_served_call: false,
             slow_reads: None,
             is_foreign: false,
@@ -157,6 +160,8 @@ impl NodeFacts {
             reason: node.reason,
             check: node.checks.last().copied(),
             is_avoided_for_calls: is_avoided_for_calls(node),
+            may_be_avoided_for_checks: node.latest_request != Some(false)
+                && node.checks.iter().any(|check| check.result.is_err()),
             has_served_call: node.latest_request == Some(true),
             slow_reads: node.slower.map(|slower| slower.latency),
             is_foreign: node.foreign,

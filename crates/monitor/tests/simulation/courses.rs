@@ -45,6 +45,27 @@ fn the_monitor_is_true_in_a_hundred_thousand_stories() {
     });
 }
 
+/// Regression test: the failover avoided the only node in reach for its checks, and the page said that bookings had stopped.
+#[test]
+fn a_node_that_fails_half_of_its_checks_is_not_taken_to_fail_calls() {
+    let refusing = Defect::Requests(Class::All, Effect::Refuse, 100);
+    let course = Course::Recurring { on: 29, off: 8 };
+    let faults = vec![
+        Fault { node: 0, defect: refusing, begins: 4, course },
+        Fault { node: 1, defect: refusing, begins: 4, course },
+        Fault { node: 2, defect: Defect::Hidden, begins: 17, course: Course::Passing(31) },
+        Fault {
+            node: 2,
+            defect: Defect::Requests(Class::Checks, Effect::Fail, 50),
+            begins: 35,
+            course: Course::Lasting,
+        },
+    ];
+
+    let seed = 18_023_498_811_609_712_605;
+    tell(&Story { size: 3, gateways: 0, seed, faults, has_mistakes: false, colleague_opens: None }).expect("all holds");
+}
+
 fn check(seed: u64, cases: u32) {
     let config = ProptestConfig {
         cases,
