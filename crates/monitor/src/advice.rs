@@ -147,8 +147,10 @@ impl Status {
 
         let answering = self.nodes_where(|node| node.contact.answers());
         let do_all_fail_calls = answering.iter().all(|node| self.problem(Key::FailingCalls(*node)).is_some());
+        let lacks_voters =
+            !majority.answers || self.nodes_where(|node| node.votes).len() + self.unlisted < self.needed();
         let explains_it = |problem: &Problem| match problem.fault {
-            Fault::Down(_) | Fault::UnlistedDown { .. } => !majority.answers,
+            Fault::Down(_) | Fault::UnlistedDown { .. } | Fault::CutOff => lacks_voters,
             Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::LinkCut { .. } => true,
             Fault::FailingCalls(_) => do_all_fail_calls,
             _ => false,

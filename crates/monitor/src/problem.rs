@@ -268,6 +268,11 @@ impl Track {
             return;
         };
 
+        // One end of a repaired link is the first to test it again, which says nothing about the cut.
+        if let Fault::LinkCut { is_one_way } = &mut problem.fault {
+            *is_one_way = false;
+        }
+
         // A node has the problem `Unstable` for the time in between, and a link has no other.
         let is_expected_again = self.relapses.recurs() && matches!(key, Key::Link(..));
         let hold = if is_expected_again { STABLE_AFTER } else { holds(key).end };

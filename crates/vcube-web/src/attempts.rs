@@ -172,7 +172,7 @@ impl Drop for Reading<'_> {
     fn drop(&mut self) {
         let outcome = match self.status.map(|status| status.as_u16()) {
             Some(200..300 | 304) => Outcome::Succeeded,
-            // A client can bring a 503 about, by asking for an entry of the log that does not exist yet.
+            // A client can bring a 503 about, by using up its connections.
             Some(500 | 502 | 504) => Outcome::Failed,
             None if Instant::now() >= self.due => Outcome::Unanswered,
             _ => return,

@@ -376,3 +376,24 @@ fn a_slow_node_stays_slow_while_the_page_loses_its_requests_to_it() {
         assert!(problems(&page).contains(&Key::Slow(1)));
     }
 }
+
+#[test]
+fn a_dead_node_and_one_that_is_cut_off_explain_a_stop() {
+    let mut page = after(20, &[(2, Isolated)]);
+    page.cluster.defects.push((1, Killed));
+    page.pass(20);
+    assert!(page.status().is_stopped());
+    assert_eq!(remedies(&page), [(Remedy::Start, vec![1]), (Remedy::RepairLink, vec![2])]);
+}
+
+#[test]
+fn a_cut_that_keeps_returning_is_not_called_one_way_because_one_direction_recovers_first() {
+    let mut page = after(0, &[]);
+    for _ in 0..3 {
+        for (defects, seconds) in [(vec![(1, CutFrom(2))], 18), (vec![(1, CannotReach(2))], 1), (vec![], 10)] {
+            page.cluster.defects = defects;
+            page.pass(seconds);
+        }
+    }
+    assert_eq!(page.status().problem(Key::Link(1, 2)).map(|cut| cut.fault), Some(Fault::LinkCut { is_one_way: false }));
+}
