@@ -1,7 +1,7 @@
 //! The counters and measurements of this node since its start.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
@@ -36,6 +36,7 @@ pub struct Meters {
     timings: Mutex<Timings>,
     compactions: Mutex<VecDeque<u64>>,
     last_leader_contact: Mutex<Option<Instant>>,
+    is_unheard: AtomicBool,
 }
 
 #[derive(Default)]
@@ -143,6 +144,15 @@ impl Meters {
 
     pub fn since_leader_contact(&self) -> Option<Duration> {
         lock(&self.last_leader_contact).map(|at| at.elapsed())
+    }
+
+    /// Records whether the leader says that the answers of this node do not reach it in time.
+    pub(crate) fn set_unheard(&self, is_unheard: bool) {
+        self.is_unheard.store(is_unheard, Ordering::Relaxed);
+    }
+
+    pub(crate) fn is_unheard(&self) -> bool {
+        self.is_unheard.load(Ordering::Relaxed)
     }
 
     pub fn election_ended(&self) {

@@ -1,7 +1,7 @@
 //! The Raft communication between the nodes: JSON over HTTP under `/raft/`, on the private port.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use axum::extract::State;
 use axum::routing::{get, post};
@@ -14,9 +14,9 @@ use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse, VoteRequest,
     VoteResponse,
 };
-use openraft::{BasicNode, Raft as OpenRaft};
-use serde::Serialize;
+use openraft::{BasicNode, Entry, LogId, Raft as OpenRaft, Vote};
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
 use crate::membership::{self, Member};
 use crate::meters::{Meters, Timings};
@@ -25,8 +25,23 @@ use crate::store::{NodeId, TypeConfig};
 
 /// How long a peer that cannot be reached is left alone. Short, because it may be restarting.
 const UNREACHABLE_PAUSE: Duration = Duration::from_millis(200);
+/// The time without contact to a quorum after which a node reports that it has none. Longer than a normal election.
+pub(crate) const QUORUM_SILENCE: Duration = Duration::from_secs(2);
 
 type Answer<T, E> = Result<T, RPCError<NodeId, BasicNode, RaftError<NodeId, E>>>;
+
+/// An [`AppendEntriesRequest`] with one more field, which earlier builds neither send nor read. Its fields are repeated because
+/// `serde(flatten)` cannot read the numeric keys of a membership.
+#[derive(Serialize, Deserialize)]
+struct Append {
+    vote: Vote<NodeId>,
+    prev_log_id: Option<LogId<NodeId>>,
+    entries: Vec<Entry<TypeConfig>>,
+    leader_commit: Option<LogId<NodeId>>,
+    /// The follower's answers do not arrive in time, so it is of no use to the majority. It cannot know that by itself.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_unheard: bool,
+}
 
 /// Creates a connection for each peer.
 pub struct Network {
@@ -46,6 +61,7 @@ impl RaftNetworkFactory<TypeConfig> for Network {
             query: membership::query_for(Member::disk_of(entry).as_deref()),
             failing: false,
             unanswered_entries: 0,
+            unanswered_since: None,
         }
     }
 }
@@ -61,6 +77,8 @@ pub struct PeerLink {
     failing: bool,
     /// The number of entries in the last request to append, unless it was answered.
     unanswered_entries: usize,
+    /// When the first of the requests to append was sent that have gone unanswered in a row.
+    unanswered_since: Option<Instant>,
 }
 
 impl PeerLink {
@@ -97,7 +115,12 @@ impl RaftNetwork<TypeConfig> for PeerLink {
         }
         self.meters.append_request();
         self.unanswered_entries = rpc.entries.len();
-        let answer = self.send("/raft/append", &rpc, &option).await?;
+        let is_unheard = self.unanswered_since.get_or_insert_with(Instant::now).elapsed() >= QUORUM_SILENCE;
+
+        let AppendEntriesRequest { vote, prev_log_id, entries, leader_commit } = rpc;
+        let request = Append { vote, prev_log_id, entries, leader_commit, is_unheard };
+        let answer = self.send("/raft/append", &request, &option).await?;
+        self.unanswered_since = None;
         self.unanswered_entries = 0;
         Ok(answer)
     }
@@ -142,13 +165,12 @@ pub fn routes(raft: OpenRaft<TypeConfig>, meters: Arc<Meters>) -> Router {
 
 type Reply<T, E = openraft::error::Infallible> = Json<Result<T, RaftError<NodeId, E>>>;
 
-async fn append(
-    State(receiver): State<Receiver>,
-    Json(rpc): Json<AppendEntriesRequest<TypeConfig>>,
-) -> Reply<AppendEntriesResponse<NodeId>> {
+async fn append(State(receiver): State<Receiver>, Json(request): Json<Append>) -> Reply<AppendEntriesResponse<NodeId>> {
     receiver.meters.append_request();
-    let answer = receiver.raft.append_entries(rpc).await;
+    let Append { vote, prev_log_id, entries, leader_commit, is_unheard } = request;
+    let answer = receiver.raft.append_entries(AppendEntriesRequest { vote, prev_log_id, entries, leader_commit }).await;
     if matches!(answer, Ok(AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_))) {
+        receiver.meters.set_unheard(is_unheard);
         receiver.meters.heard_leader();
     }
     Json(answer)
@@ -173,11 +195,25 @@ async fn timings(State(receiver): State<Receiver>) -> Json<Timings> {
 
 #[cfg(test)]
 mod tests {
-    use openraft::{Entry, Vote};
-
     use super::*;
     use crate::peers::Addresses;
     use crate::peers::secret::Secret;
+
+    #[test]
+    fn this_build_and_earlier_ones_read_each_others_requests_to_append() {
+        let earlier = AppendEntriesRequest::<TypeConfig> {
+            vote: Vote::new(1, 0),
+            prev_log_id: Some(LogId::default()),
+            entries: vec![Entry::default()],
+            leader_commit: Some(LogId::default()),
+        };
+        let sent = serde_json::json!(earlier);
+        let present = Append::deserialize(&sent).unwrap();
+        assert!(!present.is_unheard);
+
+        let returned = serde_json::json!(Append { is_unheard: true, ..present });
+        assert_eq!(serde_json::json!(AppendEntriesRequest::<TypeConfig>::deserialize(returned).unwrap()), sent);
+    }
 
     /// Regression test: 300 entries were sent again and again to a node that took longer than a heartbeat for them.
     #[tokio::test]

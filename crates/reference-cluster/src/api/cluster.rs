@@ -12,14 +12,13 @@ use openraft::ServerState;
 use super::error::ApiError;
 use super::extract::Admin;
 use super::{App, Node, Routes};
+use crate::raft_net::QUORUM_SILENCE;
 use crate::wire::{ClusterView, Elected, Health, Peer, PeerView, RaftStatus};
 use crate::{clock, diagnosis, handover};
 
 /// The extensions of the contract that this backend supports.
 const FEATURES: [&str; 7] =
     ["idempotency-key", "min-index", "event-id", "cluster-view", "cluster-elect", "account", "maintenance"];
-/// The time without contact to a quorum after which a node reports that it has none. Longer than a normal election.
-const QUORUM_SILENCE: Duration = Duration::from_secs(2);
 
 pub fn routes() -> Routes {
     vec![
@@ -54,6 +53,7 @@ impl Node {
         // A leader that was just elected or restarted reports no quorum until its followers have answered.
         let silence = match metrics.state {
             ServerState::Leader => metrics.millis_since_quorum_ack.map(Duration::from_millis),
+            _ if self.meters.is_unheard() => None,
             _ => metrics.current_leader.and_then(|_| self.meters.since_leader_contact()),
         };
         let is_in_contact = alone || silence.is_some_and(|silence| silence < QUORUM_SILENCE);

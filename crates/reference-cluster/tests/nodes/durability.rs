@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::support::{cluster, cluster_with, follower, login};
+use crate::support::{cluster, cluster_with, follower, login, until};
 use reference_cluster::wire::Reservation;
 use reference_cluster::{Client, ClusterOptions};
 
@@ -208,6 +208,21 @@ async fn without_a_majority_nothing_is_accepted_and_health_says_so() {
     assert_eq!((answer.status, answer.value()["error"].as_str()), (504, Some("outcome_unknown")));
     assert!(!cluster.health(leader).await.unwrap().quorum);
     assert_eq!(user.get("/api/integrated/vehicles").await.unwrap().status, 200, "reads still work");
+}
+
+/// Regression test: such a follower was counted on, and bookings stopped when the other one died.
+#[tokio::test]
+async fn a_follower_whose_answers_reach_the_leader_too_late_reports_no_quorum() {
+    let options = ClusterOptions { with_links: true, election_ms: Some((900, 1_800)), ..ClusterOptions::default() };
+    let cluster = cluster_with(options).await;
+    let follower = (cluster.wait_for_leader().await.unwrap() + 1) % 3;
+
+    // The leader waits for the 300 ms between two heartbeats.
+    for (one_way_ms, has_quorum) in [(0, true), (180, false), (0, true)] {
+        cluster.delay_links(Duration::from_millis(one_way_ms)).unwrap();
+        let says_so = async || cluster.health(follower).await.is_some_and(|health| health.quorum == has_quorum);
+        until("the follower's word", says_so).await;
+    }
 }
 
 #[tokio::test]
