@@ -1,6 +1,6 @@
 //! What is known about one node.
 
-use failover::{Duration, NodeState, Timestamp};
+use failover::{Duration, FailureReason, NodeState, Timestamp};
 
 use crate::policy::{
     AGAIN_WITHIN, APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, FAILED_CHECKS, FAILED_REQUESTS,
@@ -241,6 +241,12 @@ impl Evidence {
         self.contact
     }
 
+    /// Returns why its last check has failed. A node may also be lost while that check is still waiting.
+    pub fn failure(&self) -> Option<FailureReason> {
+        let of_check = self.facts?.check.and_then(|check| check.result.err());
+        of_check.or(self.facts?.reason.filter(|_| self.contact == Contact::Lost))
+    }
+
     pub fn contact_since(&self) -> Timestamp {
         self.contact_since
     }
@@ -376,8 +382,6 @@ fn has_caught_up(entries: u64, written: u64, time: Duration) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use failover::FailureReason;
-
     use super::*;
 
     /// Regression test: the summary had no advice for 13 s while the list said that all nodes were down.
@@ -386,13 +390,18 @@ mod tests {
         let now = Timestamp::ZERO;
         let mut evidence = Evidence::default();
         evidence.hear(Reply::Unsupported, Duration::ZERO, true, now);
-        evidence.learn(NodeFacts { state: NodeState::Suspect, ..NodeFacts::default() });
+        evidence.learn(NodeFacts {
+            state: NodeState::Suspect,
+            reason: Some(FailureReason::Silent),
+            ..NodeFacts::default()
+        });
         evidence.hear(Reply::Silent, Duration::from_secs(5), true, now);
 
         for (is_down_at_gateways, contact) in [(false, Contact::Doubtful), (true, Contact::Lost)] {
             evidence.review_contact(is_down_at_gateways, now);
             assert_eq!(evidence.contact(), contact);
         }
+        assert_eq!(evidence.failure(), Some(FailureReason::Silent));
     }
 
     #[test]

@@ -437,7 +437,7 @@ impl Monitor {
             lag: evidence.lag(),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
-            failure: evidence.facts().and_then(|facts| facts.check?.result.err()),
+            failure: evidence.failure(),
             is_named_by_peers: diagnosis.is_tested_by_peers(node),
             is_surely_missed: diagnosis.is_surely_missed(node),
             is_member: diagnosis.is_member(node),

@@ -272,7 +272,10 @@ impl Schedule {
             tasks.push(Task::Records);
         }
 
-        if demand.has_gateways && demand.is_visible && self.is_due(Task::Gateways, demand.every, now) {
+        // That a gateway reaches no node must not be said for long after the nodes have returned.
+        let is_calm = status.pace == Pace::Calm && !demand.has_recorded_trouble;
+        let ask_every = if is_calm || demand.every.is_none() { demand.every } else { read_every };
+        if demand.has_gateways && demand.is_visible && self.is_due(Task::Gateways, ask_every, now) {
             tasks.push(Task::Gateways);
         }
 

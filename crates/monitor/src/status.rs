@@ -76,7 +76,7 @@ pub struct NodeStatus {
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.
     pub sole_tester: Option<usize>,
-    /// Why its last health check has failed.
+    /// Why its last health check has failed, or why it is lost.
     pub(crate) failure: Option<FailureReason>,
     /// It is known which member it is, and whether its peers reach that.
     pub(crate) is_named_by_peers: bool,

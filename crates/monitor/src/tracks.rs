@@ -21,6 +21,8 @@ pub struct Tracks {
     pub links: BTreeMap<(usize, usize), Track>,
     /// The links that this observer has seen to keep failing, for as long as the gateways say so too.
     pub seen_to_recur: BTreeSet<(usize, usize)>,
+    /// For each node that is cut off: the peers to which its links have failed since then.
+    pub lost_peers: BTreeMap<usize, BTreeSet<usize>>,
     pub by_gateways: Option<Recorded>,
     pub experience: Experience,
 }
@@ -61,10 +63,7 @@ impl Tracks {
             finding => finding,
         };
         let seen = |finding| diagnosis.if_answering(node, finding);
-        let isolation = match diagnosis.isolation(node) {
-            Finding::Unknown if self.has_rejoined(node, diagnosis) => Finding::Absent,
-            finding => finding,
-        };
+        let isolation = self.review_isolation(node, diagnosis);
         let is_slow_at_gateways = self.by_gateways.as_ref().map(|recorded| recorded.slow.contains(&node));
         let slowness = diagnosis.slowness(node, is_slow_at_gateways);
         let recurs_at_gateways = self.experience.unstable_nodes.contains(&node);
@@ -95,14 +94,21 @@ impl Tracks {
         is_recorded || self.stopped.relapses.recurs() || self.failing_bookings.relapses.recurs()
     }
 
-    /// Returns whether a node that was cut off is linked to the other side again. Without a leader, only its links can show that.
-    fn has_rejoined(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
-        let is_cut_off = |node: usize| self.nodes[node].cut_off.problem().is_some();
-        if !is_cut_off(node) || diagnosis.failing_links.iter().any(|(one, other)| [*one, *other].contains(&node)) {
-            return false;
+    /// Without a leader, a node is no longer cut off when a link that it had lost works again, and none fails.
+    fn review_isolation(&mut self, node: usize, diagnosis: &Diagnosis<'_>) -> Finding {
+        let finding = diagnosis.isolation(node);
+        if !self.nodes[node].cut_off.is_found() {
+            self.lost_peers.remove(&node);
+            return finding;
         }
 
-        diagnosis.witnesses().any(|peer| !is_cut_off(peer) && diagnosis.reaches(peer, node))
+        let is_failing = |peer: &usize| diagnosis.failing_links.contains(&(node.min(*peer), node.max(*peer)));
+        let lost = self.lost_peers.entry(node).or_default();
+        lost.extend(diagnosis.witnesses().filter(is_failing));
+
+        let works = |peer: &usize| diagnosis.reaches(*peer, node) || diagnosis.reaches(node, *peer);
+        let has_rejoined = lost.iter().any(works) && !lost.iter().any(is_failing);
+        if finding == Finding::Unknown && has_rejoined { Finding::Absent } else { finding }
     }
 
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.

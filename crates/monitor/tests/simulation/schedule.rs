@@ -214,3 +214,12 @@ fn the_nodes_are_asked_more_often_the_more_is_wrong_and_the_closer_the_operator_
         );
     }
 }
+
+/// Regression test: gateways were said to reach no node for 10 s after the nodes had returned, which was recorded too.
+#[test]
+fn the_gateways_are_asked_about_each_other_every_two_seconds_while_something_is_wrong() {
+    let mut page = settled(3, |_| ());
+    page.cluster.defects.push((2, Killed));
+    page.pass(15);
+    assert_eq!(counts(&mut page, 10, [Task::Gateways]), [5]);
+}
