@@ -346,10 +346,10 @@ fn is_fault_of_node(outcome: Outcome, node: usize, status: &Status) -> bool {
     }
 }
 
-/// Returns whether the gateway's own requests show that the node fails, whatever travellers experience.
+/// Returns whether the node fails the gateway's own calls, which explains those of travellers. Failed checks do not.
 fn fails_own_calls(node: usize, status: &Status) -> bool {
     let fault = status.problem(Key::FailingCalls(node)).map(|problem| problem.fault);
-    matches!(fault, Some(Fault::FailingCalls(Failing::Calls | Failing::Checks)))
+    fault == Some(Fault::FailingCalls(Failing::Calls))
 }
 
 /// A node that is restarted begins anew. If that is quick, it fails only one check.

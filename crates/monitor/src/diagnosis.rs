@@ -132,6 +132,12 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
+    /// Returns whether a node or its leader says that they have no majority, so that nothing has to be inferred.
+    pub fn denies_quorum(&self, node: usize) -> bool {
+        let word = if self.has_hidden_leader(node) { self.claims[node].quorum } else { self.is_in_quorum(node) };
+        word == Some(false)
+    }
+
     /// Returns whether nobody reaches a node, while its followers have gone on hearing it for longer than an election takes.
     fn leads_unreachably(&self, node: usize) -> bool {
         let evidence = &self.nodes[node];

@@ -240,7 +240,7 @@ impl Monitor {
         let losses = self.evidence.iter().filter(|node| !node.contact().answers()).map(Evidence::contact_since);
         let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
         let last_failure = losses.chain(errors).fold(self.sighted, Timestamp::max);
-        let may_have_majority = diagnosis.witnesses().any(|node| diagnosis.is_in_quorum(node) != Some(false));
+        let may_have_majority = diagnosis.witnesses().any(|node| !diagnosis.denies_quorum(node));
         (may_have_majority && booked_at > last_failure + BOOKING_TAKES).then_some(booked_at)
     }
 

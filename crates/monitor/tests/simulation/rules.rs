@@ -397,3 +397,22 @@ fn a_cut_that_keeps_returning_is_not_called_one_way_because_one_direction_recove
     }
     assert_eq!(page.status().problem(Key::Link(1, 2)).map(|cut| cut.fault), Some(Fault::LinkCut { is_one_way: false }));
 }
+
+#[test]
+fn failing_health_checks_do_not_explain_bookings_that_hang() {
+    let mut page = after(30, &[(0, Requests(Class::Checks, Effect::Fail, 100)), (1, Hidden), (2, Hidden)]);
+    page.cluster.defects.push((0, on_bookings(Effect::Hang)));
+    page.pass(30);
+    assert!(problems(&page).contains(&Key::FailingBookings));
+}
+
+/// Regression test: the one follower that could still forward bookings was not among those that test the leader.
+#[test]
+fn a_booking_refutes_the_stop_that_is_inferred_from_a_leader_which_nobody_seems_to_reach() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.pass(15);
+    page.cluster.defects.push((0, Firewalled));
+    page.pass_until(|status| status.is_stopped());
+    page.hear_of_booking();
+    assert_eq!(page.status().bookings, Bookings::Yes);
+}
