@@ -144,7 +144,7 @@ impl Ledger {
         match outcome {
             Outcome::Succeeded => self.reads.serve(node, read),
             // An older backend may answer a route that it lacks with 500.
-            Outcome::Failed | Outcome::Unanswered if status.reports_quorum => self.reads.fail(node, read, now),
+            Outcome::Failed | Outcome::Unanswered if status.reports_quorum => self.reads.fail(node, read, outcome, now),
             _ => {}
         }
     }

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use failover::Timestamp;
 
-use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, STABLE_AFTER};
+use crate::Outcome;
+use crate::policy::{FAILING_ATTEMPTS, FAILING_FOR, STABLE_AFTER, TELLING_ATTEMPTS};
 
 /// What a traveller has to load in order to book. A node may serve the one and fail the other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,14 +21,16 @@ pub struct FailedReads(BTreeMap<(usize, Read), InARow>);
 #[derive(Debug)]
 struct InARow {
     count: u32,
+    unanswered: u32,
     first: Timestamp,
     last: Timestamp,
 }
 
 impl FailedReads {
-    pub fn fail(&mut self, node: usize, read: Read, now: Timestamp) {
-        let failures = self.0.entry((node, read)).or_insert(InARow { count: 0, first: now, last: now });
+    pub fn fail(&mut self, node: usize, read: Read, outcome: Outcome, now: Timestamp) {
+        let failures = self.0.entry((node, read)).or_insert(InARow { count: 0, unanswered: 0, first: now, last: now });
         failures.count = failures.count.saturating_add(1);
+        failures.unanswered = failures.unanswered.saturating_add(u32::from(outcome == Outcome::Unanswered));
         failures.last = now;
     }
 
@@ -48,6 +51,7 @@ impl FailedReads {
 
 impl InARow {
     fn is_long(&self) -> bool {
-        self.count >= FAILING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR
+        let are_enough = self.count >= FAILING_ATTEMPTS || self.unanswered >= TELLING_ATTEMPTS;
+        are_enough && self.last.since(self.first) >= FAILING_FOR
     }
 }

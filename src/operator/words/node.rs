@@ -10,7 +10,8 @@ use crate::words::duration;
 
 /// Returns all that is wrong with a node, with the figures. `lasted` says for how long a problem has.
 pub fn condition(node: &NodeStatus, lasted: &dyn Fn(&Problem) -> String) -> String {
-    if !node.problems.is_empty() {
+    // What a page knew before it lost its connection may have changed since.
+    if !node.problems.is_empty() && node.contact != Contact::Unchecked {
         let all: Vec<String> = node.problems.iter().map(|problem| describe(problem, lasted)).collect();
         return all.join(", ");
     }
@@ -111,6 +112,11 @@ mod tests {
         let mut alone = node(Contact::Steady, &[]);
         alone.lacks_majority = true;
         assert_eq!((&*words(&alone), appearance(&alone)), ("healthy, alone", NodeState::Suspect));
+    }
+
+    #[test]
+    fn a_node_that_cannot_be_checked_is_not_said_to_be_still_down() {
+        assert_eq!(words(&node(Contact::Unchecked, &[Fault::Down(None)])), "checking");
     }
 
     #[test]

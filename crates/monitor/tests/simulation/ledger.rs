@@ -232,7 +232,7 @@ fn a_node_that_fails_one_kind_of_read_is_blamed_until_it_serves_one_or_is_no_lon
     ];
 
     for at in 1..20 {
-        assert!(blamed_after(at, &reads).is_empty());
+        assert_eq!(blamed_after(at, &reads), if at <= 5 { vec![] } else { vec![1] }, "timeouts tell sooner");
     }
     assert_eq!(blamed_after(20, &reads), [0, 1]);
     assert_eq!(blamed_after(79, &[(0, Read::Seats, Outcome::Succeeded)]), [1]);
