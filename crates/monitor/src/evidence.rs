@@ -3,7 +3,7 @@
 use failover::{Duration, FailureReason, NodeState, Timestamp};
 
 use crate::policy::{
-    AGAIN_WITHIN, APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, FAILED_CHECKS, FAILED_REQUESTS,
+    AGAIN_WITHIN, ANSWERS_WITHIN, APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, FAILED_CHECKS, FAILED_REQUESTS,
     SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM, TRAILING_ENTRIES,
 };
 use crate::problem::Finding;
@@ -29,6 +29,8 @@ pub struct Evidence {
     contact_since: Timestamp,
     /// How often it has ceased to answer without its peers missing it.
     dropouts: Relapses,
+    /// When the present one began, or the node last served a request in it.
+    dropped_out: Option<Timestamp>,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
@@ -121,18 +123,35 @@ impl Evidence {
         self.errors.review(now);
         self.lone_failures.take_if(|(at, _)| now.since(*at) >= AGAIN_WITHIN);
 
-        let contact = match self.find_contact(now) {
+        let mut contact = match self.find_contact(now) {
             Contact::Doubtful if is_down_at_gateways && self.has_ceased_to_serve() => Contact::Lost,
             contact => contact,
         };
-        if self.contact.answers() && !contact.answers() {
-            self.dropouts.begin(now, now);
+        if self.is_passing_dropout(contact, now) {
+            contact = Contact::Irregular;
         }
+
         if contact.answers() != self.contact.answers() {
             self.contact_since = now;
             self.silent_since = self.facts.filter(|_| !contact.answers()).map(|facts| facts.since.max(self.valid_from));
         }
         self.contact = contact;
+    }
+
+    /// Follows the dropouts. Returns whether a node that has had several is in another, which may still be a short one.
+    fn is_passing_dropout(&mut self, found: Contact, now: Timestamp) -> bool {
+        if found.answers() {
+            self.dropped_out = None;
+        } else if self.contact.answers() && self.dropped_out.is_none() {
+            self.dropped_out = Some(now);
+            self.dropouts.begin(now, now);
+        }
+
+        let Some(dropped_out) = &mut self.dropped_out else { return false };
+        if let Some((served_at, _)) = self.served {
+            *dropped_out = served_at.max(*dropped_out);
+        }
+        self.dropouts.recurs() && now.since(*dropped_out) < ANSWERS_WITHIN
     }
 
     fn find_contact(&self, now: Timestamp) -> Contact {

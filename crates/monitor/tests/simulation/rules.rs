@@ -416,3 +416,14 @@ fn a_booking_refutes_the_stop_that_is_inferred_from_a_leader_which_nobody_seems_
     page.hear_of_booking();
     assert_eq!(page.status().bookings, Bookings::Yes);
 }
+
+/// Regression test: the page said for a quarter of the time that bookings had stopped, and advised to start running nodes.
+#[test]
+fn nodes_that_all_refuse_half_of_their_requests_are_not_down_and_stop_no_bookings() {
+    let mut page = after(30, &[0, 1, 2].map(|node| (node, Requests(Class::All, Effect::Refuse, 50))));
+    for _ in 0..600 {
+        page.pass(1);
+        assert!(!page.status().is_stopped() && !page.gateways[0].status().is_stopped());
+        assert!(remedies(&page).iter().all(|(remedy, _)| *remedy != Remedy::Start));
+    }
+}
