@@ -179,6 +179,8 @@ impl<'a> Diagnosis<'a> {
                 Finding::Present(Fault::Unreachable { by_gateway })
             }
             Contact::Lost if self.leads_unreachably(node) => Finding::Present(Fault::UnreachableLeader),
+            // Its peers are in a majority, and will tell whether it has died this time.
+            Contact::Lost if evidence.keeps_dropping_out() && self.quorum_seen.is_some() => Finding::Unknown,
             Contact::Lost => Finding::Present(Fault::Down(reason)),
             Contact::Irregular | Contact::Returning | Contact::Steady => Finding::Absent,
         }

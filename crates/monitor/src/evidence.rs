@@ -27,9 +27,9 @@ pub struct Evidence {
     contact: Contact,
     /// When the node began or ceased to answer.
     contact_since: Timestamp,
-    /// How often it has ceased to answer without its peers missing it.
+    /// How often it has ceased to answer for a moment, without its peers missing it.
     dropouts: Relapses,
-    /// When the present one began, or the node last served a request in it.
+    /// When the present one began. Any request that the node serves ends it.
     dropped_out: Option<Timestamp>,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
@@ -140,18 +140,16 @@ impl Evidence {
 
     /// Follows the dropouts. Returns whether a node that has had several is in another, which may still be a short one.
     fn is_passing_dropout(&mut self, found: Contact, now: Timestamp) -> bool {
-        if found.answers() {
-            self.dropped_out = None;
-        } else if self.contact.answers() && self.dropped_out.is_none() {
-            self.dropped_out = Some(now);
-            self.dropouts.begin(now, now);
+        let served_at = self.served.map(|(at, _)| at);
+        let ended = self.dropped_out.take_if(|began| found.answers() || served_at > Some(*began));
+        if let Some(began) = ended.filter(|began| now.since(*began) < ANSWERS_WITHIN) {
+            self.dropouts.begin(began, now);
         }
 
-        let Some(dropped_out) = &mut self.dropped_out else { return false };
-        if let Some((served_at, _)) = self.served {
-            *dropped_out = served_at.max(*dropped_out);
+        if !found.answers() && found != Contact::Unchecked {
+            self.dropped_out.get_or_insert(now);
         }
-        self.dropouts.recurs() && now.since(*dropped_out) < ANSWERS_WITHIN
+        self.dropouts.recurs() && self.dropped_out.is_some_and(|began| now.since(began) < ANSWERS_WITHIN)
     }
 
     fn find_contact(&self, now: Timestamp) -> Contact {
@@ -274,6 +272,14 @@ impl Evidence {
     /// dropping out while they reach it has done neither.
     pub fn tests_count_from(&self) -> Timestamp {
         self.dropouts.recurs_since().unwrap_or(self.contact_since)
+    }
+
+    pub fn keeps_dropping_out(&self) -> bool {
+        self.dropouts.recurs()
+    }
+
+    pub fn has_dropped_out(&self) -> bool {
+        self.dropped_out.is_some()
     }
 
     /// Records that its peers have missed it, so it has not merely dropped out.

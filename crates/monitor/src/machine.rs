@@ -255,7 +255,9 @@ impl Monitor {
         let review = |(node, evidence): (usize, &mut Evidence)| {
             evidence.measure_lag(committed, now);
             if evidence.is_witness() && evidence.claim(node).quorum != Some(false) {
-                return evidence.review_log(committed.unwrap_or(0), now);
+                // A node has not caught up because those that are ahead of it have fallen silent.
+                let goal = if tracks.nodes[node].lagging.is_found() { self.committed } else { committed };
+                return evidence.review_log(goal.unwrap_or(0), now);
             }
 
             // A node that loses its leader for a moment, again and again, must not gain new time with each.
@@ -349,7 +351,7 @@ impl Monitor {
         let takes_bookings = |node: usize| {
             let tracks = &self.tracks.nodes[node];
             let serves = if has_just_booked { tracks.serves_observer() } else { tracks.serves() };
-            let serves = serves && !self.evidence[node].has_erred();
+            let serves = serves && !self.evidence[node].has_erred() && !self.evidence[node].has_dropped_out();
             serves && diagnosis.is_in_quorum(node) == Some(true) && (log_grows || !diagnosis.has_hidden_leader(node))
         };
         if keeping_up + diagnosis.unlisted >= majority(diagnosis.size) && diagnosis.witnesses().any(takes_bookings) {

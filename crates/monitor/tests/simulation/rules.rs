@@ -424,6 +424,19 @@ fn nodes_that_all_refuse_half_of_their_requests_are_not_down_and_stop_no_booking
     for _ in 0..600 {
         page.pass(1);
         assert!(!page.status().is_stopped() && !page.gateways[0].status().is_stopped());
-        assert!(remedies(&page).iter().all(|(remedy, _)| *remedy != Remedy::Start));
+        assert!(
+            remedies(&page).iter().all(|(remedy, _)| *remedy != Remedy::Start),
+            "{:?}: {:?}",
+            page.now,
+            page.status().nodes
+        );
     }
+}
+
+#[test]
+fn a_lag_does_not_end_because_the_nodes_that_are_ahead_fall_silent() {
+    let mut page = after(30, &[(2, Stuck)]);
+    page.cluster.defects.extend([(0, Hidden), (1, Hidden)]);
+    page.pass(20);
+    assert!(problems(&page).contains(&Key::Lagging(2)));
 }
