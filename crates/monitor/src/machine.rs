@@ -420,11 +420,13 @@ impl Monitor {
         // A node that cannot be asked may still vote, but nobody sees its log or its links.
         let is_sound = matches!(contact, Contact::Returning | Contact::Steady)
             && problems.iter().all(|problem| matches!(problem.key, Key::Misconfigured(_)));
+        let has_had_problem = tracks.relapses().occurrences() > 0;
+        let has_yet_to_serve = has_had_problem && evidence.has_ceased_to_serve();
         // Older backends may answer the unknown request for a report with an error.
-        let may_fail_calls = evidence.has_erred() && evidence.claim(node).quorum.is_some();
+        let may_fail_calls = (evidence.has_erred() || has_yet_to_serve) && evidence.claim(node).quorum.is_some();
         let speaks_by_checks =
             pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
-        let has_yet_to_catch_up = tracks.relapses().occurrences() > 0 && evidence.is_log_unproven();
+        let has_yet_to_catch_up = has_had_problem && evidence.is_log_unproven();
         let has_open_question = speaks_by_checks
             || evidence.has_failed_check_alone()
             || has_yet_to_catch_up

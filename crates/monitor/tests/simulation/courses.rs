@@ -66,6 +66,22 @@ fn a_node_that_fails_half_of_its_checks_is_not_taken_to_fail_calls() {
     tell(&Story { size: 3, gateways: 0, seed, faults, has_mistakes: false, colleague_opens: None }).expect("all holds");
 }
 
+#[test]
+fn a_node_that_returns_is_not_counted_on_before_it_has_served_a_call() {
+    let faults = vec![
+        Fault {
+            node: 0,
+            defect: Defect::Requests(Class::Calls, Effect::Refuse, 100),
+            begins: 17,
+            course: Course::Lasting,
+        },
+        Fault { node: 0, defect: Defect::Killed, begins: 23, course: Course::Recurring { on: 27, off: 6 } },
+    ];
+
+    let seed = 5_763_639_413_479_542_815;
+    tell(&Story { size: 3, gateways: 0, seed, faults, has_mistakes: false, colleague_opens: None }).expect("all holds");
+}
+
 fn check(seed: u64, cases: u32) {
     let config = ProptestConfig {
         cases,
