@@ -216,8 +216,8 @@ impl Ledger {
         }
 
         let answers = status.nodes.get(node).is_some_and(|node| node.contact.answers());
-        if status.is_stopped() {
-            // The other gateways may still go by a booking that preceded the stop.
+        if status.is_stopped() || status.answering() == 0 {
+            // This or another gateway may still go by a booking that preceded the stop.
             self.explained.fail(attempt, now);
             return;
         }

@@ -119,6 +119,12 @@ impl<'a> Diagnosis<'a> {
         self.claims.iter().any(|claim| claim.quorum.is_some())
     }
 
+    /// Returns whether a node answers its health checks with an error, and no report can show that it serves nevertheless.
+    pub fn may_only_fail_checks(&self) -> bool {
+        let answers_with_error = |node: &Evidence| matches!(node.failure(), Some(FailureReason::Status(500 | 503)));
+        !self.reports_quorum() && self.nodes.iter().any(answers_with_error)
+    }
+
     /// Returns whether a node follows a leader that has a majority. The leader's own word counts for more, because a
     /// follower only knows that it receives heartbeats.
     pub fn is_in_quorum(&self, node: usize) -> Option<bool> {

@@ -240,7 +240,8 @@ impl Monitor {
         let losses = self.evidence.iter().filter(|node| !node.contact().answers()).map(Evidence::contact_since);
         let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
         let last_failure = losses.chain(errors).fold(self.sighted, Timestamp::max);
-        let may_have_majority = diagnosis.witnesses().any(|node| !diagnosis.denies_quorum(node));
+        let may_have_majority =
+            diagnosis.may_only_fail_checks() || diagnosis.witnesses().any(|node| !diagnosis.denies_quorum(node));
         (may_have_majority && booked_at > last_failure + BOOKING_TAKES).then_some(booked_at)
     }
 

@@ -440,3 +440,20 @@ fn a_lag_does_not_end_because_the_nodes_that_are_ahead_fall_silent() {
     page.pass(20);
     assert!(problems(&page).contains(&Key::Lagging(2)));
 }
+
+#[test]
+fn a_backend_without_reports_whose_checks_all_fail_has_stopped_only_when_bookings_fail_too() {
+    let mut page = after(0, &[]);
+    page.cluster.is_terse = true;
+    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+    page.reload();
+    page.pass(20);
+
+    for (class, bookings) in [(Class::Checks, Bookings::Yes), (Class::All, Bookings::No)] {
+        page.cluster.defects = (0..3).map(|node| (node, Requests(class, Effect::Fail, 100))).collect();
+        page.pass(30);
+
+        assert_eq!([page.status().bookings, page.gateways[0].status().bookings], [bookings; 2]);
+        assert!(!page.gateways[0].status().can_serve, "no client changes /health");
+    }
+}
