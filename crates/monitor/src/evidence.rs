@@ -1,6 +1,6 @@
 //! What is known about one node.
 
-use failover::{Duration, FailureReason, NodeState, Timestamp};
+use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
 use crate::policy::{
     AGAIN_WITHIN, ANSWERS_WITHIN, APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, FAILED_CHECKS, FAILED_REQUESTS,
@@ -22,6 +22,7 @@ pub struct Claim {
 #[derive(Clone, Debug, Default)]
 pub struct Evidence {
     facts: Option<NodeFacts>,
+    is_out_at_gateways: bool,
     /// What was learned before this time is outdated, because the observer was blind.
     valid_from: Timestamp,
     contact: Contact,
@@ -309,8 +310,19 @@ impl Evidence {
         self.has_erred
     }
 
+    pub fn hear_of_maintenance(&mut self, is_out_at_gateways: bool) {
+        self.is_out_at_gateways = is_out_at_gateways;
+    }
+
+    /// The cluster lists its nodes in maintenance by their ids. For one that has never answered, only the gateways know the id.
+    pub fn maintenance(&self) -> Option<Maintenance> {
+        let facts = self.facts()?;
+        let is_on_record = self.is_out_at_gateways && facts.reported_at.is_none();
+        facts.maintenance.or(is_on_record.then_some(Maintenance::OutOfService))
+    }
+
     pub fn is_planned(&self) -> bool {
-        self.facts().is_some_and(|facts| facts.maintenance.is_some())
+        self.maintenance().is_some()
     }
 
     /// Returns whether the node belongs to this cluster and answers, so that its word counts.

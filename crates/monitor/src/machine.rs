@@ -119,8 +119,11 @@ impl Monitor {
 
     /// Brings the evidence of each node up to date, with what the gateways and the other nodes add to it.
     fn review_evidence(&mut self, now: Timestamp) {
+        let recorded = self.tracks.by_gateways.as_ref();
         for (node, is_reached) in by_peers(&self.evidence).into_iter().enumerate() {
-            let is_down = self.tracks.by_gateways.as_ref().is_some_and(|recorded| recorded.down.contains(&node));
+            let is_out = recorded.is_some_and(|recorded| recorded.out_of_service.contains(&node));
+            let is_down = recorded.is_some_and(|recorded| recorded.down.contains(&node));
+            self.evidence[node].hear_of_maintenance(is_out);
             self.evidence[node].review_contact(is_down, now);
             if is_reached == Some(false) {
                 self.evidence[node].forget_dropouts();
@@ -411,7 +414,7 @@ impl Monitor {
         let evidence = &self.evidence[node];
         let tracks = &self.tracks.nodes[node];
         let contact = evidence.contact();
-        let maintenance = evidence.facts().and_then(|facts| facts.maintenance);
+        let maintenance = evidence.maintenance();
         let is_out = maintenance == Some(Maintenance::OutOfService);
 
         let found = tracks.keyed(node).into_iter().filter_map(|(_, track)| track.problem());

@@ -32,6 +32,7 @@ pub struct Recorded {
     pub down: BTreeSet<usize>,
     pub unreachable: BTreeSet<usize>,
     pub slow: BTreeSet<usize>,
+    pub out_of_service: BTreeSet<usize>,
     /// The lower position comes first.
     pub cut_links: BTreeSet<(usize, usize)>,
     /// Those among them that count as cut because they keep failing, although they may work at this moment.

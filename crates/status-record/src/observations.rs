@@ -28,6 +28,7 @@ impl History {
                 (Kind::Down, _) => recorded.down.extend(nodes),
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
                 (Kind::Unstable, _) => experience.unstable_nodes.extend(nodes),
+                (Kind::Maintenance, _) => recorded.out_of_service.extend(nodes),
                 (Kind::Slow, _) => recorded.slow.extend(nodes),
                 (Kind::FailingCalls, &[node]) => {
                     experience.failing_nodes.extend(incident.failing().map(|failing| (node, failing)))

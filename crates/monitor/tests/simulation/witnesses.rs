@@ -190,3 +190,15 @@ fn requests_that_were_lost_at_every_node_are_held_against_none_afterwards() {
     page.pass(90);
     assert_eq!(page.incidents, []);
 }
+
+#[test]
+fn a_page_that_opens_learns_from_the_record_which_of_the_silent_nodes_is_out_of_service() {
+    let mut cluster = Cluster::new(5);
+    cluster.defects.extend([(3, Defect::Killed), (4, Defect::Killed)]);
+    let mut page = Page::open(cluster, 1, Timestamp::from_millis(1_000));
+    page.hear_of_record(Recorded { out_of_service: [0, 4].into(), ..Recorded::default() });
+    page.pass(20);
+
+    assert_eq!(page.incidents, [Key::Absent(3)]);
+    assert_eq!(page.status().nodes[0].maintenance, None, "a node that answers speaks for itself");
+}
