@@ -115,8 +115,9 @@ impl History {
         let record_began = self.began();
         let same = self.incidents[..shared].iter_mut().filter(|one| is_same(one, &own, &self.watched_nodes));
         if let Some(same) = same.min_by_key(|one| one.began.abs_diff(own.began)) {
-            if Some(same.began) == record_began {
-                same.began = same.began.min(own.began);
+            if Some(same.began) == record_began && own.began < same.began {
+                same.began = own.began;
+                same.is_beginning_unseen = own.is_beginning_unseen;
             }
             return absorb(same, own);
         }
@@ -218,6 +219,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
     let watched_again = watched.gaps(span.start.saturating_sub(1)..span.end).iter().last().map(|gap| gap.end);
     Some(Incident {
         began: span.start,
+        is_beginning_unseen: !watched.overlaps(span.start.saturating_sub(1)..span.start),
         ended,
         end: (ended.is_some() && watched_again == ended).then_some(End::Unseen),
         found_at: watched_again.filter(|at| *at < span.end),

@@ -126,6 +126,8 @@ pub struct Incident {
     pub cause: Option<String>,
     pub source: Source,
 
+    /// Nobody has seen it begin, so it may have begun earlier.
+    pub is_beginning_unseen: bool,
     /// Since when it was seen without a gap, if it was there already when somebody began to watch.
     pub found_at: Option<u64>,
     /// Its gateway's clock was in doubt, so it may have happened at another time.

@@ -238,7 +238,7 @@ impl Recorder {
             Fault::FailingCalls(Failing::Checks) => Some(ONLY_CHECKS.to_owned()),
             _ => None,
         };
-        Incident { cause, ..Incident::new(kind, subject, began) }
+        Incident { cause, is_beginning_unseen: !problem.is_exact, ..Incident::new(kind, subject, began) }
     }
 
     /// Returns when and how an incident has ended that is not found now; `None` while it may last.

@@ -459,3 +459,14 @@ fn the_clock_of_a_gateway_is_corrected_only_beyond_a_second_and_the_last_booking
         assert_eq!(replica.last_booking(), Some(booked_ms));
     }
 }
+
+#[test]
+fn the_beginning_of_what_a_gateway_finds_at_its_start_is_unseen_unless_the_browser_has_seen_it() {
+    let shared = history(&[&gateway(&[(Watched, 100, NOW), (Down, 100, 120), (Slow, 130, 140)])]);
+    let unseen = |history: &History| -> Vec<Fact> {
+        history.incidents.iter().filter(|one| one.is_beginning_unseen).map(fact).collect()
+    };
+
+    assert_eq!(unseen(&shared), [(Down, 100, 120)]);
+    assert_eq!(unseen(&shared.with_browser(&[own((Down, 90, 120), "")])), []);
+}

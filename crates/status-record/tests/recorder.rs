@@ -347,3 +347,10 @@ fn the_loss_of_a_node_is_refuted_only_if_another_gateway_has_reached_it_all_the_
         assert_eq!(gateway.at(30, &[], 0)[0].is_refuted, is_refuted, "{reached:?}");
     }
 }
+
+#[test]
+fn an_incident_says_whether_its_beginning_was_seen() {
+    for is_exact in [true, false] {
+        assert_eq!(Gateway::new().at(22, &[Problem { is_exact, ..DOWN }], 0)[0].is_beginning_unseen, !is_exact);
+    }
+}

@@ -6,7 +6,7 @@ use status_record::Incident;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::connection::Connection;
-use super::format::StoredIncident;
+use super::format::Row;
 
 const NAME: &str = "vcube";
 const VERSION: u32 = 1;
@@ -46,7 +46,7 @@ pub(super) async fn load(connection: &Connection) -> Result<Vec<Incident>, Error
     };
     let texts = connection.run(all).await?;
     let read = |text: &JsValue| serde_json::from_str(&text.as_string()?).ok();
-    Ok(texts.iter().filter_map(read).map(StoredIncident::into_incident).collect())
+    Ok(texts.iter().filter_map(read).map(Row::into_incident).collect())
 }
 
 /// A part of an incident. Different tabs may change the two parts.
@@ -60,18 +60,19 @@ pub(super) enum Part {
 
 /// Stores a part of `incident`. The other part of the stored version remains.
 pub(super) async fn put(connection: &Connection, incident: &Incident, part: Part) -> Result<(), Error> {
-    connection.run(async |database| put_into(database, StoredIncident::of(incident), part).await).await
+    connection.run(async |database| put_into(database, Row::of(incident), part).await).await
 }
 
-async fn put_into(database: &Database, incident: StoredIncident, part: Part) -> Result<(), Error> {
+async fn put_into(database: &Database, row: Row, part: Part) -> Result<(), Error> {
     let transaction = database.transaction(&[STORE], TransactionMode::ReadWrite)?;
     let store = transaction.object_store(STORE)?;
-    let key = key_of(incident.began_ms);
-    let stored = store.get(key.clone())?.await?.and_then(|text| serde_json::from_str(&text.as_string()?).ok());
+    let key = key_of(row.incident.began_ms);
+    let stored: Option<Row> =
+        store.get(key.clone())?.await?.and_then(|text| serde_json::from_str(&text.as_string()?).ok());
     let merged = match (stored, part) {
-        (None, _) => incident,
-        (Some(StoredIncident { note, .. }), Part::Events) => StoredIncident { note, ..incident },
-        (Some(stored), Part::Note) => StoredIncident { note: incident.note, ..stored },
+        (None, _) => row,
+        (Some(stored), Part::Events) => row.with_note(stored.incident.note),
+        (Some(stored), Part::Note) => stored.with_note(row.incident.note),
     };
     let Ok(text) = serde_json::to_string(&merged) else { return Ok(()) };
     store.put(&JsValue::from_str(&text), Some(&key))?.await?;

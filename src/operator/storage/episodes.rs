@@ -28,6 +28,8 @@ struct Episode {
     ended_ms: Option<u64>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_found_ended: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_found_begun: bool,
     by: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
@@ -69,6 +71,7 @@ impl Episode {
             began_ms: incident.began,
             ended_ms: incident.ended,
             is_found_ended: matches!(incident.end, Some(End::Unseen | End::Removed)),
+            is_found_begun: incident.is_beginning_unseen,
             by: incident.by.clone(),
             reason: incident.reason.clone(),
             said_ms: incident.announced,
@@ -85,6 +88,7 @@ impl Episode {
         Incident {
             ended: self.ended_ms,
             end: self.is_found_ended.then_some(End::Unseen),
+            is_beginning_unseen: self.is_found_begun,
             by: self.by,
             reason: self.reason,
             announced: self.said_ms,
@@ -117,6 +121,7 @@ mod tests {
             let incident = Incident {
                 ended: Some(20),
                 end: Some(End::Unseen),
+                is_beginning_unseen: true,
                 reason: Some("disk".into()),
                 announced: Some(9),
                 ..Incident::new(kind, vec!["a".into()], 10)

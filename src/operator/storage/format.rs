@@ -161,6 +161,30 @@ impl StoredIncident {
     }
 }
 
+/// An entry of the database. It has the fields that the public [`StoredIncident`] cannot gain, which earlier builds ignore.
+#[derive(Deserialize, Serialize)]
+pub(super) struct Row {
+    #[serde(flatten)]
+    pub incident: StoredIncident,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_found_begun: bool,
+}
+
+impl Row {
+    pub fn of(incident: &Incident) -> Self {
+        Self { incident: StoredIncident::of(incident), is_found_begun: incident.is_beginning_unseen }
+    }
+
+    pub fn with_note(mut self, note: String) -> Self {
+        self.incident.note = note;
+        self
+    }
+
+    pub fn into_incident(self) -> Incident {
+        Incident { is_beginning_unseen: self.is_found_begun, ..self.incident.into_incident() }
+    }
+}
+
 impl StoredEnd {
     const fn of(end: End) -> Self {
         match end {
@@ -243,7 +267,7 @@ mod tests {
     }
 
     fn read_back(incident: &Incident) -> Incident {
-        serde_json::from_value::<StoredIncident>(json!(StoredIncident::of(incident))).unwrap().into_incident()
+        serde_json::from_value::<Row>(json!(Row::of(incident))).unwrap().into_incident()
     }
 
     #[test]
@@ -268,6 +292,15 @@ mod tests {
             assert_eq!([kind_name(&down), kind_name(&outage), end_name(&down)], ["node-failed", "outage", name]);
             assert_eq!([read_back(&down), read_back(&outage)], [down, outage]);
         }
+    }
+
+    #[test]
+    fn a_beginning_that_nobody_saw_is_read_back_and_earlier_builds_ignore_that() {
+        let found = Incident { is_beginning_unseen: true, ..stored(Kind::Down) };
+        assert_eq!(read_back(&found), found);
+
+        let earlier: StoredIncident = serde_json::from_value(json!(Row::of(&found))).unwrap();
+        assert_eq!(json!(earlier), json!(Row::of(&stored(Kind::Down))));
     }
 
     #[test]

@@ -131,13 +131,15 @@ pub fn facts(incident: &Incident, has_record: bool) -> String {
     facts.join(" · ")
 }
 
-/// Returns for how long an incident has lasted. If nobody saw its end, that is an upper bound.
+/// Returns for how long an incident has lasted. That is a lower bound if nobody saw its beginning, an upper one if nobody saw its
+/// end, and no bound if nobody saw either.
 pub fn length(incident: &Incident, now_ms: u64) -> String {
     let ms = incident.lasted_ms(now_ms);
-    if incident.end == Some(End::Unseen) {
-        return maintenance().at_most.fill([&lasted(ms.saturating_add(999), true)]);
+    match (incident.is_beginning_unseen, incident.end == Some(End::Unseen)) {
+        (false, true) => maintenance().at_most.fill([&lasted(ms.saturating_add(999), true)]),
+        (true, false) => problems().or_more.fill([&lasted(ms, true)]),
+        _ => lasted(ms, incident.is_open()),
     }
-    lasted(ms, incident.is_open())
 }
 
 #[cfg(test)]
@@ -262,6 +264,13 @@ mod tests {
         for (incident, expected) in cases {
             assert_eq!(english(|| facts(&incident, true)), expected);
         }
+    }
+
+    #[test]
+    fn the_length_of_an_incident_whose_beginning_nobody_saw_is_a_lower_bound() {
+        let ended = Incident { is_beginning_unseen: true, ..incident(Kind::Down, &["a"], 1_000, Some(3_900)) };
+        let all = [Incident { end: Some(End::Unseen), ..ended.clone() }, open(ended.clone()), ended];
+        assert_eq!(all.map(|one| english(|| length(&one, 9_900))), ["3 s", "8 s or more", "2 s or more"]);
     }
 
     #[test]
