@@ -30,7 +30,7 @@ pub struct Evidence {
     contact_since: Timestamp,
     /// How often it has ceased to answer for a moment, without its peers missing it.
     dropouts: Relapses,
-    /// When the present one began. Any request that the node serves ends it.
+    /// When the present one began. A request that the node serves ends it.
     dropped_out: Option<Timestamp>,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
@@ -141,7 +141,9 @@ impl Evidence {
 
     /// Follows the dropouts. Returns whether a node that has had several is in another, which may still be a short one.
     fn is_passing_dropout(&mut self, found: Contact, now: Timestamp) -> bool {
-        let served_at = self.served.map(|(at, _)| at);
+        // A 404 in place of a report does not outweigh a check that was refused. A proxy may have sent it for a dead node.
+        let is_telling = self.report.is_some() || !self.facts.is_some_and(|facts| facts.is_refused());
+        let served_at = self.served.filter(|_| is_telling).map(|(at, _)| at);
         let ended = self.dropped_out.take_if(|began| found.answers() || served_at > Some(*began));
         if let Some(began) = ended.filter(|began| now.since(*began) < ANSWERS_WITHIN) {
             self.dropouts.begin(began, now);

@@ -454,6 +454,7 @@ fn a_backend_without_reports_whose_checks_all_fail_has_stopped_only_when_booking
         page.pass(30);
 
         assert_eq!([page.status().bookings, page.gateways[0].status().bookings], [bookings; 2]);
+        assert!(page.status().problem(Key::Absent(0)).is_some());
         assert!(!page.gateways[0].status().can_serve, "no client changes /health");
     }
 }
