@@ -126,9 +126,8 @@ fn all_clear_after(problem: &Problem) -> Duration {
 /// An all-clear needs evidence of its own. Bookings have not resumed because one obstacle has given way to another, and no
 /// problem of a node is over until that node answers steadily.
 fn may_last(key: Key, status: &Status) -> bool {
-    if key.is_of_bookings()
-        && (status.bookings == Bookings::No || status.awaits_booking || status.are_bookings_in_doubt())
-    {
+    let are_bookings_unproven = status.awaits_booking || status.are_bookings_in_doubt() || status.stops_recur;
+    if key.is_of_bookings() && (status.bookings == Bookings::No || are_bookings_unproven) {
         return true;
     }
     // The gateway that saw them fail may be gone, or nobody may have tried.

@@ -17,7 +17,7 @@ use proptest::test_runner::{RngSeed, TestRunner};
 use crate::cluster::{Class, Cluster, Defect, Effect, LUCKY, UNLUCKY};
 use crate::gateway::{Gateway, calendar_ms};
 use crate::page::Page;
-use crate::story::{Course, Fault, Story, stories};
+use crate::story::{Course, Fault, Story, stories, terse_stories};
 
 /// A statement may be this many seconds old: two rounds of a calm page, and the hold times.
 const SETTLES_WITHIN: u64 = 35;
@@ -32,7 +32,12 @@ const GOES_ON: u64 = 70;
 
 #[test]
 fn the_monitor_is_true_at_every_second_and_its_advice_works() {
-    check(1, 300);
+    check(stories(), 1, 300);
+}
+
+#[test]
+fn the_monitor_is_true_with_a_backend_that_gives_no_reports() {
+    check(terse_stories(), 1, 300);
 }
 
 #[test]
@@ -40,7 +45,7 @@ fn the_monitor_is_true_at_every_second_and_its_advice_works() {
 fn the_monitor_is_true_in_a_hundred_thousand_stories() {
     std::thread::scope(|scope| {
         for seed in 1..=4 {
-            scope.spawn(move || check(seed, 25_000));
+            scope.spawn(move || check(stories(), seed, 25_000));
         }
     });
 }
@@ -63,7 +68,8 @@ fn a_node_that_fails_half_of_its_checks_is_not_taken_to_fail_calls() {
     ];
 
     let seed = 18_023_498_811_609_712_605;
-    tell(&Story { size: 3, gateways: 0, seed, faults, has_mistakes: false, colleague_opens: None }).expect("all holds");
+    tell(&Story { size: 3, gateways: 0, is_terse: false, seed, faults, has_mistakes: false, colleague_opens: None })
+        .expect("all holds");
 }
 
 #[test]
@@ -79,10 +85,22 @@ fn a_node_that_returns_is_not_counted_on_before_it_has_served_a_call() {
     ];
 
     let seed = 5_763_639_413_479_542_815;
-    tell(&Story { size: 3, gateways: 0, seed, faults, has_mistakes: false, colleague_opens: None }).expect("all holds");
+    tell(&Story { size: 3, gateways: 0, is_terse: false, seed, faults, has_mistakes: false, colleague_opens: None })
+        .expect("all holds");
 }
 
-fn check(seed: u64, cases: u32) {
+#[test]
+fn stops_that_keep_returning_have_no_all_clear_because_some_are_too_short_for_an_alert() {
+    let freezing =
+        |node| Fault { node, defect: Defect::Frozen, begins: 32, course: Course::Recurring { on: 8, off: 9 } };
+    let faults = [3, 0, 1, 2].map(freezing).into();
+
+    let seed = 551_322_516_505_062_804;
+    tell(&Story { size: 4, gateways: 1, is_terse: true, seed, faults, has_mistakes: true, colleague_opens: None })
+        .expect("all holds");
+}
+
+fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
     let config = ProptestConfig {
         cases,
         max_shrink_iters: 200,
@@ -90,7 +108,7 @@ fn check(seed: u64, cases: u32) {
         failure_persistence: None,
         ..Default::default()
     };
-    let result = TestRunner::new(config).run(&stories(), |story| tell(&story));
+    let result = TestRunner::new(config).run(&stories, |story| tell(&story));
     assert!(result.is_ok(), "{result:?}");
 }
 
@@ -145,7 +163,9 @@ fn tell(story: &Story) -> Verdict {
 
 impl<'a> Trial<'a> {
     fn begin(story: &'a Story) -> Self {
-        let mut page = Page::open(Cluster::new(story.size), story.seed, Timestamp::from_millis(1_000));
+        let mut cluster = Cluster::new(story.size);
+        cluster.is_terse = story.is_terse;
+        let mut page = Page::open(cluster, story.seed, Timestamp::from_millis(1_000));
         page.gateways = (0..story.gateways).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
         page.pass(15);
         Self {
@@ -370,14 +390,15 @@ impl<'a> Trial<'a> {
         Ok(())
     }
 
+    fn is_well(&self, status: &Status) -> bool {
+        // Without reports, only a booking shows that bookings are possible.
+        let is_unproven = self.story.is_terse && status.bookings == Bookings::Unknown;
+        (status.bookings == Bookings::Yes || is_unproven) && status.may_fail() == Some((self.story.size - 1) / 2)
+    }
+
     fn all_is_calm(&self) -> Verdict {
         for (who, status) in self.observers().filter(|(_, status)| status.is_checked()) {
-            let expected = (Bookings::Yes, Some((self.story.size - 1) / 2), 0);
-            prop_assert!(
-                (status.bookings, status.may_fail(), status.advice.len()) == expected,
-                "5 {who}: {}",
-                self.describe(status)
-            );
+            prop_assert!(self.is_well(status) && status.advice.is_empty(), "5 {who}: {}", self.describe(status));
         }
         prop_assert!(
             self.page.alerts.is_empty() && self.page.history.incidents.is_empty(),
@@ -468,7 +489,7 @@ impl<'a> Trial<'a> {
         self.pass(2 * SETTLES_WITHIN);
 
         let status = self.page.status();
-        let is_well = (status.bookings, status.may_fail()) == (Bookings::Yes, Some((self.story.size - 1) / 2));
+        let is_well = self.is_well(status);
         prop_assert!(is_well && self.page.history.open().next().is_none(), "5 afterwards: {}", self.describe(status));
         for key in &self.page.incidents {
             let (began, ended) = self.page.told(*key);

@@ -122,11 +122,12 @@ impl Gateway {
             };
             watched.check.get_or_insert_with(|| (now, answer(Request::Check), cluster.health(node)));
             watched.report.get_or_insert_with(|| {
-                let effect = answer(Request::Report);
+                // The health check stands in for the report of a node that offers none.
+                let effect = answer(if cluster.is_terse { Request::Check } else { Request::Report });
                 let reply = match effect {
                     Effect::Delay(_) if cluster.is_terse => Reply::Unsupported,
                     Effect::Delay(_) => Reply::Report(cluster.report(node, now)),
-                    Effect::Fail => Reply::Failed,
+                    Effect::Fail if !cluster.is_terse => Reply::Failed,
                     _ => Reply::Silent,
                 };
                 (now, effect.took(), reply)

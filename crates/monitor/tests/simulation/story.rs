@@ -9,6 +9,8 @@ use crate::cluster::{Class, Defect, Effect};
 pub struct Story {
     pub size: usize,
     pub gateways: usize,
+    /// The nodes report only that they are up, like those of an older backend.
+    pub is_terse: bool,
     pub seed: u64,
     pub faults: Vec<Fault>,
     /// A traveller keeps trying a taken seat, which this backend answers with 500.
@@ -127,8 +129,23 @@ pub fn stories() -> impl Strategy<Value = Story> {
             let refuses_calls =
                 |fault: &Fault| matches!(fault.defect, Defect::Requests(Class::Calls, Effect::Refuse, _));
             let colleague_opens = colleague_opens.filter(|_| !faults.iter().any(refuses_calls));
-            Story { size, gateways, seed, faults, has_mistakes, colleague_opens }
+            Story { size, gateways, is_terse: false, seed, faults, has_mistakes, colleague_opens }
         })
+    })
+}
+
+/// Stories of a backend without reports. Nothing shows its links, its logs, or that a silent node votes, so its nodes are only
+/// killed, frozen or slow.
+pub fn terse_stories() -> impl Strategy<Value = Story> {
+    stories().prop_map(|mut story| {
+        for fault in &mut story.faults {
+            fault.defect = match fault.defect {
+                slow @ Defect::Requests(Class::All, Effect::Delay(_), 100) => slow,
+                Defect::Requests(..) => Defect::Frozen,
+                _ => Defect::Killed,
+            };
+        }
+        Story { is_terse: true, ..story }
     })
 }
 
