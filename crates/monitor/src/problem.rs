@@ -285,6 +285,13 @@ impl Track {
         }
     }
 
+    /// Ends a problem that is no longer found, without waiting whether that holds.
+    pub fn finish_clearing(&mut self) {
+        if self.found.is_some_and(|problem| problem.clearing_since.is_some()) {
+            *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
+        }
+    }
+
     /// Moves the beginning of a new problem back to its first sign.
     pub fn backdate(&mut self, first_sign: Option<Timestamp>) {
         if let (Some(problem), Some(at)) = (self.found.as_mut().filter(|problem| !problem.is_confirmed), first_sign) {

@@ -81,6 +81,12 @@ impl Tracks {
         tracks.slow.update(Key::Slow(node), seen(slowness), now);
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
 
+        // What was wrong with a process has ended with it.
+        let is_refused = diagnosis.evidence()[node].facts().is_some_and(|facts| facts.is_refused());
+        if is_refused && matches!(tracks.absent.recorded(), Some(Fault::Down(_))) {
+            tracks.all_mut().into_iter().for_each(Track::finish_clearing);
+        }
+
         let relapses = tracks.relapses().or_more_frequent(diagnosis.errors(node));
         let occurrences = relapses.occurrences().max(if recurs_at_gateways { RECURS_FROM } else { 0 });
         let instability = Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences });

@@ -307,3 +307,18 @@ fn no_link_is_cut_because_a_node_of_another_cluster_answers_at_the_address_of_a_
 
     assert_eq!(observer.remedies(), [(Remedy::CorrectList, vec![2])]);
 }
+
+#[test]
+fn a_node_that_has_died_is_no_longer_said_to_be_slow_to_lag_or_to_fail_calls() {
+    let changes: [Change; 3] =
+        [|node| node.took_ms = 500, |node| node.health.last_applied = Some(993), |node| node.reply = Reply::Failed];
+    for change in changes {
+        let mut observer = Observer::settled();
+        change(&mut observer.nodes[2]);
+        observer.pass(10);
+
+        observer.nodes[2].failure = REFUSED;
+        observer.pass(4);
+        assert_eq!(observer.remedies(), [(Remedy::Start, vec![2])]);
+    }
+}
