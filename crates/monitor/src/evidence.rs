@@ -51,7 +51,7 @@ pub struct Evidence {
     has_erred: bool,
     /// When these requests began to fail, and how many have.
     failed: Option<(Timestamp, u32)>,
-    /// How often they have begun to fail while it passed its checks. Each time may be too short for a problem.
+    /// How often they have stalled, or begun to fail while it passed its checks. Each time may be too short for a problem.
     errors: Relapses,
     /// Since the last of these, there was a time at which every node had some.
     are_errors_shared: bool,
@@ -80,7 +80,8 @@ impl Evidence {
             Reply::Silent => self.has_ever_served || offers_reports || took >= SILENT_FOR,
             Reply::Report(_) | Reply::Unsupported => false,
         };
-        if is_failure && self.served.is_some() && self.contact == Contact::Steady && !self.is_planned() {
+        let begins_to_fail = is_failure && self.served.is_some() && self.contact == Contact::Steady;
+        if (begins_to_fail || self.is_stall(took)) && !self.is_planned() {
             self.errors.begin(now, now);
             self.are_errors_shared = false;
         }
@@ -109,6 +110,13 @@ impl Evidence {
         self.has_ever_served |= self.served.is_some();
         // A report that was late may describe the moment at which it was asked for.
         self.report = if let Reply::Report(report) = reply { Some((now.saturating_sub(took), report)) } else { None };
+    }
+
+    /// Returns whether a node that was quick has kept a request waiting, as in a pause of its garbage collector. Only a gateway
+    /// can tell that from a pause of its own connection, because the other gateways would refute it.
+    fn is_stall(&self, took: Duration) -> bool {
+        let was_quick = self.latency().is_some_and(|latency| latency < SLOW_FROM);
+        was_quick && took >= SILENT_FOR && self.facts.is_some_and(|facts| facts.is_of_gateway)
     }
 
     /// Discards what was learned before a gap.

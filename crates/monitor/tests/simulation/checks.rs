@@ -322,3 +322,18 @@ fn a_node_that_has_died_is_no_longer_said_to_be_slow_to_lag_or_to_fail_calls() {
         assert_eq!(observer.remedies(), [(Remedy::Start, vec![2])]);
     }
 }
+
+#[test]
+fn a_node_that_stalls_for_the_third_time_in_a_minute_is_unstable() {
+    for (took_ms, stalls, is_unstable) in [(2_000, 3, true), (2_000, 2, false), (1_900, 3, false)] {
+        let mut observer = Observer::settled();
+        for _ in 0..stalls {
+            observer.nodes[2].took_ms = took_ms;
+            observer.pass(1);
+            observer.nodes[2].took_ms = 0;
+            observer.pass(10);
+        }
+
+        assert_eq!(observer.status().problem(Key::Unstable(2)).is_some(), is_unstable, "{stalls} of {took_ms} ms");
+    }
+}
