@@ -297,6 +297,18 @@ impl<'a> Diagnosis<'a> {
         self.nodes[from].tests().iter().any(|test| test.is_own && test.peer == to && test.passed == Some(true))
     }
 
+    /// Returns the links of which one end does not take the other for alive, even by hearsay, and that neither has seen to work.
+    pub fn unproven_links(&self) -> BTreeSet<(usize, usize)> {
+        let mut links = BTreeSet::new();
+        for from in self.witnesses() {
+            let doubted =
+                self.nodes[from].tests().iter().filter(|test| test.passed != Some(true)).map(|test| test.peer);
+            let unproven = doubted.filter(|to| *to < self.nodes.len() && !self.reaches(*to, from));
+            links.extend(unproven.map(|to| (from.min(to), from.max(to))));
+        }
+        links
+    }
+
     /// Returns whether one end of a link gives no report although it is in service, and the other has not reached it either.
     pub fn hides_link(&self, (one, other): (usize, usize)) -> bool {
         let is_silent = |node: usize| self.nodes[node].report().is_none() && !self.nodes[node].is_planned();

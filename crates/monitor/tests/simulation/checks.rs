@@ -337,3 +337,16 @@ fn a_node_that_stalls_for_the_third_time_in_a_minute_is_unstable() {
         assert_eq!(observer.status().problem(Key::Unstable(2)).is_some(), is_unstable, "{stalls} of {took_ms} ms");
     }
 }
+
+/// Regression test: the restart of a node in a partition ended the incidents of its links.
+#[test]
+fn a_cut_is_not_ruled_out_while_one_end_misses_the_other_and_neither_has_tested_the_link() {
+    for (passed, is_ruled_out) in [(Some(false), false), (None, false), (Some(true), true)] {
+        let mut observer = Observer::settled();
+        let tests = vec![PeerTest { peer: 2, passed, is_own: false, at: observer.now }];
+        observer.nodes[1].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
+        observer.pass(1);
+
+        assert_eq!(observer.status().rules_out(Key::Link(1, 2)), is_ruled_out);
+    }
+}
