@@ -221,6 +221,10 @@ impl Ledger {
             self.explained.fail(attempt, now);
             return;
         }
+        // Without reports, nothing else shows that the silent node is a leader which the others go on following.
+        if !answers && !status.reports_quorum && attempt.outcome == Outcome::Unanswered {
+            self.streak.fail(attempt, now);
+        }
         if !answers || status.problem(Key::CutOff(node)).is_some() {
             return;
         }

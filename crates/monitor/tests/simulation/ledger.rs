@@ -4,7 +4,7 @@ use failover::{FailureReason, Timestamp};
 use monitor::{Attempt, Experience, Failing, Ledger, Outcome, Read};
 
 use crate::checks::Observer;
-use crate::cluster::Defect::Killed;
+use crate::cluster::Defect::{Frozen, Killed};
 use crate::page::Page;
 use crate::rules::after;
 
@@ -237,4 +237,21 @@ fn a_node_that_fails_one_kind_of_read_is_blamed_until_it_serves_one_or_is_no_lon
     assert_eq!(blamed_after(20, &reads), [0, 1]);
     assert_eq!(blamed_after(79, &[(0, Read::Seats, Outcome::Succeeded)]), [1]);
     assert!(blamed_after(80, &[]).is_empty());
+}
+
+#[test]
+fn timeouts_at_a_silent_node_are_failing_bookings_only_if_no_report_says_that_others_can_book() {
+    for is_terse in [true, false] {
+        let mut page = after(0, &[]);
+        page.cluster.is_terse = is_terse;
+        page.cluster.defects.push((2, Frozen));
+        page.reload();
+        page.pass(30);
+
+        let mut ledger = Ledger::default();
+        for at in [1, 3, 6] {
+            ledger.count(&[(2, keyless(at, Outcome::Unanswered))], page.status(), second(at + 5));
+        }
+        assert_eq!(ledger.review(0, second(11)).failures.is_some(), is_terse);
+    }
 }
