@@ -27,6 +27,7 @@ texts! {
         leaving = "en cours de retrait", "leaving";
         ready = "en maintenance\u{a0}: arrêt sans risque", "out of service: safe to stop";
         stopped = "en maintenance\u{a0}: arrêté", "out of service: stopped";
+        silent = "en maintenance\u{a0}: ne répond pas", "out of service: no answer";
         unreached = "en maintenance\u{a0}: en marche, mais injoignable", "out of service: running, but unreachable";
         why_unreached =
             "si la machine a été remplacée, corrigez son adresse dans la liste",

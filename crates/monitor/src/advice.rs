@@ -1,6 +1,6 @@
 //! What to do about each problem. Advice is data: the page, alerts and the gateway's log only put it into words.
 
-use failover::FailureReason;
+use std::collections::BTreeMap;
 
 use crate::observation::is_own_error;
 use crate::{Fault, Key, NodeStatus, Problem, Status};
@@ -67,7 +67,7 @@ impl Status {
             answers: self.short_of_majority() == 0,
             is_dependable: self.tolerance(&[]).is_some(),
             is_known_lost: self.is_stopped() && self.answering() > 0,
-            may_be_silent: self.nodes.iter().filter(|node| node.is_member && is_silent(node)).count() >= self.needed(),
+            may_be_silent: self.nodes.iter().filter(|node| node.is_member && node.is_silent()).count() >= self.needed(),
         };
 
         let mut all: Vec<Advice> = Vec::new();
@@ -91,9 +91,12 @@ impl Status {
         }
 
         // Somebody may be working on these machines, so they come last.
-        let out_of_service = self.nodes_where(is_stopped_for_maintenance);
-        if self.is_stopped() && !majority.answers && !out_of_service.is_empty() {
-            all.push(Advice { remedy: Remedy::Start, nodes: out_of_service, problems: Vec::new() });
+        if self.is_stopped() && !majority.answers {
+            let mut by_remedy: BTreeMap<Remedy, Vec<usize>> = BTreeMap::new();
+            for node in self.nodes_where(is_stopped_for_maintenance) {
+                by_remedy.entry(self.remedy_for_absence(node, Fault::Down(None), majority)).or_default().push(node);
+            }
+            all.extend(by_remedy.into_iter().map(|(remedy, nodes)| Advice { remedy, nodes, problems: Vec::new() }));
         }
         all
     }
@@ -129,7 +132,7 @@ impl Status {
             (Fault::UnreachableLeader, _) if majority.answers => Remedy::Stop,
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
             (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
-            _ if is_silent(status) => {
+            _ if status.is_silent() => {
                 // A silent node may still vote.
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();
                 let is_harmless =
@@ -161,11 +164,6 @@ impl Status {
         }
         Some(Remedy::Unknown)
     }
-}
-
-/// Returns whether the node neither answers nor refuses, as if it were frozen. A proxy that has given up on it says 503 in either case.
-fn is_silent(node: &NodeStatus) -> bool {
-    matches!(node.failure, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(503 | 504)))
 }
 
 fn is_stopped_for_maintenance(node: &NodeStatus) -> bool {

@@ -104,6 +104,11 @@ impl NodeStatus {
         self.contact == Contact::Lost && !self.runs
     }
 
+    /// Returns whether the node neither answers nor refuses, as if it were frozen. A proxy that has given up on it says 503 in either case.
+    pub fn is_silent(&self) -> bool {
+        matches!(self.failure, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(503 | 504)))
+    }
+
     pub fn is_healthy(&self) -> bool {
         self.works() && self.contact == Contact::Steady
     }

@@ -25,6 +25,8 @@ pub(super) struct Evidence {
     /// The nodes report their majority, and it cannot be confirmed, as during a change of leader.
     pub are_bookings_in_doubt: bool,
     pub answers: bool,
+    /// It does not refuse connections either, so it may be frozen.
+    pub is_silent: bool,
     /// It does not answer, but its peers reach it.
     pub runs_unreached: bool,
 }
@@ -55,26 +57,27 @@ impl Evidence {
             return status(Progress::Leaving, text.unreached, text.why_unreached);
         }
 
+        let absent = if self.is_silent { text.silent } else { text.stopped };
         let has_left = if self.is_by_file { self.is_known_to_all } else { self.said == Some(Progress::Ready) };
         match (can_be_spared, has_left, self.answers) {
             (false, _, true) => status(Progress::Leaving, text.needed, text.why_needed),
-            (false, _, false) => status(Progress::Leaving, text.stopped, text.why_needed),
+            (false, _, false) => status(Progress::Leaving, absent, text.why_needed),
             (true, true, true) if self.are_bookings_in_doubt => {
                 status(Progress::Leaving, text.leaving, problems().why_unconfirmed)
             }
             (true, true, answers) if self.may_be_forgotten => {
-                status(Progress::Ready, if answers { text.ready } else { text.stopped }, text.why_forgotten)
+                status(Progress::Ready, if answers { text.ready } else { absent }, text.why_forgotten)
             }
             (true, true, true) => {
                 status(Progress::Ready, text.ready, if self.is_by_file { text.why_election } else { "" })
             }
-            (true, true, false) => status(Progress::Ready, text.stopped, ""),
+            (true, true, false) => status(Progress::Ready, absent, ""),
             (true, false, true) => status(
                 Progress::Leaving,
                 text.leaving,
                 if self.is_by_file { text.why_waits } else { problems().why_leaving },
             ),
-            (true, false, false) => status(Progress::Leaving, text.stopped, ""),
+            (true, false, false) => status(Progress::Leaving, absent, ""),
         }
     }
 }
@@ -104,11 +107,12 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_only_its_peers_reach_is_not_called_stopped() {
+    fn a_node_that_only_its_peers_reach_or_that_hangs_is_not_called_stopped() {
         let (own, said) = (Some(Maintenance::OutOfService), Some(Progress::Ready));
         let stopped = Evidence { own, said, can_be_spared: true, ..Evidence::default() };
         let words = [stopped, Evidence { runs_unreached: true, ..stopped }].map(|one| one.status().unwrap().words);
         assert_eq!(words, [maintenance().stopped, maintenance().unreached]);
+        assert_eq!(Evidence { is_silent: true, ..stopped }.status().unwrap().words, maintenance().silent);
     }
 
     #[test]

@@ -18,6 +18,7 @@ pub fn condition(node: &NodeStatus, lasted: &dyn Fn(&Problem) -> String) -> Stri
 
     let is_out = node.maintenance == Some(Maintenance::OutOfService);
     let words = match node.contact {
+        Contact::Lost if is_out && node.is_gone() && node.is_silent() => maintenance().silent,
         Contact::Lost if is_out && node.is_gone() => maintenance().stopped,
         Contact::Lost if is_out => maintenance().unreached,
         _ if is_out => maintenance().is_planned,

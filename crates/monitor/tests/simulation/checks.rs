@@ -350,3 +350,13 @@ fn a_cut_is_not_ruled_out_while_one_end_misses_the_other_and_neither_has_tested_
         assert_eq!(observer.status().rules_out(Key::Link(1, 2)), is_ruled_out);
     }
 }
+
+#[test]
+fn a_frozen_node_in_maintenance_that_the_majority_needs_is_restarted() {
+    let mut observer = Observer::settled();
+    (observer.nodes[1].failure, observer.nodes[1].is_in_maintenance) = (Some(FailureReason::TimedOut), true);
+    (observer.nodes[0].failure, observer.nodes[2].health.quorum) = (REFUSED, Some(false));
+    observer.pass(5);
+
+    assert_eq!(observer.remedies(), [(Remedy::Start, vec![0]), (Remedy::Restart, vec![1])]);
+}
