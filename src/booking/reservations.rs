@@ -38,6 +38,11 @@ pub fn status_badge(status: &ReservationStatus) -> impl IntoView + use<> {
     view! { <span class=class>{move || (booking().status)(&status).to_owned()}</span> }
 }
 
+/// Returns whether a reservation has lost its seat since it was `made`. A list that lacks it may merely lag behind.
+pub(super) fn was_cancelled(made: &Reservation, listed: &[Reservation]) -> bool {
+    made.holds() && listed.iter().any(|listed| listed.id == made.id && !listed.holds())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -66,6 +71,16 @@ mod tests {
             by_status(all.iter()).into_iter().map(|(status, count)| (status.as_str().to_owned(), count)).collect();
         let expected = [("COMMITTED", 2), ("PENDING", 0), ("REJECTED", 0), ("CANCELLED", 1), ("HELD", 1)];
         assert_eq!(counts, expected.map(|(status, count)| (status.to_owned(), count)));
+    }
+
+    #[test]
+    fn an_earlier_cancellation_of_the_same_seat_does_not_cancel_a_new_reservation() {
+        let made = reservation("2", "a", 20.0);
+        let cancelled = |id| Reservation { status: "CANCELLED".to_owned().into(), ..reservation(id, "a", 10.0) };
+
+        assert!(!was_cancelled(&made, &[cancelled("1"), made.clone()]));
+        assert!(!was_cancelled(&made, &[]));
+        assert!(was_cancelled(&made, &[cancelled("2")]));
     }
 
     #[test]

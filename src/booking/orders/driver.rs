@@ -12,7 +12,8 @@ use super::problem::stopped_by_sign_out;
 use crate::api_service::ApiError;
 use crate::api_service::endpoints::fleet::{Seat, Vehicle};
 use crate::api_service::endpoints::listed::Listed;
-use crate::api_service::endpoints::reservations::{NewReservation, Reservation};
+use crate::api_service::endpoints::reservations::NewReservation;
+use crate::booking::reservations::was_cancelled;
 use crate::booking::seats::vehicle_name;
 use crate::browser::storage::{Json, Key as StorageKey, keys};
 use crate::session::Ending;
@@ -159,8 +160,7 @@ impl Orders {
             Action::Find(key, wanted) => Event::Found(key, self.session.checked(self.holder(&wanted).await)),
             Action::Confirm(key, made) => {
                 let listed = self.session.checked(self.api.reservations_of(&made.user_id).await);
-                let is_gone = |listed: &Reservation| listed.id == made.id && made.holds() && !listed.holds();
-                Event::Confirmed(key, listed.map(|listed| !listed.entries.iter().any(is_gone)))
+                Event::Confirmed(key, listed.map(|listed| !was_cancelled(&made, &listed.entries)))
             }
             Action::Abort(_) => return None,
         })

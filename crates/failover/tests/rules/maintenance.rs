@@ -138,3 +138,15 @@ fn a_node_is_healthy_at_once_after_a_planned_stop_and_is_observed_after_any_othe
     let states = [restart(&["1"], &["1"]), restart(&["1"], &[]), restart(&[], &[])];
     assert_eq!(states, [NodeState::Healthy, NodeState::Healthy, NodeState::Recovering]);
 }
+
+#[test]
+fn the_older_list_of_a_leader_that_has_lost_its_majority_is_not_believed() {
+    let mut reports = led_by(0, 1);
+    reports[0] = Some(HealthReport { quorum: Some(false), ..report(0, Role::Leader, 1, 0) });
+    let mut world = World::reporting(reports, 1);
+    world.advance(100);
+
+    list(&mut world, 1, &["2"], 9);
+    list(&mut world, 0, &[], 5);
+    assert_eq!(all(&world), [None, None, Some(OutOfService)]);
+}

@@ -96,6 +96,9 @@ async fn other_addresses_redirect_or_say_why_not(browser: &Browser) {
 }
 
 async fn a_page_that_comes_back_after_an_hour_leads_nobody_else_back(browser: &Browser) {
+    browser.run("dispatchEvent(new Event('pagehide')); dispatchEvent(new Event('pageshow'))").await;
+    expect(browser, "sessionStorage['vcube.left']", Value::Null).await;
+
     let come_back = "dispatchEvent(new Event('pagehide'));
                      sessionStorage['vcube.left'] -= 3_600_000;
                      dispatchEvent(new Event('pageshow'))";

@@ -8,6 +8,8 @@ use crate::support::browser::Browser;
 use crate::support::display::{CONTENT, PARTS, visible, yields};
 use crate::support::world::World;
 
+const SWITCH: &str = "[data-testid=nodes-alerts]";
+
 #[tokio::test]
 async fn the_overview_says_how_each_node_does_and_what_to_do_when_one_dies() {
     let world = administrator(3, |urls| json!({ "nodes": urls })).await;
@@ -23,6 +25,7 @@ async fn the_overview_says_how_each_node_does_and_what_to_do_when_one_dies() {
     the_preferred_node_is_tagged(browser).await;
     alerts_are_turned_off_and_on(browser).await;
     a_dead_node_is_named_with_its_remedy(&world).await;
+    a_tab_that_has_left_the_watch_to_another_tells_nothing(browser).await;
 }
 
 /// Returns the number of all seats.
@@ -104,7 +107,6 @@ async fn the_preferred_node_is_tagged(browser: &Browser) {
 }
 
 async fn alerts_are_turned_off_and_on(browser: &Browser) {
-    const SWITCH: &str = "[data-testid=nodes-alerts]";
     let state = "[one.checked, localStorage['vcube.alerts'], told].join(' ')";
     browser.click("[data-testid=nodes-menu]").await;
     browser.click(SWITCH).await;
@@ -160,4 +162,20 @@ async fn a_dead_node_is_named_with_its_remedy(world: &World) {
         - (one.querySelector('[data-testid=node-last-checked]').textContent.match(/\\d+/) ?? 0) > 0";
     yields(browser, &row(dead, " .node-cell-ages:not(:has(.visually-hidden))"), &visible(is_seen_earlier), &["true"])
         .await;
+}
+
+async fn a_tab_that_has_left_the_watch_to_another_tells_nothing(browser: &Browser) {
+    // In place of another tab, which has been waiting for the lock.
+    browser.run("navigator.locks.request('vcube.alerts', () => new Promise(() => window.isTaken = true))").await;
+    browser.click("[data-testid=nodes-menu]").await;
+    browser.click(SWITCH).await;
+    browser.wait_for("the other tab watches", "return window.isTaken").await;
+
+    browser.run("told.length = 0").await;
+    browser.click(SWITCH).await;
+    browser.wait_for("the sample of an alert", "return told.length === 1").await;
+    browser.press("\u{e00c}").await;
+    browser.click("[data-testid=logout]").await;
+    browser.wait_for_element("input[type=password]").await;
+    assert_eq!(browser.run("return told").await, json!(["Alerts are on. They will look like this."]));
 }
