@@ -16,4 +16,5 @@ mod reports;
 mod rules;
 mod schedule;
 mod story;
+mod trial;
 mod witnesses;

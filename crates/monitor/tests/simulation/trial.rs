@@ -1,0 +1,426 @@
+//! What holds at every second of any story, on the page, at the gateways, in the alerts and in the record.
+//!
+//! 1. What is said about bookings is true.
+//! 2. What is called spare can be stopped, also in the further course of a fault that recurs.
+//! 3. No node is blamed that has no fault, and a lasting problem has one alert and one all-clear.
+//! 4. The first remedy makes nothing worse, and all of them restore bookings.
+//! 5. Without a fault there is no incident, no alert and no doubt.
+//! 6. The record has a stop of bookings only when there was one.
+
+use std::collections::{BTreeSet, VecDeque};
+
+use failover::Timestamp;
+use monitor::{Advice, Bookings, Key, Remedy, Status};
+use proptest::prelude::*;
+
+use crate::cluster::{Class, Cluster, Defect, Effect, LUCKY, UNLUCKY};
+use crate::gateway::{Gateway, calendar_ms};
+use crate::page::Page;
+use crate::story::{Course, Fault, Story};
+
+/// A statement may be this many seconds old: two rounds of a calm page, and the hold times.
+const SETTLES_WITHIN: u64 = 35;
+/// A fault has been seen to recur after this many times. A calm page misses some.
+const RECURS_AFTER: u64 = 5;
+/// The record dates a stop within this many seconds.
+const RECORDED_WITHIN: u64 = 3;
+/// In a tangled story, a wrong node may be named and a stop misdated for this many seconds after a change.
+const CONFUSED_FOR: u64 = 10;
+/// A story goes on for this many seconds after its faults have shown their course. That outlasts all that is remembered.
+const GOES_ON: u64 = 70;
+
+type Verdict = Result<(), TestCaseError>;
+
+/// Whether a booking could succeed in one second, and whether every one would.
+#[derive(Clone, Copy)]
+struct Truth {
+    is_possible: bool,
+    is_certain: bool,
+}
+
+struct Trial<'a> {
+    story: &'a Story,
+    /// Those that have not been repaired.
+    faults: Vec<Fault>,
+    page: Page,
+    colleague: Option<Page>,
+    began: Timestamp,
+    /// The newest first.
+    truths: VecDeque<Truth>,
+    /// The second in which a fault last began or ended.
+    changed: u64,
+    /// The nodes that each observer has called unstable.
+    unstable: BTreeSet<(&'static str, usize)>,
+    checked: BTreeSet<Vec<Claims>>,
+}
+
+/// How many nodes may fail, how many without each node, and the first remedy.
+type Claims = (Option<usize>, Vec<Option<usize>>, Option<(Remedy, Vec<usize>)>);
+
+/// Plays a story, and returns the first property that it breaks.
+pub fn tell(story: &Story) -> Verdict {
+    let mut trial = Trial::begin(story);
+    while trial.second() < trial.settles_at() + GOES_ON {
+        trial.pass(1);
+        trial.bookings_are_as_said()?;
+        trial.alerts_are_true()?;
+        trial.no_innocent_node_is_blamed()?;
+        if trial.second() >= trial.settles_at() && trial.has_news() {
+            trial.what_is_called_spare_can_be_stopped()?;
+            trial.the_first_remedy_makes_nothing_worse()?;
+        }
+        if story.faults.is_empty() {
+            trial.all_is_calm()?;
+        }
+    }
+
+    trial.stops_are_recorded_as_they_were()?;
+    trial.the_remedies_restore_bookings()?;
+    trial.all_ends_are_told()
+}
+
+impl<'a> Trial<'a> {
+    fn begin(story: &'a Story) -> Self {
+        let mut cluster = Cluster::new(story.size);
+        cluster.is_terse = story.is_terse;
+        let mut page = Page::open(cluster, story.seed, Timestamp::from_millis(1_000));
+        page.gateways = (0..story.gateways).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+        page.pass(15);
+        Self {
+            story,
+            faults: story.faults.clone(),
+            began: page.now,
+            page,
+            colleague: None,
+            truths: VecDeque::new(),
+            changed: 0,
+            unstable: BTreeSet::new(),
+            checked: BTreeSet::new(),
+        }
+    }
+
+    fn second(&self) -> u64 {
+        self.truths.len() as u64
+    }
+
+    fn pass(&mut self, seconds: u64) {
+        for _ in 0..seconds {
+            let second = self.second();
+            let Page { cluster, gateways, now, .. } = &mut self.page;
+            let active = self.faults.iter().filter(|fault| fault.is_active(second));
+            let defects: Vec<_> = active.map(|fault| (fault.node, fault.defect)).collect();
+            if defects != cluster.defects {
+                self.changed = second;
+            }
+            cluster.defects = defects;
+            self.truths
+                .push_front(Truth { is_possible: cluster.books(LUCKY, []), is_certain: cluster.books(UNLUCKY, []) });
+
+            if let Some(gateway) = gateways.first_mut().filter(|_| self.story.has_mistakes && second.is_multiple_of(3))
+            {
+                gateway.book_taken_seat(cluster, *now);
+            }
+            if self.story.colleague_opens == Some(second) {
+                self.colleague = Some(Page::open(cluster.clone(), !self.story.seed, *now));
+            }
+
+            self.page.pass(1);
+            if let Some(colleague) = &mut self.colleague {
+                colleague.pass_beside(&mut self.page);
+            }
+            self.note_unstable_nodes();
+        }
+    }
+
+    fn note_unstable_nodes(&mut self) {
+        let mut unstable = Vec::new();
+        for (who, status) in self.observers() {
+            let problems = status.problems.iter().filter(|problem| matches!(problem.key, Key::Unstable(_)));
+            unstable.extend(problems.flat_map(|problem| problem.key.nodes()).map(|node| (who, node)));
+        }
+        self.unstable.extend(unstable);
+    }
+
+    fn is_confused(&self) -> bool {
+        self.story.is_tangled() && self.second() <= self.changed + CONFUSED_FOR
+    }
+
+    /// Returns whether an observer cannot tell this fault from a dead node yet.
+    fn looks_down(&self, fault: &Fault, who: &str) -> bool {
+        let watched_from = self.story.colleague_opens.filter(|_| who == "colleague").unwrap_or(0);
+        fault.looks_down(watched_from, self.second())
+    }
+
+    /// Returns whether this was so at some time of which a statement may still speak.
+    fn lately(&self, holds: impl Fn(&Truth) -> bool) -> bool {
+        self.second() < SETTLES_WITHIN || self.truths.iter().take(SETTLES_WITHIN as usize).any(holds)
+    }
+
+    /// Returns the second at which every fault has shown its course to every page.
+    fn settles_at(&self) -> u64 {
+        let watched_from = self.story.colleague_opens.unwrap_or(0);
+        let shown_at = |fault: &Fault| match fault.course {
+            Course::Lasting => fault.begins.max(watched_from),
+            Course::Passing(lasts) => (fault.begins + lasts).max(watched_from),
+            Course::Recurring { on, off } => fault.begins.max(watched_from) + RECURS_AFTER * (on + off),
+        };
+        self.story.faults.iter().map(shown_at).fold(watched_from, u64::max) + SETTLES_WITHIN
+    }
+
+    /// Returns whether anything is said that has not been checked yet. Trying every set of nodes takes long.
+    fn has_news(&mut self) -> bool {
+        let claims = |(_, status): (_, &Status)| {
+            let without: Vec<_> = self.page.cluster.nodes().map(|node| status.without(node)).collect();
+            let first = status.advice.first().map(|advice| (advice.remedy, advice.nodes.clone()));
+            (status.may_fail(), without, first)
+        };
+        let claims = self.observers().map(claims).collect();
+        self.checked.insert(claims)
+    }
+
+    /// Returns the cluster with all faults that are there or will return.
+    fn at_its_worst(&self) -> Cluster {
+        let remaining = self.faults.iter().filter(|fault| !matches!(fault.course, Course::Passing(_)));
+        let mut cluster = self.page.cluster.clone();
+        cluster.defects = remaining.map(|fault| (fault.node, fault.defect)).collect();
+        cluster
+    }
+
+    /// Returns the cluster with the faults that an observer has to expect. In a tangled story, one that comes and goes may have
+    /// been hidden by another too often to be seen to recur, and may itself deny the contrast that shows failing bookings.
+    fn at_its_known_worst(&self, who: &'static str) -> Cluster {
+        let mut cluster = self.at_its_worst();
+        if !self.story.is_tangled() || !self.faults.iter().any(Fault::comes_and_goes) {
+            return cluster;
+        }
+
+        for fault in &self.faults {
+            let is_of_bookings = matches!(fault.defect, Defect::Requests(Class::Bookings, ..));
+            // Two of them at one node may cover each other's pauses, and a problem that lasts a minute counts as a new one.
+            let is_covered =
+                self.faults.iter().any(|other| other != fault && other.node == fault.node && other.comes_and_goes());
+            let is_known = self.unstable.contains(&(who, fault.node)) && !is_covered;
+            if (fault.comes_and_goes() || is_of_bookings) && !is_known {
+                cluster.defects.retain(|defect| *defect != (fault.node, fault.defect));
+            }
+        }
+        cluster
+    }
+
+    /// Returns the pages, and the gateway through which people book.
+    fn observers(&self) -> impl Iterator<Item = (&'static str, &Status)> {
+        let colleague = self.colleague.as_ref().map(|page| ("colleague", page.status()));
+        let gateway = self.page.gateways.first().map(|first| ("gateway", first.status()));
+        [("page", self.page.status())].into_iter().chain(colleague).chain(gateway)
+    }
+
+    fn describe(&self, status: &Status) -> String {
+        let problems: Vec<_> = status.problems.iter().map(|problem| (problem.key, problem.fault.as_str())).collect();
+        let contacts: Vec<_> = status.nodes.iter().map(|node| node.contact).collect();
+        format!("at {} s {:?} {problems:?} {contacts:?}", self.second(), status.bookings)
+    }
+
+    fn bookings_are_as_said(&self) -> Verdict {
+        for (who, status) in self.observers() {
+            let is_true = match status.bookings {
+                // A page that opens goes by the health checks until its first calls have failed.
+                Bookings::Yes if who == "colleague" && self.story.colleague_opens >= self.second().checked_sub(20) => {
+                    true
+                }
+                Bookings::Yes => self.is_confused() || self.lately(|truth| truth.is_possible),
+                Bookings::No if self.is_confused() || self.faults.iter().any(|fault| self.looks_down(fault, who)) => {
+                    true
+                }
+                Bookings::No => self.truths.iter().take(SETTLES_WITHIN as usize).any(|truth| !truth.is_certain),
+                Bookings::Unknown => true,
+            };
+            prop_assert!(is_true, "1 {who} {:?}: {}", status.bookings, self.describe(status));
+        }
+        Ok(())
+    }
+
+    fn alerts_are_true(&self) -> Verdict {
+        let Some(alert) = self.page.alerts.last().filter(|_| self.page.alerted == self.page.now) else { return Ok(()) };
+        if alert.ended.iter().any(|problem| problem.key.is_of_bookings()) {
+            let has_resumed = self.truths.iter().take(SETTLES_WITHIN as usize / 3).any(|truth| truth.is_possible);
+            let status = self.page.status();
+            prop_assert!(has_resumed && status.bookings != Bookings::No, "1 resumed: {}", self.describe(status));
+        }
+        Ok(())
+    }
+
+    fn no_innocent_node_is_blamed(&self) -> Verdict {
+        if self.is_confused() {
+            return Ok(());
+        }
+
+        let is_involved = |node: &usize| self.story.faults.iter().any(|fault| fault.ends().contains(node));
+        for (who, status) in self.observers() {
+            for problem in status.problems.iter().filter(|problem| problem.is_confirmed) {
+                let nodes = problem.key.nodes();
+                let is_fair = nodes.is_empty() || nodes.iter().any(is_involved);
+                let is_merely_slow = matches!(problem.key, Key::Absent(node) if self.is_merely_slow(node, who));
+                prop_assert!(!is_merely_slow, "3 {who} slow: {}", self.describe(status));
+                prop_assert!(is_fair, "3 {who} innocent {}: {}", problem.fault.as_str(), self.describe(status));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether a node has answered every request in the time that clients wait.
+    fn is_merely_slow(&self, node: usize, who: &str) -> bool {
+        let mut own = self.story.faults.iter().filter(|fault| fault.node == node);
+        own.all(|fault| {
+            matches!(fault.defect, Defect::Requests(_, Effect::Delay(_), _)) && !self.looks_down(fault, who)
+        })
+    }
+
+    fn what_is_called_spare_can_be_stopped(&self) -> Verdict {
+        // While bookings are in doubt, there is no margin, and no node is "safe to stop".
+        for (who, status) in self.observers().filter(|(_, status)| !status.are_bookings_in_doubt()) {
+            let worst = self.at_its_known_worst(who);
+            let may_fail = status.may_fail().unwrap_or(0);
+            let without: Vec<_> = worst.nodes().map(|node| status.without(node)).collect();
+            for set in 1..1_u32 << self.story.size {
+                let stopped = || worst.nodes().filter(move |node| set & (1 << node) != 0);
+                if stopped().all(|node| worst.has(node, Defect::Killed) || worst.has(node, Defect::Frozen)) {
+                    continue;
+                }
+
+                let count = set.count_ones() as usize;
+                if count <= may_fail || stopped().any(|node| without[node] >= Some(count - 1)) {
+                    prop_assert!(worst.books(LUCKY, stopped()), "2 {who}: {set:b} {}", self.describe(status));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn the_first_remedy_makes_nothing_worse(&self) -> Verdict {
+        let worst = self.at_its_worst();
+        for (who, status) in self.observers() {
+            if let Some(Advice { remedy: remedy @ (Remedy::Stop | Remedy::Restart), nodes, .. }) = status.advice.first()
+            {
+                let is_harmful = worst.books(UNLUCKY, []) && !worst.books(LUCKY, nodes.iter().copied());
+                prop_assert!(!is_harmful, "4 {who} harm {remedy:?}: {nodes:?} {}", self.describe(status));
+            }
+        }
+        Ok(())
+    }
+
+    fn is_well(&self, status: &Status) -> bool {
+        // Without reports, only a booking shows that bookings are possible.
+        let is_unproven = self.story.is_terse && status.bookings == Bookings::Unknown;
+        (status.bookings == Bookings::Yes || is_unproven) && status.may_fail() == Some((self.story.size - 1) / 2)
+    }
+
+    fn all_is_calm(&self) -> Verdict {
+        for (who, status) in self.observers().filter(|(_, status)| status.is_checked()) {
+            prop_assert!(self.is_well(status) && status.advice.is_empty(), "5 {who}: {}", self.describe(status));
+        }
+        prop_assert!(
+            self.page.alerts.is_empty() && self.page.history.incidents.is_empty(),
+            "5 told: {:?}",
+            self.page.alerts
+        );
+        Ok(())
+    }
+
+    fn stops_are_recorded_as_they_were(&mut self) -> Verdict {
+        if self.story.gateways == 0 {
+            return Ok(());
+        }
+
+        self.page.read_records();
+        let truths: Vec<Truth> = self.truths.iter().rev().copied().collect();
+        let stops = || self.page.history.incidents.iter().filter(|incident| incident.kind.is_of_bookings());
+        let within = if self.story.is_tangled() { CONFUSED_FOR } else { RECORDED_WITHIN };
+        for (second, around) in (within..).zip(truths.windows(2 * within as usize + 1)) {
+            let at_ms = calendar_ms(self.began) + second * 1_000;
+            let is_recorded = stops().any(|stop| stop.span().contains(&at_ms));
+            prop_assert!(!is_recorded || around.iter().any(|truth| !truth.is_certain), "6 invented: at {second} s");
+        }
+
+        // A stop that lasts until the end has had the time to be found.
+        let has_lasted = self.truths.iter().take(SETTLES_WITHIN as usize).all(|truth| !truth.is_possible);
+        prop_assert!(
+            !has_lasted || stops().any(|stop| stop.span().end >= calendar_ms(self.page.now) - within * 1_000),
+            "6 missed: {}",
+            self.describe(self.page.gateways[0].status())
+        );
+        Ok(())
+    }
+
+    /// The operator follows the advice, waits, and follows what is advised then.
+    fn the_remedies_restore_bookings(&mut self) -> Verdict {
+        for _ in 0..8 {
+            if self.at_its_worst().books(LUCKY, []) {
+                return Ok(());
+            }
+
+            for _ in 0..SETTLES_WITHIN {
+                for advice in self.page.status().advice.clone() {
+                    self.carry_out(&advice);
+                }
+                self.pass(1);
+            }
+        }
+
+        let status = self.page.status();
+        let advice: Vec<_> = status.advice.iter().map(|advice| (advice.remedy, &advice.nodes)).collect();
+        Err(TestCaseError::fail(format!("4 no cure: {advice:?} {}", self.describe(status))))
+    }
+
+    /// A remedy mends only what it is meant for.
+    fn carry_out(&mut self, advice: &Advice) {
+        let is_named = |node: usize| advice.nodes.is_empty() || advice.nodes.contains(&node);
+        // Nothing tells these from a dead node. Whoever finds it running checks its network, as the manual says.
+        let leader = self.page.cluster.leader();
+        let looks_dead = |fault: &Fault| {
+            fault.is_on_the_way() && !(fault.defect == Defect::Firewalled && leader == Some(fault.node))
+        };
+        self.faults.retain(|fault| match advice.remedy {
+            Remedy::Start => !is_named(fault.node) || !(fault.defect == Defect::Killed || looks_dead(fault)),
+            Remedy::Restart => !is_named(fault.node) || fault.is_of_network(),
+            Remedy::ReadLog => !is_named(fault.node) || fault.is_of_network() || fault.defect == Defect::Killed,
+            Remedy::RepairLink => {
+                !(fault.ends().into_iter().any(is_named) && (fault.is_of_network() || fault.is_on_the_way()))
+            }
+            Remedy::Unknown => !fault.ends().into_iter().any(is_named),
+            Remedy::Stop | Remedy::CorrectList | Remedy::Wait => true,
+        });
+
+        if advice.remedy == Remedy::Stop {
+            let stop = |node: &usize| Fault { node: *node, defect: Defect::Killed, begins: 0, course: Course::Lasting };
+            self.faults.extend(advice.nodes.iter().map(stop));
+        }
+    }
+
+    fn all_ends_are_told(&mut self) -> Verdict {
+        self.faults.clear();
+        for _ in 0..60 {
+            self.pass(10);
+            if self.page.status().healthy() == self.story.size && self.page.status().problems.is_empty() {
+                break;
+            }
+        }
+        self.pass(2 * SETTLES_WITHIN);
+
+        let status = self.page.status();
+        let is_well = self.is_well(status);
+        prop_assert!(is_well && self.page.history.open().next().is_none(), "5 afterwards: {}", self.describe(status));
+        for key in &self.page.incidents {
+            let (began, ended) = self.page.told(*key);
+            prop_assert!(began == ended, "3 ends: {key:?} began {began} and ended {ended} times");
+
+            // That bookings have resumed is told at once, so a stop that returns is news a second time.
+            let most = if key.nodes().is_empty() { 2 } else { 1 };
+            let may_seem_over = self.story.is_tangled() || self.story.faults.iter().any(Fault::may_seem_over);
+            let comes_and_goes = self.story.faults.iter().any(Fault::comes_and_goes);
+            let kinds = if self.story.is_tangled() { self.story.faults.len() } else { 1 };
+            let is_bounded = began <= most * kinds || (comes_and_goes && may_seem_over);
+            prop_assert!(is_bounded, "3 alerts {}: {key:?} was told {began} times", key.nodes().len());
+        }
+        Ok(())
+    }
+}
