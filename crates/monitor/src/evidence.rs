@@ -150,7 +150,7 @@ impl Evidence {
     /// Follows the dropouts. Returns whether a node that has had several is in another, which may still be a short one.
     fn is_passing_dropout(&mut self, found: Contact, now: Timestamp) -> bool {
         // A 404 in place of a report does not outweigh a check that was refused. A proxy may have sent it for a dead node.
-        let is_telling = self.report.is_some() || !self.facts.is_some_and(|facts| facts.is_refused());
+        let is_telling = self.report.is_some() || !self.is_refused();
         let served_at = self.served.filter(|_| is_telling).map(|(at, _)| at);
         let ended = self.dropped_out.take_if(|began| found.answers() || served_at > Some(*began));
         if let Some(began) = ended.filter(|began| now.since(*began) < ANSWERS_WITHIN) {
@@ -273,6 +273,11 @@ impl Evidence {
     pub fn failure(&self) -> Option<FailureReason> {
         let of_check = self.facts?.check.and_then(|check| check.result.err());
         of_check.or(self.facts?.reason.filter(|_| self.contact == Contact::Lost))
+    }
+
+    /// Returns whether its last check failed for a reason that waiting longer would not have changed.
+    pub fn is_refused(&self) -> bool {
+        self.facts.is_some_and(|facts| facts.is_refused())
     }
 
     pub fn contact_since(&self) -> Timestamp {

@@ -191,8 +191,7 @@ impl Monitor {
         let is_back = any_answers || stop != Finding::Unknown;
         self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
 
-        let is_refused = |node: &Evidence| node.facts().is_some_and(|facts| facts.is_refused());
-        let may_be_slow_start = is_opening && !any_answers && !self.evidence.iter().any(is_refused);
+        let may_be_slow_start = is_opening && !any_answers && !self.evidence.iter().any(Evidence::is_refused);
         if now >= self.reconnects_until && !may_be_slow_start {
             let has_reports = self.evidence.iter().any(|node| node.report().is_some());
             for track in self.tracks.of_cluster_mut() {

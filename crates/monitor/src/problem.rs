@@ -264,7 +264,7 @@ impl Track {
 
     fn clear(&mut self, key: Key, now: Timestamp) {
         let Some(problem) = self.found.as_mut().filter(|_| self.is_active) else {
-            *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
+            self.end();
             return;
         };
 
@@ -281,15 +281,20 @@ impl Track {
             self.relapses.end(now);
         }
         if now.since(cleared) >= hold {
-            *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
+            self.end();
         }
     }
 
     /// Ends a problem that is no longer found, without waiting whether that holds.
     pub fn finish_clearing(&mut self) {
         if self.found.is_some_and(|problem| problem.clearing_since.is_some()) {
-            *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
+            self.end();
         }
+    }
+
+    /// Forgets the problem, but not how often it has returned.
+    fn end(&mut self) {
+        *self = Self { relapses: self.relapses, ..Self::SEEN_ABSENT };
     }
 
     /// Moves the beginning of a new problem back to its first sign.

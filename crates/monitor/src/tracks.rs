@@ -82,8 +82,7 @@ impl Tracks {
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
 
         // What was wrong with a process has ended with it.
-        let is_refused = diagnosis.evidence()[node].facts().is_some_and(|facts| facts.is_refused());
-        if is_refused && matches!(tracks.absent.recorded(), Some(Fault::Down(_))) {
+        if diagnosis.evidence()[node].is_refused() && matches!(tracks.absent.recorded(), Some(Fault::Down(_))) {
             tracks.all_mut().into_iter().for_each(Track::finish_clearing);
         }
 

@@ -4,6 +4,7 @@ use crate::api_service::endpoints::maintenance::Progress;
 use crate::api_service::failover::{Duration, Maintenance};
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::problems::problems;
+use crate::operator::words::node::gone_for_maintenance;
 
 /// As in the sample rules for Prometheus.
 pub(super) const FORGOTTEN_AFTER: Duration = Duration::from_secs(4 * 3_600);
@@ -57,7 +58,7 @@ impl Evidence {
             return status(Progress::Leaving, text.unreached, text.why_unreached);
         }
 
-        let absent = if self.is_silent { text.silent } else { text.stopped };
+        let absent = gone_for_maintenance(self.is_silent);
         let has_left = if self.is_by_file { self.is_known_to_all } else { self.said == Some(Progress::Ready) };
         match (can_be_spared, has_left, self.answers) {
             (false, _, true) => status(Progress::Leaving, text.needed, text.why_needed),

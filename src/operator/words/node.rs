@@ -18,8 +18,7 @@ pub fn condition(node: &NodeStatus, lasted: &dyn Fn(&Problem) -> String) -> Stri
 
     let is_out = node.maintenance == Some(Maintenance::OutOfService);
     let words = match node.contact {
-        Contact::Lost if is_out && node.is_gone() && node.is_silent() => maintenance().silent,
-        Contact::Lost if is_out && node.is_gone() => maintenance().stopped,
+        Contact::Lost if is_out && node.is_gone() => gone_for_maintenance(node.is_silent()),
         Contact::Lost if is_out => maintenance().unreached,
         _ if is_out => maintenance().is_planned,
         Contact::Lost | Contact::Doubtful | Contact::Irregular => monitor().irregular,
@@ -29,6 +28,11 @@ pub fn condition(node: &NodeStatus, lasted: &dyn Fn(&Problem) -> String) -> Stri
         Contact::Steady => monitor().healthy,
     };
     words.to_owned()
+}
+
+/// Returns the words for a node in maintenance that nobody reaches. One that does not refuse connections may be frozen.
+pub fn gone_for_maintenance(is_silent: bool) -> &'static str {
+    if is_silent { maintenance().silent } else { maintenance().stopped }
 }
 
 /// Returns what is wrong with a node in maintenance, apart from its absence.
