@@ -215,31 +215,19 @@ impl Ledger {
             self.lost_at = Some(now);
         }
 
-        let answers = status.nodes.get(node).is_some_and(|node| node.contact.answers());
-        if status.is_stopped() || status.answering() == 0 {
-            // This or another gateway may still go by a booking that preceded the stop.
-            self.explained.fail(attempt, now);
-            return;
-        }
-        // Without reports, nothing else shows that the silent node is a leader which the others go on following.
-        if !answers && !status.reports_quorum && attempt.outcome == Outcome::Unanswered {
-            self.streak.fail(attempt, now);
-        }
-        if !answers || status.problem(Key::CutOff(node)).is_some() {
-            return;
-        }
-
-        let suspect = self.suspects.entry(node).or_default();
-        if fails_own_calls(node, status) && !suspect.is_blamed {
-            self.explained.fail(attempt, now);
-        } else {
-            self.streak.fail(attempt, now);
+        let is_blamed = self.suspects.get(&node).is_some_and(|suspect| suspect.is_blamed);
+        match explanation(attempt.outcome, node, status) {
+            Explanation::Absence => return,
+            Explanation::Stop => return self.explained.fail(attempt, now),
+            Explanation::FailingCalls if !is_blamed => self.explained.fail(attempt, now),
+            Explanation::FailingCalls | Explanation::None => self.streak.fail(attempt, now),
         }
 
         if !is_fault_of_node(attempt.outcome, node, status) {
             return;
         }
 
+        let suspect = self.suspects.entry(node).or_default();
         // A few timeouts show that bookings fail, but not whose fault that is.
         suspect.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
         if !suspect.is_known_to_fail() {
@@ -338,6 +326,33 @@ fn remember<T>(recent: &mut VecDeque<T>, newest: T) {
         recent.pop_front();
     }
     recent.push_back(newest);
+}
+
+/// The known problem that accounts for a failed attempt.
+enum Explanation {
+    /// By the checks, nobody can book. This or another gateway may still go by a booking that preceded that.
+    Stop,
+    /// Its node is away from the others, so it says nothing about bookings there.
+    Absence,
+    /// Its node fails the gateway's own calls too.
+    FailingCalls,
+    None,
+}
+
+fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanation {
+    let answers = |node: &NodeStatus| node.contact.answers();
+    if status.is_stopped() || !status.nodes.iter().any(answers) {
+        return Explanation::Stop;
+    }
+
+    // Without reports, a silent node may be a leader which the others go on following.
+    let may_lead = !status.reports_quorum && outcome == Outcome::Unanswered;
+    let takes_part = status.nodes.get(node).is_some_and(answers) || may_lead;
+    if !takes_part || status.problem(Key::CutOff(node)).is_some() {
+        return Explanation::Absence;
+    }
+
+    if fails_own_calls(node, status) { Explanation::FailingCalls } else { Explanation::None }
 }
 
 /// Returns whether a failed attempt may be held against its node.
