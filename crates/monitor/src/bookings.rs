@@ -176,7 +176,8 @@ impl Ledger {
             }
         }
 
-        let failures = self.streak.review(everywhere, now);
+        let since = self.streak.in_vain_since(succeeded_at);
+        let failures = self.streak.review(everywhere, now).map(|failures| Failures { since, ..failures });
         let is_success_outdated = self.explained.review(everywhere, now).is_some() || everywhere >= FAILING_ATTEMPTS;
         Experience { failures, succeeded_at, is_success_outdated, lost_at: self.lost_at, failing_nodes, unstable_nodes }
     }

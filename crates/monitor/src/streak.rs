@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use failover::Timestamp;
 
 use crate::policy::{
-    ATTEMPTS_OF_ONE_ORDER, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, TELLING_ATTEMPTS,
+    ATTEMPTS_OF_ONE_ORDER, BOOKING_TAKES, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, TELLING_ATTEMPTS,
 };
 use crate::{Attempt, Outcome};
 
@@ -23,6 +23,8 @@ pub struct Streak {
     weight: u32,
     by_order: BTreeMap<u64, u32>,
     unanswered: u32,
+    /// When the first of them was sent, and when the first and the last have ended.
+    sent: Timestamp,
     first: Timestamp,
     last: Timestamp,
     /// It is long enough to be a problem.
@@ -32,7 +34,7 @@ pub struct Streak {
 impl Streak {
     /// Continues a problem over a restart of the gateway, until a booking succeeds.
     pub fn resumed(now: Timestamp) -> Self {
-        Self { first: now, last: now, is_long: true, ..Self::default() }
+        Self { sent: now, first: now, last: now, is_long: true, ..Self::default() }
     }
 
     /// Returns how many attempts in a row have failed, without the many repetitions of one order.
@@ -46,6 +48,7 @@ impl Streak {
 
     pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {
         if self.attempts == 0 && !self.is_long {
+            self.sent = attempt.began;
             self.first = now;
         }
         self.attempts = self.attempts.saturating_add(1);
@@ -59,6 +62,12 @@ impl Streak {
         } else {
             self.weight = self.weight.saturating_add(1);
         }
+    }
+
+    /// Returns since when travellers have tried in vain. The first one has waited for a while, during which another may have booked.
+    pub fn in_vain_since(&self, succeeded_at: Option<Timestamp>) -> Timestamp {
+        let after_success = succeeded_at.map_or(Timestamp::ZERO, |at| at + BOOKING_TAKES);
+        self.sent.max(after_success).min(self.first)
     }
 
     /// Forgets the attempts that have turned out to be the first of another problem.

@@ -255,3 +255,18 @@ fn timeouts_at_a_silent_node_are_failing_bookings_only_if_no_report_says_that_ot
         assert_eq!(ledger.review(0, second(11)).failures.is_some(), is_terse);
     }
 }
+
+#[test]
+fn bookings_that_hang_have_failed_since_the_first_was_sent_unless_one_succeeded_meanwhile() {
+    let page = after(0, &[]);
+    for (succeeded, since) in [(0, 1), (3, 3)] {
+        let mut ledger = Ledger::default();
+        ledger.hear_of_success(second(succeeded));
+        for at in [1, 4, 6] {
+            ledger.count(&[(0, keyless(at, Outcome::Unanswered))], page.status(), second(at + 5));
+        }
+
+        let failures = ledger.review(0, second(11)).failures.expect("failing bookings");
+        assert_eq!(failures.since.since(second(0)).as_secs(), since);
+    }
+}
