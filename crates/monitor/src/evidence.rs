@@ -2,6 +2,7 @@
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
+use crate::observation::OnRecord;
 use crate::policy::{
     AGAIN_WITHIN, ANSWERS_WITHIN, APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, FAILED_CHECKS, FAILED_REQUESTS,
     SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM, TRAILING_ENTRIES,
@@ -22,7 +23,7 @@ pub struct Claim {
 #[derive(Clone, Debug, Default)]
 pub struct Evidence {
     facts: Option<NodeFacts>,
-    is_out_at_gateways: bool,
+    on_record: OnRecord,
     /// What was learned before this time is outdated, because the observer was blind.
     valid_from: Timestamp,
     contact: Contact,
@@ -126,14 +127,15 @@ impl Evidence {
     }
 
     /// Decides whether the node answers. A page waits long before it rules out its own connection, unless the node
-    /// `is_down_at_gateways` too.
-    pub fn review_contact(&mut self, is_down_at_gateways: bool, now: Timestamp) {
+    /// is down `on_record` too.
+    pub fn review_contact(&mut self, on_record: OnRecord, now: Timestamp) {
+        self.on_record = on_record;
         self.dropouts.review(now);
         self.errors.review(now);
         self.lone_failures.take_if(|(at, _)| now.since(*at) >= AGAIN_WITHIN);
 
         let mut contact = match self.find_contact(now) {
-            Contact::Doubtful if is_down_at_gateways && self.has_ceased_to_serve() => Contact::Lost,
+            Contact::Doubtful if on_record.is_down && self.has_ceased_to_serve() => Contact::Lost,
             contact => contact,
         };
         if self.is_passing_dropout(contact, now) {
@@ -271,6 +273,10 @@ impl Evidence {
 
     /// Returns why its last check has failed. A node may also be lost while that check is still waiting.
     pub fn failure(&self) -> Option<FailureReason> {
+        if self.contact == Contact::Lost && self.on_record.is_refusing {
+            return Some(FailureReason::Network);
+        }
+
         let of_check = self.facts?.check.and_then(|check| check.result.err());
         of_check.or(self.facts?.reason.filter(|_| self.contact == Contact::Lost))
     }
@@ -325,14 +331,10 @@ impl Evidence {
         self.has_erred
     }
 
-    pub fn hear_of_maintenance(&mut self, is_out_at_gateways: bool) {
-        self.is_out_at_gateways = is_out_at_gateways;
-    }
-
     /// The cluster lists its nodes in maintenance by their ids. For one that has never answered, only the gateways know the id.
     pub fn maintenance(&self) -> Option<Maintenance> {
         let facts = self.facts()?;
-        let is_on_record = self.is_out_at_gateways && facts.reported_at.is_none();
+        let is_on_record = self.on_record.is_out_of_service && !facts.has_told_id && !self.contact.answers();
         facts.maintenance.or(is_on_record.then_some(Maintenance::OutOfService))
     }
 
@@ -449,8 +451,8 @@ mod tests {
         });
         evidence.hear(Reply::Silent, Duration::from_secs(5), true, now);
 
-        for (is_down_at_gateways, contact) in [(false, Contact::Doubtful), (true, Contact::Lost)] {
-            evidence.review_contact(is_down_at_gateways, now);
+        for (is_down, contact) in [(false, Contact::Doubtful), (true, Contact::Lost)] {
+            evidence.review_contact(OnRecord { is_down, ..OnRecord::default() }, now);
             assert_eq!(evidence.contact(), contact);
         }
         assert_eq!(evidence.failure(), Some(FailureReason::Silent));
@@ -463,7 +465,7 @@ mod tests {
         let mut time_out = |evidence: &mut Evidence, at| {
             facts.record_check(Err(FailureReason::TimedOut), second(at - 3), second(at));
             evidence.learn(facts);
-            evidence.review_contact(false, second(at));
+            evidence.review_contact(OnRecord::default(), second(at));
         };
         time_out(&mut evidence, 4);
         time_out(&mut evidence, 7);
@@ -471,7 +473,7 @@ mod tests {
 
         for (at, took_ms) in [(8, 900), (9, 5)] {
             evidence.hear(Reply::Unsupported, Duration::from_millis(took_ms), true, second(at));
-            evidence.review_contact(false, second(at));
+            evidence.review_contact(OnRecord::default(), second(at));
         }
         assert_eq!(evidence.contact(), Contact::Irregular);
 

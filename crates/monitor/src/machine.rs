@@ -121,10 +121,8 @@ impl Monitor {
     fn review_evidence(&mut self, now: Timestamp) {
         let recorded = self.tracks.by_gateways.as_ref();
         for (node, is_reached) in by_peers(&self.evidence).into_iter().enumerate() {
-            let is_out = recorded.is_some_and(|recorded| recorded.out_of_service.contains(&node));
-            let is_down = recorded.is_some_and(|recorded| recorded.down.contains(&node));
-            self.evidence[node].hear_of_maintenance(is_out);
-            self.evidence[node].review_contact(is_down, now);
+            let on_record = recorded.map(|recorded| recorded.of_node(node)).unwrap_or_default();
+            self.evidence[node].review_contact(on_record, now);
             if is_reached == Some(false) {
                 self.evidence[node].forget_dropouts();
             }

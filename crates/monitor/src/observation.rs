@@ -30,6 +30,8 @@ pub enum Observation {
 #[derive(Clone, Debug, Default)]
 pub struct Recorded {
     pub down: BTreeSet<usize>,
+    /// Those among them that refuse connections, if a gateway is out of order. Through that one, they would seem to be silent.
+    pub refusing: BTreeSet<usize>,
     pub unreachable: BTreeSet<usize>,
     pub slow: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
@@ -41,6 +43,24 @@ pub struct Recorded {
     pub stops_recur: bool,
     /// When a problem last ended, if that was after the page had opened.
     pub last_end: Option<Timestamp>,
+}
+
+/// What the gateways have on record about one node.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct OnRecord {
+    pub is_down: bool,
+    pub is_refusing: bool,
+    pub is_out_of_service: bool,
+}
+
+impl Recorded {
+    pub(crate) fn of_node(&self, node: usize) -> OnRecord {
+        OnRecord {
+            is_down: self.down.contains(&node),
+            is_refusing: self.refusing.contains(&node),
+            is_out_of_service: self.out_of_service.contains(&node),
+        }
+    }
 }
 
 /// Whether the observer can see the cluster. While it cannot, the problems of nodes neither begin nor end.
@@ -115,6 +135,7 @@ pub struct NodeFacts {
     /// It has served the page's last call to it. An error that all nodes answer alike is held against none.
     pub(crate) has_served_call: bool,
     pub(crate) slow_reads: Option<Duration>,
+    pub(crate) has_told_id: bool,
     pub(crate) is_foreign: bool,
     pub(crate) same_as: Option<usize>,
     pub(crate) maintenance: Option<Maintenance>,
@@ -140,6 +161,7 @@ impl Default for NodeFacts {
             may_be_avoided_for_checks: false,
             has_served_call: false,
             slow_reads: None,
+            has_told_id: false,
             is_foreign: false,
             same_as: None,
             maintenance: None,
@@ -231,6 +253,7 @@ impl NodeFacts {
 
     fn read(&mut self, health: &HealthReport) {
         self.leads = health.role == Some(Role::Leader);
+        self.has_told_id = health.node_id.is_some();
         self.term = health.term;
         self.quorum = health.quorum;
         self.committed = health.commit_index;

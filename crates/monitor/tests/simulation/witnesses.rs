@@ -2,7 +2,8 @@
 
 use failover::{Duration, HealthReport, Timestamp};
 use monitor::{
-    Bookings, Contact, Fault, Key, Monitor, NodeFacts, NodeStatus, Observation, Pace, PeerTest, Recorded, Reply, Sight,
+    Bookings, Contact, Fault, Key, Monitor, NodeFacts, NodeStatus, Observation, Pace, PeerTest, Recorded, Remedy,
+    Reply, Sight,
 };
 
 use crate::cluster::{Cluster, Defect};
@@ -201,4 +202,16 @@ fn a_page_that_opens_learns_from_the_record_which_of_the_silent_nodes_is_out_of_
 
     assert_eq!(page.incidents, [Key::Absent(3)]);
     assert_eq!(page.status().nodes[0].maintenance, None, "a node that answers speaks for itself");
+}
+
+#[test]
+fn a_node_that_is_silent_through_a_blind_gateway_has_to_be_started_if_it_refuses_the_others() {
+    for (refusing, remedy) in [([].into(), Remedy::Restart), ([2].into(), Remedy::Start)] {
+        let mut page = calm_page();
+        page.cluster.defects.push((2, Defect::Frozen));
+        page.hear_of_record(Recorded { down: [2].into(), refusing, ..Recorded::default() });
+        page.pass(10);
+
+        assert_eq!(page.status().advice[0].remedy, remedy);
+    }
 }
