@@ -405,8 +405,11 @@ impl Evidence {
         self.lone_failures.is_some()
     }
 
+    /// Without reports, a gateway has nothing but its checks and calls such a node down. That shows a page that the fault lasts.
     pub fn fails_only_checks(&self) -> bool {
+        let serves_without_report = self.served.is_some() && self.report.is_none();
         self.lone_failures.is_some_and(|(_, count)| count >= FAILED_CHECKS)
+            || (self.on_record.is_down && self.is_refused() && serves_without_report)
     }
 
     /// Returns whether calls fail although health checks pass; `None` while that is being found out.
@@ -456,6 +459,31 @@ mod tests {
             assert_eq!(evidence.contact(), contact);
         }
         assert_eq!(evidence.failure(), Some(FailureReason::Silent));
+    }
+
+    /// Returns the evidence after 30 s in which every check got 503 and every request for a report 404.
+    fn refusing_checks(state: NodeState, on_record: OnRecord) -> Evidence {
+        let (mut facts, mut evidence) = (NodeFacts::default(), Evidence::default());
+        for now in (1..=30).map(|second| Timestamp::from_millis(second * 1_000)) {
+            facts.record_check(Err(FailureReason::Status(503)), now, now);
+            evidence.learn(NodeFacts { state, ..facts });
+            evidence.hear(Reply::Unsupported, Duration::ZERO, true, now);
+            evidence.review_contact(on_record, now);
+        }
+        evidence
+    }
+
+    #[test]
+    fn a_404_does_not_make_a_failed_node_one_that_merely_drops_out() {
+        assert_eq!(refusing_checks(NodeState::Failed, OnRecord::default()).contact(), Contact::Lost);
+    }
+
+    #[test]
+    fn a_node_without_reports_that_a_page_still_uses_fails_its_checks_if_the_gateways_call_it_down() {
+        for is_down in [false, true] {
+            let evidence = refusing_checks(NodeState::Suspect, OnRecord { is_down, ..OnRecord::default() });
+            assert_eq!((evidence.contact(), evidence.fails_only_checks()), (Contact::Irregular, is_down));
+        }
     }
 
     #[test]
