@@ -202,7 +202,6 @@ impl Driver {
         let Operator { api, cluster, .. } = self.operator;
         let is_admin = self.role == Some(UserRole::Admin);
         let follows_maintenance = is_admin && api.offers_maintenance();
-        let has_absences = !cluster.in_maintenance().is_empty() || !self.operator.absences.read().nodes.is_empty();
 
         // A maintenance is no trouble, unless it is over and the record has yet to say so.
         let is_out = |id: &String| cluster.index_of(id).is_none_or(|node| cluster.is_out_of_service(node));
@@ -210,6 +209,9 @@ impl Driver {
             |incident: &Incident| incident.kind != Kind::Maintenance || !incident.subject.iter().all(is_out);
 
         let state = self.state.read_value();
+        let has_absences = !self.operator.absences.read().nodes.is_empty()
+            || !cluster.in_maintenance().is_empty()
+            || state.monitor.status().nodes.iter().any(|node| node.maintenance.is_some());
         Demand {
             every: self.operator.interval.get().every(),
             is_visible: self.visible.get(),

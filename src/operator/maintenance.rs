@@ -5,9 +5,18 @@ use status_record::{Incident, Kind};
 
 use super::Operator;
 use crate::api_service::endpoints::maintenance::{Absence, Progress};
-use crate::api_service::failover::NodeState;
+use crate::api_service::failover::{Maintenance, NodeState};
 
 impl Operator {
+    /// Returns whether the node at `index` is in maintenance. If it has never answered this page, only the monitor may know.
+    pub fn service_of(self, index: usize) -> Option<Maintenance> {
+        self.cluster.maintenance_of(index).or_else(|| self.status().nodes.get(index)?.maintenance)
+    }
+
+    pub fn is_out_of_service(self, index: usize) -> bool {
+        self.service_of(index) == Some(Maintenance::OutOfService)
+    }
+
     /// Returns what the cluster has just said about the node at `index`; `None` while it cannot be asked.
     pub fn progress_of(self, index: usize) -> Option<Progress> {
         self.absence_of(index).map(|absence| absence.progress())
@@ -85,7 +94,7 @@ impl Operator {
             return said.nodes.iter().find(|absence| absence.node_id == id).cloned();
         }
 
-        self.cluster.maintenance_of(index)?;
+        self.service_of(index)?;
         let id = self.left_over(said.nodes.iter().map(|absence| &absence.node_id))?;
         said.nodes.iter().find(|absence| absence.node_id == *id).cloned()
     }

@@ -314,7 +314,7 @@ fn actions(
     let is_in_doubt = cells.is_in_doubt();
     let busy = Memo::new(move |_| row.busy.get() == Some(index.get()));
     let name = move || node_name(index.get());
-    let is_out = Memo::new(move |_| row.store.is_out_of_service(index.get()));
+    let is_out = Memo::new(move |_| row.service.is_out(index.get()));
     let service = move || if is_out.get() { maintenance().give_back } else { maintenance().take_out };
     let obstacle = Memo::new(move |_| row.service.obstacle(index.get()));
     let follow = move || {

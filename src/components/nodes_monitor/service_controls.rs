@@ -71,7 +71,7 @@ impl ServiceControls {
 
     /// Returns what the row of a node says about its maintenance, and tracks that. Only a node in maintenance tracks `now`.
     pub fn status(self, index: usize, now: Signal<Timestamp>) -> Option<Status> {
-        let (own, said) = (self.cluster.maintenance_of(index), self.operator.progress_of(index));
+        let (own, said) = (self.operator.service_of(index), self.operator.progress_of(index));
         if own.is_none() && said.is_none() {
             return None;
         }
@@ -95,6 +95,10 @@ impl ServiceControls {
         evidence.status()
     }
 
+    pub fn is_out(self, index: usize) -> bool {
+        self.operator.is_out_of_service(index)
+    }
+
     pub fn reason_of(self, index: usize) -> Option<String> {
         self.operator.maintenance_of(index)?.reason
     }
@@ -109,7 +113,7 @@ impl ServiceControls {
 
     /// Returns why the node at `index` cannot be taken out of service now; `None` if it can.
     pub fn obstacle(self, index: usize) -> Option<String> {
-        let is_needed = self.needed.read().contains(&index) && !self.cluster.is_out_of_service(index);
+        let is_needed = self.needed.read().contains(&index) && !self.is_out(index);
         is_needed.then(|| self.refusal(index))
     }
 

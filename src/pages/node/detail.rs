@@ -98,7 +98,7 @@ pub fn node_detail(handle: NodeHandle) -> impl IntoView {
         let reason = operator.maintenance_of(index.get())?.reason?;
         Some(view! { <q class="maintenance-reason" data-testid="maintenance-reason" dir="auto">{reason}</q> })
     };
-    let is_out = Memo::new(move |_| store.is_out_of_service(index.get()));
+    let is_out = Memo::new(move |_| operator.is_out_of_service(index.get()));
     let is_lost =
         operator.select(move |status| status.nodes.get(index.get()).is_some_and(|node| node.contact == Contact::Lost));
     view! {
