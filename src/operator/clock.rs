@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use monitor::{NodeStatus, Problem};
-use status_record::{Incident, Kind, Source};
+use status_record::{Incident, Kind};
 
 use super::words::incident::lasted;
 use super::words::node::condition;
@@ -50,11 +50,7 @@ impl ProblemClock {
 
         let since_ms =
             began.max(incident.found_at.unwrap_or(0)).saturating_add_signed(history.ahead_ms.saturating_neg());
-        let is_exact = match incident.source {
-            Source::Gateways => incident.found_at.is_none(),
-            Source::Browser => problem.is_exact,
-        };
-        (since_ms, is_exact)
+        (since_ms, incident.found_at.is_none() && !incident.is_beginning_unseen)
     }
 }
 
