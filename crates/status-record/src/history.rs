@@ -89,7 +89,7 @@ impl History {
             history.incidents.push(Incident { ended: Some(gap.end), source: Source::Gateways, ..unwatched });
         }
 
-        judge_impact(&mut history.incidents);
+        judge_impact(&mut history.incidents, self.began());
         failover::sort::by_key(&mut history.incidents, |one| Reverse(one.began));
         history
     }
@@ -263,7 +263,7 @@ fn absorb(shared: &mut Incident, own: Incident) {
     shared.reason = own.reason.or(shared.reason.take());
 }
 
-fn judge_impact(all: &mut [Incident]) {
+fn judge_impact(all: &mut [Incident], record_began: Option<u64>) {
     let times =
         |kinds: &[Kind]| -> Spans { all.iter().filter(|one| kinds.contains(&one.kind)).map(Incident::span).collect() };
     let stops = times(&[Kind::Stopped, Kind::FailingBookings]);
@@ -273,10 +273,14 @@ fn judge_impact(all: &mut [Incident]) {
     for one in all {
         // The end of a cut may be hidden behind a dead node while everything else is watched.
         let has_ended_in_gap = one.end == Some(End::Unseen) && one.kind != Kind::LinkCut;
-        let was_offline = one.source == Source::Browser && offline.overlaps(one.span());
+        let was_blind = match one.source {
+            Source::Browser => offline.overlaps(one.span()),
+            // The browser has added a beginning of which the gateways know nothing.
+            Source::Gateways => Some(one.began) < record_began,
+        };
         one.impact = match one.kind {
             Kind::Network | Kind::Unwatched => Impact::Unsaid,
-            _ if has_ended_in_gap || was_offline || unwatched.overlaps(one.span()) => Impact::PartlyWatched,
+            _ if has_ended_in_gap || was_blind || unwatched.overlaps(one.span()) => Impact::PartlyWatched,
             _ if one.is_open() || stops.overlaps(one.span()) => Impact::Unsaid,
             _ if one.impact == Impact::Continued => Impact::Continued,
             _ => Impact::NoStopSeen,

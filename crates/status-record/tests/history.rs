@@ -470,3 +470,14 @@ fn the_beginning_of_what_a_gateway_finds_at_its_start_is_unseen_unless_the_brows
     assert_eq!(unseen(&shared), [(Down, 100, 120)]);
     assert_eq!(unseen(&shared.with_browser(&[own((Down, 90, 120), "")])), []);
 }
+
+#[test]
+fn a_gateway_does_not_vouch_for_bookings_before_its_record_began() {
+    let mut record = page(&[(Watched, 100, NOW), (Down, 100, 150)], 0);
+    record.ended[0].booked = true;
+    let shared = history(&[&of_page(record)]);
+
+    for (began, impact) in [(100, Impact::Continued), (50, Impact::PartlyWatched)] {
+        assert_eq!(shared.with_browser(&[own((Down, began, 150), "")]).incidents[0].impact, impact);
+    }
+}
