@@ -113,11 +113,11 @@ impl Evidence {
         self.report = if let Reply::Report(report) = reply { Some((now.saturating_sub(took), report)) } else { None };
     }
 
-    /// Returns whether a node that was quick has kept a request waiting, as in a pause of its garbage collector. Only a gateway
-    /// can tell that from a pause of its own connection, because the other gateways would refute it.
+    /// Returns whether a node that was quick has kept a request waiting, as in a pause of its garbage collector. A page leaves
+    /// that to the gateways if there are any, because one of them may have paused instead.
     fn is_stall(&self, took: Duration) -> bool {
         let was_quick = self.latency().is_some_and(|latency| latency < SLOW_FROM);
-        was_quick && took >= SILENT_FOR && self.facts.is_some_and(|facts| facts.is_of_gateway)
+        was_quick && took >= SILENT_FOR && !self.on_record.is_watched
     }
 
     /// Discards what was learned before a gap.

@@ -128,7 +128,10 @@ impl Monitor {
             }
         }
 
-        if self.evidence.len() > 1 && self.evidence.iter().all(|node| node.errors().occurrences() > 0) {
+        // A node that has been lost all along is no contrast to the others.
+        let has_errors = |node: &Evidence| node.errors().occurrences() > 0;
+        let is_any_spared = self.evidence.iter().any(|node| !has_errors(node) && node.contact() != Contact::Lost);
+        if !is_any_spared && self.evidence.iter().filter(|node| has_errors(node)).count() > 1 {
             self.evidence.iter_mut().for_each(Evidence::share_errors);
         }
     }

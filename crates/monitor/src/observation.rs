@@ -48,6 +48,7 @@ pub struct Recorded {
 /// What the gateways have on record about one node.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct OnRecord {
+    pub is_watched: bool,
     pub is_down: bool,
     pub is_refusing: bool,
     pub is_out_of_service: bool,
@@ -56,6 +57,7 @@ pub(crate) struct OnRecord {
 impl Recorded {
     pub(crate) fn of_node(&self, node: usize) -> OnRecord {
         OnRecord {
+            is_watched: true,
             is_down: self.down.contains(&node),
             is_refusing: self.refusing.contains(&node),
             is_out_of_service: self.out_of_service.contains(&node),

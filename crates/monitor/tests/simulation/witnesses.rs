@@ -6,7 +6,7 @@ use monitor::{
     Reply, Sight,
 };
 
-use crate::cluster::{Cluster, Defect};
+use crate::cluster::{Class, Cluster, Defect, Effect};
 use crate::page::{Page, SECOND};
 
 fn check(facts: &mut NodeFacts, node: usize, health: &HealthReport, now: Timestamp) -> Observation {
@@ -213,5 +213,28 @@ fn a_node_that_is_silent_through_a_blind_gateway_has_to_be_started_if_it_refuses
         page.pass(10);
 
         assert_eq!(page.status().advice[0].remedy, remedy);
+    }
+}
+
+#[test]
+fn without_a_gateway_a_node_that_keeps_stalling_is_unstable_unless_all_that_run_do() {
+    let stall = |node| (node, Defect::Requests(Class::Reports, Effect::Delay(3_000), 100));
+    let cases = [
+        (vec![], vec![stall(1)], vec![Key::Unstable(1)]),
+        (vec![], vec![stall(0), stall(1), stall(2)], vec![]),
+        (vec![(2, Defect::Killed)], vec![stall(0), stall(1)], vec![Key::Absent(2)]),
+    ];
+    for (lasting, recurring, problems) in cases {
+        let mut page = calm_page();
+        page.cluster.defects = lasting.clone();
+        page.pass(90);
+        for _ in 0..12 {
+            page.cluster.defects.extend(&recurring);
+            page.pass(2);
+            page.cluster.defects = lasting.clone();
+            page.pass(5);
+        }
+
+        assert_eq!(page.incidents, problems);
     }
 }
