@@ -258,15 +258,15 @@ impl Monitor {
         let tracks = &self.tracks;
         let review = |(node, evidence): (usize, &mut Evidence)| {
             evidence.measure_lag(committed, now);
-            if evidence.is_witness() && evidence.claim(node).quorum != Some(false) {
+            let is_cut_off = tracks.nodes[node].cut_off.problem().is_some();
+            if evidence.is_witness() && evidence.claim(node).quorum != Some(false) && !is_cut_off {
                 // A node has not caught up because those that are ahead of it have fallen silent.
                 let goal = if tracks.nodes[node].lagging.is_found() { self.committed } else { committed };
                 return evidence.review_log(goal.unwrap_or(0), now);
             }
 
             // A node that loses its leader for a moment, again and again, must not gain new time with each.
-            let is_explained = tracks.nodes[node].cut_off.problem().or(tracks.stopped.problem()).is_some();
-            if is_explained || !evidence.is_witness() {
+            if is_cut_off || tracks.stopped.problem().is_some() || !evidence.is_witness() {
                 evidence.excuse_log();
             }
             Finding::Unknown

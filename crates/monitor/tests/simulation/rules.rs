@@ -458,3 +458,8 @@ fn a_backend_without_reports_whose_checks_all_fail_has_stopped_only_when_booking
         assert!(!page.gateways[0].status().can_serve, "no client changes /health");
     }
 }
+
+#[test]
+fn a_node_that_is_cut_off_does_not_lag_too_although_it_claims_a_majority() {
+    assert_eq!(after(40, &[(2, Cached)]).incidents, [Key::CutOff(2)]);
+}
