@@ -41,6 +41,7 @@ texts! {
             "si chaque machine a la ligne\u{a0}; s’il est leader, l’arrêter coûte une élection",
             "once every machine has the line; if it leads, stopping it costs an election";
         why_forgotten = "depuis plus de 4\u{a0}heures\u{a0}: un oubli\u{a0}?", "for more than 4\u{a0}hours: forgotten?";
+        why_awaited = "ne répond pas encore", "does not answer yet";
         why_returning = "rattrape les autres nœuds", "catching up with the others";
 
         title: Template<1> = t("Mettre le {0} en maintenance\u{a0}?"), t("Take {0} out of service?");

@@ -52,7 +52,8 @@ impl Evidence {
         let status = |progress, words, why| Some(Status { progress, words, why, is_needed: is_out && !can_be_spared });
         if !is_out {
             let is_returning = self.own.is_some() || self.said == Some(Progress::Returning) && self.answers;
-            return status(Progress::Returning, text.returning, text.why_returning).filter(|_| is_returning);
+            let why = if self.answers { text.why_returning } else { text.why_awaited };
+            return status(Progress::Returning, text.returning, why).filter(|_| is_returning);
         }
         if self.runs_unreached {
             return status(Progress::Leaving, text.unreached, text.why_unreached);
@@ -133,6 +134,7 @@ mod tests {
             (Evidence { is_known_to_all: true, ..by_file }, text.ready, text.why_election),
             (Evidence { may_be_forgotten: true, ..ready }, text.ready, text.why_forgotten),
             (Evidence { may_be_forgotten: true, answers: false, ..ready }, text.stopped, text.why_forgotten),
+            (Evidence { said: Some(Progress::Returning), answers: false, ..ready }, text.returning, text.why_awaited),
             (needed, text.needed, text.why_needed),
             (Evidence { answers: false, ..needed }, text.stopped, text.why_needed),
         ];

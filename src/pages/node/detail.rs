@@ -171,7 +171,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
         if is_exact { since } else { problems().or_earlier.fill([&since]) }
     });
     // No record says when a node in maintenance was stopped.
-    let is_stopped = move || state.get().is_down() && store.is_out_of_service(index.get());
+    let is_stopped = move || state.get().is_down() && operator.is_out_of_service(index.get());
     let why = subject.displayed(|node| node.reason.map_or_else(String::new, reason));
     view! {
         <section
