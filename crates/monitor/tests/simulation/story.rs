@@ -70,7 +70,8 @@ impl Fault {
             Defect::Requests(Class::All, Effect::Delay(2_000..), _)
                 | Defect::Requests(Class::Checks, Effect::Refuse, _)
         );
-        is_misleading && (second.saturating_sub(15).max(watched_from)..second).any(begins_at)
+        // A calm page asks after 10 s, the answer takes up to 5 s, and the end of a stop has to hold for 2 s.
+        is_misleading && (second.saturating_sub(17).max(watched_from)..second).any(begins_at)
     }
 
     /// Returns whether it is there at some moments and gone at others.
