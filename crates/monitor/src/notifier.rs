@@ -126,8 +126,7 @@ fn all_clear_after(problem: &Problem) -> Duration {
 /// An all-clear needs evidence of its own. Bookings have not resumed because one obstacle has given way to another, and no
 /// problem of a node is over until that node answers steadily.
 fn may_last(key: Key, status: &Status) -> bool {
-    let are_bookings_unproven = status.awaits_booking || status.are_bookings_in_doubt() || status.stops_recur;
-    if key.is_of_bookings() && (status.bookings == Bookings::No || are_bookings_unproven) {
+    if key.is_of_bookings() && !have_bookings_resumed(status) {
         return true;
     }
     // The gateway that saw them fail may be gone, or nobody may have tried.
@@ -140,4 +139,14 @@ fn may_last(key: Key, status: &Status) -> bool {
         is_unstable || status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Steady)
     };
     !status.rules_out(key) || key.nodes().iter().any(is_unsteady)
+}
+
+fn have_bookings_resumed(status: &Status) -> bool {
+    let are_possible = match status.bookings {
+        Bookings::Yes => true,
+        Bookings::No => false,
+        // Without reports, a majority that answers may be all the evidence that there will be.
+        Bookings::Unknown => !status.reports_quorum && status.short_of_majority() == 0,
+    };
+    are_possible && !status.awaits_booking && !status.stops_recur
 }

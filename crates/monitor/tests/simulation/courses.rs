@@ -77,6 +77,19 @@ fn stops_that_keep_returning_have_no_all_clear_because_some_are_too_short_for_an
         .expect("all holds");
 }
 
+#[test]
+fn bookings_have_not_resumed_when_one_node_returns_just_as_another_freezes() {
+    let faults = vec![
+        Fault { node: 1, defect: Defect::Frozen, begins: 36, course: Course::Recurring { on: 20, off: 9 } },
+        Fault { node: 0, defect: Defect::Frozen, begins: 34, course: Course::Lasting },
+        Fault { node: 2, defect: Defect::Killed, begins: 29, course: Course::Recurring { on: 20, off: 6 } },
+    ];
+
+    let seed = 13_584_276_948_874_553_530;
+    tell(&Story { size: 3, gateways: 0, is_terse: true, seed, faults, has_mistakes: false, colleague_opens: None })
+        .expect("all holds");
+}
+
 fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
     let config = ProptestConfig {
         cases,
