@@ -81,6 +81,11 @@ impl<'a> Diagnosis<'a> {
         claims.filter(|(node, claim)| claim.leader == Some(*node) && claim.quorum != Some(false))
     }
 
+    /// Returns when a leader that answers last said that it has a majority.
+    pub fn led_at(&self) -> Option<Timestamp> {
+        self.claimants().filter(|(_, claim)| claim.quorum == Some(true)).map(|(_, claim)| claim.at).max()
+    }
+
     pub fn is_member(&self, node: usize) -> bool {
         self.members[node]
     }

@@ -33,6 +33,8 @@ pub struct Monitor {
     progressed: Option<Timestamp>,
     /// When too many nodes were last seen to be lost for a majority.
     lacked_majority: Option<Timestamp>,
+    /// When a leader last said that it had a majority, while nothing stood against a booking.
+    led_at: Option<Timestamp>,
     /// When bookings last began to fail.
     failed_since: Option<Timestamp>,
     reign: Reign,
@@ -52,6 +54,7 @@ impl Monitor {
             committed: None,
             progressed: None,
             lacked_majority: None,
+            led_at: None,
             failed_since: None,
             reign: Reign::default(),
             status: Status::default(),
@@ -172,9 +175,13 @@ impl Monitor {
         if matches!(stop, Finding::Certain(_)) {
             self.lacked_majority = Some(now);
         }
-        // A booking that has succeeded excludes a stop at that time.
+        if stop == Finding::Absent {
+            self.led_at = self.led_at.max(diagnosis.led_at());
+        }
+        // A booking that has succeeded excludes a stop at that time, and so does a majority that has outlasted the loss of a node.
+        let had_majority = self.led_at.map(|at| at.saturating_sub(LOSS_SHOWS_WITHIN));
         if let Some(fell_silent) = self.evidence.iter().filter_map(|node| node.fell_silent(now)).max() {
-            self.tracks.stopped.backdate(Some(fell_silent).max(self.tracks.experience.succeeded_at));
+            self.tracks.stopped.backdate(Some(fell_silent).max(self.tracks.experience.succeeded_at).max(had_majority));
         }
 
         let failing =

@@ -360,3 +360,16 @@ fn a_frozen_node_in_maintenance_that_the_majority_needs_is_restarted() {
 
     assert_eq!(observer.remedies(), [(Remedy::Start, vec![0]), (Remedy::Restart, vec![1])]);
 }
+
+#[test]
+fn a_stop_is_not_dated_from_the_loss_of_a_node_that_the_majority_has_outlasted() {
+    let mut observer = Observer::settled();
+    observer.nodes[1].failure = REFUSED;
+    observer.pass(8);
+    let worked_at = observer.now;
+    observer.nodes.iter_mut().for_each(|node| node.health.quorum = Some(false));
+    observer.pass(10);
+
+    let stop = observer.status().problem(Key::Stopped).expect("a stop");
+    assert!(worked_at.since(stop.since) <= 3 * SECOND, "{stop:?}");
+}
