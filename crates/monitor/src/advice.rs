@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::observation::is_own_error;
-use crate::{Fault, Key, NodeStatus, Problem, Status};
+use crate::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Status};
 
 /// The most useful comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,9 +43,11 @@ pub struct Advice {
     pub remedy: Remedy,
     /// Where to do it; none if it concerns the cluster as a whole.
     pub nodes: Vec<usize>,
-    /// What it is for, all of one kind; none for nodes in maintenance, and between two stops of bookings.
+    /// What it is for, all of one kind; none for nodes in maintenance, between two stops of bookings, and while no node answers.
     pub problems: Vec<Problem>,
 }
+
+const FIND_CAUSE: Advice = Advice { remedy: Remedy::Unknown, nodes: Vec::new(), problems: Vec::new() };
 
 /// What is the same for all problems. Counting it for each of a thousand nodes would block a page.
 #[derive(Clone, Copy)]
@@ -63,6 +65,12 @@ struct Majority {
 impl Status {
     /// Works out what to do. Nodes with the same fault and the same remedy share an entry.
     pub(crate) fn find_advice(&self) -> Vec<Advice> {
+        // While no node answers, there is no witness who could tell dead nodes from a broken way to them.
+        if self.bookings == Bookings::No && self.answering() == 0 {
+            let is_any_checked = self.nodes.iter().any(|node| node.contact != Contact::Unchecked);
+            return if is_any_checked { vec![FIND_CAUSE] } else { Vec::new() };
+        }
+
         let majority = Majority {
             answers: self.short_of_majority() == 0,
             is_dependable: self.tolerance(&[]).is_some(),
@@ -87,7 +95,7 @@ impl Status {
         failover::sort::by_key(&mut all, |advice| advice.remedy);
 
         if self.stops_recur && all.is_empty() {
-            all.push(Advice { remedy: Remedy::Unknown, nodes: Vec::new(), problems: Vec::new() });
+            all.push(FIND_CAUSE);
         }
 
         // Somebody may be working on these machines, so they come last.

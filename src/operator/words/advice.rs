@@ -1,6 +1,6 @@
 //! The monitor's advice in words: a line for each problem, with its remedy.
 
-use monitor::{Advice, Contact, Fault, Remedy, Status, Subject};
+use monitor::{Advice, Fault, Remedy, Status, Subject};
 
 use super::summary::statement;
 use super::with_article;
@@ -8,16 +8,9 @@ use crate::i18n::problems::{problems, remedies};
 use crate::i18n::record::record;
 use crate::operator::severity::Severity;
 
-/// While no node answers, there is no witness who could tell dead nodes from a broken way to them.
-static WITHOUT_WITNESS: [Advice; 1] = [Advice { remedy: Remedy::Unknown, nodes: Vec::new(), problems: Vec::new() }];
-
-/// Returns the advice to display. While the site does not answer either, there is none, because the cause may be this device.
+/// Returns the advice to display. While not even the site answers, there is none, because the cause may be this device.
 pub fn shown(status: &Status) -> &[Advice] {
-    match Severity::of(status) {
-        Severity::Unreachable if status.nodes.iter().any(|node| node.contact == Contact::Lost) => &WITHOUT_WITNESS,
-        Severity::Offline | Severity::Unreachable => &[],
-        _ => &status.advice,
-    }
+    if Severity::of(status) == Severity::Offline { &[] } else { &status.advice }
 }
 
 /// Returns what a line is about; `None` if the title says it.

@@ -157,9 +157,13 @@ fn dead_nodes_share_their_advice_and_one_in_maintenance_is_started_last_and_only
     observer.pass(5);
     assert_eq!(observer.remedies(), []);
 
-    (observer.nodes[1].failure, observer.nodes[2].failure) = (REFUSED, REFUSED);
+    (observer.nodes[1].health.quorum, observer.nodes[2].failure) = (Some(false), REFUSED);
     observer.pass(5);
-    assert_eq!(observer.remedies(), [(Remedy::Start, vec![1, 2]), (Remedy::Start, vec![0])]);
+    assert_eq!(observer.remedies(), [(Remedy::Start, vec![2]), (Remedy::Start, vec![0])]);
+
+    observer.nodes[0].is_in_maintenance = false;
+    observer.pass(1);
+    assert_eq!(observer.remedies(), [(Remedy::Start, vec![0, 2])]);
 }
 
 #[test]
@@ -372,4 +376,12 @@ fn a_stop_is_not_dated_from_the_loss_of_a_node_that_the_majority_has_outlasted()
 
     let stop = observer.status().problem(Key::Stopped).expect("a stop");
     assert!(worked_at.since(stop.since) <= 3 * SECOND, "{stop:?}");
+}
+
+#[test]
+fn no_node_has_to_be_started_on_the_word_of_an_observer_that_reaches_none() {
+    let mut observer = Observer::settled();
+    observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+    observer.pass(10);
+    assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![])]);
 }

@@ -59,7 +59,8 @@ impl Log {
     fn advise(&mut self, status: &Status, nodes: &[Node]) {
         let is_confirmed = |problem: &Problem| problem.is_confirmed;
         let is_due = |advice: &&Advice| advice.problems.is_empty() || advice.problems.iter().any(is_confirmed);
-        let advice: Vec<String> = status.advice.iter().filter(is_due).map(|advice| remedy(advice, nodes)).collect();
+        let advice: Vec<String> =
+            status.advice.iter().filter(is_due).map(|advice| remedy(advice, status, nodes)).collect();
 
         // While a problem is not confirmed yet, "nothing" could be an all-clear in the middle of an outage.
         if !status.is_checked() || (advice.is_empty() && !status.problems.iter().all(is_confirmed)) {
@@ -140,7 +141,7 @@ fn of_cluster(problem: &Problem, status: &Status, nodes: &[Node]) -> Option<Stri
     }
 }
 
-fn remedy(advice: &Advice, nodes: &[Node]) -> String {
+fn remedy(advice: &Advice, status: &Status, nodes: &[Node]) -> String {
     let labels: Vec<&str> = advice.nodes.iter().map(|node| nodes[*node].label.as_str()).collect();
     let which = match labels[..] {
         [] if advice.remedy == Remedy::Start => "the missing members".to_owned(),
@@ -156,6 +157,9 @@ fn remedy(advice: &Advice, nodes: &[Node]) -> String {
         Remedy::Restart => format!("restart {which}"),
         Remedy::RepairLink => format!("check the network of {which}"),
         Remedy::ReadLog => format!("read the log of {which}"),
+        Remedy::Unknown if labels.is_empty() && status.answering() == 0 => {
+            "check that the nodes are running, and then the network to them".to_owned()
+        }
         Remedy::Unknown => format!("find the cause in the log and the network of {which}"),
         Remedy::CorrectList => "correct the list of nodes".to_owned(),
     }
@@ -261,11 +265,13 @@ mod tests {
 
     #[test]
     fn a_remedy_names_its_nodes_or_else_those_that_can_be_meant() {
-        let said =
-            |what, at: &[usize]| remedy(&Advice { remedy: what, nodes: at.to_vec(), problems: Vec::new() }, &nodes());
+        let said = |what, at: &[usize]| {
+            remedy(&Advice { remedy: what, nodes: at.to_vec(), problems: Vec::new() }, &Status::default(), &nodes())
+        };
 
         assert_eq!(said(Remedy::Start, &[]), "start the missing members");
         assert_eq!(said(Remedy::ReadLog, &[]), "read the log of the nodes");
+        assert_eq!(said(Remedy::Unknown, &[]), "check that the nodes are running, and then the network to them");
         assert_eq!(said(Remedy::Stop, &[2]), "stop node Nice, or open its ports");
         assert_eq!(said(Remedy::RepairLink, &[1, 2]), "check the network of nodes Lyon, Nice");
     }

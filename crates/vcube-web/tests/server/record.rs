@@ -160,7 +160,7 @@ async fn the_log_withdraws_its_advice_when_the_node_is_back() {
 #[tokio::test]
 async fn the_log_never_says_that_there_is_nothing_to_do_while_all_nodes_are_down() {
     let gateway = Running::start(&format!("--node http://{} --node http://{}", dead().await, dead().await));
-    gateway.wait_for_log("To do: start nodes 0, 1.").await;
+    gateway.wait_for_log("To do: check that the nodes are running").await;
     assert!(!gateway.log().contains("To do: nothing"), "{}", gateway.log());
 }
 
