@@ -155,6 +155,9 @@ impl Monitor {
                 tracks.absent = Track::SEEN_ABSENT;
                 tracks.forget_relapses();
             }
+            if self.evidence[node].maintenance() == Some(Maintenance::OutOfService) {
+                tracks.postpone(now);
+            }
         }
         self.reign.review(&diagnosis, now);
         self.tracks.update_links(&diagnosis, is_opening, now);

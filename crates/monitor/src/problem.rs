@@ -304,6 +304,13 @@ impl Track {
         }
     }
 
+    /// Moves the beginning of a problem to this moment.
+    pub fn postpone(&mut self, now: Timestamp) {
+        if let Some(problem) = &mut self.found {
+            problem.since = now;
+        }
+    }
+
     /// Confirms an active problem that has this age.
     pub fn confirm(&mut self, age: Duration, now: Timestamp) {
         let Some(problem) = &mut self.found else { return };

@@ -64,7 +64,9 @@ impl Tracks {
         };
         let seen = |finding| diagnosis.if_answering(node, finding);
         let isolation = self.review_isolation(node, diagnosis);
-        let is_slow_at_gateways = self.by_gateways.as_ref().map(|recorded| recorded.slow.contains(&node));
+        // The record has no problems of a node in maintenance.
+        let recorded = self.by_gateways.as_ref().filter(|_| !diagnosis.evidence()[node].is_planned());
+        let is_slow_at_gateways = recorded.map(|recorded| recorded.slow.contains(&node));
         let slowness = diagnosis.slowness(node, is_slow_at_gateways);
         let recurs_at_gateways = self.experience.unstable_nodes.contains(&node);
         let failing_calls = match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
@@ -205,6 +207,15 @@ impl NodeTracks {
     /// Gives the node a clean slate.
     pub fn forget_relapses(&mut self) {
         self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);
+    }
+
+    /// Lets the problems that outlast a maintenance begin at its end.
+    pub fn postpone(&mut self, now: Timestamp) {
+        let Self { cut_off, failing_calls, lagging, unstable, slow, absent: _, misconfigured: _ } = self;
+        for track in [cut_off, failing_calls, lagging, unstable, slow] {
+            track.finish_clearing();
+            track.postpone(now);
+        }
     }
 
     fn all_mut(&mut self) -> [&mut Track; 7] {

@@ -385,3 +385,21 @@ fn no_node_has_to_be_started_on_the_word_of_an_observer_that_reaches_none() {
     observer.pass(10);
     assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![])]);
 }
+
+#[test]
+fn a_problem_begins_anew_if_it_outlasts_a_maintenance_and_is_gone_at_once_if_it_was_mended() {
+    for (took_ms, lasts) in [(900, true), (0, false)] {
+        let mut observer = Observer::settled();
+        observer.nodes[1].took_ms = 900;
+        observer.pass(20);
+        observer.nodes[1].is_in_maintenance = true;
+        observer.pass(20);
+        observer.nodes[1].took_ms = took_ms;
+        observer.pass(1);
+
+        let returned = observer.now;
+        observer.nodes[1].is_in_maintenance = false;
+        observer.pass(1);
+        assert_eq!(observer.status().problem(Key::Slow(1)).map(|slow| slow.since), lasts.then_some(returned));
+    }
+}
