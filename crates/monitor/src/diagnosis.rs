@@ -302,13 +302,13 @@ impl<'a> Diagnosis<'a> {
         self.nodes[from].tests().iter().any(|test| test.is_own && test.peer == to && test.passed == Some(true))
     }
 
-    /// Returns the links of which one end does not take the other for alive, even by hearsay, and that neither has seen to work.
+    /// Returns the links of which one end does not take the other for alive. A test in the opposite direction outweighs only hearsay.
     pub fn unproven_links(&self) -> BTreeSet<(usize, usize)> {
         let mut links = BTreeSet::new();
         for from in self.witnesses() {
-            let doubted =
-                self.nodes[from].tests().iter().filter(|test| test.passed != Some(true)).map(|test| test.peer);
-            let unproven = doubted.filter(|to| *to < self.nodes.len() && !self.reaches(*to, from));
+            let tests = self.nodes[from].tests().iter().filter(|test| test.peer < self.nodes.len());
+            let doubts = tests.filter(|test| test.passed != Some(true));
+            let unproven = doubts.filter(|test| test.is_own || !self.reaches(test.peer, from)).map(|test| test.peer);
             links.extend(unproven.map(|to| (from.min(to), from.max(to))));
         }
         links

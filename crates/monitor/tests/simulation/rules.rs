@@ -463,3 +463,14 @@ fn a_backend_without_reports_whose_checks_all_fail_has_stopped_only_when_booking
 fn a_node_that_is_cut_off_does_not_lag_too_although_it_claims_a_majority() {
     assert_eq!(after(40, &[(2, Cached)]).incidents, [Key::CutOff(2)]);
 }
+
+#[test]
+fn a_cut_in_one_direction_is_not_over_because_the_other_end_was_restarted() {
+    let mut page = after(20, &[(1, CannotReach(2))]);
+    page.cluster.defects.push((2, Killed));
+    page.pass(20);
+    page.cluster.defects.pop();
+    page.pass(20);
+
+    assert_eq!(page.history.incidents.iter().filter(|incident| incident.kind == Kind::LinkCut).count(), 1);
+}
