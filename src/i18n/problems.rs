@@ -101,6 +101,8 @@ texts! {
         /// Incidents and alerts that have ended.
         was_lagging: Template<1> = t("{0} était en retard"), t("{0} was lagging behind");
         was_failing: Template<1> = t("{0} échouait aux requêtes"), t("{0} failed requests");
+        was_failing_bookings: Template<1> = t("{0} échouait à des réservations"), t("{0} failed bookings");
+        was_failing_checks: Template<1> = t("{0} échouait aux contrôles de santé"), t("{0} failed health checks");
         only_bookings = "seules les réservations", "only bookings";
         only_checks = "seuls les contrôles de santé", "only health checks";
         was_unstable: Template<1> = t("{0} était instable"), t("{0} was unstable");

@@ -53,6 +53,8 @@ pub fn what(incident: &Incident, urls: &[Arc<str>]) -> String {
     };
     match incident.failing() {
         Some(failing) if incident.is_open() => what_fails(failing).one.sentence([&nodes]),
+        Some(Failing::Bookings) => problems().was_failing_bookings.sentence([&nodes]),
+        Some(Failing::Checks) => problems().was_failing_checks.sentence([&nodes]),
         _ => matter(incident.kind, incident.is_open(), &nodes, incident.subject.len().max(1)),
     }
 }
@@ -208,7 +210,7 @@ mod tests {
             (of_gateways(Kind::Down, &[]), "A former node was down"),
             (of_gateways(Kind::Down, &["/node/1"]), "Node Lyon was down"),
             (open(checks.clone()), "Node 0 fails health checks"),
-            (checks, "Node 0 failed requests"),
+            (checks, "Node 0 failed health checks"),
         ];
         for (incident, expected) in cases {
             assert_eq!(
