@@ -1,5 +1,6 @@
 //! The state of each gateway, and the order in which a request tries them. Nothing here reads a clock.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use failover::{Duration, Timestamp};
@@ -69,6 +70,8 @@ pub(super) struct GatewayList {
     gateways: Vec<Gateway>,
     /// The ids of those that are listed now, in the order of the site.
     listed: Vec<usize>,
+    /// By the position of a node: the gateway through which it last left a health check unanswered.
+    silent_through: BTreeMap<usize, usize>,
 }
 
 impl GatewayList {
@@ -108,10 +111,21 @@ impl GatewayList {
     }
 
     /// Returns every gateway in the order in which a request to the node at `position` tries them. Node N begins at
-    /// gateway N modulo their number, so that one gateway that hangs delays no more than one node that hangs.
+    /// gateway N modulo their number, so that one gateway that hangs delays no more than one node that hangs. A node that
+    /// was silent through one gateway begins at the next, because a partition may lie between the two.
     pub fn order_for(&self, position: usize) -> Vec<usize> {
         let count = self.listed.len();
-        (0..count).map(|step| self.listed[(position + step) % count]).chain([OWN_ORIGIN]).collect()
+        let silent_through = self.silent_through.get(&position);
+        let place = self.listed.iter().position(|gateway| Some(gateway) == silent_through);
+        let first = place.map_or(position, |place| place + 1);
+        (0..count).map(|step| self.listed[(first + step) % count]).chain([OWN_ORIGIN]).collect()
+    }
+
+    /// Records that the node at `position` has not answered a health check. That counts only if its gateway was not silent too.
+    pub fn record_silence(&mut self, position: usize, gateway: usize, sent_at: Timestamp) {
+        if self.responded_after(gateway, sent_at) {
+            self.silent_through.insert(position, gateway);
+        }
     }
 
     /// Returns the first of `gateways` that is up.

@@ -3,6 +3,7 @@
 use std::pin::pin;
 use std::rc::Rc;
 
+use failover::Timestamp;
 use futures_util::future::{Either, LocalBoxFuture, select};
 use serde_json::Value;
 
@@ -71,6 +72,30 @@ impl Forwarding {
             Self::Responded(incoming, _) => Ok(incoming),
             Self::Failed(error) => Err(error),
             Self::Abandoned => Err(TransportError::Network),
+        }
+    }
+}
+
+/// A request that waits for its response. The core ends one that has timed out by dropping it.
+struct Waiting<'a> {
+    gateways: &'a Gateways,
+    gateway: usize,
+    position: usize,
+    sent_at: Timestamp,
+    /// Other requests are also dropped because another node was quicker.
+    is_unanswered_check: bool,
+}
+
+impl Waiting<'_> {
+    fn end(mut self) {
+        self.is_unanswered_check = false;
+    }
+}
+
+impl Drop for Waiting<'_> {
+    fn drop(&mut self) {
+        if self.is_unanswered_check {
+            self.gateways.0.list.borrow_mut().record_silence(self.position, self.gateway, self.sent_at);
         }
     }
 }
@@ -231,7 +256,17 @@ impl Gateways {
         self.probe_if_silent(gateway);
 
         let url = format!("{}{}", self.read(|list| list.origin(gateway)), destination.url);
-        let mut incoming = transport.send(Request { url, ..request.clone() }).await?;
+        let waiting = Waiting {
+            gateways: self,
+            gateway,
+            position: destination.position,
+            sent_at: self.now(),
+            is_unanswered_check: request.is_health_check,
+        };
+        let result = transport.send(Request { url, ..request.clone() }).await;
+        waiting.end();
+
+        let mut incoming = result?;
         if matches!(incoming.head.status, 502 | 503) {
             incoming = incoming.read(request.max_body_bytes, None).await?.into();
         }

@@ -184,3 +184,18 @@ fn without_any_gateway_the_fault_is_local_and_the_token_has_gone_nowhere_else() 
     stage.advance(100);
     assert_eq!(api.unreachable_gateways(), [""; 0]);
 }
+
+#[test]
+fn the_leader_is_reached_around_gateways_on_the_other_side_of_a_partition() {
+    for parted in [&GATEWAYS[..1], &GATEWAYS[..2]] {
+        let mut stage = stage();
+        let hanging =
+            |request: &Request| if request.url().contains("/node/0/") { Reaction::Hang } else { working(request) };
+        parted.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(hanging)));
+        stage.run(stage.api.perform_health_check());
+        stage.advance(30_000);
+
+        let (result, took_ms, _) = write(&mut stage, Repeat::Never);
+        assert!(result.is_ok() && took_ms < 100, "{parted:?}: {result:?} after {took_ms} ms");
+    }
+}
