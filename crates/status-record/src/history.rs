@@ -138,6 +138,8 @@ impl History {
             // These may be so for this browser alone.
             Kind::Network | Kind::Gateway | Kind::Unreachable | Kind::Slow => false,
             Kind::Misconfigured | Kind::FailingCalls | Kind::Maintenance => false,
+            // Gateways that are parted along with the nodes each see only one side.
+            Kind::CutOff | Kind::LinkCut if times_of(&self.incidents, &[Kind::Gateway]).overlaps(own.span()) => false,
             Kind::Unwatched => self.began().is_some_and(|began| began <= own.span().end),
             _ => self.watched.covers(own.span()) && own.subject.iter().all(was_watched),
         }
@@ -264,11 +266,9 @@ fn absorb(shared: &mut Incident, own: Incident) {
 }
 
 fn judge_impact(all: &mut [Incident], record_began: Option<u64>) {
-    let times =
-        |kinds: &[Kind]| -> Spans { all.iter().filter(|one| kinds.contains(&one.kind)).map(Incident::span).collect() };
-    let stops = times(&[Kind::Stopped, Kind::FailingBookings]);
-    let unwatched = times(&[Kind::Unwatched]);
-    let offline = times(&[Kind::Network]);
+    let stops = times_of(all, &[Kind::Stopped, Kind::FailingBookings]);
+    let unwatched = times_of(all, &[Kind::Unwatched]);
+    let offline = times_of(all, &[Kind::Network]);
 
     for one in all {
         // The end of a cut may be hidden behind a dead node while everything else is watched.
@@ -286,4 +286,8 @@ fn judge_impact(all: &mut [Incident], record_began: Option<u64>) {
             _ => Impact::NoStopSeen,
         };
     }
+}
+
+fn times_of(all: &[Incident], kinds: &[Kind]) -> Spans {
+    all.iter().filter(|one| kinds.contains(&one.kind)).map(Incident::span).collect()
 }

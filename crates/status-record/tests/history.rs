@@ -481,3 +481,10 @@ fn a_gateway_does_not_vouch_for_bookings_before_its_record_began() {
         assert_eq!(shared.with_browser(&[own((Down, began, 150), "")]).incidents[0].impact, impact);
     }
 }
+
+#[test]
+fn gateways_that_have_lost_each_other_do_not_refute_a_partition() {
+    let shared = history(&[&gateway(&[(Watched, 1, NOW), (Gateway, 100, 150)])]);
+    let all = shared.with_browser(&[own((CutOff, 105, 150), ""), own((CutOff, 300, 350), "")]);
+    assert_eq!(Vec::from_iter(all.incidents.iter().map(fact)), [(CutOff, 105, 150), (Gateway, 100, 150)]);
+}
