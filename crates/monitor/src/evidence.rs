@@ -151,8 +151,8 @@ impl Evidence {
 
     /// Follows the dropouts. Returns whether a node that has had several is in another, which may still be a short one.
     fn is_passing_dropout(&mut self, found: Contact, now: Timestamp) -> bool {
-        // A 404 in place of a report does not outweigh a check that was refused. A proxy may have sent it for a dead node.
-        let is_telling = self.report.is_some() || !self.is_refused();
+        // A 4xx in place of a report counts only if the checks get through. A proxy may have sent it for a dead node.
+        let is_telling = self.report.is_some() || !(self.is_refused() || self.is_hidden_by_limiter());
         let served_at = self.served.filter(|_| is_telling).map(|(at, _)| at);
         let ended = self.dropped_out.take_if(|began| found.answers() || served_at > Some(*began));
         if let Some(began) = ended.filter(|began| now.since(*began) < ANSWERS_WITHIN) {
@@ -172,7 +172,10 @@ impl Evidence {
         match facts.state {
             _ if is_outdated => Contact::Unchecked,
             NodeState::Unknown => Contact::Unchecked,
-            NodeState::Healthy | NodeState::Recovering if self.is_hidden_by_limiter() => Contact::Irregular,
+            NodeState::Healthy | NodeState::Recovering if self.is_hidden_by_limiter() => {
+                // The page learns nothing about it, and so goes by the gateways.
+                if self.on_record.is_down || self.on_record.is_unreachable { Contact::Lost } else { Contact::Irregular }
+            }
             NodeState::Healthy => Contact::Steady,
             NodeState::Recovering => Contact::Returning,
             _ if facts.is_avoided_for_calls || self.serves_despite_checks(facts, now) => Contact::Irregular,

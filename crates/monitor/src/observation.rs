@@ -50,6 +50,7 @@ pub struct Recorded {
 pub(crate) struct OnRecord {
     pub is_watched: bool,
     pub is_down: bool,
+    pub is_unreachable: bool,
     pub is_refusing: bool,
     pub is_out_of_service: bool,
 }
@@ -59,6 +60,7 @@ impl Recorded {
         OnRecord {
             is_watched: true,
             is_down: self.down.contains(&node),
+            is_unreachable: self.unreachable.contains(&node),
             is_refusing: self.refusing.contains(&node),
             is_out_of_service: self.out_of_service.contains(&node),
         }

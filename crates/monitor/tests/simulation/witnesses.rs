@@ -238,3 +238,13 @@ fn without_a_gateway_a_node_that_keeps_stalling_is_unstable_unless_all_that_run_
         assert_eq!(page.incidents, problems);
     }
 }
+
+#[test]
+fn a_node_of_which_only_a_firewall_is_heard_is_unreachable_if_the_gateways_say_so() {
+    let mut page = calm_page();
+    page.throttling = vec![2];
+    page.hear_of_record(Recorded { unreachable: [2].into(), ..Recorded::default() });
+    page.pass(10);
+
+    assert_eq!((page.status().advice[0].remedy, page.told(Key::Absent(2))), (Remedy::RepairLink, (1, 0)));
+}
