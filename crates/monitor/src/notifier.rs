@@ -106,6 +106,8 @@ impl Notifier {
 fn is_news(problem: &Problem, status: &Status) -> bool {
     let is_seen = match problem.fault {
         Fault::Offline { has_network } => has_network,
+        // It has a remedy of its own only when the stop is over.
+        Fault::FailingBookings { .. } if status.is_stopped() => false,
         _ => status.sight == Sight::Clear,
     };
     is_seen && problem.is_confirmed && problem.clearing_since.is_none()

@@ -248,3 +248,16 @@ fn a_node_of_which_only_a_firewall_is_heard_is_unreachable_if_the_gateways_say_s
 
     assert_eq!((page.status().advice[0].remedy, page.told(Key::Absent(2))), (Remedy::RepairLink, (1, 0)));
 }
+
+#[test]
+fn failing_bookings_that_are_heard_of_during_a_stop_are_told_when_they_outlast_it() {
+    let mut page = calm_page();
+    page.cluster.defects = vec![(1, Defect::Killed), (2, Defect::Killed)];
+    page.pass(20);
+    page.hear_of_failures(page.now);
+    assert_eq!(page.told(Key::FailingBookings), (0, 0));
+
+    page.cluster.defects.clear();
+    page.pass(20);
+    assert_eq!(page.told(Key::FailingBookings), (1, 0));
+}
