@@ -126,7 +126,7 @@ fn all_clear_after(problem: &Problem) -> Duration {
 }
 
 /// An all-clear needs evidence of its own. Bookings have not resumed because one obstacle has given way to another, and no
-/// problem of a node is over until that node answers steadily.
+/// problem of a node is over until that node answers steadily and is in service. A maintenance only ends the incident.
 fn may_last(key: Key, status: &Status) -> bool {
     if key.is_of_bookings() && !have_bookings_resumed(status) {
         return true;
@@ -138,7 +138,8 @@ fn may_last(key: Key, status: &Status) -> bool {
 
     let is_unsteady = |node: &usize| {
         let is_unstable = status.problem(Key::Unstable(*node)).is_some();
-        is_unstable || status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Steady)
+        is_unstable
+            || status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Steady || node.maintenance.is_some())
     };
     !status.rules_out(key) || key.nodes().iter().any(is_unsteady)
 }

@@ -261,3 +261,25 @@ fn failing_bookings_that_are_heard_of_during_a_stop_are_told_when_they_outlast_i
     page.pass(20);
     assert_eq!(page.told(Key::FailingBookings), (1, 0));
 }
+
+#[test]
+fn a_problem_has_no_all_clear_because_its_node_is_taken_out_of_service() {
+    for (defect, key) in [
+        (Defect::Isolated, Key::CutOff(2)),
+        (Defect::Stuck, Key::Lagging(2)),
+        (Defect::Erring, Key::FailingCalls(2)),
+        (Defect::Late, Key::Slow(2)),
+    ] {
+        let mut page = calm_page();
+        page.cluster.defects.push((2, defect));
+        page.pass(40);
+        page.set_maintenance(2, true);
+        page.pass(90);
+        assert_eq!(page.told(key), (1, 0), "{defect:?}");
+
+        page.cluster.defects.clear();
+        page.set_maintenance(2, false);
+        page.pass(120);
+        assert_eq!(page.told(key), (1, 1), "{defect:?}");
+    }
+}
