@@ -243,8 +243,7 @@ async fn the_live_page_goes_on(how: How) {
     world.browser.run(FOLLOW).await;
     let all = |more: &str| SECTIONS.map(|section| live(section, more)).join(" && ");
     world.browser.wait_for("three streams", &format!("return {}", all("last.node >= 0"))).await;
-    let state = world.browser.run("return window.badges.producers.at(-1).node").await;
-    let node = usize::try_from(state.as_u64().expect("a node")).unwrap();
+    let node = streaming_node(&world).await;
     booker.book(None).await;
     let at = strike(&world, node, how).await;
     booker.book(Some(node)).await;
@@ -259,21 +258,38 @@ async fn the_live_page_goes_on(how: How) {
         assert!(gap < BOUND.as_millis() as f64, "{section}: {gap}");
     }
     // The displayed figures come from the streaming node, so another reservation there has to appear.
-    let now = world.browser.run("return window.badges.producers.at(-1).node").await;
-    let now = usize::try_from(now.as_u64().expect("a node")).unwrap();
-    booker.book_at(&[now]).await;
-    let metrics = world.cluster.client(now).unwrap().get("/api/metrics/reservations/current").await.unwrap().value();
-    let shown = format!(
-        "return document.querySelector('[data-testid=producers] dd')?.textContent.trim() === '{}'",
-        metrics["totalReservations"]
-    );
-    world.browser.wait_for("the figure of the streaming node", &shown).await;
+    booker.book_at(&[streaming_node(&world).await]).await;
+    wait_for_figure_of_streaming_node(&world).await;
     for section in SECTIONS {
         let state = world.browser.attribute(&format!("[data-testid={section}]"), "data-state").await;
         assert_eq!(state.as_deref(), Some("ready"), "{section}");
     }
     bring_back(&world, node, how).await;
     assert_ne!(world.browser.run("return window.badges").await, Value::Null);
+}
+
+async fn streaming_node(world: &World) -> usize {
+    let last_live = "return window.badges.producers.findLast(badge => badge.state === 'live').node";
+    usize::try_from(world.browser.run(last_live).await.as_u64().expect("a node")).unwrap()
+}
+
+/// After an election, the stream may move once more, to a node with other figures.
+async fn wait_for_figure_of_streaming_node(world: &World) {
+    let began = Instant::now();
+    loop {
+        let node = world.cluster.client(streaming_node(world).await).unwrap();
+        let counted = node.get("/api/metrics/reservations/current").await.unwrap().value()["totalReservations"].clone();
+        let shown = world
+            .browser
+            .run("return parseInt(document.querySelector('[data-testid=producers] dd')?.textContent)")
+            .await;
+        if shown.is_number() && shown == counted {
+            return;
+        }
+
+        assert!(began.elapsed() < BOUND, "the page shows {shown} reservations, and its node has counted {counted}");
+        tokio::time::sleep(PAUSE).await;
+    }
 }
 
 #[tokio::test]
