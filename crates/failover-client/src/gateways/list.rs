@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use failover::{Duration, Timestamp};
+use failover::{Duration, NodeUrl, Timestamp};
 
 /// The least time that a gateway may be silent before it is probed, and that its probe may take before the others are
 /// probed too. Both waits together stay below the 400 ms after which the failover core suspects a silent node.
@@ -70,8 +70,8 @@ pub(super) struct GatewayList {
     gateways: Vec<Gateway>,
     /// The ids of those that are listed now, in the order of the site.
     listed: Vec<usize>,
-    /// By the position of a node: the gateway through which it last left a health check unanswered.
-    silent_through: BTreeMap<usize, usize>,
+    /// For each node: the gateway through which it last left a health check unanswered.
+    silent_through: BTreeMap<NodeUrl, usize>,
 }
 
 impl GatewayList {
@@ -110,21 +110,29 @@ impl GatewayList {
         self.listed.contains(&gateway)
     }
 
-    /// Returns every gateway in the order in which a request to the node at `position` tries them. Node N begins at
+    /// Returns every gateway in the order in which a request to the `node` at `position` tries them. Node N begins at
     /// gateway N modulo their number, so that one gateway that hangs delays no more than one node that hangs. A node that
     /// was silent through one gateway begins at the next, because a partition may lie between the two.
-    pub fn order_for(&self, position: usize) -> Vec<usize> {
-        let count = self.listed.len();
-        let silent_through = self.silent_through.get(&position);
+    pub fn order_for(&self, node: Option<&NodeUrl>, position: usize) -> Vec<usize> {
+        let silent_through = node.and_then(|node| self.silent_through.get(node));
         let place = self.listed.iter().position(|gateway| Some(gateway) == silent_through);
-        let first = place.map_or(position, |place| place + 1);
+        self.beginning_at(place.map_or(position, |place| place + 1))
+    }
+
+    /// Returns the listed gateways, and the page's own origin.
+    pub fn all(&self) -> Vec<usize> {
+        self.beginning_at(0)
+    }
+
+    fn beginning_at(&self, first: usize) -> Vec<usize> {
+        let count = self.listed.len();
         (0..count).map(|step| self.listed[(first + step) % count]).chain([OWN_ORIGIN]).collect()
     }
 
-    /// Records that the node at `position` has not answered a health check. That counts only if its gateway was not silent too.
-    pub fn record_silence(&mut self, position: usize, gateway: usize, sent_at: Timestamp) {
+    /// Records that a node has not answered a health check. That counts only if its gateway was not silent too.
+    pub fn record_silence(&mut self, node: &NodeUrl, gateway: usize, sent_at: Timestamp) {
         if self.responded_after(gateway, sent_at) {
-            self.silent_through.insert(position, gateway);
+            self.silent_through.insert(node.clone(), gateway);
         }
     }
 
@@ -138,7 +146,7 @@ impl GatewayList {
     }
 
     pub fn is_any_up(&self) -> bool {
-        self.first_up(&self.order_for(0)).is_some()
+        self.first_up(&self.all()).is_some()
     }
 
     pub fn origin(&self, gateway: usize) -> Rc<str> {

@@ -173,7 +173,7 @@ impl Gateways {
         let overdue_at = self.now();
 
         if reason == ProbeReason::Request {
-            let all = self.read(|list| list.order_for(0));
+            let all = self.read(GatewayList::all);
             self.start_routine_probes(all);
         }
 

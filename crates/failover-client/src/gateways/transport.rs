@@ -3,7 +3,7 @@
 use std::pin::pin;
 use std::rc::Rc;
 
-use failover::Timestamp;
+use failover::{NodeUrl, Timestamp};
 use futures_util::future::{Either, LocalBoxFuture, select};
 use serde_json::Value;
 
@@ -80,22 +80,21 @@ impl Forwarding {
 struct Waiting<'a> {
     gateways: &'a Gateways,
     gateway: usize,
-    position: usize,
     sent_at: Timestamp,
-    /// Other requests are also dropped because another node was quicker.
-    is_unanswered_check: bool,
+    /// The node, if this is its health check. Other requests are also dropped because another node was quicker.
+    checked_node: Option<&'a NodeUrl>,
 }
 
 impl Waiting<'_> {
     fn end(mut self) {
-        self.is_unanswered_check = false;
+        self.checked_node = None;
     }
 }
 
 impl Drop for Waiting<'_> {
     fn drop(&mut self) {
-        if self.is_unanswered_check {
-            self.gateways.0.list.borrow_mut().record_silence(self.position, self.gateway, self.sent_at);
+        if let Some(node) = self.checked_node {
+            self.gateways.0.list.borrow_mut().record_silence(node, self.gateway, self.sent_at);
         }
     }
 }
@@ -128,7 +127,7 @@ impl Gateways {
         self.start_routine_probes(due);
 
         let may_resend = request.resend != Resend::Never;
-        let mut untried = self.read(|list| list.order_for(destination.position));
+        let mut untried = self.read(|list| list.order_for(destination.node.as_ref(), destination.position));
         let mut may_confirm_unreachable = may_resend;
         let mut may_have_reached_node = false;
         let mut last_gateway = None;
@@ -259,9 +258,8 @@ impl Gateways {
         let waiting = Waiting {
             gateways: self,
             gateway,
-            position: destination.position,
             sent_at: self.now(),
-            is_unanswered_check: request.is_health_check,
+            checked_node: destination.node.as_ref().filter(|_| request.is_health_check),
         };
         let result = transport.send(Request { url, ..request.clone() }).await;
         waiting.end();

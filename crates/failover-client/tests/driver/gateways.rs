@@ -199,3 +199,18 @@ fn the_leader_is_reached_around_gateways_on_the_other_side_of_a_partition() {
         assert!(result.is_ok() && took_ms < 100, "{parted:?}: {result:?} after {took_ms} ms");
     }
 }
+
+#[test]
+fn the_way_around_a_partition_stays_with_its_node_when_the_list_is_reordered() {
+    let mut stage = stage();
+    let hanging =
+        |request: &Request| if request.url().contains("/node/0/") { Reaction::Hang } else { working(request) };
+    [0, 2].iter().for_each(|parted| stage.script_url(GATEWAYS[*parted], Rc::new(hanging)));
+    stage.run(stage.api.perform_health_check());
+    stage.advance(30_000);
+
+    let reordered = ["/node/2", "/node/1", "/node/0"].map(NodeUrl::from_normalized);
+    stage.api.use_gateways(&GATEWAYS.map(String::from), &reordered);
+    let (result, took_ms, _) = write(&mut stage, Repeat::Never);
+    assert!(result.is_ok() && took_ms < 100, "{result:?} after {took_ms} ms");
+}
