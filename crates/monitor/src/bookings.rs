@@ -341,14 +341,13 @@ enum Explanation {
 }
 
 fn explanation(outcome: Outcome, node: usize, status: &Status) -> Explanation {
-    let answers = |node: &NodeStatus| node.contact.answers();
-    if status.is_stopped() || !status.nodes.iter().any(answers) {
+    if status.is_stopped() || !status.nodes.iter().any(NodeStatus::answers) {
         return Explanation::Stop;
     }
 
     // Without reports, a silent node may be a leader which the others go on following.
     let may_lead = !status.reports_quorum && outcome == Outcome::Unanswered;
-    let takes_part = status.nodes.get(node).is_some_and(answers) || may_lead;
+    let takes_part = status.nodes.get(node).is_some_and(|node| node.contact.answers()) || may_lead;
     if !takes_part || status.problem(Key::CutOff(node)).is_some() {
         return Explanation::Absence;
     }

@@ -95,7 +95,7 @@ impl Status {
     /// # Errors
     /// Returns what stands against it.
     pub fn can_lead(&self, node: usize) -> Result<(), Obstacle> {
-        let candidate = self.nodes.get(node).filter(|node| node.is_member && node.contact.answers());
+        let candidate = self.nodes.get(node).filter(|node| node.answers());
         let candidate = candidate.ok_or(Obstacle::Silent)?;
         if self.leading() == Some(node) {
             return Err(Obstacle::Leads);

@@ -99,6 +99,11 @@ impl NodeStatus {
         self.lag > Some(TRAILING_ENTRIES)
     }
 
+    /// Returns whether it belongs to this cluster, and answers the observer.
+    pub(crate) fn answers(&self) -> bool {
+        self.is_member && self.contact.answers()
+    }
+
     /// Returns whether it answers neither the observer nor its peers.
     pub fn is_gone(&self) -> bool {
         self.contact == Contact::Lost && !self.runs
@@ -251,7 +256,7 @@ impl Status {
     }
 
     pub fn answering(&self) -> usize {
-        self.nodes.iter().filter(|node| node.is_member && node.contact.answers()).count()
+        self.nodes.iter().filter(|node| node.answers()).count()
     }
 
     /// Returns how many different nodes answer. The proxy of a dead one may ask another.

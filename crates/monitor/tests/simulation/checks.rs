@@ -16,7 +16,7 @@ pub struct Node {
     took_ms: u64,
     reply: Reply,
     is_in_maintenance: bool,
-    is_foreign: bool,
+    pub is_foreign: bool,
 }
 
 pub struct Observer {

@@ -270,3 +270,16 @@ fn bookings_that_hang_have_failed_since_the_first_was_sent_unless_one_succeeded_
         assert_eq!(failures.since.since(second(0)).as_secs(), since);
     }
 }
+
+#[test]
+fn attempts_fail_for_want_of_nodes_while_only_one_of_another_cluster_answers() {
+    let mut observer = Observer::settled();
+    observer.nodes[2].is_foreign = true;
+    observer.nodes[..2].iter_mut().for_each(|node| node.failure = Some(FailureReason::TimedOut));
+    observer.pass(1);
+    assert!(!observer.monitor.status().is_stopped());
+
+    let mut ledger = Ledger::default();
+    ledger.count(&[(0, keyless(1, Outcome::Unanswered))], observer.monitor.status(), second(6));
+    assert_eq!(ledger.failed_in_a_row(), 1);
+}
