@@ -176,9 +176,10 @@ impl Ledger {
             }
         }
 
-        let since = self.streak.in_vain_since(succeeded_at);
-        let failures = self.streak.review(everywhere, now).map(|failures| Failures { since, ..failures });
-        let is_success_outdated = self.explained.review(everywhere, now).is_some() || everywhere >= FAILING_ATTEMPTS;
+        self.streak.review(everywhere, now);
+        self.explained.review(everywhere, now);
+        let failures = self.streak.failures(succeeded_at);
+        let is_success_outdated = self.explained.is_long() || everywhere >= FAILING_ATTEMPTS;
         Experience { failures, succeeded_at, is_success_outdated, lost_at: self.lost_at, failing_nodes, unstable_nodes }
     }
 
@@ -292,8 +293,8 @@ impl Suspect {
 
     /// A booking without a key is not repeated. For those, the contrast is that it fails all while one has `succeeded_at` another.
     fn review(&mut self, succeeded_at: Option<Timestamp>, now: Timestamp) {
-        let fails_all =
-            self.streak.review(0, now).is_some_and(|streak| succeeded_at > Some(streak.since + FAILING_FOR));
+        self.streak.review(0, now);
+        let fails_all = self.streak.long_since().is_some_and(|since| succeeded_at > Some(since + FAILING_FOR));
         if fails_all {
             self.failed_at = now;
             self.served = 0;

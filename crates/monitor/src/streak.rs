@@ -64,10 +64,16 @@ impl Streak {
         }
     }
 
-    /// Returns since when travellers have tried in vain. The first one has waited for a while, during which another may have booked.
-    pub fn in_vain_since(&self, succeeded_at: Option<Timestamp>) -> Timestamp {
+    /// Returns when the first attempt has failed, if they are enough for a problem.
+    pub fn long_since(&self) -> Option<Timestamp> {
+        self.is_long.then_some(self.first)
+    }
+
+    /// Returns the problem, if there is one. The first traveller has waited for a while, during which another may have booked.
+    pub fn failures(&self, succeeded_at: Option<Timestamp>) -> Option<Failures> {
         let after_success = succeeded_at.map_or(Timestamp::ZERO, |at| at + BOOKING_TAKES);
-        self.sent.max(after_success).min(self.first)
+        let since = self.sent.max(after_success).min(self.long_since()?);
+        Some(Failures { since, attempts: self.attempts })
     }
 
     /// Forgets the attempts that have turned out to be the first of another problem.
@@ -84,8 +90,8 @@ impl Streak {
         }
     }
 
-    /// Returns whether bookings are failing. Travellers are spread over the gateways, whose streaks add up to `everywhere`.
-    pub fn review(&mut self, everywhere: u32, now: Timestamp) -> Option<Failures> {
+    /// Decides whether they are enough for a problem. Travellers are spread over the gateways, whose streaks add up to `everywhere`.
+    pub fn review(&mut self, everywhere: u32, now: Timestamp) {
         if now.since(self.last) >= FAILING_IS_FORGOTTEN_AFTER {
             *self = Self::default();
         }
@@ -93,6 +99,5 @@ impl Streak {
         let are_many = self.attempts > 0 && self.weight.max(everywhere) >= FAILING_ATTEMPTS;
         let are_telling = self.unanswered >= TELLING_ATTEMPTS;
         self.is_long |= (are_many || are_telling) && self.last.since(self.first) >= FAILING_FOR;
-        self.is_long.then_some(Failures { since: self.first, attempts: self.attempts })
     }
 }
