@@ -122,10 +122,8 @@ impl Monitor {
 
     /// Brings the evidence of each node up to date, with what the gateways and the other nodes add to it.
     fn review_evidence(&mut self, now: Timestamp) {
-        let recorded = self.tracks.by_gateways.as_ref();
         for (node, is_reached) in by_peers(&self.evidence).into_iter().enumerate() {
-            let on_record = recorded.map(|recorded| recorded.of_node(node)).unwrap_or_default();
-            self.evidence[node].review_contact(on_record, now);
+            self.evidence[node].review_contact(self.tracks.on_record(node), now);
             if is_reached == Some(false) {
                 self.evidence[node].forget_dropouts();
             }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use failover::{Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
+use crate::observation::OnRecord;
 use crate::policy::RECURS_FROM;
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
@@ -95,6 +96,10 @@ impl Tracks {
         tracks.unstable.backdate(relapses.recurs_since());
     }
 
+    pub fn on_record(&self, node: usize) -> OnRecord {
+        self.by_gateways.as_ref().map(|recorded| recorded.of_node(node)).unwrap_or_default()
+    }
+
     /// Returns whether bookings keep stopping or failing, by what this observer or the gateways have seen.
     pub fn stops_recur(&self) -> bool {
         let is_recorded = self.by_gateways.as_ref().is_some_and(|recorded| recorded.stops_recur);
@@ -127,14 +132,15 @@ impl Tracks {
 
     /// Returns the finding for a silent node that was last known to run. It is not down because its witnesses have failed.
     fn last_known(&self, node: usize) -> Option<Finding> {
-        match &self.by_gateways {
-            Some(recorded) if recorded.down.contains(&node) => None,
-            Some(recorded) if recorded.unreachable.contains(&node) => {
-                Some(Finding::Present(Fault::Unreachable { by_gateway: true }))
-            }
-            _ => matches!(self.nodes[node].absent.recorded(), Some(Fault::Unreachable { .. }))
-                .then_some(Finding::Unknown),
+        let on_record = self.on_record(node);
+        if on_record.is_down {
+            return None;
         }
+        if on_record.is_unreachable {
+            return Some(Finding::Present(Fault::Unreachable { by_gateway: true }));
+        }
+
+        matches!(self.nodes[node].absent.recorded(), Some(Fault::Unreachable { .. })).then_some(Finding::Unknown)
     }
 
     fn is_cut(&self, link: (usize, usize)) -> bool {
