@@ -77,11 +77,12 @@ impl History {
         let mut history = self.clone();
         let blind = own.iter().filter(|one| matches!(one.kind, Kind::Unwatched | Kind::Network));
         let sighted = blind.filter_map(|gap| gap.ended).max();
+        let gateway_outages = times_of(&self.incidents, &[Kind::Gateway]);
 
         for mut incident in own.iter().cloned() {
             incident.found_at = sighted.filter(|at| incident.is_open() && *at > incident.began);
             incident.shift(self.ahead_ms);
-            history.add(incident, self.incidents.len());
+            history.add(incident, self.incidents.len(), &gateway_outages);
         }
 
         for gap in self.gaps() {
@@ -111,7 +112,7 @@ impl History {
     }
 
     /// Adds an incident of the browser. This many `shared` ones, which come first, are those of the gateways.
-    fn add(&mut self, own: Incident, shared: usize) {
+    fn add(&mut self, own: Incident, shared: usize, gateway_outages: &Spans) {
         let record_began = self.began();
         let same = self.incidents[..shared].iter_mut().filter(|one| is_same(one, &own, &self.watched_nodes));
         if let Some(same) = same.min_by_key(|one| one.began.abs_diff(own.began)) {
@@ -122,13 +123,13 @@ impl History {
             return absorb(same, own);
         }
 
-        if !self.refutes(&own) {
+        if !self.refutes(&own, gateway_outages) {
             self.incidents.push(own);
         }
     }
 
     /// Returns whether the gateways, which have no such incident, know better than the browser.
-    fn refutes(&self, own: &Incident) -> bool {
+    fn refutes(&self, own: &Incident, gateway_outages: &Spans) -> bool {
         if own.is_open() || !own.note.is_empty() {
             return false;
         }
@@ -139,7 +140,7 @@ impl History {
             Kind::Network | Kind::Gateway | Kind::Unreachable | Kind::Slow => false,
             Kind::Misconfigured | Kind::FailingCalls | Kind::Maintenance => false,
             // Gateways that are parted along with the nodes each see only one side.
-            Kind::CutOff | Kind::LinkCut if times_of(&self.incidents, &[Kind::Gateway]).overlaps(own.span()) => false,
+            Kind::CutOff | Kind::LinkCut if gateway_outages.overlaps(own.span()) => false,
             Kind::Unwatched => self.began().is_some_and(|began| began <= own.span().end),
             _ => self.watched.covers(own.span()) && own.subject.iter().all(was_watched),
         }
