@@ -1,15 +1,13 @@
-//! What is known about one node.
+//! How one node answers, and what it says.
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
 use crate::observation::OnRecord;
 use crate::policy::{
-    AGAIN_WITHIN, ANSWERS_WITHIN, APPLIES_WITHIN, CAUGHT_UP_WITHIN, CHECKED_TOGETHER, FAILED_CHECKS, FAILED_REQUESTS,
-    SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM, TRAILING_ENTRIES,
+    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_CHECKS, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM,
 };
-use crate::problem::Finding;
 use crate::relapses::Relapses;
-use crate::{Contact, Fault, NodeFacts, PeerReport, PeerTest, Reply};
+use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
 
 /// What a node last said about its place in Raft.
 #[derive(Clone, Copy, Debug, Default)]
@@ -56,11 +54,6 @@ pub struct Evidence {
     errors: Relapses,
     /// Since the last of these, there was a time at which every node had some.
     are_errors_shared: bool,
-    /// A log index that the node has yet to apply, and since when it is known to be committed.
-    owed: Option<(u64, Timestamp)>,
-    is_lagging: Option<bool>,
-    /// How many committed entries it had not applied when it was last checked.
-    lag: Option<u64>,
 }
 
 impl Evidence {
@@ -209,61 +202,6 @@ impl Evidence {
         let was_late = took >= SLOW_FROM || self.late_at.is_some_and(|at| now.since(at) < AGAIN_WITHIN);
         let checks_mislead = self.has_failed_check_alone() || (was_late && !facts.is_refused());
         has_just_served || checks_mislead
-    }
-
-    /// Compares the node's log with the highest index that any node has `committed`.
-    pub fn review_log(&mut self, committed: u64, now: Timestamp) -> Finding {
-        if self.facts.is_some_and(|facts| facts.is_throttled) {
-            return Finding::Unknown;
-        }
-        let Some(NodeFacts { applied: Some(applied), reported_at: Some(at), .. }) = self.facts else {
-            return Finding::Absent;
-        };
-
-        let entries = committed.saturating_sub(applied);
-        match self.owed {
-            Some((index, since)) if applied < index.min(committed) => {
-                if at.since(since) >= APPLIES_WITHIN {
-                    self.is_lagging = Some(true);
-                }
-            }
-            owed => {
-                if entries == 0 {
-                    self.is_lagging = Some(false);
-                } else if let Some((index, since)) = owed {
-                    let written = committed.saturating_sub(index);
-                    let is_behind = !has_caught_up(entries, written, now.since(since));
-                    self.is_lagging = Some(self.is_lagging == Some(true) && is_behind);
-                }
-                self.owed = (entries > 0).then_some((committed, now));
-            }
-        }
-        self.is_lagging
-            .map_or(Finding::Unknown, |is_lagging| Finding::present_if(is_lagging, Fault::Lagging { entries }))
-    }
-
-    /// Notes how many of the `committed` entries the node lacks, if it has just been checked. Entries that were written since
-    /// its check say nothing about it.
-    pub fn measure_lag(&mut self, committed: Option<u64>, now: Timestamp) {
-        let Some(NodeFacts { applied, reported_at: Some(at), .. }) = self.facts else { return };
-        if self.lag.is_none() || now.since(at) <= CHECKED_TOGETHER {
-            self.lag = committed.zip(applied).map(|(committed, applied)| committed.saturating_sub(applied));
-        }
-    }
-
-    /// Returns whether it reports its log, and it is not known yet whether that keeps up.
-    pub fn is_log_unproven(&self) -> bool {
-        self.is_lagging.is_none() && self.facts.is_some_and(|facts| facts.applied.is_some())
-    }
-
-    pub fn lag(&self) -> Option<u64> {
-        self.lag.filter(|_| self.is_witness())
-    }
-
-    /// Gives the node new time to catch up, because it cannot receive entries at present.
-    pub fn excuse_log(&mut self) {
-        self.owed = None;
-        self.is_lagging = None;
     }
 
     pub fn facts(&self) -> Option<&NodeFacts> {
@@ -432,12 +370,6 @@ impl Evidence {
             Some(_) => None,
         }
     }
-}
-
-/// Returns whether a node that lacks these `entries` is only a moment behind a cluster that has `written` so many in this `time`.
-fn has_caught_up(entries: u64, written: u64, time: Duration) -> bool {
-    let is_recent = u128::from(entries) * time.as_millis() <= u128::from(written) * CAUGHT_UP_WITHIN.as_millis();
-    is_recent && written > 0 && entries <= TRAILING_ENTRIES
 }
 
 #[cfg(test)]

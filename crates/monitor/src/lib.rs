@@ -10,7 +10,8 @@
 //! | `schedule`, `pace` | what a page asks, and when |
 //! | `report` | what a node's report says |
 //! | `identity` | which node it means |
-//! | `evidence` | what is known about one node, and whether that is still valid |
+//! | `evidence` | how one node answers, what it says, and whether that is still valid |
+//! | `replication` | whether a node keeps up with the log |
 //! | `diagnosis` | which problems the evidence shows, and whether bookings are possible |
 //! | `network` | who reaches whom at this moment: cuts, partitions, and whether the nodes agree |
 //! | `leadership` | whether two nodes claim to lead, and which one could take over |
@@ -41,6 +42,7 @@ mod policy;
 mod problem;
 mod reads;
 mod relapses;
+mod replication;
 mod report;
 mod schedule;
 mod status;

@@ -11,6 +11,7 @@ use crate::policy::{
     RECONNECTS_WITHIN, RECORD_ARRIVES_WITHIN, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
+use crate::replication::Replication;
 use crate::status::majority;
 use crate::tracks::{NodeTracks, Tracks};
 use crate::{
@@ -20,6 +21,7 @@ use crate::{
 #[derive(Debug)]
 pub struct Monitor {
     evidence: Vec<Evidence>,
+    replication: Vec<Replication>,
     tracks: Tracks,
     sight: Sight,
     has_read: bool,
@@ -45,6 +47,7 @@ impl Monitor {
     pub fn new(nodes: usize, now: Timestamp) -> Self {
         Self {
             evidence: vec![Evidence::default(); nodes],
+            replication: vec![Replication::default(); nodes],
             tracks: Tracks { nodes: vec![NodeTracks::default(); nodes], ..Tracks::default() },
             sight: Sight::Clear,
             has_read: false,
@@ -117,6 +120,7 @@ impl Monitor {
         self.sighted = now;
         self.committed = None;
         self.evidence.iter_mut().for_each(|evidence| evidence.interrupt(now));
+        self.replication.fill(Replication::default());
         self.tracks.of_cluster_mut().for_each(|track| track.interrupt(now));
     }
 
@@ -264,22 +268,25 @@ impl Monitor {
         self.committed = self.committed.max(committed);
 
         let tracks = &self.tracks;
-        let review = |(node, evidence): (usize, &mut Evidence)| {
-            evidence.measure_lag(committed, now);
+        let review = |(node, replication): (usize, &mut Replication)| {
+            let evidence = &self.evidence[node];
+            let Some(facts) = evidence.facts() else { return Finding::Unknown };
+            replication.measure_lag(facts, committed, now);
+
             let is_cut_off = tracks.nodes[node].cut_off.problem().is_some();
             if evidence.is_witness() && evidence.claim(node).quorum != Some(false) && !is_cut_off {
                 // A node has not caught up because those that are ahead of it have fallen silent.
                 let goal = if tracks.nodes[node].lagging.is_found() { self.committed } else { committed };
-                return evidence.review_log(goal.unwrap_or(0), now);
+                return replication.review(facts, goal.unwrap_or(0), now);
             }
 
             // A node that loses its leader for a moment, again and again, must not gain new time with each.
             if is_cut_off || tracks.stopped.problem().is_some() || !evidence.is_witness() {
-                evidence.excuse_log();
+                replication.excuse();
             }
             Finding::Unknown
         };
-        self.evidence.iter_mut().enumerate().map(review).collect()
+        self.replication.iter_mut().enumerate().map(review).collect()
     }
 
     fn summarise(&self, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Status {
@@ -439,7 +446,8 @@ impl Monitor {
         let may_fail_calls = (evidence.has_erred() || has_yet_to_serve) && evidence.claim(node).quorum.is_some();
         let speaks_by_checks =
             pace != Pace::Calm && evidence.report().is_none() && evidence.claim(node).quorum.is_some();
-        let has_yet_to_catch_up = has_had_problem && evidence.is_log_unproven();
+        let has_yet_to_catch_up =
+            has_had_problem && evidence.facts().is_some_and(|facts| self.replication[node].is_unproven(facts));
         let has_open_question = speaks_by_checks
             || evidence.has_failed_check_alone()
             || has_yet_to_catch_up
@@ -451,7 +459,7 @@ impl Monitor {
             excused,
             maintenance,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
-            lag: evidence.lag(),
+            lag: self.replication[node].lag().filter(|_| evidence.is_witness()),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
             failure: evidence.failure(),
