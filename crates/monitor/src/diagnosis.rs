@@ -1,16 +1,19 @@
 //! What the evidence of all nodes shows at one moment. Nothing here remembers anything.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use failover::{Duration, FailureReason, Timestamp, sort};
 
 use crate::evidence::{Claim, Evidence};
-use crate::policy::{ELECTS_WITHIN, HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES};
+use crate::policy::{
+    CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, HEARSAY_ARRIVES_WITHIN, HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR,
+    SLOW_FROM, TEST_TAKES,
+};
 use crate::problem::Finding;
 use crate::relapses::Relapses;
 use crate::status::majority;
 use crate::unlisted::Unlisted;
-use crate::{Contact, Failing, Fault, Leader, PeerReport};
+use crate::{Contact, Failing, Fault, Key, Leader, PeerReport, Problem};
 
 pub struct Diagnosis<'a> {
     nodes: &'a [Evidence],
@@ -20,10 +23,14 @@ pub struct Diagnosis<'a> {
     /// Whether each address stands for a node of this cluster. Of several addresses of one node, one does.
     members: Vec<bool>,
     fastest: Duration,
+    pub any_answers: bool,
+    has_reports: bool,
     /// No node answers, and some have only just ceased to. The first one to be lost is then merely the first that was asked again.
     may_be_disconnected: bool,
     /// When a node that answers last said that it follows a working leader.
     quorum_seen: Option<Timestamp>,
+    /// For each leader: when a node that answers last said that it hears it.
+    followed_at: BTreeMap<usize, Timestamp>,
     /// The pairs of running nodes of which the first has failed to reach the second.
     pub failing_tests: BTreeSet<(usize, usize)>,
     /// The links between these, each with its lower position first.
@@ -41,15 +48,19 @@ impl<'a> Diagnosis<'a> {
         let reports = || nodes.iter().filter_map(Evidence::report);
         let of_members = (0..nodes.len()).filter(|node| members[*node]);
         let unlisted_members = Unlisted::new(of_members.filter_map(|node| Some((node, nodes[node].report()?))), listed);
+        let claims = claims(nodes);
+        let any_answers = nodes.iter().any(Evidence::is_witness);
 
         let mut diagnosis = Self {
             nodes,
-            claims: claims(nodes),
+            followed_at: followed_at(nodes, &claims),
+            claims,
             by_peers: by_peers(nodes),
             members,
             fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
-            may_be_disconnected: !nodes.iter().any(Evidence::is_witness)
-                && nodes.iter().any(|node| node.contact() == Contact::Doubtful),
+            any_answers,
+            has_reports: reports().next().is_some(),
+            may_be_disconnected: !any_answers && nodes.iter().any(|node| node.contact() == Contact::Doubtful),
             quorum_seen: None,
             failing_tests: BTreeSet::new(),
             failing_links: BTreeSet::new(),
@@ -115,7 +126,7 @@ impl<'a> Diagnosis<'a> {
     }
 
     /// Returns whether a peer has heard from another that the node runs, however old that news is.
-    pub fn is_reached_by_hearsay(&self, node: usize) -> bool {
+    fn is_reached_by_hearsay(&self, node: usize) -> bool {
         let mut tests = self.nodes.iter().flat_map(Evidence::tests);
         tests.any(|test| test.peer == node && !test.is_own && test.passed == Some(true))
     }
@@ -156,10 +167,26 @@ impl<'a> Diagnosis<'a> {
             return false;
         }
 
-        self.witnesses().map(|follower| self.claims[follower]).any(|claim| {
-            let follows = claim.leader == Some(node) && claim.quorum == Some(true);
-            follows && claim.at >= evidence.contact_since() + ELECTS_WITHIN
-        })
+        self.followed_at.get(&node).copied() >= Some(evidence.contact_since() + ELECTS_WITHIN)
+    }
+
+    /// Returns how long a problem has to last before it is recorded and alerted, by how much is yet to be heard about it.
+    pub fn confirmed_after(&self, problem: &Problem) -> Duration {
+        if !self.any_answers {
+            return DISPUTED_FOR;
+        }
+        let Key::Absent(node) = problem.key else { return CONFIRMED_AFTER };
+
+        // The followers of a leader that has died elect another. Otherwise it is behind a firewall, which has another remedy.
+        let seems_down = matches!(problem.fault, Fault::Down(_));
+        if seems_down && self.followed_at.contains_key(&node) {
+            return HEARSAY_ARRIVES_WITHIN;
+        }
+        if !self.has_reports || self.is_tested_by_peers(node) {
+            return CONFIRMED_AFTER;
+        }
+
+        if self.is_reached_by_hearsay(node) { HEARSAY_ARRIVES_WITHIN } else { DISPUTED_FOR }
     }
 
     /// Returns whether the leader that a node names cannot be asked if it has a majority.
@@ -382,6 +409,17 @@ fn claims(nodes: &[Evidence]) -> Vec<Claim> {
         }
     }
     claims
+}
+
+fn followed_at(nodes: &[Evidence], claims: &[Claim]) -> BTreeMap<usize, Timestamp> {
+    let mut latest = BTreeMap::new();
+    for (node, claim) in nodes.iter().zip(claims) {
+        if let Some(leader) = claim.leader.filter(|_| node.is_witness() && claim.quorum == Some(true)) {
+            let at = latest.entry(leader).or_insert(claim.at);
+            *at = claim.at.max(*at);
+        }
+    }
+    latest
 }
 
 fn members(nodes: &[Evidence]) -> Vec<bool> {

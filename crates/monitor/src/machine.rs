@@ -6,9 +6,9 @@ use crate::diagnosis::{Diagnosis, by_peers};
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::policy::{
-    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, FAILING_FOR,
-    FAILURES_SHOW_WITHIN, FIRST_LOOK, HEARSAY_ARRIVES_WITHIN, LOSS_SHOWS_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR,
-    RECONNECTS_WITHIN, RECORD_ARRIVES_WITHIN, STABLE_AFTER,
+    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN,
+    FIRST_LOOK, LOSS_SHOWS_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN, RECORD_ARRIVES_WITHIN,
+    STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::replication::Replication;
@@ -200,25 +200,15 @@ impl Monitor {
         self.tracks.failing_bookings.backdate(failing_since);
         self.failed_since = failing_since.or(self.failed_since);
 
-        let any_answers = diagnosis.witnesses().next().is_some();
+        let any_answers = diagnosis.any_answers;
         let is_back = any_answers || stop != Finding::Unknown;
         self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
 
         let may_be_slow_start = is_opening && !any_answers && !self.evidence.iter().any(Evidence::is_refused);
         if now >= self.reconnects_until && !may_be_slow_start {
-            let has_reports = self.evidence.iter().any(|node| node.report().is_some());
             for track in self.tracks.of_cluster_mut() {
-                let Some(problem) = track.problem() else { continue };
-                let awaits_peers =
-                    has_reports && matches!(problem.key, Key::Absent(node) if !diagnosis.is_tested_by_peers(node));
-                let age = match problem.key {
-                    Key::Absent(node) if awaits_peers && diagnosis.is_reached_by_hearsay(node) => {
-                        HEARSAY_ARRIVES_WITHIN
-                    }
-                    _ if awaits_peers || !any_answers => DISPUTED_FOR,
-                    _ => CONFIRMED_AFTER,
-                };
-                track.confirm(age, now);
+                let Some(problem) = track.problem().filter(|problem| !problem.is_confirmed) else { continue };
+                track.confirm(diagnosis.confirmed_after(&problem), now);
             }
         }
 

@@ -283,3 +283,13 @@ fn a_problem_has_no_all_clear_because_its_node_is_taken_out_of_service() {
         assert_eq!(page.told(key), (1, 1), "{defect:?}");
     }
 }
+
+/// Regression test: the alert called it down and advised to start it, and an alert cannot be corrected.
+#[test]
+fn the_alert_for_a_leader_behind_a_firewall_waits_until_its_followers_have_shown_that_it_runs() {
+    let mut page = calm_page();
+    page.cluster.defects.push((0, Defect::Firewalled));
+    page.pass(40);
+
+    assert_eq!(page.alerts[0].began.iter().map(|problem| problem.fault).next_back(), Some(Fault::UnreachableLeader));
+}
