@@ -304,6 +304,12 @@ impl Monitor {
             Some(Fault::UnlistedDown { count }) => count,
             _ => 0,
         };
+        // The peers of a node that returns may elect it before the observer has ceased to call it down.
+        let is_down = |node: usize| nodes[node].problems.iter().any(|problem| matches!(problem.fault, Fault::Down(_)));
+        let leader = diagnosis
+            .leader()
+            .map(|leader| Leader { leads: leader.leads && !is_stopped && !is_down(leader.node), ..leader });
+
         let mut status = Status {
             total: nodes.len() - repeated.saturating_sub(unlisted_down),
             nodes,
@@ -318,7 +324,7 @@ impl Monitor {
             is_settling: bookings == Bookings::Yes && has_just_lost_node && self.proof(diagnosis).is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
-            leader: diagnosis.leader().map(|leader| Leader { leads: leader.leads && !is_stopped, ..leader }),
+            leader,
             two_leaders: self.reign.rival(diagnosis),
             network: Network::of(diagnosis),
             sight: self.sight,

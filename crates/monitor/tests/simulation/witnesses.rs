@@ -293,3 +293,20 @@ fn the_alert_for_a_leader_behind_a_firewall_waits_until_its_followers_have_shown
 
     assert_eq!(page.alerts[0].began.iter().map(|problem| problem.fault).next_back(), Some(Fault::UnreachableLeader));
 }
+
+#[test]
+fn a_node_that_is_elected_as_it_returns_is_not_both_down_and_the_leader() {
+    let mut page = calm_page();
+    page.cluster.defects.push((2, Defect::Killed));
+    page.pass(30);
+    page.cluster.defects = vec![(2, Defect::Hidden)];
+    page.cluster.elect(2);
+
+    let mut seen = Vec::new();
+    for _ in 0..10 {
+        page.pass(1);
+        seen.push((page.status().nodes[2].problems[0].fault.as_str(), page.status().leading() == Some(2)));
+    }
+    seen.dedup();
+    assert_eq!(seen, [("down", false), ("unreachable", true)]);
+}
