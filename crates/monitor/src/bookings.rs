@@ -200,15 +200,14 @@ impl Ledger {
         }
 
         let is_electing = !status.can_serve || now.since(self.leader.1) < ELECTS_WITHIN;
-        let is_excused = |node: usize| is_electing || status.nodes.get(node).is_none_or(has_other_problem);
+        let is_excused = |node: usize| is_electing || has_other_problem(node, status);
         let is_gone = |node: usize| status.nodes.get(node).is_none_or(may_be_restarting);
         self.suspects.retain(|node, suspect| !is_gone(*node) && (suspect.is_known_to_fail() || !is_excused(*node)));
         self.unserved.retain(|failed| now.since(failed.at) <= REPEATED_WITHIN && !is_excused(failed.node));
 
         // The gateway's own calls show sooner than travellers do that a node has recovered.
-        let is_explained = |node: usize| {
-            status.is_stopped() || fails_own_calls(node, status) || status.nodes.get(node).is_none_or(has_other_problem)
-        };
+        let is_explained =
+            |node: usize| status.is_stopped() || fails_own_calls(node, status) || has_other_problem(node, status);
         self.reads.forget(is_explained, now);
     }
 
@@ -378,7 +377,15 @@ fn may_be_restarting(node: &NodeStatus) -> bool {
     node.is_gone() || (is_refusing && node.contact == Contact::Doubtful)
 }
 
-fn has_other_problem(node: &NodeStatus) -> bool {
+fn has_other_problem(index: usize, status: &Status) -> bool {
+    let Some(node) = status.nodes.get(index) else { return true };
+
+    // A follower passes bookings on to its leader.
+    let link_to_leader = status.leading().map(|leader| (index.min(leader), index.max(leader)));
+    if link_to_leader.is_some_and(|link| status.failing_links.contains(&link)) {
+        return true;
+    }
+
     let explains_failures = |key| matches!(key, Key::CutOff(_) | Key::Lagging(_));
     node.contact != Contact::Steady
         || node.maintenance.is_some()

@@ -474,3 +474,10 @@ fn a_cut_in_one_direction_is_not_over_because_the_other_end_was_restarted() {
 
     assert_eq!(page.history.incidents.iter().filter(|incident| incident.kind == Kind::LinkCut).count(), 1);
 }
+
+#[test]
+fn a_follower_that_cannot_pass_bookings_on_has_a_cut_link_and_no_other_problem() {
+    let page = after(40, &[(1, CannotReach(0))]);
+    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![0, 1])]);
+    assert_eq!(page.status().without(2), None);
+}
