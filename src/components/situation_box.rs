@@ -71,8 +71,8 @@ pub(crate) fn situation_box(for_experts: Option<fn(&Status) -> String>) -> impl 
         <section
             class="situation"
             data-testid="situation"
-            data-kind=move || kind.get().hooks(store).0
-            data-tone=move || kind.get().hooks(store).1
+            data-kind=move || kind.get().hooks(operator.has_maintenance()).0
+            data-tone=move || kind.get().hooks(operator.has_maintenance()).1
             data-bookings=move || operator.status().bookings.as_str()
             data-may-fail=figure(Status::may_fail)
             aria-labelledby="situation-title"

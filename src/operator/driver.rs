@@ -209,9 +209,7 @@ impl Driver {
             |incident: &Incident| incident.kind != Kind::Maintenance || !incident.subject.iter().all(is_out);
 
         let state = self.state.read_value();
-        let has_absences = !self.operator.absences.read().nodes.is_empty()
-            || !cluster.in_maintenance().is_empty()
-            || state.monitor.status().nodes.iter().any(|node| node.maintenance.is_some());
+        let has_absences = !self.operator.absences.read().nodes.is_empty() || self.operator.has_maintenance();
         Demand {
             every: self.operator.interval.get().every(),
             is_visible: self.visible.get(),

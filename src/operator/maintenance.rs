@@ -1,16 +1,33 @@
 //! What is known about maintenance beyond the client: how far each node is, and who took it out of service.
 
+use std::collections::BTreeMap;
+
 use leptos::prelude::*;
+use monitor::Status;
 use status_record::{Incident, Kind};
 
 use super::Operator;
 use crate::api_service::endpoints::maintenance::{Absence, Progress};
 use crate::api_service::failover::{Maintenance, NodeState};
+use crate::store::cluster::ClusterStore;
+
+/// Returns the nodes in maintenance. The client hears of it first, but of a node that has never answered this page only the
+/// monitor may know.
+pub(super) fn of_nodes(cluster: ClusterStore, status: &Status) -> BTreeMap<usize, Maintenance> {
+    let by_monitor = status.nodes.iter().enumerate().filter_map(|(index, node)| Some((index, node.maintenance?)));
+    let by_client =
+        cluster.in_maintenance().into_iter().filter_map(|index| Some((index, cluster.maintenance_of(index)?)));
+    by_monitor.chain(by_client).collect()
+}
 
 impl Operator {
-    /// Returns whether the node at `index` is in maintenance. If it has never answered this page, only the monitor may know.
+    /// Returns whether the node at `index` is in maintenance.
     pub fn service_of(self, index: usize) -> Option<Maintenance> {
-        self.cluster.maintenance_of(index).or_else(|| self.status().nodes.get(index)?.maintenance)
+        self.in_maintenance.read().get(&index).copied()
+    }
+
+    pub fn has_maintenance(self) -> bool {
+        !self.in_maintenance.read().is_empty()
     }
 
     pub fn is_out_of_service(self, index: usize) -> bool {

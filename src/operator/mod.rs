@@ -45,6 +45,7 @@ use monitor::{Focus, NodeStatus, Status};
 use status_record::{History, Incident};
 
 use crate::api_service::endpoints::maintenance::Absences;
+use crate::api_service::failover::Maintenance;
 use crate::api_service::{ApiService, Timestamp};
 use crate::store::cluster::ClusterStore;
 use driver::Driver;
@@ -61,6 +62,8 @@ pub(crate) struct Operator {
     /// The last report of each node, by its id.
     pub reports: RwSignal<BTreeMap<Arc<str>, NodeReport>>,
     status: RwSignal<Status>,
+    /// The nodes in maintenance, by their positions.
+    in_maintenance: Memo<BTreeMap<usize, Maintenance>>,
     history: RwSignal<History>,
     /// The incidents that this browser has recorded, on its own clock and newest first.
     logbook: RwSignal<Vec<Incident>>,
@@ -101,12 +104,14 @@ pub(crate) fn use_operator() -> Operator {
 
 impl Operator {
     pub fn new(api: ApiService, cluster: ClusterStore) -> Self {
+        let status = RwSignal::default();
         Self {
             api,
             cluster,
             interval: IntervalChoice::restore(),
             reports: RwSignal::default(),
-            status: RwSignal::default(),
+            status,
+            in_maintenance: Memo::new(move |_| maintenance::of_nodes(cluster, &status.read())),
             history: RwSignal::default(),
             logbook: RwSignal::default(),
             sources: RwSignal::default(),

@@ -63,8 +63,8 @@ impl Severity {
     }
 
     /// Returns the values for `data-kind` and `data-tone`, which also tell a maintenance.
-    pub(crate) fn hooks(self, cluster: ClusterStore) -> (&'static str, &'static str) {
-        let is_planned = self == Self::Ok && !cluster.in_maintenance().is_empty();
+    pub(crate) fn hooks(self, has_maintenance: bool) -> (&'static str, &'static str) {
+        let is_planned = self == Self::Ok && has_maintenance;
         if is_planned { ("maintenance", Self::Recovering.tone()) } else { (self.as_str(), self.tone()) }
     }
 

@@ -46,7 +46,7 @@ pub fn NodePill() -> impl IntoView {
                 class="pill"
                 node_ref=button
                 data-testid="node-pill"
-                data-tone=move || kind.get().hooks(store).1
+                data-tone=move || kind.get().hooks(operator.has_maintenance()).1
                 aria-expanded=move || open.get().to_string()
                 aria-controls="node-pill-list"
                 title=words
@@ -56,7 +56,7 @@ pub fn NodePill() -> impl IntoView {
                 <span class="dot" aria-hidden="true"></span>
                 <span
                     data-testid="situation"
-                    data-kind=move || kind.get().hooks(store).0
+                    data-kind=move || kind.get().hooks(operator.has_maintenance()).0
                     data-bookings=move || operator.status().bookings.as_str()
                     data-may-fail=move || operator.status().may_fail().map(|count| count.to_string())
                 >

@@ -118,8 +118,9 @@ pub fn NodeRow(
     let slow = node.part(|node| node.slower.is_some());
     let status = row.operator.node(index);
     // One that was returned to service cannot catch up while it has a problem.
-    let service =
-        Memo::new(move |_| row.service.status(index.get(), row.now).filter(|_| status.read().problems.is_empty()));
+    let service = Memo::new(move |_| {
+        status.with(|node| row.service.status(index.get(), node, row.now).filter(|_| node.problems.is_empty()))
+    });
     let cells = Cells { row, node };
     let foreign = cells.is(|node| node.foreign);
     let same_as = cells.text(|node| node.same_as.map_or_else(String::new, |first| first.to_string()));

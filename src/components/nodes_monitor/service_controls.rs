@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::Contact;
+use monitor::{Contact, NodeStatus};
 
 use super::service::{Evidence, FORGOTTEN_AFTER, Status};
 use crate::api_service::endpoints::maintenance::MAX_REASON_CHARS;
@@ -70,14 +70,13 @@ impl ServiceControls {
     }
 
     /// Returns what the row of a node says about its maintenance, and tracks that. Only a node in maintenance tracks `now`.
-    pub fn status(self, index: usize, now: Signal<Timestamp>) -> Option<Status> {
+    pub fn status(self, index: usize, node: &NodeStatus, now: Signal<Timestamp>) -> Option<Status> {
         let (own, said) = (self.operator.service_of(index), self.operator.progress_of(index));
         if own.is_none() && said.is_none() {
             return None;
         }
         let now_ms = self.api.wall_clock_ms(now.get()) as u64;
         let url = self.cluster.node(index)?.url;
-        let node = self.operator.status().nodes.get(index)?.clone();
         let began_ms = self.operator.maintenance_of(index).map(|maintenance| maintenance.began);
         let lasted = Duration::from_millis(now_ms.saturating_sub(began_ms.unwrap_or(now_ms)));
         let evidence = Evidence {
