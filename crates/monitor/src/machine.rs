@@ -456,6 +456,7 @@ impl Monitor {
             maintenance,
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.replication[node].lag().filter(|_| evidence.is_witness()),
+            is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
             failure: evidence.failure(),

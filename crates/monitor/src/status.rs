@@ -72,6 +72,8 @@ pub struct NodeStatus {
     pub lacks_majority: bool,
     /// How many committed entries it had not applied when it was last checked.
     pub lag: Option<u64>,
+    /// A limiter, a firewall or a cache has answered its last health check, so the time of that is not the node's.
+    pub is_check_intercepted: bool,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.

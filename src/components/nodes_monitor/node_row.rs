@@ -22,13 +22,11 @@ use crate::i18n::problems::problems;
 use crate::i18n::template::capitalised;
 use crate::operator::Operator;
 use crate::operator::clock::ProblemClock;
-use crate::operator::words::node::{appearance, excused, problem_names};
+use crate::operator::words::node::{appearance, excused, problem_names, response};
 use crate::routes::node_page;
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::site_list::SiteList;
-use crate::words::{
-    age, checks_summary, duration, identity_words, is_stale, node_name, reason, response_time, slower_than,
-};
+use crate::words::{age, checks_summary, identity_words, is_stale, node_name, reason, slower_than};
 
 /// The context shared by all rows.
 #[derive(Clone, Copy)]
@@ -147,9 +145,9 @@ pub fn NodeRow(
         >
             {identity(&cells, index, is_current, is_preferred)}
             {condition(&cells, index, status, stale, service)}
-            {response(&cells)}
+            {latency(&cells, status)}
             {checks(&cells, index)}
-            {ages(&cells)}
+            {ages(&cells, status)}
             {actions(&cells, index, is_preferred, foreign)}
         </li>
     }
@@ -258,17 +256,14 @@ fn condition(
     }
 }
 
-fn response(cells: &Cells) -> impl IntoView + use<> {
-    // The last response of a node that is down says nothing about it.
-    let took = |node: &NodeSnapshot| match response_time(node) {
-        Some(latency) if !node.state.is_down() => duration(latency),
-        _ => format::ABSENT.to_owned(),
-    };
+fn latency(cells: &Cells, status: Memo<NodeStatus>) -> impl IntoView + use<> {
+    let node = cells.node.clone();
+    let took = move || status.with(|status| node.with(|node| response(node, status)));
     view! {
         <div class="node-cell node-cell-latency">
             <span class="cell-label">{|| monitor().latency}</span>
             <span class="cell-main" data-testid="node-latency">
-                {cells.text(took)}
+                {took}
             </span>
         </div>
     }
@@ -286,14 +281,18 @@ fn checks(cells: &Cells, index: Memo<usize>) -> impl IntoView + use<> {
 }
 
 /// Renders when the node last answered and when it was last checked, which is the same for a healthy one.
-fn ages(cells: &Cells) -> impl IntoView + use<> {
+fn ages(cells: &Cells, status: Memo<NodeStatus>) -> impl IntoView + use<> {
     let now = cells.row.now;
-    let of = |read: fn(&NodeSnapshot) -> Option<Timestamp>| {
+    let of = |read: fn(&NodeSnapshot, &NodeStatus) -> Option<Timestamp>| {
         let node = cells.node.clone();
         // This page knows nothing about the time before it was opened.
-        Memo::new(move |_| node.with(read).map_or_else(|| format::ABSENT.to_owned(), |at| age(now.get().since(at))))
+        Memo::new(move |_| {
+            let at = status.with(|status| node.with(|node| read(node, status)));
+            at.map_or_else(|| format::ABSENT.to_owned(), |at| age(now.get().since(at)))
+        })
     };
-    let (seen, checked) = (of(|node| node.last_seen), of(|node| node.last_checked));
+    let seen = of(|node, status| node.last_seen.filter(|_| !status.is_check_intercepted));
+    let checked = of(|node, _| node.last_checked);
     view! {
         <div class="node-cell node-cell-ages">
             <span class="cell-label">{|| monitor().last_seen}</span>

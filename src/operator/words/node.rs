@@ -2,11 +2,13 @@
 
 use monitor::{Contact, Failing, Fault, NodeStatus, Problem};
 
+use crate::api_service::failover::snapshot::NodeSnapshot;
 use crate::api_service::failover::{Maintenance, NodeState};
+use crate::i18n::format;
 use crate::i18n::maintenance::maintenance;
 use crate::i18n::monitor::monitor;
 use crate::i18n::problems::problems;
-use crate::words::duration;
+use crate::words::{duration, response_time};
 
 /// Returns all that is wrong with a node, with the figures. `lasted` says for how long a problem has.
 pub fn condition(node: &NodeStatus, lasted: &dyn Fn(&Problem) -> String) -> String {
@@ -48,6 +50,14 @@ pub fn appearance(node: &NodeStatus) -> NodeState {
         Contact::Returning if node.problems.is_empty() => NodeState::Recovering,
         Contact::Steady if node.problems.is_empty() && !node.lacks_majority => NodeState::Healthy,
         _ => NodeState::Suspect,
+    }
+}
+
+/// Returns the time of its last health check, unless that says nothing about the node as it is now.
+pub fn response(node: &NodeSnapshot, status: &NodeStatus) -> String {
+    match response_time(node) {
+        Some(latency) if !node.state.is_down() && !status.is_check_intercepted => duration(latency),
+        _ => format::ABSENT.to_owned(),
     }
 }
 

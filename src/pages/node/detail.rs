@@ -27,12 +27,12 @@ use crate::operator::Operator;
 use crate::operator::clock::ProblemClock;
 use crate::operator::use_operator;
 use crate::operator::words::advice::remedies_of;
-use crate::operator::words::node::{appearance, problem_names};
+use crate::operator::words::node::{appearance, problem_names, response};
 use crate::operator::words::summary::{background, doubt_about_sole_tester};
 use crate::store::cluster::{ClusterStore, NodeHandle};
 use crate::store::notice::NoticeStore;
 use crate::words::state::Presentation;
-use crate::words::{age, check_result, checks_summary, duration, node_name, reason, response_time, success_rate};
+use crate::words::{age, check_result, checks_summary, duration, node_name, reason, success_rate};
 
 /// A handle to the node that the page displays. It is `Copy`.
 #[derive(Clone, Copy)]
@@ -281,14 +281,11 @@ fn dash() -> String {
 
 /// Renders the main figures, the percentiles as a table, and the checks as a bar and as a chart.
 fn figures_and_checks(subject: Subject) -> impl IntoView {
+    let status = subject.operator.node(subject.index);
+    let handle = subject.handle.get_value();
+    let took = Signal::derive(move || status.with(|status| handle.with(|node| response(node, status))));
     let list = vec![
-        (
-            subject.text(|text| text.last_answer),
-            subject.displayed(|node| match response_time(node) {
-                Some(latency) if !node.state.is_down() => duration(latency),
-                _ => dash(),
-            }),
-        ),
+        (subject.text(|text| text.last_answer), took),
         (
             subject.text(|text| text.success),
             subject.displayed(|node| success_rate(node.successes, node.failures).map_or_else(dash, format::percent)),

@@ -124,6 +124,7 @@ fn a_node_of_which_only_a_limiter_is_heard_is_not_counted_on_and_not_asked_more_
     page.pass(15);
 
     assert_eq!((page.status().healthy(), page.status().without(1)), (2, None));
+    assert_eq!(page.status().nodes_where(|node| node.is_check_intercepted), [2]);
     assert_eq!((page.status().bookings, page.status().pace), (Bookings::Yes, Pace::Calm));
 }
 
