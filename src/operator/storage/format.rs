@@ -229,6 +229,9 @@ fn exported(incident: &Incident) -> Value {
     if let Some(reason) = &incident.reason {
         fields["reason"] = reason.as_str().into();
     }
+    if incident.is_beginning_unseen {
+        fields["may_have_begun_earlier"] = true.into();
+    }
     if let Some(attempts) = incident.lost_attempts() {
         fields["booking_attempts_failed"] = attempts.into();
     }
@@ -295,9 +298,10 @@ mod tests {
     }
 
     #[test]
-    fn a_beginning_that_nobody_saw_is_read_back_and_earlier_builds_ignore_that() {
+    fn a_beginning_that_nobody_saw_is_read_back_and_exported_and_earlier_builds_ignore_that() {
         let found = Incident { is_beginning_unseen: true, ..stored(Kind::Down) };
         assert_eq!(read_back(&found), found);
+        assert_eq!(exported(&found)["may_have_begun_earlier"], true);
 
         let earlier: StoredIncident = serde_json::from_value(json!(Row::of(&found))).unwrap();
         assert_eq!(json!(earlier), json!(Row::of(&stored(Kind::Down))));

@@ -7,7 +7,7 @@ use crate::operator::storage::format::{StoredIncident, end_name, kind_name};
 use crate::operator::storage::is_episode;
 use crate::spreadsheet;
 
-const HEADINGS: [&str; 16] = [
+const HEADINGS: [&str; 17] = [
     "began",
     "ended",
     "duration_s",
@@ -24,6 +24,7 @@ const HEADINGS: [&str; 16] = [
     "ended_zone",
     "booking_attempts_failed",
     "reason",
+    "may_have_begun_earlier",
 ];
 
 /// Formats incidents as CSV. `time` formats a time in milliseconds since 1970.
@@ -51,6 +52,7 @@ pub fn csv(incidents: &[Incident], time: impl Fn(u64) -> String) -> String {
             stored.ended_ms.map(|ended| spreadsheet::zone(ended as f64)).unwrap_or_default(),
             incident.lost_attempts().map(|count| count.to_string()).unwrap_or_default(),
             spreadsheet::text(incident.reason.as_deref().unwrap_or_default()),
+            incident.is_beginning_unseen.to_string(),
         ]
     });
     spreadsheet::csv(&HEADINGS, records)
@@ -77,7 +79,7 @@ mod tests {
         let row = written.lines().nth(1).unwrap_or_default().replace('"', "");
         assert_eq!(
             row,
-            "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned,UTC+00:00,UTC+00:00,,"
+            "1000,3500,2.5,,node-failed,http://a http://b,timeout,2,0,40,recovered,a test, planned,UTC+00:00,UTC+00:00,,,false"
         );
         assert_eq!(written.lines().next().unwrap_or_default().replace('"', ""), HEADINGS.join(","));
     }
@@ -95,12 +97,13 @@ mod tests {
     }
 
     #[test]
-    fn a_row_has_the_author_and_the_reason_of_a_maintenance_and_the_cost_of_a_stop() {
+    fn a_row_has_the_author_and_the_reason_of_a_maintenance_and_the_cost_of_a_stop_that_was_found_begun() {
         let (by, reason) = (Some("Alice".into()), Some("fan".into()));
         let planned = Incident { by, reason, ..Incident::new(Kind::Maintenance, vec!["http://a".into()], 1_000) };
         let stop = Incident {
             source: Source::Gateways,
             failed_attempts: 7,
+            is_beginning_unseen: true,
             ..Incident::new(Kind::Stopped, Vec::new(), 2_000)
         };
 
@@ -108,7 +111,10 @@ mod tests {
         let written = speaking(Lang::En, || csv(&[planned, stop], |ms| ms.to_string())).replace('"', "");
         assert_eq!(
             written.lines().skip(1).collect::<Vec<_>>(),
-            ["1000,,,,maintenance,http://a,,0,0,,,Alice,UTC+00:00,,,fan", "2000,,,,stopped,,,0,0,,,,UTC+00:00,,7,"]
+            [
+                "1000,,,,maintenance,http://a,,0,0,,,Alice,UTC+00:00,,,fan,false",
+                "2000,,,,stopped,,,0,0,,,,UTC+00:00,,7,,true"
+            ]
         );
     }
 }
