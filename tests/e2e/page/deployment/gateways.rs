@@ -104,9 +104,10 @@ async fn the_operator_reads_which_gateway_is_amiss_and_why_a_gateway_does_not_re
 
 /// Lets each of `parts` fail in each way, on the leader's machine and on a follower's. One of them has served the pages.
 async fn book_during_every_failure(options: ClusterOptions, parts: &[Part]) {
-    let mut scene = Scene::start(options).await;
     let mut slowest = Duration::ZERO;
     for (part, failure) in parts.iter().flat_map(|part| FAILURES.map(|failure| (*part, failure))) {
+        // A third failure of one node would make it unstable for a minute.
+        let mut scene = Scene::start(options.clone()).await;
         for is_leader in [true, false] {
             let leader = scene.machines.cluster.wait_for_leader().await.expect("a leader");
             let follower = if leader == scene.home { (leader + 1) % 3 } else { scene.home };
