@@ -214,10 +214,6 @@ impl Evidence {
 
     /// Returns why its last check has failed. A node may also be lost while that check is still waiting.
     pub fn failure(&self) -> Option<FailureReason> {
-        if self.contact == Contact::Lost && self.on_record.is_refusing {
-            return Some(FailureReason::Network);
-        }
-
         let of_check = self.facts?.check.and_then(|check| check.result.err());
         of_check.or(self.facts?.reason.filter(|_| self.contact == Contact::Lost))
     }

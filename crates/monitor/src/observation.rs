@@ -30,8 +30,6 @@ pub enum Observation {
 #[derive(Clone, Debug, Default)]
 pub struct Recorded {
     pub down: BTreeSet<usize>,
-    /// Those among them that refuse connections, if a gateway is out of order. Through that one, they would seem to be silent.
-    pub refusing: BTreeSet<usize>,
     pub unreachable: BTreeSet<usize>,
     pub slow: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
@@ -51,7 +49,6 @@ pub(crate) struct OnRecord {
     pub is_watched: bool,
     pub is_down: bool,
     pub is_unreachable: bool,
-    pub is_refusing: bool,
     pub is_out_of_service: bool,
 }
 
@@ -61,7 +58,6 @@ impl Recorded {
             is_watched: true,
             is_down: self.down.contains(&node),
             is_unreachable: self.unreachable.contains(&node),
-            is_refusing: self.refusing.contains(&node),
             is_out_of_service: self.out_of_service.contains(&node),
         }
     }

@@ -1,10 +1,10 @@
 //! What a page's monitor takes from the records of the gateways: what they see of bookings, and what lasts.
 
-use failover::{Duration, FailureReason, Timestamp};
+use failover::{Duration, Timestamp};
 use monitor::{Experience, Failures, Observation, Recorded};
 
 use crate::recurrence::recurs;
-use crate::{History, Kind, Positions, cause_of};
+use crate::{History, Kind, Positions};
 
 impl History {
     /// Returns the observations for the monitor of the nodes with these `keys`. The browser's clock shows `browser_ms` `now`, and
@@ -20,18 +20,12 @@ impl History {
         let ago = |ms: u64| now.saturating_sub(Duration::from_millis(ms));
         let positions = Positions::of(keys);
 
-        let has_lost_gateway = self.open().any(|incident| incident.kind == Kind::Gateway);
         let mut recorded = Recorded::default();
         let mut experience = Experience::default();
         for incident in self.open() {
             let nodes = positions.of_subject(incident);
             match (incident.kind, &nodes[..]) {
-                (Kind::Down, _) => {
-                    if has_lost_gateway && incident.cause == Some(cause_of(FailureReason::Network)) {
-                        recorded.refusing.extend(&nodes);
-                    }
-                    recorded.down.extend(nodes);
-                }
+                (Kind::Down, _) => recorded.down.extend(nodes),
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
                 (Kind::Unstable, _) => experience.unstable_nodes.extend(nodes),
                 (Kind::Maintenance, _) => recorded.out_of_service.extend(nodes),

@@ -239,10 +239,16 @@ impl Gateway {
         self.nodes.iter().position(|node| node.upstream.address == address)
     }
 
-    /// Returns whether a node is silent here, while another gateway reaches it. A page asks that one only if it is told that the
-    /// node cannot be reached, so a call must not be left to hang.
+    /// Returns whether a node is silent here, and another gateway has the better view. A page goes by that one only if it is
+    /// told that the node cannot be reached, so a call must not be left to hang.
     fn is_cut_off_from(&self, node: &Node) -> bool {
-        !self.siblings.is_empty() && node.is_silent() && self.siblings.iter().any(|sibling| sibling.reaches(node))
+        if self.siblings.is_empty() || !node.is_silent() {
+            return false;
+        }
+
+        let is_reached_elsewhere = |node: &Node| self.siblings.iter().any(|sibling| sibling.reaches(node));
+        let is_blind = || self.nodes.iter().all(Node::is_silent) && self.nodes.iter().any(is_reached_elsewhere);
+        is_reached_elsewhere(node) || is_blind()
     }
 
     async fn pass_on(

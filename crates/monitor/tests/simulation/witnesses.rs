@@ -206,18 +206,6 @@ fn a_page_that_opens_learns_from_the_record_which_of_the_silent_nodes_is_out_of_
 }
 
 #[test]
-fn a_node_that_is_silent_through_a_blind_gateway_has_to_be_started_if_it_refuses_the_others() {
-    for (refusing, remedy) in [([].into(), Remedy::Restart), ([2].into(), Remedy::Start)] {
-        let mut page = calm_page();
-        page.cluster.defects.push((2, Defect::Frozen));
-        page.hear_of_record(Recorded { down: [2].into(), refusing, ..Recorded::default() });
-        page.pass(10);
-
-        assert_eq!(page.status().advice[0].remedy, remedy);
-    }
-}
-
-#[test]
 fn without_a_gateway_a_node_that_keeps_stalling_is_unstable_unless_all_that_run_do() {
     let stall = |node| (node, Defect::Requests(Class::Reports, Effect::Delay(3_000), 100));
     let cases = [

@@ -73,32 +73,47 @@ async fn a_gateway_that_reaches_no_node_and_one_that_is_lost_are_each_logged_onc
     assert_eq!((eventually("the loss", losses).await, first.log().matches(&no_node).count()), (1, 1));
 }
 
+/// Starts a node that answers only while `true` is sent to its gate.
+async fn gated_node(id: u64) -> (tokio::sync::watch::Sender<bool>, std::net::SocketAddr) {
+    let (gate, is_open) = tokio::sync::watch::channel(true);
+    let answer = async move || {
+        is_open.clone().wait_for(|is_open| *is_open).await.unwrap();
+        Json(json!({ "nodeId": id }))
+    };
+    (gate, node(Router::new().fallback(answer)).await)
+}
+
 /// Regression test: the page waited for such a gateway, and took the nodes behind it for dead.
 #[tokio::test]
 async fn a_gateway_that_alone_does_not_hear_from_a_node_says_so_at_once() {
-    let mut gates = Vec::new();
-    let mut nodes = Vec::new();
-    for _ in 0..2 {
-        let (gate, is_open) = tokio::sync::watch::channel(true);
-        let answer = async move || {
-            is_open.clone().wait_for(|is_open| *is_open).await.unwrap();
-            Json(json!({ "nodeId": 0 }))
-        };
-        gates.push(gate);
-        nodes.push(node(Router::new().fallback(answer)).await);
-    }
+    let (gate, gated) = gated_node(0).await;
+    let (_open, same) = gated_node(0).await;
     let other = node(Router::new().fallback(async || Json(json!({ "nodeId": 1 })))).await;
-    let [first, _second] = start([&[nodes[0], other], &[nodes[1], other]], &[]);
+    let [first, _second] = start([&[gated, other], &[same, other]], &[]);
     wait_for(&first, &[["up", "same"], ["up", "same"]]).await;
 
-    gates[0].send(false).unwrap();
+    gate.send(false).unwrap();
     first.wait_for_log("is down").await;
     let answer = first.ask("GET /node/0/api/health", &[]).await;
     assert_eq!((answer.status.as_u16(), answer.text.contains("no_route")), (502, true), "{}", answer.text);
 
-    gates[0].send(true).unwrap();
+    gate.send(true).unwrap();
     let is_served = async || (first.ask("GET /node/0/api/health", &[]).await.status == 200).then_some(());
     eventually("the node is served again", is_served).await;
+}
+
+/// Regression test: the page waited for its second opinion on a dead node, and advised a restart.
+#[tokio::test]
+async fn a_gateway_that_alone_hears_from_no_node_lets_no_call_hang() {
+    let (gates, ways): (Vec<_>, Vec<_>) =
+        [gated_node(0).await, gated_node(1).await, gated_node(0).await, gated_node(1).await].into_iter().unzip();
+    let [blind, _other] = start([&ways[..2], &ways[2..]], &[]);
+    wait_for(&blind, &[["up", "same"], ["up", "same"]]).await;
+
+    gates[..3].iter().for_each(|gate| gate.send(false).unwrap());
+    blind.wait_for_log("reaches no node").await;
+    let answer = blind.ask("GET /node/0/api/health", &[]).await;
+    assert_eq!((answer.status.as_u16(), answer.text.contains("no_route")), (502, true), "{}", answer.text);
 }
 
 /// Regression test: the log kept "refused" for a gateway that had started with an untrusted certificate.
