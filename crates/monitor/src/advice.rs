@@ -140,6 +140,7 @@ impl Status {
             (Fault::UnreachableLeader, _) if majority.answers => Remedy::Stop,
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
             (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
+            _ if status.is_missed_only_here => Remedy::RepairLink,
             _ if status.is_silent() => {
                 // A silent node may still vote.
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();

@@ -4,7 +4,8 @@ use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
 use crate::observation::OnRecord;
 use crate::policy::{
-    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_CHECKS, FAILED_REQUESTS, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM,
+    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_CHECKS, FAILED_REQUESTS, NEWS_TAKES, SILENCE_SHOWS_WITHIN, SILENT_FOR,
+    SLOW_FROM,
 };
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
@@ -33,6 +34,8 @@ pub struct Evidence {
     dropped_out: Option<Timestamp>,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
+    /// Since when it is lost here, while another gateway says that it reaches it.
+    reached_elsewhere_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
@@ -140,6 +143,9 @@ impl Evidence {
             self.silent_since = self.facts.filter(|_| !contact.answers()).map(|facts| facts.since.max(self.valid_from));
         }
         self.contact = contact;
+
+        let is_disputed = contact == Contact::Lost && self.facts.is_some_and(|facts| facts.is_reached_elsewhere);
+        self.reached_elsewhere_since = is_disputed.then(|| self.reached_elsewhere_since.unwrap_or(now));
     }
 
     /// Follows the dropouts. Returns whether a node that has had several is in another, which may still be a short one.
@@ -249,6 +255,11 @@ impl Evidence {
     /// Returns when the node fell silent, if that was a moment ago.
     pub fn fell_silent(&self, now: Timestamp) -> Option<Timestamp> {
         self.silent_since.filter(|at| now.since(*at) <= SILENCE_SHOWS_WITHIN)
+    }
+
+    /// Returns whether another gateway has gone on reaching it. One of them is the first to notice its death or its return.
+    pub fn is_missed_only_here(&self, now: Timestamp) -> bool {
+        self.reached_elsewhere_since.is_some_and(|at| now.since(at) >= NEWS_TAKES)
     }
 
     pub fn heard_at(&self) -> Option<Timestamp> {

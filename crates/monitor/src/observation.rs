@@ -129,6 +129,8 @@ pub struct NodeFacts {
     pub(crate) is_of_gateway: bool,
     /// A limiter, a firewall or a cache has answered the last one, possibly in front of a dead node.
     pub(crate) is_throttled: bool,
+    /// Another gateway has just reached it.
+    pub(crate) is_reached_elsewhere: bool,
     pub(crate) is_avoided_for_calls: bool,
     /// Some of its recent checks have failed, and the page's last call to it has not.
     pub(crate) may_be_avoided_for_checks: bool,
@@ -157,6 +159,7 @@ impl Default for NodeFacts {
             check: None,
             is_of_gateway: false,
             is_throttled: false,
+            is_reached_elsewhere: false,
             is_avoided_for_calls: false,
             may_be_avoided_for_checks: false,
             has_served_call: false,
@@ -239,6 +242,11 @@ impl NodeFacts {
     /// Adds what a gateway knows from the other nodes.
     pub fn among_others(self, is_in_maintenance: bool, is_foreign: bool) -> Self {
         Self { maintenance: is_in_maintenance.then_some(Maintenance::OutOfService), is_foreign, ..self }
+    }
+
+    /// Adds whether another gateway reaches the node.
+    pub const fn reached_elsewhere(self, is_reached_elsewhere: bool) -> Self {
+        Self { is_reached_elsewhere, ..self }
     }
 
     /// Returns `None` before the first check.

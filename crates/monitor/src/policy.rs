@@ -57,6 +57,8 @@ pub const ELECTS_WITHIN: Duration = secs(5);
 pub const LOSS_SHOWS_WITHIN: Duration = secs(3);
 /// A page hears within this time of a booking that has succeeded after a node was lost.
 pub const RECORD_ARRIVES_WITHIN: Duration = secs(5);
+/// For this time, another gateway may still be heard to reach a node that has died.
+pub const NEWS_TAKES: Duration = secs(5);
 /// A peer's test says something about a change only if it ended this much later.
 pub const TEST_TAKES: Duration = secs(1);
 /// What a peer has heard from others lags behind until they have failed three tests.

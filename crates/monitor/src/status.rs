@@ -74,6 +74,8 @@ pub struct NodeStatus {
     pub lag: Option<u64>,
     /// A limiter, a firewall or a cache has answered its last health check, so the time of that is not the node's.
     pub is_check_intercepted: bool,
+    /// This gateway does not reach it, but another one does.
+    pub is_missed_only_here: bool,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use failover::Timestamp;
-use monitor::{ANSWERS_WITHIN, Contact, Failing, Fault, Key, Problem, Sight, Status};
+use monitor::{ANSWERS_WITHIN, Contact, Failing, Fault, Key, NEWS_TAKES, Problem, Sight, Status};
 
 use crate::incident::{ONLY_BOOKINGS, ONLY_CHECKS, Topic};
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -16,8 +16,6 @@ use crate::{Agreement, End, Impact, Incident, Kind, Positions, cause_of};
 const FIRST_LOOK_MS: u64 = 2_500;
 /// A booking that ends this soon after a beginning may have been made before it.
 const UNDER_WAY_MS: u64 = 1_000;
-/// For this time, another gateway may still be heard to reach a node that has died.
-const NEWS_TAKES_MS: u64 = 5_000;
 /// How many moments with failed attempts are remembered, for a problem that is found after it began.
 const REMEMBERED: usize = 256;
 
@@ -308,7 +306,7 @@ impl Open {
         known.clock = new.clock;
 
         self.is_reached_elsewhere &= found.is_reached_elsewhere;
-        known.is_refuted = self.is_reached_elsewhere && known.lasted_ms(moment.now_ms) >= NEWS_TAKES_MS;
+        known.is_refuted = self.is_reached_elsewhere && known.lasted_ms(moment.now_ms) >= NEWS_TAKES.as_millis() as u64;
 
         known.began = known.began.min(new.announced.unwrap_or(known.began));
         known.announced = new.announced.or(known.announced);

@@ -246,7 +246,7 @@ impl Gateway {
             return false;
         }
 
-        let is_reached_elsewhere = |node: &Node| self.siblings.iter().any(|sibling| sibling.reaches(node));
+        let is_reached_elsewhere = |node: &Node| crate::siblings::reach(&self.siblings, node);
         let is_blind = || self.nodes.iter().all(Node::is_silent) && self.nodes.iter().any(is_reached_elsewhere);
         is_reached_elsewhere(node) || is_blind()
     }

@@ -11,7 +11,7 @@ use crate::attempts::{Attempts, Latest};
 use crate::configuration::NodeAddress;
 use crate::node::{Health, Node};
 use crate::record::{Machine, Record, Review};
-use crate::siblings::{Clocks, Sibling};
+use crate::siblings::{self, Clocks, Sibling};
 use crate::{clock, locked, maintenance};
 use words::Log;
 
@@ -121,7 +121,7 @@ impl Observer {
         }
 
         let everywhere = siblings.iter().map(Sibling::failed_in_a_row).fold(0, u32::saturating_add);
-        let mut observations = observe(nodes);
+        let mut observations = observe(nodes, siblings);
         observations.push(Observation::Bookings(self.run.ledger.review(everywhere, now)));
         self.run.monitor.handle(observations, now);
 
@@ -130,7 +130,7 @@ impl Observer {
         if let Some(record) = &mut self.record {
             let lost =
                 siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.review_outage(siblings)?)));
-            let is_reached_elsewhere = &|node: usize| siblings.iter().any(|sibling| sibling.reaches(&nodes[node]));
+            let is_reached_elsewhere = &|node: usize| siblings::reach(siblings, &nodes[node]);
             record.follow(&Review {
                 status,
                 attempts,
@@ -170,7 +170,7 @@ fn machine((index, node): (usize, &Node)) -> (String, Machine) {
     (node.key.clone(), Machine { name, address: node.upstream.address.to_string() })
 }
 
-fn observe(nodes: &[Node]) -> Vec<Observation> {
+fn observe(nodes: &[Node], siblings: &[Sibling]) -> Vec<Observation> {
     let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
     let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
     let is_foreign = monitor::of_other_cluster(&clusters);
@@ -182,7 +182,9 @@ fn observe(nodes: &[Node]) -> Vec<Observation> {
         let (node, health) = (&nodes[index], &healths[index]);
         node.note_maintenance(is_in_maintenance);
         observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed)));
-        observations.push(Observation::Node(index, health.facts.among_others(is_in_maintenance, is_foreign[index])));
+
+        let facts = health.facts.among_others(is_in_maintenance, is_foreign[index]);
+        observations.push(Observation::Node(index, facts.reached_elsewhere(siblings::reach(siblings, node))));
     }
     observations
 }
@@ -216,7 +218,7 @@ mod tests {
             tally.attempts.push(Attempt { booking: None, order: 0, began: clock::now(), outcome: Outcome::Failed });
         }
         observer.run = Run::new(&nodes);
-        observer.run.monitor.handle(observe(&nodes), clock::now());
+        observer.run.monitor.handle(observe(&nodes, &[]), clock::now());
         observer.count_attempts(&nodes, clock::now());
         assert_eq!(latest(&observer), Some((false, 2)));
 

@@ -26,6 +26,7 @@ use serde_json::{Value, json};
 
 use crate::attempts::Latest;
 use crate::configuration::{Configuration, NodeAddress};
+use crate::node::Node;
 use crate::upstream::{Connector, Upstream};
 pub use clocks::Clocks;
 pub use lineup::{Agreement, Lineup};
@@ -42,6 +43,11 @@ pub fn of(configuration: &Configuration, known: &[Sibling]) -> io::Result<Vec<Si
     let sibling =
         |(origin, address): &(&String, _)| Sibling::new((*origin).clone(), Upstream::new(address, &connector), known);
     Ok(addresses.iter().map(sibling).collect())
+}
+
+/// Returns whether any gateway reached this node when it was last checked.
+pub fn reach(siblings: &[Sibling], node: &Node) -> bool {
+    siblings.iter().any(|sibling| sibling.reaches(node))
 }
 
 /// Returns what this gateway has found out about each, for pages, and its `own` nodes, latest `bookings` and `clocks`, for

@@ -17,6 +17,7 @@ pub struct Node {
     reply: Reply,
     is_in_maintenance: bool,
     pub is_foreign: bool,
+    is_reached_elsewhere: bool,
 }
 
 pub struct Observer {
@@ -42,6 +43,7 @@ impl Observer {
             reply: Reply::Unsupported,
             is_in_maintenance: false,
             is_foreign: false,
+            is_reached_elsewhere: false,
         };
         let nodes = [Role::Leader, Role::Follower, Role::Follower].map(node);
         Self { nodes, monitor: Monitor::new(3, Timestamp::ZERO), now: Timestamp::ZERO, facts: Default::default() }
@@ -65,8 +67,8 @@ impl Observer {
                     took: Duration::from_millis(node.took_ms),
                     reply,
                 });
-                observations
-                    .push(Observation::Node(position, facts.among_others(node.is_in_maintenance, node.is_foreign)));
+                let facts = facts.among_others(node.is_in_maintenance, node.is_foreign);
+                observations.push(Observation::Node(position, facts.reached_elsewhere(node.is_reached_elsewhere)));
             }
             self.monitor.handle(observations, self.now);
         }
@@ -401,5 +403,18 @@ fn a_problem_begins_anew_if_it_outlasts_a_maintenance_and_is_gone_at_once_if_it_
         observer.nodes[1].is_in_maintenance = false;
         observer.pass(1);
         assert_eq!(observer.status().problem(Key::Slow(1)).map(|slow| slow.since), lasts.then_some(returned));
+    }
+}
+
+#[test]
+fn a_node_that_another_gateway_goes_on_reaching_needs_no_restart() {
+    for failure in [REFUSED, Some(FailureReason::TimedOut)] {
+        let mut observer = Observer::settled();
+        observer.nodes[2].failure = failure;
+        observer.pass(10);
+        observer.nodes[2].is_reached_elsewhere = true;
+
+        assert_eq!(observer.checks_until(|status, _| status.nodes[2].is_missed_only_here), Some(6));
+        assert_eq!(observer.remedies(), [(Remedy::RepairLink, vec![2])]);
     }
 }

@@ -96,6 +96,7 @@ fn condition(node: &NodeStatus) -> String {
     let faults = node.problems.iter().chain(&node.excused).filter_map(|problem| of_node(problem.fault));
     let faults: Vec<&str> = faults.collect();
     match node.contact {
+        _ if node.is_missed_only_here => "is reached by another gateway, but not from here".into(),
         _ if !faults.is_empty() => faults.join(", and "),
         Contact::Unchecked => "has not been checked".into(),
         Contact::Lost | Contact::Doubtful => "is down".into(),
@@ -131,9 +132,10 @@ fn of_cluster(problem: &Problem, status: &Status, nodes: &[Node]) -> Option<Stri
         return Some(of_unlisted(count, status));
     }
 
+    // Other gateways may reach nodes that this one does not.
     match problem.key {
-        Key::Stopped => Some("Bookings have stopped.".into()),
-        Key::FailingBookings => Some("Bookings are failing, although the nodes pass their checks.".into()),
+        Key::Stopped => Some("Bookings have stopped at this gateway.".into()),
+        Key::FailingBookings => Some("Bookings are failing at this gateway.".into()),
         Key::Link(one, other) => {
             Some(format!("The link between the nodes {} and {} is cut.", nodes[one].label, nodes[other].label))
         }
@@ -151,7 +153,7 @@ fn remedy(advice: &Advice, status: &Status, nodes: &[Node]) -> String {
     };
 
     match advice.remedy {
-        Remedy::Wait => "wait for the election".to_owned(),
+        Remedy::Wait => "wait a few seconds".to_owned(),
         Remedy::Stop => format!("stop {which}, or open its ports"),
         Remedy::Start => format!("start {which}"),
         Remedy::Restart => format!("restart {which}"),
@@ -307,16 +309,16 @@ mod tests {
 
         assert_eq!(
             follow(&status),
-            ["WARN Bookings have stopped.", "WARN The link between the nodes Paris and Nice is cut."]
+            ["WARN Bookings have stopped at this gateway.", "WARN The link between the nodes Paris and Nice is cut."]
         );
         assert_eq!(follow(&status), NOTHING);
         assert_eq!(
             follow(&steady(3)),
-            ["INFO Resolved: Bookings have stopped."],
+            ["INFO Resolved: Bookings have stopped at this gateway."],
             "nothing is known about the link yet"
         );
         assert_eq!(follow(&steady(3)), NOTHING);
-        assert_eq!(follow(&status), ["WARN Bookings have stopped."]);
+        assert_eq!(follow(&status), ["WARN Bookings have stopped at this gateway."]);
     }
 
     #[test]

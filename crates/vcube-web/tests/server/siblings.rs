@@ -111,7 +111,8 @@ async fn a_gateway_that_alone_hears_from_no_node_lets_no_call_hang() {
     wait_for(&blind, &[["up", "same"], ["up", "same"]]).await;
 
     gates[..3].iter().for_each(|gate| gate.send(false).unwrap());
-    blind.wait_for_log("reaches no node").await;
+    blind.wait_for_log("is reached by another gateway, but not from here").await;
+    blind.wait_for_log("Bookings have stopped at this gateway.").await;
     let answer = blind.ask("GET /node/0/api/health", &[]).await;
     assert_eq!((answer.status.as_u16(), answer.text.contains("no_route")), (502, true), "{}", answer.text);
 }
