@@ -215,6 +215,7 @@ impl Driver {
             is_visible: self.visible.get(),
             focus: self.operator.focus.get(),
             has_records: !state.records.is_empty(),
+            has_missing_records: state.records.is_any_missing(),
             has_recorded_trouble: state.shared.open().any(is_trouble),
             has_gateways: self.reads_records() && !topology::gateways().is_empty(),
             has_absences: follows_maintenance && has_absences,
@@ -260,14 +261,14 @@ impl Driver {
                 };
                 is_unsupported = reports::ask(self.operator, node, &tell).await.is_unsupported();
             }
-            Task::Records => {
-                let mut records = self.state.read_value().records.clone();
+            Task::Records | Task::MissingRecords => {
+                let mut records = self.state.read_value().records.part(task == Task::MissingRecords);
                 records.load_latest(api).await;
                 still_current()?;
                 self.take_records(records);
 
-                if self.operator.focus.read().contains(&Focus::History) {
-                    let mut records = self.state.read_value().records.clone();
+                if task == Task::Records && self.operator.focus.read().contains(&Focus::History) {
+                    let mut records = self.state.read_value().records.part(false);
                     if records.load_earlier().await {
                         still_current()?;
                         self.take_records(records);
@@ -306,7 +307,10 @@ impl Driver {
         self.state.try_with_value(|state| state.list) == Some(list)
     }
 
-    fn take_records(self, records: Records) {
+    fn take_records(self, loaded: Records) {
+        let mut records = std::mem::take(&mut self.state.write_value().records);
+        records.take(loaded);
+
         let dissenting = self.operator.gateways.read().with_other_nodes.clone();
         let (shared, sources) = records.merge(&dissenting);
         let api = self.operator.api;

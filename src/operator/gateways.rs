@@ -16,7 +16,7 @@ use crate::api_service::browser::{StatusAnswer, gateway_status, own_file};
 use crate::api_service::{ApiService, Timestamp};
 use crate::config::topology;
 
-/// The answers are displayed together, so a frozen gateway delays the others by this time.
+/// The answers are displayed together, so a gateway that freezes delays the others once by this time.
 const ANSWER_WITHIN: Duration = Duration::from_secs(4);
 const EARLIER_PAGE_WITHIN: Duration = Duration::from_secs(15);
 
@@ -66,6 +66,8 @@ struct Record {
     exists: bool,
     /// It has last answered with something else than a record, which a proxy may do in its place.
     is_withheld: bool,
+    /// It has not answered the last request.
+    is_missing: bool,
 }
 
 impl Records {
@@ -82,7 +84,7 @@ impl Records {
         Self(
             origins
                 .into_iter()
-                .map(|origin| Record { origin, replica: None, exists: true, is_withheld: false })
+                .map(|origin| Record { origin, replica: None, exists: true, is_withheld: false, is_missing: false })
                 .collect(),
         )
     }
@@ -105,9 +107,27 @@ impl Records {
         }
     }
 
+    pub fn is_any_missing(&self) -> bool {
+        self.0.iter().any(|record| record.is_missing)
+    }
+
+    /// Returns a copy of the missing records, or else of the others, to be loaded and then [taken](Self::take) back.
+    pub fn part(&self, is_missing: bool) -> Self {
+        Self(self.0.iter().filter(|record| record.is_missing == is_missing).cloned().collect())
+    }
+
+    /// Takes a part that has been loaded.
+    pub fn take(&mut self, part: Self) {
+        for loaded in part.0 {
+            if let Some(known) = self.0.iter_mut().find(|known| known.origin == loaded.origin) {
+                *known = loaded;
+            }
+        }
+        self.0.retain(|record| record.exists);
+    }
+
     pub async fn load_latest(&mut self, api: ApiService) {
         join_all(self.0.iter_mut().map(|record| record.load_latest(api))).await;
-        self.0.retain(|record| record.exists);
     }
 
     /// Loads the earlier pages. Returns whether there were any.
@@ -145,6 +165,7 @@ impl Record {
         let asked_ms = browser_ms(api);
         let answer = gateway_status(&self.origin, None, ANSWER_WITHIN).await;
         self.is_withheld = matches!(answer, StatusAnswer::Unsupported);
+        self.is_missing = matches!(answer, StatusAnswer::Silent);
         match (answer, &mut self.replica) {
             (StatusAnswer::Page(page, clock_ms), replica) => {
                 replica.get_or_insert_default().take_latest(
@@ -265,12 +286,37 @@ mod tests {
     }
 
     #[test]
+    fn a_missing_record_is_loaded_apart_and_joins_the_others_once_it_has_arrived() {
+        let record = |origin: &str, is_missing| Record {
+            origin: origin.into(),
+            replica: None,
+            exists: true,
+            is_withheld: false,
+            is_missing,
+        };
+        let origins = |part: Records| Vec::from_iter(part.0.into_iter().map(|record| record.origin));
+        let mut records = Records(vec![record("a", false), record("b", true), record("c", false)]);
+        let others = records.part(false);
+        assert_eq!([origins(others.clone()), origins(records.part(true))], [vec!["a", "c"], vec!["b"]]);
+
+        records.take(Records(vec![record("b", false)]));
+        records.take(others);
+        assert_eq!(origins(records.part(false)), ["a", "b", "c"]);
+    }
+
+    #[test]
     fn the_records_of_gateways_with_other_nodes_do_not_count_and_a_silent_one_has_no_storage() {
         let record = |origin: &str, booked_ms| {
             let mut replica = Replica::default();
             let page = Page { storage: Storage::Disk, last_booking: Some(booked_ms), ..Page::default() };
             replica.take_latest(page, 9_000, 9_000..=9_000);
-            Record { origin: origin.into(), replica: Some(replica), exists: true, is_withheld: false }
+            Record {
+                origin: origin.into(),
+                replica: Some(replica),
+                exists: true,
+                is_withheld: false,
+                is_missing: false,
+            }
         };
         let mut records = Records(vec![record("a", 1_000), record("b", 2_000), record("c", 3_000)]);
         records.0[0].replica.iter_mut().for_each(Replica::lose);

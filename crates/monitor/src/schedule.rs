@@ -19,8 +19,10 @@ pub enum Task {
     Check(usize),
     /// A request for its report on its peers.
     Report(usize),
-    /// A request for the record of each gateway.
+    /// A request for the record of each gateway that has answered the last one.
     Records,
+    /// A request for the records of the other gateways, which may take until its timeout.
+    MissingRecords,
     /// A request for what the page's gateway knows about the others.
     Gateways,
     /// A request for the progress of maintenance.
@@ -50,6 +52,7 @@ pub struct Demand {
     pub is_visible: bool,
     pub focus: Vec<Focus>,
     pub has_records: bool,
+    pub has_missing_records: bool,
     /// The gateways have an open incident other than a maintenance that goes on.
     pub has_recorded_trouble: bool,
     pub has_gateways: bool,
@@ -94,7 +97,7 @@ impl Schedule {
     /// Has the nodes and the gateways asked at once, also while the automatic refresh is off.
     pub fn refresh(&mut self) {
         self.wants_round = true;
-        for task in [Task::CheckAll, Task::Records, Task::Gateways] {
+        for task in [Task::CheckAll, Task::Records, Task::MissingRecords, Task::Gateways] {
             self.want(task);
         }
     }
@@ -270,6 +273,9 @@ impl Schedule {
         };
         if demand.has_records && self.is_due(Task::Records, read_every, now) {
             tasks.push(Task::Records);
+        }
+        if demand.has_missing_records && self.is_due(Task::MissingRecords, read_every, now) {
+            tasks.push(Task::MissingRecords);
         }
 
         // That a gateway reaches no node must not be said for long after the nodes have returned.

@@ -182,7 +182,7 @@ impl Page {
                 Task::CheckAll => self.core.ask_for_round(self.now),
                 Task::Check(node) => self.probe(node),
                 Task::Records if !self.gateways.is_empty() => self.read_records(),
-                Task::Records | Task::Gateways | Task::Absences => {}
+                Task::Records | Task::MissingRecords | Task::Gateways | Task::Absences => {}
             }
             self.schedule.end(task, false, self.now);
         }

@@ -223,3 +223,11 @@ fn the_gateways_are_asked_about_each_other_every_two_seconds_while_something_is_
     page.pass(15);
     assert_eq!(counts(&mut page, 10, [Task::Gateways]), [5]);
 }
+
+#[test]
+fn a_gateway_that_has_not_answered_is_asked_as_often_as_the_others_and_apart_from_them() {
+    for (has_missing_records, asked) in [(false, 0), (true, 6)] {
+        let mut page = settled(3, |demand| demand.has_missing_records = has_missing_records);
+        assert_eq!(counts(&mut page, 60, [Task::Records, Task::MissingRecords]), [6, asked]);
+    }
+}
