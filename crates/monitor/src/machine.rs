@@ -171,7 +171,7 @@ impl Monitor {
             finding => finding,
         };
         if stop != Finding::Absent || now.since(self.sighted) >= FIRST_LOOK || self.tracks.stopped.is_found() {
-            self.tracks.stopped.update(Key::Stopped, stop, now);
+            self.tracks.stopped.update(Key::Stopped, stop.certain_if(self.tracks.is_recorded(Key::Stopped)), now);
         }
         if self.tracks.stopped.problem().is_some() && stop != Finding::Absent {
             // What was written before a stop does not show that it is over.

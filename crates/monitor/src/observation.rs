@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use failover::{Check, Duration, FailureReason, HealthReport, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
 
 use crate::policy::{CHECKS_IN_A_ROW, SLOW_FROM};
-use crate::{Experience, Member};
+use crate::{Experience, Key, Member};
 
 #[derive(Clone, Debug)]
 pub enum Observation {
@@ -31,11 +31,10 @@ pub enum Observation {
 pub struct Recorded {
     pub down: BTreeSet<usize>,
     pub unreachable: BTreeSet<usize>,
-    pub slow: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
-    /// The lower position comes first.
-    pub cut_links: BTreeSet<(usize, usize)>,
-    /// Those among them that count as cut because they keep failing, although they may work at this moment.
+    /// The problems that they have confirmed.
+    pub problems: BTreeSet<Key>,
+    /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,
     /// Bookings keep stopping or failing.
     pub stops_recur: bool,

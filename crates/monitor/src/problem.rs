@@ -184,6 +184,13 @@ impl Finding {
     pub fn present_if(is_present: bool, fault: Fault) -> Self {
         if is_present { Self::Present(fault) } else { Self::Absent }
     }
+
+    pub const fn certain_if(self, is_certain: bool) -> Self {
+        match self {
+            Self::Present(fault) if is_certain => Self::Certain(fault),
+            finding => finding,
+        }
+    }
 }
 
 /// The course of one possible problem: absent, pending, active, clearing.

@@ -65,9 +65,10 @@ impl Tracks {
         };
         let seen = |finding| diagnosis.if_answering(node, finding);
         let isolation = self.review_isolation(node, diagnosis);
+        let isolation = isolation.certain_if(self.is_recorded(Key::CutOff(node)));
         // The record has no problems of a node in maintenance.
         let recorded = self.by_gateways.as_ref().filter(|_| !diagnosis.evidence()[node].is_planned());
-        let is_slow_at_gateways = recorded.map(|recorded| recorded.slow.contains(&node));
+        let is_slow_at_gateways = recorded.map(|recorded| recorded.problems.contains(&Key::Slow(node)));
         let slowness = diagnosis.slowness(node, is_slow_at_gateways);
         let recurs_at_gateways = self.experience.unstable_nodes.contains(&node);
         let failing_calls = match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
@@ -100,6 +101,11 @@ impl Tracks {
         self.by_gateways.as_ref().map(|recorded| recorded.of_node(node)).unwrap_or_default()
     }
 
+    /// Returns whether the gateways have seen a problem last, so that a page which finds it too need not wait.
+    pub fn is_recorded(&self, key: Key) -> bool {
+        self.by_gateways.as_ref().is_some_and(|recorded| recorded.problems.contains(&key))
+    }
+
     /// Returns whether bookings keep stopping or failing, by what this observer or the gateways have seen.
     pub fn stops_recur(&self) -> bool {
         let is_recorded = self.by_gateways.as_ref().is_some_and(|recorded| recorded.stops_recur);
@@ -125,9 +131,8 @@ impl Tracks {
 
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.
     fn is_missed(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
-        let is_recorded = |link| self.by_gateways.as_ref().is_some_and(|recorded| recorded.cut_links.contains(&link));
         let mut links = diagnosis.missed_by(node).map(|peer| (node.min(peer), node.max(peer)));
-        links.any(|link| !self.is_cut(link) && !is_recorded(link))
+        links.any(|link| !self.is_cut(link) && !self.is_recorded(Key::Link(link.0, link.1)))
     }
 
     /// Returns the finding for a silent node that was last known to run. It is not down because its witnesses have failed.
@@ -159,7 +164,10 @@ impl Tracks {
             let is_unexplained = |node: usize| self.nodes.get(node).is_some_and(|node| !node.explains_failed_tests());
             is_unexplained(link.0) && is_unexplained(link.1) && diagnosis.hides_link(*link)
         };
-        cut.extend(self.by_gateways.iter().flat_map(|recorded| &recorded.cut_links).copied().filter(is_hidden));
+        let link_of = |key: &Key| if let Key::Link(one, other) = *key { Some((one, other)) } else { None };
+        let cut_on_record: Vec<_> =
+            self.by_gateways.iter().flat_map(|recorded| &recorded.problems).filter_map(link_of).collect();
+        cut.extend(cut_on_record.iter().copied().filter(is_hidden));
 
         // A page that has opened since has to be told which links keep failing.
         let recorded = self.by_gateways.as_ref().map(|recorded| recorded.recurring_links.clone()).unwrap_or_default();
@@ -178,7 +186,7 @@ impl Tracks {
             let is_one_way = diagnosis.failing_links.contains(link)
                 && (diagnosis.reaches(link.0, link.1) || diagnosis.reaches(link.1, link.0));
             let finding = if cut.contains(link) { Finding::Present(Fault::LinkCut { is_one_way }) } else { otherwise };
-            track.update(Key::Link(link.0, link.1), finding, now);
+            track.update(Key::Link(link.0, link.1), finding.certain_if(cut_on_record.contains(link)), now);
             track.backdate(track.relapses.recurs_since());
         }
         self.links.retain(|_, track| track.is_recent());

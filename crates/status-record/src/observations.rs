@@ -24,16 +24,15 @@ impl History {
         let mut experience = Experience::default();
         for incident in self.open() {
             let nodes = positions.of_subject(incident);
+            recorded.problems.extend(incident.kind.problem(&nodes));
             match (incident.kind, &nodes[..]) {
                 (Kind::Down, _) => recorded.down.extend(nodes),
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
                 (Kind::Unstable, _) => experience.unstable_nodes.extend(nodes),
                 (Kind::Maintenance, _) => recorded.out_of_service.extend(nodes),
-                (Kind::Slow, _) => recorded.slow.extend(nodes),
                 (Kind::FailingCalls, &[node]) => {
                     experience.failing_nodes.extend(incident.failing().map(|failing| (node, failing)))
                 }
-                (Kind::LinkCut, &[one, other]) => recorded.cut_links.extend([(one.min(other), one.max(other))]),
                 (Kind::FailingBookings, _) => {
                     let since = ago(incident.lasted_ms(now_ms));
                     experience.failures = Some(Failures { since, attempts: incident.failed_attempts });

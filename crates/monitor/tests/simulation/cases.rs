@@ -117,8 +117,12 @@ fn a_cut_is_not_called_resolved_when_one_of_its_ends_fails_altogether() {
 #[test]
 fn a_page_that_opens_late_takes_from_the_gateways_only_what_it_cannot_see() {
     let mut page = with(&[(1, Hidden), (1, CutFrom(2)), (0, Killed)]);
-    let recorded =
-        Recorded { down: [0].into(), unreachable: [1].into(), cut_links: [(1, 2)].into(), ..Recorded::default() };
+    let recorded = Recorded {
+        down: [0].into(),
+        unreachable: [1].into(),
+        problems: [Key::Link(1, 2)].into(),
+        ..Recorded::default()
+    };
     page.reload();
     page.hear_of_record(recorded.clone());
     assert_eq!(faults(&page), ["stopped", "down", "unreachable", "link-cut"]);

@@ -481,3 +481,24 @@ fn a_follower_that_cannot_pass_bookings_on_has_a_cut_link_and_no_other_problem()
     assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![0, 1])]);
     assert_eq!(page.status().without(2), None);
 }
+
+/// Regression test: "5 of 5 nodes are healthy" stood above a list in which two were cut off.
+#[test]
+fn the_summary_follows_the_list_of_incidents_within_a_second() {
+    let cases = [
+        (vec![(2, Isolated)], Key::CutOff(2)),
+        (vec![(1, CutFrom(2))], Key::Link(1, 2)),
+        (vec![(1, Isolated), (2, Isolated)], Key::Stopped),
+    ];
+    for (defects, key) in cases {
+        let mut page = after(2, &[]);
+        page.cluster.defects = defects;
+        assert!((0..20).any(|_| {
+            page.pass(1);
+            page.history.open().next().is_some()
+        }));
+
+        page.pass(1);
+        assert!(problems(&page).contains(&key), "{key:?}");
+    }
+}
