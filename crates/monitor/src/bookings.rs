@@ -3,7 +3,7 @@
 //! Requests outrank checks: a node that passes its checks and fails bookings is not counted on. But some backends answer a
 //! taken seat with 500, so a node is blamed only in contrast to another that serves.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 
 use failover::{FailureReason, Timestamp};
 
@@ -56,8 +56,8 @@ pub struct Experience {
     /// The nodes that fail travellers' reads, or bookings which others serve. A page also hears of those that fail a gateway's own
     /// requests.
     pub failing_nodes: BTreeMap<usize, Failing>,
-    /// The nodes that serve at present, but have failed again and again.
-    pub unstable_nodes: BTreeSet<usize>,
+    /// The nodes that serve at present, but have failed again and again since then.
+    pub unstable_nodes: BTreeMap<usize, Timestamp>,
 }
 
 impl Experience {
@@ -166,13 +166,13 @@ impl Ledger {
         let succeeded_at = self.succeeded_at();
         let mut failing_nodes: BTreeMap<_, _> =
             self.reads.nodes().map(|node| (node, Failing::CallsOfGateway)).collect();
-        let mut unstable_nodes = BTreeSet::new();
+        let mut unstable_nodes = BTreeMap::new();
         for (node, suspect) in &mut self.suspects {
             suspect.review(succeeded_at, now);
             if suspect.is_blamed {
                 failing_nodes.entry(*node).or_insert(Failing::Bookings);
-            } else if suspect.relapses.recurs() {
-                unstable_nodes.insert(*node);
+            } else if let Some(since) = suspect.relapses.recurs_since() {
+                unstable_nodes.insert(*node, since);
             }
         }
 

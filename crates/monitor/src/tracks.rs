@@ -70,7 +70,7 @@ impl Tracks {
         let recorded = self.by_gateways.as_ref().filter(|_| !diagnosis.evidence()[node].is_planned());
         let is_slow_at_gateways = recorded.map(|recorded| recorded.problems.contains(&Key::Slow(node)));
         let slowness = diagnosis.slowness(node, is_slow_at_gateways);
-        let recurs_at_gateways = self.experience.unstable_nodes.contains(&node);
+        let recurs_at_gateways_since = self.experience.unstable_nodes.get(&node).copied();
         let failing_calls = match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
             (finding, None) => finding,
             (Finding::Present(fault), Some(_)) => Finding::Certain(fault),
@@ -91,10 +91,11 @@ impl Tracks {
         }
 
         let relapses = tracks.relapses().or_more_frequent(diagnosis.errors(node));
-        let occurrences = relapses.occurrences().max(if recurs_at_gateways { RECURS_FROM } else { 0 });
+        let occurrences = relapses.occurrences().max(if recurs_at_gateways_since.is_some() { RECURS_FROM } else { 0 });
         let instability = Finding::present_if(occurrences >= RECURS_FROM, Fault::Unstable { occurrences });
         tracks.unstable.update(Key::Unstable(node), instability, now);
         tracks.unstable.backdate(relapses.recurs_since());
+        tracks.unstable.backdate(recurs_at_gateways_since);
     }
 
     pub fn on_record(&self, node: usize) -> OnRecord {

@@ -502,3 +502,14 @@ fn the_summary_follows_the_list_of_incidents_within_a_second() {
         assert!(problems(&page).contains(&key), "{key:?}");
     }
 }
+
+#[test]
+fn a_node_that_has_failed_some_bookings_was_unstable_from_then_on_and_not_only_after_its_repair() {
+    let mut page = after(60, &[(0, Requests(Class::Bookings, Effect::Fail, 50))]);
+    let repaired_ms = calendar_ms(page.now);
+    page.cluster.defects.clear();
+    page.pass_until(|status| status.problem(Key::Unstable(0)).is_some());
+
+    let unstable = page.history.open().find(|incident| incident.kind == Kind::Unstable).expect("an incident");
+    assert!(unstable.began < repaired_ms);
+}
