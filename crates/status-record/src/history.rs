@@ -90,7 +90,8 @@ impl History {
             history.incidents.push(Incident { ended: Some(gap.end), source: Source::Gateways, ..unwatched });
         }
 
-        judge_impact(&mut history.incidents, self.began());
+        let unserved = self.times_without_sound_node();
+        judge_impact(&mut history.incidents, self.began(), &unserved);
         failover::sort::by_key(&mut history.incidents, |one| Reverse(one.began));
         history
     }
@@ -109,6 +110,24 @@ impl History {
     fn gaps(&self) -> impl Iterator<Item = Range<u64>> {
         let gaps = self.watched.iter().zip(self.watched.iter().skip(1)).map(|(one, next)| one.end..next.start);
         gaps.filter(|gap| gap.start >= self.complete_from)
+    }
+
+    /// Returns when nodes failed requests, and all others were away. Travellers who cannot load the seats make no attempt to
+    /// book, so no stop shows that none of them was served.
+    fn times_without_sound_node(&self) -> Spans {
+        let mut unsound: BTreeMap<&String, Vec<Range<u64>>> = BTreeMap::new();
+        for incident in self.incidents.iter().filter(|one| one.kind.keeps_node_from_serving()) {
+            for node in &incident.subject {
+                unsound.entry(node).or_default().push(incident.span());
+            }
+        }
+
+        let mut served = Vec::new();
+        for (node, watched) in &self.watched_nodes {
+            let unsound: Spans = unsound.remove(node).into_iter().flatten().collect();
+            served.extend(watched.without(&unsound).iter());
+        }
+        times_of(&self.incidents, &[Kind::FailingCalls]).without(&served.into_iter().collect())
     }
 
     /// Adds an incident of the browser. This many `shared` ones, which come first, are those of the gateways.
@@ -266,7 +285,7 @@ fn absorb(shared: &mut Incident, own: Incident) {
     shared.reason = own.reason.or(shared.reason.take());
 }
 
-fn judge_impact(all: &mut [Incident], record_began: Option<u64>) {
+fn judge_impact(all: &mut [Incident], record_began: Option<u64>, unserved: &Spans) {
     let stops = times_of(all, &[Kind::Stopped, Kind::FailingBookings]);
     let unwatched = times_of(all, &[Kind::Unwatched]);
     let offline = times_of(all, &[Kind::Network]);
@@ -282,7 +301,7 @@ fn judge_impact(all: &mut [Incident], record_began: Option<u64>) {
         one.impact = match one.kind {
             Kind::Network | Kind::Unwatched => Impact::Unsaid,
             _ if has_ended_in_gap || was_blind || unwatched.overlaps(one.span()) => Impact::PartlyWatched,
-            _ if one.is_open() || stops.overlaps(one.span()) => Impact::Unsaid,
+            _ if one.is_open() || stops.overlaps(one.span()) || unserved.overlaps(one.span()) => Impact::Unsaid,
             _ if one.impact == Impact::Continued => Impact::Continued,
             _ => Impact::NoStopSeen,
         };

@@ -104,6 +104,11 @@ impl Kind {
         matches!(self, Self::Down | Self::Unreachable | Self::CutOff | Self::FailingCalls | Self::Lagging | Self::Slow)
     }
 
+    /// Returns whether a traveller cannot count on its node.
+    pub const fn keeps_node_from_serving(self) -> bool {
+        matches!(self, Self::Down | Self::Unreachable | Self::CutOff | Self::FailingCalls)
+    }
+
     /// Returns whether it is the condition of each node that it names.
     pub const fn is_of_node(self) -> bool {
         !self.is_of_cluster() && !matches!(self, Self::LinkCut | Self::Gateway)
@@ -186,7 +191,7 @@ pub struct Period {
 /// What is known about bookings during an incident.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Impact {
-    /// It is too early to say, or a stop has an incident of its own.
+    /// It is too early to say, a stop has an incident of its own, or no node was sound for some of its time.
     #[default]
     Unsaid,
     PartlyWatched,

@@ -488,3 +488,23 @@ fn gateways_that_have_lost_each_other_do_not_refute_a_partition() {
     let all = shared.with_browser(&[own((CutOff, 105, 150), ""), own((CutOff, 300, 350), "")]);
     assert_eq!(Vec::from_iter(all.incidents.iter().map(fact)), [(CutOff, 105, 150), (Gateway, 100, 150)]);
 }
+
+/// Regression test: "bookings continued" over a time in which no traveller could load the seats.
+#[test]
+fn nothing_is_said_of_bookings_for_a_time_in_which_every_node_was_away_or_failed_requests() {
+    let cases = [
+        ((FailingCalls, 110, 130), Impact::Unsaid),
+        ((Down, 90, 130), Impact::Unsaid),
+        ((FailingCalls, 210, 230), Impact::Continued),
+        ((Slow, 110, 130), Impact::Continued),
+    ];
+    for (of_other_node, impact) in cases {
+        let mut record = page(&[(FailingCalls, 100, 200), of_other_node, (Watched, 1, NOW)], 0);
+        record.ended[0].booked = true;
+        record.ended[1].nodes = vec![2];
+        record.open[0].nodes = vec![1, 2];
+
+        let all = history(&[&of_page(record)]).with_browser(&[]).incidents;
+        assert_eq!(all.iter().find(|one| one.began == 100_000).map(|one| one.impact), Some(impact));
+    }
+}
