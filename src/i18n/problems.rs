@@ -23,6 +23,8 @@ texts! {
             Counted { one: t("{0} is unstable"), many: t("{0} are unstable") };
         by_gateway: Template<1> = t("La passerelle n’atteint pas {0}"), t("The gateway cannot reach {0}");
         link: Template<1> = t("La liaison entre {0} est coupée"), t("The link between {0} is cut");
+        several_links: Template<1> =
+            t("Plusieurs liaisons entre {0} sont coupées"), t("Several links between {0} are cut");
         one_way: Template<1> =
             t("La liaison entre {0} est coupée dans un sens"),
             t("The link between {0} is cut in one direction");

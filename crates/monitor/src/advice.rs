@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::observation::is_own_error;
-use crate::{Bookings, Contact, Fault, Key, NodeStatus, Problem, Status};
+use crate::{Bookings, Contact, Fault, Group, Key, NodeStatus, Problem, Status};
 
 /// The most useful comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -78,21 +78,21 @@ impl Status {
             may_be_silent: self.nodes.iter().filter(|node| node.is_member && node.is_silent()).count() >= self.needed(),
         };
 
-        let mut all: Vec<Advice> = Vec::new();
+        let mut by_remedy: BTreeMap<Remedy, Vec<Problem>> = BTreeMap::new();
         for problem in &self.problems {
-            let Some(remedy) = self.remedy(problem, majority) else { continue };
-            match all
-                .iter_mut()
-                .find(|advice| advice.remedy == remedy && advice.problems[0].fault.is_alike(problem.fault))
-            {
-                Some(advice) => {
-                    advice.nodes.extend(problem.key.nodes());
-                    advice.problems.push(*problem);
-                }
-                None => all.push(Advice { remedy, nodes: problem.key.nodes(), problems: vec![*problem] }),
+            if let Some(remedy) = self.remedy(problem, majority) {
+                by_remedy.entry(remedy).or_default().push(*problem);
             }
         }
-        failover::sort::by_key(&mut all, |advice| advice.remedy);
+
+        let mut all: Vec<Advice> = Vec::new();
+        for (remedy, problems) in by_remedy {
+            all.extend(Group::all(&problems).into_iter().map(|Group { problems, nodes }| Advice {
+                remedy,
+                nodes,
+                problems,
+            }));
+        }
 
         if self.stops_recur && all.is_empty() {
             all.push(FIND_CAUSE);

@@ -63,7 +63,7 @@ pub use policy::{
     ANSWERS_WITHIN, ASK_CLOSELY, MOST_ASKED, NEWS_TAKES, RECONNECTS_WITHIN, SILENT_FOR, USUAL_TEST_INTERVAL,
     outdated_after,
 };
-pub use problem::{Failing, Fault, Key, Problem, Subject};
+pub use problem::{Failing, Fault, Group, Key, Problem, Subject};
 pub use reads::Read;
 pub use relapses::Relapses;
 pub use report::{Peer, View, is_own_test};

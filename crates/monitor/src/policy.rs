@@ -121,6 +121,9 @@ pub const REPEATED_WITHIN: Duration = secs(20);
 /// Without a further attempt, they say nothing about the present after this time.
 pub const FAILING_IS_FORGOTTEN_AFTER: Duration = secs(600);
 
+/// More cut links than this are named together. They have one cause, and five nodes have ten of them.
+pub const MOST_NAMED_LINKS: usize = 2;
+
 /// How often a page asks while something is wrong: if its operator is looking, and otherwise.
 pub const ASK_CLOSELY: Duration = secs(1);
 pub const ASK_IN_BACKGROUND: Duration = secs(30);

@@ -1,10 +1,11 @@
 //! Problems, and their course from the first finding to the end.
 
+use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 use failover::{Duration, FailureReason, Timestamp};
 
-use crate::policy::{DISPUTED_FOR, STABLE_AFTER, holds};
+use crate::policy::{DISPUTED_FOR, MOST_NAMED_LINKS, STABLE_AFTER, holds};
 use crate::relapses::Relapses;
 
 /// Identifies a problem. The gravest sorts first.
@@ -167,6 +168,38 @@ pub struct Problem {
     pub is_relapse: bool,
     /// Since when it has no longer been found. It ends if that holds.
     pub clearing_since: Option<Timestamp>,
+}
+
+/// Problems that one sentence can name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Group {
+    pub problems: Vec<Problem>,
+    pub nodes: Vec<usize>,
+}
+
+impl Group {
+    /// Sorts problems into groups, in the order of their first ones.
+    pub fn all(problems: &[Problem]) -> Vec<Self> {
+        let is_cut = |problem: &Problem| matches!(problem.key, Key::Link(..));
+        let are_many_cut = problems.iter().filter(|problem| is_cut(problem)).count() > MOST_NAMED_LINKS;
+        let belong_together = |one: &Problem, other: &Problem| {
+            one.fault.is_alike(other.fault) || (are_many_cut && is_cut(one) && is_cut(other))
+        };
+
+        let mut groups: Vec<Vec<Problem>> = Vec::new();
+        for problem in problems {
+            match groups.iter_mut().find(|group| belong_together(&group[0], problem)) {
+                Some(group) => group.push(*problem),
+                None => groups.push(vec![*problem]),
+            }
+        }
+        groups.into_iter().map(Self::of).collect()
+    }
+
+    fn of(problems: Vec<Problem>) -> Self {
+        let nodes: BTreeSet<usize> = failover::sort::collect(problems.iter().flat_map(|problem| problem.key.nodes()));
+        Self { problems, nodes: nodes.into_iter().collect() }
+    }
 }
 
 /// What the evidence says about a possible problem.

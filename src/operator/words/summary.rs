@@ -1,6 +1,6 @@
 //! The condition of the cluster in words: what it means for travellers, every node that has a problem, and what to do.
 
-use monitor::{Bookings, Contact, Failing, Fault, Key, NodeStatus, Problem, Sight, Status, Subject};
+use monitor::{Bookings, Contact, Failing, Fault, Group, Key, NodeStatus, Problem, Sight, Status, Subject};
 
 use super::advice::is_in_title;
 use super::{names, with_article};
@@ -103,16 +103,9 @@ pub fn fraction(status: &Status) -> String {
 
 /// Returns a sentence for each kind of problem of nodes and links.
 pub fn name_problems(all: &[Problem]) -> Vec<String> {
-    let mut groups: Vec<(Fault, Vec<usize>)> = Vec::new();
-    for problem in
-        all.iter().filter(|problem| problem.key.subject() != Subject::Cluster || problem.key == Key::UnlistedDown)
-    {
-        match groups.iter_mut().find(|(fault, _)| fault.is_alike(problem.fault)) {
-            Some((_, nodes)) => nodes.extend(problem.key.nodes()),
-            None => groups.push((problem.fault, problem.key.nodes())),
-        }
-    }
-    groups.iter().map(|(fault, nodes)| statement(*fault, nodes) + ".").collect()
+    let is_of_nodes = |problem: &Problem| problem.key.subject() != Subject::Cluster || problem.key == Key::UnlistedDown;
+    let of_nodes: Vec<Problem> = all.iter().copied().filter(is_of_nodes).collect();
+    Group::all(&of_nodes).iter().map(|group| statement(group.problems[0].fault, &group.nodes) + ".").collect()
 }
 
 /// Returns what the page of a node adds to the remedy for a fault.
@@ -206,6 +199,7 @@ pub(super) fn statement(fault: Fault, nodes: &[usize]) -> String {
         Fault::Lagging { .. } => about(problems().lagging, nodes),
         Fault::Unstable { .. } => about(problems().unstable, nodes),
         Fault::Slow(_) => about(text.slow, nodes),
+        Fault::LinkCut { .. } if nodes.len() > 2 => problems().several_links.fill([&with_article(nodes)]),
         Fault::LinkCut { is_one_way: true } => problems().one_way.fill([&with_article(nodes)]),
         Fault::LinkCut { is_one_way: false } => problems().link.fill([&with_article(nodes)]),
         Fault::OtherCluster => about(text.other_cluster, nodes),
@@ -445,5 +439,13 @@ mod tests {
         nodes.iter_mut().for_each(|node| node.sole_tester = Some(0));
         let doubt = |index: usize| english(|| doubt_about_sole_tester(index, &nodes[index]).unwrap_or_default());
         assert_eq!([doubt(2), doubt(1)], ["If node 2 works, check its link to node 0, which alone tests it.", ""]);
+    }
+
+    #[test]
+    fn more_than_two_cut_links_share_a_sentence() {
+        let cuts = [(0, 1), (0, 2), (1, 2)]
+            .map(|(one, other)| problem(Key::Link(one, other), Fault::LinkCut { is_one_way: one == 0 }));
+        assert_eq!(name_problems(&cuts[..2]).len(), 2);
+        assert_eq!(english(|| name_problems(&cuts).concat()), "Several links between nodes 0, 1 and 2 are cut.");
     }
 }

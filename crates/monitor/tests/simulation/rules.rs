@@ -513,3 +513,15 @@ fn a_node_that_has_failed_some_bookings_was_unstable_from_then_on_and_not_only_a
     let unstable = page.history.open().find(|incident| incident.kind == Kind::Unstable).expect("an incident");
     assert!(unstable.began < repaired_ms);
 }
+
+#[test]
+fn more_than_two_cut_links_have_one_remedy() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.cluster.defects = vec![(1, CutFrom(2)), (3, CutFrom(4))];
+    page.pass(30);
+    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![1, 2]), (Remedy::RepairLink, vec![3, 4])]);
+
+    page.cluster.defects.push((2, CutFrom(3)));
+    page.pass(30);
+    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![1, 2, 3, 4])]);
+}
