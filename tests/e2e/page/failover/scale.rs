@@ -69,6 +69,22 @@ impl Crowd {
         }
         self.browser.wait_for_element(&healthy).await;
     }
+
+    /// Checks all nodes, and returns how many milliseconds that took. `window.begin` is when it began.
+    pub async fn round(&self) -> f64 {
+        let begin = "window.begin = performance.now(); \
+            window.round = apiService.performHealthCheck().then(() => performance.now() - window.begin)";
+        self.browser.run(begin).await;
+
+        // A round over hanging nodes may outlast the driver's limit for one script.
+        let end = "return await Promise.race([window.round, new Promise(done => setTimeout(done, 20000))])";
+        for _ in 0..3 {
+            if let Some(took) = self.browser.run_async(end).await.as_f64() {
+                return took;
+            }
+        }
+        panic!("the round has not ended within a minute");
+    }
 }
 
 async fn states(browser: &Browser) -> Vec<String> {
@@ -145,13 +161,7 @@ async fn a_round_of_hanging_nodes_ends_and_the_page_stays_quick() {
     // A check that was in flight when the nodes began to hang is still answered, so the first round may miss some.
     let mut found = Vec::new();
     for _ in 0..3 {
-        let took = crowd
-            .browser
-            .run_async(
-                "const t = performance.now(); await window.apiService.performHealthCheck(); return performance.now() - t",
-            )
-            .await;
-        println!("a round over 999 hanging nodes took {} ms", took.as_f64().expect("the round ends").round());
+        println!("a round over 999 hanging nodes took {} ms", crowd.round().await.round());
         found = states(&crowd.browser).await;
         if found[1..].iter().all(|state| state != "healthy") {
             break;

@@ -233,10 +233,9 @@ async fn a_thousand_nodes() {
     let at_start =
         number(&browser.run("window.begin = 0; return Math.max(0, ...window.longTasks.map(task => task.ms))").await);
     print("1,000 nodes: longest task of the load", at_start, "ms", None);
-    let round = "window.begin = performance.now(); await apiService.performHealthCheck(); return performance.now() - window.begin";
     let failed = "return (await apiService.journal()).filter(entry => entry.kind === 'node-changed' && entry.to === 'failed').length";
     let before = number(&browser.run_async(failed).await);
-    let took = number(&browser.run_async(round).await);
+    let took = crowd.round().await;
     print("1,000 nodes: a round over healthy ones (goal: 10 s)", took, "ms", None);
     print(
         "1,000 nodes: longest task of that round (goal: 50 ms)",
@@ -264,12 +263,7 @@ async fn a_thousand_nodes() {
         None,
     );
     (0..COUNT - 1).for_each(|index| crowd.nodes.behave(index, NodeBehaviour::Hanging));
-    // Such a round may outlast the driver's limit for one script.
-    browser.run(&format!("window.round = (async () => {{ {round} }})()")).await;
-    for _ in 0..3 {
-        browser.run_async("await Promise.race([window.round, new Promise(done => setTimeout(done, 20000))])").await;
-    }
-    let took = number(&browser.run_async("return await window.round").await);
+    let took = crowd.round().await;
     print("1,000 nodes: a round over hanging ones (goal: 15 s)", took, "ms", None);
     print("1,000 nodes: longest task of that round (goal: 50 ms)", number(&browser.run(longest).await), "ms", None);
 }
