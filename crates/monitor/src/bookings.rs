@@ -16,8 +16,12 @@ use crate::relapses::Relapses;
 use crate::streak::Streak;
 use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
 
-/// How many failed attempts wait to be served by another node, and how many times of success are kept.
-const MOST_REMEMBERED: usize = 256;
+/// How many times of success are kept.
+const MOST_SUCCESSES: usize = 256;
+/// How many failed and how many served bookings are kept, to find those that were both. Gateways need two seconds to compare them.
+const MOST_BOOKINGS: usize = 4_096;
+/// How many failed ones the other gateways are asked about.
+const MOST_IN_QUESTION: usize = 32;
 
 /// An attempt to book that has ended at a node. One that is refused, as for a taken seat, says nothing and is left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,6 +81,8 @@ pub struct Ledger {
     /// The nodes that have failed an attempt lately.
     suspects: BTreeMap<usize, Suspect>,
     unserved: VecDeque<Unserved>,
+    /// The latest bookings that have succeeded here, each with its node.
+    served: VecDeque<(u64, usize)>,
     reads: FailedReads,
     /// When bookings have succeeded lately, the oldest first.
     successes: VecDeque<Timestamp>,
@@ -152,11 +158,34 @@ impl Ledger {
     /// Records that a booking has succeeded at this time, through any gateway.
     pub fn hear_of_success(&mut self, at: Timestamp) {
         if self.succeeded_at() < Some(at) {
-            remember(&mut self.successes, at);
+            remember(&mut self.successes, at, MOST_SUCCESSES);
         }
         self.lost_at.take_if(|lost| *lost <= at);
         self.streak.succeed(at);
         self.explained.succeed(at);
+    }
+
+    /// Returns the latest bookings that have failed here. Pages reach each node through a gateway of its own, so another one may
+    /// have seen them succeed.
+    pub fn unserved(&self) -> Vec<u64> {
+        self.unserved.iter().rev().take(MOST_IN_QUESTION).map(|failed| failed.booking).collect()
+    }
+
+    /// Returns the node at which a recent booking has succeeded through this gateway.
+    pub fn served_by(&self, booking: u64) -> Option<usize> {
+        self.served.iter().rfind(|(served, _)| *served == booking).map(|(_, node)| *node)
+    }
+
+    /// Records that a node has served a booking, through any gateway. It was sound, so its failures at other nodes were real.
+    pub fn hear_of_served(&mut self, booking: u64, node: usize) {
+        self.unserved.retain(|failed| {
+            let is_served = failed.booking == booking;
+            // An attempt that was lost to an outage may end long after that.
+            if is_served && failed.node != node && failed.began > self.outage_at {
+                self.suspects.entry(failed.node).or_default().contrast(failed);
+            }
+            !is_served
+        });
     }
 
     /// Returns what follows. Travellers are spread over the gateways, whose failures in a row add up to `everywhere`.
@@ -237,7 +266,11 @@ impl Ledger {
 
         if let Some(booking) = attempt.booking {
             let follows = self.successes.iter().copied().rfind(|at| *at <= attempt.began);
-            remember(&mut self.unserved, Unserved { booking, node, began: attempt.began, follows, at: now });
+            remember(
+                &mut self.unserved,
+                Unserved { booking, node, began: attempt.began, follows, at: now },
+                MOST_BOOKINGS,
+            );
         }
     }
 
@@ -253,14 +286,10 @@ impl Ledger {
             suspect.serve(now);
         }
 
-        // The booking was sound, so its failures were real. But an attempt that was lost to an outage may end long after that.
-        self.unserved.retain(|failed| {
-            let is_served = Some(failed.booking) == booking;
-            if is_served && failed.node != node && failed.began > self.outage_at {
-                self.suspects.entry(failed.node).or_default().contrast(failed);
-            }
-            !is_served
-        });
+        if let Some(booking) = booking {
+            remember(&mut self.served, (booking, node), MOST_BOOKINGS);
+            self.hear_of_served(booking, node);
+        }
     }
 }
 
@@ -322,8 +351,8 @@ impl Suspect {
     }
 }
 
-fn remember<T>(recent: &mut VecDeque<T>, newest: T) {
-    if recent.len() == MOST_REMEMBERED {
+fn remember<T>(recent: &mut VecDeque<T>, newest: T, most: usize) {
+    if recent.len() == most {
         recent.pop_front();
     }
     recent.push_back(newest);

@@ -7,9 +7,10 @@ use std::time::{Duration, Instant};
 
 use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
-use axum::http::{Method, Response, StatusCode};
+use axum::http::{HeaderValue, Method, Response, StatusCode};
 use monitor::{ANSWERS_WITHIN, Outcome, Read};
 use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
 
 use crate::{clock, headers, locked};
 
@@ -37,11 +38,17 @@ impl AddAssign for Attempts {
 }
 
 /// What a gateway tells the others, because a page repeats a failed attempt at any of them.
-#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Latest {
     pub succeeded_ms_ago: Option<u64>,
     pub failed_in_a_row: u32,
+    /// The digests of bookings that have just failed here.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unserved: Vec<u64>,
+    /// Those that have failed at another gateway and succeeded here, each with the key of its node.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub served: Vec<(u64, String)>,
 }
 
 /// The attempts at one node that the observer has not taken yet.
@@ -87,10 +94,14 @@ impl<'a> Attempt<'a> {
             return None;
         }
 
-        let caller = head.headers.get(AUTHORIZATION).map(|token| HASHER.hash_one(token));
+        let token = head.headers.get(AUTHORIZATION).map(HeaderValue::as_bytes);
+        let caller = token.map(|token| HASHER.hash_one(token));
         let order = HASHER.hash_one((caller, body));
         // With the rest in it, a client cannot have a node blamed by sending it a faulty request under the key of a sound one.
-        let booking = head.headers.get("idempotency-key").map(|key| HASHER.hash_one((key, call, order)));
+        let booking = head
+            .headers
+            .get("idempotency-key")
+            .map(|key| digest([key.as_bytes(), call.as_bytes(), token.unwrap_or_default(), body]));
         Some(Self { tally, booking, caller, order, began: Instant::now(), page_timeout, end: End::Open })
     }
 
@@ -183,6 +194,18 @@ impl Drop for Reading<'_> {
             tally.reads.push((self.read, outcome));
         }
     }
+}
+
+/// Returns a number that is the same at every gateway, and may be published because it tells nothing about its parts.
+fn digest(parts: [&[u8]; 4]) -> u64 {
+    let mut hash = Sha256::new();
+    for part in parts {
+        hash.update((part.len() as u64).to_be_bytes());
+        hash.update(part);
+    }
+
+    // Any reader of JSON keeps 48 bits of a number.
+    hash.finalize()[..6].iter().fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 
 /// Returns for how long a page is seen to wait. It starts its timer before its request arrives here, and people do not sit out

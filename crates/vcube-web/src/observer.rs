@@ -36,6 +36,8 @@ struct Run {
     nodes: Vec<(String, NodeAddress)>,
     monitor: Monitor,
     ledger: Ledger,
+    /// The bookings that the other gateways have asked about and that have succeeded here, each with the key of its node.
+    served: Vec<(u64, String)>,
     reviewed: Timestamp,
 }
 
@@ -45,8 +47,19 @@ impl Run {
             nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
             monitor: Monitor::new(nodes.len(), clock::now()),
             ledger: Ledger::default(),
+            served: Vec::new(),
             reviewed: clock::now(),
         }
+    }
+
+    /// Finds out which bookings have failed at one gateway and succeeded at another.
+    fn compare_bookings(&mut self, nodes: &[Node], siblings: &[Sibling]) {
+        for (booking, node) in siblings.iter().flat_map(|sibling| sibling.served(nodes)) {
+            self.ledger.hear_of_served(booking, node);
+        }
+
+        let with_node = |booking| Some((booking, nodes[self.ledger.served_by(booking)?].key.clone()));
+        self.served = siblings.iter().flat_map(Sibling::unserved).filter_map(with_node).collect();
     }
 
     fn goes_on(&self, nodes: &[Node], now: Timestamp) -> bool {
@@ -72,7 +85,12 @@ impl Observer {
     /// Returns `None` unless the record is published.
     pub fn latest_bookings(&self) -> Option<Latest> {
         let succeeded_ms_ago = self.booked_at.map(|at| clock::now().since(at).as_millis() as u64);
-        self.record.is_some().then(|| Latest { succeeded_ms_ago, failed_in_a_row: self.run.ledger.failed_in_a_row() })
+        self.record.is_some().then(|| Latest {
+            succeeded_ms_ago,
+            failed_in_a_row: self.run.ledger.failed_in_a_row(),
+            unserved: self.run.ledger.unserved(),
+            served: self.run.served.clone(),
+        })
     }
 
     /// Returns `None` without a record.
@@ -119,6 +137,7 @@ impl Observer {
         if let Some(at) = booked_at {
             self.run.ledger.hear_of_success(at);
         }
+        self.run.compare_bookings(nodes, siblings);
 
         let everywhere = siblings.iter().map(Sibling::failed_in_a_row).fold(0, u32::saturating_add);
         let mut observations = observe(nodes, siblings);
@@ -237,7 +256,7 @@ mod tests {
             let siblings = [Sibling::at("http://one"), Sibling::at("http://other")];
             let later = clock::now() + Duration::from_secs(3_600);
             for ((sibling, failed_in_a_row), succeeded_ms_ago) in siblings.iter().zip(failed).zip([Some(0), None]) {
-                sibling.hear(Some(State::Up), Latest { succeeded_ms_ago, failed_in_a_row }, later);
+                sibling.hear(Some(State::Up), Latest { succeeded_ms_ago, failed_in_a_row, ..Latest::default() }, later);
             }
 
             let mut observer = Observer::new(None);

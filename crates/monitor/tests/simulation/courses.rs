@@ -45,8 +45,17 @@ fn a_node_that_fails_half_of_its_checks_is_not_taken_to_fail_calls() {
     ];
 
     let seed = 18_023_498_811_609_712_605;
-    tell(&Story { size: 3, gateways: 0, is_terse: false, seed, faults, has_mistakes: false, colleague_opens: None })
-        .expect("all holds");
+    tell(&Story {
+        size: 3,
+        gateways: 0,
+        is_terse: false,
+        is_spread: false,
+        seed,
+        faults,
+        has_mistakes: false,
+        colleague_opens: None,
+    })
+    .expect("all holds");
 }
 
 #[test]
@@ -62,8 +71,17 @@ fn a_node_that_returns_is_not_counted_on_before_it_has_served_a_call() {
     ];
 
     let seed = 5_763_639_413_479_542_815;
-    tell(&Story { size: 3, gateways: 0, is_terse: false, seed, faults, has_mistakes: false, colleague_opens: None })
-        .expect("all holds");
+    tell(&Story {
+        size: 3,
+        gateways: 0,
+        is_terse: false,
+        is_spread: false,
+        seed,
+        faults,
+        has_mistakes: false,
+        colleague_opens: None,
+    })
+    .expect("all holds");
 }
 
 #[test]
@@ -73,8 +91,17 @@ fn stops_that_keep_returning_have_no_all_clear_because_some_are_too_short_for_an
     let faults = [3, 0, 1, 2].map(freezing).into();
 
     let seed = 551_322_516_505_062_804;
-    tell(&Story { size: 4, gateways: 1, is_terse: true, seed, faults, has_mistakes: true, colleague_opens: None })
-        .expect("all holds");
+    tell(&Story {
+        size: 4,
+        gateways: 1,
+        is_terse: true,
+        is_spread: false,
+        seed,
+        faults,
+        has_mistakes: true,
+        colleague_opens: None,
+    })
+    .expect("all holds");
 }
 
 #[test]
@@ -86,8 +113,17 @@ fn bookings_have_not_resumed_when_one_node_returns_just_as_another_freezes() {
     ];
 
     let seed = 13_584_276_948_874_553_530;
-    tell(&Story { size: 3, gateways: 0, is_terse: true, seed, faults, has_mistakes: false, colleague_opens: None })
-        .expect("all holds");
+    tell(&Story {
+        size: 3,
+        gateways: 0,
+        is_terse: true,
+        is_spread: false,
+        seed,
+        faults,
+        has_mistakes: false,
+        colleague_opens: None,
+    })
+    .expect("all holds");
 }
 
 fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {

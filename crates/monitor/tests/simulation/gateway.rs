@@ -7,7 +7,7 @@ use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{Attempt, Ledger, Monitor, NodeFacts, Observation, Outcome, Reply, SILENT_FOR, Status};
 use status_record::{Agreement, Attempts, Entry, Incident, Kind, Moment, Positions, Recorder};
 
-use crate::cluster::{Cluster, Effect, Request};
+use crate::cluster::{Cluster, Defect, Effect, Request};
 use crate::dice::luck;
 use crate::page::SECOND;
 
@@ -112,6 +112,26 @@ impl Gateway {
         let order = u64::MAX - now.as_millis();
         let attempt = Attempt { booking: Some(order), order, began: now, outcome: Outcome::Failed };
         self.attempts.extend(cluster.nodes().map(|node| (now, node, attempt)));
+    }
+
+    /// Moves the attempts at each node to the gateway through which pages reach it.
+    pub fn spread_attempts(all: &mut [Self], cluster: &Cluster) {
+        for attempt @ (_, node, _) in std::mem::take(&mut all[0].attempts) {
+            let own = node % all.len();
+            let gateway = if cluster.has(node, Defect::HiddenFrom(own)) { 0 } else { own };
+            all[gateway].attempts.push(attempt);
+        }
+    }
+
+    /// Lets each ask the others about the bookings that have failed at it.
+    pub fn compare_bookings(all: &mut [Self]) {
+        for asking in 0..all.len() {
+            for booking in all[asking].ledger.unserved() {
+                if let Some(node) = all.iter().find_map(|other| other.ledger.served_by(booking)) {
+                    all[asking].ledger.hear_of_served(booking, node);
+                }
+            }
+        }
     }
 
     /// Begins the checks that are due.

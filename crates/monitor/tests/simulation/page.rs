@@ -20,6 +20,8 @@ pub struct Page {
     pub cluster: Cluster,
     /// A traveller books through the first one every second.
     pub gateways: Vec<Gateway>,
+    /// The attempts at each node go through a gateway of its own instead.
+    pub is_spread: bool,
     /// Their records, as of the last time that they were read.
     pub history: History,
     pub core: Failover,
@@ -60,6 +62,7 @@ impl Page {
         Self {
             cluster,
             gateways: Vec::new(),
+            is_spread: false,
             history: History::default(),
             core: Failover::new(&urls, Policy::default(), seed, now),
             now,
@@ -192,6 +195,11 @@ impl Page {
         let first = (self.now.as_millis() / 1_000) as usize % self.cluster.nodes().len();
         if let Some(gateway) = self.gateways.first_mut() {
             gateway.book(&self.cluster, first, self.now);
+        }
+
+        if self.is_spread {
+            Gateway::spread_attempts(&mut self.gateways, &self.cluster);
+            Gateway::compare_bookings(&mut self.gateways);
         }
 
         let anywhere = self.gateways.iter().filter_map(Gateway::booked_at).max();

@@ -525,3 +525,16 @@ fn more_than_two_cut_links_have_one_remedy() {
     page.pass(30);
     assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![1, 2, 3, 4])]);
 }
+
+/// Regression test: no gateway saw both the failure and the success of a booking, and the page said that all was well.
+#[test]
+fn a_node_is_blamed_for_bookings_that_another_has_taken_through_another_gateway() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.gateways = (0..3).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+    page.is_spread = true;
+    page.pass(20);
+    page.cluster.defects.push((0, Requests(Class::Bookings, Effect::Fail, 50)));
+    page.pass(45);
+
+    assert_eq!(problems(&page), [Key::FailingCalls(0)]);
+}

@@ -11,6 +11,8 @@ pub struct Story {
     pub gateways: usize,
     /// The nodes report only that they are up, like those of an older backend.
     pub is_terse: bool,
+    /// Travellers reach each node through a gateway of its own, as pages do. Otherwise all use the first one.
+    pub is_spread: bool,
     pub seed: u64,
     pub faults: Vec<Fault>,
     /// A traveller keeps trying a taken seat, which this backend answers with 500.
@@ -130,7 +132,8 @@ pub fn stories() -> impl Strategy<Value = Story> {
             let refuses_calls =
                 |fault: &Fault| matches!(fault.defect, Defect::Requests(Class::Calls, Effect::Refuse, _));
             let colleague_opens = colleague_opens.filter(|_| !faults.iter().any(refuses_calls));
-            Story { size, gateways, is_terse: false, seed, faults, has_mistakes, colleague_opens }
+            let is_spread = gateways > 1 && seed.is_multiple_of(2);
+            Story { size, gateways, is_terse: false, is_spread, seed, faults, has_mistakes, colleague_opens }
         })
     })
 }

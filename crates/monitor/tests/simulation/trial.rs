@@ -85,6 +85,7 @@ impl<'a> Trial<'a> {
         cluster.is_terse = story.is_terse;
         let mut page = Page::open(cluster, story.seed, Timestamp::from_millis(1_000));
         page.gateways = (0..story.gateways).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+        page.is_spread = story.is_spread;
         page.pass(15);
         Self {
             story,
@@ -207,10 +208,11 @@ impl<'a> Trial<'a> {
         cluster
     }
 
-    /// Returns the pages, and the gateway through which people book.
+    /// Returns the pages, and the gateway through which all people book, if there is one.
     fn observers(&self) -> impl Iterator<Item = (&'static str, &Status)> {
         let colleague = self.colleague.as_ref().map(|page| ("colleague", page.status()));
-        let gateway = self.page.gateways.first().map(|first| ("gateway", first.status()));
+        let gateway =
+            self.page.gateways.first().filter(|_| !self.story.is_spread).map(|first| ("gateway", first.status()));
         [("page", self.page.status())].into_iter().chain(colleague).chain(gateway)
     }
 

@@ -39,6 +39,8 @@ struct Known {
     out_since: Option<Timestamp>,
     booked_at: Option<Timestamp>,
     failed_in_a_row: u32,
+    unserved: Vec<u64>,
+    served: Vec<(u64, String)>,
     clocks: Option<Heard>,
     /// Its keys, each with the address at which this gateway reaches that machine. They outlast its loss, as its pages do.
     keys: Vec<(String, NodeAddress)>,
@@ -113,8 +115,19 @@ impl Sibling {
     /// Returns whether it reached this node when it was last checked, possibly under another key.
     pub fn reaches(&self, node: &Node) -> bool {
         let known = locked(&self.known);
-        let aliases = known.keys.iter().filter(|(_, address)| *address == node.upstream.address).map(|(key, _)| key);
-        known.finding.nodes == Agreement::Same && aliases.chain([&node.key]).any(|key| known.answering.contains(key))
+        known.answering.iter().any(|key| known.means(key, node))
+    }
+
+    /// Returns the bookings that have just failed there.
+    pub fn unserved(&self) -> Vec<u64> {
+        locked(&self.known).unserved.clone()
+    }
+
+    /// Returns the bookings that have failed at some gateway and succeeded there, each with its position among these `nodes`.
+    pub fn served(&self, nodes: &[Node]) -> Vec<(u64, usize)> {
+        let known = locked(&self.known);
+        let position = |key| nodes.iter().position(|node| known.means(key, node));
+        known.served.iter().filter_map(|(booking, key)| Some((*booking, position(key)?))).collect()
     }
 
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, which have these `addresses`, and
@@ -166,6 +179,12 @@ impl Sibling {
 }
 
 impl Known {
+    /// Returns whether the other gateway means this node by a key.
+    fn means(&self, key: &str, node: &Node) -> bool {
+        let is_alias = || self.keys.iter().any(|(alias, address)| alias == key && *address == node.upstream.address);
+        self.finding.nodes == Agreement::Same && (key == node.key || is_alias())
+    }
+
     /// Records a check. A gateway that was up is lost after two failures in a row.
     fn record(&mut self, finding: Option<Finding>, bookings: Option<Latest>, began: Timestamp) {
         let Some(finding) = finding else {
@@ -175,16 +194,18 @@ impl Known {
             }
             self.failing_since.get_or_insert(began);
             self.failed_in_a_row = 0;
+            self.unserved.clear();
             return;
         };
 
-        let Latest { succeeded_ms_ago, failed_in_a_row } =
+        let Latest { succeeded_ms_ago, failed_in_a_row, unserved, served } =
             bookings.filter(|_| finding.nodes != Agreement::OtherNodes).unwrap_or_default();
         let booked_at = succeeded_ms_ago.map(|ms| began.saturating_sub(Duration::from_millis(ms)));
         let out_since = (finding.state != State::Up).then(|| self.out_since.unwrap_or(began));
         let keys = std::mem::take(&mut self.keys);
         let clocks = self.clocks;
-        *self = Self { finding, out_since, booked_at, failed_in_a_row, clocks, keys, ..Self::default() };
+        *self =
+            Self { finding, out_since, booked_at, failed_in_a_row, unserved, served, clocks, keys, ..Self::default() };
     }
 
     /// Takes the `keys` that the last check has brought, if it has shown that they are those of the nodes at these `addresses`.
@@ -286,12 +307,12 @@ mod tests {
 
     #[test]
     fn the_bookings_of_a_gateway_count_only_with_the_same_nodes_and_its_failures_only_while_it_answers() {
-        let bookings = Some(Latest { succeeded_ms_ago: Some(3_000), failed_in_a_row: 4 });
+        let bookings = Some(Latest { succeeded_ms_ago: Some(3_000), failed_in_a_row: 4, ..Latest::default() });
         let mut known = Known::default();
         let mut after = |nodes: Option<Agreement>| {
             known.record(
                 nodes.map(|nodes| Finding { state: State::Up, nodes, ..Finding::default() }),
-                bookings,
+                bookings.clone(),
                 second(10),
             );
             (known.booked_at, known.failed_in_a_row)
@@ -356,7 +377,7 @@ mod tests {
     #[tokio::test]
     async fn a_check_takes_the_bookings_and_the_clocks_that_another_gateway_reports_and_a_reload_keeps_them() {
         let own = gateway(&configuration("http://a", "")).lineup();
-        let bookings = Latest { succeeded_ms_ago: Some(0), failed_in_a_row: 4 };
+        let bookings = Latest { succeeded_ms_ago: Some(0), failed_in_a_row: 4, ..Latest::default() };
         let report = crate::siblings::report(&[], &own, Some(bookings), Some(Clocks::own(7)));
         let settings = configuration("http://a", &serve(axum::Router::new().fallback(axum::Json(report))).await);
         let first = gateway(&settings);

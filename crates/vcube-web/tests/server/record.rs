@@ -89,6 +89,27 @@ async fn a_booking_that_is_answered_with_a_web_page_or_in_part_has_failed() {
 }
 
 #[tokio::test]
+async fn a_node_fails_bookings_if_they_then_succeed_at_another_node_through_another_gateway() {
+    let health = |id: u64| json!({ "nodeId": id, "quorum": true });
+    let (failing, working) = (booking(500, health(0)).await, booking(201, health(1)).await);
+    let [one, other] = [free_address(), free_address()];
+    let options =
+        format!("--node http://{failing} --node http://{working} --gateway http://{one} --gateway http://{other}");
+    let [one, other] = [one, other].map(|address| Running::start(&format!("{options} --listen {address}")));
+    one.wait_for_log("is up").await;
+
+    // The attempts of one order are too few to be blamed for their number alone.
+    let mut keys = 0..;
+    let book = async || {
+        let key = keys.next().unwrap().to_string();
+        one.ask("POST /node/0/reservations/", &[("idempotency-key", &key)]).await;
+        other.ask("POST /node/1/reservations/", &[("idempotency-key", &key)]).await;
+        open(&one, Kind::FailingCalls).await
+    };
+    assert_eq!(eventually("a node that fails bookings", book).await.nodes, [0]);
+}
+
+#[tokio::test]
 async fn failing_bookings_are_counted_leave_the_probes_alone_and_end_with_a_success_at_any_gateway() {
     let (failing, working) = (booking(500, json!({})).await, booking(201, json!({})).await);
     let [one, other] = [free_address(), free_address()];
