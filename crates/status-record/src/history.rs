@@ -58,6 +58,8 @@ impl History {
             }
         }
         incidents.retain(|one| one.span().end >= complete_from || one.kind.is_of_bookings());
+        // A node is slow only after seconds. Less remains if one gateway alone found it so, and was the last to see it die.
+        incidents.retain(|one| one.kind != Kind::Slow || one.lasted_ms(OPEN) >= TOLERANCE_MS);
         incidents.retain_mut(|one| outlasts_bookings(one, &witnesses));
 
         let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();

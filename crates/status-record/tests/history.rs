@@ -508,3 +508,9 @@ fn nothing_is_said_of_bookings_for_a_time_in_which_every_node_was_away_or_failed
         assert_eq!(all.iter().find(|one| one.began == 100_000).map(|one| one.impact), Some(impact));
     }
 }
+
+#[test]
+fn a_node_that_is_slow_for_one_gateway_alone_was_not_slow_in_the_moment_of_its_death() {
+    let slow = gateway(&[(Watched, 1, NOW), (Slow, 50, 101), (Down, 101, 200)]);
+    assert_eq!(facts(&[&slow, &gateway(&[(Watched, 1, NOW), (Down, 100, 200)])]), [(Down, 101, 200)]);
+}
