@@ -2,7 +2,7 @@
 //! another. The browser is one more witness: it adds what only it knows, and refutes nothing.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crate::clock::middle;
@@ -20,6 +20,8 @@ pub struct History {
     pub incidents: Vec<Incident>,
     /// The open cuts of links that keep failing. The merge has joined their occurrences.
     pub recurring_links: Vec<Incident>,
+    /// The nodes that all gateways which answer miss now, although they hear that another one reaches them. That is no incident.
+    pub reached_elsewhere: BTreeSet<String>,
     /// Whether any gateway has a record.
     pub is_shared: bool,
     /// When any gateway was watching.
@@ -63,9 +65,12 @@ impl History {
         incidents.retain_mut(|one| outlasts_bookings(one, &witnesses));
 
         let recurring_links = witnesses.iter().flat_map(Witness::recurring_links).cloned().collect();
+        let answering = witnesses.iter().zip(replicas).filter(|(_, replica)| !replica.is_lost());
+        let missed = answering.map(|(witness, _)| witness.missed_only_here());
         Self {
             incidents,
             recurring_links,
+            reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             is_shared: !replicas.is_empty(),
             watched,
             watched_nodes,

@@ -41,6 +41,9 @@ impl History {
             }
         }
 
+        // The page has no way to the gateway that reaches them.
+        recorded.unreachable.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
+
         for cut in &self.recurring_links {
             if let [one, other] = positions.of_subject(cut)[..] {
                 recorded.recurring_links.insert((one.min(other), one.max(other)));

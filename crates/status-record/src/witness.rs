@@ -85,6 +85,12 @@ impl Witness {
         })
     }
 
+    /// Returns the nodes that it misses now, although it hears that another gateway reaches them.
+    pub fn missed_only_here(&self) -> BTreeSet<String> {
+        let refuted = self.incidents.values().flatten().filter(|one| one.kind == Kind::Down && one.is_refuted);
+        failover::sort::collect(refuted.filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned())
+    }
+
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. For a stop,
     /// the other has `missed` these nodes.
     pub fn refutes(&self, topic: &Topic, missed: &[String], is_lasting: bool) -> Spans {

@@ -514,3 +514,16 @@ fn a_node_that_is_slow_for_one_gateway_alone_was_not_slow_in_the_moment_of_its_d
     let slow = gateway(&[(Watched, 1, NOW), (Slow, 50, 101), (Down, 101, 200)]);
     assert_eq!(facts(&[&slow, &gateway(&[(Watched, 1, NOW), (Down, 100, 200)])]), [(Down, 101, 200)]);
 }
+
+#[test]
+fn a_node_that_only_the_gateway_of_a_page_misses_is_unreachable_for_that_page() {
+    let mut blind = page(&[(Watched, 1, NOW), (Down, 100, NOW)], 0);
+    blind.open[1].refuted = true;
+    let blind = of_page(blind);
+    assert!(history(&[&blind, &gateway(&[(Watched, 1, NOW)])]).reached_elsewhere.is_empty());
+
+    let observations = history(&[&blind]).observations(&words("a b c"), None, NOW * 1_000, Default::default());
+
+    let [_, monitor::Observation::Recorded(Some(recorded))] = &observations[..] else { panic!("{observations:?}") };
+    assert_eq!((&recorded.down, &recorded.unreachable), (&[].into(), &[1].into()));
+}
