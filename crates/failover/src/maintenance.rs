@@ -5,7 +5,7 @@
 //! is usable again, without probation.
 //!
 //! Three sources can name a node, and any one is enough: its own responses or those of its gateway, the list of ids in the health
-//! report of any node, and the configuration of the client.
+//! report of any node, and the configuration of the client. A node that has missed a newer list is not believed about itself.
 
 use std::sync::Arc;
 
@@ -29,6 +29,8 @@ pub enum Maintenance {
 pub(crate) struct MaintenanceFlags {
     /// The node's own responses say so, or those of its gateway.
     is_marked: bool,
+    /// Its own list names it, and is older than the cluster's. It may not have heard of its return.
+    is_mark_outdated: bool,
     /// The cluster's [`MaintenanceList`] contains its id.
     is_listed: bool,
     /// The configuration of the client says so.
@@ -119,6 +121,7 @@ impl Failover {
     pub fn maintenance_marked(&mut self, node: NodeId, is_marked: bool, now: Timestamp) {
         let Some(index) = self.nodes.index_of(node) else { return };
         let node = &self.nodes[index];
+        let is_marked = is_marked && !node.maintenance.is_mark_outdated;
 
         // Only a probe brings the list, which outlasts the node, and shows that another node has become the leader.
         let is_news = !node.maintenance.is_out_of_service() || self.leader() == Some(index);
@@ -136,7 +139,8 @@ impl Failover {
 
     /// Takes over the `ids` that `node` lists as being in maintenance at log index `index`, unless a newer list is known.
     pub fn maintenance_listed(&mut self, node: NodeId, ids: Vec<Arc<str>>, index: Option<u64>, now: Timestamp) {
-        let Some(reporter) = self.nodes.get_by_id(node) else { return };
+        let Some(position) = self.nodes.index_of(node) else { return };
+        let reporter = &self.nodes[position];
         if reporter.identity.is_foreign() {
             return;
         }
@@ -145,12 +149,17 @@ impl Failover {
         let claims_to_lead = reporter.reported.health.as_ref().is_some_and(|health| health.role == Some(Role::Leader));
         let is_leader = claims_to_lead && !reporter.reported.lacks_quorum();
         let is_older = index.is_some() && index < self.maintenance_list.log_index;
-        if is_older && !is_leader {
-            return;
-        }
+        let is_outdated = is_older && !is_leader;
+        let names_itself = reporter.reported.node_id().is_some_and(|id| ids.contains(id));
 
-        self.maintenance_list = MaintenanceList { ids, log_index: Some(index.unwrap_or(0)) };
-        self.apply_maintenance_list(now);
+        self.change_maintenance(position, now, |flags| {
+            flags.is_mark_outdated = is_outdated && names_itself;
+            flags.is_marked &= !flags.is_mark_outdated;
+        });
+        if !is_outdated {
+            self.maintenance_list = MaintenanceList { ids, log_index: Some(index.unwrap_or(0)) };
+            self.apply_maintenance_list(now);
+        }
         self.finish_event(now);
     }
 

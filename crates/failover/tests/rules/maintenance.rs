@@ -150,3 +150,19 @@ fn the_older_list_of_a_leader_that_has_lost_its_majority_is_not_believed() {
     list(&mut world, 0, &[], 5);
     assert_eq!(all(&world), [None, None, Some(OutOfService)]);
 }
+
+/// Regression test: a node that was cut off stayed out of service for the page, which therefore gave no advice.
+#[test]
+fn a_node_that_has_missed_its_return_is_not_believed_until_it_has_caught_up() {
+    let mut world = cluster();
+    list(&mut world, 0, &["2"], 5);
+    list(&mut world, 0, &[], 6);
+    mark(&mut world, 2, true);
+    list(&mut world, 2, &["2"], 5);
+    mark(&mut world, 2, true);
+    assert_eq!(all(&world), [None; 3]);
+
+    list(&mut world, 2, &[], 6);
+    mark(&mut world, 2, true);
+    assert_eq!(all(&world), [None, None, Some(OutOfService)]);
+}
