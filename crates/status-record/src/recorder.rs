@@ -16,6 +16,8 @@ use crate::{Agreement, End, Impact, Incident, Kind, Positions, cause_of};
 const FIRST_LOOK_MS: u64 = 2_500;
 /// A booking that ends this soon after a beginning may have been made before it.
 const UNDER_WAY_MS: u64 = 1_000;
+/// A booking may succeed this long before the repair that has allowed it is noticed.
+const END_SHOWS_WITHIN_MS: u64 = 2_000;
 /// How many moments with failed attempts are remembered, for a problem that is found after it began.
 const REMEMBERED: usize = 256;
 
@@ -74,6 +76,8 @@ struct Open {
     cleared: Option<u64>,
     /// Of a stop: when bookings began to succeed again, while the checks were still waiting for their answers.
     resumed: Option<u64>,
+    /// Of another problem: when a booking first succeeded in spite of it.
+    booked: Option<u64>,
     /// The observer has seen it since it last was blind, and so will see its end.
     is_in_sight: bool,
     /// Of a node that is down: another gateway has reached it so far.
@@ -116,7 +120,7 @@ impl Recorder {
         for open in self.open.values_mut() {
             open.incident.shift(by_ms);
             open.incident.clock = open.incident.clock.and(Some(Agreement::Unconfirmed));
-            for at in open.cleared.iter_mut().chain(&mut open.resumed) {
+            for at in open.cleared.iter_mut().chain(&mut open.resumed).chain(&mut open.booked) {
                 *at = at.saturating_add_signed(by_ms);
             }
         }
@@ -163,7 +167,8 @@ impl Recorder {
             let incident = Incident { failed_attempts: self.failures_of(&new.incident), ..new.incident };
             changed.push(incident.clone());
             let Found { cleared, is_reached_elsewhere, .. } = new;
-            self.open.insert(topic, Open { incident, cleared, resumed: None, is_in_sight: true, is_reached_elsewhere });
+            self.open
+                .insert(topic, Open { incident, cleared, is_in_sight: true, is_reached_elsewhere, ..Open::default() });
         }
 
         ended.append(&mut changed);
@@ -321,7 +326,12 @@ impl Open {
         }
 
         let is_in_spite_of = known.kind.is_listed() && !known.kind.is_of_bookings() && found.cleared.is_none();
-        if is_in_spite_of && moment.booked_ms() >= Some(known.began + UNDER_WAY_MS) {
+        if !is_in_spite_of {
+            return;
+        }
+
+        self.booked = self.booked.or(moment.booked_ms().filter(|at| *at >= known.began + UNDER_WAY_MS));
+        if self.booked.is_some_and(|at| at + END_SHOWS_WITHIN_MS <= moment.now_ms) {
             known.impact = Impact::Continued;
         }
     }

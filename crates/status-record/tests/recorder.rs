@@ -234,7 +234,7 @@ fn bookings_have_continued_only_if_one_was_made_while_the_problem_of_a_node_last
     let clearing = Problem { clearing_since: Some(second(21)), ..DOWN };
 
     for (problem, booked, has_continued) in
-        [(DOWN, 21, true), (DOWN, 20, false), (clearing, 22, false), (STOPPED, 22, false)]
+        [(DOWN, 21, true), (DOWN, 20, false), (DOWN, 22, false), (clearing, 22, false), (STOPPED, 22, false)]
     {
         let mut gateway = Gateway::new();
         gateway.at(21, &[Problem { clearing_since: None, ..problem }], 0);

@@ -225,7 +225,7 @@ mod tests {
         assert_eq!(facts(&page(&record).open), expected);
 
         let attempts = Attempts { succeeded: 0, refused: 2, failed: 3 };
-        record.follow(&Review { attempts, booked_at: Some(second(14)), ..review(&status, 15) });
+        record.follow(&Review { attempts, booked_at: Some(second(13)), ..review(&status, 15) });
         record.follow(&review(&steady(2), 20));
         let Page { ended, keys, last_booking, .. } = page(&record);
         let ends: Vec<_> =
