@@ -5,6 +5,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use monitor::FAILING_ATTEMPTS;
+
 use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
@@ -186,7 +188,7 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
     // Where records cannot be aligned, an incident stays.
     let mut seen = Vec::new();
     for account in &accounts {
-        if account.is_time_uncertain {
+        if account.is_time_uncertain || has_met_travellers(account, witnesses) {
             seen.push(account.span());
         } else {
             groups.entry((&account.subject, account.is_open())).or_default().push(account.span());
@@ -209,6 +211,19 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
         }
     }
     spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched)).collect()
+}
+
+/// Returns whether a stop has kept travellers from booking, and none is known to have booked elsewhere. A gateway that reached
+/// the nodes meanwhile does not refute it, because travellers may not have reached that gateway.
+fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
+    if account.kind != Kind::Stopped || account.failed_attempts < FAILING_ATTEMPTS {
+        return false;
+    }
+
+    // A shorter one leaves no incident in which another gateway would note its bookings.
+    let heard_at = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
+    account.lasted_ms(heard_at) >= FINDS_ALL_WITHIN_MS
+        && !witnesses.iter().any(|witness| witness.has_booked_during(account))
 }
 
 /// Gateways that cannot reach each other do not hear of each other's successes. This dates bookings that are still said to fail

@@ -91,6 +91,23 @@ impl Witness {
         failover::sort::collect(refuted.filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned())
     }
 
+    /// Returns whether a booking has succeeded here during a stop that another gateway has recorded, as far as the record tells.
+    pub fn has_booked_during(&self, stop: &Incident) -> bool {
+        let Range { start, end } = stop.span();
+        let inner = start.saturating_add(TOLERANCE_MS)..end.saturating_sub(TOLERANCE_MS);
+        // Only a problem that has lasted no longer than the stop shows that its bookings fell into it.
+        let is_of_that_time = |one: &Incident| {
+            let Range { start: began, end: ended } = one.span();
+            began.saturating_add(FOLLOWS_WITHIN_MS) >= start
+                && began < inner.end
+                && ended <= end.saturating_add(FOLLOWS_WITHIN_MS)
+        };
+
+        let mut incidents = self.incidents.values().flatten();
+        self.booked_at.is_some_and(|at| inner.contains(&at))
+            || incidents.any(|one| one.impact == Impact::Continued && is_of_that_time(one))
+    }
+
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. For a stop,
     /// the other has `missed` these nodes.
     pub fn refutes(&self, topic: &Topic, missed: &[String], is_lasting: bool) -> Spans {

@@ -527,3 +527,24 @@ fn a_node_that_only_the_gateway_of_a_page_misses_is_unreachable_for_that_page() 
     let [_, monitor::Observation::Recorded(Some(recorded))] = &observations[..] else { panic!("{observations:?}") };
     assert_eq!((&recorded.down, &recorded.unreachable), (&[].into(), &[1].into()));
 }
+
+/// Regression test: travellers reached only the gateway that reached no node, and the list said that bookings had continued.
+#[test]
+fn a_long_stop_with_many_failed_attempts_is_refuted_only_by_a_booking() {
+    let is_listed = |stop: Fact, failed, booked, last_booking: u64| {
+        let mut blind = page(&[stop, (Watched, 1, NOW)], 0);
+        blind.ended.iter_mut().chain(&mut blind.open).for_each(|entry| entry.failed = failed);
+        let mut other = page(&[(Gateway, stop.1 + 4, stop.2), (Watched, 1, NOW)], 0);
+        other.ended.iter_mut().for_each(|entry| entry.booked = booked);
+        other.last_booking = Some(last_booking * 1_000);
+
+        facts(&[&of_page(blind), &of_page(other)]).contains(&stop)
+    };
+
+    assert!(is_listed((Stopped, 100, 130), 20, false, 990));
+    assert!(is_listed((Stopped, 900, NOW), 20, false, 899));
+    assert!(!is_listed((Stopped, 100, 130), 20, true, 990));
+    assert!(!is_listed((Stopped, 900, NOW), 20, false, 990));
+    assert!(!is_listed((Stopped, 100, 130), 19, false, 990));
+    assert!(!is_listed((Stopped, 100, 111), 20, false, 990));
+}
