@@ -125,9 +125,14 @@ async fn a_node_that_hangs_for_a_while_is_one_incident_however_often_it_is_tried
     world.cluster.fault(2, Fault::Hang).await.unwrap();
     world.browser.click("[data-testid=nodes-refresh]").await;
     world.wait_for_state(2, "failed").await;
-    let tried = "const journal = await window.apiService.journal(); \
-        return journal.filter(entry => entry.kind === 'node-changed' && entry.to === 'probing').length >= 2";
-    world.browser.wait_for("two attempts to reach the node", tried).await;
+    // It is listed once its peers have been heard, which may be after the first attempts to reach it.
+    world.browser.wait_for_element(&format!("{INCIDENT}[data-nodes='2'][data-open=true]")).await;
+    let attempts = "(await window.apiService.journal()).filter(entry => entry.kind === 'node-changed' && entry.to === 'probing').length";
+    let before = world.browser.run_async(&format!("return {attempts}")).await;
+    world
+        .browser
+        .wait_for("further attempts to reach the node", &format!("return {attempts} > Math.max(1, {before})"))
+        .await;
     world.cluster.clear(2).await.unwrap();
     world.browser.wait_for_element(&format!("{INCIDENT}[data-nodes='2'][data-open=false]")).await;
     assert_eq!(world.browser.count(INCIDENT).await, 1);
