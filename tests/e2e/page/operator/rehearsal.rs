@@ -28,8 +28,10 @@ const RECORD: &str = "
                 'better news than a node': nodes.some(node => order.indexOf(kind) > order.indexOf(worst[node.dataset.nodeState])),
                 'another number of healthy nodes': Number(status.dataset.healthy) !== healthy,
                 'another number in the title': !document.title.includes(`${healthy}/${nodes.length}`),
-                'a dead node that leads or is in use': nodes.some(node => ['failed', 'probing'].includes(node.dataset.nodeState)
-                    && (node.dataset.current === 'true' || [...node.querySelectorAll('.tag:not([hidden])')].some(tag => tag.textContent === 'leader'))),
+                'a failed node in use': nodes.some(node => ['failed', 'probing'].includes(node.dataset.nodeState) && node.dataset.current === 'true'),
+                // A node that returns may lead, and say so in its report, before this browser uses it again.
+                'a dead node that leads': nodes.some(node => node.dataset.appearance === 'failed'
+                    && [...node.querySelectorAll('.tag:not([hidden])')].some(tag => tag.textContent === 'leader')),
                 'another cause in a banner': document.querySelector('#barrier-title'),
                 'two leaders': document.querySelector('[data-kind=two-leaders]'),
                 'two notices': document.querySelectorAll('[data-testid=notice]').length > 1,
