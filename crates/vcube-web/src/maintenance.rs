@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 
-use crate::node::{Health, Node};
+use crate::node::{Health, Node, Report};
 
 const HEADER: HeaderName = HeaderName::from_static("x-node-maintenance");
 
@@ -26,10 +26,14 @@ pub fn of(nodes: &[Node], healths: &[Health]) -> Vec<bool> {
 }
 
 fn in_cluster(nodes: &[Health]) -> Vec<bool> {
-    // A node without a quorum may have missed a change. If none is up, the one that was heard last knows best.
+    // A node without a quorum may have missed a change. If all lack one, the longest log knows best, and if none is up, the
+    // one that was heard last.
     let standing = |node: &Health| match node.report() {
-        Some(report) => (true, report.raft.quorum != Some(false), None),
-        None => (false, false, node.heard_at),
+        Some(Report { raft, .. }) if raft.quorum == Some(false) => {
+            (true, false, raft.last_applied.or(raft.commit_index), None)
+        }
+        Some(_) => (true, true, None, None),
+        None => (false, false, None, node.heard_at),
     };
     let best = nodes.iter().map(standing).max();
     let is_believed = |node: &Health| Some(standing(node)) == best;
@@ -64,6 +68,20 @@ mod tests {
 
     fn never_seen() -> Health {
         Health::after(&[None])
+    }
+
+    /// Regression test: a node that had been returned to service crashed, and was recorded as being in maintenance.
+    #[test]
+    fn without_any_quorum_the_list_of_the_longest_log_counts() {
+        let alone = |id: u8, applied: u64, listed: Value| {
+            Health::after(&[Some(
+                json!({ "nodeId": id, "quorum": false, "lastApplied": applied, "maintenance": listed }),
+            )])
+        };
+        for (applied, is_out) in [(8, false), (10, true)] {
+            let nodes = [alone(0, 9, json!([])), stopped(1, json!([])), alone(2, applied, json!([1]))];
+            assert_eq!(in_cluster(&nodes), [false, is_out, false]);
+        }
     }
 
     #[test]
