@@ -137,7 +137,7 @@ impl Status {
         let status = &self.nodes[node];
         match (fault, status.failure) {
             // The others elect a leader as soon as it is silent, if they are enough.
-            (Fault::UnreachableLeader, _) if majority.answers => Remedy::Stop,
+            (Fault::UnreachableLeader, _) if majority.answers && !status.is_missed_only_here => Remedy::Stop,
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
             (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
             _ if status.is_missed_only_here => Remedy::RepairLink,

@@ -418,3 +418,27 @@ fn a_node_that_another_gateway_goes_on_reaching_needs_no_restart() {
         assert_eq!(observer.remedies(), [(Remedy::RepairLink, vec![2])]);
     }
 }
+
+#[test]
+fn a_leader_behind_a_firewall_is_not_to_be_stopped_while_another_gateway_reaches_it() {
+    for (is_reached_elsewhere, remedy) in [(false, Remedy::Stop), (true, Remedy::RepairLink)] {
+        let mut observer = Observer::settled();
+        observer.nodes[0].failure = REFUSED;
+        observer.nodes[0].is_reached_elsewhere = is_reached_elsewhere;
+        for _ in 0..20 {
+            let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: true, at: observer.now }];
+            let report = PeerReport {
+                term: Some(1),
+                leader: Some(0),
+                quorum: Some(true),
+                size: 3,
+                tests,
+                ..PeerReport::default()
+            };
+            observer.nodes[1..].iter_mut().for_each(|node| node.reply = Reply::Report(report.clone()));
+            observer.pass(1);
+        }
+
+        assert_eq!(observer.remedies(), [(remedy, vec![0])]);
+    }
+}
