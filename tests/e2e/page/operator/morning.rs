@@ -142,7 +142,10 @@ async fn a_colleague_has_the_same_incident_with_one_of_three_gateways_dead_and_c
     let first = administrator(&machines.url(0)).await;
     machines.fail(1, Part::Node, Failure::Killed).await;
     first.wait_for_element(DOWN).await;
-    night::wait_until(&machines.url(2), "down", 1).await;
+    // A gateway that has missed so short an outage would refute it.
+    for gateway in 0..3 {
+        night::wait_until(&machines.url(gateway), "down", 1).await;
+    }
     machines.repair(1, Part::Node, Failure::Killed).await;
     let seen = times(&first).await;
 
