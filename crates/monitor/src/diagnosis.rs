@@ -179,7 +179,7 @@ impl<'a> Diagnosis<'a> {
 
         // The followers of a leader that has died elect another. Otherwise it is behind a firewall, which has another remedy.
         let seems_down = matches!(problem.fault, Fault::Down(_));
-        if seems_down && self.followed_at.contains_key(&node) {
+        if seems_down && (self.followed_at.contains_key(&node) || self.is_running(node)) {
             return HEARSAY_ARRIVES_WITHIN;
         }
         if !self.has_reports || self.is_tested_by_peers(node) {
@@ -211,6 +211,7 @@ impl<'a> Diagnosis<'a> {
         match evidence.contact() {
             Contact::Unchecked | Contact::Doubtful => Finding::Unknown,
             Contact::Lost if self.may_be_disconnected => Finding::Unknown,
+            Contact::Lost if self.may_have_restarted(node) => Finding::Unknown,
             Contact::Lost if self.is_running(node) => {
                 let failure = evidence.facts().and_then(|facts| facts.check?.result.err());
                 let by_gateway = matches!(failure, Some(FailureReason::Status(502 | 504)));
@@ -222,6 +223,14 @@ impl<'a> Diagnosis<'a> {
             Contact::Lost => Finding::Present(Fault::Down(reason)),
             Contact::Irregular | Contact::Returning | Contact::Steady => Finding::Absent,
         }
+    }
+
+    /// Returns whether its peers have reached a node only since the observer last tried to.
+    fn may_have_restarted(&self, node: usize) -> bool {
+        let evidence = &self.nodes[node];
+        let tests = self.nodes.iter().flat_map(Evidence::tests).filter(|test| test.peer == node);
+        let mut passed = tests.filter(|test| test.passed == Some(true) && test.at > evidence.tests_count_from());
+        self.is_running(node) && passed.all(|test| evidence.is_refusal_older_than(test.at))
     }
 
     /// Returns `finding` for a node that answers. One that is lost has no other problem that could be seen.

@@ -49,6 +49,8 @@ pub struct Evidence {
     was_asked: bool,
     /// When it last replied in any way.
     replied_at: Option<Timestamp>,
+    /// When a request last brought no report. A proxy may have replied in its place.
+    missed_at: Option<Timestamp>,
     /// The last such request was answered with an error, whoever is at fault.
     has_erred: bool,
     /// When these requests began to fail, and how many have.
@@ -101,6 +103,9 @@ impl Evidence {
         }
         if !matches!(reply, Reply::Silent) {
             self.replied_at = Some(now);
+        }
+        if !matches!(reply, Reply::Report(_)) {
+            self.missed_at = Some(now);
         }
         self.was_asked = true;
         self.has_erred = matches!(reply, Reply::Failed);
@@ -227,6 +232,12 @@ impl Evidence {
     /// Returns whether its last check failed for a reason that waiting longer would not have changed.
     pub fn is_refused(&self) -> bool {
         self.facts.is_some_and(|facts| facts.is_refused())
+    }
+
+    /// Returns whether it refuses connections, and has not been tried since this time, at which it may have been running again.
+    pub fn is_refusal_older_than(&self, at: Timestamp) -> bool {
+        let checked_at = self.facts.and_then(|facts| facts.check).map(|check| check.at);
+        self.is_refused() && self.missed_at.max(checked_at) < Some(at)
     }
 
     pub fn contact_since(&self) -> Timestamp {

@@ -299,3 +299,29 @@ fn a_node_that_is_elected_as_it_returns_is_not_both_down_and_the_leader() {
     seen.dedup();
     assert_eq!(seen, [("down", false), ("unreachable", true)]);
 }
+
+/// Regression test: a leader that was restarted at once was "unreachable from here" for a moment.
+#[test]
+fn a_node_is_unreachable_only_if_it_has_refused_the_observer_after_its_peers_have_reached_it() {
+    let cluster = Cluster::new(3);
+    let mut facts = [NodeFacts::default(); 3];
+    let mut monitor = Monitor::new(3, Timestamp::ZERO);
+    let mut seen = Vec::new();
+
+    for second in 1..=19 {
+        let now = Timestamp::ZERO + second * SECOND;
+        let reply = Reply::Report(cluster.report(1, now));
+        let mut observations = vec![Observation::Asked { node: 1, took: Duration::ZERO, reply }];
+        for node in cluster.nodes().filter(|node| *node != 0 || second < 15) {
+            observations.push(check(&mut facts[node], node, &cluster.health(node), now));
+        }
+        if second == 15 || second == 19 {
+            (0..2).for_each(|_| facts[0].record_check(Err(failover::FailureReason::Network), now, now));
+            observations.push(Observation::Node(0, facts[0]));
+        }
+
+        monitor.handle(observations, now);
+        seen.extend(monitor.status().problem(Key::Absent(0)).map(|problem| problem.fault.as_str()));
+    }
+    assert_eq!(seen, ["down", "down", "down", "down", "unreachable"]);
+}
