@@ -80,7 +80,6 @@ impl Recording {
             conditions,
             is_undecided: &is_undecided,
             is_simulated: &|problem| is_simulated(api, problem, &ids),
-            is_reached_elsewhere: &|_| false,
             attempts: None,
             now: api.now(),
             now_ms,

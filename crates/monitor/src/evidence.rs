@@ -273,6 +273,11 @@ impl Evidence {
         self.reached_elsewhere_since.is_some_and(|at| now.since(at) >= NEWS_TAKES)
     }
 
+    /// Returns whether that has been so from the moment of its loss.
+    pub fn was_missed_only_here(&self, now: Timestamp) -> bool {
+        self.is_missed_only_here(now) && self.reached_elsewhere_since < Some(self.contact_since + NEWS_TAKES)
+    }
+
     pub fn heard_at(&self) -> Option<Timestamp> {
         self.replied_at.max(self.facts()?.reported_at)
     }

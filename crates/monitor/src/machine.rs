@@ -458,6 +458,7 @@ impl Monitor {
             lag: self.replication[node].lag().filter(|_| evidence.is_witness()),
             is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
             is_missed_only_here: evidence.is_missed_only_here(self.handled),
+            was_missed_only_here: evidence.was_missed_only_here(self.handled),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
             failure: evidence.failure(),

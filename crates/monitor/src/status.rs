@@ -76,6 +76,8 @@ pub struct NodeStatus {
     pub is_check_intercepted: bool,
     /// This gateway does not reach it, but another one does.
     pub is_missed_only_here: bool,
+    /// That has been so for all the time that it is lost.
+    pub was_missed_only_here: bool,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,
     /// The others miss it on the word of this one peer, so the link between the two may be at fault instead.

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use failover::Timestamp;
-use monitor::{ANSWERS_WITHIN, Contact, Failing, Fault, Key, NEWS_TAKES, Problem, Sight, Status};
+use monitor::{ANSWERS_WITHIN, Contact, Failing, Fault, Key, Problem, Sight, Status};
 
 use crate::incident::{ONLY_BOOKINGS, ONLY_CHECKS, Topic};
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -32,8 +32,6 @@ pub struct Moment<'a> {
     pub is_undecided: &'a dyn Fn(&Incident) -> bool,
     /// Returns whether a drill only makes it seem so.
     pub is_simulated: &'a dyn Fn(&Problem) -> bool,
-    /// Returns whether another gateway reaches the node at a position.
-    pub is_reached_elsewhere: &'a dyn Fn(usize) -> bool,
     /// Only a gateway sees them.
     pub attempts: Option<Attempts>,
     pub now: Timestamp,
@@ -80,8 +78,6 @@ struct Open {
     booked: Option<u64>,
     /// The observer has seen it since it last was blind, and so will see its end.
     is_in_sight: bool,
-    /// Of a node that is down: another gateway has reached it so far.
-    is_reached_elsewhere: bool,
 }
 
 /// Something that is so at this moment, or was a moment ago.
@@ -89,7 +85,6 @@ struct Found {
     incident: Incident,
     cleared: Option<u64>,
     may_begin: bool,
-    is_reached_elsewhere: bool,
 }
 
 impl Recorder {
@@ -166,9 +161,7 @@ impl Recorder {
         for (topic, new) in found.into_iter().filter(|(_, new)| new.may_begin) {
             let incident = Incident { failed_attempts: self.failures_of(&new.incident), ..new.incident };
             changed.push(incident.clone());
-            let Found { cleared, is_reached_elsewhere, .. } = new;
-            self.open
-                .insert(topic, Open { incident, cleared, is_in_sight: true, is_reached_elsewhere, ..Open::default() });
+            self.open.insert(topic, Open { incident, cleared: new.cleared, is_in_sight: true, ..Open::default() });
         }
 
         ended.append(&mut changed);
@@ -201,8 +194,6 @@ impl Recorder {
                 incident: self.incident_of(problem, moment),
                 cleared: problem.clearing_since.map(|at| moment.ms(at)),
                 may_begin: problem.is_confirmed && !(moment.is_simulated)(problem),
-                is_reached_elsewhere: matches!(problem.recorded_as, Fault::Down(_))
-                    && problem.key.nodes().into_iter().all(moment.is_reached_elsewhere),
             };
             all.insert(found.incident.topic(), found);
         }
@@ -211,10 +202,7 @@ impl Recorder {
             if incident.began < self.began_ms + FIRST_LOOK_MS {
                 incident.began = self.began_ms;
             }
-            all.insert(
-                incident.topic(),
-                Found { incident, cleared: None, may_begin: true, is_reached_elsewhere: false },
-            );
+            all.insert(incident.topic(), Found { incident, cleared: None, may_begin: true });
         }
         all
     }
@@ -241,7 +229,9 @@ impl Recorder {
             Fault::FailingCalls(Failing::Checks) => Some(ONLY_CHECKS.to_owned()),
             _ => None,
         };
-        Incident { cause, is_beginning_unseen: !problem.is_exact, ..Incident::new(kind, subject, began) }
+        let is_refuted = kind == Kind::Down
+            && problem.key.nodes().iter().all(|node| moment.status.nodes[*node].was_missed_only_here);
+        Incident { cause, is_refuted, is_beginning_unseen: !problem.is_exact, ..Incident::new(kind, subject, began) }
     }
 
     /// Returns when and how an incident has ended that is not found now; `None` while it may last.
@@ -309,9 +299,7 @@ impl Open {
             known.subject = new.subject;
         }
         known.clock = new.clock;
-
-        self.is_reached_elsewhere &= found.is_reached_elsewhere;
-        known.is_refuted = self.is_reached_elsewhere && known.lasted_ms(moment.now_ms) >= NEWS_TAKES.as_millis() as u64;
+        known.is_refuted = new.is_refuted;
 
         known.began = known.began.min(new.announced.unwrap_or(known.began));
         known.announced = new.announced.or(known.announced);

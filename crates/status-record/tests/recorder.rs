@@ -32,7 +32,6 @@ fn recorded(mut recorder: Recorder, story: &str) -> Vec<(Kind, u64, Option<End>)
                 conditions: maintenance.iter().cloned().collect(),
                 is_undecided: &|_| false,
                 is_simulated: &|_| false,
-                is_reached_elsewhere: &|_| false,
                 attempts: None,
                 now,
                 now_ms: now.as_millis(),
@@ -84,7 +83,6 @@ struct Gateway {
     conditions: Vec<Incident>,
     booked: Option<u64>,
     is_simulated: bool,
-    is_reached_elsewhere: bool,
     is_undecided: bool,
 }
 
@@ -103,7 +101,6 @@ impl Gateway {
             conditions: Vec::new(),
             booked: None,
             is_simulated: false,
-            is_reached_elsewhere: false,
             is_undecided: false,
         }
     }
@@ -117,7 +114,6 @@ impl Gateway {
             conditions: self.conditions.clone(),
             is_undecided: &|_| self.is_undecided,
             is_simulated: &|_| self.is_simulated,
-            is_reached_elsewhere: &|_| self.is_reached_elsewhere,
             attempts: Some(Attempts { failed, succeeded_at: self.booked.map(second) }),
             now: second(at),
             now_ms: at * 1_000,
@@ -331,20 +327,14 @@ fn a_run_is_divided_where_its_clock_comes_into_dispute_but_not_where_it_is_first
 }
 
 #[test]
-fn the_loss_of_a_node_is_refuted_only_if_another_gateway_has_reached_it_all_the_time_and_for_five_seconds() {
-    let cases: [(&[bool], bool); 4] = [
-        (&[true; 4], true),
-        (&[true; 3], false),
-        (&[true, false, true, true], false),
-        (&[false, true, true, true], false),
-    ];
-    for (reached, is_refuted) in cases {
+fn the_loss_of_a_node_is_refuted_if_it_was_missed_only_here_until_its_end() {
+    for was_missed_only_here in [[false, true], [true, false]] {
         let mut gateway = Gateway::new();
-        for (at, is_reached) in (22..).zip(reached) {
-            gateway.is_reached_elsewhere = *is_reached;
+        for (at, was) in (22..).zip(was_missed_only_here) {
+            gateway.status.nodes[1].was_missed_only_here = was;
             gateway.at(at, &[DOWN], 0);
         }
-        assert_eq!(gateway.at(30, &[], 0)[0].is_refuted, is_refuted, "{reached:?}");
+        assert_eq!(gateway.at(30, &[], 0)[0].is_refuted, was_missed_only_here[1]);
     }
 }
 

@@ -149,15 +149,7 @@ impl Observer {
         if let Some(record) = &mut self.record {
             let lost =
                 siblings.iter().filter_map(|sibling| Some((sibling.origin.clone(), sibling.review_outage(siblings)?)));
-            let is_reached_elsewhere = &|node: usize| siblings::reach(siblings, &nodes[node]);
-            record.follow(&Review {
-                status,
-                attempts,
-                booked_at,
-                lost_gateways: lost.collect(),
-                is_reached_elsewhere,
-                now,
-            });
+            record.follow(&Review { status, attempts, booked_at, lost_gateways: lost.collect(), now });
         }
     }
 

@@ -42,8 +42,6 @@ pub struct Review<'a> {
     pub booked_at: Option<Timestamp>,
     /// Each origin, and since when it is lost.
     pub lost_gateways: Vec<(String, Timestamp)>,
-    /// Returns whether another gateway reaches the node at a position.
-    pub is_reached_elsewhere: &'a dyn Fn(usize) -> bool,
     pub now: Timestamp,
 }
 
@@ -115,7 +113,6 @@ impl Record {
             conditions: self.conditions(review, &keys),
             is_undecided: &|_| false,
             is_simulated: &|_| false,
-            is_reached_elsewhere: review.is_reached_elsewhere,
             attempts: Some(status_record::Attempts { failed: review.attempts.failed, succeeded_at: review.booked_at }),
             now: review.now,
             now_ms,
@@ -189,14 +186,7 @@ mod tests {
     }
 
     fn review(status: &Status, at: u64) -> Review<'_> {
-        Review {
-            status,
-            attempts: Attempts::default(),
-            booked_at: None,
-            lost_gateways: Vec::new(),
-            is_reached_elsewhere: &|_| false,
-            now: second(at),
-        }
+        Review { status, attempts: Attempts::default(), booked_at: None, lost_gateways: Vec::new(), now: second(at) }
     }
 
     fn page(record: &Record) -> Page {

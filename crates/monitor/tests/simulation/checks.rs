@@ -420,6 +420,19 @@ fn a_node_that_another_gateway_goes_on_reaching_needs_no_restart() {
 }
 
 #[test]
+fn a_node_was_missed_only_here_unless_the_other_gateways_have_missed_it_for_a_while_too() {
+    for (missed_by_all_for, expected) in [(0, true), (3, true), (10, false)] {
+        let mut observer = Observer::settled();
+        observer.nodes[2].failure = REFUSED;
+        observer.pass(missed_by_all_for);
+        observer.nodes[2].is_reached_elsewhere = true;
+        observer.pass(10);
+
+        assert_eq!(observer.status().nodes[2].was_missed_only_here, expected, "{missed_by_all_for} s");
+    }
+}
+
+#[test]
 fn a_leader_behind_a_firewall_is_not_to_be_stopped_while_another_gateway_reaches_it() {
     for (is_reached_elsewhere, remedy) in [(false, Remedy::Stop), (true, Remedy::RepairLink)] {
         let mut observer = Observer::settled();

@@ -49,6 +49,7 @@ struct Watched {
     /// The requests in progress, each with its beginning.
     check: Option<(Timestamp, Effect, HealthReport)>,
     report: Option<(Timestamp, Duration, Reply)>,
+    is_reached_elsewhere: bool,
 }
 
 impl Gateway {
@@ -134,6 +135,14 @@ impl Gateway {
         }
     }
 
+    /// Lets each hear which nodes the others reach.
+    pub fn compare_nodes(all: &mut [Self], cluster: &Cluster) {
+        for node in cluster.nodes() {
+            let is_reached = all.iter().any(|gateway| gateway.nodes[node].facts.is_up() == Some(true));
+            all.iter_mut().for_each(|gateway| gateway.nodes[node].is_reached_elsewhere = is_reached);
+        }
+    }
+
     /// Begins the checks that are due.
     pub fn check(&mut self, cluster: &Cluster, now: Timestamp) {
         for (node, watched) in self.nodes.iter_mut().enumerate() {
@@ -173,7 +182,7 @@ impl Gateway {
         let mut observations = vec![Observation::Bookings(experience)];
         for (node, watched) in self.nodes.iter_mut().enumerate() {
             watched.follow_check(now);
-            observations.push(Observation::Node(node, watched.facts));
+            observations.push(Observation::Node(node, watched.facts.reached_elsewhere(watched.is_reached_elsewhere)));
             if let Some((_, took, reply)) = watched.report.take_if(|(began, took, _)| *began + *took <= now) {
                 observations.push(Observation::Asked { node, took, reply });
             }
@@ -190,7 +199,6 @@ impl Gateway {
             conditions: vec![Incident { clock: Some(Agreement::Agreed), ..run }],
             is_undecided: &|_| false,
             is_simulated: &|_| false,
-            is_reached_elsewhere: &|_| false,
             attempts: Some(attempts),
             now,
             now_ms: calendar_ms(now),

@@ -202,6 +202,7 @@ impl Page {
             Gateway::compare_bookings(&mut self.gateways);
         }
 
+        Gateway::compare_nodes(&mut self.gateways, &self.cluster);
         let anywhere = self.gateways.iter().filter_map(Gateway::booked_at).max();
         let everywhere = self.gateways.iter().map(Gateway::failed_in_a_row).sum();
         for gateway in &mut self.gateways {

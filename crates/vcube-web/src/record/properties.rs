@@ -159,7 +159,6 @@ impl Gateway {
             attempts: Attempts::default(),
             booked_at: None,
             lost_gateways: Vec::new(),
-            is_reached_elsewhere: &|_| false,
             now,
         });
     }
