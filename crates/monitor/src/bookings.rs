@@ -83,6 +83,8 @@ pub struct Ledger {
     unserved: VecDeque<Unserved>,
     /// The latest bookings that have succeeded here, each with its node.
     served: VecDeque<(u64, usize)>,
+    /// When each node has last served one here.
+    served_at: BTreeMap<usize, Timestamp>,
     reads: FailedReads,
     /// When bookings have succeeded lately, the oldest first.
     successes: VecDeque<Timestamp>,
@@ -117,6 +119,8 @@ struct Suspect {
     served: u32,
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
+    /// When any attempt last failed there, or it was taken over from another ledger.
+    tried_at: Timestamp,
     is_blamed: bool,
     /// Each time that it fails again after serving is a relapse.
     relapses: Relapses,
@@ -188,6 +192,32 @@ impl Ledger {
         });
     }
 
+    /// Returns when each node has last served a booking through this gateway.
+    pub fn served_at(&self) -> impl Iterator<Item = (usize, Timestamp)> {
+        self.served_at.iter().map(|(node, at)| (*node, *at))
+    }
+
+    /// Records when a node has last served a booking through another gateway. Its travellers may all have moved there.
+    pub fn hear_of_serving(&mut self, node: usize, at: Timestamp, now: Timestamp) {
+        let has_recovered = |suspect: &Suspect| at > suspect.tried_at && now.since(suspect.tried_at) >= STABLE_AFTER;
+        if self.suspects.get(&node).is_some_and(has_recovered) {
+            self.suspects.remove(&node);
+        }
+    }
+
+    /// Returns the nodes that are blamed for failed bookings.
+    pub fn blamed(&self) -> impl Iterator<Item = usize> {
+        self.suspects.iter().filter(|(_, suspect)| suspect.is_blamed).map(|(node, _)| *node)
+    }
+
+    /// Goes on blaming a node in place of a gateway that is lost, or of an earlier run. The end of a witness is no recovery.
+    pub fn take_over(&mut self, node: usize, now: Timestamp) {
+        let suspect = self.suspects.entry(node).or_default();
+        if !suspect.is_blamed {
+            *suspect = Suspect { is_blamed: true, failed_at: now, tried_at: now, ..Suspect::default() };
+        }
+    }
+
     /// Returns what follows. Travellers are spread over the gateways, whose failures in a row add up to `everywhere`.
     pub fn review(&mut self, everywhere: u32, now: Timestamp) -> Experience {
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
@@ -230,7 +260,7 @@ impl Ledger {
 
         let is_electing = !status.can_serve || now.since(self.leader.1) < ELECTS_WITHIN;
         let is_excused = |node: usize| is_electing || has_other_problem(node, status);
-        let is_gone = |node: usize| status.nodes.get(node).is_none_or(may_be_restarting);
+        let is_gone = |node: usize| status.nodes.get(node).is_some_and(may_be_restarting);
         self.suspects.retain(|node, suspect| !is_gone(*node) && (suspect.is_known_to_fail() || !is_excused(*node)));
         self.unserved.retain(|failed| now.since(failed.at) <= REPEATED_WITHIN && !is_excused(failed.node));
 
@@ -260,6 +290,7 @@ impl Ledger {
         let suspect = self.suspects.entry(node).or_default();
         // A few timeouts show that bookings fail, but not whose fault that is.
         suspect.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
+        suspect.tried_at = now;
         if !suspect.is_known_to_fail() {
             suspect.failed_at = now;
         }
@@ -276,6 +307,7 @@ impl Ledger {
 
     fn succeed(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
         self.hear_of_success(now);
+        self.served_at.insert(node, now);
 
         // If this node has been failing too, the others may have recovered with it, without being asked.
         if self.suspects.get(&node).is_some_and(|suspect| suspect.streak.weight() > 0) {

@@ -4,6 +4,7 @@ use std::ops::{Not, Range};
 
 use serde::{Deserialize, Serialize};
 
+use crate::incident::ONLY_BOOKINGS;
 use crate::{Agreement, Impact, Incident, Kind, OPEN, Positions, Source};
 
 pub const PATH: &str = "/status.json";
@@ -114,6 +115,11 @@ impl Entry {
             impact: if self.booked { Impact::Continued } else { Impact::Unsaid },
             ..Incident::new(self.kind, subject, self.began)
         }
+    }
+
+    /// Returns whether its node has failed nothing but bookings.
+    pub fn is_of_bookings_alone(&self) -> bool {
+        self.cause.as_deref() == Some(ONLY_BOOKINGS)
     }
 
     pub fn span(&self) -> Range<u64> {

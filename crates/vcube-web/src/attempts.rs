@@ -1,5 +1,6 @@
 //! Counts how the attempts to book end, and the reads that precede them.
 
+use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, RandomState};
 use std::ops::AddAssign;
 use std::sync::{LazyLock, Mutex};
@@ -49,6 +50,12 @@ pub struct Latest {
     /// Those that have failed at another gateway and succeeded here, each with the key of its node.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub served: Vec<(u64, String)>,
+    /// The keys of the nodes that fail bookings here.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub blamed: Vec<String>,
+    /// For the key of each node: how long ago it has last served a booking here.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub served_ms_ago: BTreeMap<String, u64>,
 }
 
 /// The attempts at one node that the observer has not taken yet.
@@ -196,7 +203,8 @@ impl Drop for Reading<'_> {
     }
 }
 
-/// Returns a number that is the same at every gateway, and may be published because it tells nothing about its parts.
+/// Returns a number that is the same at every gateway. It is published, and hides its parts as long as the token or the
+/// idempotency key cannot be guessed.
 fn digest(parts: [&[u8]; 4]) -> u64 {
     let mut hash = Sha256::new();
     for part in parts {

@@ -52,14 +52,41 @@ impl Run {
         }
     }
 
-    /// Finds out which bookings have failed at one gateway and succeeded at another.
-    fn compare_bookings(&mut self, nodes: &[Node], siblings: &[Sibling]) {
-        for (booking, node) in siblings.iter().flat_map(|sibling| sibling.served(nodes)) {
-            self.ledger.hear_of_served(booking, node);
+    /// Takes what the other gateways have seen of each node, and finds the bookings that have failed there and succeeded here.
+    fn compare_bookings(&mut self, nodes: &[Node], siblings: &[Sibling], now: Timestamp) {
+        for sibling in siblings {
+            for (booking, node) in sibling.served(nodes) {
+                self.ledger.hear_of_served(booking, node);
+            }
+            for (node, at) in sibling.served_at(nodes) {
+                self.ledger.hear_of_serving(node, at, now);
+            }
+            for node in sibling.hand_over_blamed(nodes) {
+                self.ledger.take_over(node, now);
+            }
         }
 
         let with_node = |booking| Some((booking, nodes[self.ledger.served_by(booking)?].key.clone()));
         self.served = siblings.iter().flat_map(Sibling::unserved).filter_map(with_node).collect();
+    }
+
+    /// Continues what the run before had found, if that has ended a moment ago.
+    fn resume(&mut self, record: &Record, nodes: &[Node], now: Timestamp) {
+        if record.were_bookings_failing(now) {
+            self.ledger = Ledger::resumed(now);
+        }
+
+        let planned = record.addresses_in_maintenance(now);
+        let blamed = record.addresses_that_fail_bookings(now);
+        for (index, node) in nodes.iter().enumerate() {
+            let address = node.upstream.address.to_string();
+            if planned.contains(&address) {
+                node.note_maintenance(true);
+            }
+            if blamed.contains(&address) {
+                self.ledger.take_over(index, now);
+            }
+        }
     }
 
     fn goes_on(&self, nodes: &[Node], now: Timestamp) -> bool {
@@ -84,12 +111,15 @@ impl Observer {
 
     /// Returns `None` unless the record is published.
     pub fn latest_bookings(&self) -> Option<Latest> {
-        let succeeded_ms_ago = self.booked_at.map(|at| clock::now().since(at).as_millis() as u64);
+        let ms_ago = |at| clock::now().since(at).as_millis() as u64;
+        let key = |node: usize| self.run.nodes[node].0.clone();
         self.record.is_some().then(|| Latest {
-            succeeded_ms_ago,
+            succeeded_ms_ago: self.booked_at.map(ms_ago),
             failed_in_a_row: self.run.ledger.failed_in_a_row(),
             unserved: self.run.ledger.unserved(),
             served: self.run.served.clone(),
+            blamed: self.run.ledger.blamed().map(key).collect(),
+            served_ms_ago: self.run.ledger.served_at().map(|(node, at)| (key(node), ms_ago(at))).collect(),
         })
     }
 
@@ -120,13 +150,7 @@ impl Observer {
         if has_jumped || !self.run.goes_on(nodes, now) {
             self.run = Run::new(nodes);
             if let Some(record) = &mut self.record {
-                if record.were_bookings_failing(now) {
-                    self.run.ledger = Ledger::resumed(now);
-                }
-                let planned = record.addresses_in_maintenance(now);
-                for node in nodes.iter().filter(|node| planned.contains(&node.upstream.address.to_string())) {
-                    node.note_maintenance(true);
-                }
+                self.run.resume(record, nodes, now);
                 record.begin_run(nodes.iter().enumerate().map(machine).collect(), now);
             }
         }
@@ -137,7 +161,7 @@ impl Observer {
         if let Some(at) = booked_at {
             self.run.ledger.hear_of_success(at);
         }
-        self.run.compare_bookings(nodes, siblings);
+        self.run.compare_bookings(nodes, siblings, now);
 
         let everywhere = siblings.iter().map(Sibling::failed_in_a_row).fold(0, u32::saturating_add);
         let mut observations = observe(nodes, siblings);
@@ -317,6 +341,31 @@ mod tests {
         observer.run = Run::new(&[]);
         observer.review(&after, &[]);
         assert_eq!(observer.status().nodes_where(|node| node.maintenance.is_some()), [2]);
+    }
+
+    /// Regression test: the page said "Resolved" while the node failed every booking.
+    #[test]
+    fn a_node_stays_blamed_after_the_loss_of_the_gateway_that_has_seen_it_fail_and_in_a_new_run() {
+        let nodes = healthy("Paris=http://a Lyon=http://b");
+        let siblings = [Sibling::at("http://witness")];
+        let mut observer = Observer::new(Some(Record::open(None)));
+        let blamed = |observer: &Observer| observer.latest_bookings().unwrap().blamed;
+
+        siblings[0].hear(Some(State::Up), Latest { blamed: vec!["Lyon".into()], ..Latest::default() }, clock::now());
+        siblings[0].hear_of_same_nodes();
+        observer.review(&nodes, &siblings);
+        assert_eq!(blamed(&observer), [""; 0]);
+
+        siblings[0].hear(None, Latest::default(), clock::now());
+        while observer.record.as_ref().unwrap().addresses_that_fail_bookings(clock::now()).is_empty() {
+            observer.review(&nodes, &siblings);
+            assert_eq!(blamed(&observer), ["Lyon"]);
+            std::thread::yield_now();
+        }
+
+        observer.run = Run::new(&[]);
+        observer.review(&nodes, &[]);
+        assert_eq!(blamed(&observer), ["Lyon"]);
     }
 
     #[test]

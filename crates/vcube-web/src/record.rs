@@ -96,6 +96,11 @@ impl Record {
         locked(&self.content).addresses_in_maintenance(self.clock.ms(now))
     }
 
+    /// Returns those of the nodes that failed bookings then.
+    pub fn addresses_that_fail_bookings(&self, now: Timestamp) -> Vec<String> {
+        locked(&self.content).addresses_that_fail_bookings(self.clock.ms(now))
+    }
+
     /// Begins a time of watching the `nodes`, each with its key. What was open ends when it was last seen.
     pub fn begin_run(&mut self, nodes: Vec<(String, Machine)>, now: Timestamp) {
         let (keys, machines) = nodes.into_iter().unzip();

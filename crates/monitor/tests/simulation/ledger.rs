@@ -1,7 +1,7 @@
 //! What a gateway concludes from the attempts to book.
 
 use failover::{FailureReason, Timestamp};
-use monitor::{Attempt, Experience, Failing, Ledger, Outcome, Read};
+use monitor::{Attempt, Experience, Failing, Ledger, Outcome, Read, Status};
 
 use crate::checks::Observer;
 use crate::cluster::Defect::{Frozen, Killed};
@@ -282,4 +282,33 @@ fn attempts_fail_for_want_of_nodes_while_only_one_of_another_cluster_answers() {
     let mut ledger = Ledger::default();
     ledger.count(&[(0, keyless(1, Outcome::Unanswered))], observer.monitor.status(), second(6));
     assert_eq!(ledger.failed_in_a_row(), 1);
+}
+
+/// Regression test: "Resolved" followed the death of the gateway that had seen the node fail.
+#[test]
+fn a_node_that_a_lost_gateway_has_blamed_stays_so_until_it_has_served_ten_bookings() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    ledger.take_over(1, second(0));
+    ledger.count(&[], &Status::default(), second(0));
+
+    assert_eq!(blamed_after(&mut ledger, &page, (90, 90), &[(0, Outcome::Succeeded)]), [1]);
+    assert_eq!(Vec::from_iter(ledger.served_at()), [(0, second(90))]);
+
+    let mut ledger = Ledger::default();
+    ledger.take_over(1, second(0));
+    assert_eq!(blamed_after(&mut ledger, &page, (1, 1), &[(1, Outcome::Succeeded); 9]), [1]);
+    assert_eq!(blamed_after(&mut ledger, &page, (2, 2), &[(1, Outcome::Succeeded)]), [0; 0]);
+}
+
+#[test]
+fn a_node_that_serves_through_another_gateway_is_blamed_for_a_minute_after_its_last_failure_here() {
+    let page = after(0, &[]);
+    for (served_at, now, blamed) in [(79, 79, 1), (19, 80, 1), (21, 80, 0)] {
+        let mut ledger = failing(&page, 0, 20, 2);
+        assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
+
+        ledger.hear_of_serving(0, second(served_at), second(now));
+        assert_eq!(ledger.blamed().count(), blamed, "served at {served_at} s, heard at {now} s");
+    }
 }

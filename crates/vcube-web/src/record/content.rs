@@ -153,7 +153,15 @@ impl Content {
 
     /// Returns the addresses of the nodes that were in maintenance a moment ago.
     pub fn addresses_in_maintenance(&self, now_ms: u64) -> Vec<String> {
-        let entries = self.just_open(Kind::Maintenance, now_ms);
+        self.addresses_of(self.just_open(Kind::Maintenance, now_ms))
+    }
+
+    /// Returns those of the nodes that failed bookings a moment ago.
+    pub fn addresses_that_fail_bookings(&self, now_ms: u64) -> Vec<String> {
+        self.addresses_of(self.just_open(Kind::FailingCalls, now_ms).filter(|entry| entry.is_of_bookings_alone()))
+    }
+
+    fn addresses_of<'a>(&self, entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
         let machines = entries.flat_map(|entry| &entry.nodes).filter_map(|place| self.head.machines.get(*place));
         machines.map(|machine| machine.address.clone()).collect()
     }

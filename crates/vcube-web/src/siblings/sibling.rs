@@ -19,6 +19,9 @@ use crate::node::Node;
 use crate::upstream::Upstream;
 use crate::{clock, locked};
 
+/// Each booking that another gateway names is searched for at every review, so no more than this many are taken.
+const MOST_COMPARED: usize = 256;
+
 #[derive(Clone)]
 pub struct Sibling {
     pub origin: String,
@@ -41,6 +44,10 @@ struct Known {
     failed_in_a_row: u32,
     unserved: Vec<u64>,
     served: Vec<(u64, String)>,
+    /// Its keys of the nodes that it blames for failed bookings.
+    blamed: Vec<String>,
+    /// When the node with each of its keys has last served a booking there.
+    served_at: Vec<(String, Timestamp)>,
     clocks: Option<Heard>,
     /// Its keys, each with the address at which this gateway reaches that machine. They outlast its loss, as its pages do.
     keys: Vec<(String, NodeAddress)>,
@@ -126,8 +133,22 @@ impl Sibling {
     /// Returns the bookings that have failed at some gateway and succeeded there, each with its position among these `nodes`.
     pub fn served(&self, nodes: &[Node]) -> Vec<(u64, usize)> {
         let known = locked(&self.known);
-        let position = |key| nodes.iter().position(|node| known.means(key, node));
-        known.served.iter().filter_map(|(booking, key)| Some((*booking, position(key)?))).collect()
+        known.served.iter().filter_map(|(booking, key)| Some((*booking, known.position(key, nodes)?))).collect()
+    }
+
+    /// Returns when each of these `nodes` has last served a booking there.
+    pub fn served_at(&self, nodes: &[Node]) -> Vec<(usize, Timestamp)> {
+        let known = locked(&self.known);
+        known.served_at.iter().filter_map(|(key, at)| Some((known.position(key, nodes)?, *at))).collect()
+    }
+
+    /// Returns which of these `nodes` it has blamed for failed bookings, once, when it has ceased to answer.
+    pub fn hand_over_blamed(&self, nodes: &[Node]) -> Vec<usize> {
+        let mut known = locked(&self.known);
+        if known.failing_since.is_none() {
+            return Vec::new();
+        }
+        std::mem::take(&mut known.blamed).iter().filter_map(|key| known.position(key, nodes)).collect()
     }
 
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, which have these `addresses`, and
@@ -185,6 +206,10 @@ impl Known {
         self.finding.nodes == Agreement::Same && (key == node.key || is_alias())
     }
 
+    fn position(&self, key: &str, nodes: &[Node]) -> Option<usize> {
+        nodes.iter().position(|node| self.means(key, node))
+    }
+
     /// Records a check. A gateway that was up is lost after two failures in a row.
     fn record(&mut self, finding: Option<Finding>, bookings: Option<Latest>, began: Timestamp) {
         let Some(finding) = finding else {
@@ -198,14 +223,21 @@ impl Known {
             return;
         };
 
-        let Latest { succeeded_ms_ago, failed_in_a_row, unserved, served } =
-            bookings.filter(|_| finding.nodes != Agreement::OtherNodes).unwrap_or_default();
-        let booked_at = succeeded_ms_ago.map(|ms| began.saturating_sub(Duration::from_millis(ms)));
-        let out_since = (finding.state != State::Up).then(|| self.out_since.unwrap_or(began));
-        let keys = std::mem::take(&mut self.keys);
-        let clocks = self.clocks;
-        *self =
-            Self { finding, out_since, booked_at, failed_in_a_row, unserved, served, clocks, keys, ..Self::default() };
+        let bookings = bookings.filter(|_| finding.nodes != Agreement::OtherNodes).unwrap_or_default();
+        let ago = |ms| began.saturating_sub(Duration::from_millis(ms));
+        *self = Self {
+            finding,
+            out_since: (finding.state != State::Up).then(|| self.out_since.unwrap_or(began)),
+            booked_at: bookings.succeeded_ms_ago.map(ago),
+            failed_in_a_row: bookings.failed_in_a_row,
+            unserved: bookings.unserved.into_iter().take(MOST_COMPARED).collect(),
+            served: bookings.served.into_iter().take(MOST_COMPARED).collect(),
+            blamed: bookings.blamed,
+            served_at: bookings.served_ms_ago.into_iter().map(|(key, ms)| (key, ago(ms))).collect(),
+            clocks: self.clocks,
+            keys: std::mem::take(&mut self.keys),
+            ..Self::default()
+        };
     }
 
     /// Takes the `keys` that the last check has brought, if it has shown that they are those of the nodes at these `addresses`.
@@ -258,6 +290,10 @@ mod tests {
                 Some(bookings),
                 began,
             );
+        }
+
+        pub fn hear_of_same_nodes(&self) {
+            locked(&self.known).finding.nodes = Agreement::Same;
         }
 
         pub fn hear_clocks(&self, heard: Heard) {
