@@ -124,6 +124,11 @@ impl History {
     /// Returns when nodes failed requests, and all others were away. Travellers who cannot load the seats make no attempt to
     /// book, so no stop shows that none of them was served.
     fn times_without_sound_node(&self) -> Spans {
+        let failing = times_of(&self.incidents, &[Kind::FailingCalls]);
+        if failing == Spans::default() {
+            return failing;
+        }
+
         let mut unsound: BTreeMap<&String, Vec<Range<u64>>> = BTreeMap::new();
         for incident in self.incidents.iter().filter(|one| one.kind.keeps_node_from_serving()) {
             for node in &incident.subject {
@@ -136,7 +141,7 @@ impl History {
             let unsound: Spans = unsound.remove(node).into_iter().flatten().collect();
             served.extend(watched.without(&unsound).iter());
         }
-        times_of(&self.incidents, &[Kind::FailingCalls]).without(&served.into_iter().collect())
+        failing.without(&served.into_iter().collect())
     }
 
     /// Adds an incident of the browser. This many `shared` ones, which come first, are those of the gateways.
@@ -216,11 +221,14 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
 /// Returns whether a stop has kept travellers from booking, and none is known to have booked elsewhere. A gateway that reached
 /// the nodes meanwhile does not refute it, because travellers may not have reached that gateway.
 fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
-    if account.kind != Kind::Stopped || account.failed_attempts < FAILING_ATTEMPTS {
+    if account.kind != Kind::Stopped
+        || account.failed_attempts < FAILING_ATTEMPTS
+        || account.impact == Impact::Continued
+    {
         return false;
     }
 
-    // A shorter one leaves no incident in which another gateway would note its bookings.
+    // Its gateway may not have heard the others. A shorter one leaves no incident in which another gateway would note its bookings.
     let heard_at = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
     account.lasted_ms(heard_at) >= FINDS_ALL_WITHIN_MS
         && !witnesses.iter().any(|witness| witness.has_booked_during(account))

@@ -18,6 +18,8 @@ const FIRST_LOOK_MS: u64 = 2_500;
 const UNDER_WAY_MS: u64 = 1_000;
 /// A booking may succeed this long before the repair that has allowed it is noticed.
 const END_SHOWS_WITHIN_MS: u64 = 2_000;
+/// The same for a stop, whose end the checks may see only after a timeout.
+const STOP_CLEARS_WITHIN_MS: u64 = 6_000;
 /// How many moments with failed attempts are remembered, for a problem that is found after it began.
 const REMEMBERED: usize = 256;
 
@@ -74,7 +76,7 @@ struct Open {
     cleared: Option<u64>,
     /// Of a stop: when bookings began to succeed again, while the checks were still waiting for their answers.
     resumed: Option<u64>,
-    /// Of another problem: when a booking first succeeded in spite of it.
+    /// When a booking first succeeded in spite of it.
     booked: Option<u64>,
     /// The observer has seen it since it last was blind, and so will see its end.
     is_in_sight: bool,
@@ -313,13 +315,14 @@ impl Open {
             self.resumed = bookings.find(|at| *at >= earliest);
         }
 
-        let is_in_spite_of = known.kind.is_listed() && !known.kind.is_of_bookings() && found.cleared.is_none();
+        let is_in_spite_of = known.kind.is_listed() && known.kind != Kind::FailingBookings && found.cleared.is_none();
         if !is_in_spite_of {
             return;
         }
 
         self.booked = self.booked.or(moment.booked_ms().filter(|at| *at >= known.began + UNDER_WAY_MS));
-        if self.booked.is_some_and(|at| at + END_SHOWS_WITHIN_MS <= moment.now_ms) {
+        let end_shows_within_ms = if known.kind == Kind::Stopped { STOP_CLEARS_WITHIN_MS } else { END_SHOWS_WITHIN_MS };
+        if self.booked.is_some_and(|at| at + end_shows_within_ms <= moment.now_ms) {
             known.impact = Impact::Continued;
         }
     }

@@ -548,3 +548,10 @@ fn a_long_stop_with_many_failed_attempts_is_refuted_only_by_a_booking() {
     assert!(!is_listed((Stopped, 100, 130), 19, false, 990));
     assert!(!is_listed((Stopped, 100, 111), 20, false, 990));
 }
+
+#[test]
+fn the_stop_of_a_gateway_that_has_heard_of_bookings_meanwhile_is_refuted_however_many_attempts_have_failed() {
+    let mut blind = page(&[(Stopped, 100, 130), (Watched, 1, NOW)], 0);
+    blind.ended[0] = Entry { failed: 500, booked: true, ..blind.ended[0].clone() };
+    assert_eq!(facts(&[&of_page(blind), &gateway(&[(Watched, 1, NOW)])]), []);
+}

@@ -242,6 +242,18 @@ fn bookings_have_continued_only_if_one_was_made_while_the_problem_of_a_node_last
 }
 
 #[test]
+fn a_stop_notes_a_booking_through_another_gateway_only_if_it_has_outlasted_that_by_six_seconds() {
+    for (until, has_booked) in [(27, false), (28, true)] {
+        let mut gateway = Gateway::new();
+        gateway.at(21, &[STOPPED], 0);
+        gateway.booked = Some(22);
+        gateway.at(until, &[STOPPED], 0);
+
+        assert_eq!(gateway.at(40, &[], 0)[0].impact == Impact::Continued, has_booked);
+    }
+}
+
+#[test]
 fn a_stop_names_every_node_that_was_lost_and_ends_with_the_first_booking_shortly_before_it_clears() {
     for (booked, ended) in [(28, 28), (24, 31)] {
         let mut gateway = Gateway::new();
