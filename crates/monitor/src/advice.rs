@@ -15,6 +15,7 @@ pub enum Remedy {
     Restart,
     /// Repair the network between the nodes, or on the way to the only one.
     RepairLink,
+    /// Read the log. If it shows nothing, the requests have failed on the way.
     ReadLog,
     /// The cause has to be found first. That is better than a guess.
     Unknown,
@@ -58,8 +59,9 @@ struct Majority {
     is_dependable: bool,
     /// Bookings have stopped, and a node is there to confirm it.
     is_known_lost: bool,
-    /// The silent nodes are enough for a majority. It may be serving others, on the far side of a partition.
-    may_be_silent: bool,
+    /// The nodes that do not answer are enough for a majority. It may be serving others, on the far side of a partition, where a
+    /// router that rejects packets makes a node look dead.
+    may_be_elsewhere: bool,
 }
 
 impl Status {
@@ -75,7 +77,7 @@ impl Status {
             answers: self.short_of_majority() == 0,
             is_dependable: self.tolerance(&[]).is_some(),
             is_known_lost: self.is_stopped() && self.answering() > 0,
-            may_be_silent: self.nodes.iter().filter(|node| node.is_member && node.is_silent()).count() >= self.needed(),
+            may_be_elsewhere: self.nodes_where(|node| node.is_member && !node.contact.answers()).len() >= self.needed(),
         };
 
         let mut by_remedy: BTreeMap<Remedy, Vec<Problem>> = BTreeMap::new();
@@ -146,7 +148,7 @@ impl Status {
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();
                 let is_harmless =
                     has_nothing_to_lose || status.is_surely_missed || (majority.is_dependable && status.is_member);
-                if is_harmless && !majority.may_be_silent { Remedy::Restart } else { Remedy::Unknown }
+                if is_harmless && !majority.may_be_elsewhere { Remedy::Restart } else { Remedy::Unknown }
             }
             _ => Remedy::Start,
         }

@@ -358,13 +358,13 @@ fn a_cut_is_not_ruled_out_while_one_end_misses_the_other_and_neither_has_tested_
 }
 
 #[test]
-fn a_frozen_node_in_maintenance_that_the_majority_needs_is_restarted() {
+fn a_frozen_node_in_maintenance_that_the_majority_needs_is_to_be_looked_at() {
     let mut observer = Observer::settled();
     (observer.nodes[1].failure, observer.nodes[1].is_in_maintenance) = (Some(FailureReason::TimedOut), true);
     (observer.nodes[0].failure, observer.nodes[2].health.quorum) = (REFUSED, Some(false));
     observer.pass(5);
 
-    assert_eq!(observer.remedies(), [(Remedy::Start, vec![0]), (Remedy::Restart, vec![1])]);
+    assert_eq!(observer.remedies(), [(Remedy::Start, vec![0]), (Remedy::Unknown, vec![1])]);
 }
 
 #[test]

@@ -101,7 +101,9 @@ fn a_node_that_is_cut_off_again_and_again_is_not_counted_on_in_between() {
 
 #[test]
 fn a_dead_node_is_to_be_started_and_a_frozen_one_restarted_before_anything_else() {
-    let page = after(40, &[(0, Late), (1, Frozen), (2, Killed)]);
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.cluster.defects.extend([(0, Late), (1, Frozen), (2, Killed)]);
+    page.pass(40);
     assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Restart, vec![1]), (Remedy::ReadLog, vec![0])]);
 }
 
@@ -111,6 +113,18 @@ fn silent_nodes_that_may_be_the_majority_beyond_a_partition_are_not_to_be_restar
     let silent = Requests(Class::All, Effect::Hang, 100);
     let page = after(40, &[(1, Isolated), (0, silent), (2, silent)]);
     assert_eq!(remedies(&page), [(Remedy::Unknown, vec![0, 2])]);
+}
+
+/// Regression test: a router rejected the packets to one node of the majority and dropped those to the other, which was restarted.
+#[test]
+fn a_silent_node_is_not_to_be_restarted_while_it_may_be_a_majority_with_one_that_looks_dead() {
+    let page = after(40, &[(1, Isolated), (0, Requests(Class::All, Effect::Hang, 100)), (2, Hidden)]);
+    assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Unknown, vec![0])]);
+
+    let mut page = after(40, &[(2, Killed), (0, Frozen)]);
+    page.cluster.defects = vec![(0, Frozen)];
+    page.pass(20);
+    assert_eq!(remedies(&page), [(Remedy::Restart, vec![0])]);
 }
 
 #[test]

@@ -143,8 +143,12 @@ async fn a_dead_node_is_to_be_started_and_a_frozen_one_restarted_also_in_the_ale
     world.cluster.pause(frozen).unwrap();
     world
         .browser
-        .wait_for_element(&format!("{} + li[data-kind=restart][data-nodes='{frozen}']", remedy("start", dead)))
+        .wait_for_element(&format!("{} + li[data-kind=unknown][data-nodes='{frozen}']", remedy("start", dead)))
         .await;
+
+    // Only a majority shows that the frozen one is not serving others beyond a partition.
+    world.cluster.restart(dead).await.unwrap();
+    world.browser.wait_for_element(&remedy("restart", frozen)).await;
 }
 
 /// Regression test: a check that the browser timed at 8 ms was shown as 255.
