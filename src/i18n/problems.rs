@@ -80,7 +80,8 @@ texts! {
         one_still_runs =
             "Un nœud qui semble en panne répond encore aux autres\u{a0}: vérifiez lequel avant d’en redémarrer un.",
             "A node that seems down still answers its peers: check which before you restart one.";
-        see_logs = "Consultez les journaux des nœuds.", "Look at the logs of the nodes.";
+        see_logs = "Consultez les journaux des nœuds, puis vérifiez leur réseau.",
+            "Look at the logs of the nodes, then check their network.";
 
         /// What a row says. Value: its figure.
         or_more: Template<1> = t("{0} au moins"), t("{0} or more");
@@ -143,8 +144,8 @@ texts! {
         repair_network = "Vérifiez le réseau entre les nœuds, puis leurs journaux.",
             "Check the network between the nodes, then their logs.";
         read_log: Counted<1> =
-            Counted { one: t("Examinez {0} et son journal."), many: t("Examinez {0} et leurs journaux.") },
-            Counted { one: t("Read the log of {0}."), many: t("Read the logs of {0}.") };
+            Counted { one: t("Examinez {0}\u{a0}: journal, puis réseau."), many: t("Examinez {0}\u{a0}: journaux, puis réseau.") },
+            Counted { one: t("Read the log of {0}, then check its network."), many: t("Read the logs of {0}, then check their network.") };
         find_nodes =
             "Vérifiez que les nœuds sont démarrés, puis le réseau qui y mène.",
             "Check that the nodes are running, and then the network to them.";

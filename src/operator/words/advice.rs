@@ -82,7 +82,10 @@ mod tests {
     fn a_line_names_its_cause_unless_the_title_does() {
         assert_eq!(lines(&with_dead(3, &[2])), ["|Start node 2."]);
         assert_eq!(lines(&with_dead(3, &[1, 2])), ["Nodes 1 and 2 are down.|Start nodes 1 and 2."]);
-        assert_eq!(lines(&failing_bookings()), ["7 attempts in a row have failed.|Look at the logs of the nodes."]);
+        assert_eq!(
+            lines(&failing_bookings()),
+            ["7 attempts in a row have failed.|Look at the logs of the nodes, then check their network."]
+        );
 
         let stopped = with_problems(&[(Key::Stopped, Fault::Stopped, Remedy::Wait)]);
         assert_eq!(lines(&stopped), ["|Wait a few seconds: enough nodes are back for bookings to resume."]);
@@ -96,11 +99,14 @@ mod tests {
         ]);
         assert_eq!(
             lines(&status),
-            ["Node 0 is down.|Restart node 0.", "Node 2 is lagging behind.|Read the log of node 2."]
+            [
+                "Node 0 is down.|Restart node 0.",
+                "Node 2 is lagging behind.|Read the log of node 2, then check its network."
+            ]
         );
 
         let own = [0, 1, 2].map(|node| english(|| remedies_of(node, &status).concat()));
-        assert_eq!(own, ["Restart node 0.", "", "Read the log of node 2."]);
+        assert_eq!(own, ["Restart node 0.", "", "Read the log of node 2, then check its network."]);
     }
 
     #[test]

@@ -153,7 +153,7 @@ mod tests {
         ]);
         assert_eq!(
             told(&status.problems[1..], &[], &status),
-            "Bookings continue. Node 2 is lagging behind. 1 of 3 nodes is healthy. Read the log of node 2."
+            "Bookings continue. Node 2 is lagging behind. 1 of 3 nodes is healthy. Read the log of node 2, then check its network."
         );
     }
 

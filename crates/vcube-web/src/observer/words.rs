@@ -158,7 +158,7 @@ fn remedy(advice: &Advice, status: &Status, nodes: &[Node]) -> String {
         Remedy::Start => format!("start {which}"),
         Remedy::Restart => format!("restart {which}"),
         Remedy::RepairLink => format!("check the network of {which}"),
-        Remedy::ReadLog => format!("read the log of {which}"),
+        Remedy::ReadLog => format!("read the log of {which}, then check the network"),
         Remedy::Unknown if labels.is_empty() && status.answering() == 0 => {
             "check that the nodes are running, and then the network to them".to_owned()
         }
@@ -272,7 +272,7 @@ mod tests {
         };
 
         assert_eq!(said(Remedy::Start, &[]), "start the missing members");
-        assert_eq!(said(Remedy::ReadLog, &[]), "read the log of the nodes");
+        assert_eq!(said(Remedy::ReadLog, &[]), "read the log of the nodes, then check the network");
         assert_eq!(said(Remedy::Unknown, &[]), "check that the nodes are running, and then the network to them");
         assert_eq!(said(Remedy::Stop, &[2]), "stop node Nice, or open its ports");
         assert_eq!(said(Remedy::RepairLink, &[1, 2]), "check the network of nodes Lyon, Nice");

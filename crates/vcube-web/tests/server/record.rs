@@ -161,7 +161,7 @@ async fn a_node_that_fails_bookings_which_another_serves_fails_calls_and_the_log
         open(&gateway, Kind::FailingCalls).await
     };
     assert_eq!(eventually("the blame", book_at_both).await.nodes, [0]);
-    gateway.wait_for_log("To do: read the log of node 0.").await;
+    gateway.wait_for_log("To do: read the log of node 0, then check the network.").await;
     assert_eq!(gateway.ask("GET /health", &[]).await.status, 200);
 }
 
