@@ -121,10 +121,24 @@ impl Evidence {
         was_quick && took >= SILENT_FOR && !self.on_record.is_watched
     }
 
-    /// Discards what was learned before a gap.
+    /// Discards what was learned before a gap, except how often it has failed.
     pub fn interrupt(&mut self, now: Timestamp) {
-        let Self { facts, has_ever_served, .. } = *self;
-        *self = Self { facts, has_ever_served, valid_from: now, contact_since: now, ..Self::default() };
+        let Self { facts, has_ever_served, dropouts, errors, are_errors_shared, .. } = *self;
+        *self = Self {
+            facts,
+            has_ever_served,
+            dropouts,
+            errors,
+            are_errors_shared,
+            valid_from: now,
+            contact_since: now,
+            ..Self::default()
+        };
+    }
+
+    pub fn forget_relapses(&mut self) {
+        self.dropouts = Relapses::NONE;
+        self.errors = Relapses::NONE;
     }
 
     /// Decides whether the node answers. A page waits long before it rules out its own connection, unless the node

@@ -11,6 +11,7 @@ use crate::policy::{
     STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
+use crate::relapses::Relapses;
 use crate::replication::Replication;
 use crate::status::majority;
 use crate::tracks::{NodeTracks, Tracks};
@@ -80,6 +81,9 @@ impl Monitor {
             Sight::Paused => self.status.sight = Sight::Paused,
             Sight::Offline { has_network } => {
                 self.interrupt(now);
+                // What came and went may have been the observer's own connection.
+                self.evidence.iter_mut().for_each(Evidence::forget_relapses);
+                self.tracks.of_cluster_mut().for_each(|track| track.relapses = Relapses::NONE);
                 self.reconnects_until = now + RECONNECTS_WITHIN;
                 self.tracks.offline.update(Key::Offline, Finding::Certain(Fault::Offline { has_network }), now);
                 self.tracks.offline.confirm(CONFIRMED_AFTER, now);

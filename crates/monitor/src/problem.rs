@@ -250,10 +250,10 @@ impl Track {
     };
 
     pub fn update(&mut self, key: Key, finding: Finding, now: Timestamp) {
+        self.relapses.review(now);
         if finding == Finding::Unknown {
             self.relapses.doubt(now);
         }
-        self.relapses.review(now);
 
         let is_clearing = self.found.is_some_and(|problem| problem.clearing_since.is_some());
         match finding {
@@ -364,7 +364,7 @@ impl Track {
         problem.is_confirmed |= now.since(self.found_at) >= age && !may_be_returning;
     }
 
-    /// Forgets the time before a gap. An unconfirmed problem may have been the observer's own.
+    /// Forgets the time before a gap, except how often the problem has returned. An unconfirmed one may have been the observer's own.
     pub fn interrupt(&mut self, now: Timestamp) {
         let kept = self.found.filter(|problem| problem.is_confirmed);
         let found = kept.map(|problem| Problem { since: now, is_exact: false, ..problem });
@@ -374,7 +374,7 @@ impl Track {
             kind_since: now,
             is_active: found.is_some(),
             was_seen_absent: false,
-            relapses: Relapses::NONE,
+            relapses: self.relapses,
         };
     }
 

@@ -387,3 +387,23 @@ fn a_majority_that_returns_gets_time_for_an_election_before_its_network_is_blame
     page.pass(10);
     assert!(page.status().is_stopped() && !page.status().awaits_election);
 }
+
+/// Regression test: a look at the node's log in another window made the page count on it again.
+#[test]
+fn a_node_stays_unstable_while_the_page_is_hidden_but_only_for_its_minute() {
+    for (hidden_for, problems) in [(10, vec![Key::Unstable(2)]), (600, vec![])] {
+        let mut page = with(&[]);
+        for _ in 0..4 {
+            page.cluster.defects.push((2, Killed));
+            page.pass(12);
+            page.cluster.defects.clear();
+            page.pass(6);
+        }
+        page.sight = Sight::Paused;
+        page.pass(hidden_for);
+        page.sight = Sight::Clear;
+        page.pass(15);
+
+        assert_eq!(summary(&page).2, problems);
+    }
+}
