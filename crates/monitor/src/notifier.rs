@@ -20,6 +20,8 @@ pub struct Notifier {
     /// For how long an earlier page had held an alert back.
     carried_over: Option<Duration>,
     known: BTreeMap<Key, Known>,
+    /// When no node answered last, so that nobody could tell which of them were down.
+    unwitnessed_at: Option<Timestamp>,
 }
 
 #[derive(Debug)]
@@ -35,13 +37,18 @@ struct Known {
 impl Notifier {
     /// What is wrong from the start counts as told, unless an earlier page has left an alert `pending_for` some time.
     pub const fn new(pending_for: Option<Duration>, now: Timestamp) -> Self {
-        Self { started: now, carried_over: pending_for, known: BTreeMap::new() }
+        Self { started: now, carried_over: pending_for, known: BTreeMap::new(), unwitnessed_at: None }
     }
 
     /// Returns what to tell now. While it `is_quiet`, news waits. Call it every second.
     pub fn poll(&mut self, status: &Status, delay: Duration, is_quiet: bool, now: Timestamp) -> Option<Alert> {
         // An alert says whether bookings continue, and cannot be corrected as a page can.
         let is_quiet = is_quiet || status.is_settling;
+
+        if status.is_stopped() && status.answering() == 0 {
+            self.unwitnessed_at = Some(now);
+        }
+        let lacks_witness = self.unwitnessed_at.is_some_and(|at| now.since(at) < RECONNECTS_WITHIN);
 
         let mut alert = Alert::default();
         for problem in status.problems.iter().filter(|problem| is_news(problem, status)) {
@@ -50,7 +57,9 @@ impl Notifier {
             }
 
             let known = self.see(problem, now);
-            if !known.is_told && !is_quiet && now.since(known.first_seen) + known.waited_before >= delay {
+            let has_to_wait =
+                is_quiet || (lacks_witness && !problem.key.is_of_bookings() && problem.key != Key::Offline);
+            if !known.is_told && !has_to_wait && now.since(known.first_seen) + known.waited_before >= delay {
                 known.is_told = true;
                 alert.began.push(*problem);
             }

@@ -11,7 +11,6 @@ use crate::i18n::maintenance::{maintenance, planned};
 use crate::i18n::problems::problems;
 use crate::i18n::record::record;
 use crate::i18n::situation::{evidence, situation};
-use crate::operator::severity::Severity;
 
 impl IncidentText {
     /// Returns how an incident ended.
@@ -66,9 +65,7 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
         return evidence().site_unreachable.to_owned();
     }
 
-    // While no node answers, nobody can tell that they are down.
-    let is_any_reached = Severity::of(status) != Severity::Unreachable;
-    let mut sentences = if is_any_reached { name_problems(&alert.began) } else { Vec::new() };
+    let mut sentences = name_problems(&alert.began);
     for problem in &alert.ended {
         let nodes = problem.key.nodes();
         sentences.push(match problem.key {
@@ -110,7 +107,7 @@ mod tests {
     #[test]
     fn an_alert_gives_the_advice_of_the_page_while_no_node_answers() {
         let status = with_dead(3, &[0, 1, 2]);
-        let text = told(&status.problems, &[], &status);
+        let text = told(&status.problems[..1], &[], &status);
         let advice = "Check that the nodes are running, and then the network to them.";
         assert_eq!(text, format!("Bookings stopped. 0 of 3 nodes can be reached. {advice}"));
     }

@@ -407,3 +407,16 @@ fn a_node_stays_unstable_while_the_page_is_hidden_but_only_for_its_minute() {
         assert_eq!(summary(&page).2, problems);
     }
 }
+
+/// Regression test: no alert named the node that stayed dead, and the two that returned were "resolved".
+#[test]
+fn after_an_outage_of_all_nodes_only_the_one_that_does_not_return_is_told() {
+    let mut page = with(&[]);
+    page.cluster.defects = vec![(0, Killed), (1, Killed), (2, Killed)];
+    page.pass(30);
+    assert_eq!(told(&page), [Key::Stopped]);
+
+    page.cluster.defects = vec![(2, Killed)];
+    page.pass(90);
+    assert_eq!((told(&page), page.told(Key::Absent(0))), (vec![Key::Stopped, Key::Absent(2)], (0, 0)));
+}

@@ -164,7 +164,7 @@ fn each_fault_is_reported_once_with_its_node(page: &Page, story: &Story) -> Verd
         prop_assert_eq!(page.incidents.iter().filter(|known| **known == key).count(), 1, "3: incidents of {:?}", key);
         let alerts = page.told(key).0;
         prop_assert!(
-            alerts == 1 || (alerts == 0 && story.interlude.0 == Interlude::Reload),
+            alerts == 1 || (alerts == 0 && (story.interlude.0 == Interlude::Reload || status.answering() == 0)),
             "3: {alerts} alerts of {key:?}"
         );
     }
