@@ -31,7 +31,14 @@ struct Known {
     first_seen: Timestamp,
     last_seen: Timestamp,
     waited_before: Duration,
-    is_told: bool,
+    /// The kinds of fault as which it was told. A node may go from unreachable to down, which has another remedy.
+    told_as: Vec<&'static str>,
+}
+
+impl Known {
+    fn is_told(&self) -> bool {
+        self.told_as.contains(&self.problem.recorded_as.as_str())
+    }
 }
 
 impl Notifier {
@@ -59,18 +66,19 @@ impl Notifier {
             let known = self.see(problem, now);
             let has_to_wait =
                 is_quiet || (lacks_witness && !problem.key.is_of_bookings() && problem.key != Key::Offline);
-            if !known.is_told && !has_to_wait && now.since(known.first_seen) + known.waited_before >= delay {
-                known.is_told = true;
+            if !known.is_told() && !has_to_wait && now.since(known.first_seen) + known.waited_before >= delay {
+                known.told_as.push(problem.recorded_as.as_str());
                 alert.began.push(*problem);
             }
         }
 
         self.known.retain(|key, known| {
             let may_return = now.since(known.last_seen) < all_clear_after(&known.problem);
-            if may_return || may_last(*key, status) || (known.is_told && is_quiet) {
+            let was_told = !known.told_as.is_empty();
+            if may_return || may_last(*key, status) || (was_told && is_quiet) {
                 return true;
             }
-            if known.is_told {
+            if was_told {
                 alert.ended.push(known.problem);
             }
             false
@@ -82,12 +90,12 @@ impl Notifier {
     /// Returns whether the operator may have yet to be told of a problem.
     pub fn is_pending(&self, now: Timestamp) -> bool {
         let may_be_found = self.carried_over.is_some() && now.since(self.started) < OPENS_WITHIN;
-        may_be_found || self.known.values().any(|known| !known.is_told)
+        may_be_found || self.known.values().any(|known| !known.is_told())
     }
 
     /// That a node is unstable is no news while the problem that comes and goes has had no all-clear.
     fn repeats_known_problem(&self, key: Key) -> bool {
-        let is_told_of_node = |known: &Known| known.is_told && known.problem.key.subject() == key.subject();
+        let is_told_of_node = |known: &Known| known.is_told() && known.problem.key.subject() == key.subject();
         matches!(key, Key::Unstable(_)) && !self.known.contains_key(&key) && self.known.values().any(is_told_of_node)
     }
 
@@ -97,16 +105,22 @@ impl Notifier {
         let began_earlier =
             problem.since < self.started || (!problem.is_exact && problem.since < self.started + OPENS_WITHIN);
         let is_inherited = began_earlier && !is_found_late;
+        let is_told = is_inherited && self.carried_over.is_none();
 
         let known = self.known.entry(problem.key).or_insert(Known {
             problem: *problem,
             first_seen: problem.since,
             last_seen: now,
             waited_before: self.carried_over.filter(|_| is_inherited).unwrap_or_default(),
-            is_told: is_inherited && self.carried_over.is_none(),
+            told_as: Vec::from_iter(is_told.then_some(problem.recorded_as.as_str())),
         });
         known.problem = *problem;
         known.last_seen = now;
+
+        // A fault that has long been replaced by another is news when it returns.
+        if now.since(problem.since) >= STABLE_AFTER && known.is_told() {
+            known.told_as.retain(|kind| *kind == problem.recorded_as.as_str());
+        }
         known
     }
 }
@@ -117,6 +131,10 @@ fn is_news(problem: &Problem, status: &Status) -> bool {
         Fault::Offline { has_network } => has_network,
         // It has a remedy of its own only when the stop is over.
         Fault::FailingBookings { .. } if status.is_stopped() => false,
+        // Somebody may be working on the network of a node that is out of service.
+        Fault::LinkCut { .. } if problem.key.nodes().iter().any(|node| status.nodes[*node].maintenance.is_some()) => {
+            false
+        }
         _ => status.sight == Sight::Clear,
     };
     is_seen && problem.is_confirmed && problem.clearing_since.is_none()
@@ -135,7 +153,7 @@ fn all_clear_after(problem: &Problem) -> Duration {
 }
 
 /// An all-clear needs evidence of its own. Bookings have not resumed because one obstacle has given way to another, and no
-/// problem of a node is over until that node answers steadily and is in service. A maintenance only ends the incident.
+/// problem of a node is over until that node answers well and is in service. A maintenance only ends the incident.
 fn may_last(key: Key, status: &Status) -> bool {
     if key.is_of_bookings() && !have_bookings_resumed(status) {
         return true;
@@ -145,10 +163,12 @@ fn may_last(key: Key, status: &Status) -> bool {
         return true;
     }
 
+    // The failover may observe a node for ten minutes, in which its next failure has to be news.
+    let answers_well = |contact| matches!(contact, Contact::Returning | Contact::Steady);
     let is_unsteady = |node: &usize| {
         let is_unstable = status.problem(Key::Unstable(*node)).is_some();
         is_unstable
-            || status.nodes.get(*node).is_some_and(|node| node.contact != Contact::Steady || node.maintenance.is_some())
+            || status.nodes.get(*node).is_some_and(|node| !answers_well(node.contact) || node.maintenance.is_some())
     };
     !status.rules_out(key) || key.nodes().iter().any(is_unsteady)
 }

@@ -1,7 +1,7 @@
 //! Situations in which caution alone is not enough. Three nodes, of which node 0 leads.
 
 use failover::{Duration, Timestamp};
-use monitor::{Bookings, Fault, Key, Recorded, Remainder, Sight};
+use monitor::{Bookings, Contact, Fault, Key, Recorded, Remainder, Sight};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{self, *};
@@ -419,4 +419,47 @@ fn after_an_outage_of_all_nodes_only_the_one_that_does_not_return_is_told() {
     page.cluster.defects = vec![(2, Killed)];
     page.pass(90);
     assert_eq!((told(&page), page.told(Key::Absent(0))), (vec![Key::Stopped, Key::Absent(2)], (0, 0)));
+}
+
+#[test]
+fn each_death_of_a_node_that_was_unreachable_is_news_and_all_have_one_all_clear() {
+    let mut page = with(&[(2, Hidden), (2, Killed)]);
+    assert_eq!(told(&page), [Key::Absent(2); 2]);
+
+    for defect in [Killed, Hidden, Killed] {
+        page.cluster.defects = vec![(2, defect)];
+        page.pass(90);
+    }
+    assert_eq!(told(&page), [Key::Absent(2); 4]);
+
+    page.cluster.defects.clear();
+    page.pass(90);
+    assert_eq!(page.told(Key::Absent(2)), (1, 1));
+}
+
+#[test]
+fn a_node_that_kept_crashing_has_its_all_clear_while_the_failover_still_observes_it() {
+    let mut page = with(&[]);
+    for _ in 0..6 {
+        page.cluster.defects.push((2, Killed));
+        page.pass(12);
+        page.cluster.defects.clear();
+        page.pass(12);
+    }
+    page.pass(70);
+
+    assert_eq!((page.status().nodes[2].contact, page.told(Key::Absent(2))), (Contact::Returning, (1, 1)));
+}
+
+#[test]
+fn a_cut_link_of_a_node_in_maintenance_is_shown_and_told_only_when_that_returns() {
+    let mut page = with(&[]);
+    page.set_maintenance(2, true);
+    page.cluster.defects.push((2, CutFrom(1)));
+    page.pass(30);
+    assert_eq!((faults(&page), told(&page)), (vec!["link-cut"], vec![]));
+
+    page.set_maintenance(2, false);
+    page.pass(10);
+    assert_eq!(told(&page), [Key::Link(1, 2)]);
 }

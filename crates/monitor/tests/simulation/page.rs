@@ -5,8 +5,8 @@ use failover::{
     Action, Answer, AttemptId, CallId, CallResult, CallSpec, Duration, Event, Failover, NodeUrl, Policy, Timestamp,
 };
 use monitor::{
-    Alert, Demand, Experience, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Problem, Recorded,
-    Reply, Schedule, Sight, Status, Task,
+    Alert, Demand, Experience, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Recorded, Reply,
+    Schedule, Sight, Status, Task,
 };
 use status_record::{History, Machines, Replica};
 
@@ -93,12 +93,20 @@ impl Page {
         self.monitor.status()
     }
 
-    /// Returns how often the beginning and the end of a problem were told.
+    /// Returns how often the beginning and the end of a problem were told. The news that it has changed its kind is neither.
     pub fn told(&self, key: Key) -> (usize, usize) {
-        let count = |problems: &[Problem]| problems.iter().filter(|problem| problem.key == key).count();
-        self.alerts
-            .iter()
-            .fold((0, 0), |(began, ended), alert| (began + count(&alert.began), ended + count(&alert.ended)))
+        let (mut began, mut ended, mut kind) = (0, 0, None);
+        for alert in &self.alerts {
+            if let Some(problem) = alert.began.iter().find(|problem| problem.key == key) {
+                let before = kind.replace(problem.recorded_as.as_str());
+                began += usize::from(before.is_none() || before == kind);
+            }
+            if alert.ended.iter().any(|problem| problem.key == key) {
+                ended += 1;
+                kind = None;
+            }
+        }
+        (began, ended)
     }
 
     /// Passes on a gateway's word that a booking has just succeeded.
