@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use failover::Timestamp;
-use monitor::{ANSWERS_WITHIN, Contact, Failing, Fault, Key, Problem, Sight, Status};
+use monitor::{ANSWERS_WITHIN, Contact, Failing, Fault, Key, NodeStatus, Problem, Sight, Status};
 
 use crate::incident::{ONLY_BOOKINGS, ONLY_CHECKS, Topic};
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -275,7 +275,8 @@ impl Recorder {
             return Some((self.failures.back().map_or(began, |(at, _)| *at), None));
         }
 
-        let has_recovered = key.nodes().iter().all(|node| status.nodes[*node].contact.answers());
+        let is_back = |node: &NodeStatus| node.contact.answers() && node.excused.iter().all(|one| one.key != key);
+        let has_recovered = key.nodes().iter().all(|node| is_back(&status.nodes[*node]));
         Some((open.resumed.unwrap_or(cleared).min(cleared), has_recovered.then_some(End::Recovered)))
     }
 }

@@ -356,3 +356,15 @@ fn an_incident_says_whether_its_beginning_was_seen() {
         assert_eq!(Gateway::new().at(22, &[Problem { is_exact, ..DOWN }], 0)[0].is_beginning_unseen, !is_exact);
     }
 }
+
+#[test]
+fn a_node_has_not_recovered_because_it_is_taken_out_of_service() {
+    let slow = problem(Key::Slow(1), Fault::Slow(Duration::ZERO), 20);
+    for (excused, end) in [(vec![], Some(End::Recovered)), (vec![slow], None)] {
+        let mut gateway = Gateway::new();
+        gateway.at(22, &[slow], 0);
+        gateway.status.nodes[1].excused = excused;
+
+        assert_eq!(gateway.at(30, &[], 0)[0].end, end);
+    }
+}
