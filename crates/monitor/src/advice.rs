@@ -100,8 +100,8 @@ impl Status {
             all.push(FIND_CAUSE);
         }
 
-        // Somebody may be working on these machines, so they come last.
-        if self.is_stopped() && !majority.answers {
+        // Somebody may be working on these machines, so they come last. A node that answers may be unable to vote in their place.
+        if self.bookings == Bookings::No && all.iter().all(|advice| advice.remedy != Remedy::Wait) {
             let mut by_remedy: BTreeMap<Remedy, Vec<usize>> = BTreeMap::new();
             for node in self.nodes_where(is_stopped_for_maintenance) {
                 by_remedy.entry(self.remedy_for_absence(node, Fault::Down(None), majority)).or_default().push(node);

@@ -1,7 +1,7 @@
 //! Situations in which caution alone is not enough. Three nodes, of which node 0 leads.
 
 use failover::{Duration, Timestamp};
-use monitor::{Bookings, Contact, Fault, Key, Recorded, Remainder, Sight};
+use monitor::{Bookings, Contact, Fault, Key, Recorded, Remainder, Remedy, Sight};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{self, *};
@@ -462,4 +462,15 @@ fn a_cut_link_of_a_node_in_maintenance_is_shown_and_told_only_when_that_returns(
     page.set_maintenance(2, false);
     page.pass(10);
     assert_eq!(told(&page), [Key::Link(1, 2)]);
+}
+
+#[test]
+fn a_node_that_is_stopped_for_maintenance_is_to_be_started_if_the_others_answer_and_are_no_majority() {
+    let mut page = with(&[]);
+    page.set_maintenance(1, true);
+    page.cluster.defects = vec![(1, Killed), (2, Stuck)];
+    page.pass(30);
+
+    let last = page.status().advice.last().expect("advice");
+    assert_eq!((last.remedy, &last.nodes[..]), (Remedy::Start, &[1][..]));
 }
