@@ -23,6 +23,8 @@ pub struct Diagnosis<'a> {
     /// Whether each address stands for a node of this cluster. Of several addresses of one node, one does.
     members: Vec<bool>,
     fastest: Duration,
+    /// When any node was last heard.
+    heard_at: Timestamp,
     pub any_answers: bool,
     has_reports: bool,
     /// No node answers, and some have only just ceased to. The first one to be lost is then merely the first that was asked again.
@@ -58,6 +60,7 @@ impl<'a> Diagnosis<'a> {
             by_peers: by_peers(nodes),
             members,
             fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
+            heard_at: nodes.iter().filter_map(Evidence::heard_at).max().unwrap_or_default(),
             any_answers,
             has_reports: reports().next().is_some(),
             may_be_disconnected: !any_answers && nodes.iter().any(|node| node.contact() == Contact::Doubtful),
@@ -106,10 +109,11 @@ impl<'a> Diagnosis<'a> {
         self.nodes[node].contact().answers() || self.by_peers[node] == Some(true)
     }
 
-    /// Returns whether the node counts as running only because its silence has not lasted long enough yet.
-    pub fn may_have_frozen(&self, node: usize, now: Timestamp) -> bool {
+    /// Returns whether the node counts as running only because its silence has not lasted long enough yet. That is measured
+    /// against the others, because a hidden page asks only once a minute.
+    pub fn may_have_frozen(&self, node: usize) -> bool {
         let evidence = &self.nodes[node];
-        evidence.contact().answers() && evidence.heard_at().is_none_or(|at| now.since(at) > SAME_ROUND)
+        evidence.contact().answers() && evidence.heard_at().is_none_or(|at| self.heard_at.since(at) > SAME_ROUND)
     }
 
     /// Returns whether several peers have failed to reach the node themselves. One alone may be cut off from it.

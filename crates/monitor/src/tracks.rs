@@ -156,7 +156,7 @@ impl Tracks {
     /// While the observer `is_opening`, the tests that it has heard of may be too old to show a cut.
     pub fn update_links(&mut self, diagnosis: &Diagnosis<'_>, is_opening: bool, now: Timestamp) {
         // The links that a node loses when it is cut off are part of that problem. A cut that was known before stays.
-        let is_explained = |node: usize| self.nodes[node].cut_off.is_found() || diagnosis.may_have_frozen(node, now);
+        let is_explained = |node: usize| self.nodes[node].cut_off.is_found() || diagnosis.may_have_frozen(node);
         let is_own_problem =
             |link: &(usize, usize)| self.is_cut(*link) || !(is_explained(link.0) || is_explained(link.1));
         let mut cut: BTreeSet<_> = sort::collect(diagnosis.failing_links.iter().copied().filter(is_own_problem));

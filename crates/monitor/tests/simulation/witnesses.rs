@@ -325,3 +325,27 @@ fn a_node_is_unreachable_only_if_it_has_refused_the_observer_after_its_peers_hav
     }
     assert_eq!(seen, ["down", "down", "down", "down", "unreachable"]);
 }
+
+#[test]
+fn a_cut_is_found_by_an_observer_that_asks_only_once_a_minute() {
+    let mut cluster = Cluster::new(3);
+    cluster.defects.push((1, Defect::CutFrom(2)));
+    let mut facts = [NodeFacts::default(); 3];
+    let mut monitor = Monitor::new(3, Timestamp::ZERO);
+
+    for minute in 0..4 {
+        let now = Timestamp::ZERO + minute * 60 * SECOND;
+        monitor.handle([], now);
+        let mut observations = Vec::new();
+        for node in cluster.nodes() {
+            observations.push(check(&mut facts[node], node, &cluster.health(node), now));
+            observations.push(Observation::Asked {
+                node,
+                took: Duration::ZERO,
+                reply: Reply::Report(cluster.report(node, now)),
+            });
+        }
+        monitor.handle(observations, now);
+    }
+    assert!(monitor.status().problem(Key::Link(1, 2)).is_some_and(|cut| cut.is_confirmed));
+}
