@@ -259,7 +259,9 @@ impl Monitor {
         if self.committed.is_some() && committed > self.committed {
             self.progressed = Some(now);
         }
-        self.committed = self.committed.max(committed);
+        // If all nodes say less, the cluster was restored from a backup.
+        let do_all_answer = self.evidence.iter().all(Evidence::is_witness);
+        self.committed = if do_all_answer { committed } else { self.committed.max(committed) };
 
         let tracks = &self.tracks;
         let review = |(node, replication): (usize, &mut Replication)| {

@@ -455,3 +455,13 @@ fn a_leader_behind_a_firewall_is_not_to_be_stopped_while_another_gateway_reaches
         assert_eq!(observer.remedies(), [(remedy, vec![0])]);
     }
 }
+
+#[test]
+fn a_lag_ends_although_the_log_has_gone_back_with_a_restore() {
+    let mut observer = Observer::settled();
+    for indexes in [[500, 500, 500], [510, 510, 500], [510, 510, 510]] {
+        observer.nodes.iter_mut().zip(indexes).for_each(|(node, index)| node.health.commit_index = Some(index));
+        observer.pass(15);
+        assert_eq!(observer.status().problem(Key::Lagging(2)).is_some(), indexes == [510, 510, 500]);
+    }
+}
