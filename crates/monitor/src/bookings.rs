@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, VecDeque};
 use failover::{FailureReason, Timestamp};
 
 use crate::policy::{
-    ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN, SERVED_IN_A_ROW,
-    STABLE_AFTER, TELLING_ATTEMPTS,
+    COMPARED_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN,
+    SERVED_IN_A_ROW, STABLE_AFTER, TELLING_ATTEMPTS,
 };
 use crate::reads::{FailedReads, Read};
 use crate::relapses::Relapses;
@@ -161,6 +161,20 @@ impl Ledger {
 
     /// Records that a booking has succeeded at this time, through any gateway.
     pub fn hear_of_success(&mut self, at: Timestamp) {
+        let were_all_failing = self.streak.is_long();
+        self.note_success(at);
+        if were_all_failing && !self.streak.is_long() {
+            self.forget_common_failures();
+        }
+    }
+
+    /// Nodes that have failed together may have recovered together, without each being asked.
+    fn forget_common_failures(&mut self) {
+        let unblamed = self.suspects.values_mut().filter(|suspect| !suspect.is_blamed);
+        unblamed.for_each(|suspect| suspect.streak = Streak::default());
+    }
+
+    fn note_success(&mut self, at: Timestamp) {
         if self.succeeded_at() < Some(at) {
             remember(&mut self.successes, at, MOST_SUCCESSES);
         }
@@ -302,17 +316,19 @@ impl Ledger {
                 Unserved { booking, node, began: attempt.began, follows, at: now },
                 MOST_BOOKINGS,
             );
+            // A page gives up an attempt that hangs only after another has succeeded.
+            if let Some(other) = self.served_by(booking) {
+                self.hear_of_served(booking, other);
+            }
         }
     }
 
     fn succeed(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
-        self.hear_of_success(now);
+        self.note_success(now);
         self.served_at.insert(node, now);
 
-        // If this node has been failing too, the others may have recovered with it, without being asked.
         if self.suspects.get(&node).is_some_and(|suspect| suspect.streak.weight() > 0) {
-            let unblamed = self.suspects.values_mut().filter(|other| !other.is_blamed);
-            unblamed.for_each(|other| other.streak = Streak::default());
+            self.forget_common_failures();
         }
         if let Some(suspect) = self.suspects.get_mut(&node) {
             suspect.serve(now);
@@ -356,12 +372,12 @@ impl Suspect {
         self.streak.review(0, now);
         let fails_all = self.streak.long_since().is_some_and(|since| succeeded_at > Some(since + FAILING_FOR));
         if fails_all {
-            self.failed_at = now;
+            self.failed_at = self.failed_at.max(self.tried_at);
             self.served = 0;
         }
 
         let fails_what_others_serve = self.contrasts >= TELLING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR;
-        let is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && self.served < SERVED_IN_A_ROW;
+        let is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && !self.has_served_in_a_row(now);
         self.relapses.review(now);
         if is_blamed && !self.is_blamed {
             self.relapses.begin(now, now);
@@ -369,10 +385,15 @@ impl Suspect {
         self.is_blamed = is_blamed;
     }
 
+    /// On a busy site, a node serves many bookings before the other gateways have said which of its failures were real.
+    fn has_served_in_a_row(&self, now: Timestamp) -> bool {
+        self.served >= SERVED_IN_A_ROW && now.since(self.last) >= COMPARED_WITHIN
+    }
+
     /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
     fn is_cleared(&self, now: Timestamp) -> bool {
         let calm_for = now.since(self.failed_at);
-        (self.served >= SERVED_IN_A_ROW && !self.relapses.recurs())
+        (self.has_served_in_a_row(now) && !self.relapses.recurs())
             || (self.served > 0 && calm_for >= STABLE_AFTER)
             || calm_for >= FAILING_IS_FORGOTTEN_AFTER
     }

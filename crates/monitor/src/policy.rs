@@ -114,6 +114,8 @@ pub const TELLING_ATTEMPTS: u32 = 3;
 pub const FAILING_FOR: Duration = secs(5);
 /// A node that has failed bookings has recovered when it has served this many in a row.
 pub const SERVED_IN_A_ROW: u32 = 10;
+/// Gateways find out within this time that a booking which has failed at one has succeeded at another.
+pub const COMPARED_WITHIN: Duration = secs(4);
 /// After a stop in which attempts were lost, bookings are in doubt until one succeeds, or further failures would have shown.
 pub const FAILURES_SHOW_WITHIN: Duration = secs(20);
 /// For this time, a page may repeat a booking at other nodes.

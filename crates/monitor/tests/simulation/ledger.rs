@@ -154,8 +154,8 @@ fn a_node_is_blamed_after_three_bookings_that_another_has_served_and_trusted_aga
 
     let moved = [(1, Outcome::Failed), (0, Outcome::Succeeded)];
     assert_eq!([1, 7, 8].map(|at| is_blamed(at, &moved)), [false, false, true]);
-    assert!(is_blamed(9, &[(1, Outcome::Succeeded); 9]));
-    assert!(!is_blamed(10, &[(1, Outcome::Succeeded)]));
+    assert!(is_blamed(12, &[(1, Outcome::Succeeded); 9]));
+    assert!(!is_blamed(13, &[(1, Outcome::Succeeded)]));
 }
 
 /// Regression test: a node was blamed after the cure, for attempts that had been lost before it.
@@ -310,5 +310,46 @@ fn a_node_that_serves_through_another_gateway_is_blamed_for_a_minute_after_its_l
 
         ledger.hear_of_serving(0, second(served_at), second(now));
         assert_eq!(ledger.blamed().count(), blamed, "served at {served_at} s, heard at {now} s");
+    }
+}
+
+#[test]
+fn a_failure_of_all_nodes_leaves_none_blamed_when_one_serves_again_through_another_gateway() {
+    let mut ledger = failing(&after(0, &[]), 1, 20, 2);
+    assert!(ledger.review(0, second(20)).failures.is_some());
+
+    ledger.hear_of_success(second(21));
+    assert_eq!(ledger.review(0, second(21)).failing_nodes, [].into());
+}
+
+#[test]
+fn a_node_that_has_failed_all_bookings_is_blamed_for_ten_minutes_after_the_last() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 20, 2);
+    let blamed = [21, 619, 620].map(|at| blamed_after(&mut ledger, &page, (at, at), &[(1, Outcome::Succeeded)]).len());
+    assert_eq!(blamed, [1, 1, 0]);
+}
+
+#[test]
+fn a_node_is_blamed_for_attempts_that_are_given_up_after_another_has_served_their_bookings() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    let blamed = [1, 4, 7].map(|at| {
+        blamed_after(&mut ledger, &page, (at, at + 1), &[(0, Outcome::Succeeded)]);
+        blamed_after(&mut ledger, &page, (at, at + 2), &[(1, Outcome::Failed)]).len()
+    });
+    assert_eq!(blamed, [0, 0, 1]);
+}
+
+#[test]
+fn a_busy_node_is_blamed_although_it_serves_many_bookings_until_the_other_gateways_have_answered() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 1..=20 {
+        ledger.hear_of_served(at - 1, 0);
+        let attempts = [vec![(1, keyed(at, Outcome::Failed))], vec![(1, keyless(at, Outcome::Succeeded)); 20]];
+        ledger.count(&attempts.concat(), page.status(), second(at));
+
+        assert_eq!(ledger.review(0, second(at)).failing_nodes.len(), usize::from(at > 6), "at {at} s");
     }
 }
