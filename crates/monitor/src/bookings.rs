@@ -127,9 +127,9 @@ struct Suspect {
 }
 
 impl Ledger {
-    /// Continues failing bookings over a restart of the gateway, until one succeeds.
-    pub fn resumed(now: Timestamp) -> Self {
-        Self { streak: Streak::resumed(now), ..Self::default() }
+    /// Continues bookings that were failing at this time over a restart of the gateway, unless one has succeeded since.
+    pub fn resumed(at: Timestamp) -> Self {
+        Self { streak: Streak::resumed(at), ..Self::default() }
     }
 
     /// Returns how many attempts in a row have failed here, without the many repetitions of one order.

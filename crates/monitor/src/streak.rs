@@ -33,8 +33,8 @@ pub struct Streak {
 
 impl Streak {
     /// Continues a problem over a restart of the gateway, until a booking succeeds.
-    pub fn resumed(now: Timestamp) -> Self {
-        Self { sent: now, first: now, last: now, is_long: true, ..Self::default() }
+    pub fn resumed(at: Timestamp) -> Self {
+        Self { sent: at, first: at, last: at, is_long: true, ..Self::default() }
     }
 
     /// Returns how many attempts in a row have failed, without the many repetitions of one order.

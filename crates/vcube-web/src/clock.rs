@@ -7,8 +7,11 @@ use failover::Timestamp;
 
 static START: LazyLock<Instant> = LazyLock::new(Instant::now);
 
+/// What the steady clock shows at the start, so that it has times for what a record or another gateway says of the last hour.
+const START_MS: u64 = 3_600_000;
+
 pub fn now() -> Timestamp {
-    Timestamp::ZERO + START.elapsed()
+    Timestamp::from_millis(START_MS) + START.elapsed()
 }
 
 /// Returns the milliseconds since 1970.

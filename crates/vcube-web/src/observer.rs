@@ -71,13 +71,15 @@ impl Run {
     }
 
     /// Continues what the run before had found, if that has ended a moment ago.
-    fn resume(&mut self, record: &Record, nodes: &[Node], now: Timestamp) {
-        if record.were_bookings_failing(now) {
-            self.ledger = Ledger::resumed(now);
+    fn resume(&mut self, record: &Record, nodes: &[Node], siblings: &[Sibling], now: Timestamp) {
+        if let Some(at) = record.bookings_failed_at(now) {
+            self.ledger = Ledger::resumed(at);
         }
 
         let planned = record.addresses_in_maintenance(now);
-        let blamed = record.addresses_that_fail_bookings(now);
+        // Any other gateway that has noticed the pause has taken these over, and knows what has become of them since.
+        let is_taken_over = siblings.len() > 1 && record.paused_for(now) > LONGEST_STEP;
+        let blamed = if is_taken_over { Vec::new() } else { record.addresses_that_fail_bookings(now) };
         for (index, node) in nodes.iter().enumerate() {
             let address = node.upstream.address.to_string();
             if planned.contains(&address) {
@@ -150,7 +152,7 @@ impl Observer {
         if has_jumped || !self.run.goes_on(nodes, now) {
             self.run = Run::new(nodes);
             if let Some(record) = &mut self.record {
-                self.run.resume(record, nodes, now);
+                self.run.resume(record, nodes, siblings, now);
                 record.begin_run(nodes.iter().enumerate().map(machine).collect(), now);
             }
         }

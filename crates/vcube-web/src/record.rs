@@ -11,6 +11,7 @@ pub mod publish;
 
 use std::path::Path;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use failover::Timestamp;
 use monitor::Status;
@@ -86,9 +87,15 @@ impl Record {
         adjustment == Adjustment::Step
     }
 
-    /// Returns whether bookings were failing when the last run ended, a moment ago.
-    pub fn were_bookings_failing(&self, now: Timestamp) -> bool {
-        locked(&self.content).was_just_open(Kind::FailingBookings, self.clock.ms(now))
+    /// Returns when the last run ended, if that was a moment ago and bookings were failing.
+    pub fn bookings_failed_at(&self, now: Timestamp) -> Option<Timestamp> {
+        let were_failing = locked(&self.content).was_just_open(Kind::FailingBookings, self.clock.ms(now));
+        were_failing.then(|| now.saturating_sub(self.paused_for(now)))
+    }
+
+    /// Returns how long ago the last run ended.
+    pub fn paused_for(&self, now: Timestamp) -> Duration {
+        Duration::from_millis(self.clock.ms(now).saturating_sub(locked(&self.content).watched_until()))
     }
 
     /// Returns the addresses of the nodes that were in maintenance when the last run ended, a moment ago.
@@ -276,7 +283,11 @@ mod tests {
                 Attempts::default(),
                 BEGAN_MS,
             );
-            assert_eq!(record.were_bookings_failing(second(at)), were_failing, "{kind:?} after {at} s");
+            assert_eq!(
+                record.bookings_failed_at(second(at)),
+                were_failing.then_some(second(0)),
+                "{kind:?} after {at} s"
+            );
         }
     }
 }

@@ -353,3 +353,12 @@ fn a_busy_node_is_blamed_although_it_serves_many_bookings_until_the_other_gatewa
         assert_eq!(ledger.review(0, second(at)).failing_nodes.len(), usize::from(at > 6), "at {at} s");
     }
 }
+
+#[test]
+fn failing_bookings_outlast_a_restart_of_the_gateway_unless_one_has_succeeded_while_it_was_away() {
+    for (succeeded, are_failing) in [(9, true), (11, false)] {
+        let mut ledger = Ledger::resumed(second(10));
+        ledger.hear_of_success(second(succeeded));
+        assert_eq!(ledger.review(0, second(50)).failures.is_some(), are_failing);
+    }
+}

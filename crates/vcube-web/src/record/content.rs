@@ -145,6 +145,10 @@ impl Content {
         self.just_open(kind, now_ms).next().is_some()
     }
 
+    pub fn watched_until(&self) -> u64 {
+        self.head.watched_until
+    }
+
     /// Returns the entries of this kind that were open when the gateway last watched, if that was a moment ago.
     fn just_open(&self, kind: Kind, now_ms: u64) -> impl Iterator<Item = &Entry> {
         let is_recent = now_ms.abs_diff(self.head.watched_until) < MINUTE_MS;
