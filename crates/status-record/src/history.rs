@@ -130,7 +130,9 @@ impl History {
         }
 
         let mut unsound: BTreeMap<&String, Vec<Range<u64>>> = BTreeMap::new();
-        for incident in self.incidents.iter().filter(|one| one.kind.keeps_node_from_serving()) {
+        for incident in
+            self.incidents.iter().filter(|one| one.kind.keeps_node_from_serving() || one.kind == Kind::Maintenance)
+        {
             for node in &incident.subject {
                 unsound.entry(node).or_default().push(incident.span());
             }
@@ -218,13 +220,19 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
     spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched)).collect()
 }
 
-/// Returns whether a stop has kept travellers from booking, and none is known to have booked elsewhere. A gateway that reached
-/// the nodes meanwhile does not refute it, because travellers may not have reached that gateway.
+/// Returns whether an incident rests on what travellers have met with. A gateway that has reached the nodes meanwhile does not
+/// refute it, because they may not have used that gateway.
 fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
-    if account.kind != Kind::Stopped
-        || account.failed_attempts < FAILING_ATTEMPTS
-        || account.impact == Impact::Continued
-    {
+    match account.kind {
+        Kind::Stopped => has_kept_from_booking(account, witnesses),
+        Kind::Unstable => witnesses.iter().any(|witness| witness.has_seen_calls_fail_during(account)),
+        _ => false,
+    }
+}
+
+/// Returns whether a stop has kept travellers from booking, and none is known to have booked elsewhere.
+fn has_kept_from_booking(account: &Incident, witnesses: &[Witness]) -> bool {
+    if account.failed_attempts < FAILING_ATTEMPTS || account.impact == Impact::Continued {
         return false;
     }
 
@@ -264,7 +272,8 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
     // The gateway with the best view misses the fewest nodes, for the shortest time.
     let best = accounts.iter().min_by_key(|one| (one.subject.len(), one.lasted_ms(OPEN)))?;
     // One that was blind for much longer has counted the attempts of that time too.
-    let counted = || accounts.iter().filter(|one| one.began.saturating_add(FINDS_ALL_WITHIN_MS) >= span.start);
+    let is_counted = |one: &Incident| one.began.saturating_add(FINDS_ALL_WITHIN_MS) >= span.start;
+    let counted = || accounts.iter().filter(|one| is_counted(one));
     let has_booked = counted().any(|one| one.impact == Impact::Continued);
 
     let ended = Some(span.end).filter(|end| *end != OPEN);
@@ -277,6 +286,7 @@ fn combine(span: Range<u64>, accounts: &[&Incident], watched: &Spans) -> Option<
         found_at: watched_again.filter(|at| *at < span.end),
         is_time_uncertain: accounts.iter().all(|one| one.is_time_uncertain),
         failed_attempts: counted().fold(0, |sum, one| one.failed_attempts.saturating_add(sum)),
+        has_uncounted_attempts: accounts.iter().any(|one| !is_counted(one) && one.failed_attempts > 0),
         impact: if has_booked { Impact::Continued } else { Impact::Unsaid },
         ..(*best).clone()
     })

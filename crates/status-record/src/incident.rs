@@ -144,6 +144,8 @@ pub struct Incident {
 
     /// The booking attempts that failed at the gateways meanwhile. Pages repeat them, so they are not people.
     pub failed_attempts: u32,
+    /// Others have failed at a gateway that was blind for longer, and it is not known how many of them in this time.
+    pub has_uncounted_attempts: bool,
     pub impact: Impact,
     /// What became of this browser's requests meanwhile.
     pub requests: Requests,
@@ -257,7 +259,8 @@ impl Incident {
 
     /// Returns the failed attempts of a stop of bookings. Those of its nodes are the same ones, and others were repeated.
     pub fn lost_attempts(&self) -> Option<u32> {
-        (self.source == Source::Gateways && self.kind.is_of_bookings()).then_some(self.failed_attempts)
+        let are_counted = self.source == Source::Gateways && !self.has_uncounted_attempts;
+        (are_counted && self.kind.is_of_bookings()).then_some(self.failed_attempts)
     }
 
     /// Returns which requests its node has failed, as a page has to understand the record of a gateway; `None` for other kinds.

@@ -62,7 +62,10 @@ impl History {
         recorded.last_end = ends.min().and_then(since_opening);
 
         let booked_ms = last_booking_ms.map(|at| at.saturating_add_signed(self.ahead_ms));
-        let costly = self.incidents.iter().filter(|one| one.kind.is_of_bookings() && one.failed_attempts > 0);
+        let costly = self
+            .incidents
+            .iter()
+            .filter(|one| one.kind.is_of_bookings() && (one.failed_attempts > 0 || one.has_uncounted_attempts));
         let stops = costly.filter(|stop| booked_ms <= Some(stop.began));
         experience.lost_at = stops.filter_map(|stop| since_opening(now_ms.saturating_sub(stop.span().end))).max();
 

@@ -108,6 +108,12 @@ impl Witness {
             || incidents.any(|one| one.impact == Impact::Continued && is_of_that_time(one))
     }
 
+    /// Returns whether the node of an incident has failed calls here in its time.
+    pub fn has_seen_calls_fail_during(&self, incident: &Incident) -> bool {
+        let failures = self.incidents.get(&(Kind::FailingCalls, incident.subject.clone()));
+        failures.into_iter().flatten().map(Incident::span).collect::<Spans>().overlaps(incident.span())
+    }
+
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. For a stop,
     /// the other has `missed` these nodes.
     pub fn refutes(&self, topic: &Topic, missed: &[String], is_lasting: bool) -> Spans {

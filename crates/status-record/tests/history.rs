@@ -495,6 +495,7 @@ fn nothing_is_said_of_bookings_for_a_time_in_which_every_node_was_away_or_failed
     let cases = [
         ((FailingCalls, 110, 130), Impact::Unsaid),
         ((Down, 90, 130), Impact::Unsaid),
+        ((Maintenance, 110, 130), Impact::Unsaid),
         ((FailingCalls, 210, 230), Impact::Continued),
         ((Slow, 110, 130), Impact::Continued),
     ];
@@ -554,4 +555,19 @@ fn the_stop_of_a_gateway_that_has_heard_of_bookings_meanwhile_is_refuted_however
     let mut blind = page(&[(Stopped, 100, 130), (Watched, 1, NOW)], 0);
     blind.ended[0] = Entry { failed: 500, booked: true, ..blind.ended[0].clone() };
     assert_eq!(facts(&[&of_page(blind), &gateway(&[(Watched, 1, NOW)])]), []);
+}
+
+#[test]
+fn the_attempts_of_a_stop_are_not_known_if_they_have_failed_at_a_gateway_that_was_blind_before() {
+    let blind = gateway(&[(Watched, 1, NOW), (Stopped, 100, 300)]);
+    let restarted = gateway(&[(Watched, 1, 200), (Watched, 250, NOW)]);
+    let stop = history(&[&blind, &restarted]).incidents.remove(0);
+
+    assert_eq!((fact(&stop), stop.lost_attempts()), ((Stopped, 200, 250), None));
+}
+
+#[test]
+fn a_node_that_keeps_failing_calls_is_unstable_although_only_the_gateway_of_those_calls_sees_that() {
+    let used = gateway(&[(Watched, 1, NOW), (FailingCalls, 100, 120), (Unstable, 100, 200)]);
+    assert!(facts(&[&used, &gateway(&[(Watched, 1, NOW)])]).contains(&(Unstable, 100, 200)));
 }
