@@ -70,7 +70,7 @@ pub(super) struct GatewayList {
     gateways: Vec<Gateway>,
     /// The ids of those that are listed now, in the order of the site.
     listed: Vec<usize>,
-    /// For each node: the gateway through which it last left a health check unanswered.
+    /// For each node: the gateway through which it last left a health check unanswered, or which alone could not reach it.
     silent_through: BTreeMap<NodeUrl, usize>,
 }
 
@@ -132,8 +132,13 @@ impl GatewayList {
     /// Records that a node has not answered a health check. That counts only if its gateway was not silent too.
     pub fn record_silence(&mut self, node: &NodeUrl, gateway: usize, sent_at: Timestamp) {
         if self.responded_after(gateway, sent_at) {
-            self.silent_through.insert(node.clone(), gateway);
+            self.avoid_for(node, gateway);
         }
+    }
+
+    /// Lets the requests to a node begin at the gateway after this one.
+    pub fn avoid_for(&mut self, node: &NodeUrl, gateway: usize) {
+        self.silent_through.insert(node.clone(), gateway);
     }
 
     /// Returns the first of `gateways` that is up.

@@ -160,6 +160,14 @@ impl Gateways {
                 }
             };
 
+            // A write without a key is sent only once, so it has to begin at a gateway that reaches its node.
+            if let (Forwarding::Responded(_, Some(GatewayError::NodeUnreachable)), Forwarding::Responded(_, None)) =
+                (&last_forwarding, &forwarding)
+                && let Some((node, blind)) = destination.node.as_ref().zip(last_gateway)
+            {
+                self.0.list.borrow_mut().avoid_for(node, blind);
+            }
+
             last_gateway = Some(gateway);
             last_forwarding = forwarding;
             if !tries_next_gateway {

@@ -96,6 +96,8 @@ fn the_leader_is_reached_around_a_gateway_that_lives_but_reaches_no_node_and_a_d
     assert!(result.is_ok() && took_ms < 100, "{result:?} after {took_ms} ms");
     stage.advance(60_000);
     assert!(!blames_a_node(&stage));
+    let (result, ..) = write(&mut stage, Repeat::Never);
+    assert!(result.is_ok(), "a write without a key takes the same way: {result:?}");
 
     GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, without("/node/2/")));
     stage.log.requests.take();
