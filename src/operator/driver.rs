@@ -276,7 +276,7 @@ impl Driver {
                 }
             }
             Task::Gateways => {
-                let answer = gateways::ask_about_others().await;
+                let answer = gateways::ask_about_others(&self.operator.gateways.get()).await;
                 still_current()?;
                 publish(self.operator.gateways, gateways::trouble_after(self.operator.gateways.get(), &answer));
             }

@@ -1,4 +1,4 @@
-//! What the gateways say: their records (`/status.json`), and what the one that has served the page has found out about the others
+//! What the gateways say: their records (`/status.json`), and what one of them has found out about the others
 //! (`/gateways.json`).
 
 use std::time::Duration;
@@ -52,6 +52,16 @@ pub(crate) struct GatewayTrouble {
     pub are_records_unreadable: bool,
     /// They have given their records before, and now answer with something else.
     pub withholding: Vec<String>,
+}
+
+impl GatewayTrouble {
+    /// Returns which of `all` gateways to ask in place of the page's `own`, if that is lost.
+    fn reporter(&self, own: &String, all: Vec<String>) -> Option<String> {
+        if !self.lost.contains(own) {
+            return None;
+        }
+        all.into_iter().find(|origin| !self.lost.contains(origin) && !self.with_other_nodes.contains(origin))
+    }
 }
 
 /// What has been loaded of the records.
@@ -195,9 +205,12 @@ impl Record {
     }
 }
 
-/// Asks the page's gateway about the others, and returns its answer, or `null`.
-pub(super) async fn ask_about_others() -> Value {
-    let answer = own_file("/gateways.json", None, RequestCache::NoStore, ANSWER_WITHIN).await;
+/// Asks a gateway about the others, and returns its answer, or `null`.
+pub(super) async fn ask_about_others(known: &GatewayTrouble) -> Value {
+    let origin = known.reporter(&location().origin().unwrap_or_default(), topology::gateways());
+    let answer =
+        own_file(&format!("{}/gateways.json", origin.unwrap_or_default()), None, RequestCache::NoStore, ANSWER_WITHIN)
+            .await;
     answer.and_then(|(_, body)| serde_json::from_slice(&body).ok()).unwrap_or_default()
 }
 
@@ -269,6 +282,15 @@ mod tests {
         let known = trouble_after(GatewayTrouble::default(), &report("no_node"));
         assert_eq!(trouble_after(known.clone(), &Value::Null).without_nodes, ["https://b"]);
         assert_eq!(trouble_after(known, &report("up")).without_nodes, [""; 0]);
+    }
+
+    #[test]
+    fn another_gateway_with_the_same_nodes_reports_in_place_of_the_lost_one_of_the_page() {
+        let all = || ["a", "b", "c"].map(String::from).to_vec();
+        let trouble =
+            GatewayTrouble { lost: vec!["a".into()], with_other_nodes: vec!["b".into()], ..GatewayTrouble::default() };
+
+        assert_eq!(["a", "c"].map(|own| trouble.reporter(&own.into(), all())), [Some("c".into()), None]);
     }
 
     #[test]
