@@ -169,8 +169,9 @@ impl Gateway {
         let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
         let attempt = Attempt::begin(&head, call, &body, &node.attempts, self.page_timeout);
-        let reading = Reading::begin(&head, call, &node.attempts, self.page_timeout);
-        let mut response = self.pass_on(node, call, Request::from_parts(head, body), caller, places).await;
+        let mut reading = Reading::begin(&head, call, &node.attempts, self.page_timeout);
+        let mut response =
+            self.pass_on(node, call, Request::from_parts(head, body), caller, places, &mut reading).await;
         if attempt.is_some()
             && let Ok(begun) = response
         {
@@ -184,8 +185,8 @@ impl Gateway {
         if let Some(attempt) = attempt {
             attempt.end(&response);
         }
-        if let Some(reading) = reading {
-            reading.end(response.status());
+        if let Some(mut unanswered) = reading {
+            unanswered.hear(response.status(), response.headers());
         }
         response
     }
@@ -258,6 +259,7 @@ impl Gateway {
         request: Request<Bytes>,
         caller: Caller,
         places: Option<&Arc<Places>>,
+        reading: &mut Option<Reading>,
     ) -> Result<Response, Failure> {
         let (mut head, body) = request.into_parts();
         let route = contract::route(&head.method, call.split('?').next().unwrap_or_default())?;
@@ -276,7 +278,7 @@ impl Gateway {
         }
         let response = self.send(node, route, call, Request::from_parts(head, Full::new(body))).await?;
         let is_compressed = may_compress && compression::is_suitable(&response);
-        let mut response = self.returned(response, place)?;
+        let mut response = self.returned(response, place, reading)?;
         if asks_about_compressed && response.status() == StatusCode::NOT_MODIFIED {
             compression::confirm(response.headers_mut());
         }
@@ -303,13 +305,21 @@ impl Gateway {
         timeout(limit, node.upstream.send(call, request)).await.map_err(|_| Failure::TimedOut(limit))?
     }
 
-    /// Returns the response for the client, in this server's own version of HTTP.
-    fn returned(&self, response: Response<UpstreamBody>, place: Option<Place>) -> Result<Response, Failure> {
+    /// Returns the response for the client, in this server's own version of HTTP. Its body takes the `reading` over.
+    fn returned(
+        &self,
+        response: Response<UpstreamBody>,
+        place: Option<Place>,
+        reading: &mut Option<Reading>,
+    ) -> Result<Response, Failure> {
         let (mut head, body) = response.into_parts();
         if head.status.is_informational() || headers::has_unknown_coding(&head.headers) {
             return Err(Failure::Unreachable { cause: Cause::Protocol, detail: Cause::Protocol.words().into() });
         }
-        let body = Relayed::new(body, place);
+        if let Some(reading) = reading {
+            reading.hear(head.status, &head.headers);
+        }
+        let body = Relayed::new(body, place, reading.take());
         let body = if headers::is_event_stream(&head.headers) { body.until(self.closing.clone()) } else { body };
         headers::for_client(&mut head.headers);
         let mut response = Response::new(Body::new(body));

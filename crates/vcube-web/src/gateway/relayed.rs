@@ -12,6 +12,7 @@ use hyper::body::{Body, Frame, SizeHint};
 use tokio::sync::watch;
 use tokio::time::{Sleep, sleep};
 
+use crate::attempts::Reading;
 use crate::server::places::Place;
 use crate::upstream::UpstreamBody;
 
@@ -23,6 +24,7 @@ pub struct Relayed {
     end: End,
     /// An error that follows once what came before it has been sent.
     error: Option<BoxError>,
+    reading: Option<Reading>,
     _place: Option<Place>,
 }
 
@@ -36,9 +38,9 @@ enum End {
 }
 
 impl Relayed {
-    /// Creates a body that occupies `place` until it is dropped.
-    pub fn new(body: UpstreamBody, place: Option<Place>) -> Self {
-        Self { body, end: End::Stall(None), error: None, _place: place }
+    /// Creates a body that occupies `place` until it is dropped, and tells a `reading` how it arrives.
+    pub fn new(body: UpstreamBody, place: Option<Place>, reading: Option<Reading>) -> Self {
+        Self { body, end: End::Stall(None), error: None, reading, _place: place }
     }
 
     /// Makes this the body of a stream, which may pause, and ends when `closing` becomes true.
@@ -83,7 +85,11 @@ impl Body for Relayed {
         if let Some(error) = self.error.take() {
             return Poll::Ready(Some(Err(error)));
         }
-        match ready!(self.poll_data(context)) {
+        let part = self.poll_data(context);
+        if let Some(reading) = &mut self.reading {
+            reading.follow(&part);
+        }
+        match ready!(part) {
             // hyper discards what it has not yet written when a body fails, including the status.
             Some(Err(error)) => {
                 self.error = Some(error);

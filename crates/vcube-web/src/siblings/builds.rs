@@ -54,7 +54,7 @@ async fn ask(sibling: &Arc<Upstream>, head: &Parts, caller: Caller, places: &Arc
     if found.status != StatusCode::OK || headers::media_type(&found.headers) == "text/html" {
         return None;
     }
-    let mut response = Response::new(Body::new(Relayed::new(body, Some(place))));
+    let mut response = Response::new(Body::new(Relayed::new(body, Some(place), None)));
     for name in [CONTENT_TYPE, CONTENT_ENCODING, CONTENT_LENGTH, CACHE_CONTROL, ETAG, VARY] {
         if let Some(value) = found.headers.get(&name) {
             response.headers_mut().insert(name, value.clone());
