@@ -36,6 +36,7 @@ pub struct Meters {
     timings: Mutex<Timings>,
     compactions: Mutex<VecDeque<u64>>,
     last_leader_contact: Mutex<Option<Instant>>,
+    last_raft_report: Mutex<Option<Instant>>,
     is_unheard: AtomicBool,
 }
 
@@ -144,6 +145,15 @@ impl Meters {
 
     pub fn since_leader_contact(&self) -> Option<Duration> {
         lock(&self.last_leader_contact).map(|at| at.elapsed())
+    }
+
+    pub(crate) fn raft_has_reported(&self) {
+        *lock(&self.last_raft_report) = Some(Instant::now());
+    }
+
+    /// Returns the age of Raft's metrics, which stand still while it waits for the disk.
+    pub(crate) fn since_raft_report(&self) -> Duration {
+        lock(&self.last_raft_report).map_or(Duration::ZERO, |at| at.elapsed())
     }
 
     /// Records whether the leader says that the answers of this node do not reach it in time.

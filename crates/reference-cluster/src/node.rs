@@ -373,11 +373,12 @@ async fn make_cluster(app: App, members: BTreeMap<NodeId, BasicNode>) {
     }
 }
 
-/// Counts elections, and writes the first entry of a new cluster if this node leads.
+/// Follows Raft's metrics: notes their age, counts elections, and writes the first entry of a new cluster if this node leads.
 async fn watch(app: App, first: Arc<First>) {
     let mut metrics = app.raft.metrics();
     let mut last = None;
     loop {
+        app.meters.raft_has_reported();
         let (term, leader) = {
             let now = metrics.borrow_and_update();
             (now.current_term, now.current_leader)

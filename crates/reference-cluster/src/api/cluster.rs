@@ -52,7 +52,9 @@ impl Node {
         let alone = self.peers.len() == 1;
         // A leader that was just elected or restarted reports no quorum until its followers have answered.
         let silence = match metrics.state {
-            ServerState::Leader => metrics.millis_since_quorum_ack.map(Duration::from_millis),
+            ServerState::Leader => {
+                metrics.millis_since_quorum_ack.map(|ms| Duration::from_millis(ms) + self.meters.since_raft_report())
+            }
             _ if self.meters.is_unheard() => None,
             _ => metrics.current_leader.and_then(|_| self.meters.since_leader_contact()),
         };
