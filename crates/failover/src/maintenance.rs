@@ -158,8 +158,9 @@ impl Failover {
         });
         if !is_outdated {
             self.maintenance_list = MaintenanceList { ids, log_index: Some(index.unwrap_or(0)) };
-            self.apply_maintenance_list(now);
         }
+        // A node whose list is outdated may still be the last to tell its id.
+        self.apply_maintenance_list(now);
         self.finish_event(now);
     }
 

@@ -98,8 +98,8 @@ fn a_node_that_has_never_told_its_id_is_meant_only_if_no_other_can_be() {
     assert_eq!(all(&world), [None; 3]);
     world.reports[1] = led_by(0, 1).remove(1);
     world.round();
-    list(&mut world, 1, &["2"], 5);
-    assert_eq!(all(&world), [None, None, Some(OutOfService)]);
+    list(&mut world, 1, &["2"], 4);
+    assert_eq!(all(&world), [None, None, Some(OutOfService)], "also if the last to tell its id is an entry behind");
 }
 
 #[test]
