@@ -69,8 +69,8 @@ pub struct Tally {
 }
 
 /// An attempt in progress. It is counted when it is dropped, which also happens when its client leaves.
-pub struct Attempt<'a> {
-    tally: &'a Mutex<Tally>,
+pub struct Attempt {
+    tally: Arc<Mutex<Tally>>,
     booking: Option<u64>,
     /// `None` without a token.
     caller: Option<u64>,
@@ -89,13 +89,13 @@ enum End {
     With(Outcome),
 }
 
-impl<'a> Attempt<'a> {
+impl Attempt {
     /// Returns `None` for a call that is no booking.
     pub fn begin(
         head: &Parts,
         call: &str,
         body: &[u8],
-        tally: &'a Mutex<Tally>,
+        tally: &Arc<Mutex<Tally>>,
         page_timeout: Duration,
     ) -> Option<Self> {
         if head.method != Method::POST || call.split('?').next() != Some("/reservations/") {
@@ -110,7 +110,11 @@ impl<'a> Attempt<'a> {
             .headers
             .get("idempotency-key")
             .map(|key| digest([key.as_bytes(), call.as_bytes(), token.unwrap_or_default(), body]));
-        Some(Self { tally, booking, caller, order, began: Instant::now(), page_timeout, end: End::Open })
+        Some(Self { tally: tally.clone(), booking, caller, order, began: Instant::now(), page_timeout, end: End::Open })
+    }
+
+    pub fn has_key(&self) -> bool {
+        self.booking.is_some()
     }
 
     pub fn end<Body>(mut self, response: &Response<Body>) {
@@ -134,9 +138,9 @@ impl End {
     }
 }
 
-impl Drop for Attempt<'_> {
+impl Drop for Attempt {
     fn drop(&mut self) {
-        let mut tally = locked(self.tally);
+        let mut tally = locked(&self.tally);
         let waited = self.began.elapsed();
         let is_impatient = matches!(self.end, End::Open) && waited < patience(self.page_timeout);
         let outcome = match self.end {
@@ -236,7 +240,7 @@ fn digest(parts: [&[u8]; 4]) -> u64 {
 
 /// Returns for how long a page is seen to wait. It starts its timer before its request arrives here, and people do not sit out
 /// a long timeout.
-fn patience(page_timeout: Duration) -> Duration {
+pub fn patience(page_timeout: Duration) -> Duration {
     page_timeout.min(ANSWERS_WITHIN) * 4 / 5
 }
 
@@ -254,19 +258,23 @@ mod tests {
 
     const PAGE_TIMEOUT: Duration = Duration::from_secs(5);
 
-    fn begin<'a>(head: &Parts, call: &str, body: &[u8], tally: &'a Mutex<Tally>) -> Option<Attempt<'a>> {
+    fn begin(head: &Parts, call: &str, body: &[u8], tally: &Arc<Mutex<Tally>>) -> Option<Attempt> {
         Attempt::begin(head, call, body, tally, PAGE_TIMEOUT)
+    }
+
+    fn taken(tally: &Arc<Mutex<Tally>>) -> Tally {
+        std::mem::take(&mut locked(tally))
     }
 
     /// Returns what is counted if one caller asks for two seats, and leaves each time after it has `waited`.
     fn left_after(waited: Duration) -> Tally {
-        let tally = Mutex::default();
+        let tally = Arc::default();
         let mut head = head(Method::POST, None);
         head.headers.insert(AUTHORIZATION, "Bearer one".parse().unwrap());
         for seat in [b"1", b"2"] {
             begin(&head, "/reservations/", seat, &tally).unwrap().began -= waited;
         }
-        tally.into_inner().unwrap()
+        taken(&tally)
     }
 
     fn head(method: Method, key: Option<&str>) -> Parts {
@@ -284,13 +292,13 @@ mod tests {
     /// Counts one call for each of these statuses.
     fn counted(method: Method, call: &str, statuses: &[u16]) -> Attempts {
         let head = head(method, None);
-        let tally = Mutex::default();
+        let tally = Arc::default();
         for status in statuses {
             if let Some(attempt) = begin(&head, call, b"", &tally) {
                 attempt.end(&answer(*status, "application/json"));
             }
         }
-        tally.into_inner().unwrap().counts
+        taken(&tally).counts
     }
 
     #[test]
@@ -309,10 +317,10 @@ mod tests {
     #[test]
     fn a_refusal_by_a_proxy_has_failed_and_one_by_the_backend_has_not() {
         let has_failed = |(status, media_type): (u16, &str)| {
-            let tally = Mutex::default();
+            let tally = Arc::default();
             let attempt = begin(&head(Method::POST, None), "/reservations/", b"", &tally);
             attempt.unwrap().end(&answer(status, media_type));
-            tally.into_inner().unwrap().counts.failed == 1
+            taken(&tally).counts.failed == 1
         };
 
         let of_proxy = [(403, "text/plain"), (404, "Text/HTML; charset=utf-8"), (401, "text/html"), (200, "text/html")];
@@ -388,7 +396,7 @@ mod tests {
 
     #[test]
     fn a_traveller_who_tries_a_seat_again_makes_the_same_order() {
-        let tally = Mutex::default();
+        let tally = Arc::default();
         let order =
             |key, body: &[u8]| begin(&head(Method::POST, Some(key)), "/reservations/", body, &tally).unwrap().order;
 
@@ -400,21 +408,21 @@ mod tests {
     #[test]
     fn all_that_is_blocked_of_one_caller_is_one_order() {
         for (status, is_one) in [(429, true), (500, false)] {
-            let tally = Mutex::default();
+            let tally = Arc::default();
             let mut head = head(Method::POST, None);
             head.headers.insert(AUTHORIZATION, "Bearer one".parse().unwrap());
             for seat in [b"1", b"2"] {
                 begin(&head, "/reservations/", seat, &tally).unwrap().end(&answer(status, ""));
             }
 
-            let attempts = tally.into_inner().unwrap().attempts;
+            let attempts = taken(&tally).attempts;
             assert_eq!(attempts[0].order == attempts[1].order, is_one, "{status}");
         }
     }
 
     #[test]
     fn attempts_are_of_one_booking_only_with_the_same_key_and_the_same_body() {
-        let tally = Mutex::default();
+        let tally = Arc::default();
         let booking =
             |key, body: &[u8]| begin(&head(Method::POST, key), "/reservations/", body, &tally).unwrap().booking;
         assert_eq!(booking(Some("a"), b"seat"), booking(Some("a"), b"seat"));
@@ -425,13 +433,13 @@ mod tests {
 
     #[test]
     fn the_monitor_hears_how_each_attempt_has_ended_unless_it_was_refused() {
-        let tally = Mutex::default();
+        let tally = Arc::default();
         for status in [201, 409, 429, 500, 502, 503, 504] {
             let attempt = begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally);
             attempt.unwrap().end(&answer(status, "application/json"));
         }
 
-        let attempts = tally.into_inner().unwrap().attempts;
+        let attempts = taken(&tally).attempts;
         let outcomes: Vec<_> = attempts.iter().map(|attempt| attempt.outcome).collect();
         assert_eq!(
             outcomes,
@@ -449,7 +457,7 @@ mod tests {
 
     #[test]
     fn the_attempts_of_two_travellers_are_never_of_one_booking() {
-        let tally = Mutex::default();
+        let tally = Arc::default();
         let booking = |token: &'static str| {
             let mut head = head(Method::POST, Some("a"));
             head.headers.insert(AUTHORIZATION, token.parse().unwrap());

@@ -4,6 +4,7 @@
 pub(crate) mod compression;
 mod references;
 pub(crate) mod relayed;
+mod watch;
 
 use std::io;
 use std::net::SocketAddr;
@@ -20,7 +21,7 @@ use axum::response::Response;
 use axum::routing::any;
 use futures_util::FutureExt as _;
 use http_body_util::Full;
-use tokio::sync::watch;
+use tokio::sync::watch::Receiver;
 use tokio::time::timeout;
 
 use crate::attempts::{Attempt, Reading};
@@ -37,6 +38,7 @@ use crate::upstream::{Connector, UpstreamBody};
 use crate::{headers, listing, maintenance, request};
 use references::{Call, References};
 use relayed::Relayed;
+use watch::Watch;
 
 /// What precedes the index of a node in the path of a call.
 pub(crate) const PREFIX: &str = "/node/";
@@ -60,7 +62,7 @@ pub(crate) struct Gateway {
     /// How long pages wait for a response.
     page_timeout: Duration,
     /// Becomes true when streams have to end.
-    closing: watch::Receiver<bool>,
+    closing: Receiver<bool>,
 }
 
 /// What a request below `/node/` asks for.
@@ -82,7 +84,7 @@ pub(crate) enum Target<'a> {
 /// Returns an error when a node uses HTTPS and the system has no root certificates.
 pub fn routes<S: Clone + Send + Sync + 'static>(
     configuration: &Configuration,
-    ending: watch::Receiver<bool>,
+    ending: Receiver<bool>,
 ) -> io::Result<Router<S>> {
     let gateway = Arc::new(Gateway::new(configuration, None, ending)?);
     Ok(Router::new().route("/node/{*call}", any(handle)).with_state(gateway))
@@ -108,11 +110,7 @@ async fn handle(
 
 impl Gateway {
     /// Creates a gateway. It takes over what the `previous` one knows about its nodes and siblings.
-    pub fn new(
-        configuration: &Configuration,
-        previous: Option<&Self>,
-        closing: watch::Receiver<bool>,
-    ) -> io::Result<Self> {
+    pub fn new(configuration: &Configuration, previous: Option<&Self>, closing: Receiver<bool>) -> io::Result<Self> {
         let connector = Connector::new(&configuration.nodes)?;
         let known = previous.map_or(&[][..], |previous| &previous.nodes);
         let node = |(index, label): (usize, String)| {
@@ -168,11 +166,12 @@ impl Gateway {
 
         let node = &self.nodes[index];
         let public_host = headers::public_host(&head, caller).map(str::to_owned);
-        let attempt = Attempt::begin(&head, call, &body, &node.attempts, self.page_timeout);
-        let mut reading = Reading::begin(&head, call, &node.attempts, self.page_timeout);
-        let mut response =
-            self.pass_on(node, call, Request::from_parts(head, body), caller, places, &mut reading).await;
-        if attempt.is_some()
+        let mut watch = Watch {
+            attempt: Attempt::begin(&head, call, &body, &node.attempts, self.page_timeout),
+            reading: Reading::begin(&head, call, &node.attempts, self.page_timeout),
+        };
+        let mut response = self.pass_on(node, call, Request::from_parts(head, body), caller, places, &mut watch).await;
+        if watch.attempt.is_some()
             && let Ok(begun) = response
         {
             response = Box::pin(whole(begun)).await;
@@ -182,12 +181,7 @@ impl Gateway {
         let call = Call { node: index, target: call, public_host: public_host.as_deref() };
         self.references.translate(response.headers_mut(), call);
         node.calls.count(response.status());
-        if let Some(attempt) = attempt {
-            attempt.end(&response);
-        }
-        if let Some(mut unanswered) = reading {
-            unanswered.hear(response.status(), response.headers());
-        }
+        watch.end(&response);
         response
     }
 
@@ -259,7 +253,7 @@ impl Gateway {
         request: Request<Bytes>,
         caller: Caller,
         places: Option<&Arc<Places>>,
-        reading: &mut Option<Reading>,
+        watch: &mut Watch,
     ) -> Result<Response, Failure> {
         let (mut head, body) = request.into_parts();
         let route = contract::route(&head.method, call.split('?').next().unwrap_or_default())?;
@@ -276,9 +270,9 @@ impl Gateway {
             // Some servers require a length with these methods (RFC 9110, 8.6).
             head.headers.insert(CONTENT_LENGTH, HeaderValue::from_static("0"));
         }
-        let response = self.send(node, route, call, Request::from_parts(head, Full::new(body))).await?;
+        let response = self.send(node, route, call, Request::from_parts(head, Full::new(body)), watch).await?;
         let is_compressed = may_compress && compression::is_suitable(&response);
-        let mut response = self.returned(response, place, reading)?;
+        let mut response = self.returned(response, place, &mut watch.reading)?;
         if asks_about_compressed && response.status() == StatusCode::NOT_MODIFIED {
             compression::confirm(response.headers_mut());
         }
@@ -291,6 +285,7 @@ impl Gateway {
         route: &Route,
         call: &str,
         request: Request<Full<Bytes>>,
+        watch: &mut Watch,
     ) -> Result<Response<UpstreamBody>, Failure> {
         let limit = if route.is_stream {
             // Some backends send the headers of a stream with its first event.
@@ -302,7 +297,14 @@ impl Gateway {
             CALL_TIMEOUT
         };
 
-        timeout(limit, node.upstream.send(call, request)).await.map_err(|_| Failure::TimedOut(limit))?
+        let answer = if watch.is_repeatable() {
+            let (upstream, call) = (node.upstream.clone(), call.to_owned());
+            let answer = async move { upstream.send(&call, request).await };
+            timeout(limit, watch.follow(node, answer.boxed(), self.page_timeout)).await
+        } else {
+            timeout(limit, node.upstream.send(call, request)).await
+        };
+        answer.map_err(|_| Failure::TimedOut(limit))?
     }
 
     /// Returns the response for the client, in this server's own version of HTTP. Its body takes the `reading` over.

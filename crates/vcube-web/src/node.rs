@@ -35,6 +35,8 @@ pub struct Node {
     pub upstream: Arc<Upstream>,
     pub calls: Arc<Calls>,
     pub attempts: Arc<Mutex<Tally>>,
+    /// Locked while the gateway waits for a call whose client has left.
+    pub following: Arc<tokio::sync::Mutex<()>>,
     /// The latest, unless the observer has taken it.
     pub view: Arc<Mutex<Option<View>>>,
     /// The connection of the checks, which no call uses.
@@ -105,6 +107,7 @@ impl Node {
                 probe,
                 calls: Arc::default(),
                 attempts: Arc::default(),
+                following: Arc::default(),
                 view: Arc::default(),
                 asking: Arc::default(),
                 health: Arc::default(),

@@ -1,0 +1,120 @@
+//! Finds out what becomes of a booking or a read, also if its client leaves.
+//!
+//! A page leaves a silent node within a second, and tries another. That says nothing about the node, which may be slow or may
+//! hang. So the gateway waits for one such request per node in the page's place.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::http::Response;
+use futures_util::future::BoxFuture;
+use tokio::runtime::Handle;
+use tokio::time::{Instant, timeout_at};
+
+use crate::attempts::{Attempt, Reading, patience};
+use crate::failure::Failure;
+use crate::node::Node;
+use crate::upstream::UpstreamBody;
+
+type Answer = Result<Response<UpstreamBody>, Failure>;
+
+/// What is counted of a call; nothing for most.
+#[derive(Default)]
+pub struct Watch {
+    pub attempt: Option<Attempt>,
+    pub reading: Option<Reading>,
+}
+
+impl Watch {
+    /// Returns whether a page may repeat the call at another node before it has timed out.
+    pub fn is_repeatable(&self) -> bool {
+        self.reading.is_some() || self.attempt.as_ref().is_some_and(Attempt::has_key)
+    }
+
+    /// Waits for the `answer` of a node. If this is dropped early, the waiting may go on in the background.
+    pub async fn follow(&mut self, node: &Node, answer: BoxFuture<'static, Answer>, page_timeout: Duration) -> Answer {
+        let due = Instant::now() + patience(page_timeout);
+        let mut waiting = Waiting { watch: self, is_following: &node.following, due, answer: None };
+        let result = waiting.answer.insert(answer).await;
+        waiting.answer = None;
+        result
+    }
+
+    pub fn end<Body>(self, response: &Response<Body>) {
+        if let Some(attempt) = self.attempt {
+            attempt.end(response);
+        }
+        if let Some(mut reading) = self.reading {
+            reading.hear(response.status(), response.headers());
+        }
+    }
+}
+
+struct Waiting<'a> {
+    watch: &'a mut Watch,
+    is_following: &'a Arc<tokio::sync::Mutex<()>>,
+    /// From then on, the call counts as unanswered.
+    due: Instant,
+    /// `None` once it has arrived.
+    answer: Option<BoxFuture<'static, Answer>>,
+}
+
+impl Drop for Waiting<'_> {
+    fn drop(&mut self) {
+        let due = self.due;
+        let Some(answer) = self.answer.take().filter(|_| Instant::now() < due) else { return };
+        let (Ok(turn), Ok(runtime)) = (self.is_following.clone().try_lock_owned(), Handle::try_current()) else {
+            return;
+        };
+
+        let watch = std::mem::take(self.watch);
+        runtime.spawn(async move {
+            match timeout_at(due, answer).await {
+                Ok(Ok(response)) => watch.end(&response),
+                Ok(Err(failure)) => watch.end(&failure.response()),
+                Err(_) => drop(watch),
+            }
+            drop(turn);
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::Router;
+    use axum::body::Bytes;
+    use axum::http::Request;
+    use monitor::{Outcome, Read};
+    use tokio::sync::Notify;
+
+    use super::*;
+    use crate::gateway::Target;
+    use crate::locked;
+    use crate::testing::{VISITOR, configuration, gateway, serve};
+
+    /// Regression test: nodes at which the seats hung stayed healthy, because pages left them so soon.
+    #[tokio::test]
+    async fn a_read_that_its_client_leaves_counts_as_what_the_node_makes_of_it() {
+        for (answers, outcome) in [(true, Outcome::Succeeded), (false, Outcome::Unanswered)] {
+            let (has_arrived, may_answer) = (Arc::new(Notify::new()), Arc::new(Notify::new()));
+            let signals = (has_arrived.clone(), may_answer.clone());
+            let node = Router::new().fallback(async move || {
+                signals.0.notify_one();
+                signals.1.notified().await;
+            });
+            let gateway = gateway(&configuration(&serve(node).await, ""));
+
+            let target = Target::Node { index: 0, call: "/api/integrated/vehicles" };
+            tokio::select! {
+                _ = gateway.answer(target, Request::new(()).into_parts().0, Bytes::new(), VISITOR, None) => panic!("an answer"),
+                () = has_arrived.notified() => {}
+            }
+            if answers {
+                may_answer.notify_one();
+            }
+
+            let _ended = gateway.nodes[0].following.lock().await;
+            assert_eq!(locked(&gateway.nodes[0].attempts).reads, [(Read::Departures, outcome)]);
+        }
+    }
+}
