@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use failover::{Duration, Timestamp};
 
 use crate::policy::{ALL_CLEAR_AFTER, OPENS_WITHIN, RECONNECTS_WITHIN, STABLE_AFTER};
-use crate::{Bookings, Contact, Fault, Key, Problem, Sight, Status};
+use crate::{Bookings, Contact, Fault, Key, Problem, Status};
 
 /// The content of one notification.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -135,7 +135,7 @@ fn is_news(problem: &Problem, status: &Status) -> bool {
         Fault::LinkCut { .. } if problem.key.nodes().iter().any(|node| status.nodes[*node].maintenance.is_some()) => {
             false
         }
-        _ => status.sight == Sight::Clear,
+        _ => status.is_observed(problem),
     };
     is_seen && problem.is_confirmed && problem.clearing_since.is_none()
 }

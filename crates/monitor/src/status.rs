@@ -193,6 +193,16 @@ impl Status {
         self.problems.binary_search_by_key(&key, |problem| problem.key).ok().map(|place| &self.problems[place])
     }
 
+    /// Returns whether the observer sees a problem now. The status keeps those from before it was blind.
+    pub fn is_observed(&self, problem: &Problem) -> bool {
+        match problem.key {
+            Key::Offline => true,
+            _ if self.sight != Sight::Clear => false,
+            Key::Stopped => self.is_checked(),
+            key => key.nodes().iter().all(|node| self.nodes[*node].contact != Contact::Unchecked),
+        }
+    }
+
     /// Returns whether a problem is known not to exist.
     pub fn rules_out(&self, key: Key) -> bool {
         let is_plain_to_see = match key {

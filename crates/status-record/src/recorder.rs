@@ -191,7 +191,7 @@ impl Recorder {
     /// Returns all that is so at this moment.
     fn find(&self, moment: &Moment<'_>) -> BTreeMap<Topic, Found> {
         let mut all = BTreeMap::new();
-        for problem in moment.status.problems.iter().filter(|problem| is_observed(problem, moment.status)) {
+        for problem in moment.status.problems.iter().filter(|problem| moment.status.is_observed(problem)) {
             let found = Found {
                 incident: self.incident_of(problem, moment),
                 cleared: problem.clearing_since.map(|at| moment.ms(at)),
@@ -330,15 +330,5 @@ impl Open {
 
     fn end(self, at: u64, end: Option<End>) -> Incident {
         Incident { ended: Some(at.max(self.incident.began)), end, ..self.incident }
-    }
-}
-
-/// Returns whether the observer sees a problem now. The status keeps those from before it was blind.
-fn is_observed(problem: &Problem, status: &Status) -> bool {
-    match problem.key {
-        Key::Offline => true,
-        _ if status.sight != Sight::Clear => false,
-        Key::Stopped => status.is_checked(),
-        key => key.nodes().iter().all(|node| status.nodes[*node].contact != Contact::Unchecked),
     }
 }

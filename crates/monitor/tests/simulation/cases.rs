@@ -474,3 +474,18 @@ fn a_node_that_is_stopped_for_maintenance_is_to_be_started_if_the_others_answer_
     let last = page.status().advice.last().expect("advice");
     assert_eq!((last.remedy, &last.nodes[..]), (Remedy::Start, &[1][..]));
 }
+
+#[test]
+fn an_alert_that_was_held_back_is_not_sent_after_a_gap_in_which_its_node_was_mended() {
+    let mut page = with(&[]);
+    page.is_quiet = true;
+    page.cluster.defects.push((2, Killed));
+    page.pass(30);
+    page.sight = Sight::Paused;
+    page.cluster.defects.clear();
+    page.pass(30);
+
+    (page.sight, page.is_quiet) = (Sight::Clear, false);
+    page.pass(60);
+    assert_eq!(told(&page), []);
+}
