@@ -55,7 +55,7 @@ pub struct Evidence {
     has_erred: bool,
     /// When these requests began to fail, and how many have.
     failed: Option<(Timestamp, u32)>,
-    /// How often they have stalled, or begun to fail while it passed its checks. Each time may be too short for a problem.
+    /// How often they have stalled, or begun to fail while it answered. Each time may be too short for a problem.
     errors: Relapses,
     /// Since the last of these, there was a time at which every node had some.
     are_errors_shared: bool,
@@ -79,7 +79,7 @@ impl Evidence {
             Reply::Silent => self.has_ever_served || offers_reports || took >= SILENT_FOR,
             Reply::Report(_) | Reply::Unsupported => false,
         };
-        let begins_to_fail = is_failure && self.served.is_some() && self.contact == Contact::Steady;
+        let begins_to_fail = is_failure && self.served.is_some() && self.contact.answers();
         if (begins_to_fail || self.is_stall(took)) && !self.is_planned() {
             self.errors.begin(now, now);
             self.are_errors_shared = false;
@@ -227,6 +227,11 @@ impl Evidence {
         let was_late = took >= SLOW_FROM || self.late_at.is_some_and(|at| now.since(at) < AGAIN_WITHIN);
         let checks_mislead = self.has_failed_check_alone() || (was_late && !facts.is_refused());
         has_just_served || checks_mislead
+    }
+
+    /// Returns whether gateways watch the node too.
+    pub fn is_watched(&self) -> bool {
+        self.on_record.is_watched
     }
 
     pub fn facts(&self) -> Option<&NodeFacts> {

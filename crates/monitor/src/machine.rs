@@ -137,9 +137,10 @@ impl Monitor {
             }
         }
 
-        // A node that has been lost all along is no contrast to the others.
+        // A node that has been lost all along is no contrast to the others, and the errors of one in maintenance are not counted.
         let has_errors = |node: &Evidence| node.errors().occurrences() > 0;
-        let is_any_spared = self.evidence.iter().any(|node| !has_errors(node) && node.contact() != Contact::Lost);
+        let is_any_spared =
+            self.evidence.iter().any(|node| !has_errors(node) && node.contact() != Contact::Lost && !node.is_planned());
         if !is_any_spared && self.evidence.iter().filter(|node| has_errors(node)).count() > 1 {
             self.evidence.iter_mut().for_each(Evidence::share_errors);
         }

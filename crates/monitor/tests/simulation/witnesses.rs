@@ -349,3 +349,26 @@ fn a_cut_is_found_by_an_observer_that_asks_only_once_a_minute() {
     }
     assert!(monitor.status().problem(Key::Link(1, 2)).is_some_and(|cut| cut.is_confirmed));
 }
+
+#[test]
+fn a_node_in_maintenance_does_not_show_that_the_connection_of_the_page_is_sound() {
+    let mut page = calm_page();
+    page.set_maintenance(2, true);
+    for _ in 0..4 {
+        page.losing = vec![0, 1, 2];
+        page.pass(12);
+    }
+    assert_eq!(page.incidents, []);
+}
+
+#[test]
+fn a_node_that_refuses_connections_for_a_moment_again_and_again_stays_unstable() {
+    let mut page = calm_page();
+    for round in 0..15 {
+        page.cluster.defects = vec![(2, Defect::Hidden)];
+        page.pass(3);
+        page.cluster.defects.clear();
+        page.pass(16);
+        assert!(round < 8 || page.status().problem(Key::Unstable(2)).is_some(), "round {round}");
+    }
+}
