@@ -218,7 +218,7 @@ impl<'a> Diagnosis<'a> {
             Contact::Lost if self.may_have_restarted(node) => Finding::Unknown,
             Contact::Lost if self.is_running(node) => {
                 let failure = evidence.facts().and_then(|facts| facts.check?.result.err());
-                let by_gateway = matches!(failure, Some(FailureReason::Status(502 | 504)));
+                let by_gateway = evidence.is_watched() && matches!(failure, Some(FailureReason::Status(502 | 504)));
                 Finding::Present(Fault::Unreachable { by_gateway })
             }
             Contact::Lost if self.leads_unreachably(node) => Finding::Present(Fault::UnreachableLeader),
