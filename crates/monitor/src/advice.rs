@@ -119,6 +119,7 @@ impl Status {
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
             (_, Fault::Stopped) => return self.remedy_for_stop(problem, majority),
             (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,
+            (Key::Absent(node), _) if self.nodes[node].is_missed_only_here && is_cut_off(node) => return None,
             (Key::Unstable(node), _) if self.nodes[node].problems[0].key != problem.key => return None,
             // The proxy of a dead member may have fallen back to another node.
             (_, Fault::SameAs(_)) if self.problem(Key::UnlistedDown).is_some() => return None,

@@ -258,6 +258,14 @@ impl<'a> Diagnosis<'a> {
         }
     }
 
+    /// Returns whether only another gateway reaches a node, while a majority goes on without it. That gateway is on its side of
+    /// a partition, and sees no majority from which it could be cut off.
+    pub fn runs_apart(&self, node: usize, now: Timestamp) -> bool {
+        let is_missed_by_majority =
+            self.by_peers[node] == Some(false) && self.quorum_seen.is_some() && !self.followed_at.contains_key(&node);
+        is_missed_by_majority && self.nodes[node].is_missed_only_here(now)
+    }
+
     /// Returns whether the majority goes on without a node that claims to be part of it. Its word may come from a proxy's cache.
     fn is_left_behind(&self, node: usize) -> bool {
         if !self.failing_tests.iter().any(|(_, tested)| *tested == node) || self.by_peers[node] != Some(false) {

@@ -292,6 +292,10 @@ impl Evidence {
         self.reached_elsewhere_since.is_some_and(|at| now.since(at) >= NEWS_TAKES)
     }
 
+    pub fn missed_only_here_since(&self) -> Option<Timestamp> {
+        self.reached_elsewhere_since
+    }
+
     /// Returns whether that has been so from the moment of its loss.
     pub fn was_missed_only_here(&self, now: Timestamp) -> bool {
         self.is_missed_only_here(now) && self.reached_elsewhere_since < Some(self.contact_since + NEWS_TAKES)

@@ -79,8 +79,14 @@ impl Tracks {
 
         let tracks = &mut self.nodes[node];
         tracks.absent.update(Key::Absent(node), absence, now);
-        tracks.cut_off.update(Key::CutOff(node), seen(isolation), now);
+        if diagnosis.runs_apart(node, now) {
+            tracks.cut_off.update(Key::CutOff(node), Finding::Certain(Fault::CutOff), now);
+            tracks.cut_off.backdate(diagnosis.evidence()[node].missed_only_here_since());
+        } else {
+            tracks.cut_off.update(Key::CutOff(node), seen(isolation), now);
+        }
         tracks.failing_calls.update(Key::FailingCalls(node), seen(failing_calls), now);
+        tracks.failing_calls.backdate(self.experience.failing_since.get(&node).copied());
         tracks.lagging.update(Key::Lagging(node), seen(log), now);
         tracks.slow.update(Key::Slow(node), seen(slowness), now);
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);

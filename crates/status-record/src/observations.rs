@@ -32,7 +32,8 @@ impl History {
                 (Kind::Unstable, &[node]) => experience.unstable_nodes.extend([(node, since)]),
                 (Kind::Maintenance, _) => recorded.out_of_service.extend(nodes),
                 (Kind::FailingCalls, &[node]) => {
-                    experience.failing_nodes.extend(incident.failing().map(|failing| (node, failing)))
+                    experience.failing_nodes.extend(incident.failing().map(|failing| (node, failing)));
+                    experience.failing_since.insert(node, since);
                 }
                 (Kind::FailingBookings, _) => {
                     experience.failures = Some(Failures { since, attempts: incident.failed_attempts });

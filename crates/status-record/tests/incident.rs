@@ -159,10 +159,8 @@ fn the_monitor_of_a_page_hears_what_lasts_with_the_positions_of_its_own_list() {
     assert_eq!((recorded.down, recorded.unreachable), ([0].into(), [1].into()));
     assert!(recorded.problems.is_superset(&[monitor::Key::Slow(2), monitor::Key::Link(1, 4)].into()));
     let failing_nodes = [(4, Failing::CallsOfGateway)].into();
-    assert_eq!(
-        experience,
-        Experience { unstable_nodes: [(3, second(0))].into(), failing_nodes, ..Experience::default() }
-    );
+    let (failing_since, unstable_nodes) = ([(4, second(0))].into(), [(3, second(0))].into());
+    assert_eq!(experience, Experience { failing_nodes, failing_since, unstable_nodes, ..Experience::default() });
     assert!(matches!(History::default().observations(&[], None, 0, second(0))[..], [_, Observation::Recorded(None)]));
 }
 

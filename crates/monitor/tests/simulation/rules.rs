@@ -552,3 +552,30 @@ fn a_node_is_blamed_for_bookings_that_another_has_taken_through_another_gateway(
 
     assert_eq!(problems(&page), [Key::FailingCalls(0)]);
 }
+
+/// Regression test: a machine had lost its private network for an hour, and the list had no incident.
+#[test]
+fn a_node_that_only_the_gateway_on_its_side_of_a_partition_reaches_is_recorded_as_cut_off() {
+    let mut page = Page::open(Cluster::new(3), 1, Timestamp::from_millis(1_000));
+    page.gateways = (0..2).map(|number| Gateway::start(number, &page.cluster, page.now)).collect();
+    page.pass(20);
+    let parted_ms = calendar_ms(page.now);
+    page.cluster.defects = vec![(2, Isolated), (2, HiddenFrom(0)), (0, HiddenFrom(1)), (1, HiddenFrom(1))];
+    page.pass(30);
+
+    let open: Vec<_> = page.history.open().map(|one| (one.kind, one.began.abs_diff(parted_ms) <= 3_000)).collect();
+    assert_eq!(open, [(Kind::CutOff, true)]);
+    assert_eq!(page.gateways[0].status().advice.len(), 1);
+}
+
+#[test]
+fn a_page_that_opens_raises_no_alert_for_a_node_that_has_failed_bookings_before() {
+    let mut page = after(40, &[(0, on_bookings(Effect::Fail))]);
+    page.reload();
+    let gateways = std::mem::take(&mut page.gateways);
+    page.pass(3);
+    page.gateways = gateways;
+    page.pass(20);
+
+    assert_eq!((problems(&page), page.alerts.len()), (vec![Key::FailingCalls(0)], 0));
+}
