@@ -3,7 +3,7 @@
 //! Requests outrank checks: a node that passes its checks and fails bookings is not counted on. But some backends answer a
 //! taken seat with 500, so a node is blamed only in contrast to another that serves.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use failover::{FailureReason, Timestamp};
 
@@ -82,6 +82,8 @@ pub struct Ledger {
     explained: Streak,
     /// The nodes that have failed an attempt lately.
     suspects: BTreeMap<usize, Suspect>,
+    /// The nodes whose last attempt has failed, whoever was at fault.
+    failing: BTreeSet<usize>,
     unserved: VecDeque<Unserved>,
     /// The latest bookings that have succeeded here, each with its node.
     served: VecDeque<(u64, usize)>,
@@ -289,9 +291,8 @@ impl Ledger {
         self.unserved.retain(|failed| now.since(failed.at) <= REPEATED_WITHIN && !is_excused(failed.node));
 
         // The gateway's own calls show sooner than travellers do that a node has recovered.
-        let is_explained =
-            |node: usize| status.is_stopped() || fails_own_calls(node, status) || has_other_problem(node, status);
-        self.reads.forget(is_explained, now);
+        self.reads.forget(|node| is_gone(node) || fails_own_calls(node, status), now);
+        self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
     }
 
     fn fail(&mut self, node: usize, attempt: Attempt, status: &Status, now: Timestamp) {
@@ -307,6 +308,7 @@ impl Ledger {
             Explanation::FailingCalls | Explanation::None => self.streak.fail(attempt, now),
         }
 
+        self.failing.insert(node);
         if !is_fault_of_node(attempt.outcome, node, status) {
             return;
         }
@@ -337,7 +339,7 @@ impl Ledger {
         self.note_success(now);
         self.served_at.insert(node, now);
 
-        if self.suspects.get(&node).is_some_and(|suspect| suspect.streak.weight() > 0) {
+        if self.failing.remove(&node) {
             self.forget_common_failures();
         }
         if let Some(suspect) = self.suspects.get_mut(&node) {

@@ -373,7 +373,10 @@ impl Monitor {
             self.tracks.experience.telling_success().is_some_and(|at| self.handled.since(at) <= FAILING_FOR);
         let takes_bookings = |node: usize| {
             let tracks = &self.tracks.nodes[node];
-            let serves = if has_just_booked { tracks.serves_observer() } else { tracks.serves() };
+            // What travellers meet with at these is not held against them, so their record proves nothing.
+            let is_excused = self.evidence[node].is_planned() || tracks.lagging.problem().is_some();
+            let may_fail_too = is_excused && !self.tracks.experience.failing_nodes.is_empty();
+            let serves = if has_just_booked { tracks.serves_observer() } else { tracks.serves() && !may_fail_too };
             let serves = serves && !self.evidence[node].has_erred() && !self.evidence[node].has_dropped_out();
             serves && diagnosis.is_in_quorum(node) == Some(true) && (log_grows || !diagnosis.has_hidden_leader(node))
         };

@@ -38,9 +38,14 @@ impl FailedReads {
         self.0.remove(&(node, read));
     }
 
-    /// Forgets the failures of the nodes that are excused, and old ones, because pages may not return to a node that has failed.
-    pub fn forget(&mut self, is_excused: impl Fn(usize) -> bool, now: Timestamp) {
-        self.0.retain(|(node, _), failures| !is_excused(*node) && now.since(failures.last) < STABLE_AFTER);
+    /// Forgets the failures of each node that `begins_anew`, and old ones, because pages may not return to a node that has failed.
+    pub fn forget(&mut self, begins_anew: impl Fn(usize) -> bool, now: Timestamp) {
+        self.0.retain(|(node, _), failures| !begins_anew(*node) && now.since(failures.last) < STABLE_AFTER);
+    }
+
+    /// Forgets the failures that another problem may explain, unless they were a problem before it.
+    pub fn excuse(&mut self, is_explained: impl Fn(usize) -> bool) {
+        self.0.retain(|(node, _), failures| failures.is_long() || !is_explained(*node));
     }
 
     /// Returns the nodes that have failed enough of them for a problem.

@@ -2,8 +2,8 @@
 
 use failover::{Duration, FailureReason, HealthReport, Role, Timestamp};
 use monitor::{
-    Bookings, Contact, Failing, Fault, Key, Leadership, Monitor, NodeFacts, Notifier, Observation, Obstacle,
-    PeerReport, PeerTest, Remedy, Reply, Sight, Status, TwoLeaders,
+    Bookings, Contact, Experience, Failing, Fault, Key, Leadership, Monitor, NodeFacts, Notifier, Observation,
+    Obstacle, PeerReport, PeerTest, Remedy, Reply, Sight, Status, TwoLeaders,
 };
 
 use crate::page::SECOND;
@@ -464,4 +464,17 @@ fn a_lag_ends_although_the_log_has_gone_back_with_a_restore() {
         observer.pass(15);
         assert_eq!(observer.status().problem(Key::Lagging(2)).is_some(), indexes == [510, 510, 500]);
     }
+}
+
+#[test]
+fn a_node_in_maintenance_does_not_show_that_bookings_continue_while_the_others_fail_reads() {
+    let mut observer = Observer::settled();
+    observer.nodes[1].is_in_maintenance = true;
+    let failing_nodes = [0, 2].map(|node| (node, Failing::CallsOfGateway)).into();
+    observer
+        .monitor
+        .handle([Observation::Bookings(Experience { failing_nodes, ..Experience::default() })], observer.now);
+    observer.pass(2);
+
+    assert_eq!(observer.status().bookings, Bookings::Unknown);
 }

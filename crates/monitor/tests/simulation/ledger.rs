@@ -362,3 +362,23 @@ fn failing_bookings_outlast_a_restart_of_the_gateway_unless_one_has_succeeded_wh
         assert_eq!(ledger.review(0, second(50)).failures.is_some(), are_failing);
     }
 }
+
+#[test]
+fn a_node_that_fails_reads_does_not_recover_through_a_stop() {
+    let (well, stopped) = (after(0, &[]), after(30, &[(1, Killed), (2, Killed)]));
+    let mut ledger = Ledger::default();
+    for at in 1..=20 {
+        ledger.count_read(0, Read::Seats, Outcome::Failed, well.status(), second(at));
+    }
+    assert_eq!(blamed_after(&mut ledger, &stopped, (21, 21), &[]), [0]);
+}
+
+#[test]
+fn the_leader_is_not_blamed_when_a_follower_is_the_first_to_serve_after_all_have_answered_503() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 1..=25 {
+        blamed_after(&mut ledger, &page, (at, at), &[(0, Outcome::Unavailable), (1, Outcome::Unavailable)]);
+    }
+    assert_eq!(blamed_after(&mut ledger, &page, (26, 26), &[(1, Outcome::Succeeded)]), [0; 0]);
+}
