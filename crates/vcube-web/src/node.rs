@@ -193,7 +193,7 @@ impl Node {
     fn record(&self, answer: Result<Response<Value>, Fault>, began: Timestamp) {
         let mut health = locked(&self.health);
         health.record(answer, began);
-        if !health.last_report.has_view {
+        if health.lacks_view() {
             *locked(&self.view) = Some(View::of_check(health.facts.has_passed(), began));
         }
     }
@@ -201,13 +201,16 @@ impl Node {
     /// Asks for the node's view of the others, if it has one. That takes the way of a call, and so shows whether calls work.
     pub async fn ask_for_view(self, headers: HeaderMap) {
         let Ok(_asking) = self.asking.try_lock() else { return };
-        if !locked(&self.health).last_report.has_view {
+        if locked(&self.health).lacks_view() {
             return;
         }
 
         let began = clock::now();
         if let Some(answer) = check::ask(&self.upstream, view::PATH, headers, ANSWERS_WITHIN).await {
-            *locked(&self.view) = Some(View::new(answer.ok(), began));
+            // Of a node that has never passed a check, only a view shows that it is the node which answers.
+            let is_known = locked(&self.health).heard_at.is_some();
+            let answer = answer.ok().filter(|answer| is_known || monitor::View::parse(answer.body()).is_some());
+            *locked(&self.view) = Some(View::new(answer, began));
         }
     }
 }
@@ -258,6 +261,11 @@ impl Health {
     /// Returns whether the node answers, with or without a quorum.
     pub fn answers(&self) -> bool {
         self.reports_error || self.report().is_some()
+    }
+
+    /// Returns whether the node has said that it offers no view.
+    fn lacks_view(&self) -> bool {
+        self.heard_at.is_some() && !self.last_report.has_view
     }
 
     /// Returns what the node has reported, while it is up.
@@ -459,6 +467,17 @@ mod tests {
         };
 
         assert_eq!((has_stand_in(&[]), has_stand_in(&["cluster-view"])), (true, false));
+    }
+
+    /// Regression test: after a restart of the gateway, a node that took its bookings was "unreachable".
+    #[tokio::test]
+    async fn a_node_that_has_never_passed_a_check_is_asked_for_its_view() {
+        let node = nodes(&serve(axum::Router::new().fallback("{}")).await).remove(0);
+        node.hear(&[None]);
+        assert!(locked(&node.view).is_none());
+
+        node.clone().ask_for_view(HeaderMap::new()).await;
+        assert!(locked(&node.view).is_some());
     }
 
     #[test]
