@@ -78,6 +78,9 @@ pub struct Entry {
     /// Of a node that was down: another gateway has reached it all that time.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub refuted: bool,
+    /// Of a node that fails calls: the gateway's own requests show it. Earlier versions do not say.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub probed: bool,
     /// Of a time of watching: how the gateway's clock compared with the others. Earlier versions do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock: Option<Agreement>,
@@ -98,6 +101,7 @@ impl Entry {
             failed: incident.failed_attempts,
             booked: incident.impact == Impact::Continued,
             refuted: incident.is_refuted,
+            probed: incident.is_probed,
             clock: incident.clock,
         }
     }
@@ -111,6 +115,7 @@ impl Entry {
             source: Source::Gateways,
             clock: self.clock,
             is_refuted: self.refuted,
+            is_probed: self.probed,
             failed_attempts: self.failed,
             impact: if self.booked { Impact::Continued } else { Impact::Unsaid },
             ..Incident::new(self.kind, subject, self.began)

@@ -9,7 +9,7 @@ use monitor::FAILING_ATTEMPTS;
 
 use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
-use crate::witness::{FINDS_ALL_WITHIN_MS, Witness};
+use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, Witness};
 use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
@@ -190,19 +190,19 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
         .flatten()
         .filter(|one| !one.is_refuted)
         .collect();
-    // The refutations are the same for all accounts that name the same nodes.
-    let mut groups: BTreeMap<(&[String], bool), Vec<Range<u64>>> = BTreeMap::new();
+    // Most accounts have the same refutations.
+    let mut groups: BTreeMap<Claim<'_>, Vec<Range<u64>>> = BTreeMap::new();
     // Where records cannot be aligned, an incident stays.
     let mut seen = Vec::new();
     for account in &accounts {
         if account.is_time_uncertain || has_met_travellers(account, witnesses) {
             seen.push(account.span());
         } else {
-            groups.entry((&account.subject, account.is_open())).or_default().push(account.span());
+            groups.entry(Claim::of(account)).or_default().push(account.span());
         }
     }
-    for ((nodes, is_lasting), spans) in groups {
-        let refuted = refutations(topic, nodes, is_lasting, witnesses);
+    for (claim, spans) in groups {
+        let refuted = refutations(topic, claim, witnesses);
         seen.extend(spans.into_iter().collect::<Spans>().without(&refuted).iter());
     }
 
@@ -225,6 +225,7 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
 fn has_met_travellers(account: &Incident, witnesses: &[Witness]) -> bool {
     match account.kind {
         Kind::Stopped => has_kept_from_booking(account, witnesses),
+        Kind::FailingCalls => !account.is_probed,
         Kind::Unstable => witnesses.iter().any(|witness| witness.has_seen_calls_fail_during(account)),
         _ => false,
     }
@@ -255,11 +256,11 @@ fn outlasts_bookings(incident: &mut Incident, witnesses: &[Witness]) -> bool {
     witnesses.iter().any(|witness| witness.heard_at.saturating_sub(booked_at) >= BOOKING_COUNTS_FOR_MS)
 }
 
-/// Returns when any gateway knows better than one that has recorded `topic` about these `nodes`.
-fn refutations(topic: &Topic, nodes: &[String], is_lasting: bool, witnesses: &[Witness]) -> Spans {
+/// Returns when any gateway knows better than one that has recorded `topic`.
+fn refutations(topic: &Topic, claim: Claim<'_>, witnesses: &[Witness]) -> Spans {
     let mut all = Vec::new();
     for witness in witnesses {
-        all.extend(witness.refutes(topic, nodes, is_lasting).iter());
+        all.extend(witness.refutes(topic, claim).iter());
     }
 
     // Clocks and checks are not exact, so a moment's contradiction must not split an incident.

@@ -233,7 +233,14 @@ impl Recorder {
         };
         let is_refuted = kind == Kind::Down
             && problem.key.nodes().iter().all(|node| moment.status.nodes[*node].was_missed_only_here);
-        Incident { cause, is_refuted, is_beginning_unseen: !problem.is_exact, ..Incident::new(kind, subject, began) }
+        let is_probed = matches!(problem.recorded_as, Fault::FailingCalls(Failing::Calls | Failing::Checks));
+        Incident {
+            cause,
+            is_refuted,
+            is_probed,
+            is_beginning_unseen: !problem.is_exact,
+            ..Incident::new(kind, subject, began)
+        }
     }
 
     /// Returns when and how an incident has ended that is not found now; `None` while it may last.
@@ -303,6 +310,11 @@ impl Open {
         }
         known.clock = new.clock;
         known.is_refuted = new.is_refuted;
+        if known.kind == Kind::FailingCalls {
+            // Pages say by the cause which requests fail now.
+            known.cause = new.cause;
+            known.is_probed &= new.is_probed;
+        }
 
         known.began = known.began.min(new.announced.unwrap_or(known.began));
         known.announced = new.announced.or(known.announced);

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use crate::clock::CLOCKS_AGREE_WITHIN_MS;
 use crate::incident::{TOLERANCE_MS, Topic};
-use crate::{Agreement, Impact, Incident, Kind, Machines, Replica, Spans};
+use crate::{Agreement, Impact, Incident, Kind, Machines, OPEN, Replica, Spans};
 
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
 pub(crate) const FINDS_ALL_WITHIN_MS: u64 = 12_000;
@@ -31,6 +31,23 @@ pub(crate) struct Witness {
 pub(crate) struct Run {
     pub span: Range<u64>,
     pub nodes: BTreeSet<String>,
+}
+
+/// What it depends on, besides its topic, when an account of an incident is refuted.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Claim<'a> {
+    /// Of a stop: the nodes that its gateway has missed.
+    missed: &'a [String],
+    is_lasting: bool,
+    /// A run that has begun later knows nothing about it, because it has not counted the first relapses.
+    counted_from: u64,
+}
+
+impl<'a> Claim<'a> {
+    pub fn of(account: &'a Incident) -> Self {
+        let counted_from = if account.kind == Kind::Unstable { account.began } else { OPEN };
+        Self { missed: &account.subject, is_lasting: account.is_open(), counted_from }
+    }
 }
 
 impl Witness {
@@ -108,31 +125,38 @@ impl Witness {
             || incidents.any(|one| one.impact == Impact::Continued && is_of_that_time(one))
     }
 
-    /// Returns whether the node of an incident has failed calls here in its time.
+    /// Returns whether the node of an incident has failed travellers' calls here in its time.
     pub fn has_seen_calls_fail_during(&self, incident: &Incident) -> bool {
         let failures = self.incidents.get(&(Kind::FailingCalls, incident.subject.clone()));
-        failures.into_iter().flatten().map(Incident::span).collect::<Spans>().overlaps(incident.span())
+        failures
+            .into_iter()
+            .flatten()
+            .filter(|one| !one.is_probed)
+            .map(Incident::span)
+            .collect::<Spans>()
+            .overlaps(incident.span())
     }
 
-    /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault. For a stop,
-    /// the other has `missed` these nodes.
-    pub fn refutes(&self, topic: &Topic, missed: &[String], is_lasting: bool) -> Spans {
+    /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault.
+    pub fn refutes(&self, topic: &Topic, claim: Claim<'_>) -> Spans {
+        let Claim { missed, is_lasting, counted_from } = claim;
         let (kind, subject) = topic;
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],
             Kind::Gateway => &[Kind::Stopped],
-            Kind::Unreachable | Kind::Slow => &[Kind::Down, Kind::Unreachable],
+            Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
             // One that has seen the node go down has counted that too.
             Kind::Unstable => &[Kind::Unreachable],
-            // The nodes themselves say so, or only the gateway that people use can see it.
+            // The nodes themselves say so, or only the gateway that people use sees it.
             _ => return Spans::default(),
         };
 
         let nodes = if kind.is_of_node() { &subject[..] } else { &[] };
         let topics = hidden_by.iter().map(|kind| (*kind, nodes.to_vec())).chain([topic.clone()]);
         let seen = topics.filter_map(|topic| self.incidents.get(&topic)).flatten().map(Incident::span);
-        let without_them = self.runs.iter().filter(|run| !nodes.iter().all(|node| run.nodes.contains(node)));
-        let mut silent: Vec<_> = seen.chain(without_them.map(|run| run.span.clone())).collect();
+        let is_unaware =
+            |run: &&Run| run.span.start > counted_from || !nodes.iter().all(|node| run.nodes.contains(node));
+        let mut silent: Vec<_> = seen.chain(self.runs.iter().filter(is_unaware).map(|run| run.span.clone())).collect();
         if *kind == Kind::Stopped {
             silent.extend(self.misses_others_than(missed));
         }

@@ -571,3 +571,19 @@ fn a_node_that_keeps_failing_calls_is_unstable_although_only_the_gateway_of_thos
     let used = gateway(&[(Watched, 1, NOW), (FailingCalls, 100, 120), (Unstable, 100, 200)]);
     assert!(facts(&[&used, &gateway(&[(Watched, 1, NOW)])]).contains(&(Unstable, 100, 200)));
 }
+
+#[test]
+fn requests_that_only_one_gateway_has_made_and_lost_are_not_held_against_their_node() {
+    let mut lossy = page(&[(FailingCalls, 100, 120), (Unstable, 100, 200), (Watched, 1, NOW)], 0);
+    lossy.ended[0].probed = true;
+    let lossy = of_page(lossy);
+
+    assert_eq!(facts(&[&lossy, &gateway(&[(Watched, 1, NOW)])]), []);
+    assert_eq!(facts(&[&lossy]).len(), 2);
+}
+
+#[test]
+fn a_gateway_that_has_started_since_does_not_refute_that_a_node_is_unstable() {
+    let all = [&gateway(&[(Watched, 1, NOW), (Unstable, 100, 300)]), &gateway(&[(Watched, 150, NOW)])];
+    assert_eq!(facts(&all), [(Unstable, 100, 300)]);
+}
