@@ -111,7 +111,7 @@ impl Gateways {
     }
 
     /// Sends a request through the first gateway that responds, is not full and lists the node. If that one cannot
-    /// reach the node, a second one is asked. Also returns the gateway that was tried last; `None` for a request that
+    /// reach the node, a second one is asked, or for a health check each. Also returns the gateway that was tried last; `None` for a request that
     /// needs none.
     pub async fn route(
         &self,
@@ -147,10 +147,10 @@ impl Gateways {
                 Forwarding::Responded(_, None) | Forwarding::Failed(TransportError::Unsendable(_)) => false,
                 Forwarding::Responded(_, Some(GatewayError::Busy | GatewayError::NotListed))
                 | Forwarding::Abandoned => true,
-                // The fault may be that of either, so one other gateway is asked.
+                // The fault may be that of either, so one other gateway is asked. A health check asks all, to find the way.
                 Forwarding::Responded(_, Some(GatewayError::NodeUnreachable)) => {
                     let needs_confirmation = may_confirm_unreachable && self.has_listed_alternative(&untried);
-                    may_confirm_unreachable = false;
+                    may_confirm_unreachable &= request.is_health_check;
                     needs_confirmation
                 }
                 // If the gateway is up, the failure is that of the node.

@@ -83,7 +83,7 @@ fn a_write_reaches_the_leader_whose_gateway_is_dead_or_frozen_and_only_the_gatew
 }
 
 #[test]
-fn the_leader_is_reached_around_a_gateway_that_lives_but_reaches_no_node_and_a_dead_node_is_asked_for_twice() {
+fn the_leader_is_reached_around_a_gateway_that_lives_but_reaches_no_node_and_a_dead_node_is_checked_through_each() {
     let without = |path: &'static str| -> Script {
         Rc::new(move |request| match request.url().contains(path) {
             true => json(502, r#"{"error":"node_unreachable"}"#),
@@ -102,7 +102,7 @@ fn the_leader_is_reached_around_a_gateway_that_lives_but_reaches_no_node_and_a_d
     GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, without("/node/2/")));
     stage.log.requests.take();
     assert!(stage.run(stage.api.probe_node(2)).is_ok_and(|check| check.is_some_and(|check| check.result.is_err())));
-    assert_eq!(stage.log.requests.take().iter().filter(|request| request.url().contains("/node/2/")).count(), 2);
+    assert_eq!(stage.log.requests.take().iter().filter(|request| request.url().contains("/node/2/")).count(), 3);
 }
 
 #[test]
