@@ -7,7 +7,7 @@ use monitor::{Key, Problem, Status};
 use status_record::{Incident, Kind, Moment, Period, Recorder, Requests};
 
 use super::gateways::Losses;
-use super::storage::{is_episode, unwatched_time};
+use super::storage::{SHORTEST_GAP_MS, is_episode, unwatched_time};
 use super::{Operator, browser_ms};
 use crate::api_service::ApiService;
 use crate::api_service::failover::{Entry, JournalEvent};
@@ -92,8 +92,13 @@ impl Recording {
             self.recorder = None;
         }
 
+        let is_resuming = self.recorder.is_none();
         let recorder = self.recorder.get_or_insert_with(|| Recorder::resume(open_ones(&all)));
-        for incident in recorder.update(&moment) {
+        let found = recorder.update(&moment);
+        if is_resuming && let Some(gap) = unrecorded_time(&found, &all, now_ms) {
+            changed.add(insert(&mut all, gap));
+        }
+        for incident in found {
             changed.add(write(&mut all, incident));
         }
 
@@ -136,6 +141,17 @@ pub(super) fn annotate(all: &mut Vec<Incident>, incident: Incident, note: &str, 
 
     note.clone_into(&mut known.note);
     known.began
+}
+
+/// A hidden tab that sends alerts watches, but records nothing. This returns that time, if incidents are `found` to have begun in it.
+fn unrecorded_time(found: &[Incident], all: &[Incident], now_ms: u64) -> Option<Incident> {
+    let is_known = |new: &Incident| {
+        let covers = |one: &Incident| one.kind == Kind::Unwatched && one.ended == Some(now_ms);
+        all.iter().any(|one| covers(one) || (one.is_open() && one.is_about(new.kind, &new.subject)))
+    };
+    let new = found.iter().filter(|one| one.is_open() && one.kind != Kind::Maintenance && !is_known(one));
+    let from_ms = new.map(|one| one.began).min().filter(|ms| now_ms.saturating_sub(*ms) >= SHORTEST_GAP_MS)?;
+    Some(Incident { ended: Some(now_ms), ..Incident::new(Kind::Unwatched, Vec::new(), from_ms) })
 }
 
 /// Returns the open incidents, with one of its own for each node that has joined another.
@@ -275,6 +291,15 @@ mod tests {
         assert_eq!(open_ones(&all).iter().map(|one| &one.subject[..]).collect::<Vec<_>>(), [["99"]]);
         assert_eq!(write(&mut all, down(99, Some(9_000))).ended, Some(9_000));
         assert_eq!((all.len(), open_ones(&all)), (MOST_OPEN, Vec::new()));
+    }
+
+    /// Regression test: "no stop of bookings seen" for a time in which the hidden tab had alerted of one.
+    #[test]
+    fn the_time_since_a_new_incident_began_in_a_hidden_tab_was_not_watched() {
+        let found = [down(0, None)];
+        let gap = |all: &[Incident], now_ms| unrecorded_time(&found, all, now_ms).map(|gap| gap.span());
+
+        assert_eq!([gap(&[], 11_000), gap(&[], 10_999), gap(&found, 11_000)], [Some(1_000..11_000), None, None]);
     }
 
     #[test]
