@@ -210,7 +210,7 @@ impl Failover {
             && next_control_at <= now
         {
             self.schedule_next_control(since, backoffs, now);
-            if self.page.visible {
+            if self.page.visible || self.page.probes_while_hidden {
                 self.start_control(now, now);
             }
         }

@@ -229,17 +229,20 @@ fn a_node_that_was_dead_long_before_the_network_went_is_still_dead() {
 }
 
 #[test]
-fn a_hidden_page_does_not_ask_whether_the_network_is_back() {
-    let mut world = World::healthy(3);
-    unplug(&mut world);
-    world.later(CallSpec::READ);
-    world.advance(3_000);
-    assert!(world.snapshot().local_fault.is_some());
-    world.tell(Event::Visibility { visible: false });
-    world.advance(2_000);
-    let before = world.controls.len();
-    world.advance(120_000);
-    assert_eq!(world.controls.len(), before);
+fn a_hidden_page_asks_whether_the_network_is_back_only_if_it_watches_the_nodes() {
+    for watches in [false, true] {
+        let mut world = World::healthy(3);
+        world.command(|core, now| core.watch_while_hidden(watches, now));
+        unplug(&mut world);
+        world.later(CallSpec::READ);
+        world.advance(3_000);
+        assert!(world.snapshot().local_fault.is_some());
+        world.tell(Event::Visibility { visible: false });
+        world.advance(2_000);
+        let before = world.controls.len();
+        world.advance(120_000);
+        assert_eq!(world.controls.len() > before, watches);
+    }
 }
 
 #[test]
