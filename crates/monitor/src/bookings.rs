@@ -7,13 +7,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use failover::{FailureReason, Timestamp};
 
-use crate::policy::{
-    COMPARED_WITHIN, ELECTS_WITHIN, FAILING_ATTEMPTS, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, REPEATED_WITHIN,
-    SERVED_IN_A_ROW, STABLE_AFTER, TELLING_ATTEMPTS,
-};
+use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS, REPEATED_WITHIN};
 use crate::reads::{FailedReads, Read};
-use crate::relapses::Relapses;
 use crate::streak::Streak;
+use crate::suspect::{Suspect, Unserved};
 use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
 
 /// How many times of success are kept.
@@ -99,37 +96,6 @@ pub struct Ledger {
     leader: (Option<Leader>, Timestamp),
 }
 
-/// A booking that has just failed at a node.
-#[derive(Debug)]
-struct Unserved {
-    booking: u64,
-    node: usize,
-    began: Timestamp,
-    /// The last success before it began.
-    follows: Option<Timestamp>,
-    at: Timestamp,
-}
-
-#[derive(Debug, Default)]
-struct Suspect {
-    streak: Streak,
-    /// How many bookings it has failed that another node has then served, and when the first and the last of them were.
-    contrasts: u32,
-    first: Timestamp,
-    last: Timestamp,
-    /// The success that the last of them followed.
-    followed: Option<Timestamp>,
-    /// How many it has served since.
-    served: u32,
-    /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
-    failed_at: Timestamp,
-    /// When any attempt last failed there, or it was taken over from another ledger.
-    tried_at: Timestamp,
-    is_blamed: bool,
-    /// Each time that it fails again after serving is a relapse.
-    relapses: Relapses,
-}
-
 impl Ledger {
     /// Continues bookings that were failing at this time over a restart of the gateway, unless one has succeeded since.
     pub fn resumed(at: Timestamp) -> Self {
@@ -174,8 +140,7 @@ impl Ledger {
 
     /// Nodes that have failed together may have recovered together, without each being asked.
     fn forget_common_failures(&mut self) {
-        let unblamed = self.suspects.values_mut().filter(|suspect| !suspect.is_blamed);
-        unblamed.for_each(|suspect| suspect.streak = Streak::default());
+        self.suspects.values_mut().for_each(Suspect::forget_common_failures);
     }
 
     fn note_success(&mut self, at: Timestamp) {
@@ -217,22 +182,21 @@ impl Ledger {
 
     /// Records when a node has last served a booking through another gateway. Its travellers may all have moved there.
     pub fn hear_of_serving(&mut self, node: usize, at: Timestamp, now: Timestamp) {
-        let has_recovered = |suspect: &Suspect| at > suspect.tried_at && now.since(suspect.tried_at) >= STABLE_AFTER;
-        if self.suspects.get(&node).is_some_and(has_recovered) {
+        if self.suspects.get(&node).is_some_and(|suspect| suspect.has_recovered_elsewhere(at, now)) {
             self.suspects.remove(&node);
         }
     }
 
     /// Returns the nodes that are blamed for failed bookings.
     pub fn blamed(&self) -> impl Iterator<Item = usize> {
-        self.suspects.iter().filter(|(_, suspect)| suspect.is_blamed).map(|(node, _)| *node)
+        self.suspects.iter().filter(|(_, suspect)| suspect.is_blamed()).map(|(node, _)| *node)
     }
 
     /// Goes on blaming a node in place of a gateway that is lost, or of an earlier run. The end of a witness is no recovery.
     pub fn take_over(&mut self, node: usize, now: Timestamp) {
         let suspect = self.suspects.entry(node).or_default();
-        if !suspect.is_blamed {
-            *suspect = Suspect { is_blamed: true, failed_at: now, tried_at: now, ..Suspect::default() };
+        if !suspect.is_blamed() {
+            *suspect = Suspect::taken_over(now);
         }
     }
 
@@ -246,9 +210,9 @@ impl Ledger {
         let mut unstable_nodes = BTreeMap::new();
         for (node, suspect) in &mut self.suspects {
             suspect.review(succeeded_at, now);
-            if suspect.is_blamed {
+            if suspect.is_blamed() {
                 failing_nodes.entry(*node).or_insert(Failing::Bookings);
-            } else if let Some(since) = suspect.relapses.recurs_since() {
+            } else if let Some(since) = suspect.recurs_since() {
                 unstable_nodes.insert(*node, since);
             }
         }
@@ -300,7 +264,7 @@ impl Ledger {
             self.lost_at = Some(now);
         }
 
-        let is_blamed = self.suspects.get(&node).is_some_and(|suspect| suspect.is_blamed);
+        let is_blamed = self.suspects.get(&node).is_some_and(Suspect::is_blamed);
         match explanation(attempt.outcome, node, status) {
             Explanation::Absence => return,
             Explanation::Stop => return self.explained.fail(attempt, now),
@@ -313,13 +277,7 @@ impl Ledger {
             return;
         }
 
-        let suspect = self.suspects.entry(node).or_default();
-        // A few timeouts show that bookings fail, but not whose fault that is.
-        suspect.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
-        suspect.tried_at = now;
-        if !suspect.is_known_to_fail() {
-            suspect.failed_at = now;
-        }
+        self.suspects.entry(node).or_default().fail(attempt, now);
 
         if let Some(booking) = attempt.booking {
             let follows = self.successes.iter().copied().rfind(|at| *at <= attempt.began);
@@ -328,7 +286,7 @@ impl Ledger {
                 Unserved { booking, node, began: attempt.began, follows, at: now },
                 MOST_BOOKINGS,
             );
-            // A page gives up an attempt that hangs only after another has succeeded.
+            // An attempt that hangs ends after the one that has taken its place.
             if let Some(other) = self.served_by(booking) {
                 self.hear_of_served(booking, other);
             }
@@ -350,69 +308,6 @@ impl Ledger {
             remember(&mut self.served, (booking, node), MOST_BOOKINGS);
             self.hear_of_served(booking, node);
         }
-    }
-}
-
-impl Suspect {
-    /// Attempts that began without a success in between count once, because a moment's failure of all nodes loses them all.
-    fn contrast(&mut self, failed: &Unserved) {
-        if self.contrasts > 0 && failed.follows <= self.followed {
-            return;
-        }
-
-        let at = failed.at;
-        self.followed = failed.follows;
-        if self.contrasts == 0 {
-            self.first = at;
-        }
-        self.contrasts += 1;
-        self.last = self.last.max(at);
-        self.failed_at = self.failed_at.max(at);
-        if self.is_known_to_fail() && self.served > 0 {
-            self.relapses.begin(at, at);
-        }
-        self.served = 0;
-    }
-
-    fn serve(&mut self, now: Timestamp) {
-        self.streak.succeed(now);
-        self.served = self.served.saturating_add(1);
-    }
-
-    /// A booking without a key is not repeated. For those, the contrast is that it fails all while one has `succeeded_at` another.
-    fn review(&mut self, succeeded_at: Option<Timestamp>, now: Timestamp) {
-        self.streak.review(0, now);
-        let fails_all = self.streak.long_since().is_some_and(|since| succeeded_at > Some(since + FAILING_FOR));
-        if fails_all {
-            self.failed_at = self.failed_at.max(self.tried_at);
-            self.served = 0;
-        }
-
-        let fails_what_others_serve = self.contrasts >= TELLING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR;
-        let is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && !self.has_served_in_a_row(now);
-        self.relapses.review(now);
-        if is_blamed && !self.is_blamed {
-            self.relapses.begin(now, now);
-        }
-        self.is_blamed = is_blamed;
-    }
-
-    /// On a busy site, a node serves many bookings before the other gateways have said which of its failures were real.
-    fn has_served_in_a_row(&self, now: Timestamp) -> bool {
-        self.served >= SERVED_IN_A_ROW && now.since(self.last) >= COMPARED_WITHIN
-    }
-
-    /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
-    fn is_cleared(&self, now: Timestamp) -> bool {
-        let calm_for = now.since(self.failed_at);
-        (self.has_served_in_a_row(now) && !self.relapses.recurs())
-            || (self.served > 0 && calm_for >= STABLE_AFTER)
-            || calm_for >= FAILING_IS_FORGOTTEN_AFTER
-    }
-
-    /// Returns whether it has been found to fail, so that nothing excuses it any more.
-    fn is_known_to_fail(&self) -> bool {
-        self.is_blamed || self.relapses.recurs()
     }
 }
 

@@ -19,7 +19,7 @@
 //! | `problem`, `tracks` | when a finding becomes a problem, and when that ends |
 //! | `relapses` | when a problem that comes and goes has to be expected again |
 //! | `status` | what can be spared |
-//! | `bookings`, `streak` | when failed attempts to book are a problem, and whose |
+//! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
 //! | `reads` | which nodes fail what a traveller has to load before booking |
 //! | `advice` | what to do about each problem, and in which order |
 //! | `notifier` | what an operator is told, and when |
@@ -47,6 +47,7 @@ mod report;
 mod schedule;
 mod status;
 mod streak;
+mod suspect;
 mod tracks;
 mod unlisted;
 

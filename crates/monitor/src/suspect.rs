@@ -1,0 +1,139 @@
+//! When a node is blamed for failed bookings, and when it is trusted again.
+
+use failover::Timestamp;
+
+use crate::policy::{
+    COMPARED_WITHIN, FAILING_FOR, FAILING_IS_FORGOTTEN_AFTER, SERVED_IN_A_ROW, STABLE_AFTER, TELLING_ATTEMPTS,
+};
+use crate::relapses::Relapses;
+use crate::streak::Streak;
+use crate::{Attempt, Outcome};
+
+/// A booking that has just failed at a node.
+#[derive(Debug)]
+pub struct Unserved {
+    pub booking: u64,
+    pub node: usize,
+    pub began: Timestamp,
+    /// The last success before it began.
+    pub follows: Option<Timestamp>,
+    pub at: Timestamp,
+}
+
+#[derive(Debug, Default)]
+pub struct Suspect {
+    streak: Streak,
+    /// How many bookings it has failed that another node has then served, and when the first and the last of them were.
+    contrasts: u32,
+    first: Timestamp,
+    last: Timestamp,
+    /// The success that the last of them followed.
+    followed: Option<Timestamp>,
+    /// How many it has served since.
+    served: u32,
+    /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
+    failed_at: Timestamp,
+    /// When any attempt last failed there, or it was taken over from another ledger.
+    tried_at: Timestamp,
+    is_blamed: bool,
+    /// Each time that it fails again after serving is a relapse.
+    relapses: Relapses,
+}
+
+impl Suspect {
+    /// Returns one that another gateway, or an earlier run, has blamed.
+    pub fn taken_over(now: Timestamp) -> Self {
+        Self { is_blamed: true, failed_at: now, tried_at: now, ..Self::default() }
+    }
+
+    pub fn is_blamed(&self) -> bool {
+        self.is_blamed
+    }
+
+    /// Returns since when it has failed again and again.
+    pub fn recurs_since(&self) -> Option<Timestamp> {
+        self.relapses.recurs_since()
+    }
+
+    pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {
+        // A few timeouts show that bookings fail, but not whose fault that is.
+        self.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
+        self.tried_at = now;
+        if !self.is_known_to_fail() {
+            self.failed_at = now;
+        }
+    }
+
+    /// Forgets the attempts that it has failed together with the other nodes, unless it was blamed before.
+    pub fn forget_common_failures(&mut self) {
+        if !self.is_blamed {
+            self.streak = Streak::default();
+        }
+    }
+
+    /// Returns whether it has served a booking elsewhere `at` a time after its last failure here, which is long ago.
+    pub fn has_recovered_elsewhere(&self, at: Timestamp, now: Timestamp) -> bool {
+        at > self.tried_at && now.since(self.tried_at) >= STABLE_AFTER
+    }
+
+    /// Attempts that began without a success in between count once, because a moment's failure of all nodes loses them all.
+    pub fn contrast(&mut self, failed: &Unserved) {
+        if self.contrasts > 0 && failed.follows <= self.followed {
+            return;
+        }
+
+        let at = failed.at;
+        self.followed = failed.follows;
+        if self.contrasts == 0 {
+            self.first = at;
+        }
+        self.contrasts += 1;
+        self.last = self.last.max(at);
+        self.failed_at = self.failed_at.max(at);
+        if self.is_known_to_fail() && self.served > 0 {
+            self.relapses.begin(at, at);
+        }
+        self.served = 0;
+    }
+
+    pub fn serve(&mut self, now: Timestamp) {
+        self.streak.succeed(now);
+        self.served = self.served.saturating_add(1);
+    }
+
+    /// A booking without a key is not repeated. For those, the contrast is that it fails all while one has `succeeded_at` another.
+    pub fn review(&mut self, succeeded_at: Option<Timestamp>, now: Timestamp) {
+        self.streak.review(0, now);
+        let fails_all = self.streak.long_since().is_some_and(|since| succeeded_at > Some(since + FAILING_FOR));
+        if fails_all {
+            self.failed_at = self.failed_at.max(self.tried_at);
+            self.served = 0;
+        }
+
+        let fails_what_others_serve = self.contrasts >= TELLING_ATTEMPTS && self.last.since(self.first) >= FAILING_FOR;
+        let is_blamed = (self.is_blamed || fails_what_others_serve || fails_all) && !self.has_served_in_a_row(now);
+        self.relapses.review(now);
+        if is_blamed && !self.is_blamed {
+            self.relapses.begin(now, now);
+        }
+        self.is_blamed = is_blamed;
+    }
+
+    /// On a busy site, a node serves many bookings before the other gateways have said which of its failures were real.
+    fn has_served_in_a_row(&self, now: Timestamp) -> bool {
+        self.served >= SERVED_IN_A_ROW && now.since(self.last) >= COMPARED_WITHIN
+    }
+
+    /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.
+    pub fn is_cleared(&self, now: Timestamp) -> bool {
+        let calm_for = now.since(self.failed_at);
+        (self.has_served_in_a_row(now) && !self.relapses.recurs())
+            || (self.served > 0 && calm_for >= STABLE_AFTER)
+            || calm_for >= FAILING_IS_FORGOTTEN_AFTER
+    }
+
+    /// Returns whether it has been found to fail, so that nothing excuses it any more.
+    pub fn is_known_to_fail(&self) -> bool {
+        self.is_blamed || self.relapses.recurs()
+    }
+}
