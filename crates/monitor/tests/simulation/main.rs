@@ -2,6 +2,8 @@
 
 #![allow(clippy::expect_used, reason = "tests fail by panicking")]
 
+mod advice;
+mod alerts;
 mod cases;
 mod checks;
 mod cluster;

@@ -1,7 +1,7 @@
 //! An example of each rule, behind a gateway through which a traveller books every second. Node 0 leads.
 
 use failover::Timestamp;
-use monitor::{Bookings, Failing, Fault, Key, Pace, Remedy};
+use monitor::{Bookings, Failing, Fault, Key, Pace};
 use status_record::Kind;
 
 use crate::cluster::Defect::{self, *};
@@ -19,12 +19,8 @@ pub fn after(seconds: u64, defects: &[(usize, Defect)]) -> Page {
     page
 }
 
-fn problems(page: &Page) -> Vec<Key> {
+pub fn problems(page: &Page) -> Vec<Key> {
     page.status().problems.iter().map(|problem| problem.key).collect()
-}
-
-fn remedies(page: &Page) -> Vec<(Remedy, Vec<usize>)> {
-    page.status().advice.iter().map(|advice| (advice.remedy, advice.nodes.clone())).collect()
 }
 
 const fn on_bookings(effect: Effect) -> Defect {
@@ -68,13 +64,6 @@ fn a_node_that_falls_ever_further_behind_is_one_incident() {
 }
 
 #[test]
-fn a_leader_that_nobody_reaches_stops_bookings_and_is_to_be_stopped() {
-    let page = after(15, &[(0, Firewalled)]);
-    assert_eq!((page.status().bookings, remedies(&page)), (Bookings::No, vec![(Remedy::Stop, vec![0])]));
-    assert!(!page.gateways[0].status().can_serve);
-}
-
-#[test]
 fn bookings_that_hang_are_failing_and_have_not_resumed_when_a_stop_ends() {
     let mut page = after(30, &[(2, Killed), (0, on_bookings(Effect::Hang)), (1, on_bookings(Effect::Hang))]);
     assert_eq!(page.status().bookings, Bookings::No);
@@ -97,49 +86,6 @@ fn a_node_that_is_cut_off_again_and_again_is_not_counted_on_in_between() {
         }
     }
     assert_eq!((problems(&page), page.told(Key::CutOff(2))), (vec![Key::Unstable(2)], (1, 0)));
-}
-
-#[test]
-fn a_dead_node_is_to_be_started_and_a_frozen_one_restarted_before_anything_else() {
-    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
-    page.cluster.defects.extend([(0, Late), (1, Frozen), (2, Killed)]);
-    page.pass(40);
-    assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Restart, vec![1]), (Remedy::ReadLog, vec![0])]);
-}
-
-/// Regression test: the advice was to restart the majority, which was serving everybody else.
-#[test]
-fn silent_nodes_that_may_be_the_majority_beyond_a_partition_are_not_to_be_restarted() {
-    let silent = Requests(Class::All, Effect::Hang, 100);
-    let page = after(40, &[(1, Isolated), (0, silent), (2, silent)]);
-    assert_eq!(remedies(&page), [(Remedy::Unknown, vec![0, 2])]);
-}
-
-/// Regression test: a router rejected the packets to one node of the majority and dropped those to the other, which was restarted.
-#[test]
-fn a_silent_node_is_not_to_be_restarted_while_it_may_be_a_majority_with_one_that_looks_dead() {
-    let page = after(40, &[(1, Isolated), (0, Requests(Class::All, Effect::Hang, 100)), (2, Hidden)]);
-    assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Unknown, vec![0])]);
-
-    let mut page = after(40, &[(2, Killed), (0, Frozen)]);
-    page.cluster.defects = vec![(0, Frozen)];
-    page.pass(20);
-    assert_eq!(remedies(&page), [(Remedy::Restart, vec![0])]);
-}
-
-#[test]
-fn the_node_that_holds_a_majority_of_five_together_freezes_and_is_to_be_restarted() {
-    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
-    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
-    page.cluster.defects.extend([(1, CutFrom(2)), (3, Isolated), (4, Isolated)]);
-    page.pass(40);
-
-    let frozen_ms = calendar_ms(page.now);
-    page.cluster.defects.push((0, Frozen));
-    page.pass(20);
-    let stop = page.history.open().find(|incident| incident.kind == Kind::Stopped).expect("a stop");
-    assert!(stop.began.abs_diff(frozen_ms) <= 3_000, "{} for {frozen_ms}", stop.began);
-    assert_eq!(remedies(&page)[0], (Remedy::Restart, vec![0]));
 }
 
 #[test]
@@ -175,14 +121,6 @@ fn a_node_that_fails_every_other_call_is_not_counted_on_also_without_a_gateway()
 }
 
 #[test]
-fn a_cut_that_separates_a_follower_from_the_leader_has_one_remedy() {
-    let mut page = after(30, &[(1, CutFrom(2))]);
-    page.cluster.elect(1);
-    page.pass(30);
-    assert_eq!((remedies(&page), page.status().cut_off_from(2)), (vec![(Remedy::RepairLink, vec![2])], vec![1]));
-}
-
-#[test]
 fn a_dead_node_whose_proxy_repeats_its_last_answers_is_cut_off_and_no_link_is_blamed() {
     for node in 0..3 {
         let page = after(30, &[(node, Cached)]);
@@ -190,31 +128,6 @@ fn a_dead_node_whose_proxy_repeats_its_last_answers_is_cut_off_and_no_link_is_bl
         assert!(page.incidents.iter().all(|key| key.nodes() == [node]), "{:?}", page.incidents);
         assert_eq!((page.status().bookings, page.status().may_fail()), (Bookings::Yes, Some(0)));
     }
-}
-
-#[test]
-fn a_dead_node_whose_proxy_asks_another_one_is_down_and_no_spare() {
-    for (node, other) in [(2, 0), (2, 1), (0, 1)] {
-        let page = after(15, &[(node, FallsBackTo(other))]);
-        for status in [page.status(), page.gateways[0].status()] {
-            assert_eq!((status.bookings, status.may_fail()), (Bookings::Yes, Some(0)), "{node} to {other}");
-            assert_eq!((status.healthy(), status.working(), status.reached()), (2, 2, 2), "{node} to {other}");
-        }
-        assert_eq!((problems(&page), remedies(&page)), (vec![Key::UnlistedDown], vec![(Remedy::Start, Vec::new())]));
-    }
-}
-
-/// Regression test: the page said "2 of 2 nodes", and to correct a list that was right.
-#[test]
-fn an_address_that_leads_to_another_node_while_a_member_is_dead_is_no_reason_to_correct_the_list() {
-    let mut page = after(0, &[]);
-    page.cluster.tells_ids = true;
-    page.cluster.defects.push((2, FallsBackTo(0)));
-    page.pass_until(|status| status.problem(Key::Misconfigured(2)).is_some());
-    page.pass(15);
-
-    assert_eq!((page.status().reached(), page.status().total), (2, 3));
-    assert_eq!(remedies(&page), [(Remedy::Start, Vec::new())]);
 }
 
 #[test]
@@ -351,36 +264,6 @@ fn a_page_that_opens_between_two_cuts_of_a_link_counts_it_as_cut_until_it_has_wo
     assert_eq!((problems(&page), page.status().may_fail()), (vec![], Some(1)));
 }
 
-/// Regression test: the advice to check its network stayed after the repair, for as long as the majority was dead.
-#[test]
-fn a_node_is_no_longer_cut_off_once_its_links_work_although_there_is_no_majority() {
-    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
-    page.cluster.defects.push((4, Isolated));
-    page.pass(20);
-    page.cluster.defects.extend([0, 1, 2].map(|node| (node, Killed)));
-    page.pass(20);
-    assert!(problems(&page).contains(&Key::CutOff(4)));
-
-    page.cluster.defects.remove(0);
-    page.pass(5);
-    assert_eq!(remedies(&page), [(Remedy::Start, vec![0, 1, 2])]);
-}
-
-/// Regression test: each time that it dropped out, the advice was to start it, and the cut of its link seemed to end.
-#[test]
-fn a_node_that_keeps_dropping_out_is_down_only_when_its_peers_miss_it() {
-    let mut page = after(40, &[(1, Requests(Class::All, Effect::Refuse, 50)), (2, CannotReach(1))]);
-    for _ in 0..120 {
-        page.pass(1);
-        assert!(!remedies(&page).contains(&(Remedy::Start, vec![1])));
-        assert!(problems(&page).contains(&Key::Link(1, 2)));
-    }
-
-    page.cluster.defects.push((1, Killed));
-    page.pass(3);
-    assert_eq!(remedies(&page)[0], (Remedy::Start, vec![1]));
-}
-
 #[test]
 fn a_slow_node_stays_slow_while_the_page_loses_its_requests_to_it() {
     let mut page = after(30, &[(1, Requests(Class::All, Effect::Delay(700), 100))]);
@@ -389,15 +272,6 @@ fn a_slow_node_stays_slow_while_the_page_loses_its_requests_to_it() {
         page.pass(1);
         assert!(problems(&page).contains(&Key::Slow(1)));
     }
-}
-
-#[test]
-fn a_dead_node_and_one_that_is_cut_off_explain_a_stop() {
-    let mut page = after(20, &[(2, Isolated)]);
-    page.cluster.defects.push((1, Killed));
-    page.pass(20);
-    assert!(page.status().is_stopped());
-    assert_eq!(remedies(&page), [(Remedy::Start, vec![1]), (Remedy::RepairLink, vec![2])]);
 }
 
 #[test]
@@ -429,22 +303,6 @@ fn a_booking_refutes_the_stop_that_is_inferred_from_a_leader_which_nobody_seems_
     page.pass_until(|status| status.is_stopped());
     page.hear_of_booking();
     assert_eq!(page.status().bookings, Bookings::Yes);
-}
-
-/// Regression test: the page said for a quarter of the time that bookings had stopped, and advised to start running nodes.
-#[test]
-fn nodes_that_all_refuse_half_of_their_requests_are_not_down_and_stop_no_bookings() {
-    let mut page = after(30, &[0, 1, 2].map(|node| (node, Requests(Class::All, Effect::Refuse, 50))));
-    for _ in 0..600 {
-        page.pass(1);
-        assert!(!page.status().is_stopped() && !page.gateways[0].status().is_stopped());
-        assert!(
-            remedies(&page).iter().all(|(remedy, _)| *remedy != Remedy::Start),
-            "{:?}: {:?}",
-            page.now,
-            page.status().nodes
-        );
-    }
 }
 
 #[test]
@@ -489,13 +347,6 @@ fn a_cut_in_one_direction_is_not_over_because_the_other_end_was_restarted() {
     assert_eq!(page.history.incidents.iter().filter(|incident| incident.kind == Kind::LinkCut).count(), 1);
 }
 
-#[test]
-fn a_follower_that_cannot_pass_bookings_on_has_a_cut_link_and_no_other_problem() {
-    let page = after(40, &[(1, CannotReach(0))]);
-    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![0, 1])]);
-    assert_eq!(page.status().without(2), None);
-}
-
 /// Regression test: "5 of 5 nodes are healthy" stood above a list in which two were cut off.
 #[test]
 fn the_summary_follows_the_list_of_incidents_within_a_second() {
@@ -526,18 +377,6 @@ fn a_node_that_has_failed_some_bookings_was_unstable_from_then_on_and_not_only_a
 
     let unstable = page.history.open().find(|incident| incident.kind == Kind::Unstable).expect("an incident");
     assert!(unstable.began < repaired_ms);
-}
-
-#[test]
-fn more_than_two_cut_links_have_one_remedy() {
-    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
-    page.cluster.defects = vec![(1, CutFrom(2)), (3, CutFrom(4))];
-    page.pass(30);
-    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![1, 2]), (Remedy::RepairLink, vec![3, 4])]);
-
-    page.cluster.defects.push((2, CutFrom(3)));
-    page.pass(30);
-    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![1, 2, 3, 4])]);
 }
 
 /// Regression test: no gateway saw both the failure and the success of a booking, and the page said that all was well.

@@ -1,0 +1,172 @@
+//! What is advised, and in which order. Node 0 leads.
+
+use failover::Timestamp;
+use monitor::{Bookings, Key, Remedy};
+use status_record::Kind;
+
+use crate::cluster::Defect::*;
+use crate::cluster::{Class, Cluster, Effect};
+use crate::gateway::{Gateway, calendar_ms};
+use crate::page::Page;
+use crate::rules::{after, problems};
+
+fn remedies(page: &Page) -> Vec<(Remedy, Vec<usize>)> {
+    page.status().advice.iter().map(|advice| (advice.remedy, advice.nodes.clone())).collect()
+}
+
+#[test]
+fn a_leader_that_nobody_reaches_stops_bookings_and_is_to_be_stopped() {
+    let page = after(15, &[(0, Firewalled)]);
+    assert_eq!((page.status().bookings, remedies(&page)), (Bookings::No, vec![(Remedy::Stop, vec![0])]));
+    assert!(!page.gateways[0].status().can_serve);
+}
+
+#[test]
+fn a_dead_node_is_to_be_started_and_a_frozen_one_restarted_before_anything_else() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.cluster.defects.extend([(0, Late), (1, Frozen), (2, Killed)]);
+    page.pass(40);
+    assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Restart, vec![1]), (Remedy::ReadLog, vec![0])]);
+}
+
+/// Regression test: the advice was to restart the majority, which was serving everybody else.
+#[test]
+fn silent_nodes_that_may_be_the_majority_beyond_a_partition_are_not_to_be_restarted() {
+    let silent = Requests(Class::All, Effect::Hang, 100);
+    let page = after(40, &[(1, Isolated), (0, silent), (2, silent)]);
+    assert_eq!(remedies(&page), [(Remedy::Unknown, vec![0, 2])]);
+}
+
+/// Regression test: a router rejected the packets to one node of the majority and dropped those to the other, which was restarted.
+#[test]
+fn a_silent_node_is_not_to_be_restarted_while_it_may_be_a_majority_with_one_that_looks_dead() {
+    let page = after(40, &[(1, Isolated), (0, Requests(Class::All, Effect::Hang, 100)), (2, Hidden)]);
+    assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Unknown, vec![0])]);
+
+    let mut page = after(40, &[(2, Killed), (0, Frozen)]);
+    page.cluster.defects = vec![(0, Frozen)];
+    page.pass(20);
+    assert_eq!(remedies(&page), [(Remedy::Restart, vec![0])]);
+}
+
+#[test]
+fn the_node_that_holds_a_majority_of_five_together_freezes_and_is_to_be_restarted() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.gateways = vec![Gateway::start(0, &page.cluster, page.now)];
+    page.cluster.defects.extend([(1, CutFrom(2)), (3, Isolated), (4, Isolated)]);
+    page.pass(40);
+
+    let frozen_ms = calendar_ms(page.now);
+    page.cluster.defects.push((0, Frozen));
+    page.pass(20);
+    let stop = page.history.open().find(|incident| incident.kind == Kind::Stopped).expect("a stop");
+    assert!(stop.began.abs_diff(frozen_ms) <= 3_000, "{} for {frozen_ms}", stop.began);
+    assert_eq!(remedies(&page)[0], (Remedy::Restart, vec![0]));
+}
+
+#[test]
+fn a_cut_that_separates_a_follower_from_the_leader_has_one_remedy() {
+    let mut page = after(30, &[(1, CutFrom(2))]);
+    page.cluster.elect(1);
+    page.pass(30);
+    assert_eq!((remedies(&page), page.status().cut_off_from(2)), (vec![(Remedy::RepairLink, vec![2])], vec![1]));
+}
+
+#[test]
+fn a_dead_node_whose_proxy_asks_another_one_is_down_and_no_spare() {
+    for (node, other) in [(2, 0), (2, 1), (0, 1)] {
+        let page = after(15, &[(node, FallsBackTo(other))]);
+        for status in [page.status(), page.gateways[0].status()] {
+            assert_eq!((status.bookings, status.may_fail()), (Bookings::Yes, Some(0)), "{node} to {other}");
+            assert_eq!((status.healthy(), status.working(), status.reached()), (2, 2, 2), "{node} to {other}");
+        }
+        assert_eq!((problems(&page), remedies(&page)), (vec![Key::UnlistedDown], vec![(Remedy::Start, Vec::new())]));
+    }
+}
+
+/// Regression test: the page said "2 of 2 nodes", and to correct a list that was right.
+#[test]
+fn an_address_that_leads_to_another_node_while_a_member_is_dead_is_no_reason_to_correct_the_list() {
+    let mut page = after(0, &[]);
+    page.cluster.tells_ids = true;
+    page.cluster.defects.push((2, FallsBackTo(0)));
+    page.pass_until(|status| status.problem(Key::Misconfigured(2)).is_some());
+    page.pass(15);
+
+    assert_eq!((page.status().reached(), page.status().total), (2, 3));
+    assert_eq!(remedies(&page), [(Remedy::Start, Vec::new())]);
+}
+
+/// Regression test: the advice to check its network stayed after the repair, for as long as the majority was dead.
+#[test]
+fn a_node_is_no_longer_cut_off_once_its_links_work_although_there_is_no_majority() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.cluster.defects.push((4, Isolated));
+    page.pass(20);
+    page.cluster.defects.extend([0, 1, 2].map(|node| (node, Killed)));
+    page.pass(20);
+    assert!(problems(&page).contains(&Key::CutOff(4)));
+
+    page.cluster.defects.remove(0);
+    page.pass(5);
+    assert_eq!(remedies(&page), [(Remedy::Start, vec![0, 1, 2])]);
+}
+
+/// Regression test: each time that it dropped out, the advice was to start it, and the cut of its link seemed to end.
+#[test]
+fn a_node_that_keeps_dropping_out_is_down_only_when_its_peers_miss_it() {
+    let mut page = after(40, &[(1, Requests(Class::All, Effect::Refuse, 50)), (2, CannotReach(1))]);
+    for _ in 0..120 {
+        page.pass(1);
+        assert!(!remedies(&page).contains(&(Remedy::Start, vec![1])));
+        assert!(problems(&page).contains(&Key::Link(1, 2)));
+    }
+
+    page.cluster.defects.push((1, Killed));
+    page.pass(3);
+    assert_eq!(remedies(&page)[0], (Remedy::Start, vec![1]));
+}
+
+#[test]
+fn a_dead_node_and_one_that_is_cut_off_explain_a_stop() {
+    let mut page = after(20, &[(2, Isolated)]);
+    page.cluster.defects.push((1, Killed));
+    page.pass(20);
+    assert!(page.status().is_stopped());
+    assert_eq!(remedies(&page), [(Remedy::Start, vec![1]), (Remedy::RepairLink, vec![2])]);
+}
+
+/// Regression test: the page said for a quarter of the time that bookings had stopped, and advised to start running nodes.
+#[test]
+fn nodes_that_all_refuse_half_of_their_requests_are_not_down_and_stop_no_bookings() {
+    let mut page = after(30, &[0, 1, 2].map(|node| (node, Requests(Class::All, Effect::Refuse, 50))));
+    for _ in 0..600 {
+        page.pass(1);
+        assert!(!page.status().is_stopped() && !page.gateways[0].status().is_stopped());
+        assert!(
+            remedies(&page).iter().all(|(remedy, _)| *remedy != Remedy::Start),
+            "{:?}: {:?}",
+            page.now,
+            page.status().nodes
+        );
+    }
+}
+
+#[test]
+fn a_follower_that_cannot_pass_bookings_on_has_a_cut_link_and_no_other_problem() {
+    let page = after(40, &[(1, CannotReach(0))]);
+    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![0, 1])]);
+    assert_eq!(page.status().without(2), None);
+}
+
+#[test]
+fn more_than_two_cut_links_have_one_remedy() {
+    let mut page = Page::open(Cluster::new(5), 1, Timestamp::from_millis(1_000));
+    page.cluster.defects = vec![(1, CutFrom(2)), (3, CutFrom(4))];
+    page.pass(30);
+    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![1, 2]), (Remedy::RepairLink, vec![3, 4])]);
+
+    page.cluster.defects.push((2, CutFrom(3)));
+    page.pass(30);
+    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![1, 2, 3, 4])]);
+}

@@ -1,0 +1,157 @@
+//! What an operator is told, and when. Three nodes, of which node 0 leads.
+
+use failover::{Duration, Timestamp};
+use monitor::{Bookings, Fault, Key, Sight};
+
+use crate::cases::{faults, summary, told, watching, with};
+use crate::cluster::Cluster;
+use crate::cluster::Defect::*;
+use crate::page::Page;
+
+#[test]
+fn a_node_that_keeps_crashing_is_unstable_and_told_once() {
+    let mut page = with(&[]);
+    for _ in 0..5 {
+        page.cluster.defects.push((2, Killed));
+        page.pass(4);
+        page.cluster.defects.clear();
+        page.pass(6);
+    }
+    assert_eq!(summary(&page), (Bookings::Yes, Some(0), vec![Key::Unstable(2)]));
+    assert_eq!(told(&page), [Key::Absent(2)]);
+
+    page.pass(70);
+    assert_eq!(page.status().may_fail(), Some(1));
+}
+
+#[test]
+fn an_alert_waits_for_the_delay_and_the_end_of_quiet_hours_and_survives_a_reload() {
+    let mut page = with(&[]);
+    page.delay = Duration::from_secs(30);
+    page.cluster.defects.push((1, Killed));
+    page.pass(25);
+    page.is_quiet = true;
+    page.pass(25);
+    assert_eq!(told(&page), []);
+
+    page.reload();
+    page.pass(15);
+    assert_eq!(told(&page), [Key::Absent(1)]);
+    page.reload();
+    page.pass(15);
+    assert_eq!(told(&page), []);
+}
+
+#[test]
+fn the_alert_of_a_lost_node_waits_until_the_leader_would_have_noticed_a_stop() {
+    let mut page = with(&[]);
+    page.cluster.defects.push((2, Killed));
+    page.pass_until(|status| !status.problems.is_empty());
+    page.pass(2);
+    assert_eq!(told(&page), []);
+    page.pass(2);
+    assert_eq!(told(&page), [Key::Absent(2)]);
+}
+
+#[test]
+fn an_all_clear_waits_for_the_end_of_quiet_hours() {
+    let ended = |page: &Page| -> Vec<Key> {
+        page.alerts.iter().flat_map(|alert| &alert.ended).map(|problem| problem.key).collect()
+    };
+    let mut page = with(&[(1, Killed)]);
+    assert_eq!(told(&page), [Key::Absent(1)]);
+
+    page.is_quiet = true;
+    page.cluster.defects.clear();
+    page.pass(120);
+    assert_eq!(ended(&page), []);
+
+    page.is_quiet = false;
+    page.pass(2);
+    assert_eq!(ended(&page), [Key::Absent(1)]);
+}
+
+#[test]
+fn a_device_without_a_network_blames_no_node_and_sends_no_alert() {
+    let mut page = with(&[]);
+    page.sight = Sight::Offline { has_network: false };
+    page.cluster.defects.extend([0, 1, 2].map(|node| (node, Hidden)));
+    page.pass(60);
+    page.cluster.defects.clear();
+    page.sight = Sight::Clear;
+    page.pass(30);
+    assert_eq!((told(&page), page.incidents), (vec![], vec![Key::Offline]));
+}
+
+#[test]
+fn a_node_in_maintenance_shows_that_it_is_cut_off_and_alerts_nobody() {
+    let mut page = watching(Cluster::new(3));
+    page.set_maintenance(2, true);
+    page.cluster.defects.push((2, Isolated));
+    page.pass(30);
+    assert_eq!((page.status().nodes[2].excused[0].fault, told(&page)), (Fault::CutOff, vec![]));
+}
+
+#[test]
+fn failing_bookings_are_told_although_the_first_of_them_preceded_the_page() {
+    let mut page = watching(Cluster::new(3));
+    page.hear_of_failures(Timestamp::ZERO);
+    assert_eq!(told(&page), [Key::FailingBookings]);
+}
+
+/// Regression test: no alert named the node that stayed dead, and the two that returned were "resolved".
+#[test]
+fn after_an_outage_of_all_nodes_only_the_one_that_does_not_return_is_told() {
+    let mut page = with(&[]);
+    page.cluster.defects = vec![(0, Killed), (1, Killed), (2, Killed)];
+    page.pass(30);
+    assert_eq!(told(&page), [Key::Stopped]);
+
+    page.cluster.defects = vec![(2, Killed)];
+    page.pass(90);
+    assert_eq!((told(&page), page.told(Key::Absent(0))), (vec![Key::Stopped, Key::Absent(2)], (0, 0)));
+}
+
+#[test]
+fn each_death_of_a_node_that_was_unreachable_is_news_and_all_have_one_all_clear() {
+    let mut page = with(&[(2, Hidden), (2, Killed)]);
+    assert_eq!(told(&page), [Key::Absent(2); 2]);
+
+    for defect in [Killed, Hidden, Killed] {
+        page.cluster.defects = vec![(2, defect)];
+        page.pass(90);
+    }
+    assert_eq!(told(&page), [Key::Absent(2); 4]);
+
+    page.cluster.defects.clear();
+    page.pass(90);
+    assert_eq!(page.told(Key::Absent(2)), (1, 1));
+}
+
+#[test]
+fn a_cut_link_of_a_node_in_maintenance_is_shown_and_told_only_when_that_returns() {
+    let mut page = with(&[]);
+    page.set_maintenance(2, true);
+    page.cluster.defects.push((2, CutFrom(1)));
+    page.pass(30);
+    assert_eq!((faults(&page), told(&page)), (vec!["link-cut"], vec![]));
+
+    page.set_maintenance(2, false);
+    page.pass(10);
+    assert_eq!(told(&page), [Key::Link(1, 2)]);
+}
+
+#[test]
+fn an_alert_that_was_held_back_is_not_sent_after_a_gap_in_which_its_node_was_mended() {
+    let mut page = with(&[]);
+    page.is_quiet = true;
+    page.cluster.defects.push((2, Killed));
+    page.pass(30);
+    page.sight = Sight::Paused;
+    page.cluster.defects.clear();
+    page.pass(30);
+
+    (page.sight, page.is_quiet) = (Sight::Clear, false);
+    page.pass(60);
+    assert_eq!(told(&page), []);
+}

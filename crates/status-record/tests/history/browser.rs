@@ -1,0 +1,164 @@
+//! What the browser adds to the records of the gateways, and what is said of bookings during an incident.
+
+use super::*;
+
+#[test]
+fn what_both_have_seen_is_listed_once_with_the_times_of_the_gateway_and_the_note_of_the_browser() {
+    let shared = history(&[&with_clock(&[(Watched, 1, NOW), (Down, 200, 240)], 500)]);
+    let all = shared.with_browser(&[own((Down, 213, 245), "disk")]).incidents;
+    assert_eq!((all.len(), fact(&all[0]), &*all[0].note), (1, (Down, 700, 740), "disk"));
+    assert_eq!(all[0].stored_as, Some(213_000));
+}
+
+#[test]
+fn the_browser_adds_its_own_network_its_notes_and_the_time_before_the_record() {
+    let seen = [
+        own((Unwatched, 500, 600), ""),
+        own((Down, 400, 410), ""),
+        own((Down, 300, 310), "cable"),
+        own((Network, 200, 210), ""),
+        own((Down, 10, 20), ""),
+    ];
+    let listed = history(&[&gateway(&[(Watched, 100, NOW)])]).with_browser(&seen).incidents;
+    assert!(listed.iter().map(fact).eq(seen[2..].iter().map(fact)));
+}
+
+#[test]
+fn bookings_have_continued_only_if_one_succeeded_and_there_was_neither_a_stop_nor_a_gap() {
+    let seen = [(Down, 200, 240), (Stopped, 310, 320), (Down, 300, 340), (Watched, 100, 410), (Down, 400, 410)];
+    let mut page = page(&[&seen[..], &[(Down, 420, 440), (Watched, 420, NOW)]].concat(), 0);
+    page.ended.iter_mut().for_each(|entry| entry.booked = true);
+
+    let all = history(&[&of_page(page)]).with_browser(&[own((Down, 10, 20), "")]).incidents;
+    let impacts: Vec<_> = all.iter().filter(|one| one.kind == Down).map(|one| one.impact).collect();
+    assert_eq!(impacts, [Impact::PartlyWatched, Impact::Unsaid, Impact::Continued, Impact::NoStopSeen]);
+}
+
+#[test]
+fn a_cut_whose_end_was_hidden_is_partly_not_watched_only_if_there_was_a_gap() {
+    let cut = Incident { end: Some(End::Unseen), ..own((LinkCut, 10, 50), "") };
+    let impact = |all: &[Incident]| History::default().with_browser(all).incidents.last().map(|cut| cut.impact);
+    assert_eq!(impact(std::slice::from_ref(&cut)), Some(Impact::NoStopSeen));
+    assert_eq!(impact(&[own((Unwatched, 20, 40), ""), cut]), Some(Impact::PartlyWatched));
+}
+
+#[test]
+fn nodes_that_share_an_incident_in_the_browser_are_not_listed_again_beside_those_of_the_gateways() {
+    let joined = Incident { subject: words("a b"), ended: None, ..own((Down, 100, NOW), "") };
+    let all = history(&[&gateway(&[(Watched, 1, NOW), (Down, 100, NOW)])]).with_browser(&[joined]).incidents;
+    assert_eq!(all.iter().map(fact).collect::<Vec<_>>(), [(Down, 100, NOW)]);
+}
+
+#[test]
+fn an_incident_of_the_gateways_gets_the_requests_of_the_browser_and_who_began_it_but_only_one_note() {
+    let seen = |began, note, moved, longest_ms| Incident {
+        requests: Requests { moved, failed: 1, longest_ms: Some(longest_ms) },
+        ..own((Maintenance, began, began + 5), note)
+    };
+    let first = Incident { by: Some("Ada".into()), reason: Some("disk".into()), ..seen(100, "one", 2, 900) };
+    let shared = history(&[&gateway(&[(Watched, 1, NOW), (Maintenance, 100, 200)])]);
+
+    let all = shared.with_browser(&[first, seen(120, "", 3, 400), seen(140, "other", 9, 9)]).incidents;
+    assert_eq!(all.iter().map(|one| &*one.note).collect::<Vec<_>>(), ["other", "one"]);
+    assert_eq!(all[1].requests, Requests { moved: 5, failed: 2, longest_ms: Some(900) });
+    assert_eq!((all[1].by.as_deref(), all[1].reason.as_deref()), (Some("Ada"), Some("disk")));
+}
+
+#[test]
+fn the_browser_has_seen_the_same_incident_only_of_the_same_kind_and_node_within_three_seconds() {
+    let shared = history(&[&gateway(&[(Watched, 1, NOW), (Slow, 100, 200)])]);
+    let cases = [
+        (own((Slow, 90, 97), ""), 1),
+        (own((Slow, 90, 96), ""), 2),
+        (own((Slow, 203, 210), ""), 1),
+        (own((Slow, 204, 210), ""), 2),
+        (own((Unreachable, 100, 200), ""), 2),
+        (Incident { subject: words("a"), ..own((Slow, 100, 200), "") }, 2),
+    ];
+
+    for (seen, count) in cases {
+        assert_eq!(shared.with_browser(std::slice::from_ref(&seen)).incidents.len(), count, "{seen:?}");
+    }
+}
+
+#[test]
+fn gateways_refute_only_what_is_over_is_the_same_for_everybody_and_concerns_a_node_that_they_have_watched() {
+    let shared = history(&[&gateway(&[(Watched, 1, NOW)])]);
+    let stays = |seen| !shared.with_browser(&[seen]).incidents.is_empty();
+
+    for kind in [Gateway, Unreachable, Slow, Misconfigured, FailingCalls, Maintenance] {
+        assert!(stays(own((kind, 100, 200), "")), "{kind:?}");
+    }
+    for kind in [Stopped, Down, CutOff, Lagging, Unstable, LinkCut] {
+        assert!(!stays(own((kind, 100, 200), "")), "{kind:?}");
+    }
+    assert!(stays(Incident { ended: None, ..own((Down, 100, 200), "") }));
+    assert!(stays(Incident { subject: words("a"), ..own((Down, 100, 200), "") }));
+}
+
+#[test]
+fn what_the_browser_has_seen_before_the_record_began_extends_the_incident_that_the_record_begins_with() {
+    for (record_began, began) in [(100, 50), (90, 100)] {
+        let shared = history(&[&gateway(&[(Watched, record_began, NOW), (Down, 100, 200)])]);
+        assert_eq!(fact(&shared.with_browser(&[own((Down, 50, 200), "")]).incidents[0]), (Down, began, 200));
+    }
+}
+
+#[test]
+fn an_incident_over_a_time_without_a_network_was_partly_watched_and_is_seen_again_from_its_end() {
+    let lasting = |began| Incident { ended: None, ..own((Down, began, NOW), "") };
+    let all = History::default().with_browser(&[lasting(10), own((Network, 20, 30), ""), lasting(40)]).incidents;
+
+    let found: Vec<_> = all.iter().map(|one| (one.found_at, one.impact)).collect();
+    assert_eq!(found, [(None, Impact::Unsaid), (None, Impact::Unsaid), (Some(30_000), Impact::PartlyWatched)]);
+}
+
+#[test]
+fn the_beginning_of_what_a_gateway_finds_at_its_start_is_unseen_unless_the_browser_has_seen_it() {
+    let shared = history(&[&gateway(&[(Watched, 100, NOW), (Down, 100, 120), (Slow, 130, 140)])]);
+    let unseen = |history: &History| -> Vec<Fact> {
+        history.incidents.iter().filter(|one| one.is_beginning_unseen).map(fact).collect()
+    };
+
+    assert_eq!(unseen(&shared), [(Down, 100, 120)]);
+    assert_eq!(unseen(&shared.with_browser(&[own((Down, 90, 120), "")])), []);
+}
+
+#[test]
+fn a_gateway_does_not_vouch_for_bookings_before_its_record_began() {
+    let mut record = page(&[(Watched, 100, NOW), (Down, 100, 150)], 0);
+    record.ended[0].booked = true;
+    let shared = history(&[&of_page(record)]);
+
+    for (began, impact) in [(100, Impact::Continued), (50, Impact::PartlyWatched)] {
+        assert_eq!(shared.with_browser(&[own((Down, began, 150), "")]).incidents[0].impact, impact);
+    }
+}
+
+#[test]
+fn gateways_that_have_lost_each_other_do_not_refute_a_partition() {
+    let shared = history(&[&gateway(&[(Watched, 1, NOW), (Gateway, 100, 150)])]);
+    let all = shared.with_browser(&[own((CutOff, 105, 150), ""), own((CutOff, 300, 350), "")]);
+    assert_eq!(Vec::from_iter(all.incidents.iter().map(fact)), [(CutOff, 105, 150), (Gateway, 100, 150)]);
+}
+
+/// Regression test: "bookings continued" over a time in which no traveller could load the seats.
+#[test]
+fn nothing_is_said_of_bookings_for_a_time_in_which_every_node_was_away_or_failed_requests() {
+    let cases = [
+        ((FailingCalls, 110, 130), Impact::Unsaid),
+        ((Down, 90, 130), Impact::Unsaid),
+        ((Maintenance, 110, 130), Impact::Unsaid),
+        ((FailingCalls, 210, 230), Impact::Continued),
+        ((Slow, 110, 130), Impact::Continued),
+    ];
+    for (of_other_node, impact) in cases {
+        let mut record = page(&[(FailingCalls, 100, 200), of_other_node, (Watched, 1, NOW)], 0);
+        record.ended[0].booked = true;
+        record.ended[1].nodes = vec![2];
+        record.open[0].nodes = vec![1, 2];
+
+        let all = history(&[&of_page(record)]).with_browser(&[]).incidents;
+        assert_eq!(all.iter().find(|one| one.began == 100_000).map(|one| one.impact), Some(impact));
+    }
+}
