@@ -200,6 +200,11 @@ impl Ledger {
         }
     }
 
+    /// Ends the blame of a node, on the word of a gateway that knows better.
+    pub fn acquit(&mut self, node: usize) {
+        self.suspects.remove(&node);
+    }
+
     /// Returns what follows. Travellers are spread over the gateways, whose failures in a row add up to `everywhere`.
     pub fn review(&mut self, everywhere: u32, now: Timestamp) -> Experience {
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));

@@ -51,6 +51,9 @@ pub struct Latest {
     /// Those that have failed at another gateway and succeeded here, each with the key of its node.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub served: Vec<(u64, String)>,
+    /// For how long it has watched without a break.
+    #[serde(default)]
+    pub watched_ms: Option<u64>,
     /// The keys of the nodes that fail bookings here.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub blamed: Vec<String>,

@@ -38,6 +38,9 @@ struct Run {
     ledger: Ledger,
     /// The bookings that the other gateways have asked about and that have succeeded here, each with the key of its node.
     served: Vec<(u64, String)>,
+    /// The nodes that are blamed on the word of the run before, and when that ended, until another gateway knows better.
+    inherited: (Vec<usize>, Timestamp),
+    began: Timestamp,
     reviewed: Timestamp,
 }
 
@@ -48,6 +51,8 @@ impl Run {
             monitor: Monitor::new(nodes.len(), clock::now()),
             ledger: Ledger::default(),
             served: Vec::new(),
+            inherited: (Vec::new(), Timestamp::ZERO),
+            began: clock::now(),
             reviewed: clock::now(),
         }
     }
@@ -71,15 +76,13 @@ impl Run {
     }
 
     /// Continues what the run before had found, if that has ended a moment ago.
-    fn resume(&mut self, record: &Record, nodes: &[Node], siblings: &[Sibling], now: Timestamp) {
+    fn resume(&mut self, record: &Record, nodes: &[Node], now: Timestamp) {
         if let Some(at) = record.bookings_failed_at(now) {
             self.ledger = Ledger::resumed(at);
         }
 
         let planned = record.addresses_in_maintenance(now);
-        // Any other gateway that has noticed the pause has taken these over, and knows what has become of them since.
-        let is_taken_over = siblings.len() > 1 && record.paused_for(now) > LONGEST_STEP;
-        let blamed = if is_taken_over { Vec::new() } else { record.addresses_that_fail_bookings(now) };
+        let blamed = record.addresses_that_fail_bookings(now);
         for (index, node) in nodes.iter().enumerate() {
             let address = node.upstream.address.to_string();
             if planned.contains(&address) {
@@ -88,6 +91,20 @@ impl Run {
             if blamed.contains(&address) {
                 self.ledger.take_over(index, now);
             }
+        }
+        self.inherited = (self.ledger.blamed().collect(), now.saturating_sub(record.paused_for(now)));
+    }
+
+    /// A gateway that has watched throughout a pause of this one has taken its blame over, and knows what has become of that.
+    fn review_inheritance(&mut self, nodes: &[Node], siblings: &[Sibling], now: Timestamp) {
+        let (inherited, left_at) = &mut self.inherited;
+        let was_noticed = self.began.since(*left_at) > LONGEST_STEP;
+        if !was_noticed || now.since(self.began) > LONGEST_STEP {
+            return;
+        }
+
+        if let Some(blamed) = siblings.iter().find_map(|sibling| sibling.blamed_after(*left_at..=self.began, nodes)) {
+            inherited.drain(..).filter(|node| !blamed.contains(node)).for_each(|node| self.ledger.acquit(node));
         }
     }
 
@@ -120,6 +137,7 @@ impl Observer {
             failed_in_a_row: self.run.ledger.failed_in_a_row(),
             unserved: self.run.ledger.unserved(),
             served: self.run.served.clone(),
+            watched_ms: Some(ms_ago(self.run.began)),
             blamed: self.run.ledger.blamed().map(key).collect(),
             served_ms_ago: self.run.ledger.served_at().map(|(node, at)| (key(node), ms_ago(at))).collect(),
         })
@@ -152,7 +170,7 @@ impl Observer {
         if has_jumped || !self.run.goes_on(nodes, now) {
             self.run = Run::new(nodes);
             if let Some(record) = &mut self.record {
-                self.run.resume(record, nodes, siblings, now);
+                self.run.resume(record, nodes, now);
                 record.begin_run(nodes.iter().enumerate().map(machine).collect(), now);
             }
         }
@@ -163,6 +181,7 @@ impl Observer {
         if let Some(at) = booked_at {
             self.run.ledger.hear_of_success(at);
         }
+        self.run.review_inheritance(nodes, siblings, now);
         self.run.compare_bookings(nodes, siblings, now);
 
         let everywhere = siblings.iter().map(Sibling::failed_in_a_row).fold(0, u32::saturating_add);
@@ -368,6 +387,25 @@ mod tests {
         observer.run = Run::new(&[]);
         observer.review(&nodes, &[]);
         assert_eq!(blamed(&observer), ["Lyon"]);
+    }
+
+    #[test]
+    fn the_blame_of_an_earlier_run_yields_only_to_a_gateway_that_has_watched_since_and_does_not_share_it() {
+        let nodes = healthy("Paris=http://a Lyon=http://b");
+        for (watched_s, of_other, stays) in [(60, "Paris", false), (60, "Lyon", true), (2, "Paris", true)] {
+            let mut run = Run::new(&nodes);
+            run.ledger.take_over(1, run.began);
+            run.inherited = (vec![1], run.began.saturating_sub(Duration::from_secs(10)));
+
+            let other = Sibling::at("http://other");
+            let latest =
+                Latest { watched_ms: Some(watched_s * 1_000), blamed: vec![of_other.into()], ..Latest::default() };
+            other.hear(Some(State::Up), latest, run.began);
+            other.hear_of_same_nodes();
+            run.review_inheritance(&nodes, &[other], run.began);
+
+            assert_eq!(run.ledger.blamed().count() == 1, stays, "{watched_s} s, {of_other}");
+        }
     }
 
     #[test]

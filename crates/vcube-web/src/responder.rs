@@ -180,7 +180,9 @@ mod tests {
             shared.responder().respond(&shared, VISITOR.address, None, get("/gateways.json", &[]), Bytes::new()).await;
         let report: serde_json::Value = serde_json::from_str(&text_of(response).await).unwrap();
 
-        assert_eq!(report["bookings"], serde_json::json!({ "succeededMsAgo": null, "failedInARow": 0 }));
+        let watched_ms = report["bookings"]["watchedMs"].as_u64().expect("a duration");
+        let bookings = serde_json::json!({ "succeededMsAgo": null, "failedInARow": 0, "watchedMs": watched_ms });
+        assert_eq!(report["bookings"], bookings);
         assert!(report["clocks"]["recordMs"].is_u64(), "{report}");
         assert_eq!(report["own"]["keys"][0], "Paris");
     }

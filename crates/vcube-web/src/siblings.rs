@@ -13,7 +13,7 @@
 //! - `machines` has the same values, but ignores the order of nodes that all have names.
 //! - `own` and `bookings` are for the other gateways: the keys of the nodes and of those that answer, the order of the private addresses with a digest of 16 bits (of
 //!   their aliases, where there is a secret), the age of the last booking, also at each node, the failures since, the digests of
-//!   failed bookings, and the nodes that are blamed for them.
+//!   failed bookings, the nodes that are blamed for them, and since when it watches.
 //! - `clocks` has the time of the machine and that of the record, by which the others check theirs.
 
 pub mod builds;

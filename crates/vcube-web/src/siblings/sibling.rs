@@ -1,5 +1,6 @@
 //! What a gateway knows about another one, from asking it as a page would.
 
+use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -44,6 +45,8 @@ struct Known {
     failed_in_a_row: u32,
     unserved: Vec<u64>,
     served: Vec<(u64, String)>,
+    /// From the beginning of its run to the last check.
+    watched: Option<RangeInclusive<Timestamp>>,
     /// Its keys of the nodes that it blames for failed bookings.
     blamed: Vec<String>,
     /// When the node with each of its keys has last served a booking there.
@@ -142,6 +145,13 @@ impl Sibling {
         known.served_at.iter().filter_map(|(key, at)| Some((known.position(key, nodes)?, *at))).collect()
     }
 
+    /// Returns which of these `nodes` it blames for failed bookings; `None` unless it has watched throughout this `time`, and can be understood.
+    pub fn blamed_after(&self, time: RangeInclusive<Timestamp>, nodes: &[Node]) -> Option<Vec<usize>> {
+        let known = locked(&self.known);
+        known.watched.as_ref().filter(|watched| watched.contains(time.start()) && watched.contains(time.end()))?;
+        known.blamed.iter().map(|key| known.position(key, nodes)).collect()
+    }
+
     /// Returns which of these `nodes` it has blamed for failed bookings, once, when it has ceased to answer.
     pub fn hand_over_blamed(&self, nodes: &[Node]) -> Vec<usize> {
         let mut known = locked(&self.known);
@@ -232,6 +242,7 @@ impl Known {
             failed_in_a_row: bookings.failed_in_a_row,
             unserved: bookings.unserved.into_iter().take(MOST_COMPARED).collect(),
             served: bookings.served.into_iter().take(MOST_COMPARED).collect(),
+            watched: bookings.watched_ms.map(|ms| ago(ms)..=began),
             blamed: bookings.blamed,
             served_at: bookings.served_ms_ago.into_iter().map(|(key, ms)| (key, ago(ms))).collect(),
             clocks: self.clocks,
