@@ -147,8 +147,8 @@ texts! {
             Counted { one: t("Examinez {0}\u{a0}: journal, puis réseau."), many: t("Examinez {0}\u{a0}: journaux, puis réseau.") },
             Counted { one: t("Read the log of {0}, then check its network."), many: t("Read the logs of {0}, then check their network.") };
         find_nodes =
-            "Vérifiez que les nœuds sont démarrés, puis le réseau qui y mène.",
-            "Check that the nodes are running, and then the network to them.";
+            "Vérifiez que les nœuds sont démarrés, puis leurs journaux et le réseau qui y mène.",
+            "Check that the nodes are running, then their logs and the network to them.";
         find_cause =
             "La cause est inconnue\u{a0}: consultez les journaux des nœuds, et vérifiez le réseau entre eux.",
             "The cause is unknown: read the logs of the nodes, and check the network between them.";

@@ -112,7 +112,7 @@ mod tests {
     #[test]
     fn no_node_is_blamed_while_none_answers() {
         let dead = with_dead(3, &[0, 1, 2]);
-        assert_eq!(lines(&dead), ["|Check that the nodes are running, and then the network to them."]);
+        assert_eq!(lines(&dead), ["|Check that the nodes are running, then their logs and the network to them."]);
         assert_eq!(lines(&changed(dead, |status| status.sight = Sight::Offline { has_network: true })), [""; 0]);
     }
 

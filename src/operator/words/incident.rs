@@ -108,7 +108,7 @@ mod tests {
     fn an_alert_gives_the_advice_of_the_page_while_no_node_answers() {
         let status = with_dead(3, &[0, 1, 2]);
         let text = told(&status.problems[..1], &[], &status);
-        let advice = "Check that the nodes are running, and then the network to them.";
+        let advice = "Check that the nodes are running, then their logs and the network to them.";
         assert_eq!(text, format!("Bookings stopped. 0 of 3 nodes can be reached. {advice}"));
     }
 

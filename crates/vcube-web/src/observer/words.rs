@@ -160,7 +160,7 @@ fn remedy(advice: &Advice, status: &Status, nodes: &[Node]) -> String {
         Remedy::RepairLink => format!("check the network of {which}"),
         Remedy::ReadLog => format!("read the log of {which}, then check the network"),
         Remedy::Unknown if labels.is_empty() && status.answering() == 0 => {
-            "check that the nodes are running, and then the network to them".to_owned()
+            "check that the nodes are running, then their logs and the network to them".to_owned()
         }
         Remedy::Unknown => format!("find the cause in the log and the network of {which}"),
         Remedy::CorrectList => "correct the list of nodes".to_owned(),
@@ -273,7 +273,10 @@ mod tests {
 
         assert_eq!(said(Remedy::Start, &[]), "start the missing members");
         assert_eq!(said(Remedy::ReadLog, &[]), "read the log of the nodes, then check the network");
-        assert_eq!(said(Remedy::Unknown, &[]), "check that the nodes are running, and then the network to them");
+        assert_eq!(
+            said(Remedy::Unknown, &[]),
+            "check that the nodes are running, then their logs and the network to them"
+        );
         assert_eq!(said(Remedy::Stop, &[2]), "stop node Nice, or open its ports");
         assert_eq!(said(Remedy::RepairLink, &[1, 2]), "check the network of nodes Lyon, Nice");
     }
