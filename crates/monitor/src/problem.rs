@@ -384,6 +384,10 @@ impl Track {
         if matches!(problem.recorded_as, Fault::Down(_)) {
             problem.fault = problem.recorded_as;
         }
+        // One that was unreachable has not been down for all that time.
+        if problem.fault.as_str() != problem.recorded_as.as_str() {
+            problem.since = self.kind_since;
+        }
         Some(problem)
     }
 

@@ -341,3 +341,13 @@ fn a_node_that_is_stopped_for_maintenance_is_to_be_started_if_the_others_answer_
     let last = page.status().advice.last().expect("advice");
     assert_eq!((last.remedy, &last.nodes[..]), (Remedy::Start, &[1][..]));
 }
+
+#[test]
+fn a_node_that_was_unreachable_is_down_only_since_its_death() {
+    let mut page = with(&[(2, Hidden)]);
+    let killed = page.now;
+    page.cluster.defects = vec![(2, Killed)];
+    page.pass_until(|status| status.problems[0].fault.as_str() == "down");
+
+    assert!(page.status().problems[0].since >= killed);
+}
