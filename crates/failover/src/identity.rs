@@ -45,8 +45,8 @@ pub(crate) struct Identity {
     same_as: Option<NodeId>,
     /// The name used for comparison with other nodes; `None` for a load balancer.
     name: Option<Name>,
-    last_id: Option<Arc<str>>,
-    /// How many consecutive times the node has reported `last_id`.
+    last_name: Option<Name>,
+    /// How many consecutive times the node has reported `last_name`.
     repeats: u32,
     /// The address has reported several ids recently, so it stands for several nodes.
     is_balancer: bool,
@@ -72,11 +72,13 @@ impl Identity {
         self.was_added_later = true;
     }
 
-    /// Records the node id that a probe has returned.
-    pub fn record_node_id(&mut self, id: Option<&Arc<str>>, policy: &IdentityPolicy) {
+    /// Records the ids that a probe has returned. An address that turns to another cluster has been changed, and is no balancer.
+    pub fn record_ids(&mut self, id: Option<&Arc<str>>, cluster: Option<&Arc<str>>, policy: &IdentityPolicy) {
         let Some(id) = id else { return };
 
-        if self.last_id.as_ref().is_some_and(|last| last != id) {
+        let is_of_other_cluster =
+            |last: &Name| last.cluster.as_ref().zip(cluster).is_some_and(|(last, now)| last != now);
+        if self.last_name.as_ref().is_some_and(|last| last.node != *id && !is_of_other_cluster(last)) {
             self.is_balancer = true;
             self.repeats = 1;
         } else {
@@ -86,7 +88,7 @@ impl Identity {
             }
         }
 
-        self.last_id = Some(Arc::clone(id));
+        self.last_name = Some(Name { node: Arc::clone(id), cluster: cluster.cloned() });
     }
 }
 

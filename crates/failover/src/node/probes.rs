@@ -72,7 +72,7 @@ impl Node {
             self.stats.probe_throttled_at = Some(cx.now);
         }
         if let Some(report) = probe.report {
-            self.identity.record_node_id(report.node_id.as_ref(), &cx.policy.identity);
+            self.identity.record_ids(report.node_id.as_ref(), report.cluster_id.as_ref(), &cx.policy.identity);
             self.reported.receive(report);
         }
         if let Outcome::Throttled { asked } | Outcome::Draining { asked, .. } = probe.outcome {

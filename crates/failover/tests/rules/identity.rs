@@ -242,6 +242,16 @@ fn an_address_that_names_changing_ids_is_a_balancer_and_the_same_as_nobody() {
 }
 
 #[test]
+fn an_address_that_has_led_to_another_cluster_for_a_while_is_no_balancer() {
+    let mut world = named(&[(1, "ours"), (2, "ours"), (3, "ours")]);
+    for (id, cluster) in [(1, "staging"), (3, "ours")] {
+        world.reports[2] = of_cluster(id, cluster);
+        world.round();
+        assert!(!world.snapshot().nodes[2].balancer, "{cluster}");
+    }
+}
+
+#[test]
 fn when_the_list_is_reordered_the_first_address_is_still_the_one_that_counts() {
     let mut world = named(&[(1, "ours"), (1, "ours"), (2, "ours")]);
     let mut list = urls(3);
