@@ -3,7 +3,7 @@
 use failover::{Duration, FailureReason, HealthReport, Role, Timestamp};
 use monitor::{
     Bookings, Contact, Experience, Failing, Fault, Key, Leadership, Monitor, NodeFacts, Notifier, Observation,
-    Obstacle, PeerReport, PeerTest, Remedy, Reply, Sight, Status, TwoLeaders,
+    Obstacle, PeerReport, PeerTest, Recorded, Remedy, Reply, Sight, Status, TwoLeaders,
 };
 
 use crate::page::SECOND;
@@ -477,4 +477,20 @@ fn a_node_in_maintenance_does_not_show_that_bookings_continue_while_the_others_f
     observer.pass(2);
 
     assert_eq!(observer.status().bookings, Bookings::Unknown);
+}
+
+#[test]
+fn a_502_is_that_of_a_gateway_only_on_a_site_that_has_one() {
+    for by_gateway in [false, true] {
+        let mut observer = Observer::settled();
+        observer.monitor.handle([Observation::Recorded(by_gateway.then(Recorded::default))], observer.now);
+        observer.nodes[2].failure = Some(FailureReason::Status(502));
+        for _ in 0..10 {
+            let tests = vec![PeerTest { peer: 2, passed: Some(true), is_own: true, at: observer.now }];
+            observer.nodes[0].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
+            observer.pass(1);
+        }
+
+        assert_eq!(observer.status().problems[0].fault, Fault::Unreachable { by_gateway });
+    }
 }
