@@ -80,15 +80,18 @@ impl Status {
             may_be_elsewhere: self.nodes_where(|node| node.is_member && !node.contact.answers()).len() >= self.needed(),
         };
 
-        let mut by_remedy: BTreeMap<Remedy, Vec<Problem>> = BTreeMap::new();
+        let mut by_remedy: BTreeMap<(Remedy, Remedy), Vec<Problem>> = BTreeMap::new();
         for problem in &self.problems {
             if let Some(remedy) = self.remedy(problem, majority) {
-                by_remedy.entry(remedy).or_default().push(*problem);
+                // A node that is away matters more than one that merely works badly, also if its cause is unknown.
+                let is_away = matches!(problem.key, Key::Absent(_));
+                let rank = if is_away { remedy.min(Remedy::RepairLink) } else { remedy };
+                by_remedy.entry((rank, remedy)).or_default().push(*problem);
             }
         }
 
         let mut all: Vec<Advice> = Vec::new();
-        for (remedy, problems) in by_remedy {
+        for ((_, remedy), problems) in by_remedy {
             all.extend(Group::all(&problems).into_iter().map(|Group { problems, nodes }| Advice {
                 remedy,
                 nodes,

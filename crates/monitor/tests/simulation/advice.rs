@@ -170,3 +170,9 @@ fn more_than_two_cut_links_have_one_remedy() {
     page.pass(30);
     assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![1, 2, 3, 4])]);
 }
+
+#[test]
+fn a_silent_node_is_to_be_looked_at_before_one_that_is_slow() {
+    let page = after(40, &[(0, Late), (1, Frozen), (2, Killed)]);
+    assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Unknown, vec![1]), (Remedy::ReadLog, vec![0])]);
+}
