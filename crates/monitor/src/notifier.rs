@@ -117,9 +117,9 @@ impl Notifier {
         known.problem = *problem;
         known.last_seen = now;
 
-        // A fault that has long been replaced by another is news when it returns.
-        if now.since(problem.since) >= STABLE_AFTER && known.is_told() {
-            known.told_as.retain(|kind| *kind == problem.recorded_as.as_str());
+        // Once the fault has ceased to change, only the last alert counts as told.
+        if now.since(problem.since) >= STABLE_AFTER && known.told_as.len() > 1 {
+            known.told_as = known.told_as.split_off(known.told_as.len() - 1);
         }
         known
     }

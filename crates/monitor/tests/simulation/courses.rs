@@ -126,6 +126,26 @@ fn bookings_have_not_resumed_when_one_node_returns_just_as_another_freezes() {
     .expect("all holds");
 }
 
+#[test]
+fn a_node_that_changes_between_unreachable_and_down_is_not_told_as_the_same_twice() {
+    let hidden = |node, course| Fault { node, defect: Defect::Hidden, begins: 29, course };
+    let mut faults = Vec::from([0, 2, 3, 4].map(|node| hidden(node, Course::Recurring { on: 15, off: 17 })));
+    faults.push(hidden(1, Course::Lasting));
+    faults.push(Fault { node: 1, defect: Defect::Killed, begins: 30, course: Course::Recurring { on: 9, off: 6 } });
+
+    tell(&Story {
+        size: 5,
+        gateways: 3,
+        is_terse: false,
+        is_spread: true,
+        seed: 0,
+        faults,
+        has_mistakes: false,
+        colleague_opens: None,
+    })
+    .expect("all holds");
+}
+
 fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
     let config = ProptestConfig {
         cases,
