@@ -296,7 +296,7 @@ impl Evidence {
         self.reached_elsewhere_since
     }
 
-    /// Returns whether that has been so from the moment of its loss.
+    /// Returns whether another gateway has reached it from the moment at which it was lost here.
     pub fn was_missed_only_here(&self, now: Timestamp) -> bool {
         self.is_missed_only_here(now) && self.reached_elsewhere_since < Some(self.contact_since + NEWS_TAKES)
     }

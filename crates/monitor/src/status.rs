@@ -76,7 +76,7 @@ pub struct NodeStatus {
     pub is_check_intercepted: bool,
     /// This gateway does not reach it, but another one does.
     pub is_missed_only_here: bool,
-    /// That has been so for all the time that it is lost.
+    /// Another gateway has reached it for all the time that this one has not.
     pub was_missed_only_here: bool,
     /// Only a health check can bring what the monitor has to know about it.
     pub needs_check: bool,

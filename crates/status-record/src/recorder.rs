@@ -18,7 +18,7 @@ const FIRST_LOOK_MS: u64 = 2_500;
 const UNDER_WAY_MS: u64 = 1_000;
 /// A booking may succeed this long before the repair that has allowed it is noticed.
 const END_SHOWS_WITHIN_MS: u64 = 2_000;
-/// The same for a stop, whose end the checks may see only after a timeout.
+/// A booking may succeed this long before the checks see that a stop is over, because they may wait for a timeout first.
 const STOP_CLEARS_WITHIN_MS: u64 = 6_000;
 /// How many moments with failed attempts are remembered, for a problem that is found after it began.
 const REMEMBERED: usize = 256;

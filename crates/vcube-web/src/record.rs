@@ -103,7 +103,7 @@ impl Record {
         locked(&self.content).addresses_in_maintenance(self.clock.ms(now))
     }
 
-    /// Returns those of the nodes that failed bookings then.
+    /// Returns the addresses of the nodes that failed bookings when the last run ended, a moment ago.
     pub fn addresses_that_fail_bookings(&self, now: Timestamp) -> Vec<String> {
         locked(&self.content).addresses_that_fail_bookings(self.clock.ms(now))
     }

@@ -160,7 +160,7 @@ impl Content {
         self.addresses_of(self.just_open(Kind::Maintenance, now_ms))
     }
 
-    /// Returns those of the nodes that failed bookings a moment ago.
+    /// Returns the addresses of the nodes that failed bookings a moment ago.
     pub fn addresses_that_fail_bookings(&self, now_ms: u64) -> Vec<String> {
         self.addresses_of(self.just_open(Kind::FailingCalls, now_ms).filter(|entry| entry.is_of_bookings_alone()))
     }
