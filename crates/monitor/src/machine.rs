@@ -444,8 +444,8 @@ impl Monitor {
             found.partition(|problem| !is_out || matches!(problem.key, Key::Misconfigured(_)));
 
         // A node that cannot be asked may still vote, but nobody sees its log or its links.
-        let is_sound = matches!(contact, Contact::Returning | Contact::Steady)
-            && problems.iter().all(|problem| matches!(problem.key, Key::Misconfigured(_)));
+        let is_sound =
+            contact.answers_well() && problems.iter().all(|problem| matches!(problem.key, Key::Misconfigured(_)));
         let has_had_problem = tracks.relapses().occurrences() > 0;
         let has_yet_to_serve = has_had_problem && evidence.has_ceased_to_serve();
         // Older backends may answer the unknown request for a report with an error.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use failover::{Duration, Timestamp};
 
 use crate::policy::{ALL_CLEAR_AFTER, OPENS_WITHIN, RECONNECTS_WITHIN, STABLE_AFTER};
-use crate::{Bookings, Contact, Fault, Key, Problem, Status};
+use crate::{Bookings, Fault, Key, Problem, Status};
 
 /// The content of one notification.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -163,12 +163,10 @@ fn may_last(key: Key, status: &Status) -> bool {
         return true;
     }
 
-    // The failover may observe a node for ten minutes, in which its next failure has to be news.
-    let answers_well = |contact| matches!(contact, Contact::Returning | Contact::Steady);
     let is_unsteady = |node: &usize| {
         let is_unstable = status.problem(Key::Unstable(*node)).is_some();
         is_unstable
-            || status.nodes.get(*node).is_some_and(|node| !answers_well(node.contact) || node.maintenance.is_some())
+            || status.nodes.get(*node).is_some_and(|node| !node.contact.answers_well() || node.maintenance.is_some())
     };
     !status.rules_out(key) || key.nodes().iter().any(is_unsteady)
 }

@@ -50,6 +50,11 @@ impl Contact {
     pub const fn answers(self) -> bool {
         matches!(self, Self::Irregular | Self::Returning | Self::Steady)
     }
+
+    /// Returns whether it answers every request in time. The failover may go on observing such a node for ten minutes.
+    pub(crate) const fn answers_well(self) -> bool {
+        matches!(self, Self::Returning | Self::Steady)
+    }
 }
 
 /// The node that leads the cluster, or the last one that did.
@@ -127,8 +132,7 @@ impl NodeStatus {
     /// Returns whether it is healthy, or will be once it has been observed for a while.
     fn works(&self) -> bool {
         let is_about_address = |problem: &Problem| matches!(problem.key, Key::Misconfigured(_));
-        let answers_well = matches!(self.contact, Contact::Returning | Contact::Steady);
-        self.votes && answers_well && self.problems.iter().all(is_about_address)
+        self.votes && self.contact.answers_well() && self.problems.iter().all(is_about_address)
     }
 }
 
