@@ -57,8 +57,6 @@ pub struct Experience {
     /// The nodes that fail travellers' reads, or bookings which others serve. A page also hears of those that fail a gateway's own
     /// requests.
     pub failing_nodes: BTreeMap<usize, Failing>,
-    /// Since when the gateways have each of these on record. Only a page is told.
-    pub failing_since: BTreeMap<usize, Timestamp>,
     /// The nodes that serve at present, but have failed again and again since then.
     pub unstable_nodes: BTreeMap<usize, Timestamp>,
 }
@@ -226,15 +224,7 @@ impl Ledger {
         self.explained.review(everywhere, now);
         let failures = self.streak.failures(succeeded_at);
         let is_success_outdated = self.explained.is_long() || everywhere >= FAILING_ATTEMPTS;
-        Experience {
-            failures,
-            succeeded_at,
-            is_success_outdated,
-            lost_at: self.lost_at,
-            failing_nodes,
-            failing_since: BTreeMap::new(),
-            unstable_nodes,
-        }
+        Experience { failures, succeeded_at, is_success_outdated, lost_at: self.lost_at, failing_nodes, unstable_nodes }
     }
 
     fn succeeded_at(&self) -> Option<Timestamp> {

@@ -1,6 +1,6 @@
 //! What the monitor is told.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use failover::{Check, Duration, FailureReason, HealthReport, Maintenance, NodeSnapshot, NodeState, Role, Timestamp};
 
@@ -29,11 +29,11 @@ pub enum Observation {
 /// What can be told apart only by having watched it happen. A page that has opened since goes by the gateways.
 #[derive(Clone, Debug, Default)]
 pub struct Recorded {
-    pub down: BTreeSet<usize>,
+    /// The problems that they have confirmed, each with its beginning.
+    pub problems: BTreeMap<Key, Timestamp>,
+    /// The nodes that are known to run, although no gateway of this page reaches them. Any other absent one is down.
     pub unreachable: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
-    /// The problems that they have confirmed.
-    pub problems: BTreeSet<Key>,
     /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,
     /// Bookings keep stopping or failing.
@@ -53,10 +53,11 @@ pub(crate) struct OnRecord {
 
 impl Recorded {
     pub(crate) fn of_node(&self, node: usize) -> OnRecord {
+        let is_unreachable = self.unreachable.contains(&node);
         OnRecord {
             is_watched: true,
-            is_down: self.down.contains(&node),
-            is_unreachable: self.unreachable.contains(&node),
+            is_down: self.problems.contains_key(&Key::Absent(node)) && !is_unreachable,
+            is_unreachable,
             is_out_of_service: self.out_of_service.contains(&node),
         }
     }

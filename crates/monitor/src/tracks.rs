@@ -68,7 +68,7 @@ impl Tracks {
         let isolation = isolation.certain_if(self.is_recorded(Key::CutOff(node)));
         // The record has no problems of a node in maintenance.
         let recorded = self.by_gateways.as_ref().filter(|_| !diagnosis.evidence()[node].is_planned());
-        let is_slow_at_gateways = recorded.map(|recorded| recorded.problems.contains(&Key::Slow(node)));
+        let is_slow_at_gateways = recorded.map(|recorded| recorded.problems.contains_key(&Key::Slow(node)));
         let slowness = diagnosis.slowness(node, is_slow_at_gateways);
         let recurs_at_gateways_since = self.experience.unstable_nodes.get(&node).copied();
         let failing_calls = match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
@@ -76,6 +76,7 @@ impl Tracks {
             (Finding::Present(fault), Some(_)) => Finding::Certain(fault),
             (_, Some(failing)) => Finding::Certain(Fault::FailingCalls(*failing)),
         };
+        let fails_calls_since = self.recorded_since(Key::FailingCalls(node));
 
         let tracks = &mut self.nodes[node];
         tracks.absent.update(Key::Absent(node), absence, now);
@@ -86,7 +87,7 @@ impl Tracks {
             tracks.cut_off.update(Key::CutOff(node), seen(isolation), now);
         }
         tracks.failing_calls.update(Key::FailingCalls(node), seen(failing_calls), now);
-        tracks.failing_calls.backdate(self.experience.failing_since.get(&node).copied());
+        tracks.failing_calls.backdate(fails_calls_since);
         tracks.lagging.update(Key::Lagging(node), seen(log), now);
         tracks.slow.update(Key::Slow(node), seen(slowness), now);
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
@@ -110,7 +111,11 @@ impl Tracks {
 
     /// Returns whether the gateways have seen a problem last, so that a page which finds it too need not wait.
     pub fn is_recorded(&self, key: Key) -> bool {
-        self.by_gateways.as_ref().is_some_and(|recorded| recorded.problems.contains(&key))
+        self.recorded_since(key).is_some()
+    }
+
+    fn recorded_since(&self, key: Key) -> Option<Timestamp> {
+        self.by_gateways.as_ref()?.problems.get(&key).copied()
     }
 
     /// Returns whether bookings keep stopping or failing, by what this observer or the gateways have seen.
@@ -173,7 +178,7 @@ impl Tracks {
         };
         let link_of = |key: &Key| if let Key::Link(one, other) = *key { Some((one, other)) } else { None };
         let cut_on_record: Vec<_> =
-            self.by_gateways.iter().flat_map(|recorded| &recorded.problems).filter_map(link_of).collect();
+            self.by_gateways.iter().flat_map(|recorded| recorded.problems.keys()).filter_map(link_of).collect();
         cut.extend(cut_on_record.iter().copied().filter(is_hidden));
 
         // A page that has opened since has to be told which links keep failing.

@@ -25,15 +25,13 @@ impl History {
         for incident in self.open() {
             let nodes = positions.of_subject(incident);
             let since = ago(incident.lasted_ms(now_ms));
-            recorded.problems.extend(incident.kind.problem(&nodes));
+            recorded.problems.extend(incident.kind.problem(&nodes).map(|key| (key, since)));
             match (incident.kind, &nodes[..]) {
-                (Kind::Down, _) => recorded.down.extend(nodes),
                 (Kind::Unreachable, _) => recorded.unreachable.extend(nodes),
                 (Kind::Unstable, &[node]) => experience.unstable_nodes.extend([(node, since)]),
                 (Kind::Maintenance, _) => recorded.out_of_service.extend(nodes),
                 (Kind::FailingCalls, &[node]) => {
                     experience.failing_nodes.extend(incident.failing().map(|failing| (node, failing)));
-                    experience.failing_since.insert(node, since);
                 }
                 (Kind::FailingBookings, _) => {
                     experience.failures = Some(Failures { since, attempts: incident.failed_attempts });

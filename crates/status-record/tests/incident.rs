@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use failover::Timestamp;
-use monitor::{Experience, Failing, Failures, Observation, Recorded};
+use monitor::{Experience, Failing, Failures, Key, Observation, Recorded};
 use serde::Deserialize as _;
 use serde::de::value::{Error, StrDeserializer};
 use status_record::Kind::{self, *};
@@ -156,11 +156,11 @@ fn the_monitor_of_a_page_hears_what_lasts_with_the_positions_of_its_own_list() {
     incidents.push(incident(Down, "e", 0..10));
     let (experience, recorded) = heard(&incidents, None);
 
-    assert_eq!((recorded.down, recorded.unreachable), ([0].into(), [1].into()));
-    assert!(recorded.problems.is_superset(&[monitor::Key::Slow(2), monitor::Key::Link(1, 4)].into()));
+    let keys = [Key::Absent(0), Key::Absent(1), Key::FailingCalls(4), Key::Unstable(3), Key::Slow(2), Key::Link(1, 4)];
+    assert_eq!((recorded.problems, recorded.unreachable), (keys.map(|key| (key, second(0))).into(), [1].into()));
     let failing_nodes = [(4, Failing::CallsOfGateway)].into();
-    let (failing_since, unstable_nodes) = ([(4, second(0))].into(), [(3, second(0))].into());
-    assert_eq!(experience, Experience { failing_nodes, failing_since, unstable_nodes, ..Experience::default() });
+    let unstable_nodes = [(3, second(0))].into();
+    assert_eq!(experience, Experience { failing_nodes, unstable_nodes, ..Experience::default() });
     assert!(matches!(History::default().observations(&[], None, 0, second(0))[..], [_, Observation::Recorded(None)]));
 }
 

@@ -5,7 +5,7 @@ use monitor::{Bookings, Contact, Key, Recorded, Remainder, Remedy, Sight};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{self, *};
-use crate::page::Page;
+use crate::page::{Page, recorded};
 
 pub fn watching(cluster: Cluster) -> Page {
     let mut page = Page::open(cluster, 1, Timestamp::from_millis(1_000));
@@ -117,20 +117,15 @@ fn a_cut_is_not_called_resolved_when_one_of_its_ends_fails_altogether() {
 #[test]
 fn a_page_that_opens_late_takes_from_the_gateways_only_what_it_cannot_see() {
     let mut page = with(&[(1, Hidden), (1, CutFrom(2)), (0, Killed)]);
-    let recorded = Recorded {
-        down: [0].into(),
-        unreachable: [1].into(),
-        problems: [Key::Link(1, 2)].into(),
-        ..Recorded::default()
-    };
+    let record = Recorded { unreachable: [1].into(), ..recorded(&[Key::Absent(0), Key::Absent(1), Key::Link(1, 2)]) };
     page.reload();
-    page.hear_of_record(recorded.clone());
+    page.hear_of_record(record.clone());
     assert_eq!(faults(&page), ["stopped", "down", "unreachable", "link-cut"]);
-    page.hear_of_record(Recorded { down: [0, 1].into(), ..Recorded::default() });
+    page.hear_of_record(recorded(&[Key::Absent(0), Key::Absent(1)]));
     assert_eq!(faults(&page), ["stopped", "down", "down"]);
 
     let mut page = with(&[(1, Killed)]);
-    page.hear_of_record(recorded);
+    page.hear_of_record(record);
     assert_eq!(faults(&page), ["down"]);
 }
 

@@ -16,6 +16,11 @@ use crate::gateway::{Gateway, calendar_ms, keys};
 
 pub const SECOND: Duration = Duration::from_secs(1);
 
+/// Returns a record with these problems.
+pub fn recorded(problems: &[Key]) -> Recorded {
+    Recorded { problems: problems.iter().map(|key| (*key, Timestamp::ZERO)).collect(), ..Recorded::default() }
+}
+
 pub struct Page {
     pub cluster: Cluster,
     /// A traveller books through the first one every second.

@@ -7,7 +7,7 @@ use monitor::{
 };
 
 use crate::cluster::{Class, Cluster, Defect, Effect};
-use crate::page::{Page, SECOND};
+use crate::page::{Page, SECOND, recorded};
 
 fn check(facts: &mut NodeFacts, node: usize, health: &HealthReport, now: Timestamp) -> Observation {
     facts.record_check(Ok(health), now, now);
@@ -169,10 +169,10 @@ fn a_connection_of_the_page_that_keeps_dropping_out_is_held_against_no_node() {
 /// Regression test: the page reached that node through a gateway with a slow network, and the others through another.
 #[test]
 fn a_node_that_is_slow_only_for_the_page_is_not_slow_if_gateways_watch_it() {
-    for (slow, problems) in [([].into(), vec![]), ([Key::Slow(0)].into(), vec![Key::Slow(0)])] {
+    for problems in [vec![], vec![Key::Slow(0)]] {
         let mut page = calm_page();
         page.cluster.defects.push((0, Defect::Late));
-        page.hear_of_record(Recorded { problems: slow, ..Recorded::default() });
+        page.hear_of_record(recorded(&problems));
         page.pass(30);
 
         assert_eq!(page.incidents, problems);
