@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::observation::is_own_error;
 use crate::{Bookings, Contact, Fault, Group, Key, NodeStatus, Problem, Status};
 
-/// The most useful comes first.
+/// Of those with the same stake, the most useful comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Remedy {
     /// The cluster is about to mend itself.
@@ -50,6 +50,22 @@ pub struct Advice {
 
 const FIND_CAUSE: Advice = Advice { remedy: Remedy::Unknown, nodes: Vec::new(), problems: Vec::new() };
 
+/// What a remedy may win. The more important comes first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Stake {
+    /// A node or a link that the majority lacks, even if the cause has yet to be found.
+    Majority,
+    /// The good working of nodes that are there.
+    Service,
+}
+
+impl Stake {
+    fn of(problem: &Problem, remedy: Remedy) -> Self {
+        let is_away = matches!(problem.key, Key::Absent(_) | Key::UnlistedDown | Key::CutOff(_) | Key::Link(..));
+        if is_away || remedy == Remedy::Wait { Self::Majority } else { Self::Service }
+    }
+}
+
 /// What is the same for all problems. Counting it for each of a thousand nodes would block a page.
 #[derive(Clone, Copy)]
 struct Majority {
@@ -80,13 +96,10 @@ impl Status {
             may_be_elsewhere: self.nodes_where(|node| node.is_member && !node.contact.answers()).len() >= self.needed(),
         };
 
-        let mut by_remedy: BTreeMap<(Remedy, Remedy), Vec<Problem>> = BTreeMap::new();
+        let mut by_remedy: BTreeMap<(Stake, Remedy), Vec<Problem>> = BTreeMap::new();
         for problem in &self.problems {
             if let Some(remedy) = self.remedy(problem, majority) {
-                // A node that is away matters more than one that merely works badly, also if its cause is unknown.
-                let is_away = matches!(problem.key, Key::Absent(_));
-                let rank = if is_away { remedy.min(Remedy::RepairLink) } else { remedy };
-                by_remedy.entry((rank, remedy)).or_default().push(*problem);
+                by_remedy.entry((Stake::of(problem, remedy), remedy)).or_default().push(*problem);
             }
         }
 
