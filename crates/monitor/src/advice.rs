@@ -130,6 +130,7 @@ impl Status {
     /// Returns `None` for a problem that follows from others, stands behind a graver one of its node, or is the observer's own.
     fn remedy(&self, problem: &Problem, majority: Majority) -> Option<Remedy> {
         let is_cut_off = |node: usize| self.problem(Key::CutOff(node)).is_some();
+        let is_absent = |node: usize| self.problem(Key::Absent(node)).is_some();
         Some(match (problem.key, problem.fault) {
             (_, Fault::Offline { .. }) => return None,
             (_, Fault::FailingBookings { .. }) if self.is_stopped() => return None,
@@ -137,6 +138,8 @@ impl Status {
             (Key::Link(one, other), _) if is_cut_off(one) || is_cut_off(other) => return None,
             (Key::Absent(node), _) if self.nodes[node].is_missed_only_here && is_cut_off(node) => return None,
             (Key::Unstable(node), _) if self.nodes[node].problems[0].key != problem.key => return None,
+            // These take some seconds to end when their node has ceased to answer.
+            (Key::FailingCalls(node) | Key::Lagging(node) | Key::Slow(node), _) if is_absent(node) => return None,
             // The proxy of a dead member may have fallen back to another node.
             (_, Fault::SameAs(_)) if self.problem(Key::UnlistedDown).is_some() => return None,
             (Key::Absent(node), fault) => self.remedy_for_absence(node, fault, majority),

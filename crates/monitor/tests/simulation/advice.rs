@@ -176,3 +176,11 @@ fn a_silent_node_is_to_be_looked_at_before_one_that_is_slow() {
     let page = after(40, &[(0, Late), (1, Frozen), (2, Killed)]);
     assert_eq!(remedies(&page), [(Remedy::Start, vec![2]), (Remedy::Unknown, vec![1]), (Remedy::ReadLog, vec![0])]);
 }
+
+#[test]
+fn a_slow_node_that_freezes_has_one_remedy_from_the_moment_in_which_it_is_down() {
+    let mut page = after(30, &[(1, Late)]);
+    page.cluster.defects = vec![(1, Frozen)];
+    page.pass_until(|status| status.problem(Key::Absent(1)).is_some());
+    assert_eq!(remedies(&page), [(Remedy::Restart, vec![1])]);
+}
