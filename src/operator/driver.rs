@@ -10,7 +10,7 @@ use super::alerts::Alerts;
 use super::gateways::{self, GatewayTrouble, Losses, Records, Sources};
 use super::logbook::{self, Recording};
 use super::matrix::OpinionMatrix;
-use super::storage::{SHORTEST_GAP_MS, Storage};
+use super::storage::Storage;
 use super::{Operator, Round, browser_ms, reports};
 use crate::api_service::endpoints::auth::UserRole;
 use crate::api_service::endpoints::maintenance::Absences;
@@ -35,8 +35,6 @@ struct State {
     /// It counts the lists of nodes and gateways. An answer for an earlier one is dropped.
     list: u32,
     monitor: Monitor,
-    /// How far the calendar clock was ahead of the steady one when the monitor was last told something.
-    clock_offset_ms: Option<u64>,
     schedule: Schedule,
     notifier: Option<Notifier>,
     records: Records,
@@ -59,7 +57,6 @@ impl Driver {
         let state = StoredValue::new(State {
             list: 0,
             monitor: Monitor::new(0, operator.api.now()),
-            clock_offset_ms: None,
             schedule: Schedule::default(),
             notifier: None,
             records: Records::default(),
@@ -167,16 +164,9 @@ impl Driver {
     fn tell(self, observations: Vec<Observation>) {
         let Operator { api, .. } = self.operator;
         let mut state = self.state.write_value();
-        let State { monitor, notifier, clock_offset_ms, .. } = &mut *state;
+        let State { monitor, notifier, .. } = &mut *state;
 
-        // On some systems, the steady clock stands still while the machine sleeps.
-        let offset_ms = browser_ms(api).saturating_sub(api.now().as_millis());
-        if clock_offset_ms.replace(offset_ms).is_some_and(|before| offset_ms >= before + SHORTEST_GAP_MS) {
-            monitor.handle([Observation::Sight(Sight::Paused)], api.now());
-            monitor.handle([Observation::Sight(self.sight())], api.now());
-        }
-
-        monitor.handle(observations, api.now());
+        monitor.handle([Observation::Calendar(browser_ms(api))].into_iter().chain(observations), api.now());
         if *self.operator.status.read() != *monitor.status() {
             self.operator.status.set(monitor.status().clone());
         }

@@ -6,9 +6,9 @@ use crate::diagnosis::{Diagnosis, by_peers};
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::policy::{
-    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN,
-    FIRST_LOOK, LOSS_SHOWS_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN, RECORD_ARRIVES_WITHIN,
-    STABLE_AFTER,
+    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CALENDAR_LEAP, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR,
+    FAILURES_SHOW_WITHIN, FIRST_LOOK, LOSS_SHOWS_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
+    RECORD_ARRIVES_WITHIN, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
@@ -31,6 +31,8 @@ pub struct Monitor {
     /// Until then, no problem is confirmed.
     reconnects_until: Timestamp,
     handled: Timestamp,
+    /// How far the calendar clock was ahead of the steady one when it was last read.
+    calendar_lead: Option<Duration>,
     /// The highest commit index so far, and when it was last seen to grow.
     committed: Option<u64>,
     progressed: Option<Timestamp>,
@@ -55,6 +57,7 @@ impl Monitor {
             sighted: now,
             reconnects_until: now,
             handled: now,
+            calendar_lead: None,
             committed: None,
             progressed: None,
             lacked_majority: None,
@@ -103,6 +106,12 @@ impl Monitor {
     fn observe(&mut self, observation: Observation, now: Timestamp) {
         match observation {
             Observation::Sight(sight) => self.sight = sight,
+            Observation::Calendar(ms) => {
+                let lead = Timestamp::from_millis(ms).since(now);
+                if self.calendar_lead.replace(lead).is_some_and(|before| lead >= before + CALENDAR_LEAP) {
+                    self.interrupt(now);
+                }
+            }
             Observation::Read(has_succeeded) => self.has_read = has_succeeded,
             Observation::Recorded(recorded) => self.tracks.by_gateways = recorded,
             Observation::Bookings(experience) => self.tracks.experience = experience,

@@ -24,6 +24,8 @@ pub enum Observation {
     /// Whether the last of a page's regular reads has succeeded. It holds until the next such observation.
     Read(bool),
     Sight(Sight),
+    /// What the calendar clock shows, in milliseconds. On some systems, only that one goes on while the machine sleeps.
+    Calendar(u64),
 }
 
 /// What can be told apart only by having watched it happen. A page that has opened since goes by the gateways.

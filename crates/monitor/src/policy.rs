@@ -42,6 +42,8 @@ pub const RECONNECTS_WITHIN: Duration = secs(5);
 pub const OPENS_WITHIN: Duration = secs(10);
 /// An observer that is silent for longer was asleep. A hidden page runs its timers once a minute.
 pub const ASLEEP_AFTER: Duration = secs(90);
+/// It was asleep too if its calendar clock has gained this much on the steady one.
+pub const CALENDAR_LEAP: Duration = secs(10);
 
 /// A node whose checks time out is down after this time, unless it turns out to answer late.
 pub const SILENT_FOR: Duration = secs(2);

@@ -5,7 +5,7 @@ use monitor::{Bookings, Contact, Key, Recorded, Remainder, Remedy, Sight};
 
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{self, *};
-use crate::page::{Page, recorded};
+use crate::page::{Page, SECOND, recorded};
 
 pub fn watching(cluster: Cluster) -> Page {
     let mut page = Page::open(cluster, 1, Timestamp::from_millis(1_000));
@@ -345,4 +345,18 @@ fn a_node_that_was_unreachable_is_down_only_since_its_death() {
     page.pass_until(|status| status.problems[0].fault.as_str() == "down");
 
     assert!(page.status().problems[0].since >= killed);
+}
+
+#[test]
+fn after_a_sleep_that_only_the_calendar_shows_nothing_is_promised_until_the_nodes_have_been_checked_again() {
+    for (slept, bookings) in [(9, Bookings::Yes), (3_600, Bookings::Unknown)] {
+        let mut page = with(&[]);
+        page.pass(3);
+        page.slept = slept * SECOND;
+        page.pass(1);
+        assert_eq!(page.status().bookings, bookings);
+
+        page.pass(4);
+        assert_eq!(summary(&page), (Bookings::Yes, Some(1), vec![]));
+    }
 }

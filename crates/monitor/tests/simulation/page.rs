@@ -33,6 +33,8 @@ pub struct Page {
     pub now: Timestamp,
     pub opened: Timestamp,
     pub sight: Sight,
+    /// How long its machine has slept, which only the calendar clock shows.
+    pub slept: Duration,
     pub delay: Duration,
     pub is_quiet: bool,
     /// The nodes whose proxy answers this page with 429.
@@ -73,6 +75,7 @@ impl Page {
             now,
             opened: now,
             sight: Sight::Clear,
+            slept: Duration::ZERO,
             delay: Duration::ZERO,
             is_quiet: false,
             throttling: Vec::new(),
@@ -348,7 +351,8 @@ impl Page {
                 replies.push(reply);
             }
         }
-        self.monitor.handle(facts.chain(replies).chain([Observation::Sight(sight)]), now);
+        let calendar = Observation::Calendar(calendar_ms(now + self.slept));
+        self.monitor.handle([calendar].into_iter().chain(facts).chain(replies).chain([Observation::Sight(sight)]), now);
 
         self.incidents.extend(confirmed(self.status()).into_iter().filter(|key| !before.contains(key)));
         if let Some(alert) = self.notifier.poll(self.monitor.status(), self.delay, self.is_quiet, now) {
