@@ -8,11 +8,10 @@ use leptos::prelude::location;
 use monitor::Status;
 use serde_json::Value;
 use status_record::{History, Incident, Machines, Replica, Storage};
-use web_sys::RequestCache;
 
 use super::browser_ms;
 use super::severity::Severity;
-use crate::api_service::browser::{StatusAnswer, gateway_status, own_file};
+use crate::api_service::browser::{StatusAnswer, gateway_report, gateway_status};
 use crate::api_service::{ApiService, Timestamp};
 use crate::config::topology;
 
@@ -208,10 +207,8 @@ impl Record {
 /// Asks a gateway about the others, and returns its answer, or `null`.
 pub(super) async fn ask_about_others(known: &GatewayTrouble) -> Value {
     let origin = known.reporter(&location().origin().unwrap_or_default(), topology::gateways());
-    let answer =
-        own_file(&format!("{}/gateways.json", origin.unwrap_or_default()), None, RequestCache::NoStore, ANSWER_WITHIN)
-            .await;
-    answer.and_then(|(_, body)| serde_json::from_slice(&body).ok()).unwrap_or_default()
+    let answer = gateway_report(&origin.unwrap_or_default(), ANSWER_WITHIN).await;
+    answer.and_then(|body| serde_json::from_slice(&body).ok()).unwrap_or_default()
 }
 
 /// Returns what is known after such an `answer`. Silence, or the answer of another kind of server, says nothing new.

@@ -13,7 +13,7 @@ pub use crate::compat::browser::*;
 pub use client::{Fetch, Page, Reach, local_network, pause, test_node};
 pub(crate) use gateway_status::{StatusAnswer, gateway_status};
 pub use own_file::own_file;
-pub(crate) use own_file::{own_json, stored_file};
+pub(crate) use own_file::{gateway_report, own_json, stored_file};
 
 use super::failover::Duration;
 use super::{ApiService, HEALTH_PATH, Options, address};

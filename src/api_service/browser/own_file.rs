@@ -1,4 +1,4 @@
-//! Files of the page's own origin, such as its configuration.
+//! Files of the site itself, such as its configuration.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -31,6 +31,12 @@ pub async fn own_file(
 pub(crate) async fn own_json(path: &str, timeout: Duration) -> Option<(u16, Vec<u8>)> {
     let request = RequestBuilder::new(path).cache(RequestCache::NoCache).header("Accept", "application/json");
     fetch_with_timeout(request, None, timeout).await
+}
+
+/// Returns what the gateway at `origin` knows about the others. An empty origin is the page's own.
+pub(crate) async fn gateway_report(origin: &str, timeout: Duration) -> Option<Vec<u8>> {
+    let request = RequestBuilder::new(&format!("{origin}/gateways.json")).cache(RequestCache::NoStore);
+    fetch_with_timeout(request, None, timeout).await.map(|(_, body)| body)
 }
 
 /// Returns the status and the content of a response whose promise the page's inline script has stored in the window
