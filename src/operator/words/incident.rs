@@ -1,6 +1,6 @@
 //! The wording for incidents.
 
-use monitor::{Advice, Alert, Key, Problem, Status};
+use monitor::{Advice, Alert, Failing, Fault, Key, Problem, Status};
 use status_record::{End, Kind};
 
 use super::advice::{remedy, shown};
@@ -59,6 +59,16 @@ pub(crate) fn matter(kind: Kind, is_open: bool, nodes: &str, count: usize) -> St
     if nodes.contains("://") { form.fill([nodes]) } else { form.sentence([nodes]) }
 }
 
+/// Returns which requests `nodes` has failed.
+pub(crate) fn what_failed(failing: Failing, nodes: &str) -> String {
+    let form = match failing {
+        Failing::Bookings => problems().was_failing_bookings,
+        Failing::Checks => problems().was_failing_checks,
+        Failing::Calls | Failing::CallsOfGateway => problems().was_failing,
+    };
+    form.sentence([nodes])
+}
+
 /// Returns the text of a notification, which names the problems that it is about and no others, with their remedies.
 pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     if alert.began.iter().any(|problem| problem.key == Key::Offline) {
@@ -68,16 +78,13 @@ pub(crate) fn alert_text(alert: &Alert, status: &Status) -> String {
     let mut sentences = name_problems(&alert.began);
     for problem in &alert.ended {
         let nodes = problem.key.nodes();
-        sentences.push(match problem.key {
-            Key::Offline => problems().site_is_back.to_owned(),
-            Key::FailingBookings => record().no_longer_failing.to_owned(),
-            Key::Stopped => evidence().bookings_resumed.to_owned(),
-            _ => problems().resolved.fill([&matter(
-                Kind::of(problem.recorded_as),
-                false,
-                &with_article(&nodes),
-                nodes.len(),
-            )]),
+        let resolved = |what: String| problems().resolved.fill([&what]);
+        sentences.push(match problem.recorded_as {
+            Fault::Offline { .. } => problems().site_is_back.to_owned(),
+            Fault::FailingBookings { .. } => record().no_longer_failing.to_owned(),
+            Fault::Stopped => evidence().bookings_resumed.to_owned(),
+            Fault::FailingCalls(failing) => resolved(what_failed(failing, &with_article(&nodes))),
+            fault => resolved(matter(Kind::of(fault), false, &with_article(&nodes), nodes.len())),
         });
     }
     sentences.push(tally(status));
@@ -171,6 +178,10 @@ mod tests {
             Problem { fault: Fault::Unreachable { by_gateway: false }, ..problem(Key::Absent(2), Fault::Down(None)) };
         let cases = [
             (down, "Bookings continue. Resolved: Node 2 was down."),
+            (
+                problem(Key::FailingCalls(1), Fault::FailingCalls(Failing::Bookings)),
+                "Bookings continue. Resolved: Node 1 failed bookings.",
+            ),
             (problem(Key::Stopped, Fault::Stopped), "Bookings have resumed."),
             (problem(Key::FailingBookings, Fault::FailingBookings { attempts: 3 }), "Bookings are no longer failing."),
             (

@@ -14,7 +14,7 @@ use crate::i18n::problems::problems;
 use crate::i18n::record::record;
 use crate::i18n::status::status;
 use crate::operator::storage::is_episode;
-use crate::operator::words::incident::{lasted, matter};
+use crate::operator::words::incident::{lasted, matter, what_failed};
 use crate::operator::words::summary::what_fails;
 use crate::operator::words::{hosts, with_article, with_article_of_one};
 use crate::words::{duration, reason_of_word};
@@ -53,9 +53,8 @@ pub fn what(incident: &Incident, urls: &[Arc<str>]) -> String {
     };
     match incident.failing() {
         Some(failing) if incident.is_open() => what_fails(failing).one.sentence([&nodes]),
-        Some(Failing::Bookings) => problems().was_failing_bookings.sentence([&nodes]),
-        Some(Failing::Checks) => problems().was_failing_checks.sentence([&nodes]),
-        _ => matter(incident.kind, incident.is_open(), &nodes, incident.subject.len().max(1)),
+        Some(failing) => what_failed(failing, &nodes),
+        None => matter(incident.kind, incident.is_open(), &nodes, incident.subject.len().max(1)),
     }
 }
 
