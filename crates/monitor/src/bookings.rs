@@ -7,11 +7,11 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use failover::{FailureReason, Timestamp};
 
-use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS, REPEATED_WITHIN};
+use crate::policy::{BOOKING_TAKES, ELECTS_WITHIN, FAILING_ATTEMPTS, REPEATED_WITHIN};
 use crate::reads::{FailedReads, Read};
 use crate::streak::Streak;
 use crate::suspect::{Suspect, Unserved};
-use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
+use crate::{Account, Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status, Verdict};
 
 /// How many times of success are kept.
 const MOST_SUCCESSES: usize = 256;
@@ -68,7 +68,7 @@ impl Experience {
     }
 }
 
-/// A gateway's account of the attempts.
+/// What a gateway remembers of the attempts.
 #[derive(Debug, Default)]
 pub struct Ledger {
     /// Those that no known problem explains, at whichever node.
@@ -82,8 +82,12 @@ pub struct Ledger {
     unserved: VecDeque<Unserved>,
     /// The latest bookings that have succeeded here, each with its node.
     served: VecDeque<(u64, usize)>,
-    /// When each node has last served one here.
-    served_at: BTreeMap<usize, Timestamp>,
+    /// Those of them that other gateways have asked about.
+    answers: Vec<(u64, usize)>,
+    /// The newest on each node that has ever been blamed, by any gateway.
+    verdicts: BTreeMap<usize, Verdict>,
+    /// How many attempts in a row have failed at all gateways together.
+    failed_everywhere: u32,
     reads: FailedReads,
     /// When bookings have succeeded lately, the oldest first.
     successes: VecDeque<Timestamp>,
@@ -95,14 +99,65 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Continues bookings that were failing at this time over a restart of the gateway, unless one has succeeded since.
-    pub fn resumed(at: Timestamp) -> Self {
-        Self { streak: Streak::resumed(at), ..Self::default() }
+    /// Continues what a gateway had found when it ceased to watch `at` this time: whether bookings `were_failing`, and which nodes
+    /// it `blamed`. The end of a witness is no recovery.
+    pub fn resumed(at: Timestamp, were_failing: bool, blamed: impl IntoIterator<Item = usize>) -> Self {
+        let mut ledger = Self::default();
+        if were_failing {
+            ledger.streak = Streak::resumed(at);
+        }
+        blamed.into_iter().for_each(|node| ledger.adopt(node, Verdict { is_blamed: true, at }, at));
+        ledger
     }
 
-    /// Returns how many attempts in a row have failed here, without the many repetitions of one order.
-    pub fn failed_in_a_row(&self) -> u32 {
-        self.streak.weight().saturating_add(self.explained.weight())
+    /// Returns what to tell the other gateways. A booking has last `succeeded_at` this time through this one.
+    pub fn account(&self, succeeded_at: Option<Timestamp>) -> Account {
+        Account {
+            succeeded_at,
+            failed_in_a_row: self.streak.weight().saturating_add(self.explained.weight()),
+            failing_since: [&self.streak, &self.explained].into_iter().filter_map(Streak::since).min(),
+            unserved: self.unserved.iter().rev().take(MOST_IN_QUESTION).map(|failed| failed.booking).collect(),
+            served: self.answers.clone(),
+            verdicts: self.verdicts.clone(),
+        }
+    }
+
+    /// Takes the accounts of the gateways that can be heard. This one is among them, because it cannot tell which it is.
+    pub fn hear(&mut self, accounts: &[Account], status: &Status, now: Timestamp) {
+        if let Some(at) = accounts.iter().filter_map(|account| account.succeeded_at).max() {
+            self.hear_of_success(at);
+        }
+        let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at()));
+        self.failed_everywhere = failed.fold(0, u32::saturating_add);
+
+        for account in accounts {
+            for (booking, node) in &account.served {
+                self.hear_of_served(*booking, *node);
+            }
+            for (node, verdict) in account.verdicts.iter().filter(|(node, _)| !is_gone(**node, status)) {
+                self.adopt(*node, *verdict, now);
+            }
+        }
+
+        let questions = accounts.iter().flat_map(|account| &account.unserved);
+        self.answers = questions.filter_map(|booking| Some((*booking, self.served_by(*booking)?))).collect();
+    }
+
+    fn adopt(&mut self, node: usize, verdict: Verdict, now: Timestamp) {
+        // The time of a verdict is a little different each time that it is heard.
+        if self.verdicts.get(&node).is_some_and(|known| verdict.at <= known.at + BOOKING_TAKES) {
+            return;
+        }
+
+        if verdict.is_blamed {
+            self.suspects.entry(node).or_default().blame(verdict.at);
+        } else if self.suspects.get(&node).is_some_and(|suspect| suspect.is_blamed() && suspect.has_just_failed(now)) {
+            // It may fail on the way from this gateway alone.
+            return;
+        } else {
+            self.suspects.retain(|known, suspect| *known != node || !suspect.is_blamed());
+        }
+        self.verdicts.insert(node, verdict);
     }
 
     /// Takes the attempts that have ended since the last call, each with its node.
@@ -150,19 +205,13 @@ impl Ledger {
         self.explained.succeed(at);
     }
 
-    /// Returns the latest bookings that have failed here. Pages reach each node through a gateway of its own, so another one may
-    /// have seen them succeed.
-    pub fn unserved(&self) -> Vec<u64> {
-        self.unserved.iter().rev().take(MOST_IN_QUESTION).map(|failed| failed.booking).collect()
-    }
-
     /// Returns the node at which a recent booking has succeeded through this gateway.
-    pub fn served_by(&self, booking: u64) -> Option<usize> {
+    fn served_by(&self, booking: u64) -> Option<usize> {
         self.served.iter().rfind(|(served, _)| *served == booking).map(|(_, node)| *node)
     }
 
     /// Records that a node has served a booking, through any gateway. It was sound, so its failures at other nodes were real.
-    pub fn hear_of_served(&mut self, booking: u64, node: usize) {
+    fn hear_of_served(&mut self, booking: u64, node: usize) {
         self.unserved.retain(|failed| {
             let is_served = failed.booking == booking;
             // An attempt that was lost to an outage may end long after that.
@@ -173,38 +222,8 @@ impl Ledger {
         });
     }
 
-    /// Returns when each node has last served a booking through this gateway.
-    pub fn served_at(&self) -> impl Iterator<Item = (usize, Timestamp)> {
-        self.served_at.iter().map(|(node, at)| (*node, *at))
-    }
-
-    /// Records when a node has last served a booking through another gateway. Its travellers may all have moved there.
-    pub fn hear_of_serving(&mut self, node: usize, at: Timestamp, now: Timestamp) {
-        if self.suspects.get(&node).is_some_and(|suspect| suspect.has_recovered_elsewhere(at, now)) {
-            self.suspects.remove(&node);
-        }
-    }
-
-    /// Returns the nodes that are blamed for failed bookings.
-    pub fn blamed(&self) -> impl Iterator<Item = usize> {
-        self.suspects.iter().filter(|(_, suspect)| suspect.is_blamed()).map(|(node, _)| *node)
-    }
-
-    /// Goes on blaming a node in place of a gateway that is lost, or of an earlier run. The end of a witness is no recovery.
-    pub fn take_over(&mut self, node: usize, now: Timestamp) {
-        let suspect = self.suspects.entry(node).or_default();
-        if !suspect.is_blamed() {
-            *suspect = Suspect::taken_over(now);
-        }
-    }
-
-    /// Ends the blame of a node, on the word of a gateway that knows better.
-    pub fn acquit(&mut self, node: usize) {
-        self.suspects.remove(&node);
-    }
-
-    /// Returns what follows. Travellers are spread over the gateways, whose failures in a row add up to `everywhere`.
-    pub fn review(&mut self, everywhere: u32, now: Timestamp) -> Experience {
+    /// Returns what follows from all that it has counted and heard.
+    pub fn review(&mut self, now: Timestamp) -> Experience {
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
 
         let succeeded_at = self.succeeded_at();
@@ -220,11 +239,24 @@ impl Ledger {
             }
         }
 
-        self.streak.review(everywhere, now);
-        self.explained.review(everywhere, now);
+        self.review_verdicts(now);
+
+        self.streak.review(self.failed_everywhere, now);
+        self.explained.review(self.failed_everywhere, now);
         let failures = self.streak.failures(succeeded_at);
-        let is_success_outdated = self.explained.is_long() || everywhere >= FAILING_ATTEMPTS;
+        let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
         Experience { failures, succeeded_at, is_success_outdated, lost_at: self.lost_at, failing_nodes, unstable_nodes }
+    }
+
+    fn review_verdicts(&mut self, now: Timestamp) {
+        for (node, verdict) in self.verdicts.iter_mut().filter(|(_, verdict)| verdict.is_blamed) {
+            if !self.suspects.get(node).is_some_and(Suspect::is_blamed) {
+                *verdict = Verdict { is_blamed: false, at: now };
+            }
+        }
+        for (node, suspect) in self.suspects.iter().filter(|(_, suspect)| suspect.is_blamed()) {
+            self.verdicts.insert(*node, Verdict { is_blamed: true, at: suspect.failed_at() });
+        }
     }
 
     fn succeeded_at(&self) -> Option<Timestamp> {
@@ -245,12 +277,12 @@ impl Ledger {
 
         let is_electing = !status.can_serve || now.since(self.leader.1) < ELECTS_WITHIN;
         let is_excused = |node: usize| is_electing || has_other_problem(node, status);
-        let is_gone = |node: usize| status.nodes.get(node).is_some_and(may_be_restarting);
-        self.suspects.retain(|node, suspect| !is_gone(*node) && (suspect.is_known_to_fail() || !is_excused(*node)));
+        self.suspects
+            .retain(|node, suspect| !is_gone(*node, status) && (suspect.is_known_to_fail() || !is_excused(*node)));
         self.unserved.retain(|failed| now.since(failed.at) <= REPEATED_WITHIN && !is_excused(failed.node));
 
         // The gateway's own calls show sooner than travellers do that a node has recovered.
-        self.reads.forget(|node| is_gone(node) || fails_own_calls(node, status), now);
+        self.reads.forget(|node| is_gone(node, status) || fails_own_calls(node, status), now);
         self.reads.excuse(|node| status.is_stopped() || has_other_problem(node, status));
     }
 
@@ -290,7 +322,6 @@ impl Ledger {
 
     fn succeed(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
         self.note_success(now);
-        self.served_at.insert(node, now);
 
         if self.failing.remove(&node) {
             self.forget_common_failures();
@@ -356,7 +387,8 @@ fn fails_own_calls(node: usize, status: &Status) -> bool {
 }
 
 /// A node that is restarted begins anew. If that is quick, it fails only one check.
-fn may_be_restarting(node: &NodeStatus) -> bool {
+fn is_gone(index: usize, status: &Status) -> bool {
+    let Some(node) = status.nodes.get(index) else { return false };
     let is_refusing = matches!(node.failure, Some(FailureReason::Network | FailureReason::Status(502)));
     node.is_gone() || (is_refusing && node.contact == Contact::Doubtful)
 }

@@ -42,6 +42,11 @@ impl Streak {
         self.weight
     }
 
+    /// Returns when the first of them has failed.
+    pub fn since(&self) -> Option<Timestamp> {
+        (self.attempts > 0).then_some(self.first)
+    }
+
     pub fn is_long(&self) -> bool {
         self.is_long
     }

@@ -33,17 +33,23 @@ pub struct Suspect {
     served: u32,
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
-    /// When any attempt last failed there, or it was taken over from another ledger.
-    tried_at: Timestamp,
+    /// When any attempt last failed there through this gateway.
+    tried_at: Option<Timestamp>,
     is_blamed: bool,
     /// Each time that it fails again after serving is a relapse.
     relapses: Relapses,
 }
 
 impl Suspect {
-    /// Returns one that another gateway, or an earlier run, has blamed.
-    pub fn taken_over(now: Timestamp) -> Self {
-        Self { is_blamed: true, failed_at: now, tried_at: now, ..Self::default() }
+    /// Blames it on the word of another gateway or of an earlier run, where it has last failed `at` this time.
+    pub fn blame(&mut self, at: Timestamp) {
+        self.is_blamed = true;
+        self.failed_at = self.failed_at.max(at);
+        self.served = 0;
+    }
+
+    pub fn failed_at(&self) -> Timestamp {
+        self.failed_at
     }
 
     pub fn is_blamed(&self) -> bool {
@@ -58,7 +64,7 @@ impl Suspect {
     pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {
         // A few timeouts show that bookings fail, but not whose fault that is.
         self.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
-        self.tried_at = now;
+        self.tried_at = Some(now);
         if !self.is_known_to_fail() {
             self.failed_at = now;
         }
@@ -71,9 +77,9 @@ impl Suspect {
         }
     }
 
-    /// Returns whether it has served a booking elsewhere `at` a time after its last failure here, which is long ago.
-    pub fn has_recovered_elsewhere(&self, at: Timestamp, now: Timestamp) -> bool {
-        at > self.tried_at && now.since(self.tried_at) >= STABLE_AFTER
+    /// Returns whether an attempt has failed there lately through this gateway.
+    pub fn has_just_failed(&self, now: Timestamp) -> bool {
+        self.tried_at.is_some_and(|at| now.since(at) < STABLE_AFTER)
     }
 
     /// Attempts that began without a success in between count once, because a moment's failure of all nodes loses them all.
@@ -106,7 +112,7 @@ impl Suspect {
         self.streak.review(0, now);
         let fails_all = self.streak.long_since().is_some_and(|since| succeeded_at > Some(since + FAILING_FOR));
         if fails_all {
-            self.failed_at = self.failed_at.max(self.tried_at);
+            self.failed_at = self.failed_at.max(self.tried_at.unwrap_or_default());
             self.served = 0;
         }
 

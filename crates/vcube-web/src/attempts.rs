@@ -1,6 +1,5 @@
 //! Counts how the attempts to book end, and the reads that precede them.
 
-use std::collections::BTreeMap;
 use std::hash::{BuildHasher as _, RandomState};
 use std::ops::AddAssign;
 use std::sync::{Arc, LazyLock, Mutex};
@@ -11,7 +10,6 @@ use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 use monitor::{ANSWERS_WITHIN, Outcome, Read};
-use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
 use crate::{clock, headers, locked};
@@ -37,29 +35,6 @@ impl AddAssign for Attempts {
         self.refused = self.refused.saturating_add(other.refused);
         self.failed = self.failed.saturating_add(other.failed);
     }
-}
-
-/// What a gateway tells the others, because a page repeats a failed attempt at any of them.
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Latest {
-    pub succeeded_ms_ago: Option<u64>,
-    pub failed_in_a_row: u32,
-    /// The digests of bookings that have just failed here.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub unserved: Vec<u64>,
-    /// Those that have failed at another gateway and succeeded here, each with the key of its node.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub served: Vec<(u64, String)>,
-    /// For how long it has watched without a break.
-    #[serde(default)]
-    pub watched_ms: Option<u64>,
-    /// The keys of the nodes that fail bookings here.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub blamed: Vec<String>,
-    /// For the key of each node: how long ago it has last served a booking here.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub served_ms_ago: BTreeMap<String, u64>,
 }
 
 /// The attempts at one node that the observer has not taken yet.

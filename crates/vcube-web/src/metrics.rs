@@ -157,8 +157,9 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::attempts::{Attempts, Latest};
+    use crate::attempts::Attempts;
     use crate::locked;
+    use crate::siblings::Latest;
     use crate::testing::{configuration, second, shared};
 
     /// Returns the samples of a metric in alphabetical order, without its name and without the addresses of nodes.

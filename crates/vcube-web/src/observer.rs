@@ -5,13 +5,13 @@ mod words;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Ledger, Listed, Monitor, Observation, Status};
+use monitor::{Account, Ledger, Listed, Monitor, Observation, Status};
 
-use crate::attempts::{Attempts, Latest};
+use crate::attempts::Attempts;
 use crate::configuration::NodeAddress;
 use crate::node::{Health, Node};
 use crate::record::{Machine, Record, Review};
-use crate::siblings::{self, Clocks, Sibling};
+use crate::siblings::{self, Clocks, Latest, Sibling};
 use crate::{clock, locked, maintenance};
 use words::Log;
 
@@ -36,11 +36,6 @@ struct Run {
     nodes: Vec<(String, NodeAddress)>,
     monitor: Monitor,
     ledger: Ledger,
-    /// The bookings that the other gateways have asked about and that have succeeded here, each with the key of its node.
-    served: Vec<(u64, String)>,
-    /// The nodes that are blamed on the word of the run before, and when that ended, until another gateway knows better.
-    inherited: (Vec<usize>, Timestamp),
-    began: Timestamp,
     reviewed: Timestamp,
 }
 
@@ -50,62 +45,19 @@ impl Run {
             nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
             monitor: Monitor::new(nodes.len(), clock::now()),
             ledger: Ledger::default(),
-            served: Vec::new(),
-            inherited: (Vec::new(), Timestamp::ZERO),
-            began: clock::now(),
             reviewed: clock::now(),
         }
     }
 
-    /// Takes what the other gateways have seen of each node, and finds the bookings that have failed there and succeeded here.
-    fn compare_bookings(&mut self, nodes: &[Node], siblings: &[Sibling], now: Timestamp) {
-        for sibling in siblings {
-            for (booking, node) in sibling.served(nodes) {
-                self.ledger.hear_of_served(booking, node);
-            }
-            for (node, at) in sibling.served_at(nodes) {
-                self.ledger.hear_of_serving(node, at, now);
-            }
-            for node in sibling.hand_over_blamed(nodes) {
-                self.ledger.take_over(node, now);
-            }
-        }
-
-        let with_node = |booking| Some((booking, nodes[self.ledger.served_by(booking)?].key.clone()));
-        self.served = siblings.iter().flat_map(Sibling::unserved).filter_map(with_node).collect();
-    }
-
     /// Continues what the run before had found, if that has ended a moment ago.
     fn resume(&mut self, record: &Record, nodes: &[Node], now: Timestamp) {
-        if let Some(at) = record.bookings_failed_at(now) {
-            self.ledger = Ledger::resumed(at);
-        }
+        let positions = |addresses: Vec<String>| {
+            (0..nodes.len()).filter(move |node| addresses.contains(&nodes[*node].upstream.address.to_string()))
+        };
+        positions(record.addresses_in_maintenance(now)).for_each(|node| nodes[node].note_maintenance(true));
 
-        let planned = record.addresses_in_maintenance(now);
-        let blamed = record.addresses_that_fail_bookings(now);
-        for (index, node) in nodes.iter().enumerate() {
-            let address = node.upstream.address.to_string();
-            if planned.contains(&address) {
-                node.note_maintenance(true);
-            }
-            if blamed.contains(&address) {
-                self.ledger.take_over(index, now);
-            }
-        }
-        self.inherited = (self.ledger.blamed().collect(), now.saturating_sub(record.paused_for(now)));
-    }
-
-    /// A gateway that has watched throughout a pause of this one has taken its blame over, and knows what has become of that.
-    fn review_inheritance(&mut self, nodes: &[Node], siblings: &[Sibling], now: Timestamp) {
-        let (inherited, left_at) = &mut self.inherited;
-        let was_noticed = self.began.since(*left_at) > LONGEST_STEP;
-        if !was_noticed || now.since(self.began) > LONGEST_STEP {
-            return;
-        }
-
-        if let Some(blamed) = siblings.iter().find_map(|sibling| sibling.blamed_after(*left_at..=self.began, nodes)) {
-            inherited.drain(..).filter(|node| !blamed.contains(node)).for_each(|node| self.ledger.acquit(node));
-        }
+        let blamed = positions(record.addresses_that_fail_bookings(now));
+        self.ledger = Ledger::resumed(record.watched_until(now), record.were_bookings_failing(now), blamed);
     }
 
     fn goes_on(&self, nodes: &[Node], now: Timestamp) -> bool {
@@ -130,17 +82,8 @@ impl Observer {
 
     /// Returns `None` unless the record is published.
     pub fn latest_bookings(&self) -> Option<Latest> {
-        let ms_ago = |at| clock::now().since(at).as_millis() as u64;
         let key = |node: usize| self.run.nodes[node].0.clone();
-        self.record.is_some().then(|| Latest {
-            succeeded_ms_ago: self.booked_at.map(ms_ago),
-            failed_in_a_row: self.run.ledger.failed_in_a_row(),
-            unserved: self.run.ledger.unserved(),
-            served: self.run.served.clone(),
-            watched_ms: Some(ms_ago(self.run.began)),
-            blamed: self.run.ledger.blamed().map(key).collect(),
-            served_ms_ago: self.run.ledger.served_at().map(|(node, at)| (key(node), ms_ago(at))).collect(),
-        })
+        self.record.is_some().then(|| Latest::of(self.run.ledger.account(self.booked_at), key, clock::now()))
     }
 
     /// Returns `None` without a record.
@@ -177,16 +120,12 @@ impl Observer {
         self.run.reviewed = now;
 
         let attempts = self.count_attempts(nodes, now);
-        let booked_at = siblings.iter().map(Sibling::booked_at).fold(self.booked_at, Option::max);
-        if let Some(at) = booked_at {
-            self.run.ledger.hear_of_success(at);
-        }
-        self.run.review_inheritance(nodes, siblings, now);
-        self.run.compare_bookings(nodes, siblings, now);
+        let accounts: Vec<Account> = siblings.iter().map(|sibling| sibling.account(nodes)).collect();
+        let booked_at = accounts.iter().map(|account| account.succeeded_at).fold(self.booked_at, Option::max);
+        self.run.ledger.hear(&accounts, self.run.monitor.status(), now);
 
-        let everywhere = siblings.iter().map(Sibling::failed_in_a_row).fold(0, u32::saturating_add);
         let mut observations = observe(nodes, siblings);
-        observations.push(Observation::Bookings(self.run.ledger.review(everywhere, now)));
+        observations.push(Observation::Bookings(self.run.ledger.review(now)));
         self.run.monitor.handle(observations, now);
 
         let status = self.run.monitor.status();
@@ -214,6 +153,10 @@ impl Observer {
 
         if all.succeeded > 0 {
             self.booked_at = Some(now);
+        }
+        // The ledger has only a sample of them, and only those of its run.
+        if let Some(at) = self.booked_at {
+            self.run.ledger.hear_of_success(at);
         }
         self.attempts += all;
         all
@@ -247,7 +190,7 @@ fn observe(nodes: &[Node], siblings: &[Sibling]) -> Vec<Observation> {
 
 #[cfg(test)]
 mod tests {
-    use monitor::{Attempt, Fault, Key, Outcome};
+    use monitor::{Attempt, Fault, Key, Outcome, Verdict};
     use serde_json::json;
 
     use super::*;
@@ -265,7 +208,8 @@ mod tests {
         let nodes = healthy("http://a http://b");
         let mut observer = Observer::new(Some(Record::open(None)));
         let latest = |observer: &Observer| {
-            observer.latest_bookings().map(|latest| (latest.succeeded_ms_ago.is_some(), latest.failed_in_a_row))
+            let account = observer.latest_bookings()?.account(|_| None, clock::now());
+            Some((account.succeeded_at.is_some(), account.failed_in_a_row))
         };
 
         for node in &nodes {
@@ -293,7 +237,7 @@ mod tests {
             let siblings = [Sibling::at("http://one"), Sibling::at("http://other")];
             let later = clock::now() + Duration::from_secs(3_600);
             for ((sibling, failed_in_a_row), succeeded_ms_ago) in siblings.iter().zip(failed).zip([Some(0), None]) {
-                sibling.hear(Some(State::Up), Latest { succeeded_ms_ago, failed_in_a_row, ..Latest::default() }, later);
+                sibling.hear(Some(State::Up), Latest::with_failures(succeeded_ms_ago, failed_in_a_row), later);
             }
 
             let mut observer = Observer::new(None);
@@ -366,46 +310,19 @@ mod tests {
 
     /// Regression test: the page said "Resolved" while the node failed every booking.
     #[test]
-    fn a_node_stays_blamed_after_the_loss_of_the_gateway_that_has_seen_it_fail_and_in_a_new_run() {
+    fn a_node_that_another_gateway_blames_is_blamed_here_too_also_after_the_loss_of_that_one() {
         let nodes = healthy("Paris=http://a Lyon=http://b");
         let siblings = [Sibling::at("http://witness")];
-        let mut observer = Observer::new(Some(Record::open(None)));
-        let blamed = |observer: &Observer| observer.latest_bookings().unwrap().blamed;
-
-        siblings[0].hear(Some(State::Up), Latest { blamed: vec!["Lyon".into()], ..Latest::default() }, clock::now());
+        let verdicts = [(0, Verdict { is_blamed: true, at: clock::now() })].into();
+        let latest = Latest::of(Account { verdicts, ..Account::default() }, |_| "Lyon".into(), clock::now());
+        siblings[0].hear(Some(State::Up), latest, clock::now());
         siblings[0].hear_of_same_nodes();
+
+        let mut observer = Observer::new(None);
         observer.review(&nodes, &siblings);
-        assert_eq!(blamed(&observer), [""; 0]);
-
         siblings[0].hear(None, Latest::default(), clock::now());
-        while observer.record.as_ref().unwrap().addresses_that_fail_bookings(clock::now()).is_empty() {
-            observer.review(&nodes, &siblings);
-            assert_eq!(blamed(&observer), ["Lyon"]);
-            std::thread::yield_now();
-        }
-
-        observer.run = Run::new(&[]);
-        observer.review(&nodes, &[]);
-        assert_eq!(blamed(&observer), ["Lyon"]);
-    }
-
-    #[test]
-    fn the_blame_of_an_earlier_run_yields_only_to_a_gateway_that_has_watched_since_and_does_not_share_it() {
-        let nodes = healthy("Paris=http://a Lyon=http://b");
-        for (watched_s, of_other, stays) in [(60, "Paris", false), (60, "Lyon", true), (2, "Paris", true)] {
-            let mut run = Run::new(&nodes);
-            run.ledger.take_over(1, run.began);
-            run.inherited = (vec![1], run.began.saturating_sub(Duration::from_secs(10)));
-
-            let other = Sibling::at("http://other");
-            let latest =
-                Latest { watched_ms: Some(watched_s * 1_000), blamed: vec![of_other.into()], ..Latest::default() };
-            other.hear(Some(State::Up), latest, run.began);
-            other.hear_of_same_nodes();
-            run.review_inheritance(&nodes, &[other], run.began);
-
-            assert_eq!(run.ledger.blamed().count() == 1, stays, "{watched_s} s, {of_other}");
-        }
+        observer.review(&nodes, &siblings);
+        assert!(observer.status().problem(Key::FailingCalls(1)).is_some());
     }
 
     #[test]

@@ -87,15 +87,15 @@ impl Record {
         adjustment == Adjustment::Step
     }
 
-    /// Returns when the last run ended, if that was a moment ago and bookings were failing.
-    pub fn bookings_failed_at(&self, now: Timestamp) -> Option<Timestamp> {
-        let were_failing = locked(&self.content).was_just_open(Kind::FailingBookings, self.clock.ms(now));
-        were_failing.then(|| now.saturating_sub(self.paused_for(now)))
+    /// Returns when the last run ended.
+    pub fn watched_until(&self, now: Timestamp) -> Timestamp {
+        let paused_ms = self.clock.ms(now).saturating_sub(locked(&self.content).watched_until());
+        now.saturating_sub(Duration::from_millis(paused_ms))
     }
 
-    /// Returns how long ago the last run ended.
-    pub fn paused_for(&self, now: Timestamp) -> Duration {
-        Duration::from_millis(self.clock.ms(now).saturating_sub(locked(&self.content).watched_until()))
+    /// Returns whether bookings were failing when the last run ended, a moment ago.
+    pub fn were_bookings_failing(&self, now: Timestamp) -> bool {
+        locked(&self.content).was_just_open(Kind::FailingBookings, self.clock.ms(now))
     }
 
     /// Returns the addresses of the nodes that were in maintenance when the last run ended, a moment ago.
@@ -283,11 +283,8 @@ mod tests {
                 Attempts::default(),
                 BEGAN_MS,
             );
-            assert_eq!(
-                record.bookings_failed_at(second(at)),
-                were_failing.then_some(second(0)),
-                "{kind:?} after {at} s"
-            );
+            assert_eq!(record.were_bookings_failing(second(at)), were_failing, "{kind:?} after {at} s");
+            assert_eq!(record.watched_until(second(at)), second(0));
         }
     }
 }

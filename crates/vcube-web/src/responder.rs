@@ -180,9 +180,7 @@ mod tests {
             shared.responder().respond(&shared, VISITOR.address, None, get("/gateways.json", &[]), Bytes::new()).await;
         let report: serde_json::Value = serde_json::from_str(&text_of(response).await).unwrap();
 
-        let watched_ms = report["bookings"]["watchedMs"].as_u64().expect("a duration");
-        let bookings = serde_json::json!({ "succeededMsAgo": null, "failedInARow": 0, "watchedMs": watched_ms });
-        assert_eq!(report["bookings"], bookings);
+        assert_eq!(report["bookings"], serde_json::json!({ "succeededMsAgo": null, "failedInARow": 0 }));
         assert!(report["clocks"]["recordMs"].is_u64(), "{report}");
         assert_eq!(report["own"]["keys"][0], "Paris");
     }

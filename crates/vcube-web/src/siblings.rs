@@ -11,11 +11,13 @@
 //! - `nodes` compares its list with this gateway's, position by position: `same`, `other_order`, `other_nodes`, or `unknown`, as for a lost
 //!   gateway or another kind of server.
 //! - `machines` has the same values, but ignores the order of nodes that all have names.
-//! - `own` and `bookings` are for the other gateways: the keys of the nodes and of those that answer, the order of the private addresses with a digest of 16 bits (of
-//!   their aliases, where there is a secret), the age of the last booking, also at each node, the failures since, the digests of
-//!   failed bookings, the nodes that are blamed for them, and since when it watches.
+//! - `own` is for the other gateways: the keys of the nodes and of those that answer, and the order of the private addresses with a
+//!   digest of 16 bits (of their aliases, where there is a secret).
+//! - `bookings` is for them too: the age of the last booking, the failures since, the digests of failed bookings, and which nodes
+//!   are blamed for them.
 //! - `clocks` has the time of the machine and that of the record, by which the others check theirs.
 
+mod bookings;
 pub mod builds;
 mod clocks;
 mod lineup;
@@ -25,10 +27,10 @@ use std::io;
 
 use serde_json::{Value, json};
 
-use crate::attempts::Latest;
 use crate::configuration::{Configuration, NodeAddress};
 use crate::node::Node;
 use crate::upstream::{Connector, Upstream};
+pub use bookings::Latest;
 pub use clocks::Clocks;
 pub use lineup::{Agreement, Lineup};
 pub use sibling::{Finding, Sibling, State};

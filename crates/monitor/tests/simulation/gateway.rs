@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
-use monitor::{Attempt, Ledger, Monitor, NodeFacts, Observation, Outcome, Reply, SILENT_FOR, Status};
+use monitor::{Account, Attempt, Ledger, Monitor, NodeFacts, Observation, Outcome, Reply, SILENT_FOR, Status};
 use status_record::{Agreement, Attempts, Entry, Incident, Kind, Moment, Positions, Recorder};
 
 use crate::cluster::{Cluster, Defect, Effect, Request};
@@ -71,12 +71,8 @@ impl Gateway {
         self.monitor.status()
     }
 
-    pub fn failed_in_a_row(&self) -> u32 {
-        self.ledger.failed_in_a_row()
-    }
-
-    pub fn booked_at(&self) -> Option<Timestamp> {
-        self.booked_at
+    pub fn account(&self) -> Account {
+        self.ledger.account(self.booked_at)
     }
 
     /// Passes on a booking with an idempotency key, and the earlier ones that are repeated in this second. A client tries one node
@@ -124,17 +120,6 @@ impl Gateway {
         }
     }
 
-    /// Lets each ask the others about the bookings that have failed at it.
-    pub fn compare_bookings(all: &mut [Self]) {
-        for asking in 0..all.len() {
-            for booking in all[asking].ledger.unserved() {
-                if let Some(node) = all.iter().find_map(|other| other.ledger.served_by(booking)) {
-                    all[asking].ledger.hear_of_served(booking, node);
-                }
-            }
-        }
-    }
-
     /// Lets each hear which nodes the others reach.
     pub fn compare_nodes(all: &mut [Self], cluster: &Cluster) {
         for node in cluster.nodes() {
@@ -164,8 +149,8 @@ impl Gateway {
         }
     }
 
-    /// Takes what has ended by `now`. A booking has succeeded `anywhere` at this time, and so many have failed `everywhere`.
-    pub fn review(&mut self, cluster: &Cluster, anywhere: Option<Timestamp>, everywhere: u32, now: Timestamp) {
+    /// Takes what has ended by `now`, and the `accounts` of the gateways that it hears.
+    pub fn review(&mut self, cluster: &Cluster, accounts: &[Account], now: Timestamp) {
         let ended: Vec<_> =
             self.attempts.extract_if(.., |(at, ..)| *at <= now).map(|(_, node, one)| (node, one)).collect();
         let failed = ended.iter().filter(|(_, attempt)| attempt.outcome != Outcome::Succeeded).count();
@@ -173,12 +158,11 @@ impl Gateway {
             self.booked_at = Some(now);
         }
         self.ledger.count(&ended, self.monitor.status(), now);
-        if let Some(at) = anywhere {
-            self.ledger.hear_of_success(at);
-        }
+        self.ledger.hear(accounts, self.monitor.status(), now);
 
-        let experience = self.ledger.review(everywhere, now);
-        let attempts = Attempts { failed: failed as u32, succeeded_at: anywhere.max(self.booked_at) };
+        let experience = self.ledger.review(now);
+        let succeeded_at = accounts.iter().map(|account| account.succeeded_at).fold(self.booked_at, Option::max);
+        let attempts = Attempts { failed: failed as u32, succeeded_at };
         let mut observations = vec![Observation::Bookings(experience)];
         for (node, watched) in self.nodes.iter_mut().enumerate() {
             watched.follow_check(now);

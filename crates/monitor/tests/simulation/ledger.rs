@@ -1,7 +1,7 @@
 //! What a gateway concludes from the attempts to book.
 
 use failover::{FailureReason, Timestamp};
-use monitor::{Attempt, Experience, Failing, Ledger, Outcome, Read, Status};
+use monitor::{Account, Attempt, Experience, Failing, Ledger, Outcome, Read, Status, Verdict};
 
 use crate::checks::Observer;
 use crate::cluster::Defect::{Frozen, Killed};
@@ -40,24 +40,23 @@ fn blamed_after(
 ) -> Vec<usize> {
     let attempts: Vec<_> = attempts.iter().map(|&(node, outcome)| (node, keyed(began, outcome))).collect();
     ledger.count(&attempts, page.status(), second(ended));
-    ledger.review(0, second(ended)).failing_nodes.into_keys().collect()
+    ledger.review(second(ended)).failing_nodes.into_keys().collect()
 }
 
 #[test]
 fn bookings_are_failing_only_after_many_unexplained_failures_over_some_time() {
     let page = after(30, &[(2, Killed)]);
-    assert_eq!(failing(&page, 0, 19, 1).review(0, second(20)).failures, None, "a traveller's mistakes");
-    assert_eq!(failing(&page, 0, 3, 500).review(0, second(20)).failures, None, "an election");
-    assert_eq!(failing(&page, 2, 20, 2).review(0, second(20)).failures, None, "a dead node");
-    assert_eq!(failing(&page, 0, 20, 2).review(0, second(700)).failures, None, "nobody has tried for long");
-    assert!(failing(&page, 0, 7, 1).review(21, second(8)).failures.is_some(), "spread over three gateways");
+    assert_eq!(failing(&page, 0, 19, 1).review(second(20)).failures, None, "a traveller's mistakes");
+    assert_eq!(failing(&page, 0, 3, 500).review(second(20)).failures, None, "an election");
+    assert_eq!(failing(&page, 2, 20, 2).review(second(20)).failures, None, "a dead node");
+    assert_eq!(failing(&page, 0, 20, 2).review(second(700)).failures, None, "nobody has tried for long");
 
     let mut ledger = failing(&page, 0, 20, 2);
     ledger.hear_of_success(second(0));
-    let failures = ledger.review(0, second(20)).failures;
+    let failures = ledger.review(second(20)).failures;
     assert_eq!(failures.map(|found| (found.since, found.attempts)), Some((second(1), 40)));
     ledger.hear_of_success(second(20));
-    assert_eq!(ledger.review(0, second(20)).failures, None);
+    assert_eq!(ledger.review(second(20)).failures, None);
 }
 
 #[test]
@@ -65,10 +64,10 @@ fn three_bookings_that_hang_are_enough_because_no_mistake_causes_that() {
     let page = after(0, &[]);
     let mut ledger = Ledger::default();
     for at in [5, 10, 15] {
-        assert_eq!(ledger.review(0, second(at)).failures, None);
+        assert_eq!(ledger.review(second(at)).failures, None);
         ledger.count(&[(0, keyless(at, Outcome::Unanswered))], page.status(), second(at));
     }
-    assert!(ledger.review(0, second(15)).failures.is_some());
+    assert!(ledger.review(second(15)).failures.is_some());
 }
 
 /// Regression test: the nodes that nobody had asked since were said to fail requests.
@@ -84,7 +83,7 @@ fn a_failure_of_all_nodes_leaves_none_blamed_when_the_first_serves_again() {
             _ => vec![attempt(0, Outcome::Succeeded)],
         };
         ledger.count(&attempts, page.status(), second(at));
-        assert_eq!(ledger.review(0, second(at)).failing_nodes, [].into(), "after {at} s");
+        assert_eq!(ledger.review(second(at)).failing_nodes, [].into(), "after {at} s");
     }
 }
 
@@ -107,7 +106,7 @@ fn a_node_is_not_blamed_for_a_limiter_or_for_an_error_that_may_only_say_that_it_
             let attempt = |node, outcome| (node, keyed(at, outcome));
             ledger.count(&[attempt(1, outcome), attempt(0, Outcome::Succeeded)], page.status(), second(at));
         }
-        assert_eq!(ledger.review(0, second(20)).failing_nodes.len(), blamed, "{outcome:?}");
+        assert_eq!(ledger.review(second(20)).failing_nodes.len(), blamed, "{outcome:?}");
     }
 }
 
@@ -115,17 +114,17 @@ fn a_node_is_not_blamed_for_a_limiter_or_for_an_error_that_may_only_say_that_it_
 fn without_keys_a_node_is_blamed_only_if_it_fails_all_bookings_while_another_serves() {
     let page = after(0, &[]);
     let mut ledger = failing(&page, 0, 20, 2);
-    assert_eq!(ledger.review(0, second(20)).failing_nodes, [].into());
+    assert_eq!(ledger.review(second(20)).failing_nodes, [].into());
 
     ledger.count(&[(1, keyless(21, Outcome::Succeeded))], page.status(), second(21));
-    assert_eq!(ledger.review(0, second(21)).failing_nodes, [(0, Failing::Bookings)].into());
+    assert_eq!(ledger.review(second(21)).failing_nodes, [(0, Failing::Bookings)].into());
 }
 
 #[test]
 fn twenty_attempts_over_five_seconds_are_failing_bookings_for_ten_minutes() {
     let page = after(0, &[]);
     let are_failing =
-        |seconds, attempts, at| failing(&page, 0, seconds, attempts).review(0, second(at)).failures.is_some();
+        |seconds, attempts, at| failing(&page, 0, seconds, attempts).review(second(at)).failures.is_some();
 
     assert_eq!([are_failing(19, 1, 20), are_failing(20, 1, 20)], [false, true]);
     assert_eq!([are_failing(5, 9, 6), are_failing(6, 9, 6)], [false, true]);
@@ -136,14 +135,14 @@ fn twenty_attempts_over_five_seconds_are_failing_bookings_for_ten_minutes() {
 fn attempts_that_fail_during_a_stop_are_lost_and_told_to_other_gateways_but_are_no_problem_of_their_own() {
     let mut ledger = failing(&after(30, &[(1, Killed), (2, Killed)]), 0, 20, 2);
 
-    let experience = ledger.review(0, second(20));
+    let experience = ledger.review(second(20));
     assert_eq!((experience.failures, experience.lost_at), (None, Some(second(20))));
-    assert_eq!((experience.is_success_outdated, ledger.failed_in_a_row()), (true, 40));
+    assert_eq!((experience.is_success_outdated, ledger.account(None).failed_in_a_row), (true, 40));
 
     ledger.hear_of_success(second(21));
     ledger.hear_of_success(second(3));
-    assert_eq!(ledger.review(0, second(21)), Experience { succeeded_at: Some(second(21)), ..Experience::default() });
-    assert_eq!(ledger.failed_in_a_row(), 0);
+    assert_eq!(ledger.review(second(21)), Experience { succeeded_at: Some(second(21)), ..Experience::default() });
+    assert_eq!(ledger.account(None).failed_in_a_row, 0);
 }
 
 #[test]
@@ -190,7 +189,7 @@ fn one_traveller_who_keeps_trying_one_seat_raises_no_alarm_and_has_no_node_blame
     for at in 1..100 {
         ledger.count(&[(1, Attempt { order: 7, ..keyed(at, Outcome::Failed) })], page.status(), second(at));
     }
-    assert_eq!((ledger.review(0, second(100)).failures, ledger.failed_in_a_row()), (None, 6));
+    assert_eq!((ledger.review(second(100)).failures, ledger.account(None).failed_in_a_row), (None, 6));
     assert_eq!(blamed_after(&mut ledger, &page, (100, 100), &[(0, Outcome::Succeeded)]), [0; 0]);
 }
 
@@ -208,7 +207,7 @@ fn a_node_that_refuses_one_check_has_been_restarted_and_one_that_is_silent_has_n
         observer.nodes[0].failure = Some(failure);
         observer.pass(1);
         ledger.count(&[], observer.monitor.status(), second(22));
-        assert_eq!(ledger.review(0, second(22)).failing_nodes.len(), blamed, "{failure:?}");
+        assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{failure:?}");
     }
 }
 
@@ -222,7 +221,7 @@ fn a_node_that_fails_one_kind_of_read_is_blamed_until_it_serves_one_or_is_no_lon
             ledger.count_read(node, read, outcome, page.status(), second(at));
         }
         ledger.count(&[], page.status(), second(at));
-        Vec::from_iter(ledger.review(0, second(at)).failing_nodes.into_keys())
+        Vec::from_iter(ledger.review(second(at)).failing_nodes.into_keys())
     };
     let reads = [
         (0, Read::Seats, Outcome::Failed),
@@ -252,7 +251,7 @@ fn timeouts_at_a_silent_node_are_failing_bookings_only_if_no_report_says_that_ot
         for at in [1, 3, 6] {
             ledger.count(&[(2, keyless(at, Outcome::Unanswered))], page.status(), second(at + 5));
         }
-        assert_eq!(ledger.review(0, second(11)).failures.is_some(), is_terse);
+        assert_eq!(ledger.review(second(11)).failures.is_some(), is_terse);
     }
 }
 
@@ -266,7 +265,7 @@ fn bookings_that_hang_have_failed_since_the_first_was_sent_unless_one_succeeded_
             ledger.count(&[(0, keyless(at, Outcome::Unanswered))], page.status(), second(at + 5));
         }
 
-        let failures = ledger.review(0, second(11)).failures.expect("failing bookings");
+        let failures = ledger.review(second(11)).failures.expect("failing bookings");
         assert_eq!(failures.since.since(second(0)).as_secs(), since);
     }
 }
@@ -281,45 +280,78 @@ fn attempts_fail_for_want_of_nodes_while_only_one_of_another_cluster_answers() {
 
     let mut ledger = Ledger::default();
     ledger.count(&[(0, keyless(1, Outcome::Unanswered))], observer.monitor.status(), second(6));
-    assert_eq!(ledger.failed_in_a_row(), 1);
+    assert_eq!(ledger.account(None).failed_in_a_row, 1);
+}
+
+/// Returns the account of a gateway that has come to a verdict on node 0 in this second.
+fn judging(is_blamed: bool, at: u64) -> [Account; 1] {
+    [Account { verdicts: [(0, Verdict { is_blamed, at: second(at) })].into(), ..Account::default() }]
 }
 
 /// Regression test: "Resolved" followed the death of the gateway that had seen the node fail.
 #[test]
-fn a_node_that_a_lost_gateway_has_blamed_stays_so_until_it_has_served_ten_bookings() {
+fn a_node_that_another_gateway_has_blamed_stays_so_until_it_has_served_ten_bookings() {
     let page = after(0, &[]);
     let mut ledger = Ledger::default();
-    ledger.take_over(1, second(0));
+    ledger.hear(&judging(true, 0), &Status::default(), second(0));
     ledger.count(&[], &Status::default(), second(0));
 
-    assert_eq!(blamed_after(&mut ledger, &page, (90, 90), &[(0, Outcome::Succeeded)]), [1]);
-    assert_eq!(Vec::from_iter(ledger.served_at()), [(0, second(90))]);
+    assert_eq!(blamed_after(&mut ledger, &page, (1, 1), &[(0, Outcome::Succeeded); 9]), [0]);
+    assert_eq!(blamed_after(&mut ledger, &page, (2, 2), &[(0, Outcome::Succeeded)]), [0; 0]);
 
-    let mut ledger = Ledger::default();
-    ledger.take_over(1, second(0));
-    assert_eq!(blamed_after(&mut ledger, &page, (1, 1), &[(1, Outcome::Succeeded); 9]), [1]);
-    assert_eq!(blamed_after(&mut ledger, &page, (2, 2), &[(1, Outcome::Succeeded)]), [0; 0]);
+    ledger.hear(&judging(true, 0), page.status(), second(3));
+    assert_eq!(ledger.account(None).verdicts, judging(false, 2)[0].verdicts);
 }
 
 #[test]
-fn a_node_that_serves_through_another_gateway_is_blamed_for_a_minute_after_its_last_failure_here() {
+fn the_blame_of_an_earlier_run_yields_only_to_a_newer_verdict() {
+    for (acquitted_at, blamed) in [(9, 1), (11, 0)] {
+        let mut ledger = Ledger::resumed(second(10), false, [0]);
+        ledger.hear(&judging(false, acquitted_at), &Status::default(), second(20));
+        assert_eq!(ledger.review(second(20)).failing_nodes.len(), blamed);
+    }
+}
+
+#[test]
+fn a_node_that_another_gateway_trusts_again_is_blamed_for_a_minute_after_its_last_failure_here() {
     let page = after(0, &[]);
-    for (served_at, now, blamed) in [(79, 79, 1), (19, 80, 1), (21, 80, 0)] {
+    for (acquitted_at, now, blamed) in [(79, 79, 1), (19, 80, 1), (21, 80, 0)] {
         let mut ledger = failing(&page, 0, 20, 2);
         assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
 
-        ledger.hear_of_serving(0, second(served_at), second(now));
-        assert_eq!(ledger.blamed().count(), blamed, "served at {served_at} s, heard at {now} s");
+        ledger.hear(&judging(false, acquitted_at), page.status(), second(now));
+        assert_eq!(ledger.review(second(now)).failing_nodes.len(), blamed, "at {acquitted_at} s, heard at {now} s");
+    }
+}
+
+#[test]
+fn a_gateway_that_misses_a_node_has_no_verdict_on_it() {
+    let mut ledger = Ledger::default();
+    ledger.hear(&judging(true, 0), after(30, &[(0, Killed)]).status(), second(1));
+    assert_eq!(ledger.account(None).verdicts, [].into());
+}
+
+/// Regression test: a gateway that heard no other kept all of them from believing in any success.
+#[test]
+fn the_failures_at_all_gateways_add_up_unless_one_has_missed_a_success() {
+    let page = after(0, &[]);
+    for (since, are_failing) in [(second(1), true), (Timestamp::ZERO, false)] {
+        let mut ledger = failing(&page, 0, 7, 1);
+        let failing_since = Some(since);
+        let other = Account { failed_in_a_row: 14, failing_since, ..Account::default() };
+        ledger.hear(&[ledger.account(Some(second(0))), other], page.status(), second(8));
+
+        assert_eq!(ledger.review(second(8)).failures.is_some(), are_failing);
     }
 }
 
 #[test]
 fn a_failure_of_all_nodes_leaves_none_blamed_when_one_serves_again_through_another_gateway() {
     let mut ledger = failing(&after(0, &[]), 1, 20, 2);
-    assert!(ledger.review(0, second(20)).failures.is_some());
+    assert!(ledger.review(second(20)).failures.is_some());
 
     ledger.hear_of_success(second(21));
-    assert_eq!(ledger.review(0, second(21)).failing_nodes, [].into());
+    assert_eq!(ledger.review(second(21)).failing_nodes, [].into());
 }
 
 #[test]
@@ -346,20 +378,20 @@ fn a_busy_node_is_blamed_although_it_serves_many_bookings_until_the_other_gatewa
     let page = after(0, &[]);
     let mut ledger = failing(&page, 0, 0, 0);
     for at in 1..=20 {
-        ledger.hear_of_served(at - 1, 0);
+        ledger.hear(&[Account { served: vec![(at - 1, 0)], ..Account::default() }], page.status(), second(at));
         let attempts = [vec![(1, keyed(at, Outcome::Failed))], vec![(1, keyless(at, Outcome::Succeeded)); 20]];
         ledger.count(&attempts.concat(), page.status(), second(at));
 
-        assert_eq!(ledger.review(0, second(at)).failing_nodes.len(), usize::from(at > 6), "at {at} s");
+        assert_eq!(ledger.review(second(at)).failing_nodes.len(), usize::from(at > 6), "at {at} s");
     }
 }
 
 #[test]
 fn failing_bookings_outlast_a_restart_of_the_gateway_unless_one_has_succeeded_while_it_was_away() {
     for (succeeded, are_failing) in [(9, true), (11, false)] {
-        let mut ledger = Ledger::resumed(second(10));
+        let mut ledger = Ledger::resumed(second(10), true, []);
         ledger.hear_of_success(second(succeeded));
-        assert_eq!(ledger.review(0, second(50)).failures.is_some(), are_failing);
+        assert_eq!(ledger.review(second(50)).failures.is_some(), are_failing);
     }
 }
 

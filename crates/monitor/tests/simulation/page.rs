@@ -215,16 +215,14 @@ impl Page {
 
         if self.is_spread {
             Gateway::spread_attempts(&mut self.gateways, &self.cluster);
-            Gateway::compare_bookings(&mut self.gateways);
         }
 
         Gateway::compare_nodes(&mut self.gateways, &self.cluster);
-        let anywhere = self.gateways.iter().filter_map(Gateway::booked_at).max();
-        let everywhere = self.gateways.iter().map(Gateway::failed_in_a_row).sum();
+        let accounts: Vec<_> = self.gateways.iter().map(Gateway::account).collect();
         for gateway in &mut self.gateways {
             gateway.check(&self.cluster, self.now);
-            gateway.review(&self.cluster, anywhere, everywhere, self.now + SECOND / 4);
-            gateway.review(&self.cluster, anywhere, everywhere, self.now + SECOND);
+            gateway.review(&self.cluster, &accounts, self.now + SECOND / 4);
+            gateway.review(&self.cluster, &accounts, self.now + SECOND);
         }
     }
 

@@ -1,27 +1,23 @@
 //! What a gateway knows about another one, from asking it as a page would.
 
-use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
 use axum::http::{HeaderMap, Response, StatusCode};
 use failover::Timestamp;
+use monitor::Account;
 use serde::{Deserialize as _, Serialize};
 use serde_json::Value;
 
 use super::REPORT_PATH;
+use super::bookings::Latest;
 use super::clocks::{Clocks, Heard};
 use super::lineup::{Agreement, Lineup};
-use crate::attempts::Latest;
 use crate::check::{self, Fault};
 use crate::configuration::NodeAddress;
 use crate::failure::BUSY;
 use crate::node::Node;
 use crate::upstream::Upstream;
 use crate::{clock, locked};
-
-/// Each booking that another gateway names is searched for at every review, so no more than this many are taken.
-const MOST_COMPARED: usize = 256;
 
 #[derive(Clone)]
 pub struct Sibling {
@@ -41,16 +37,8 @@ struct Known {
     reason: String,
     /// Since when it has been of no use, through its own fault.
     out_since: Option<Timestamp>,
-    booked_at: Option<Timestamp>,
-    failed_in_a_row: u32,
-    unserved: Vec<u64>,
-    served: Vec<(u64, String)>,
-    /// From the beginning of its run to the last check.
-    watched: Option<RangeInclusive<Timestamp>>,
-    /// Its keys of the nodes that it blames for failed bookings.
-    blamed: Vec<String>,
-    /// When the node with each of its keys has last served a booking there.
-    served_at: Vec<(String, Timestamp)>,
+    /// What it has last said about bookings, and when it was asked.
+    bookings: (Latest, Timestamp),
     clocks: Option<Heard>,
     /// Its keys, each with the address at which this gateway reaches that machine. They outlast its loss, as its pages do.
     keys: Vec<(String, NodeAddress)>,
@@ -104,17 +92,15 @@ impl Sibling {
         known.out_since
     }
 
-    /// Returns when a booking last succeeded there.
-    pub fn booked_at(&self) -> Option<Timestamp> {
-        locked(&self.known).booked_at
+    /// Returns what it has said about bookings, with positions among these `nodes`.
+    pub fn account(&self, nodes: &[Node]) -> Account {
+        let known = locked(&self.known);
+        let (latest, asked) = &known.bookings;
+        latest.account(|key| nodes.iter().position(|node| known.means(key, node)), *asked)
     }
 
     pub(super) fn clocks(&self) -> Option<Heard> {
         locked(&self.known).clocks
-    }
-
-    pub fn failed_in_a_row(&self) -> u32 {
-        locked(&self.known).failed_in_a_row
     }
 
     /// Returns this gateway's address of the machine that the other one calls `key`, if both have the same nodes.
@@ -126,39 +112,6 @@ impl Sibling {
     pub fn reaches(&self, node: &Node) -> bool {
         let known = locked(&self.known);
         known.answering.iter().any(|key| known.means(key, node))
-    }
-
-    /// Returns the bookings that have just failed there.
-    pub fn unserved(&self) -> Vec<u64> {
-        locked(&self.known).unserved.clone()
-    }
-
-    /// Returns the bookings that have failed at some gateway and succeeded there, each with its position among these `nodes`.
-    pub fn served(&self, nodes: &[Node]) -> Vec<(u64, usize)> {
-        let known = locked(&self.known);
-        known.served.iter().filter_map(|(booking, key)| Some((*booking, known.position(key, nodes)?))).collect()
-    }
-
-    /// Returns when each of these `nodes` has last served a booking there.
-    pub fn served_at(&self, nodes: &[Node]) -> Vec<(usize, Timestamp)> {
-        let known = locked(&self.known);
-        known.served_at.iter().filter_map(|(key, at)| Some((known.position(key, nodes)?, *at))).collect()
-    }
-
-    /// Returns which of these `nodes` it blames for failed bookings; `None` unless it has watched throughout this `time`, and can be understood.
-    pub fn blamed_after(&self, time: RangeInclusive<Timestamp>, nodes: &[Node]) -> Option<Vec<usize>> {
-        let known = locked(&self.known);
-        known.watched.as_ref().filter(|watched| watched.contains(time.start()) && watched.contains(time.end()))?;
-        known.blamed.iter().map(|key| known.position(key, nodes)).collect()
-    }
-
-    /// Returns which of these `nodes` it has blamed for failed bookings, once, when it has ceased to answer.
-    pub fn hand_over_blamed(&self, nodes: &[Node]) -> Vec<usize> {
-        let mut known = locked(&self.known);
-        if known.failing_since.is_none() {
-            return Vec::new();
-        }
-        std::mem::take(&mut known.blamed).iter().filter_map(|key| known.position(key, nodes)).collect()
     }
 
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, which have these `addresses`, and
@@ -216,10 +169,6 @@ impl Known {
         self.finding.nodes == Agreement::Same && (key == node.key || is_alias())
     }
 
-    fn position(&self, key: &str, nodes: &[Node]) -> Option<usize> {
-        nodes.iter().position(|node| self.means(key, node))
-    }
-
     /// Records a check. A gateway that was up is lost after two failures in a row.
     fn record(&mut self, finding: Option<Finding>, bookings: Option<Latest>, began: Timestamp) {
         let Some(finding) = finding else {
@@ -228,23 +177,15 @@ impl Known {
                 self.out_since.get_or_insert(self.failing_since.unwrap_or(began));
             }
             self.failing_since.get_or_insert(began);
-            self.failed_in_a_row = 0;
-            self.unserved.clear();
+            self.bookings.0 = self.bookings.0.outdated();
             return;
         };
 
         let bookings = bookings.filter(|_| finding.nodes != Agreement::OtherNodes).unwrap_or_default();
-        let ago = |ms| began.saturating_sub(Duration::from_millis(ms));
         *self = Self {
             finding,
             out_since: (finding.state != State::Up).then(|| self.out_since.unwrap_or(began)),
-            booked_at: bookings.succeeded_ms_ago.map(ago),
-            failed_in_a_row: bookings.failed_in_a_row,
-            unserved: bookings.unserved.into_iter().take(MOST_COMPARED).collect(),
-            served: bookings.served.into_iter().take(MOST_COMPARED).collect(),
-            watched: bookings.watched_ms.map(|ms| ago(ms)..=began),
-            blamed: bookings.blamed,
-            served_at: bookings.served_ms_ago.into_iter().map(|(key, ms)| (key, ago(ms))).collect(),
+            bookings: (bookings, began),
             clocks: self.clocks,
             keys: std::mem::take(&mut self.keys),
             ..Self::default()
@@ -354,7 +295,7 @@ mod tests {
 
     #[test]
     fn the_bookings_of_a_gateway_count_only_with_the_same_nodes_and_its_failures_only_while_it_answers() {
-        let bookings = Some(Latest { succeeded_ms_ago: Some(3_000), failed_in_a_row: 4, ..Latest::default() });
+        let bookings = Some(Latest::with_failures(Some(3_000), 4));
         let mut known = Known::default();
         let mut after = |nodes: Option<Agreement>| {
             known.record(
@@ -362,7 +303,8 @@ mod tests {
                 bookings.clone(),
                 second(10),
             );
-            (known.booked_at, known.failed_in_a_row)
+            let account = known.bookings.0.account(|_| None, known.bookings.1);
+            (account.succeeded_at, account.failed_in_a_row)
         };
 
         assert_eq!(after(Some(Agreement::Same)), (Some(second(7)), 4));
@@ -424,7 +366,7 @@ mod tests {
     #[tokio::test]
     async fn a_check_takes_the_bookings_and_the_clocks_that_another_gateway_reports_and_a_reload_keeps_them() {
         let own = gateway(&configuration("http://a", "")).lineup();
-        let bookings = Latest { succeeded_ms_ago: Some(0), failed_in_a_row: 4, ..Latest::default() };
+        let bookings = Latest::with_failures(Some(0), 4);
         let report = crate::siblings::report(&[], &own, Some(bookings), Some(Clocks::own(7)));
         let settings = configuration("http://a", &serve(axum::Router::new().fallback(axum::Json(report))).await);
         let first = gateway(&settings);
@@ -435,7 +377,8 @@ mod tests {
         }
 
         let sibling = first.reconfigured(&settings).unwrap().siblings.remove(0);
-        assert_eq!((sibling.booked_at().is_some(), sibling.failed_in_a_row()), (true, 4));
+        let account = sibling.account(&[]);
+        assert_eq!((account.succeeded_at.is_some(), account.failed_in_a_row), (true, 4));
         assert!(sibling.clocks().is_some());
     }
 }

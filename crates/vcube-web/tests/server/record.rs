@@ -346,3 +346,26 @@ async fn ten_thousand_incidents_take_little_memory_and_disk_and_come_in_pages() 
     println!("memory {memory_kb} KB, disk {} KB, latest page {} bytes", disk / 1_024, latest.len());
     assert!(memory_kb <= 20_000 && disk <= 50_000_000 && latest.len() <= 20_000 / 3);
 }
+
+/// Regression test: the page said "Resolved" while the node failed every booking.
+#[tokio::test]
+async fn a_node_still_fails_bookings_after_a_restart_of_the_only_gateway() {
+    let failing = booking(500, json!({ "quorum": true })).await;
+    let working = booking(201, json!({ "quorum": true })).await;
+    let state = tempfile::tempdir().unwrap();
+    let options = format!("--node http://{failing} --node http://{working} --state {}", state.path().display());
+
+    let mut gateway = Running::start(&options);
+    let book_at_both = async || {
+        let key = now_ms().to_string();
+        for node in 0..2 {
+            gateway.ask(&format!("POST /node/{node}/reservations/"), &[("idempotency-key", &key)]).await;
+        }
+        open(&gateway, Kind::FailingCalls).await
+    };
+    eventually("the blame", book_at_both).await;
+    gateway.process.signal(Signal::TERM);
+    gateway.process.wait().await;
+
+    Running::start(&options).wait_for_log("fails bookings").await;
+}
