@@ -206,8 +206,8 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
         seen.extend(spans.into_iter().collect::<Spans>().without(&refuted).iter());
     }
 
-    let next_watched = |from: u64| watched.within(from..OPEN).next().map_or(OPEN, |span| span.start);
-    let spans: Spans = seen.into_iter().map(|span| span.start..next_watched(span.end)).collect();
+    let seen: Spans = seen.into_iter().collect();
+    let spans: Spans = seen.iter().map(|span| span.start..lasted_until(span.end, &seen, witnesses, watched)).collect();
     let spans: Vec<_> = spans.iter().collect();
 
     let mut parts = vec![Vec::new(); spans.len()];
@@ -218,6 +218,19 @@ fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident>
         }
     }
     spans.into_iter().zip(parts).filter_map(|(span, accounts)| combine(span, &accounts, watched)).collect()
+}
+
+/// Returns until when a problem may have lasted that was `seen` until `end`. After a gap, gateways return one by one, and the one
+/// that knows of the problem need not be the first.
+fn lasted_until(end: u64, seen: &Spans, witnesses: &[Witness], watched: &Spans) -> u64 {
+    let watched_again = watched.within(end..OPEN).next().map_or(OPEN, |span| span.start);
+    if watched_again == end {
+        return end;
+    }
+
+    let next = seen.within(watched_again..watched_again.saturating_add(FINDS_ALL_WITHIN_MS)).next();
+    let begins_run = |at: &u64| witnesses.iter().flat_map(|witness| &witness.runs).any(|run| run.span.start == *at);
+    next.map(|span| span.start).filter(begins_run).unwrap_or(watched_again)
 }
 
 /// Returns whether an incident rests on what travellers have met with. A gateway that has reached the nodes meanwhile does not

@@ -428,3 +428,14 @@ fn a_gateway_that_has_started_since_does_not_refute_that_a_node_is_unstable() {
     let all = [&gateway(&[(Watched, 1, NOW), (Unstable, 100, 300)]), &gateway(&[(Watched, 150, NOW)])];
     assert_eq!(facts(&all), [(Unstable, 100, 300)]);
 }
+
+#[test]
+fn a_problem_goes_on_over_a_restart_of_all_gateways_although_one_that_does_not_know_it_returns_first() {
+    let first = gateway(&[(Watched, 1, 120), (Watched, 130, NOW)]);
+    let after = |began| {
+        gateway(&[(Watched, 1, 120), (FailingCalls, 100, 120), (Watched, 132, NOW), (FailingCalls, began, NOW)])
+    };
+
+    assert_eq!(facts(&[&first, &after(132)]), [(FailingCalls, 100, NOW)]);
+    assert_eq!(facts(&[&first, &after(138)]), [(FailingCalls, 100, 130), (FailingCalls, 138, NOW)]);
+}
