@@ -112,12 +112,13 @@ impl Witness {
     pub fn has_booked_during(&self, stop: &Incident) -> bool {
         let Range { start, end } = stop.span();
         let inner = start.saturating_add(TOLERANCE_MS)..end.saturating_sub(TOLERANCE_MS);
-        // Only a problem that has lasted no longer than the stop shows that its bookings fell into it.
+        // Only a problem that has lasted no longer than the stop shows that its bookings fell into it. The outage of a gateway
+        // may be longer: bookings in it show that travellers go around that gateway.
         let is_of_that_time = |one: &Incident| {
             let Range { start: began, end: ended } = one.span();
-            began.saturating_add(FOLLOWS_WITHIN_MS) >= start
-                && began < inner.end
-                && ended <= end.saturating_add(FOLLOWS_WITHIN_MS)
+            let is_no_longer =
+                began.saturating_add(FOLLOWS_WITHIN_MS) >= start && ended <= end.saturating_add(FOLLOWS_WITHIN_MS);
+            began < inner.end && ended > inner.start && (is_no_longer || one.kind == Kind::Gateway)
         };
 
         let mut incidents = self.incidents.values().flatten();

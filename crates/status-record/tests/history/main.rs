@@ -439,3 +439,13 @@ fn a_problem_goes_on_over_a_restart_of_all_gateways_although_one_that_does_not_k
     assert_eq!(facts(&[&first, &after(132)]), [(FailingCalls, 100, NOW)]);
     assert_eq!(facts(&[&first, &after(138)]), [(FailingCalls, 100, 130), (FailingCalls, 138, NOW)]);
 }
+
+#[test]
+fn the_stop_of_a_gateway_that_has_restarted_without_a_network_is_refuted_by_the_bookings_during_its_outage() {
+    let mut blind = page(&[(Stopped, 200, 230), (Watched, 200, NOW)], 0);
+    blind.ended[0].failed = 500;
+    let mut other = page(&[(Gateway, 100, 230), (Watched, 1, NOW)], 0);
+    other.ended[0].booked = true;
+
+    assert_eq!(facts(&[&of_page(blind), &of_page(other)]), [(Gateway, 100, 230)]);
+}
