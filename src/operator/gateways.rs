@@ -177,7 +177,7 @@ impl Record {
         self.is_missing = matches!(answer, StatusAnswer::Silent);
         match (answer, &mut self.replica) {
             (StatusAnswer::Page(page, clock_ms), replica) => {
-                replica.get_or_insert_default().take_latest(
+                replica.get_or_insert_with(|| Replica::of_gateway(&self.origin)).take_latest(
                     page,
                     clock_ms.unwrap_or(asked_ms),
                     asked_ms..=browser_ms(api),

@@ -18,6 +18,8 @@ pub struct Machines<'a> {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Replica {
+    /// The gateway's public origin, by which the records of the others name it.
+    pub(crate) origin: String,
     /// The latest page, with the entries of the earlier ones.
     page: Page,
     /// How far the gateway's clock is ahead of the browser's.
@@ -30,6 +32,10 @@ pub struct Replica {
 }
 
 impl Replica {
+    pub fn of_gateway(origin: &str) -> Self {
+        Self { origin: origin.to_owned(), ..Self::default() }
+    }
+
     /// Takes the latest page. The gateway's clock showed `clock_ms` at some time `during` the request.
     pub fn take_latest(&mut self, page: Page, clock_ms: u64, during: RangeInclusive<u64>) {
         // A clock that stands still is that of a copy, which a cache has kept.

@@ -13,6 +13,7 @@ pub(crate) const FINDS_ALL_WITHIN_MS: u64 = 12_000;
 const FOLLOWS_WITHIN_MS: u64 = 5_000;
 
 pub(crate) struct Witness {
+    origin: String,
     pub incidents: BTreeMap<Topic, Vec<Incident>>,
     pub runs: Vec<Run>,
     /// From when on none of its entries is missing; `None` if all have been loaded, or the rest will not come.
@@ -83,6 +84,7 @@ impl Witness {
 
         let run = |run: Incident| Run { span: run.span(), nodes: failover::sort::collect(run.subject) };
         Self {
+            origin: replica.origin.clone(),
             incidents,
             runs: runs.into_iter().map(run).collect(),
             complete_from: horizon.filter(|_| !replica.is_lost()),
@@ -161,9 +163,22 @@ impl Witness {
         if *kind == Kind::Stopped {
             silent.extend(self.misses_others_than(missed));
         }
+        if *kind == Kind::Gateway && subject.contains(&self.origin) {
+            // It cannot tell whether others reach it. But one that it does not reach either may be the one that is cut off.
+            silent.extend(self.misses_other_gateway().gaps(0..OPEN).iter());
+        }
 
         let attentive = self.attentive.iter().chain(self.attentive_now.iter().filter(|_| is_lasting));
         attentive.collect::<Spans>().without(&silent.into_iter().collect())
+    }
+
+    /// Returns about when it has recorded the outage of another gateway.
+    fn misses_other_gateway(&self) -> Spans {
+        let outages = self.incidents.values().flatten().filter(|one| one.kind == Kind::Gateway);
+        let of_others = outages.filter(|one| !one.subject.contains(&self.origin)).map(Incident::span);
+        of_others
+            .map(|span| span.start.saturating_sub(FOLLOWS_WITHIN_MS)..span.end.saturating_add(FOLLOWS_WITHIN_MS))
+            .collect()
     }
 
     /// Returns when it has not reached a running node other than these. It may then have overlooked a stop that only that node reported.

@@ -449,3 +449,27 @@ fn the_stop_of_a_gateway_that_has_restarted_without_a_network_is_refuted_by_the_
 
     assert_eq!(facts(&[&of_page(blind), &of_page(other)]), [(Gateway, 100, 230)]);
 }
+
+/// Regression test: a firewall had closed a gateway's port for an hour, and the incident vanished when it was opened again.
+#[test]
+fn a_gateway_refutes_its_own_outage_only_if_it_has_missed_another_one_too() {
+    let record = |origin: &str, missed: Option<(&str, u64)>| {
+        let mut page = page(&[(Watched, 1, NOW)], 0);
+        page.ended.extend(missed.map(|(other, began)| Entry {
+            kind: Gateway,
+            gateway: Some(other.into()),
+            began: began * 1_000,
+            ended: Some(200_000),
+            ..Entry::default()
+        }));
+
+        let mut replica = Replica::of_gateway(origin);
+        load(&mut replica, page, NOW, 0);
+        replica
+    };
+    let accusing = record("a", Some(("b", 100)));
+
+    assert_eq!(facts(&[&accusing, &record("b", None)]), [(Gateway, 100, 200)]);
+    assert_eq!(facts(&[&accusing, &record("b", Some(("a", 103)))]), []);
+    assert_eq!(facts(&[&accusing, &record("b", None), &record("c", None)]), []);
+}
