@@ -163,6 +163,15 @@ impl History {
         }
     }
 
+    /// Returns whether a stop may have been a little too short for the gateways, which have seen a node fail at its beginning.
+    fn may_have_overlooked(&self, stop: &Incident) -> bool {
+        let is_cause = |one: &Incident| {
+            let is_shared = one.source == Source::Gateways;
+            is_shared && one.kind.keeps_node_from_serving() && one.began.abs_diff(stop.began) <= TOLERANCE_MS
+        };
+        stop.lasted_ms(OPEN) <= 2 * TOLERANCE_MS && self.incidents.iter().any(is_cause)
+    }
+
     /// Returns whether the gateways, which have no such incident, know better than the browser.
     fn refutes(&self, own: &Incident, gateway_outages: &Spans) -> bool {
         if own.is_open() || !own.note.is_empty() {
@@ -176,6 +185,7 @@ impl History {
             Kind::Misconfigured | Kind::FailingCalls | Kind::Maintenance => false,
             // Gateways that are parted along with the nodes each see only one side.
             Kind::CutOff | Kind::LinkCut if gateway_outages.overlaps(own.span()) => false,
+            Kind::Stopped if self.may_have_overlooked(own) => false,
             Kind::Unwatched => self.began().is_some_and(|began| began <= own.span().end),
             _ => self.watched.covers(own.span()) && own.subject.iter().all(was_watched),
         }

@@ -162,3 +162,12 @@ fn nothing_is_said_of_bookings_for_a_time_in_which_every_node_was_away_or_failed
         assert_eq!(all.iter().find(|one| one.began == 100_000).map(|one| one.impact), Some(impact));
     }
 }
+
+/// Regression test: an election of 3.6 s was alerted, and then vanished from the list.
+#[test]
+fn a_short_stop_stays_if_the_gateways_have_seen_a_node_fail_at_its_beginning() {
+    let shared = history(&[&gateway(&[(Watched, 1, NOW), (Down, 100, 200)])]);
+    let stays = |began, ended| shared.with_browser(&[own((Stopped, began, ended), "")]).incidents.len() == 2;
+
+    assert_eq!([stays(101, 105), stays(101, 110), stays(150, 154)], [true, false, false]);
+}
