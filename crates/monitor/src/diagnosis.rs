@@ -362,6 +362,11 @@ impl<'a> Diagnosis<'a> {
         links
     }
 
+    /// Returns whether both ends of a link have given their reports.
+    pub fn have_reported(&self, (one, other): (usize, usize)) -> bool {
+        [one, other].iter().all(|node| self.nodes.get(*node).is_some_and(|node| node.report().is_some()))
+    }
+
     /// Returns whether one end of a link gives no report although it is in service, and the other has not reached it either.
     pub fn hides_link(&self, (one, other): (usize, usize)) -> bool {
         let is_silent = |node: usize| self.nodes[node].report().is_none() && !self.nodes[node].is_planned();

@@ -360,3 +360,17 @@ fn after_a_sleep_that_only_the_calendar_shows_nothing_is_promised_until_the_node
         assert_eq!(summary(&page), (Bookings::Yes, Some(1), vec![]));
     }
 }
+
+#[test]
+fn a_cut_that_was_mended_while_the_page_was_hidden_ends_with_the_first_reports() {
+    for (defects, problems) in [(vec![], vec![]), (vec![(1, CutFrom(2))], vec![Key::Link(1, 2)])] {
+        let mut page = with(&[(1, CutFrom(2))]);
+        page.sight = Sight::Paused;
+        page.cluster.defects = defects;
+        page.pass(30);
+        page.sight = Sight::Clear;
+        page.pass(5);
+
+        assert_eq!(summary(&page).2, problems);
+    }
+}
