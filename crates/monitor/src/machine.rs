@@ -7,8 +7,8 @@ use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::policy::{
     ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CALENDAR_LEAP, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR,
-    FAILURES_SHOW_WITHIN, FIRST_LOOK, LOSS_SHOWS_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR, RECONNECTS_WITHIN,
-    RECORD_ARRIVES_WITHIN, STABLE_AFTER,
+    FAILURES_SHOW_WITHIN, FIRST_LOOK, LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR,
+    RECONNECTS_WITHIN, RECORD_ARRIVES_WITHIN, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
@@ -181,7 +181,7 @@ impl Monitor {
 
         let stop = match self.stop(&diagnosis) {
             _ if self.proof(&diagnosis).is_some() => Finding::Absent,
-            Finding::Certain(_) if self.awaits_record(&diagnosis) => Finding::Unknown,
+            Finding::Certain(_) if self.awaits_proof(&diagnosis) => Finding::Unknown,
             finding => finding,
         };
         if stop != Finding::Absent || now.since(self.sighted) >= FIRST_LOOK || self.tracks.stopped.is_found() {
@@ -236,10 +236,16 @@ impl Monitor {
         diagnosis.stop(|node| self.tracks.nodes[node].serves_observer() || serves_reads(&self.evidence[node]))
     }
 
-    /// Returns whether the gateways may be about to disprove a stop that a page infers only from the silence of nodes.
-    fn awaits_record(&self, diagnosis: &Diagnosis<'_>) -> bool {
-        let has_no_stop_on_record = self.tracks.by_gateways.is_some() && !self.tracks.experience.is_success_outdated;
-        has_no_stop_on_record && !diagnosis.reports_quorum() && self.has_lost_node_within(RECORD_ARRIVES_WITHIN)
+    /// Returns whether a booking may be about to disprove a stop that is inferred only from the silence of nodes.
+    fn awaits_proof(&self, diagnosis: &Diagnosis<'_>) -> bool {
+        let experience = &self.tracks.experience;
+        if diagnosis.reports_quorum() || experience.is_success_outdated {
+            return false;
+        }
+        if self.tracks.by_gateways.is_some() {
+            return self.has_lost_node_within(RECORD_ARRIVES_WITHIN);
+        }
+        experience.succeeded_at.is_some_and(|at| self.handled.since(at) < NEXT_BOOKING_WITHIN)
     }
 
     fn has_lost_node_within(&self, time: Duration) -> bool {

@@ -59,6 +59,8 @@ pub const ELECTS_WITHIN: Duration = secs(5);
 pub const LOSS_SHOWS_WITHIN: Duration = secs(3);
 /// A page hears within this time of a booking that has succeeded after a node was lost.
 pub const RECORD_ARRIVES_WITHIN: Duration = secs(5);
+/// While people book, a gateway sees the next booking succeed within this time.
+pub const NEXT_BOOKING_WITHIN: Duration = secs(2);
 /// For this time, another gateway may still be heard to reach a node that has died.
 pub const NEWS_TAKES: Duration = secs(5);
 /// A peer's test says something about a change only if it ended this much later.

@@ -204,7 +204,7 @@ fn without_a_gateway_failing_reports_are_a_stop_only_if_the_reads_of_the_page_fa
 
 /// Regression test: the page alerted of a stop before it had read the record again.
 #[test]
-fn a_page_infers_no_stop_from_silent_nodes_while_a_gateway_sees_bookings_succeed() {
+fn no_stop_is_inferred_from_silent_nodes_while_a_gateway_sees_bookings_succeed() {
     for phase in 0..10 {
         let mut page = after(0, &[]);
         page.cluster.is_terse = true;
@@ -215,7 +215,9 @@ fn a_page_infers_no_stop_from_silent_nodes_while_a_gateway_sees_bookings_succeed
         page.cluster.defects.extend([(1, Killed), (2, Hidden)]);
         for second in 0..30 {
             page.pass(1);
-            assert_ne!(page.status().bookings, Bookings::No, "{second} s after {phase} s");
+            for status in [page.status(), page.gateways[0].status()] {
+                assert_ne!(status.bookings, Bookings::No, "{second} s after {phase} s");
+            }
         }
     }
 }
