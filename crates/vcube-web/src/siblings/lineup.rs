@@ -122,6 +122,20 @@ impl Lineup {
         }
     }
 
+    /// Returns the positions at which both lists seem to have the same machine, where [`Self::compare`] cannot tell. A gateway
+    /// that has restarted beside a dead node does not know its id.
+    pub fn matching_positions(&self, other: &Self) -> Vec<usize> {
+        let other_ids = other.known_ids();
+        let same: Vec<usize> =
+            self.known_ids().into_iter().filter(|id| other_ids.contains(id)).map(|id| id.0).collect();
+        let is_dead = |position: usize| !same.is_empty() && self.misses(position) && other.misses(position);
+        (0..self.ranks.len()).filter(|position| same.contains(position) || is_dead(*position)).collect()
+    }
+
+    fn misses(&self, position: usize) -> bool {
+        self.keys.get(position).is_some_and(|key| !self.answering.contains(key))
+    }
+
     /// Returns the ids with their positions. If two addresses report the same, as behind a load balancer, none says anything.
     fn known_ids(&self) -> Vec<(usize, &String)> {
         let ids = self.ids.iter().enumerate();
@@ -198,6 +212,23 @@ mod tests {
         for (index, (other, expected)) in cases.into_iter().enumerate() {
             assert_eq!(own.compare_machines(&other), expected, "case {index}");
         }
+    }
+
+    #[test]
+    fn a_node_without_an_id_seems_to_be_the_same_machine_only_while_neither_gateway_reaches_it() {
+        let with_keys = |nodes: &str| {
+            let keys = nodes.split(' ').map(str::to_owned);
+            Lineup {
+                keys: keys.clone().collect(),
+                answering: keys.filter(|key| key.contains('=')).collect(),
+                ..lineup(nodes)
+            }
+        };
+        let restarted = with_keys("own=1 b=2 c");
+
+        assert_eq!(restarted.matching_positions(&with_keys("a=1 b=2 own")), [0, 1, 2]);
+        assert_eq!(restarted.matching_positions(&with_keys("a=1 b=2 new=4")), [0, 1]);
+        assert_eq!(restarted.matching_positions(&with_keys("a b own")), [0; 0]);
     }
 
     #[test]

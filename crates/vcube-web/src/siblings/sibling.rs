@@ -42,6 +42,8 @@ struct Known {
     clocks: Option<Heard>,
     /// Its keys, each with the address at which this gateway reaches that machine. They outlast its loss, as its pages do.
     keys: Vec<(String, NodeAddress)>,
+    /// The same for the nodes that seemed to match when the lists last could not be compared as a whole.
+    likely_keys: Vec<(String, NodeAddress)>,
     /// Its keys of the nodes that it reached when it was last checked.
     answering: Vec<String>,
 }
@@ -105,7 +107,7 @@ impl Sibling {
 
     /// Returns this gateway's address of the machine that the other one calls `key`, if both have the same nodes.
     pub fn address_of(&self, key: &str) -> Option<NodeAddress> {
-        locked(&self.known).keys.iter().find(|(known, _)| known == key).map(|(_, address)| address.clone())
+        locked(&self.known).address_of(key).cloned()
     }
 
     /// Returns whether it reached this node when it was last checked, possibly under another key.
@@ -128,12 +130,13 @@ impl Sibling {
         let bookings = Latest::deserialize(&body["bookings"]).ok();
         let clocks = Clocks::deserialize(&body["clocks"]).ok().and_then(|clocks| clocks.heard(began));
         let lineup = Lineup::deserialize(&body["own"]);
+        let matching = lineup.as_ref().map(|other| own.matching_positions(other)).unwrap_or_default();
         let (keys, answering) = lineup.map(|lineup| (lineup.keys, lineup.answering)).unwrap_or_default();
         let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
 
         locked(&self.known).record(result.ok(), bookings, began);
-        locked(&self.known).take_keys(keys, &addresses);
+        locked(&self.known).take_keys(keys, &addresses, &matching);
         locked(&self.known).answering = answering;
         if clocks.is_some() {
             locked(&self.known).clocks = clocks;
@@ -163,10 +166,14 @@ impl Sibling {
 }
 
 impl Known {
+    fn address_of(&self, key: &str) -> Option<&NodeAddress> {
+        self.keys.iter().chain(&self.likely_keys).find(|(known, _)| known == key).map(|(_, address)| address)
+    }
+
     /// Returns whether the other gateway means this node by a key.
     fn means(&self, key: &str, node: &Node) -> bool {
-        let is_alias = || self.keys.iter().any(|(alias, address)| alias == key && *address == node.upstream.address);
-        self.finding.nodes == Agreement::Same && (key == node.key || is_alias())
+        (self.finding.nodes == Agreement::Same && key == node.key)
+            || self.address_of(key) == Some(&node.upstream.address)
     }
 
     /// Records a check. A gateway that was up is lost after two failures in a row.
@@ -188,18 +195,26 @@ impl Known {
             bookings: (bookings, began),
             clocks: self.clocks,
             keys: std::mem::take(&mut self.keys),
+            likely_keys: std::mem::take(&mut self.likely_keys),
             ..Self::default()
         };
     }
 
-    /// Takes the `keys` that the last check has brought, if it has shown that they are those of the nodes at these `addresses`.
-    fn take_keys(&mut self, keys: Vec<String>, addresses: &[NodeAddress]) {
+    /// Takes the `keys` that the last check has brought, as far as they are those of the nodes at these `addresses`: all if the lists
+    /// are the same, and else those at the `matching` positions.
+    fn take_keys(&mut self, keys: Vec<String>, addresses: &[NodeAddress], matching: &[usize]) {
+        let pairs: Vec<_> = keys.into_iter().zip(addresses.iter().cloned()).collect();
         match self.finding.positions {
-            Agreement::Same if !keys.is_empty() => {
-                self.keys = keys.into_iter().zip(addresses.iter().cloned()).collect();
+            Agreement::OtherOrder | Agreement::OtherNodes => {
+                self.keys.clear();
+                self.likely_keys.clear();
             }
-            Agreement::OtherOrder | Agreement::OtherNodes => self.keys.clear(),
-            Agreement::Same | Agreement::Unknown => {}
+            _ if pairs.is_empty() => {}
+            Agreement::Same => {
+                self.keys = pairs;
+                self.likely_keys.clear();
+            }
+            Agreement::Unknown => self.likely_keys = matching.iter().filter_map(|at| pairs.get(*at).cloned()).collect(),
         }
     }
 }
@@ -319,7 +334,7 @@ mod tests {
         let address_after = |positions, keys: &str| {
             let finding = Finding { state: State::Up, nodes: Agreement::Same, positions };
             locked(&sibling.known).record(Some(finding), None, second(1));
-            locked(&sibling.known).take_keys(keys.split_whitespace().map(str::to_owned).collect(), &addresses);
+            locked(&sibling.known).take_keys(keys.split_whitespace().map(str::to_owned).collect(), &addresses, &[]);
             sibling.address_of("y").map(|address| address.to_string())
         };
 
@@ -328,6 +343,19 @@ mod tests {
             assert_eq!(address_after(Agreement::Same, "").as_deref(), Some("http://b"));
             assert_eq!(address_after(Agreement::Unknown, "y x").as_deref(), Some("http://b"));
             assert_eq!(address_after(differs, "y x"), None);
+        }
+    }
+
+    /// Regression test: after a restart beside a dead node, a gateway did not list the nodes of the other's pages.
+    #[test]
+    fn keys_that_are_only_likely_hold_until_the_next_comparison() {
+        let addresses = ["http://a", "http://b"].map(|address| NodeAddress::parse(address).unwrap());
+        let mut known = Known::default();
+        let cases = [(&["x", "y"][..], &[0, 1][..], true), (&[], &[], true), (&["x", "y"], &[0], false)];
+
+        for (keys, matching, is_known) in cases {
+            known.take_keys(keys.iter().map(|key| (*key).to_owned()).collect(), &addresses, matching);
+            assert_eq!(known.address_of("y"), is_known.then_some(&addresses[1]));
         }
     }
 
