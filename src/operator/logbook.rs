@@ -94,8 +94,10 @@ impl Recording {
 
         let is_resuming = self.recorder.is_none();
         let recorder = self.recorder.get_or_insert_with(|| Recorder::resume(open_ones(&all)));
-        let found = recorder.update(&moment);
+        let mut found = recorder.update(&moment);
         if is_resuming && let Some(gap) = unrecorded_time(&found, &all, now_ms) {
+            // A hidden tab checks the nodes only once a minute.
+            found.iter_mut().filter(|one| one.began >= gap.began).for_each(|one| one.is_beginning_unseen = true);
             changed.add(insert(&mut all, gap));
         }
         for incident in found {
