@@ -99,15 +99,19 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    /// Continues what a gateway had found when it ceased to watch `at` this time: whether bookings `were_failing`, and which nodes
-    /// it `blamed`. The end of a witness is no recovery.
-    pub fn resumed(at: Timestamp, were_failing: bool, blamed: impl IntoIterator<Item = usize>) -> Self {
-        let mut ledger = Self::default();
-        if were_failing {
-            ledger.streak = Streak::resumed(at);
-        }
-        blamed.into_iter().for_each(|node| ledger.adopt(node, Verdict { is_blamed: true, at }, at));
-        ledger
+    /// Continues bookings that were failing when an earlier run ended `at` this time, unless one has succeeded since.
+    pub fn resume_failures(&mut self, at: Timestamp) {
+        self.streak = Streak::resumed(at);
+    }
+
+    /// Goes on blaming a node that failed bookings then. The end of a witness is no recovery.
+    pub fn resume_blame(&mut self, node: usize, at: Timestamp) {
+        self.adopt(node, Verdict { is_blamed: true, at }, at);
+    }
+
+    /// Goes on blaming a node that failed travellers' reads then.
+    pub fn resume_failed_reads(&mut self, node: usize, at: Timestamp) {
+        self.reads.resume(node, at);
     }
 
     /// Returns what to tell the other gateways. A booking has last `succeeded_at` this time through this one.

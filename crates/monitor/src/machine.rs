@@ -68,6 +68,13 @@ impl Monitor {
         }
     }
 
+    /// Goes on distrusting a node that was unstable when an earlier monitor ended `at` this time.
+    pub fn resume_relapses(&mut self, node: usize, at: Timestamp) {
+        if let Some(tracks) = self.tracks.nodes.get_mut(node) {
+            tracks.expect_relapses(at);
+        }
+    }
+
     /// Takes what was observed. Call it every second even without observations, so that hold times pass and a sleep of the
     /// machine is noticed.
     pub fn handle(&mut self, observations: impl IntoIterator<Item = Observation>, now: Timestamp) {

@@ -34,6 +34,14 @@ impl FailedReads {
         failures.last = now;
     }
 
+    /// Continues the failures of an earlier run, whose record does not say of which kind they were.
+    pub fn resume(&mut self, node: usize, last: Timestamp) {
+        for read in [Read::Departures, Read::Seats] {
+            let first = last.saturating_sub(FAILING_FOR);
+            self.0.insert((node, read), InARow { count: FAILING_ATTEMPTS, unanswered: 0, first, last });
+        }
+    }
+
     pub fn serve(&mut self, node: usize, read: Read) {
         self.0.remove(&(node, read));
     }

@@ -16,6 +16,11 @@ pub struct Relapses {
 impl Relapses {
     pub const NONE: Self = Self { occurrences: 0, first: Timestamp::ZERO, changed: Timestamp::ZERO };
 
+    /// Returns those of a problem that was known to recur `at` this time.
+    pub const fn recurring(at: Timestamp) -> Self {
+        Self { occurrences: RECURS_FROM, first: at, changed: at }
+    }
+
     /// Counts an occurrence that has been seen `since` then.
     pub fn begin(&mut self, since: Timestamp, now: Timestamp) {
         if self.occurrences == 0 {

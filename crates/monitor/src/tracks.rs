@@ -232,6 +232,14 @@ impl NodeTracks {
         all.into_iter().fold(Relapses::NONE, Relapses::or_more_frequent)
     }
 
+    /// Expects its problems to return, because it is not known which has made it unstable. A lag is left out: behind a
+    /// limiter it cannot be seen, and so would be expected for ever.
+    pub fn expect_relapses(&mut self, since: Timestamp) {
+        for track in [&mut self.absent, &mut self.cut_off, &mut self.failing_calls, &mut self.slow] {
+            track.relapses = Relapses::recurring(since);
+        }
+    }
+
     /// Gives the node a clean slate.
     pub fn forget_relapses(&mut self) {
         self.all_mut().into_iter().for_each(|track| track.relapses = Relapses::NONE);

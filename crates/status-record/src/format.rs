@@ -123,7 +123,7 @@ impl Entry {
     }
 
     /// Returns whether its node has failed nothing but bookings.
-    pub fn is_of_bookings_alone(&self) -> bool {
+    pub(crate) fn is_of_bookings_alone(&self) -> bool {
         self.cause.as_deref() == Some(ONLY_BOOKINGS)
     }
 

@@ -10,6 +10,7 @@
 //! | `incident` | [`Incident`] and its [`Kind`] |
 //! | `positions` | where its machines are in a list |
 //! | `recorder` | turns the monitor's status into incidents, in a gateway and in a page |
+//! | `resumption` | what a restarted gateway continues of them |
 //! | `clock` | the time by which a gateway dates them |
 //! | `format` | `/status.json`, in which a gateway publishes them |
 //! | `replica` | what a browser has loaded of that |
@@ -28,6 +29,7 @@ mod positions;
 mod recorder;
 mod recurrence;
 mod replica;
+mod resumption;
 mod spans;
 mod witness;
 
@@ -39,4 +41,5 @@ pub use positions::Positions;
 pub use recorder::{Attempts, Moment, Recorder};
 pub use recurrence::listed;
 pub use replica::{Machines, Replica};
+pub use resumption::resume;
 pub use spans::{OPEN, Spans};

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use failover::Timestamp;
 use monitor::{Account, Ledger, Listed, Monitor, Observation, Status};
+use status_record::Kind;
 
 use crate::attempts::Attempts;
 use crate::configuration::NodeAddress;
@@ -51,13 +52,12 @@ impl Run {
 
     /// Continues what the run before had found, if that has ended a moment ago.
     fn resume(&mut self, record: &Record, nodes: &[Node], now: Timestamp) {
-        let positions = |addresses: Vec<String>| {
-            (0..nodes.len()).filter(move |node| addresses.contains(&nodes[*node].upstream.address.to_string()))
-        };
-        positions(record.addresses_in_maintenance(now)).for_each(|node| nodes[node].note_maintenance(true));
-
-        let blamed = positions(record.addresses_that_fail_bookings(now));
-        self.ledger = Ledger::resumed(record.watched_until(now), record.were_bookings_failing(now), blamed);
+        let addresses: Vec<String> = nodes.iter().map(|node| node.upstream.address.to_string()).collect();
+        let open = record.just_open(&addresses, now);
+        for node in open.iter().filter(|entry| entry.kind == Kind::Maintenance).flat_map(|entry| &entry.nodes) {
+            nodes[*node].note_maintenance(true);
+        }
+        (self.monitor, self.ledger) = status_record::resume(&open, record.watched_until(now), nodes.len(), now);
     }
 
     fn goes_on(&self, nodes: &[Node], now: Timestamp) -> bool {

@@ -93,19 +93,9 @@ impl Record {
         now.saturating_sub(Duration::from_millis(paused_ms))
     }
 
-    /// Returns whether bookings were failing when the last run ended, a moment ago.
-    pub fn were_bookings_failing(&self, now: Timestamp) -> bool {
-        locked(&self.content).was_just_open(Kind::FailingBookings, self.clock.ms(now))
-    }
-
-    /// Returns the addresses of the nodes that were in maintenance when the last run ended, a moment ago.
-    pub fn addresses_in_maintenance(&self, now: Timestamp) -> Vec<String> {
-        locked(&self.content).addresses_in_maintenance(self.clock.ms(now))
-    }
-
-    /// Returns the addresses of the nodes that failed bookings when the last run ended, a moment ago.
-    pub fn addresses_that_fail_bookings(&self, now: Timestamp) -> Vec<String> {
-        locked(&self.content).addresses_that_fail_bookings(self.clock.ms(now))
+    /// Returns what was open when the last run ended, if that was a moment ago. Its nodes are positions among these `addresses`.
+    pub fn just_open(&self, addresses: &[String], now: Timestamp) -> Vec<Entry> {
+        locked(&self.content).just_open(addresses, self.clock.ms(now))
     }
 
     /// Begins a time of watching the `nodes`, each with its key. What was open ends when it was last seen.
@@ -272,19 +262,15 @@ mod tests {
     }
 
     #[test]
-    fn bookings_were_failing_only_if_that_entry_was_open_within_the_last_minute() {
-        for (kind, at, were_failing) in
-            [(Kind::FailingBookings, 59, true), (Kind::FailingBookings, 60, false), (Kind::Stopped, 1, false)]
-        {
-            let record = record();
-            locked(&record.content).update(
-                vec![Entry { kind, ..Entry::default() }],
-                Vec::new(),
-                Attempts::default(),
-                BEGAN_MS,
-            );
-            assert_eq!(record.were_bookings_failing(second(at)), were_failing, "{kind:?} after {at} s");
-            assert_eq!(record.watched_until(second(at)), second(0));
-        }
+    fn what_was_open_is_continued_for_a_minute_and_stays_with_its_address() {
+        let record = record();
+        let open = vec![Entry { kind: Kind::Unstable, nodes: vec![1], ..Entry::default() }];
+        locked(&record.content).update(open, Vec::new(), Attempts::default(), BEGAN_MS);
+        let nodes = |address: &str, at| {
+            Vec::from_iter(record.just_open(&[address.into()], second(at)).into_iter().map(|entry| entry.nodes))
+        };
+
+        assert_eq!([nodes("b", 59), nodes("c", 59), nodes("b", 60)], [vec![vec![0]], vec![vec![]], vec![]]);
+        assert_eq!(record.watched_until(second(59)), second(0));
     }
 }

@@ -306,7 +306,8 @@ fn a_node_that_another_gateway_has_blamed_stays_so_until_it_has_served_ten_booki
 #[test]
 fn the_blame_of_an_earlier_run_yields_only_to_a_newer_verdict() {
     for (acquitted_at, blamed) in [(9, 1), (11, 0)] {
-        let mut ledger = Ledger::resumed(second(10), false, [0]);
+        let mut ledger = Ledger::default();
+        ledger.resume_blame(0, second(10));
         ledger.hear(&judging(false, acquitted_at), &Status::default(), second(20));
         assert_eq!(ledger.review(second(20)).failing_nodes.len(), blamed);
     }
@@ -389,7 +390,8 @@ fn a_busy_node_is_blamed_although_it_serves_many_bookings_until_the_other_gatewa
 #[test]
 fn failing_bookings_outlast_a_restart_of_the_gateway_unless_one_has_succeeded_while_it_was_away() {
     for (succeeded, are_failing) in [(9, true), (11, false)] {
-        let mut ledger = Ledger::resumed(second(10), true, []);
+        let mut ledger = Ledger::default();
+        ledger.resume_failures(second(10));
         ledger.hear_of_success(second(succeeded));
         assert_eq!(ledger.review(second(50)).failures.is_some(), are_failing);
     }
@@ -413,4 +415,17 @@ fn the_leader_is_not_blamed_when_a_follower_is_the_first_to_serve_after_all_have
         blamed_after(&mut ledger, &page, (at, at), &[(0, Outcome::Unavailable), (1, Outcome::Unavailable)]);
     }
     assert_eq!(blamed_after(&mut ledger, &page, (26, 26), &[(1, Outcome::Succeeded)]), [0; 0]);
+}
+
+#[test]
+fn a_node_that_failed_reads_before_a_restart_of_the_gateway_is_blamed_until_it_has_served_both_kinds() {
+    let page = after(0, &[]);
+    let mut ledger = Ledger::default();
+    ledger.resume_failed_reads(1, second(0));
+
+    let blamed = [Read::Departures, Read::Seats].map(|read| {
+        ledger.count_read(1, read, Outcome::Succeeded, page.status(), second(5));
+        blamed_after(&mut ledger, &page, (5, 5), &[]).len()
+    });
+    assert_eq!(blamed, [1, 0]);
 }

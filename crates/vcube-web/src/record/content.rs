@@ -141,33 +141,24 @@ impl Content {
         self.changed = Some(self.changed.map_or(from, |known| known.earlier(from)));
     }
 
-    pub fn was_just_open(&self, kind: Kind, now_ms: u64) -> bool {
-        self.just_open(kind, now_ms).next().is_some()
-    }
-
     pub fn watched_until(&self) -> u64 {
         self.head.watched_until
     }
 
-    /// Returns the entries of this kind that were open when the gateway last watched, if that was a moment ago.
-    fn just_open(&self, kind: Kind, now_ms: u64) -> impl Iterator<Item = &Entry> {
-        let is_recent = now_ms.abs_diff(self.head.watched_until) < MINUTE_MS;
-        self.head.open.iter().filter(move |entry| is_recent && entry.kind == kind)
-    }
+    /// Returns the entries that were open when the gateway last watched, if that was a moment ago. Their nodes are positions among
+    /// these `addresses`.
+    pub fn just_open(&self, addresses: &[String], now_ms: u64) -> Vec<Entry> {
+        if now_ms.abs_diff(self.head.watched_until) >= MINUTE_MS {
+            return Vec::new();
+        }
 
-    /// Returns the addresses of the nodes that were in maintenance a moment ago.
-    pub fn addresses_in_maintenance(&self, now_ms: u64) -> Vec<String> {
-        self.addresses_of(self.just_open(Kind::Maintenance, now_ms))
-    }
-
-    /// Returns the addresses of the nodes that failed bookings a moment ago.
-    pub fn addresses_that_fail_bookings(&self, now_ms: u64) -> Vec<String> {
-        self.addresses_of(self.just_open(Kind::FailingCalls, now_ms).filter(|entry| entry.is_of_bookings_alone()))
-    }
-
-    fn addresses_of<'a>(&self, entries: impl Iterator<Item = &'a Entry>) -> Vec<String> {
-        let machines = entries.flat_map(|entry| &entry.nodes).filter_map(|place| self.head.machines.get(*place));
-        machines.map(|machine| machine.address.clone()).collect()
+        let position = |place: &usize| {
+            let machine = self.head.machines.get(*place)?;
+            addresses.iter().position(|address| *address == machine.address)
+        };
+        let listed =
+            |entry: &Entry| Entry { nodes: entry.nodes.iter().filter_map(position).collect(), ..entry.clone() };
+        self.head.open.iter().map(listed).collect()
     }
 
     pub fn confirm_saved(&mut self, below: u64) {

@@ -1,0 +1,23 @@
+//! What a gateway takes from its own record when it begins another run. Its checks find most problems again within seconds, but not
+//! those that only travellers meet with, or that come and go.
+
+use failover::Timestamp;
+use monitor::{Ledger, Monitor};
+
+use crate::{Entry, Kind};
+
+/// Returns the monitor and the ledger for so many `nodes`. The entries were `open` when the last run `ended`, a moment ago.
+pub fn resume(open: &[Entry], ended: Timestamp, nodes: usize, now: Timestamp) -> (Monitor, Ledger) {
+    let mut monitor = Monitor::new(nodes, now);
+    let mut ledger = Ledger::default();
+    for entry in open {
+        match (entry.kind, &entry.nodes[..]) {
+            (Kind::FailingBookings, _) => ledger.resume_failures(ended),
+            (Kind::FailingCalls, &[node]) if entry.is_of_bookings_alone() => ledger.resume_blame(node, ended),
+            (Kind::FailingCalls, &[node]) if !entry.probed => ledger.resume_failed_reads(node, ended),
+            (Kind::Unstable, &[node]) => monitor.resume_relapses(node, ended),
+            _ => {}
+        }
+    }
+    (monitor, ledger)
+}
