@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 
 use crate::cluster::{Class, Defect, Effect};
-use crate::story::{Course, Fault, Story, stories, terse_stories};
+use crate::story::{Course, Fault, Story, stories, stories_with_mishaps, terse_stories};
 use crate::trial::tell;
 
 #[test]
@@ -18,11 +18,17 @@ fn the_monitor_is_true_with_a_backend_that_gives_no_reports() {
 }
 
 #[test]
+fn the_monitor_is_true_whatever_happens_to_a_gateway() {
+    check(stories_with_mishaps(), 1, 300);
+}
+
+#[test]
 #[ignore = "takes minutes: cargo xtask test --long"]
 fn the_monitor_is_true_in_a_hundred_thousand_stories() {
     std::thread::scope(|scope| {
-        for seed in 1..=4 {
+        for seed in 1..=2 {
             scope.spawn(move || check(stories(), seed, 25_000));
+            scope.spawn(move || check(stories_with_mishaps(), seed, 25_000));
         }
     });
 }
@@ -45,17 +51,7 @@ fn a_node_that_fails_half_of_its_checks_is_not_taken_to_fail_calls() {
     ];
 
     let seed = 18_023_498_811_609_712_605;
-    tell(&Story {
-        size: 3,
-        gateways: 0,
-        is_terse: false,
-        is_spread: false,
-        seed,
-        faults,
-        has_mistakes: false,
-        colleague_opens: None,
-    })
-    .expect("all holds");
+    tell(&Story { size: 3, seed, faults, ..Story::default() }).expect("all holds");
 }
 
 #[test]
@@ -71,17 +67,7 @@ fn a_node_that_returns_is_not_counted_on_before_it_has_served_a_call() {
     ];
 
     let seed = 5_763_639_413_479_542_815;
-    tell(&Story {
-        size: 3,
-        gateways: 0,
-        is_terse: false,
-        is_spread: false,
-        seed,
-        faults,
-        has_mistakes: false,
-        colleague_opens: None,
-    })
-    .expect("all holds");
+    tell(&Story { size: 3, seed, faults, ..Story::default() }).expect("all holds");
 }
 
 #[test]
@@ -91,17 +77,8 @@ fn stops_that_keep_returning_have_no_all_clear_because_some_are_too_short_for_an
     let faults = [3, 0, 1, 2].map(freezing).into();
 
     let seed = 551_322_516_505_062_804;
-    tell(&Story {
-        size: 4,
-        gateways: 1,
-        is_terse: true,
-        is_spread: false,
-        seed,
-        faults,
-        has_mistakes: true,
-        colleague_opens: None,
-    })
-    .expect("all holds");
+    tell(&Story { size: 4, gateways: 1, is_terse: true, seed, faults, has_mistakes: true, ..Story::default() })
+        .expect("all holds");
 }
 
 #[test]
@@ -113,17 +90,7 @@ fn bookings_have_not_resumed_when_one_node_returns_just_as_another_freezes() {
     ];
 
     let seed = 13_584_276_948_874_553_530;
-    tell(&Story {
-        size: 3,
-        gateways: 0,
-        is_terse: true,
-        is_spread: false,
-        seed,
-        faults,
-        has_mistakes: false,
-        colleague_opens: None,
-    })
-    .expect("all holds");
+    tell(&Story { size: 3, is_terse: true, seed, faults, ..Story::default() }).expect("all holds");
 }
 
 #[test]
@@ -133,17 +100,7 @@ fn a_node_that_changes_between_unreachable_and_down_is_not_told_as_the_same_twic
     faults.push(hidden(1, Course::Lasting));
     faults.push(Fault { node: 1, defect: Defect::Killed, begins: 30, course: Course::Recurring { on: 9, off: 6 } });
 
-    tell(&Story {
-        size: 5,
-        gateways: 3,
-        is_terse: false,
-        is_spread: true,
-        seed: 0,
-        faults,
-        has_mistakes: false,
-        colleague_opens: None,
-    })
-    .expect("all holds");
+    tell(&Story { size: 5, gateways: 3, is_spread: true, faults, ..Story::default() }).expect("all holds");
 }
 
 fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {

@@ -1,7 +1,7 @@
 //! A gateway in virtual time: the real monitor, ledger and recorder. Its clock is right; what a wrong one does to the record is
 //! a property of `vcube-web`.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use failover::{Duration, FailureReason, HealthReport, Timestamp};
 use monitor::{Account, Attempt, Ledger, Monitor, NodeFacts, Observation, Outcome, Reply, SILENT_FOR, Status};
@@ -22,8 +22,18 @@ pub fn keys(cluster: &Cluster) -> Vec<String> {
     cluster.nodes().map(|node| node.to_string()).collect()
 }
 
+pub fn origin(gateway: usize) -> String {
+    format!("http://gateway-{gateway}")
+}
+
 pub struct Gateway {
     number: usize,
+    pub is_running: bool,
+    /// It hears none of the gateways, not even itself.
+    pub is_deaf: bool,
+    /// Since when each of the others has not answered.
+    lost: BTreeMap<usize, Timestamp>,
+    reviewed: Timestamp,
     monitor: Monitor,
     ledger: Ledger,
     recorder: Recorder,
@@ -56,6 +66,10 @@ impl Gateway {
     pub fn start(number: usize, cluster: &Cluster, now: Timestamp) -> Self {
         Self {
             number,
+            is_running: true,
+            is_deaf: false,
+            lost: BTreeMap::new(),
+            reviewed: now,
             monitor: Monitor::new(cluster.nodes().len(), now),
             ledger: Ledger::default(),
             recorder: Recorder::new(calendar_ms(now)),
@@ -65,6 +79,23 @@ impl Gateway {
             booked_at: None,
             ended: Vec::new(),
         }
+    }
+
+    /// Begins another run. It keeps its record, and continues what that had open less than a minute ago.
+    pub fn restart(&mut self, cluster: &Cluster, now: Timestamp) {
+        let open = if now.since(self.reviewed) < 60 * SECOND { self.publish(&keys(cluster)).open } else { Vec::new() };
+        let (monitor, ledger) = status_record::resume(&open, self.reviewed, cluster.nodes().len(), now);
+
+        let ended = Some(calendar_ms(self.reviewed) + 1);
+        self.ended.extend(self.recorder.open().map(|one| Incident { ended, ..one.clone() }));
+        *self = Self {
+            monitor,
+            ledger,
+            recorder: Recorder::new(calendar_ms(now) + 2),
+            clients: std::mem::take(&mut self.clients),
+            ended: std::mem::take(&mut self.ended),
+            ..Self::start(self.number, cluster, now)
+        };
     }
 
     pub fn status(&self) -> &Status {
@@ -114,17 +145,22 @@ impl Gateway {
     /// Moves the attempts at each node to the gateway through which pages reach it.
     pub fn spread_attempts(all: &mut [Self], cluster: &Cluster) {
         for attempt @ (_, node, _) in std::mem::take(&mut all[0].attempts) {
-            let own = node % all.len();
-            let gateway = if cluster.has(node, Defect::HiddenFrom(own)) { 0 } else { own };
-            all[gateway].attempts.push(attempt);
+            let running = || (node..node + all.len()).map(|next| next % all.len()).filter(|next| all[*next].is_running);
+            let gateway = running().min_by_key(|gateway| cluster.has(node, Defect::HiddenFrom(*gateway)));
+            all[gateway.expect("a gateway that runs")].attempts.push(attempt);
         }
     }
 
-    /// Lets each hear which nodes the others reach.
-    pub fn compare_nodes(all: &mut [Self], cluster: &Cluster) {
+    /// Lets each hear which of the others run, and which nodes those reach.
+    pub fn compare_nodes(all: &mut [Self], cluster: &Cluster, now: Timestamp) {
         for node in cluster.nodes() {
-            let is_reached = all.iter().any(|gateway| gateway.nodes[node].facts.is_up() == Some(true));
-            all.iter_mut().for_each(|gateway| gateway.nodes[node].is_reached_elsewhere = is_reached);
+            let is_reached = all.iter().any(|one| one.is_running && one.nodes[node].facts.is_up() == Some(true));
+            all.iter_mut().for_each(|one| one.nodes[node].is_reached_elsewhere = is_reached && !one.is_deaf);
+        }
+
+        let dead: Vec<usize> = all.iter().filter(|one| !one.is_running).map(|one| one.number).collect();
+        for gateway in all {
+            gateway.lost = dead.iter().map(|other| (*other, gateway.lost.get(other).copied().unwrap_or(now))).collect();
         }
     }
 
@@ -149,8 +185,11 @@ impl Gateway {
         }
     }
 
-    /// Takes what has ended by `now`, and the `accounts` of the gateways that it hears.
+    /// Takes what has ended by `now`, and the `accounts` of the gateways that run.
     pub fn review(&mut self, cluster: &Cluster, accounts: &[Account], now: Timestamp) {
+        let accounts = if self.is_deaf { &[] } else { accounts };
+        self.reviewed = now;
+
         let ended: Vec<_> =
             self.attempts.extract_if(.., |(at, ..)| *at <= now).map(|(_, node, one)| (node, one)).collect();
         let failed = ended.iter().filter(|(_, attempt)| attempt.outcome != Outcome::Succeeded).count();
@@ -177,10 +216,15 @@ impl Gateway {
 
     fn record(&mut self, keys: &[String], attempts: Attempts, now: Timestamp) {
         let run = Incident::new(Kind::Watched, keys.to_vec(), calendar_ms(now));
+        let mut conditions = vec![Incident { clock: Some(Agreement::Agreed), ..run }];
+        for (other, since) in &self.lost {
+            conditions.extend(Incident::of_lost_gateway(&origin(*other), calendar_ms(*since), calendar_ms(now)));
+        }
+
         let changed = self.recorder.update(&Moment {
             status: self.monitor.status(),
             keys,
-            conditions: vec![Incident { clock: Some(Agreement::Agreed), ..run }],
+            conditions,
             is_undecided: &|_| false,
             is_simulated: &|_| false,
             attempts: Some(attempts),

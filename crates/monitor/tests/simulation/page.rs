@@ -1,6 +1,8 @@
 //! An administrator's page in virtual time: the real failover, monitor, schedule, notifier and merge. It moves the cluster and the
 //! gateways along.
 
+use std::collections::BTreeMap;
+
 use failover::{
     Action, Answer, AttemptId, CallId, CallResult, CallSpec, Duration, Event, Failover, NodeUrl, Policy, Timestamp,
 };
@@ -12,7 +14,7 @@ use status_record::{History, Machines, Replica};
 
 use crate::cluster::{Cluster, Effect, Request};
 use crate::dice::luck;
-use crate::gateway::{Gateway, calendar_ms, keys};
+use crate::gateway::{Gateway, calendar_ms, keys, origin};
 
 pub const SECOND: Duration = Duration::from_secs(1);
 
@@ -53,6 +55,7 @@ pub struct Page {
     /// All that the schedule has asked for.
     pub tasks: Vec<Task>,
     pub schedule: Schedule,
+    replicas: BTreeMap<usize, Replica>,
     monitor: Monitor,
     notifier: Notifier,
     arriving: Vec<(Timestamp, Event)>,
@@ -88,6 +91,7 @@ impl Page {
             demand: Demand { every: Some(10 * SECOND), focus: vec![Focus::Nodes], ..Demand::default() },
             tasks: Vec::new(),
             schedule: Schedule::default(),
+            replicas: BTreeMap::new(),
             monitor: Monitor::new(urls.len(), now),
             notifier: Notifier::new(None, now),
             arriving: Vec::new(),
@@ -217,9 +221,9 @@ impl Page {
             Gateway::spread_attempts(&mut self.gateways, &self.cluster);
         }
 
-        Gateway::compare_nodes(&mut self.gateways, &self.cluster);
-        let accounts: Vec<_> = self.gateways.iter().map(Gateway::account).collect();
-        for gateway in &mut self.gateways {
+        Gateway::compare_nodes(&mut self.gateways, &self.cluster, self.now);
+        let accounts: Vec<_> = self.gateways.iter().filter(|one| one.is_running).map(Gateway::account).collect();
+        for gateway in self.gateways.iter_mut().filter(|one| one.is_running) {
             gateway.check(&self.cluster, self.now);
             gateway.review(&self.cluster, &accounts, self.now + SECOND / 4);
             gateway.review(&self.cluster, &accounts, self.now + SECOND);
@@ -229,14 +233,18 @@ impl Page {
     pub fn read_records(&mut self) {
         let keys = keys(&self.cluster);
         let now_ms = calendar_ms(self.now);
-        let mut replicas = vec![Replica::default(); self.gateways.len()];
-        for (replica, gateway) in replicas.iter_mut().zip(&self.gateways) {
-            replica.take_latest(gateway.publish(&keys), now_ms, now_ms..=now_ms);
+        for (number, gateway) in self.gateways.iter().enumerate() {
+            if gateway.is_running {
+                let replica = self.replicas.entry(number).or_insert_with(|| Replica::of_gateway(&origin(number)));
+                replica.take_latest(gateway.publish(&keys), now_ms, now_ms..=now_ms);
+            } else if let Some(replica) = self.replicas.get_mut(&number) {
+                replica.lose();
+            }
         }
 
         let machines = Machines { ids: &keys, keys: &[], find_former: &|_| None };
-        self.history = History::of(&Vec::from_iter(&replicas), &machines);
-        let last_booking = replicas.iter().filter_map(Replica::last_booking).max();
+        self.history = History::of(&Vec::from_iter(self.replicas.values()), &machines);
+        let last_booking = self.replicas.values().filter_map(Replica::last_booking).max();
         self.monitor.handle(self.history.observations(&keys, last_booking, now_ms, self.now), self.now);
     }
 

@@ -420,3 +420,22 @@ fn a_page_that_opens_raises_no_alert_for_a_node_that_has_failed_bookings_before(
 
     assert_eq!((problems(&page), page.alerts.len()), (vec![Key::FailingCalls(0)], 0));
 }
+
+#[test]
+fn a_node_stays_unstable_over_a_restart_of_the_gateway_for_as_long_as_it_goes_on_failing() {
+    let mut page = after(0, &[]);
+    for crash in 1..=6 {
+        page.cluster.defects = vec![(2, Killed)];
+        page.pass(10);
+        page.cluster.defects.clear();
+        page.pass(20);
+        if crash == 3 {
+            page.gateways[0].restart(&page.cluster, page.now);
+        }
+        page.pass(20);
+    }
+    page.pass(120);
+
+    let listed = status_record::listed(&page.history.incidents);
+    assert_eq!(Vec::from_iter(listed.iter().map(|one| (one.kind, one.is_open()))), [(Kind::Unstable, false)]);
+}

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 
 use crate::cluster::{Class, Defect, Effect};
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Story {
     pub size: usize,
     pub gateways: usize,
@@ -19,6 +19,18 @@ pub struct Story {
     pub has_mistakes: bool,
     /// The second at which a colleague opens a second page, if one does.
     pub colleague_opens: Option<u64>,
+    /// What happens to the gateways, from which second on, and how that goes on.
+    pub mishap: Option<(Mishap, u64, Course)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mishap {
+    /// The gateway with this number does not run.
+    Dead(usize),
+    /// It hears none of the others.
+    Deaf(usize),
+    /// All are restarted when it begins.
+    Redeployed,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,6 +54,18 @@ pub enum Course {
     },
 }
 
+impl Course {
+    /// Returns whether something is so in this `second` that `begins` in another.
+    pub fn is_active(self, begins: u64, second: u64) -> bool {
+        let Some(age) = second.checked_sub(begins) else { return false };
+        match self {
+            Self::Lasting => true,
+            Self::Passing(lasts) => age < lasts,
+            Self::Recurring { on, off } => age % (on + off) < on,
+        }
+    }
+}
+
 impl Story {
     /// Returns whether it has faults of different kinds or courses, of which one may hide or imitate another for a while.
     pub fn is_tangled(&self) -> bool {
@@ -52,12 +76,7 @@ impl Story {
 
 impl Fault {
     pub fn is_active(&self, second: u64) -> bool {
-        let Some(age) = second.checked_sub(self.begins) else { return false };
-        match self.course {
-            Course::Lasting => true,
-            Course::Passing(lasts) => age < lasts,
-            Course::Recurring { on, off } => age % (on + off) < on,
-        }
+        self.course.is_active(self.begins, second)
     }
 
     fn recurs(&self) -> bool {
@@ -133,7 +152,17 @@ pub fn stories() -> impl Strategy<Value = Story> {
                 |fault: &Fault| matches!(fault.defect, Defect::Requests(Class::Calls, Effect::Refuse, _));
             let colleague_opens = colleague_opens.filter(|_| !faults.iter().any(refuses_calls));
             let is_spread = gateways > 1 && seed.is_multiple_of(2);
-            Story { size, gateways, is_terse: false, is_spread, seed, faults, has_mistakes, colleague_opens }
+            Story {
+                size,
+                gateways,
+                is_terse: false,
+                is_spread,
+                seed,
+                faults,
+                has_mistakes,
+                colleague_opens,
+                mishap: None,
+            }
         })
     })
 }
@@ -150,6 +179,21 @@ pub fn terse_stories() -> impl Strategy<Value = Story> {
             };
         }
         Story { is_terse: true, ..story }
+    })
+}
+
+/// Stories in which something happens to the gateways too. Travellers use all that run.
+pub fn stories_with_mishaps() -> impl Strategy<Value = Story> {
+    let with_gateways = stories().prop_filter("no gateway", |story| story.gateways > 0);
+    let course = prop_oneof![Just(Course::Lasting), (1..90_u64).prop_map(Course::Passing)];
+    (with_gateways, 0..3_usize, 0..3, 0..120_u64, course).prop_map(|(story, gateway, kind, begins, course)| {
+        let mishap = match kind {
+            _ if story.gateways == 1 => Mishap::Redeployed,
+            0 => Mishap::Dead(gateway % story.gateways),
+            1 => Mishap::Deaf(gateway % story.gateways),
+            _ => Mishap::Redeployed,
+        };
+        Story { is_spread: story.gateways > 1, mishap: Some((mishap, begins, course)), ..story }
     })
 }
 

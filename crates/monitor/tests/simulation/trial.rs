@@ -2,7 +2,7 @@
 //!
 //! 1. What is said about bookings is true.
 //! 2. What is called spare can be stopped, also in the further course of a fault that recurs.
-//! 3. No node is blamed that has no fault, and a lasting problem has one alert and one all-clear.
+//! 3. No node is blamed that has no fault, and a lasting problem has one incident, one alert and one all-clear.
 //! 4. The first remedy makes nothing worse, and all of them restore bookings.
 //! 5. Without a fault there is no incident, no alert and no doubt.
 //! 6. The record has a stop of bookings only when there was one.
@@ -12,11 +12,12 @@ use std::collections::{BTreeSet, VecDeque};
 use failover::Timestamp;
 use monitor::{Advice, Bookings, Key, Remedy, Status};
 use proptest::prelude::*;
+use status_record::{Incident, Kind};
 
 use crate::cluster::{Class, Cluster, Defect, Effect, LUCKY, UNLUCKY};
 use crate::gateway::{Gateway, calendar_ms};
 use crate::page::Page;
-use crate::story::{Course, Fault, Story};
+use crate::story::{Course, Fault, Mishap, Story};
 
 /// A statement may be this many seconds old: two rounds of a calm page, and the hold times.
 const SETTLES_WITHIN: u64 = 35;
@@ -42,6 +43,7 @@ struct Trial<'a> {
     story: &'a Story,
     /// Those that have not been repaired.
     faults: Vec<Fault>,
+    mishap: Option<(Mishap, u64, Course)>,
     page: Page,
     colleague: Option<Page>,
     began: Timestamp,
@@ -75,6 +77,7 @@ pub fn tell(story: &Story) -> Verdict {
     }
 
     trial.stops_are_recorded_as_they_were()?;
+    trial.a_lasting_fault_is_one_incident()?;
     trial.the_remedies_restore_bookings()?;
     trial.all_ends_are_told()
 }
@@ -90,6 +93,7 @@ impl<'a> Trial<'a> {
         Self {
             story,
             faults: story.faults.clone(),
+            mishap: story.mishap,
             began: page.now,
             page,
             colleague: None,
@@ -107,6 +111,8 @@ impl<'a> Trial<'a> {
     fn pass(&mut self, seconds: u64) {
         for _ in 0..seconds {
             let second = self.second();
+            self.afflict_gateways();
+
             let Page { cluster, gateways, now, .. } = &mut self.page;
             let active = self.faults.iter().filter(|fault| fault.is_active(second));
             let defects: Vec<_> = active.map(|fault| (fault.node, fault.defect)).collect();
@@ -130,6 +136,23 @@ impl<'a> Trial<'a> {
                 colleague.pass_beside(&mut self.page);
             }
             self.note_unstable_nodes();
+        }
+    }
+
+    fn afflict_gateways(&mut self) {
+        let second = self.second();
+        let present = self.mishap.filter(|(_, begins, course)| course.is_active(*begins, second));
+        let is_redeployed = matches!(present, Some((Mishap::Redeployed, begins, _)) if begins == second);
+        let mishap = present.map(|(mishap, ..)| mishap);
+
+        let Page { cluster, gateways, now, .. } = &mut self.page;
+        for (number, gateway) in gateways.iter_mut().enumerate() {
+            let runs = mishap != Some(Mishap::Dead(number));
+            if is_redeployed || (runs && !gateway.is_running) {
+                gateway.restart(cluster, *now);
+            }
+            gateway.is_running = runs;
+            gateway.is_deaf = mishap == Some(Mishap::Deaf(number));
         }
     }
 
@@ -159,7 +182,10 @@ impl<'a> Trial<'a> {
 
     /// Returns the second at which every fault has shown its course to every page.
     fn settles_at(&self) -> u64 {
-        let watched_from = self.story.colleague_opens.unwrap_or(0);
+        self.settles_from(self.story.colleague_opens.unwrap_or(0))
+    }
+
+    fn settles_from(&self, watched_from: u64) -> u64 {
         let shown_at = |fault: &Fault| match fault.course {
             Course::Lasting => fault.begins.max(watched_from),
             Course::Passing(lasts) => (fault.begins + lasts).max(watched_from),
@@ -208,11 +234,12 @@ impl<'a> Trial<'a> {
         cluster
     }
 
-    /// Returns the pages, and the gateway through which all people book, if there is one.
+    /// Returns the pages, and the gateway through which all people book, if there is one and it has not just been restarted.
     fn observers(&self) -> impl Iterator<Item = (&'static str, &Status)> {
         let colleague = self.colleague.as_ref().map(|page| ("colleague", page.status()));
-        let gateway =
-            self.page.gateways.first().filter(|_| !self.story.is_spread).map(|first| ("gateway", first.status()));
+        let is_relearning = |(_, at, _): (Mishap, u64, Course)| (at..self.settles_from(at)).contains(&self.second());
+        let has_full_view = !self.story.is_spread && !self.story.mishap.is_some_and(is_relearning);
+        let gateway = self.page.gateways.first().filter(|_| has_full_view).map(|first| ("gateway", first.status()));
         [("page", self.page.status())].into_iter().chain(colleague).chain(gateway)
     }
 
@@ -321,7 +348,7 @@ impl<'a> Trial<'a> {
             prop_assert!(self.is_well(status) && status.advice.is_empty(), "5 {who}: {}", self.describe(status));
         }
         prop_assert!(
-            self.page.alerts.is_empty() && self.page.history.incidents.is_empty(),
+            self.page.alerts.is_empty() && self.page.history.incidents.iter().all(|one| one.kind == Kind::Gateway),
             "5 told: {:?}",
             self.page.alerts
         );
@@ -336,10 +363,15 @@ impl<'a> Trial<'a> {
         self.page.read_records();
         let truths: Vec<Truth> = self.truths.iter().rev().copied().collect();
         let stops = || self.page.history.incidents.iter().filter(|incident| incident.kind.is_of_bookings());
-        let within = if self.story.is_tangled() { CONFUSED_FOR } else { RECORDED_WITHIN };
+        // An end that falls into a restart is only an upper bound.
+        let is_inexact = self.story.is_tangled() || self.story.mishap.is_some();
+        let within = if is_inexact { CONFUSED_FOR } else { RECORDED_WITHIN };
+        // A gateway that hears no other knows nothing of their successes.
+        let has_deaf_gateway = matches!(self.story.mishap, Some((Mishap::Deaf(_), ..)));
+        let is_of_all = |stop: &&Incident| !has_deaf_gateway || stop.kind != Kind::FailingBookings;
         for (second, around) in (within..).zip(truths.windows(2 * within as usize + 1)) {
             let at_ms = calendar_ms(self.began) + second * 1_000;
-            let is_recorded = stops().any(|stop| stop.span().contains(&at_ms));
+            let is_recorded = stops().filter(is_of_all).any(|stop| stop.span().contains(&at_ms));
             prop_assert!(!is_recorded || around.iter().any(|truth| !truth.is_certain), "6 invented: at {second} s");
         }
 
@@ -350,6 +382,19 @@ impl<'a> Trial<'a> {
             "6 missed: {}",
             self.describe(self.page.gateways[0].status())
         );
+        Ok(())
+    }
+
+    fn a_lasting_fault_is_one_incident(&self) -> Verdict {
+        let is_steady = |fault: &Fault| fault.course == Course::Lasting && !fault.comes_and_goes();
+        if self.story.is_tangled() || !self.story.faults.iter().all(is_steady) {
+            return Ok(());
+        }
+
+        let mut seen = BTreeSet::new();
+        for one in self.page.history.incidents.iter().filter(|one| one.kind.is_of_node()) {
+            prop_assert!(seen.insert((one.kind, &one.subject)), "3 incidents: {:?} of {:?}", one.kind, one.subject);
+        }
         Ok(())
     }
 
@@ -400,6 +445,7 @@ impl<'a> Trial<'a> {
 
     fn all_ends_are_told(&mut self) -> Verdict {
         self.faults.clear();
+        self.mishap = None;
         for _ in 0..60 {
             self.pass(10);
             if self.page.status().healthy() == self.story.size && self.page.status().problems.is_empty() {
