@@ -2,6 +2,7 @@
 //! gateways along.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 use failover::{
     Action, Answer, AttemptId, CallId, CallResult, CallSpec, Duration, Event, Failover, NodeUrl, Policy, Timestamp,
@@ -45,6 +46,8 @@ pub struct Page {
     pub losing: Vec<usize>,
     /// This page's own connection loses all requests that are sent before this time, and they fail then.
     pub disconnected_until: Timestamp,
+    /// This page's own connection adds a time in this range of milliseconds to each answer.
+    pub lag_ms: RangeInclusive<u64>,
     pub alerts: Vec<Alert>,
     /// When the last one was raised.
     pub alerted: Timestamp,
@@ -84,6 +87,7 @@ impl Page {
             throttling: Vec::new(),
             losing: Vec::new(),
             disconnected_until: now,
+            lag_ms: 0..=0,
             alerts: Vec::new(),
             alerted: now,
             incidents: Vec::new(),
@@ -279,7 +283,12 @@ impl Page {
         }
 
         let effect = self.cluster.answer(node, request, 0, luck(self.now, 1_000 + self.requests));
-        (effect, effect.took())
+        (effect, effect.took() + self.lag())
+    }
+
+    fn lag(&self) -> Duration {
+        let (least, most) = (*self.lag_ms.start(), *self.lag_ms.end());
+        Duration::from_millis(least + (most - least) * u64::from(luck(self.now, 5_000 + self.requests)) / 100)
     }
 
     fn run_core(&mut self, until: Timestamp) {
@@ -328,7 +337,8 @@ impl Page {
             }
             Action::StartControl { control } => {
                 let reached = self.now >= self.disconnected_until;
-                self.arriving.push((self.now.max(self.disconnected_until), Event::ControlEnded { control, reached }));
+                let ends = self.now.max(self.disconnected_until) + self.lag();
+                self.arriving.push((ends, Event::ControlEnded { control, reached }));
             }
             _ => {}
         }

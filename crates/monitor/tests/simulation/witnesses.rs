@@ -372,3 +372,16 @@ fn a_node_that_refuses_connections_for_a_moment_again_and_again_stays_unstable()
         assert!(round < 8 || page.status().problem(Key::Unstable(2)).is_some(), "round {round}");
     }
 }
+
+#[test]
+fn a_slow_connection_of_the_page_raises_no_incident() {
+    for lag_ms in [600..=600, 100..=1_500, 500..=3_500, 3_500..=3_500] {
+        let mut page = calm_page();
+        page.lag_ms = lag_ms;
+        for _ in 0..20 {
+            page.read();
+            page.pass(10);
+        }
+        assert_eq!(page.incidents, [], "{:?}", page.lag_ms);
+    }
+}
