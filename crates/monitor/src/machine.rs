@@ -30,6 +30,8 @@ pub struct Monitor {
     sighted: Timestamp,
     /// Until then, no problem is confirmed.
     reconnects_until: Timestamp,
+    /// Until then, the device's own network explains that nothing is reached.
+    device_is_back_at: Timestamp,
     handled: Timestamp,
     /// How far the calendar clock was ahead of the steady one when it was last read.
     calendar_lead: Option<Duration>,
@@ -56,6 +58,7 @@ impl Monitor {
             has_read: false,
             sighted: now,
             reconnects_until: now,
+            device_is_back_at: now,
             handled: now,
             calendar_lead: None,
             committed: None,
@@ -95,6 +98,11 @@ impl Monitor {
                 self.evidence.iter_mut().for_each(Evidence::forget_relapses);
                 self.tracks.of_cluster_mut().for_each(|track| track.relapses = Relapses::NONE);
                 self.reconnects_until = now + RECONNECTS_WITHIN;
+                if !has_network {
+                    self.device_is_back_at = now + RECONNECTS_WITHIN;
+                }
+
+                let has_network = now >= self.device_is_back_at;
                 self.tracks.offline.update(Key::Offline, Finding::Certain(Fault::Offline { has_network }), now);
                 self.tracks.offline.confirm(CONFIRMED_AFTER, now);
                 self.status = self.summarise(&Diagnosis::new(&self.evidence), now);

@@ -155,3 +155,19 @@ fn an_alert_that_was_held_back_is_not_sent_after_a_gap_in_which_its_node_was_men
     page.pass(60);
     assert_eq!(told(&page), []);
 }
+
+/// Regression test: "This site and its nodes cannot be reached" was sent in the moment in which the device's network returned.
+#[test]
+fn a_site_that_is_not_reached_is_news_only_when_the_network_of_the_device_has_been_back_for_a_while() {
+    for (unreached_for, news) in [(3, vec![]), (8, vec![Key::Offline])] {
+        let mut page = with(&[]);
+        for (has_network, seconds) in [(false, 20), (true, unreached_for)] {
+            page.sight = Sight::Offline { has_network };
+            page.pass(seconds);
+        }
+        page.sight = Sight::Clear;
+        page.pass(30);
+
+        assert_eq!(told(&page), news);
+    }
+}
