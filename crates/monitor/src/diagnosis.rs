@@ -301,9 +301,6 @@ impl<'a> Diagnosis<'a> {
     /// by the contrast to another node.
     pub fn slowness(&self, node: usize, is_slow_at_gateways: Option<bool>) -> Finding {
         let evidence = &self.nodes[node];
-        if let Some(latency) = evidence.facts().and_then(|facts| facts.slow_reads) {
-            return Finding::Certain(Fault::Slow(latency));
-        }
 
         // A request that has timed out does not show that the node is quick again.
         if evidence.has_ceased_to_serve() && is_slow_at_gateways != Some(false) {

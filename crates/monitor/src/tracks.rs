@@ -69,7 +69,8 @@ impl Tracks {
         // The record has no problems of a node in maintenance.
         let recorded = self.by_gateways.as_ref().filter(|_| !diagnosis.evidence()[node].is_planned());
         let is_slow_at_gateways = recorded.map(|recorded| recorded.problems.contains_key(&Key::Slow(node)));
-        let slowness = diagnosis.slowness(node, is_slow_at_gateways);
+        let slowness =
+            self.slow_reads(node, diagnosis).unwrap_or_else(|| diagnosis.slowness(node, is_slow_at_gateways));
         let recurs_at_gateways_since = self.experience.unstable_nodes.get(&node).copied();
         let failing_calls = match (diagnosis.failing_calls(node), self.experience.failing_nodes.get(&node)) {
             (finding, None) => finding,
@@ -122,6 +123,15 @@ impl Tracks {
     pub fn stops_recur(&self) -> bool {
         let is_recorded = self.by_gateways.as_ref().is_some_and(|recorded| recorded.stops_recur);
         is_recorded || self.stopped.relapses.recurs() || self.failing_bookings.relapses.recurs()
+    }
+
+    /// Returns the finding for a node that the page has left for a much faster one. The failover goes by its last sixteen reads,
+    /// which may have waited for a majority instead.
+    fn slow_reads(&self, node: usize, diagnosis: &Diagnosis<'_>) -> Option<Finding> {
+        let latency = diagnosis.evidence()[node].facts()?.slow_reads?;
+        let tracks = &self.nodes[node];
+        let may_have_waited = self.stopped.is_recent() || tracks.cut_off.is_recent();
+        (tracks.slow.is_found() || !may_have_waited).then_some(Finding::Certain(Fault::Slow(latency)))
     }
 
     /// Without a leader, a node is no longer cut off when a link that it had lost works again, and none fails.

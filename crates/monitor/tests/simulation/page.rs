@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use failover::{
-    Action, Answer, AttemptId, CallId, CallResult, CallSpec, Duration, Event, Failover, NodeUrl, Policy, Timestamp,
+    Action, Answer, AttemptId, CallId, CallResult, CallSpec, Duration, Event, Failover, NodeUrl, Policy, SlowerThan,
+    Timestamp,
 };
 use monitor::{
     Alert, Demand, Experience, Failures, Focus, Key, Monitor, NodeFacts, Notifier, Observation, Recorded, Reply,
@@ -48,6 +49,8 @@ pub struct Page {
     pub disconnected_until: Timestamp,
     /// This page's own connection adds a time in this range of milliseconds to each answer.
     pub lag_ms: RangeInclusive<u64>,
+    /// The failover has left this node for a much faster one.
+    pub slower: Option<usize>,
     pub alerts: Vec<Alert>,
     /// When the last one was raised.
     pub alerted: Timestamp,
@@ -88,6 +91,7 @@ impl Page {
             losing: Vec::new(),
             disconnected_until: now,
             lag_ms: 0..=0,
+            slower: None,
             alerts: Vec::new(),
             alerted: now,
             incidents: Vec::new(),
@@ -351,7 +355,11 @@ impl Page {
         };
         let before = confirmed(self.status());
 
-        let changes = self.core.changes_since(self.revision, now);
+        let mut changes = self.core.changes_since(self.revision, now);
+        for node in changes.snapshot.nodes.iter_mut().filter(|node| Some(node.index) == self.slower) {
+            node.slower = Some(SlowerThan { latency: SECOND / 2, than: 1, other: SECOND / 20 });
+        }
+
         let is_offline = self.sight == Sight::Clear && changes.snapshot.local_fault.is_some();
         let sight = if is_offline { Sight::Offline { has_network: true } } else { self.sight };
         self.revision = changes.revision;

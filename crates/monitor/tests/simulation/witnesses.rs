@@ -385,3 +385,19 @@ fn a_slow_connection_of_the_page_raises_no_incident() {
         assert_eq!(page.incidents, [], "{:?}", page.lag_ms);
     }
 }
+
+/// Regression test: the leader was called slow seconds after a stop, in which the page's reads had waited.
+#[test]
+fn a_node_that_the_page_leaves_for_a_faster_one_is_slow_unless_bookings_have_just_been_stopped() {
+    for (isolated, is_slow) in [(vec![], true), (vec![1, 2], false)] {
+        let mut page = calm_page();
+        page.cluster.defects = isolated.into_iter().map(|node| (node, Defect::Isolated)).collect();
+        page.pass(30);
+        page.cluster.defects.clear();
+        page.pass(5);
+        page.slower = Some(0);
+        page.pass(30);
+
+        assert_eq!(page.incidents.contains(&Key::Slow(0)), is_slow);
+    }
+}
