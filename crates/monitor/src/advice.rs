@@ -71,6 +71,8 @@ impl Stake {
 struct Majority {
     /// Enough nodes answer.
     answers: bool,
+    /// One of them reaches enough others to be elected.
+    can_elect: bool,
     /// Bookings need none of the nodes that have a problem.
     is_dependable: bool,
     /// Bookings have stopped, and a node is there to confirm it.
@@ -91,6 +93,7 @@ impl Status {
 
         let majority = Majority {
             answers: self.short_of_majority() == 0,
+            can_elect: self.can_elect(),
             is_dependable: self.tolerance(&[]).is_some(),
             is_known_lost: self.is_stopped() && self.answering() > 0,
             may_be_elsewhere: self.nodes_where(|node| node.is_member && !node.contact.answers()).len() >= self.needed(),
@@ -127,6 +130,24 @@ impl Status {
         all
     }
 
+    fn can_elect(&self) -> bool {
+        let can_vote = |node: usize| self.nodes[node].answers() && self.problem(Key::CutOff(node)).is_none();
+        let mut lost_votes = vec![0; self.nodes.len()];
+        for problem in &self.problems {
+            if let Key::Link(one, other) = problem.key
+                && can_vote(one)
+                && can_vote(other)
+            {
+                lost_votes[one] += 1;
+                lost_votes[other] += 1;
+            }
+        }
+
+        let voters: Vec<usize> = (0..self.nodes.len()).filter(|node| can_vote(*node)).collect();
+        let has_enough = |node: &usize| voters.len() + self.unlisted - lost_votes[*node] >= self.needed();
+        self.short_of_majority() == 0 && voters.iter().any(has_enough)
+    }
+
     /// Returns `None` for a problem that follows from others, stands behind a graver one of its node, or is the observer's own.
     fn remedy(&self, problem: &Problem, majority: Majority) -> Option<Remedy> {
         let is_cut_off = |node: usize| self.problem(Key::CutOff(node)).is_some();
@@ -158,8 +179,8 @@ impl Status {
     fn remedy_for_absence(&self, node: usize, fault: Fault, majority: Majority) -> Remedy {
         let status = &self.nodes[node];
         match (fault, status.failure) {
-            // The others elect a leader as soon as it is silent, if they are enough.
-            (Fault::UnreachableLeader, _) if majority.answers && !status.is_missed_only_here => Remedy::Stop,
+            // The others elect a leader as soon as it is silent.
+            (Fault::UnreachableLeader, _) if majority.can_elect && !status.is_missed_only_here => Remedy::Stop,
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
             (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
             _ if status.is_missed_only_here => Remedy::RepairLink,

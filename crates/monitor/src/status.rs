@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use failover::{FailureReason, Maintenance};
 
 use crate::policy::TRAILING_ENTRIES;
-use crate::{Advice, Fault, Key, Member, Network, Pace, Problem, Sight, Subject, TwoLeaders};
+use crate::{Advice, Fault, Key, Member, Network, Pace, Problem, Remedy, Sight, Subject, TwoLeaders};
 
 pub const fn majority(size: usize) -> usize {
     size / 2 + 1
@@ -377,11 +377,14 @@ impl Status {
         (0..self.nodes.len()).filter(is_needed).collect()
     }
 
-    /// Returns the running nodes that bookings may need.
+    /// Returns the running nodes that bookings may need. A leader that keeps the others from electing one is not among them.
     pub fn indispensable(&self) -> Vec<usize> {
         let may_any_run = self.has_unidentified_voter();
         let may_vote = |node: &NodeStatus| node.votes || (may_any_run && node.contact == Contact::Lost);
-        self.not_spare().into_iter().filter(|node| may_vote(&self.nodes[*node])).collect()
+        let is_to_be_stopped = |node: &usize| {
+            self.advice.iter().any(|advice| advice.remedy == Remedy::Stop && advice.nodes.contains(node))
+        };
+        self.not_spare().into_iter().filter(|node| may_vote(&self.nodes[*node]) && !is_to_be_stopped(node)).collect()
     }
 
     /// Whatever fails, a majority of dependable nodes has to remain, and among them one that can lead, because it reaches

@@ -184,3 +184,18 @@ fn a_slow_node_that_freezes_has_one_remedy_from_the_moment_in_which_it_is_down()
     page.pass_until(|status| status.problem(Key::Absent(1)).is_some());
     assert_eq!(remedies(&page), [(Remedy::Restart, vec![1])]);
 }
+
+#[test]
+fn a_leader_that_nobody_reaches_is_not_to_be_stopped_while_the_others_could_elect_nobody() {
+    let mut page = after(20, &[(1, CutFrom(2))]);
+    page.cluster.defects.push((0, Firewalled));
+    page.pass(20);
+    assert_eq!(remedies(&page), [(Remedy::RepairLink, vec![0]), (Remedy::RepairLink, vec![1, 2])]);
+}
+
+#[test]
+fn a_leader_that_is_to_be_stopped_is_not_called_indispensable() {
+    let mut page = after(0, &[(0, Firewalled)]);
+    page.pass_until(|status| status.advice.iter().any(|advice| advice.remedy == Remedy::Stop));
+    assert_eq!(page.status().indispensable(), [1, 2]);
+}
