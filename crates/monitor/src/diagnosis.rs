@@ -6,8 +6,8 @@ use failover::{Duration, FailureReason, Timestamp, sort};
 
 use crate::evidence::{Claim, Evidence};
 use crate::policy::{
-    CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, HEARSAY_ARRIVES_WITHIN, HEARSAY_TAKES, SAME_ROUND, SLOW_FACTOR,
-    SLOW_FROM, TEST_TAKES,
+    CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, HEARSAY_ARRIVES_WITHIN, HEARSAY_TAKES, NEWS_TAKES, SAME_ROUND,
+    SLOW_FACTOR, SLOW_FROM, TEST_TAKES,
 };
 use crate::problem::Finding;
 use crate::relapses::Relapses;
@@ -185,6 +185,11 @@ impl<'a> Diagnosis<'a> {
         let seems_down = matches!(problem.fault, Fault::Down(_));
         if seems_down && (self.followed_at.contains_key(&node) || self.is_running(node)) {
             return HEARSAY_ARRIVES_WITHIN;
+        }
+        // Another gateway may be about to turn out to reach it. A refusal has a harmless remedy.
+        let evidence = &self.nodes[node];
+        if seems_down && evidence.missed_only_here_since().is_some() && !evidence.is_refused() {
+            return NEWS_TAKES;
         }
         if !self.has_reports || self.is_tested_by_peers(node) {
             return CONFIRMED_AFTER;

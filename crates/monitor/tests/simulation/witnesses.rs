@@ -401,3 +401,26 @@ fn a_node_that_the_page_leaves_for_a_faster_one_is_slow_unless_bookings_have_jus
         assert_eq!(page.incidents.contains(&Key::Slow(0)), is_slow);
     }
 }
+
+/// Regression test: a gateway's log advised restarting the leader, which the other gateway reached.
+#[test]
+fn a_gateway_has_no_confirmed_reason_to_restart_a_silent_node_that_another_one_reaches() {
+    let mut facts = [NodeFacts::default(); 3];
+    let mut monitor = Monitor::new(3, Timestamp::ZERO);
+    let mut advised = Vec::new();
+
+    for second in 1..=30 {
+        let now = Timestamp::ZERO + second * SECOND;
+        for (node, facts) in facts.iter_mut().enumerate() {
+            let is_silent = node == 0 && second >= 15;
+            let health = HealthReport::default();
+            facts.record_check(if is_silent { Err(failover::FailureReason::TimedOut) } else { Ok(&health) }, now, now);
+        }
+        monitor.handle((0..3).map(|node| Observation::Node(node, facts[node].reached_elsewhere(true))), now);
+
+        let confirmed = monitor.status().advice.iter().filter(|advice| advice.problems[0].is_confirmed);
+        advised.extend(confirmed.map(|advice| advice.remedy));
+    }
+    advised.dedup();
+    assert_eq!(advised, [Remedy::RepairLink]);
+}
