@@ -25,9 +25,18 @@ pub struct Account {
 /// Whether a node fails bookings. Each gateway adopts the newest verdict of any, so none is lost with the gateway that found it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Verdict {
-    pub is_blamed: bool,
-    /// When the node has last failed, or else when it was trusted again.
+    pub standing: Standing,
+    /// When the node has last failed, or else when its blame has ended.
     pub at: Timestamp,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    Blamed,
+    /// It has served bookings again, or has not been tried for long.
+    Cleared,
+    /// It seemed to be restarted. The gateway may only have lost its way to it, so one that has seen it fail goes by its own checks.
+    Restarted,
 }
 
 impl Account {

@@ -11,7 +11,7 @@ use crate::policy::{BOOKING_TAKES, ELECTS_WITHIN, FAILING_ATTEMPTS, REPEATED_WIT
 use crate::reads::{FailedReads, Read};
 use crate::streak::Streak;
 use crate::suspect::{Suspect, Unserved};
-use crate::{Account, Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status, Verdict};
+use crate::{Account, Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Standing, Status, Verdict};
 
 /// How many times of success are kept.
 const MOST_SUCCESSES: usize = 256;
@@ -104,9 +104,9 @@ impl Ledger {
         self.streak = Streak::resumed(at);
     }
 
-    /// Goes on blaming a node that failed bookings then. The end of a witness is no recovery.
+    /// Goes on blaming a node that failed bookings then, until any other gateway has a verdict on it.
     pub fn resume_blame(&mut self, node: usize, at: Timestamp) {
-        self.adopt(node, Verdict { is_blamed: true, at }, at);
+        self.suspects.insert(node, Suspect::inherited(at));
     }
 
     /// Goes on blaming a node that failed travellers' reads then.
@@ -127,7 +127,7 @@ impl Ledger {
     }
 
     /// Takes the accounts of the gateways that can be heard. This one is among them, because it cannot tell which it is.
-    pub fn hear(&mut self, accounts: &[Account], status: &Status, now: Timestamp) {
+    pub fn hear(&mut self, accounts: &[Account], status: &Status) {
         if let Some(at) = accounts.iter().filter_map(|account| account.succeeded_at).max() {
             self.hear_of_success(at);
         }
@@ -139,7 +139,7 @@ impl Ledger {
                 self.hear_of_served(*booking, *node);
             }
             for (node, verdict) in account.verdicts.iter().filter(|(node, _)| !is_gone(**node, status)) {
-                self.adopt(*node, *verdict, now);
+                self.adopt(*node, *verdict);
             }
         }
 
@@ -147,19 +147,18 @@ impl Ledger {
         self.answers = questions.filter_map(|booking| Some((*booking, self.served_by(*booking)?))).collect();
     }
 
-    fn adopt(&mut self, node: usize, verdict: Verdict, now: Timestamp) {
+    fn adopt(&mut self, node: usize, verdict: Verdict) {
         // The time of a verdict is a little different each time that it is heard.
         if self.verdicts.get(&node).is_some_and(|known| verdict.at <= known.at + BOOKING_TAKES) {
             return;
         }
 
-        if verdict.is_blamed {
-            self.suspects.entry(node).or_default().blame(verdict.at);
-        } else if self.suspects.get(&node).is_some_and(|suspect| suspect.is_blamed() && suspect.has_just_failed(now)) {
-            // It may fail on the way from this gateway alone.
-            return;
-        } else {
-            self.suspects.retain(|known, suspect| *known != node || !suspect.is_blamed());
+        match verdict.standing {
+            Standing::Blamed => self.suspects.entry(node).or_default().blame(verdict.at),
+            Standing::Restarted if self.suspects.get(&node).is_some_and(Suspect::was_seen_to_fail) => return,
+            Standing::Restarted | Standing::Cleared => {
+                self.suspects.retain(|known, suspect| *known != node || !suspect.is_blamed());
+            }
         }
         self.verdicts.insert(node, verdict);
     }
@@ -228,6 +227,7 @@ impl Ledger {
 
     /// Returns what follows from all that it has counted and heard.
     pub fn review(&mut self, now: Timestamp) -> Experience {
+        let were_blamed: Vec<usize> = self.blamed().collect();
         self.suspects.retain(|_, suspect| !suspect.is_cleared(now));
 
         let succeeded_at = self.succeeded_at();
@@ -243,7 +243,7 @@ impl Ledger {
             }
         }
 
-        self.review_verdicts(now);
+        self.review_verdicts(&were_blamed, now);
 
         self.streak.review(self.failed_everywhere, now);
         self.explained.review(self.failed_everywhere, now);
@@ -252,15 +252,17 @@ impl Ledger {
         Experience { failures, succeeded_at, is_success_outdated, lost_at: self.lost_at, failing_nodes, unstable_nodes }
     }
 
-    fn review_verdicts(&mut self, now: Timestamp) {
-        for (node, verdict) in self.verdicts.iter_mut().filter(|(_, verdict)| verdict.is_blamed) {
-            if !self.suspects.get(node).is_some_and(Suspect::is_blamed) {
-                *verdict = Verdict { is_blamed: false, at: now };
-            }
+    fn review_verdicts(&mut self, were_blamed: &[usize], now: Timestamp) {
+        for node in were_blamed.iter().filter(|node| !self.suspects.get(node).is_some_and(Suspect::is_blamed)) {
+            self.verdicts.insert(*node, Verdict { standing: Standing::Cleared, at: now });
         }
-        for (node, suspect) in self.suspects.iter().filter(|(_, suspect)| suspect.is_blamed()) {
-            self.verdicts.insert(*node, Verdict { is_blamed: true, at: suspect.failed_at() });
+        for (node, suspect) in &self.suspects {
+            self.verdicts.extend(suspect.verdict().map(|verdict| (*node, verdict)));
         }
+    }
+
+    fn blamed(&self) -> impl Iterator<Item = usize> {
+        self.suspects.iter().filter(|(_, suspect)| suspect.is_blamed()).map(|(node, _)| *node)
     }
 
     fn succeeded_at(&self) -> Option<Timestamp> {
@@ -278,6 +280,10 @@ impl Ledger {
         if status.leader != self.leader.0 {
             self.leader = (status.leader, now);
         }
+
+        let restarted: Vec<usize> = self.blamed().filter(|node| is_gone(*node, status)).collect();
+        self.verdicts
+            .extend(restarted.into_iter().map(|node| (node, Verdict { standing: Standing::Restarted, at: now })));
 
         let is_electing = !status.can_serve || now.since(self.leader.1) < ELECTS_WITHIN;
         let is_excused = |node: usize| is_electing || has_other_problem(node, status);

@@ -53,7 +53,7 @@ mod suspect;
 mod tracks;
 mod unlisted;
 
-pub use account::{Account, Verdict};
+pub use account::{Account, Standing, Verdict};
 pub use advice::{Advice, Remedy};
 pub use bookings::{Attempt, Experience, Ledger, Outcome};
 pub use identity::{Listed, Mention, Names, of_other_cluster};

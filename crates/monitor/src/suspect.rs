@@ -7,7 +7,7 @@ use crate::policy::{
 };
 use crate::relapses::Relapses;
 use crate::streak::Streak;
-use crate::{Attempt, Outcome};
+use crate::{Attempt, Outcome, Standing, Verdict};
 
 /// A booking that has just failed at a node.
 #[derive(Debug)]
@@ -33,23 +33,43 @@ pub struct Suspect {
     served: u32,
     /// When it last failed. Once it is blamed, a traveller's mistakes must not keep it so, and only a contrast counts.
     failed_at: Timestamp,
-    /// When any attempt last failed there through this gateway.
-    tried_at: Option<Timestamp>,
+    /// When any attempt last failed there.
+    tried_at: Timestamp,
+    /// It has failed so many in a row that no contrast was needed.
+    has_failed_all: bool,
     is_blamed: bool,
+    /// Only an earlier run has blamed it, whose record does not say when it last failed.
+    is_inherited: bool,
     /// Each time that it fails again after serving is a relapse.
     relapses: Relapses,
 }
 
 impl Suspect {
-    /// Blames it on the word of another gateway or of an earlier run, where it has last failed `at` this time.
+    /// Returns one that an earlier run has blamed when it ended `at` this time.
+    pub fn inherited(at: Timestamp) -> Self {
+        Self { is_blamed: true, is_inherited: true, failed_at: at, ..Self::default() }
+    }
+
+    /// Blames it on the word of another gateway, where it has last failed `at` this time.
     pub fn blame(&mut self, at: Timestamp) {
         self.is_blamed = true;
-        self.failed_at = self.failed_at.max(at);
+        self.note_failure(at);
         self.served = 0;
     }
 
-    pub fn failed_at(&self) -> Timestamp {
-        self.failed_at
+    fn note_failure(&mut self, at: Timestamp) {
+        self.failed_at = if self.is_inherited { at } else { self.failed_at.max(at) };
+        self.is_inherited = false;
+    }
+
+    /// Returns what to tell the other gateways while it is blamed.
+    pub fn verdict(&self) -> Option<Verdict> {
+        (self.is_blamed && !self.is_inherited).then_some(Verdict { standing: Standing::Blamed, at: self.failed_at })
+    }
+
+    /// Returns whether this gateway has evidence of its own.
+    pub fn was_seen_to_fail(&self) -> bool {
+        self.contrasts > 0 || self.has_failed_all
     }
 
     pub fn is_blamed(&self) -> bool {
@@ -64,7 +84,7 @@ impl Suspect {
     pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {
         // A few timeouts show that bookings fail, but not whose fault that is.
         self.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
-        self.tried_at = Some(now);
+        self.tried_at = now;
         if !self.is_known_to_fail() {
             self.failed_at = now;
         }
@@ -75,11 +95,6 @@ impl Suspect {
         if !self.is_blamed {
             self.streak = Streak::default();
         }
-    }
-
-    /// Returns whether an attempt has failed there lately through this gateway.
-    pub fn has_just_failed(&self, now: Timestamp) -> bool {
-        self.tried_at.is_some_and(|at| now.since(at) < STABLE_AFTER)
     }
 
     /// Attempts that began without a success in between count once, because a moment's failure of all nodes loses them all.
@@ -95,7 +110,7 @@ impl Suspect {
         }
         self.contrasts += 1;
         self.last = self.last.max(at);
-        self.failed_at = self.failed_at.max(at);
+        self.note_failure(at);
         if self.is_known_to_fail() && self.served > 0 {
             self.relapses.begin(at, at);
         }
@@ -112,7 +127,8 @@ impl Suspect {
         self.streak.review(0, now);
         let fails_all = self.streak.long_since().is_some_and(|since| succeeded_at > Some(since + FAILING_FOR));
         if fails_all {
-            self.failed_at = self.failed_at.max(self.tried_at.unwrap_or_default());
+            self.has_failed_all = true;
+            self.note_failure(self.tried_at);
             self.served = 0;
         }
 
@@ -125,9 +141,11 @@ impl Suspect {
         self.is_blamed = is_blamed;
     }
 
-    /// On a busy site, a node serves many bookings before the other gateways have said which of its failures were real.
+    /// On a busy site, a node serves many bookings before the other gateways have said which of its failures were real. And one
+    /// that is blamed on the word of another gateway may fail only there.
     fn has_served_in_a_row(&self, now: Timestamp) -> bool {
-        self.served >= SERVED_IN_A_ROW && now.since(self.last) >= COMPARED_WITHIN
+        let can_tell = !self.is_blamed || self.is_inherited || self.was_seen_to_fail();
+        can_tell && self.served >= SERVED_IN_A_ROW && now.since(self.last) >= COMPARED_WITHIN
     }
 
     /// Pages avoid a node that fails, so it may have few chances to show that it has recovered.

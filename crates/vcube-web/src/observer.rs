@@ -111,6 +111,10 @@ impl Observer {
         let has_jumped =
             self.record.as_mut().is_some_and(|record| record.follow_clocks(clock::now_ms(), others.as_deref(), now));
         if has_jumped || !self.run.goes_on(nodes, now) {
+            // A name in what the gateways have said may now mean another machine.
+            if !self.run.nodes.is_empty() {
+                siblings.iter().for_each(Sibling::outdate_account);
+            }
             self.run = Run::new(nodes);
             if let Some(record) = &mut self.record {
                 self.run.resume(record, nodes, now);
@@ -122,7 +126,7 @@ impl Observer {
         let attempts = self.count_attempts(nodes, now);
         let accounts: Vec<Account> = siblings.iter().map(|sibling| sibling.account(nodes)).collect();
         let booked_at = accounts.iter().map(|account| account.succeeded_at).fold(self.booked_at, Option::max);
-        self.run.ledger.hear(&accounts, self.run.monitor.status(), now);
+        self.run.ledger.hear(&accounts, self.run.monitor.status());
 
         let mut observations = observe(nodes, siblings);
         observations.push(Observation::Bookings(self.run.ledger.review(now)));
@@ -190,7 +194,7 @@ fn observe(nodes: &[Node], siblings: &[Sibling]) -> Vec<Observation> {
 
 #[cfg(test)]
 mod tests {
-    use monitor::{Attempt, Fault, Key, Outcome, Verdict};
+    use monitor::{Attempt, Fault, Key, Outcome, Standing, Verdict};
     use serde_json::json;
 
     use super::*;
@@ -308,21 +312,34 @@ mod tests {
         assert_eq!(observer.status().nodes_where(|node| node.maintenance.is_some()), [2]);
     }
 
+    fn blaming(key: &str) -> Sibling {
+        let verdicts = [(0, Verdict { standing: Standing::Blamed, at: clock::now() })].into();
+        let latest = Latest::of(Account { verdicts, ..Account::default() }, |_| key.into(), clock::now());
+        let sibling = Sibling::at("http://witness");
+        sibling.hear(Some(State::Up), latest, clock::now());
+        sibling.hear_of_same_nodes();
+        sibling
+    }
+
     /// Regression test: the page said "Resolved" while the node failed every booking.
     #[test]
     fn a_node_that_another_gateway_blames_is_blamed_here_too_also_after_the_loss_of_that_one() {
         let nodes = healthy("Paris=http://a Lyon=http://b");
-        let siblings = [Sibling::at("http://witness")];
-        let verdicts = [(0, Verdict { is_blamed: true, at: clock::now() })].into();
-        let latest = Latest::of(Account { verdicts, ..Account::default() }, |_| "Lyon".into(), clock::now());
-        siblings[0].hear(Some(State::Up), latest, clock::now());
-        siblings[0].hear_of_same_nodes();
-
+        let siblings = [blaming("Lyon")];
         let mut observer = Observer::new(None);
         observer.review(&nodes, &siblings);
         siblings[0].hear(None, Latest::default(), clock::now());
         observer.review(&nodes, &siblings);
         assert!(observer.status().problem(Key::FailingCalls(1)).is_some());
+    }
+
+    #[test]
+    fn a_machine_that_takes_the_name_of_a_blamed_one_is_not_blamed() {
+        let (siblings, mut observer) = ([blaming("Lyon")], Observer::new(None));
+        for list in ["Paris=http://a Lyon=http://b", "Paris=http://a Lyon=http://new"] {
+            observer.review(&healthy(list), &siblings);
+        }
+        assert_eq!(observer.status().problems, []);
     }
 
     #[test]

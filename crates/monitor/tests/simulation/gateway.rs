@@ -197,7 +197,7 @@ impl Gateway {
             self.booked_at = Some(now);
         }
         self.ledger.count(&ended, self.monitor.status(), now);
-        self.ledger.hear(accounts, self.monitor.status(), now);
+        self.ledger.hear(accounts, self.monitor.status());
 
         let experience = self.ledger.review(now);
         let succeeded_at = accounts.iter().map(|account| account.succeeded_at).fold(self.booked_at, Option::max);

@@ -1,7 +1,7 @@
 //! What a gateway concludes from the attempts to book.
 
 use failover::{FailureReason, Timestamp};
-use monitor::{Account, Attempt, Experience, Failing, Ledger, Outcome, Read, Status, Verdict};
+use monitor::{Account, Attempt, Experience, Failing, Ledger, Outcome, Read, Standing, Status, Verdict};
 
 use crate::checks::Observer;
 use crate::cluster::Defect::{Frozen, Killed};
@@ -284,52 +284,65 @@ fn attempts_fail_for_want_of_nodes_while_only_one_of_another_cluster_answers() {
 }
 
 /// Returns the account of a gateway that has come to a verdict on node 0 in this second.
-fn judging(is_blamed: bool, at: u64) -> [Account; 1] {
-    [Account { verdicts: [(0, Verdict { is_blamed, at: second(at) })].into(), ..Account::default() }]
+fn judging(standing: Standing, at: u64) -> [Account; 1] {
+    [Account { verdicts: [(0, Verdict { standing, at: second(at) })].into(), ..Account::default() }]
 }
 
 /// Regression test: "Resolved" followed the death of the gateway that had seen the node fail.
 #[test]
-fn a_node_that_another_gateway_has_blamed_stays_so_until_it_has_served_ten_bookings() {
+fn a_node_that_another_gateway_has_blamed_stays_so_until_it_has_served_and_not_failed_for_a_minute() {
     let page = after(0, &[]);
     let mut ledger = Ledger::default();
-    ledger.hear(&judging(true, 0), &Status::default(), second(0));
-    ledger.count(&[], &Status::default(), second(0));
+    ledger.hear(&judging(Standing::Blamed, 0), page.status());
 
-    assert_eq!(blamed_after(&mut ledger, &page, (1, 1), &[(0, Outcome::Succeeded); 9]), [0]);
-    assert_eq!(blamed_after(&mut ledger, &page, (2, 2), &[(0, Outcome::Succeeded)]), [0; 0]);
+    assert_eq!(blamed_after(&mut ledger, &page, (59, 59), &[(0, Outcome::Succeeded); 20]), [0]);
+    assert_eq!(blamed_after(&mut ledger, &page, (60, 60), &[]), [0; 0]);
 
-    ledger.hear(&judging(true, 0), page.status(), second(3));
-    assert_eq!(ledger.account(None).verdicts, judging(false, 2)[0].verdicts);
+    ledger.hear(&judging(Standing::Blamed, 0), page.status());
+    assert_eq!(ledger.account(None).verdicts, judging(Standing::Cleared, 60)[0].verdicts);
 }
 
 #[test]
-fn the_blame_of_an_earlier_run_yields_only_to_a_newer_verdict() {
-    for (acquitted_at, blamed) in [(9, 1), (11, 0)] {
+fn the_blame_of_an_earlier_run_is_not_passed_on_and_yields_to_any_verdict() {
+    for (standing, now, blamed) in [
+        (Standing::Cleared, 20, 0),
+        (Standing::Restarted, 20, 0),
+        (Standing::Blamed, 599, 1),
+        (Standing::Blamed, 600, 0),
+    ] {
         let mut ledger = Ledger::default();
         ledger.resume_blame(0, second(10));
-        ledger.hear(&judging(false, acquitted_at), &Status::default(), second(20));
-        assert_eq!(ledger.review(second(20)).failing_nodes.len(), blamed);
+        assert_eq!((ledger.review(second(15)).failing_nodes.len(), ledger.account(None).verdicts.len()), (1, 0));
+
+        ledger.hear(&judging(standing, 0), &Status::default());
+        assert_eq!(ledger.review(second(now)).failing_nodes.len(), blamed, "{standing:?} at {now} s");
     }
 }
 
 #[test]
-fn a_node_that_another_gateway_trusts_again_is_blamed_for_a_minute_after_its_last_failure_here() {
+fn a_gateway_that_has_seen_a_node_fail_believes_another_that_it_serves_but_not_that_it_was_restarted() {
     let page = after(0, &[]);
-    for (acquitted_at, now, blamed) in [(79, 79, 1), (19, 80, 1), (21, 80, 0)] {
+    for (standing, at, blamed) in [(Standing::Cleared, 19, 1), (Standing::Cleared, 21, 0), (Standing::Restarted, 21, 1)]
+    {
         let mut ledger = failing(&page, 0, 20, 2);
         assert_eq!(blamed_after(&mut ledger, &page, (21, 21), &[(1, Outcome::Succeeded)]), [0]);
 
-        ledger.hear(&judging(false, acquitted_at), page.status(), second(now));
-        assert_eq!(ledger.review(second(now)).failing_nodes.len(), blamed, "at {acquitted_at} s, heard at {now} s");
+        ledger.hear(&judging(standing, at), page.status());
+        assert_eq!(ledger.review(second(22)).failing_nodes.len(), blamed, "{standing:?} at {at} s");
     }
 }
 
 #[test]
-fn a_gateway_that_misses_a_node_has_no_verdict_on_it() {
+fn a_gateway_that_misses_a_blamed_node_says_once_that_it_seems_restarted() {
+    let (well, missing) = (after(0, &[]), after(30, &[(0, Killed)]));
     let mut ledger = Ledger::default();
-    ledger.hear(&judging(true, 0), after(30, &[(0, Killed)]).status(), second(1));
-    assert_eq!(ledger.account(None).verdicts, [].into());
+    ledger.hear(&judging(Standing::Blamed, 0), well.status());
+
+    for at in [5, 10] {
+        ledger.hear(&judging(Standing::Blamed, at), missing.status());
+        assert_eq!(blamed_after(&mut ledger, &missing, (at, at), &[]), [0; 0]);
+    }
+    assert_eq!(ledger.account(None).verdicts, judging(Standing::Restarted, 5)[0].verdicts);
 }
 
 /// Regression test: a gateway that heard no other kept all of them from believing in any success.
@@ -340,7 +353,7 @@ fn the_failures_at_all_gateways_add_up_unless_one_has_missed_a_success() {
         let mut ledger = failing(&page, 0, 7, 1);
         let failing_since = Some(since);
         let other = Account { failed_in_a_row: 14, failing_since, ..Account::default() };
-        ledger.hear(&[ledger.account(Some(second(0))), other], page.status(), second(8));
+        ledger.hear(&[ledger.account(Some(second(0))), other], page.status());
 
         assert_eq!(ledger.review(second(8)).failures.is_some(), are_failing);
     }
@@ -379,7 +392,7 @@ fn a_busy_node_is_blamed_although_it_serves_many_bookings_until_the_other_gatewa
     let page = after(0, &[]);
     let mut ledger = failing(&page, 0, 0, 0);
     for at in 1..=20 {
-        ledger.hear(&[Account { served: vec![(at - 1, 0)], ..Account::default() }], page.status(), second(at));
+        ledger.hear(&[Account { served: vec![(at - 1, 0)], ..Account::default() }], page.status());
         let attempts = [vec![(1, keyed(at, Outcome::Failed))], vec![(1, keyless(at, Outcome::Succeeded)); 20]];
         ledger.count(&attempts.concat(), page.status(), second(at));
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use failover::Timestamp;
-use monitor::{Account, Verdict};
+use monitor::{Account, Standing, Verdict};
 use serde::{Deserialize, Serialize};
 
 /// Each booking that another gateway names is searched for at every review, so no more than this many are taken.
@@ -29,15 +29,24 @@ pub struct Latest {
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct AgedVerdict {
-    blamed: bool,
+    #[serde(with = "StandingName")]
+    standing: Standing,
     ms_ago: u64,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "Standing", rename_all = "kebab-case")]
+enum StandingName {
+    Blamed,
+    Cleared,
+    Restarted,
 }
 
 impl Latest {
     /// Writes an account. `key` returns that of the node at a position.
     pub fn of(account: Account, key: impl Fn(usize) -> String, now: Timestamp) -> Self {
         let ms_ago = |at| now.since(at).as_millis() as u64;
-        let aged = |verdict: Verdict| AgedVerdict { blamed: verdict.is_blamed, ms_ago: ms_ago(verdict.at) };
+        let aged = |verdict: Verdict| AgedVerdict { standing: verdict.standing, ms_ago: ms_ago(verdict.at) };
         Self {
             succeeded_ms_ago: account.succeeded_at.map(ms_ago),
             failed_in_a_row: account.failed_in_a_row,
@@ -51,7 +60,7 @@ impl Latest {
     /// Reads what was `asked` for at this time. What it says of a key without a `position` is left out.
     pub fn account(&self, position: impl Fn(&str) -> Option<usize>, asked: Timestamp) -> Account {
         let ago = |ms| asked.saturating_sub(Duration::from_millis(ms));
-        let dated = |verdict: &AgedVerdict| Verdict { is_blamed: verdict.blamed, at: ago(verdict.ms_ago) };
+        let dated = |verdict: &AgedVerdict| Verdict { standing: verdict.standing, at: ago(verdict.ms_ago) };
         let served = self.served.iter().take(MOST_COMPARED);
         Account {
             succeeded_at: self.succeeded_ms_ago.map(ago),
@@ -94,7 +103,7 @@ mod tests {
             failing_since: Some(second(from + 1)),
             unserved: vec![7],
             served: vec![(8, node)],
-            verdicts: [(node, Verdict { is_blamed: true, at: second(from + 2) })].into(),
+            verdicts: [(node, Verdict { standing: Standing::Blamed, at: second(from + 2) })].into(),
         }
     }
 

@@ -101,6 +101,12 @@ impl Sibling {
         latest.account(|key| nodes.iter().position(|node| known.means(key, node)), *asked)
     }
 
+    /// Forgets what it has said about the bookings at each node, until it is asked again.
+    pub fn outdate_account(&self) {
+        let latest = &mut locked(&self.known).bookings.0;
+        *latest = latest.outdated();
+    }
+
     pub(super) fn clocks(&self) -> Option<Heard> {
         locked(&self.known).clocks
     }
