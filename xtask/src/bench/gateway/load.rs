@@ -9,6 +9,8 @@ use super::servers::{Bench, Kind, Server, Setup, beside};
 /// The rates are compared with that of the first.
 const KINDS: [Kind; 4] = [Kind::NginxTuned, Kind::Ours, Kind::Nginx, Kind::Caddy];
 const CALL: &str = "/node/0/api/health";
+/// The gateway follows what becomes of this one, to find nodes that fail it.
+const WATCHED_CALL: &str = "/node/0/api/integrated/vehicles";
 const HEALTH: &str = r#"{"status":"UP","nodeId":0,"role":"leader","term":1,"commitIndex":42,"quorum":true}"#;
 /// The duration of a turn in seconds, and the number of requests in progress.
 const SECONDS: &str = "1";
@@ -34,7 +36,7 @@ pub fn print(bench: &Bench, rounds: usize) -> io::Result<()> {
     println!("\n| request | server | a second | × tuned nginx | 99 % in ms | processor µs each |");
     println!("|---|---|---|---|---|---|");
     for (protocol, has_tls) in [("HTTP/1.1", false), ("HTTP/2 with TLS", true)] {
-        for (what, path) in [("style sheet", &*format!("/{style}")), ("call", CALL)] {
+        for (what, path) in [("style sheet", &*format!("/{style}")), ("call", CALL), ("watched call", WATCHED_CALL)] {
             let setup = Setup { node_port: node.port, has_tls, connections: 1_024 };
             let servers = KINDS.iter().map(|kind| bench.start(*kind, setup)).collect::<io::Result<Vec<_>>>()?;
             let round = |_| servers.iter().map(|server| turn(bench, server, has_tls, path)).collect();
