@@ -27,7 +27,8 @@ use routes::Routes;
 pub use routes::{Route, Sighting};
 use transport::GatewayError;
 
-/// The path at which a gateway is probed. Any status shows that it is up, unless the gateway says that it is full.
+/// The path at which a gateway is probed. Any response shows that it is up, unless the gateway says that it is full,
+/// or a proxy fails in its place.
 pub(crate) const PROBE_PATH: &str = "/healthz";
 /// The timeout of a probe, which is longer than the round trip of a slow mobile connection. It only decides when a
 /// gateway is reported as down: requests go around it much earlier.
@@ -149,10 +150,11 @@ impl Gateways {
         };
 
         let state = match select(request.send_and_read(&*self.0.transport), pin!(timeout)).await {
-            Either::Left((Ok(response), _)) if GatewayError::of(&response) == Some(GatewayError::Busy) => {
-                GatewayState::Busy
-            }
-            Either::Left((Ok(_), _)) => GatewayState::Up,
+            Either::Left((Ok(response), _)) => match GatewayError::of(&response) {
+                Some(GatewayError::Busy) => GatewayState::Busy,
+                Some(GatewayError::Anonymous) => GatewayState::Down,
+                _ => GatewayState::Up,
+            },
             _ => GatewayState::Down,
         };
 

@@ -15,6 +15,9 @@ use crate::http::{Incoming, Request, Resend, Response, Transport, TransportError
 /// The header with the version of a gateway's list of nodes.
 const LIST_VERSION_HEADER: &str = "X-Node-List";
 
+/// Proxies use the statuses from this one on for a server that fails them. Those of content networks go up to 530.
+const FIRST_PROXY_STATUS: u16 = 502;
+
 /// How often a request is sent again to one address at which a gateway does not list its node.
 const MAX_RESENDS: u32 = 4;
 
@@ -27,19 +30,22 @@ pub(super) enum GatewayError {
     NotListed,
     /// Its connection to the node has failed, which may be the fault of either.
     NodeUnreachable,
+    /// It does not say whose it is. A proxy in front of a dead gateway responds like that, and so does one in front of a dead node.
+    Anonymous,
 }
 
 impl GatewayError {
     pub fn of(response: &Response) -> Option<Self> {
-        if !matches!(response.status, 502 | 503) {
+        if response.status < FIRST_PROXY_STATUS {
             return None;
         }
 
-        let body: Value = serde_json::from_str(&response.text()).ok()?;
-        match (response.status, body["error"].as_str()?) {
-            (503, "gateway_busy") => Some(Self::Busy),
-            (503, "node_not_listed") => Some(Self::NotListed),
-            (502, "node_unreachable") => Some(Self::NodeUnreachable),
+        let body: Value = serde_json::from_str(&response.text()).unwrap_or_default();
+        match (response.status, body["error"].as_str()) {
+            (503, Some("gateway_busy")) => Some(Self::Busy),
+            (503, Some("node_not_listed")) => Some(Self::NotListed),
+            (502, Some("node_unreachable")) => Some(Self::NodeUnreachable),
+            (_, None) if response.header(LIST_VERSION_HEADER).is_none() => Some(Self::Anonymous),
             _ => None,
         }
     }
@@ -111,8 +117,8 @@ impl Gateways {
     }
 
     /// Sends a request through the first gateway that responds, is not full and lists the node. If that one cannot
-    /// reach the node, a second one is asked, or for a health check each. Also returns the gateway that was tried last; `None` for a request that
-    /// needs none.
+    /// reach the node, a second one is asked, or for a health check each. Also returns the gateway that was tried last;
+    /// `None` for a request that needs none.
     pub async fn route(
         &self,
         request: Request,
@@ -154,7 +160,7 @@ impl Gateways {
                     needs_confirmation
                 }
                 // If the gateway is up, the failure is that of the node.
-                Forwarding::Failed(_) => {
+                Forwarding::Failed(_) | Forwarding::Responded(_, Some(GatewayError::Anonymous)) => {
                     let is_up = self.probe(gateway).await;
                     !is_up && may_resend
                 }
@@ -273,13 +279,18 @@ impl Gateways {
         waiting.end();
 
         let mut incoming = result?;
-        if matches!(incoming.head.status, 502 | 503) {
+        if incoming.head.status >= FIRST_PROXY_STATUS {
             incoming = incoming.read(request.max_body_bytes, None).await?.into();
         }
 
         let gateway_error = GatewayError::of(&incoming.head);
-        let state = if gateway_error == Some(GatewayError::Busy) { GatewayState::Busy } else { GatewayState::Up };
-        self.update(|list| list.record_response(gateway, state, self.now()));
+        match gateway_error {
+            Some(GatewayError::Anonymous) => {}
+            Some(GatewayError::Busy) => {
+                self.update(|list| list.record_response(gateway, GatewayState::Busy, self.now()))
+            }
+            _ => self.update(|list| list.record_response(gateway, GatewayState::Up, self.now())),
+        }
 
         self.report_list_version(&incoming.head, gateway_error, destination);
         Ok((incoming, gateway_error))

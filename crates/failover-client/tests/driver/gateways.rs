@@ -65,7 +65,9 @@ fn each_node_is_reached_through_its_own_gateway() {
 
 #[test]
 fn a_write_reaches_the_leader_whose_gateway_is_dead_or_frozen_and_only_the_gateway_is_blamed() {
-    for (failure, repeat) in [REFUSED, Reaction::Hang].iter().flat_map(|f| [(f, Repeat::WithKey), (f, Repeat::Never)]) {
+    let of_its_proxy = [json(502, "<html>Bad Gateway</html>"), json(503, "no healthy upstream"), json(521, "")];
+    let failures = [&[REFUSED, Reaction::Hang][..], &of_its_proxy].concat();
+    for (failure, repeat) in failures.iter().flat_map(|f| [(f, Repeat::WithKey), (f, Repeat::Never)]) {
         let mut stage = stage();
         stage.script_url(GATEWAYS[0], always(failure.clone()));
         let (result, took_ms, copies) = write(&mut stage, repeat);
@@ -144,6 +146,18 @@ fn a_node_that_hangs_behind_a_working_gateway_is_blamed_and_the_gateway_is_not()
     stage.advance(5_000);
     assert!(!api.snapshot().nodes[0].state.usable());
     assert_eq!(api.unreachable_gateways(), [""; 0]);
+}
+
+#[test]
+fn a_node_for_which_a_plain_web_server_responds_with_502_is_blamed_and_that_server_is_not() {
+    let mut stage = stage();
+    let failing = |request: &Request| if request.url().contains("/node/0/") { json(502, "") } else { working(request) };
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(failing)));
+    stage.run(stage.api.perform_health_check());
+    stage.advance(5_000);
+
+    assert!(!stage.api.snapshot().nodes[0].state.usable());
+    assert_eq!(stage.api.unreachable_gateways(), [""; 0]);
 }
 
 #[test]
