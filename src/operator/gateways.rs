@@ -150,10 +150,13 @@ impl Records {
         has_more
     }
 
-    /// Merges the records. What the `dissenting` gateways have watched is not this cluster, or their positions mean other nodes.
+    /// Merges the records. The `dissenting` gateways list other nodes.
     pub fn merge(&self, dissenting: &[String]) -> (History, Sources) {
-        let agreeing = self.0.iter().filter(|record| !dissenting.contains(&record.origin));
-        let replicas: Vec<&Replica> = agreeing.filter_map(|record| record.replica.as_ref()).collect();
+        let (others, agreeing): (Vec<_>, Vec<_>) =
+            self.0.iter().partition(|record| dissenting.contains(&record.origin));
+        let of_others: Vec<Replica> =
+            others.iter().flat_map(|record| &record.replica).map(Replica::only_failing_bookings).collect();
+        let replicas: Vec<&Replica> = agreeing.iter().flat_map(|record| &record.replica).chain(&of_others).collect();
         let machines = Machines {
             ids: &topology::behind_gateway(),
             keys: &topology::gateway_keys(),

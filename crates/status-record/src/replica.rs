@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use crate::clock::{CLOCKS_AGREE_WITHIN_MS, difference};
-use crate::{Entry, Incident, Page};
+use crate::{Entry, Incident, Kind, Page};
 
 /// The nodes of the site, as a browser knows them.
 #[derive(Clone, Copy)]
@@ -80,6 +80,16 @@ impl Replica {
     /// Records that the gateway has not answered. What it said before still counts.
     pub fn lose(&mut self) {
         self.is_lost = true;
+    }
+
+    /// Returns what counts of the record of a gateway that lists other nodes. Its positions mean other machines, and it may have
+    /// watched another cluster, but the travellers whose bookings fail there are those of this site.
+    pub fn only_failing_bookings(&self) -> Self {
+        let mut page = Page { last_booking: None, has_earlier: false, ..self.page.clone() };
+        for entries in [&mut page.open, &mut page.ended, &mut page.notable] {
+            entries.retain(|entry| entry.kind == Kind::FailingBookings);
+        }
+        Self { origin: self.origin.clone(), page, ..*self }
     }
 
     pub const fn is_lost(&self) -> bool {

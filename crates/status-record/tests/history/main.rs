@@ -473,3 +473,12 @@ fn a_gateway_refutes_its_own_outage_only_if_it_has_missed_another_one_too() {
     assert_eq!(facts(&[&accusing, &record("b", Some(("a", 103)))]), []);
     assert_eq!(facts(&[&accusing, &record("b", None), &record("c", None)]), []);
 }
+
+/// Regression test: "Bookings continue" while all travellers used a gateway that lacked a node, and none could book.
+#[test]
+fn of_a_gateway_with_other_nodes_only_the_bookings_that_fail_there_count() {
+    let other = gateway(&[(Watched, 1, NOW), (Slow, 100, NOW), (FailingBookings, 900, NOW)]).only_failing_bookings();
+    let own = gateway(&[(Watched, 1, NOW), (Down, 100, 200)]);
+
+    assert_eq!(facts(&[&own, &other]), [(Down, 100, 200), (FailingBookings, 900, NOW)]);
+}
