@@ -218,7 +218,7 @@ impl ObservedNode {
         let id = report.and_then(|report| report.view.as_ref()?.node_id.as_deref()).or(self.id.as_deref());
         Listed {
             id: id.filter(|_| !self.foreign && self.same_as.is_none()),
-            address: Some(topology::address_of(&self.url)),
+            address: self.same_as.is_none().then(|| topology::address_of(&self.url)),
             is_nameless: self.id.is_none() && self.state.is_down(),
         }
     }

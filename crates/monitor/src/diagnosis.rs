@@ -13,7 +13,7 @@ use crate::problem::Finding;
 use crate::relapses::Relapses;
 use crate::status::majority;
 use crate::unlisted::Unlisted;
-use crate::{Contact, Failing, Fault, Key, Leader, PeerReport, Problem};
+use crate::{Contact, Failing, Fault, Key, Leader, Problem};
 
 pub struct Diagnosis<'a> {
     nodes: &'a [Evidence],
@@ -48,8 +48,10 @@ impl<'a> Diagnosis<'a> {
         let members = members(nodes);
         let listed = members.iter().filter(|is_member| **is_member).count();
         let reports = || nodes.iter().filter_map(Evidence::report);
-        let of_members = (0..nodes.len()).filter(|node| members[*node]);
-        let unlisted_members = Unlisted::new(of_members.filter_map(|node| Some((node, nodes[node].report()?))), listed);
+        let of_members =
+            || (0..nodes.len()).filter(|node| members[*node]).filter_map(|node| Some((node, nodes[node].report()?)));
+        let unlisted_members = Unlisted::new(of_members(), listed);
+        let unlisted = of_members().map(|(_, report)| report.unlisted()).min().unwrap_or(0);
         let claims = claims(nodes);
         let any_answers = nodes.iter().any(Evidence::is_witness);
 
@@ -68,7 +70,7 @@ impl<'a> Diagnosis<'a> {
             failing_tests: BTreeSet::new(),
             failing_links: BTreeSet::new(),
             size: reports().map(|report| report.size).max().filter(|size| *size > 1).unwrap_or(listed),
-            unlisted: reports().map(PeerReport::unlisted).min().unwrap_or(0),
+            unlisted,
             unlisted_members,
         };
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));

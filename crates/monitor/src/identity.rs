@@ -36,7 +36,8 @@ pub struct Mention<'a> {
 #[derive(Debug)]
 pub struct Names<'a> {
     by_id: BTreeMap<&'a str, usize>,
-    by_address: BTreeMap<String, usize>,
+    /// Each position comes with whether the node there has told an id.
+    by_address: BTreeMap<String, (usize, bool)>,
 }
 
 impl<'a> Names<'a> {
@@ -44,7 +45,7 @@ impl<'a> Names<'a> {
         let mut names = Self { by_id: BTreeMap::new(), by_address: BTreeMap::new() };
         for (position, node) in listed.iter().enumerate() {
             if let Some(address) = &node.address {
-                names.by_address.entry(address.clone()).or_insert(position);
+                names.by_address.entry(address.clone()).or_insert((position, node.id.is_some()));
             }
             if let Some(id) = node.id {
                 names.by_id.entry(id).or_insert(position);
@@ -53,7 +54,7 @@ impl<'a> Names<'a> {
 
         // A node that has not answered yet has the id that the others use for its address.
         for mention in mentions {
-            if let (Some(id), Some(position)) = (mention.id, names.position(None, mention.address))
+            if let (Some(id), Some((position, false))) = (mention.id, names.at(mention.address))
                 && names.id(position).is_none()
             {
                 names.by_id.entry(id).or_insert(position);
@@ -78,9 +79,15 @@ impl<'a> Names<'a> {
         self.by_id.iter().find(|(_, known)| **known == position).map(|(id, _)| *id)
     }
 
+    /// Returns the position of a peer. Its address does not count if another id is told there, as when its proxy falls back.
     pub fn position(&self, id: Option<&str>, address: Option<&str>) -> Option<usize> {
-        let by_id = id.and_then(|id| self.by_id.get(id));
-        by_id.or_else(|| self.by_address.get(address?.trim_end_matches('/'))).copied()
+        let by_id = id.and_then(|id| self.by_id.get(id)).copied();
+        let by_address = self.at(address).filter(|(_, has_id)| id.is_none() || !has_id);
+        by_id.or(by_address.map(|(position, _)| position))
+    }
+
+    fn at(&self, address: Option<&str>) -> Option<(usize, bool)> {
+        self.by_address.get(address?.trim_end_matches('/')).copied()
     }
 }
 
@@ -111,6 +118,18 @@ mod tests {
         assert_eq!(identify(&[("unlisted", false), ("c", true)], &[2]), [("c", 2)]);
         assert_eq!(identify(&[("b", false), ("c", true)], &[1, 2]), []);
         assert_eq!(identify(&[("b", false), ("c", false)], &[2]), []);
+    }
+
+    /// Regression test: a dead node was "cut off from the majority", because its address still answered.
+    #[test]
+    fn a_peer_is_not_the_node_at_its_address_if_that_tells_another_id() {
+        let listed = |id, address: &str| Listed { id, address: Some(address.into()), is_nameless: false };
+        let dead = Mention { id: Some("b"), address: Some("http://b"), is_missed: true };
+
+        for (told, position) in [(None, Some(1)), (Some("a"), None)] {
+            let names = Names::new(&[listed(Some("a"), "http://a"), listed(told, "http://b")], &[dead]);
+            assert_eq!(names.position(dead.id, dead.address), position);
+        }
     }
 
     #[test]
