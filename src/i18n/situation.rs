@@ -156,6 +156,9 @@ texts! {
 texts! {
     /// Texts that say no more than the evidence allows.
     pub(crate) fn evidence() -> EvidenceText {
+        check_device =
+            "Cela ne dit rien des nœuds\u{a0}: vérifiez la connexion de cet appareil.",
+            "This says nothing about the nodes: check the connection of this device.";
         site_unreachable = "Ce site et ses nœuds sont injoignables", "This site and its nodes cannot be reached";
         short_site_unreachable = "Site injoignable", "Site unreachable";
         next_may_stop = "Une seule panne peut arrêter les réservations.", "A single failure may now stop bookings.";

@@ -63,7 +63,7 @@ pub fn tally(status: &Status) -> String {
 /// Returns what neither the title nor the lines of advice say: what can be spared, and the nodes that need nothing done.
 pub fn explanation(status: &Status) -> String {
     match Severity::of(status) {
-        Severity::Offline if is_device_offline(status) => return texts().probably_fine.to_owned(),
+        Severity::Offline if is_device_offline(status) => return evidence().check_device.to_owned(),
         Severity::Offline => return connection().local_fault_text.to_owned(),
         Severity::Unreachable => return String::new(),
         Severity::Checking if !status.is_checked() => return String::new(),
@@ -317,7 +317,7 @@ mod tests {
             [title, why, brief],
             [
                 "This device is offline",
-                "The nodes are probably fine: check the connection of this device.",
+                "This says nothing about the nodes: check the connection of this device.",
                 "Offline · 3/3"
             ]
         );
