@@ -3,22 +3,23 @@
 //! Requests outrank checks: a node that passes its checks and fails bookings is not counted on. But some backends answer a
 //! taken seat with 500, so a node is blamed only in contrast to another that serves.
 
+mod account;
+
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use failover::{FailureReason, Timestamp};
 
-use crate::policy::{BOOKING_TAKES, ELECTS_WITHIN, FAILING_ATTEMPTS, REPEATED_WITHIN};
+use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS, REPEATED_WITHIN};
 use crate::reads::{FailedReads, Read};
 use crate::streak::Streak;
 use crate::suspect::{Suspect, Unserved};
-use crate::{Account, Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Standing, Status, Verdict};
+use crate::{Bookings, Contact, Failing, Failures, Fault, Key, Leader, NodeStatus, Status};
+pub use account::{Account, Standing, Verdict};
 
 /// How many times of success are kept.
 const MOST_SUCCESSES: usize = 256;
 /// How many failed and how many served bookings are kept, to find those that were both. Gateways need two seconds to compare them.
 const MOST_BOOKINGS: usize = 4_096;
-/// How many failed ones the other gateways are asked about.
-const MOST_IN_QUESTION: usize = 32;
 
 /// An attempt to book that has ended at a node. One that is refused, as for a taken seat, says nothing and is left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,55 +115,6 @@ impl Ledger {
         self.reads.resume(node, at);
     }
 
-    /// Returns what to tell the other gateways. A booking has last `succeeded_at` this time through this one.
-    pub fn account(&self, succeeded_at: Option<Timestamp>) -> Account {
-        Account {
-            succeeded_at,
-            failed_in_a_row: self.streak.weight().saturating_add(self.explained.weight()),
-            failing_since: [&self.streak, &self.explained].into_iter().filter_map(Streak::since).min(),
-            unserved: self.unserved.iter().rev().take(MOST_IN_QUESTION).map(|failed| failed.booking).collect(),
-            served: self.answers.clone(),
-            verdicts: self.verdicts.clone(),
-        }
-    }
-
-    /// Takes the accounts of the gateways that can be heard. This one is among them, because it cannot tell which it is.
-    pub fn hear(&mut self, accounts: &[Account], status: &Status) {
-        if let Some(at) = accounts.iter().filter_map(|account| account.succeeded_at).max() {
-            self.hear_of_success(at);
-        }
-        let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at()));
-        self.failed_everywhere = failed.fold(0, u32::saturating_add);
-
-        for account in accounts {
-            for (booking, node) in &account.served {
-                self.hear_of_served(*booking, *node);
-            }
-            for (node, verdict) in account.verdicts.iter().filter(|(node, _)| !is_gone(**node, status)) {
-                self.adopt(*node, *verdict);
-            }
-        }
-
-        let questions = accounts.iter().flat_map(|account| &account.unserved);
-        self.answers = questions.filter_map(|booking| Some((*booking, self.served_by(*booking)?))).collect();
-    }
-
-    fn adopt(&mut self, node: usize, verdict: Verdict) {
-        // The time of a verdict is a little different each time that it is heard.
-        if self.verdicts.get(&node).is_some_and(|known| verdict.at <= known.at + BOOKING_TAKES) {
-            return;
-        }
-
-        match verdict.standing {
-            Standing::Blamed => self.suspects.entry(node).or_default().blame(verdict.at),
-            Standing::Restarted if self.suspects.get(&node).is_some_and(Suspect::was_seen_to_fail) => return,
-            Standing::Restarted | Standing::Cleared => {
-                self.suspects.retain(|known, suspect| *known != node || !suspect.is_blamed());
-            }
-        }
-        self.verdicts.insert(node, verdict);
-    }
-
     /// Takes the attempts that have ended since the last call, each with its node.
     pub fn count(&mut self, attempts: &[(usize, Attempt)], status: &Status, now: Timestamp) {
         self.excuse(status, now);
@@ -250,15 +202,6 @@ impl Ledger {
         let failures = self.streak.failures(succeeded_at);
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
         Experience { failures, succeeded_at, is_success_outdated, lost_at: self.lost_at, failing_nodes, unstable_nodes }
-    }
-
-    fn review_verdicts(&mut self, were_blamed: &[usize], now: Timestamp) {
-        for node in were_blamed.iter().filter(|node| !self.suspects.get(node).is_some_and(Suspect::is_blamed)) {
-            self.verdicts.insert(*node, Verdict { standing: Standing::Cleared, at: now });
-        }
-        for (node, suspect) in &self.suspects {
-            self.verdicts.extend(suspect.verdict().map(|verdict| (*node, verdict)));
-        }
     }
 
     fn blamed(&self) -> impl Iterator<Item = usize> {

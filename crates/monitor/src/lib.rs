@@ -20,7 +20,7 @@
 //! | `relapses` | when a problem that comes and goes has to be expected again |
 //! | `status` | what can be spared |
 //! | `bookings`, `streak`, `suspect` | when failed attempts to book are a problem, and whose |
-//! | `account` | what gateways tell each other about them |
+//! | `bookings::account` | what gateways tell each other about them |
 //! | `reads` | which nodes fail what a traveller has to load before booking |
 //! | `advice` | what to do about each problem, and in which order |
 //! | `notifier` | what an operator is told, and when |
@@ -28,7 +28,6 @@
 //!
 //! Nodes are identified by their positions in the list. Another list needs another monitor.
 
-mod account;
 mod advice;
 mod bookings;
 mod diagnosis;
@@ -53,9 +52,8 @@ mod suspect;
 mod tracks;
 mod unlisted;
 
-pub use account::{Account, Standing, Verdict};
 pub use advice::{Advice, Remedy};
-pub use bookings::{Attempt, Experience, Ledger, Outcome};
+pub use bookings::{Account, Attempt, Experience, Ledger, Outcome, Standing, Verdict};
 pub use identity::{Listed, Mention, Names, of_other_cluster};
 pub use leadership::{Leadership, Obstacle, TwoLeaders};
 pub use machine::Monitor;

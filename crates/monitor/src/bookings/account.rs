@@ -1,0 +1,117 @@
+//! What gateways tell each other about bookings. A page repeats a failed attempt at any of them, so they have to judge as one.
+
+use std::collections::BTreeMap;
+
+use failover::Timestamp;
+
+use super::{Ledger, is_gone};
+use crate::Status;
+use crate::policy::{BOOKING_TAKES, COMPARED_WITHIN};
+use crate::streak::Streak;
+use crate::suspect::Suspect;
+
+/// How many failed bookings the other gateways are asked about.
+const MOST_IN_QUESTION: usize = 32;
+
+/// What one gateway has seen lately.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Account {
+    /// When a booking last succeeded through it.
+    pub succeeded_at: Option<Timestamp>,
+    /// How many attempts have failed there since it last heard of a success.
+    pub failed_in_a_row: u32,
+    /// When the first of them has failed. Earlier versions do not say.
+    pub failing_since: Option<Timestamp>,
+    /// The latest bookings that have failed there.
+    pub unserved: Vec<u64>,
+    /// Those that have failed at another gateway and succeeded there, each with its node.
+    pub served: Vec<(u64, usize)>,
+    pub verdicts: BTreeMap<usize, Verdict>,
+}
+
+/// Whether a node fails bookings. Each gateway adopts the newest verdict of any, so none is lost with the gateway that found it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Verdict {
+    pub standing: Standing,
+    /// When the node has last failed, or else when its blame has ended.
+    pub at: Timestamp,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    Blamed,
+    /// It has served bookings again, or has not been tried for long.
+    Cleared,
+    /// It seemed to be restarted. The gateway may only have lost its way to it, so one that has seen it fail goes by its own checks.
+    Restarted,
+}
+
+impl Account {
+    /// Returns how many attempts have failed in a row, if a booking is known to have `succeeded_at` this time. A gateway that
+    /// has not heard of that one has gone on counting.
+    fn failed_after(&self, succeeded_at: Option<Timestamp>) -> u32 {
+        let has_missed_it = self.failing_since.is_some_and(|first| Some(first + COMPARED_WITHIN) < succeeded_at);
+        if has_missed_it { 0 } else { self.failed_in_a_row }
+    }
+}
+
+impl Ledger {
+    /// Returns what to tell the other gateways. A booking has last `succeeded_at` this time through this one.
+    pub fn account(&self, succeeded_at: Option<Timestamp>) -> Account {
+        Account {
+            succeeded_at,
+            failed_in_a_row: self.streak.weight().saturating_add(self.explained.weight()),
+            failing_since: [&self.streak, &self.explained].into_iter().filter_map(Streak::since).min(),
+            unserved: self.unserved.iter().rev().take(MOST_IN_QUESTION).map(|failed| failed.booking).collect(),
+            served: self.answers.clone(),
+            verdicts: self.verdicts.clone(),
+        }
+    }
+
+    /// Takes the accounts of the gateways that can be heard. This one is among them, because it cannot tell which it is.
+    pub fn hear(&mut self, accounts: &[Account], status: &Status) {
+        if let Some(at) = accounts.iter().filter_map(|account| account.succeeded_at).max() {
+            self.hear_of_success(at);
+        }
+        let failed = accounts.iter().map(|account| account.failed_after(self.succeeded_at()));
+        self.failed_everywhere = failed.fold(0, u32::saturating_add);
+
+        for account in accounts {
+            for (booking, node) in &account.served {
+                self.hear_of_served(*booking, *node);
+            }
+            for (node, verdict) in account.verdicts.iter().filter(|(node, _)| !is_gone(**node, status)) {
+                self.adopt(*node, *verdict);
+            }
+        }
+
+        let questions = accounts.iter().flat_map(|account| &account.unserved);
+        self.answers = questions.filter_map(|booking| Some((*booking, self.served_by(*booking)?))).collect();
+    }
+
+    fn adopt(&mut self, node: usize, verdict: Verdict) {
+        // The time of a verdict is a little different each time that it is heard.
+        if self.verdicts.get(&node).is_some_and(|known| verdict.at <= known.at + BOOKING_TAKES) {
+            return;
+        }
+
+        match verdict.standing {
+            Standing::Blamed => self.suspects.entry(node).or_default().blame(verdict.at),
+            Standing::Restarted if self.suspects.get(&node).is_some_and(Suspect::was_seen_to_fail) => return,
+            Standing::Restarted | Standing::Cleared => {
+                self.suspects.retain(|known, suspect| *known != node || !suspect.is_blamed());
+            }
+        }
+        self.verdicts.insert(node, verdict);
+    }
+
+    /// Brings its own verdicts up to date. These nodes `were_blamed` before this review.
+    pub(super) fn review_verdicts(&mut self, were_blamed: &[usize], now: Timestamp) {
+        for node in were_blamed.iter().filter(|node| !self.suspects.get(node).is_some_and(Suspect::is_blamed)) {
+            self.verdicts.insert(*node, Verdict { standing: Standing::Cleared, at: now });
+        }
+        for (node, suspect) in &self.suspects {
+            self.verdicts.extend(suspect.verdict().map(|verdict| (*node, verdict)));
+        }
+    }
+}
