@@ -43,6 +43,10 @@ struct Gateway {
     last_probe_at: Timestamp,
     /// The duration of its last probe that had a response.
     round_trip: Option<Duration>,
+    /// It adds a header to all its responses, as `vcube-web` does.
+    marks_responses: bool,
+    /// The status of the last response to a request, if a proxy may have sent that in its place.
+    anonymous_status: Option<u16>,
     is_probing: bool,
 }
 
@@ -96,6 +100,8 @@ impl GatewayList {
             last_response_at: None,
             last_probe_at: now,
             round_trip: None,
+            marks_responses: false,
+            anonymous_status: None,
             is_probing: false,
         });
         self.gateways.len() - 1
@@ -208,6 +214,25 @@ impl GatewayList {
         let gateway = &mut self.gateways[gateway];
         gateway.state = state;
         gateway.last_response_at = Some(now);
+        gateway.anonymous_status = None;
+    }
+
+    pub fn record_marking(&mut self, gateway: usize, marks_responses: bool) {
+        self.gateways[gateway].marks_responses = marks_responses;
+    }
+
+    pub fn marks_responses(&self, gateway: usize) -> bool {
+        self.gateways[gateway].marks_responses
+    }
+
+    /// Records a response that may not be the gateway's.
+    pub fn record_anonymous(&mut self, gateway: usize, status: u16) {
+        self.gateways[gateway].anonymous_status = Some(status);
+    }
+
+    /// Returns whether a probe has had the same status as such a response, so that one proxy responds to everything.
+    pub fn repeats_anonymous(&self, gateway: usize, status: u16) -> bool {
+        self.gateways[gateway].anonymous_status == Some(status)
     }
 
     pub fn begin_probe(&mut self, gateway: usize) {

@@ -153,6 +153,7 @@ impl Gateways {
             Either::Left((Ok(response), _)) => match GatewayError::of(&response) {
                 Some(GatewayError::Busy) => GatewayState::Busy,
                 Some(GatewayError::Anonymous) => GatewayState::Down,
+                None if self.read(|list| list.repeats_anonymous(gateway, response.status)) => GatewayState::Down,
                 _ => GatewayState::Up,
             },
             _ => GatewayState::Down,

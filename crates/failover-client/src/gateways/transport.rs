@@ -283,17 +283,28 @@ impl Gateways {
             incoming = incoming.read(request.max_body_bytes, None).await?.into();
         }
 
-        let gateway_error = GatewayError::of(&incoming.head);
-        match gateway_error {
-            Some(GatewayError::Anonymous) => {}
-            Some(GatewayError::Busy) => {
-                self.update(|list| list.record_response(gateway, GatewayState::Busy, self.now()))
-            }
-            _ => self.update(|list| list.record_response(gateway, GatewayState::Up, self.now())),
-        }
-
+        let gateway_error = self.record_response(gateway, &incoming.head);
         self.report_list_version(&incoming.head, gateway_error, destination);
         Ok((incoming, gateway_error))
+    }
+
+    /// Records what a response shows about its gateway, and returns the error if it is not the node's own.
+    fn record_response(&self, gateway: usize, response: &Response) -> Option<GatewayError> {
+        let is_marked = response.header(LIST_VERSION_HEADER).is_some();
+        // Some proxies respond with 404 for a server that is gone. A limiter's 429 is to be obeyed, and not evaded.
+        let is_error = response.status >= 400 && response.status != 429;
+        let is_foreign = is_error && !is_marked && self.read(|list| list.marks_responses(gateway));
+
+        let error = GatewayError::of(response).or(is_foreign.then_some(GatewayError::Anonymous));
+        self.update(|list| match error {
+            Some(GatewayError::Anonymous) => list.record_anonymous(gateway, response.status),
+            Some(GatewayError::Busy) => list.record_response(gateway, GatewayState::Busy, self.now()),
+            _ => list.record_response(gateway, GatewayState::Up, self.now()),
+        });
+        if is_marked || response.status < 300 {
+            self.0.list.borrow_mut().record_marking(gateway, is_marked);
+        }
+        error
     }
 
     fn report_list_version(&self, response: &Response, gateway_error: Option<GatewayError>, destination: &Destination) {

@@ -6,7 +6,7 @@ use failover_client::failover::{NodeState, NodeUrl};
 use failover_client::http::{Request, TransportError};
 use failover_client::{ApiError, Identity};
 
-use crate::scripted::{HEALTH, Reaction, Script, json};
+use crate::scripted::{HEALTH, Reaction, Script, json, json_with};
 use crate::{Stage, submit};
 
 const GATEWAYS: [&str; 3] = ["http://a.test", "http://b.test", "http://c.test"];
@@ -157,6 +157,39 @@ fn a_node_for_which_a_plain_web_server_responds_with_502_is_blamed_and_that_serv
     stage.advance(5_000);
 
     assert!(!stage.api.snapshot().nodes[0].state.usable());
+    assert_eq!(stage.api.unreachable_gateways(), [""; 0]);
+}
+
+#[test]
+fn a_gateway_that_marks_its_responses_is_lost_while_a_proxy_responds_to_everything_with_one_error_that_is_no_429() {
+    for (status, is_lost) in [(404, true), (403, true), (500, true), (429, false)] {
+        let mut stage = stage();
+        stage.script_url(GATEWAYS[0], always(json_with(200, HEALTH, "x-node-list", 1)));
+        stage.run(stage.api.perform_health_check());
+
+        stage.script_url(GATEWAYS[0], always(json(status, "from the proxy")));
+        stage.run(stage.api.perform_health_check());
+        stage.advance(3_000);
+        assert_eq!(stage.api.unreachable_gateways().len(), usize::from(is_lost), "{status}");
+        assert!(!is_lost || (write(&mut stage, Repeat::Never).0.is_ok() && !blames_a_node(&stage)), "{status}");
+
+        stage.script_url(GATEWAYS[0], Rc::new(working));
+        stage.advance(13_000);
+        assert_eq!(stage.api.unreachable_gateways(), [""; 0]);
+    }
+}
+
+#[test]
+fn a_404_of_a_node_does_not_count_against_a_plain_web_server_whose_probes_get_404_too() {
+    let mut stage = stage();
+    let missing =
+        |request: &Request| if request.url().ends_with("/api/health") { working(request) } else { json(404, "{}") };
+    GATEWAYS.iter().for_each(|gateway| stage.script_url(gateway, Rc::new(missing)));
+    let (result, _, copies) = write(&mut stage, Repeat::WithKey);
+    assert!(matches!(result, Err(ApiError::Refused { status: 404, .. })), "{result:?}");
+    assert!(copies.iter().all(|copy| copy.url() == copies[0].url()));
+
+    stage.advance(60_000);
     assert_eq!(stage.api.unreachable_gateways(), [""; 0]);
 }
 
