@@ -52,7 +52,7 @@ const CONFIRMATION_LIMIT_BYTES: usize = 1 << 20;
 
 pub(crate) struct Gateway {
     pub nodes: Vec<Node>,
-    /// The other gateways, whose keys are valid here too if they have the same nodes.
+    /// The other gateways, whose keys are valid here too for the nodes that both list.
     pub siblings: Vec<Sibling>,
     /// What stands for the address of each node in the lineup.
     aliases: Vec<String>,

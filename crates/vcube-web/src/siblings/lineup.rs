@@ -122,14 +122,19 @@ impl Lineup {
         }
     }
 
-    /// Returns the positions at which both lists seem to have the same machine, where [`Self::compare`] cannot tell. A gateway
-    /// that has restarted beside a dead node does not know its id.
-    pub fn matching_positions(&self, other: &Self) -> Vec<usize> {
+    /// Returns the machines that both lists have, each with its position here and there. A gateway that has restarted beside a dead
+    /// node does not know its id, so that counts as the same unless the lists are known to differ.
+    pub fn common_machines(&self, other: &Self) -> Vec<(usize, usize)> {
         let other_ids = other.known_ids();
-        let same: Vec<usize> =
-            self.known_ids().into_iter().filter(|id| other_ids.contains(id)).map(|id| id.0).collect();
-        let is_dead = |position: usize| !same.is_empty() && self.misses(position) && other.misses(position);
-        (0..self.ranks.len()).filter(|position| same.contains(position) || is_dead(*position)).collect()
+        let pair = |(here, id)| other_ids.iter().find(|(_, known)| *known == id).map(|(there, _)| (here, *there));
+        let mut common: Vec<_> = self.known_ids().into_iter().filter_map(pair).collect();
+
+        if !common.is_empty() && self.compare(other) == Agreement::Unknown {
+            let has_other_name = |at: usize| self.are_named && self.keys.get(at) != other.keys.get(at);
+            let dead = (0..self.ranks.len()).filter(|at| self.misses(*at) && other.misses(*at) && !has_other_name(*at));
+            common.extend(dead.map(|at| (at, at)));
+        }
+        common
     }
 
     fn misses(&self, position: usize) -> bool {
@@ -215,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_without_an_id_seems_to_be_the_same_machine_only_while_neither_gateway_reaches_it() {
+    fn two_lists_share_the_machines_with_the_same_id_and_a_dead_one_if_nothing_else_differs() {
         let with_keys = |nodes: &str| {
             let keys = nodes.split(' ').map(str::to_owned);
             Lineup {
@@ -226,9 +231,11 @@ mod tests {
         };
         let restarted = with_keys("own=1 b=2 c");
 
-        assert_eq!(restarted.matching_positions(&with_keys("a=1 b=2 own")), [0, 1, 2]);
-        assert_eq!(restarted.matching_positions(&with_keys("a=1 b=2 new=4")), [0, 1]);
-        assert_eq!(restarted.matching_positions(&with_keys("a b own")), [0; 0]);
+        let common = |nodes| restarted.common_machines(&with_keys(nodes));
+        assert_eq!(common("a=1 b=2 own"), [(0, 0), (1, 1), (2, 2)]);
+        assert_eq!(common("a=1 b=2 new=4"), [(0, 0), (1, 1)]);
+        assert_eq!(common("b=2 a=1 own"), [(0, 1), (1, 0)]);
+        assert_eq!([common("own=2"), common("a b own")], [vec![(1, 0)], vec![]]);
     }
 
     #[test]

@@ -42,8 +42,8 @@ struct Known {
     clocks: Option<Heard>,
     /// Its keys, each with the address at which this gateway reaches that machine. They outlast its loss, as its pages do.
     keys: Vec<(String, NodeAddress)>,
-    /// The same for the nodes that seemed to match when the lists last could not be compared as a whole.
-    likely_keys: Vec<(String, NodeAddress)>,
+    /// The same for the nodes that both lists had at the last check, which holds also where they differ otherwise.
+    common_keys: Vec<(String, NodeAddress)>,
     /// Its keys of the nodes that it reached when it was last checked.
     answering: Vec<String>,
 }
@@ -111,7 +111,7 @@ impl Sibling {
         locked(&self.known).clocks
     }
 
-    /// Returns this gateway's address of the machine that the other one calls `key`, if both have the same nodes.
+    /// Returns this gateway's address of the machine that the other one calls `key`, if both list it.
     pub fn address_of(&self, key: &str) -> Option<NodeAddress> {
         locked(&self.known).address_of(key).cloned()
     }
@@ -136,13 +136,13 @@ impl Sibling {
         let bookings = Latest::deserialize(&body["bookings"]).ok();
         let clocks = Clocks::deserialize(&body["clocks"]).ok().and_then(|clocks| clocks.heard(began));
         let lineup = Lineup::deserialize(&body["own"]);
-        let matching = lineup.as_ref().map(|other| own.matching_positions(other)).unwrap_or_default();
+        let common = lineup.as_ref().map(|other| own.common_machines(other)).unwrap_or_default();
         let (keys, answering) = lineup.map(|lineup| (lineup.keys, lineup.answering)).unwrap_or_default();
         let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
 
         locked(&self.known).record(result.ok(), bookings, began);
-        locked(&self.known).take_keys(keys, &addresses, &matching);
+        locked(&self.known).take_keys(keys, &addresses, &common);
         locked(&self.known).answering = answering;
         if clocks.is_some() {
             locked(&self.known).clocks = clocks;
@@ -173,7 +173,7 @@ impl Sibling {
 
 impl Known {
     fn address_of(&self, key: &str) -> Option<&NodeAddress> {
-        self.keys.iter().chain(&self.likely_keys).find(|(known, _)| known == key).map(|(_, address)| address)
+        self.keys.iter().chain(&self.common_keys).find(|(known, _)| known == key).map(|(_, address)| address)
     }
 
     /// Returns whether the other gateway means this node by a key.
@@ -201,26 +201,25 @@ impl Known {
             bookings: (bookings, began),
             clocks: self.clocks,
             keys: std::mem::take(&mut self.keys),
-            likely_keys: std::mem::take(&mut self.likely_keys),
+            common_keys: std::mem::take(&mut self.common_keys),
             ..Self::default()
         };
     }
 
     /// Takes the `keys` that the last check has brought, as far as they are those of the nodes at these `addresses`: all if the lists
-    /// are the same, and else those at the `matching` positions.
-    fn take_keys(&mut self, keys: Vec<String>, addresses: &[NodeAddress], matching: &[usize]) {
-        let pairs: Vec<_> = keys.into_iter().zip(addresses.iter().cloned()).collect();
+    /// are the same, and else those of the `common` machines.
+    fn take_keys(&mut self, keys: Vec<String>, addresses: &[NodeAddress], common: &[(usize, usize)]) {
+        if !keys.is_empty() {
+            let pair = |&(here, there): &(usize, usize)| keys.get(there).cloned().zip(addresses.get(here).cloned());
+            self.common_keys = common.iter().filter_map(pair).collect();
+        }
+
         match self.finding.positions {
-            Agreement::OtherOrder | Agreement::OtherNodes => {
-                self.keys.clear();
-                self.likely_keys.clear();
+            Agreement::Same if !keys.is_empty() => {
+                self.keys = keys.into_iter().zip(addresses.iter().cloned()).collect();
             }
-            _ if pairs.is_empty() => {}
-            Agreement::Same => {
-                self.keys = pairs;
-                self.likely_keys.clear();
-            }
-            Agreement::Unknown => self.likely_keys = matching.iter().filter_map(|at| pairs.get(*at).cloned()).collect(),
+            Agreement::OtherOrder | Agreement::OtherNodes => self.keys.clear(),
+            Agreement::Same | Agreement::Unknown => {}
         }
     }
 }
@@ -354,13 +353,18 @@ mod tests {
 
     /// Regression test: after a restart beside a dead node, a gateway did not list the nodes of the other's pages.
     #[test]
-    fn keys_that_are_only_likely_hold_until_the_next_comparison() {
+    fn the_keys_of_common_machines_hold_until_the_next_comparison() {
         let addresses = ["http://a", "http://b"].map(|address| NodeAddress::parse(address).unwrap());
         let mut known = Known::default();
-        let cases = [(&["x", "y"][..], &[0, 1][..], true), (&[], &[], true), (&["x", "y"], &[0], false)];
+        let cases = [
+            (&["x", "y"][..], &[(1, 1)][..], true),
+            (&[], &[], true),
+            (&["x", "y"], &[(0, 0)], false),
+            (&["y"], &[(1, 0)], true),
+        ];
 
-        for (keys, matching, is_known) in cases {
-            known.take_keys(keys.iter().map(|key| (*key).to_owned()).collect(), &addresses, matching);
+        for (keys, common, is_known) in cases {
+            known.take_keys(keys.iter().map(|key| (*key).to_owned()).collect(), &addresses, common);
             assert_eq!(known.address_of("y"), is_known.then_some(&addresses[1]));
         }
     }
