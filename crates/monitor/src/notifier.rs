@@ -158,6 +158,10 @@ fn may_last(key: Key, status: &Status) -> bool {
     if key.is_of_bookings() && !have_bookings_resumed(status) {
         return true;
     }
+    // What answers for the site may only be its proxy.
+    if key == Key::Offline && status.answering() == 0 {
+        return true;
+    }
     // The gateway that saw them fail may be gone, or nobody may have tried.
     if key == Key::FailingBookings && !status.has_booked_since_failures {
         return true;

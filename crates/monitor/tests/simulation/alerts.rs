@@ -171,3 +171,18 @@ fn a_site_that_is_not_reached_is_news_only_when_the_network_of_the_device_has_be
         assert_eq!(told(&page), news);
     }
 }
+
+#[test]
+fn the_site_is_back_only_when_a_node_answers() {
+    let mut page = with(&[]);
+    page.cluster.defects.extend([0, 1, 2].map(|node| (node, Killed)));
+    for sight in [Sight::Offline { has_network: true }, Sight::Clear] {
+        page.sight = sight;
+        page.pass(30);
+    }
+    assert_eq!((page.told(Key::Offline), page.told(Key::Stopped)), ((1, 0), (1, 0)));
+
+    page.cluster.defects.clear();
+    page.pass(30);
+    assert_eq!(page.told(Key::Offline), (1, 1));
+}
