@@ -148,10 +148,10 @@ impl History {
 
     /// Adds an incident of the browser. This many `shared` ones, which come first, are those of the gateways.
     fn add(&mut self, own: Incident, shared: usize, gateway_outages: &Spans) {
-        let record_began = self.began();
         let same = self.incidents[..shared].iter_mut().filter(|one| is_same(one, &own, &self.watched_nodes));
         if let Some(same) = same.min_by_key(|one| one.began.abs_diff(own.began)) {
-            if Some(same.began) == record_began && own.began < same.began {
+            // The browser may have seen it begin while no gateway was watching.
+            if own.began < same.began && !self.watched.overlaps(own.began..same.began) {
                 same.began = own.began;
                 same.is_beginning_unseen = own.is_beginning_unseen;
             }

@@ -171,3 +171,11 @@ fn a_short_stop_stays_if_the_gateways_have_seen_a_node_fail_at_its_beginning() {
 
     assert_eq!([stays(101, 105), stays(101, 110), stays(150, 154)], [true, false, false]);
 }
+
+#[test]
+fn the_browser_adds_the_beginning_that_it_has_seen_in_a_gap_of_the_gateways() {
+    let shared = history(&[&gateway(&[(Watched, 1, 40), (Watched, 100, NOW), (Down, 100, 200)])]);
+    let down = shared.with_browser(&[own((Down, 50, 200), "")]).incidents.remove(0);
+
+    assert_eq!((fact(&down), down.is_beginning_unseen, down.impact), ((Down, 50, 200), false, Impact::PartlyWatched));
+}
