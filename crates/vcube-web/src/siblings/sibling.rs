@@ -33,6 +33,8 @@ struct Known {
     finding: Finding,
     /// When the first of the checks began that have failed in a row.
     failing_since: Option<Timestamp>,
+    /// It has given a report, so it is no other kind of server.
+    has_reported: bool,
     /// Why the last one has failed.
     reason: String,
     /// Since when it has been of no use, through its own fault.
@@ -74,7 +76,11 @@ impl Sibling {
     /// Creates a sibling. If one of `known` has this origin, its state is continued.
     pub fn new(origin: String, upstream: Arc<Upstream>, known: &[Self]) -> Self {
         match known.iter().find(|sibling| sibling.origin == origin) {
-            Some(sibling) => Self { upstream, ..sibling.clone() },
+            Some(sibling) => {
+                // Another kind of server may have taken its place for good.
+                locked(&sibling.known).has_reported = false;
+                Self { upstream, ..sibling.clone() }
+            }
             None => Self { origin, upstream, known: Arc::default(), checking: Arc::default() },
         }
     }
@@ -136,9 +142,11 @@ impl Sibling {
         let bookings = Latest::deserialize(&body["bookings"]).ok();
         let clocks = Clocks::deserialize(&body["clocks"]).ok().and_then(|clocks| clocks.heard(began));
         let lineup = Lineup::deserialize(&body["own"]);
+        locked(&self.known).has_reported |= lineup.is_ok();
+        let has_reported = locked(&self.known).has_reported;
         let common = lineup.as_ref().map(|other| own.common_machines(other)).unwrap_or_default();
         let (keys, answering) = lineup.map(|lineup| (lineup.keys, lineup.answering)).unwrap_or_default();
-        let result = answer.and_then(|answer| Finding::read(&answer, &own, before));
+        let result = answer.and_then(|answer| Finding::read(&answer, &own, before, has_reported));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
 
         locked(&self.known).record(result.ok(), bookings, began);
@@ -199,6 +207,7 @@ impl Known {
             finding,
             out_since: (finding.state != State::Up).then(|| self.out_since.unwrap_or(began)),
             bookings: (bookings, began),
+            has_reported: self.has_reported,
             clocks: self.clocks,
             keys: std::mem::take(&mut self.keys),
             common_keys: std::mem::take(&mut self.common_keys),
@@ -225,13 +234,15 @@ impl Known {
 }
 
 impl Finding {
-    fn read(answer: &Response<Value>, own: &Lineup, before: Self) -> Result<Self, Fault> {
+    fn read(answer: &Response<Value>, own: &Lineup, before: Self, has_reported: bool) -> Result<Self, Fault> {
         let (status, body) = (answer.status(), answer.body());
         if status == StatusCode::SERVICE_UNAVAILABLE && body["error"] == BUSY {
             // It is alive, and has no room to say more.
             return Ok(if before.state == State::NoNode { before } else { Self { state: State::Up, ..before } });
         }
-        if status.is_server_error() {
+        // Some proxies respond with 404 for a server that is gone.
+        let is_gone = has_reported && status.is_client_error() && status != StatusCode::TOO_MANY_REQUESTS;
+        if status.is_server_error() || is_gone {
             return Err(Fault::of_status(REPORT_PATH, status));
         }
         // Another kind of server, or an earlier version, says nothing about its nodes.
@@ -376,7 +387,16 @@ mod tests {
         let finding = |state| Finding { state, nodes: Agreement::Same, positions: Agreement::OtherOrder };
 
         for (before, now) in [(State::NoNode, State::NoNode), (State::Lost, State::Up)] {
-            assert!(Finding::read(&busy, &own, finding(before)) == Ok(finding(now)));
+            assert!(Finding::read(&busy, &own, finding(before), true) == Ok(finding(now)));
+        }
+    }
+
+    #[test]
+    fn a_404_is_another_kind_of_server_unless_the_gateway_has_given_a_report_before() {
+        let own = gateway(&configuration("http://a", "")).lineup();
+        for (status, has_reported, is_up) in [(404, false, true), (404, true, false), (429, true, true)] {
+            let answer = Response::builder().status(status).body(Value::Null).unwrap();
+            assert_eq!(Finding::read(&answer, &own, Finding::default(), has_reported).is_ok(), is_up, "{status}");
         }
     }
 
