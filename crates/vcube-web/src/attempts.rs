@@ -10,7 +10,7 @@ use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 use monitor::{ANSWERS_WITHIN, Outcome, Read};
-use sha2::{Digest as _, Sha256};
+use ring::digest::{Context, SHA256};
 
 use crate::{clock, headers, locked};
 
@@ -206,14 +206,14 @@ impl Drop for Reading {
 /// Returns a number that is the same at every gateway. It is published, and hides its parts as long as the token or the
 /// idempotency key cannot be guessed.
 fn digest(parts: [&[u8]; 4]) -> u64 {
-    let mut hash = Sha256::new();
+    let mut hash = Context::new(&SHA256);
     for part in parts {
-        hash.update((part.len() as u64).to_be_bytes());
+        hash.update(&(part.len() as u64).to_be_bytes());
         hash.update(part);
     }
 
     // Any reader of JSON keeps 48 bits of a number.
-    hash.finalize()[..6].iter().fold(0, |number, byte| number << 8 | u64::from(*byte))
+    hash.finish().as_ref()[..6].iter().fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 
 /// Returns for how long a page is seen to wait. It starts its timer before its request arrives here, and people do not sit out

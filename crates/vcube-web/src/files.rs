@@ -13,7 +13,7 @@ use axum::response::{IntoResponse, Response};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use percent_encoding::percent_decode_str;
-use sha2::{Digest as _, Sha256};
+use ring::digest::{SHA256, digest};
 
 use crate::gateway::compression;
 use crate::headers;
@@ -190,11 +190,11 @@ impl Variant {
     fn new(name: &str, content: Bytes) -> Self {
         // Where the name identifies the content, it is not read, so that a copy which nobody asks for stays out of memory.
         let hash = if is_named_by_content(name) {
-            Sha256::digest(format!("{name} {}", content.len()))
+            digest(&SHA256, format!("{name} {}", content.len()).as_bytes())
         } else {
-            Sha256::digest(&content)
+            digest(&SHA256, &content)
         };
-        let hash: String = hash[..8].iter().map(|byte| format!("{byte:02x}")).collect();
+        let hash: String = hash.as_ref()[..8].iter().map(|byte| format!("{byte:02x}")).collect();
         let tag = HeaderValue::from_str(&format!("\"{hash}\"")).unwrap_or(HeaderValue::from_static("\"\""));
         Self { content, tag }
     }

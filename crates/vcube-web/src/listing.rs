@@ -13,7 +13,7 @@ use std::{fs, io};
 
 use axum::http::HeaderName;
 use percent_encoding::percent_decode_str;
-use sha2::{Digest as _, Sha256};
+use ring::digest::{Context, SHA256};
 use site_config::Listing;
 
 /// The header with the edition of the list, on every response below `/node/`.
@@ -93,8 +93,12 @@ pub fn split_key(target: &str) -> (&str, Option<String>) {
 
 /// Returns the first `bytes` of a hash of the texts, in hexadecimal digits.
 pub fn digest<'a>(texts: impl IntoIterator<Item = &'a String>, bytes: usize) -> String {
-    let hash = texts.into_iter().fold(Sha256::new(), |hash, text| hash.chain_update(text).chain_update("\n"));
-    hash.finalize().iter().take(bytes).map(|byte| format!("{byte:02x}")).collect()
+    let mut hash = Context::new(&SHA256);
+    for text in texts {
+        hash.update(text.as_bytes());
+        hash.update(b"\n");
+    }
+    hash.finish().as_ref().iter().take(bytes).map(|byte| format!("{byte:02x}")).collect()
 }
 
 #[cfg(test)]
