@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 
 use crate::cluster::{Class, Defect, Effect};
-use crate::story::{Course, Fault, Story, stories, stories_with_mishaps, terse_stories};
+use crate::story::{Course, Fault, Mishap, Story, stories, stories_with_mishaps, terse_stories};
 use crate::trial::tell;
 
 #[test]
@@ -101,6 +101,19 @@ fn a_node_that_changes_between_unreachable_and_down_is_not_told_as_the_same_twic
     faults.push(Fault { node: 1, defect: Defect::Killed, begins: 30, course: Course::Recurring { on: 9, off: 6 } });
 
     tell(&Story { size: 5, gateways: 3, is_spread: true, faults, ..Story::default() }).expect("all holds");
+}
+
+#[test]
+fn a_node_that_fails_its_checks_is_one_incident_over_a_restart_of_the_gateways() {
+    for (effect, size, gateways, seed, begins, restart) in
+        [(Effect::Fail, 3, 1, 131_279_656_724_972_270, 12, 70), (Effect::Refuse, 4, 2, 0, 0, 24)]
+    {
+        let defect = Defect::Requests(Class::Checks, effect, 100);
+        let faults = vec![Fault { node: gateways % 2, defect, begins, course: Course::Lasting }];
+        let mishap = Some((Mishap::Redeployed, restart, Course::Lasting));
+        tell(&Story { size, gateways, is_spread: gateways > 1, seed, faults, mishap, ..Story::default() })
+            .expect("all holds");
+    }
 }
 
 fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {
