@@ -44,7 +44,8 @@ struct Known {
     clocks: Option<Heard>,
     /// Its keys, each with the address at which this gateway reaches that machine. They outlast its loss, as its pages do.
     keys: Vec<(String, NodeAddress)>,
-    /// The same for the nodes that both lists had at the last check, which holds also where they differ otherwise.
+    /// Its keys of the machines that both gateways listed at the last check, each with this gateway's address. They are known
+    /// even if the lists differ as a whole.
     common_keys: Vec<(String, NodeAddress)>,
     /// Its keys of the nodes that it reached when it was last checked.
     answering: Vec<String>,
