@@ -370,6 +370,11 @@ impl Evidence {
         self.was_asked && self.served.is_none() && self.has_ever_served
     }
 
+    /// Returns whether it has passed its last check, and served the last request for its report.
+    pub fn serves_all_requests(&self) -> bool {
+        self.served.is_some() && self.facts.is_some_and(|facts| facts.has_passed())
+    }
+
     pub fn errors(&self) -> Relapses {
         self.errors
     }

@@ -178,7 +178,7 @@ impl Monitor {
         let is_opening = now.since(self.sighted) < OPENS_WITHIN;
 
         for (node, log) in logs.into_iter().enumerate() {
-            self.tracks.update_node(node, &diagnosis, log, now);
+            self.tracks.update_node(node, &diagnosis, log, is_opening, now);
             let tracks = &mut self.tracks.nodes[node];
             tracks.absent.backdate(self.evidence[node].fell_silent(now));
             if self.evidence[node].is_planned() {

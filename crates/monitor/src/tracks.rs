@@ -6,7 +6,7 @@ use failover::{Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::observation::OnRecord;
-use crate::policy::RECURS_FROM;
+use crate::policy::{MOST_ASKED, RECURS_FROM};
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
 use crate::{Experience, Failing, Fault, Key, Recorded};
@@ -56,18 +56,32 @@ impl Tracks {
         ])
     }
 
-    pub fn update_node(&mut self, node: usize, diagnosis: &Diagnosis<'_>, log: Finding, now: Timestamp) {
+    pub fn update_node(
+        &mut self,
+        node: usize,
+        diagnosis: &Diagnosis<'_>,
+        log: Finding,
+        is_opening: bool,
+        now: Timestamp,
+    ) {
         let absence = match diagnosis.absence(node) {
             down @ Finding::Present(Fault::Down(_)) => {
                 self.last_known(node).filter(|_| !self.is_missed(node, diagnosis)).unwrap_or(down)
             }
             finding => finding,
         };
-        let seen = |finding| diagnosis.if_answering(node, finding);
+        // What is found once the first requests have ended may have been there before the observer.
+        let evidence = &diagnosis.evidence()[node];
+        let is_asked = self.nodes.len() <= MOST_ASKED || evidence.facts().is_some_and(|facts| facts.is_of_gateway);
+        let has_yet_to_serve = is_opening && is_asked && !evidence.serves_all_requests();
+        let seen = |track: &Track, finding| match diagnosis.if_answering(node, finding) {
+            Finding::Absent if has_yet_to_serve && !track.is_found() => Finding::Unknown,
+            finding => finding,
+        };
         let isolation = self.review_isolation(node, diagnosis);
         let isolation = isolation.certain_if(self.is_recorded(Key::CutOff(node)));
         // The record has no problems of a node in maintenance.
-        let recorded = self.by_gateways.as_ref().filter(|_| !diagnosis.evidence()[node].is_planned());
+        let recorded = self.by_gateways.as_ref().filter(|_| !evidence.is_planned());
         let is_slow_at_gateways = recorded.map(|recorded| recorded.problems.contains_key(&Key::Slow(node)));
         let slowness =
             self.slow_reads(node, diagnosis).unwrap_or_else(|| diagnosis.slowness(node, is_slow_at_gateways));
@@ -83,18 +97,18 @@ impl Tracks {
         tracks.absent.update(Key::Absent(node), absence, now);
         if diagnosis.runs_apart(node, now) {
             tracks.cut_off.update(Key::CutOff(node), Finding::Certain(Fault::CutOff), now);
-            tracks.cut_off.backdate(diagnosis.evidence()[node].missed_only_here_since());
+            tracks.cut_off.backdate(evidence.missed_only_here_since());
         } else {
-            tracks.cut_off.update(Key::CutOff(node), seen(isolation), now);
+            tracks.cut_off.update(Key::CutOff(node), seen(&tracks.cut_off, isolation), now);
         }
-        tracks.failing_calls.update(Key::FailingCalls(node), seen(failing_calls), now);
+        tracks.failing_calls.update(Key::FailingCalls(node), seen(&tracks.failing_calls, failing_calls), now);
         tracks.failing_calls.backdate(fails_calls_since);
-        tracks.lagging.update(Key::Lagging(node), seen(log), now);
-        tracks.slow.update(Key::Slow(node), seen(slowness), now);
+        tracks.lagging.update(Key::Lagging(node), seen(&tracks.lagging, log), now);
+        tracks.slow.update(Key::Slow(node), seen(&tracks.slow, slowness), now);
         tracks.misconfigured.update(Key::Misconfigured(node), diagnosis.misconfiguration(node), now);
 
         // What was wrong with a process has ended with it.
-        if diagnosis.evidence()[node].is_refused() && matches!(tracks.absent.recorded(), Some(Fault::Down(_))) {
+        if evidence.is_refused() && matches!(tracks.absent.recorded(), Some(Fault::Down(_))) {
             tracks.all_mut().into_iter().for_each(Track::finish_clearing);
         }
 

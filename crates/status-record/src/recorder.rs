@@ -219,8 +219,6 @@ impl Recorder {
 
         let found_within_ms = match kind {
             Kind::FailingBookings => FIRST_LOOK_MS,
-            // A gateway that starts takes such a node for down at first, which hides that it had this problem before.
-            _ if problem.recorded_as == Fault::FailingCalls(Failing::Checks) => FINDS_ALL_WITHIN_MS,
             _ if problem.is_exact => 0,
             _ => FINDS_ALL_WITHIN_MS,
         };

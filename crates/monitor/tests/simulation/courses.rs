@@ -104,15 +104,17 @@ fn a_node_that_changes_between_unreachable_and_down_is_not_told_as_the_same_twic
 }
 
 #[test]
-fn a_node_that_fails_its_checks_is_one_incident_over_a_restart_of_the_gateways() {
-    for (effect, size, gateways, seed, begins, restart) in
-        [(Effect::Fail, 3, 1, 131_279_656_724_972_270, 12, 70), (Effect::Refuse, 4, 2, 0, 0, 24)]
-    {
-        let defect = Defect::Requests(Class::Checks, effect, 100);
-        let faults = vec![Fault { node: gateways % 2, defect, begins, course: Course::Lasting }];
-        let mishap = Some((Mishap::Redeployed, restart, Course::Lasting));
-        tell(&Story { size, gateways, is_spread: gateways > 1, seed, faults, mishap, ..Story::default() })
-            .expect("all holds");
+fn a_fault_of_one_class_of_requests_is_one_incident_over_a_restart_of_the_gateways() {
+    for class in [Class::Checks, Class::Calls] {
+        for effect in [Effect::Fail, Effect::Refuse, Effect::Hang, Effect::Delay(600)] {
+            for (size, gateways, restart) in [(3, 1, 70), (4, 2, 24)] {
+                let defect = Defect::Requests(class, effect, 100);
+                let faults = vec![Fault { node: gateways % 2, defect, begins: 0, course: Course::Lasting }];
+                let mishap = Some((Mishap::Redeployed, restart, Course::Lasting));
+                let story = Story { size, gateways, is_spread: gateways > 1, faults, mishap, ..Story::default() };
+                assert!(matches!(tell(&story), Ok(())), "{story:?}");
+            }
+        }
     }
 }
 
