@@ -8,6 +8,7 @@
 //! | module | decides |
 //! |---|---|
 //! | `schedule`, `pace` | what a page asks, and when |
+//! | `lookout` | since when the observer itself can see |
 //! | `report` | what a node's report says |
 //! | `identity` | which node it means |
 //! | `evidence` | how one node answers, what it says, and whether that is still valid |
@@ -34,6 +35,7 @@ mod diagnosis;
 mod evidence;
 mod identity;
 mod leadership;
+mod lookout;
 mod machine;
 mod network;
 mod notifier;

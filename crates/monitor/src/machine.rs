@@ -5,10 +5,10 @@ use failover::{Duration, Maintenance, Timestamp};
 use crate::diagnosis::{Diagnosis, by_peers};
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
+use crate::lookout::Lookout;
 use crate::policy::{
-    ASLEEP_AFTER, BOOKING_COUNTS_FOR, BOOKING_TAKES, CALENDAR_LEAP, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR,
-    FAILURES_SHOW_WITHIN, FIRST_LOOK, LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, OPENS_WITHIN, PROGRESS_COUNTS_FOR,
-    RECONNECTS_WITHIN, RECORD_ARRIVES_WITHIN, STABLE_AFTER,
+    BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN,
+    LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, PROGRESS_COUNTS_FOR, RECORD_ARRIVES_WITHIN, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
@@ -24,17 +24,8 @@ pub struct Monitor {
     evidence: Vec<Evidence>,
     replication: Vec<Replication>,
     tracks: Tracks,
-    sight: Sight,
+    lookout: Lookout,
     has_read: bool,
-    /// When the observer started, or last was blind.
-    sighted: Timestamp,
-    /// Until then, no problem is confirmed.
-    reconnects_until: Timestamp,
-    /// Until then, the device's own network explains that nothing is reached.
-    device_is_back_at: Timestamp,
-    handled: Timestamp,
-    /// How far the calendar clock was ahead of the steady one when it was last read.
-    calendar_lead: Option<Duration>,
     /// The highest commit index so far, and when it was last seen to grow.
     committed: Option<u64>,
     progressed: Option<Timestamp>,
@@ -54,13 +45,8 @@ impl Monitor {
             evidence: vec![Evidence::default(); nodes],
             replication: vec![Replication::default(); nodes],
             tracks: Tracks { nodes: vec![NodeTracks::default(); nodes], ..Tracks::default() },
-            sight: Sight::Clear,
+            lookout: Lookout::new(now),
             has_read: false,
-            sighted: now,
-            reconnects_until: now,
-            device_is_back_at: now,
-            handled: now,
-            calendar_lead: None,
             committed: None,
             progressed: None,
             lacked_majority: None,
@@ -81,15 +67,14 @@ impl Monitor {
     /// Takes what was observed. Call it every second even without observations, so that hold times pass and a sleep of the
     /// machine is noticed.
     pub fn handle(&mut self, observations: impl IntoIterator<Item = Observation>, now: Timestamp) {
-        if self.sight != Sight::Clear || now.since(self.handled) > ASLEEP_AFTER {
+        if self.lookout.advance(now) {
             self.interrupt(now);
         }
-        self.handled = now;
         for observation in observations {
             self.observe(observation, now);
         }
 
-        match self.sight {
+        match self.lookout.sight {
             Sight::Clear => self.evaluate(now),
             Sight::Paused => self.status.sight = Sight::Paused,
             Sight::Offline { has_network } => {
@@ -97,12 +82,9 @@ impl Monitor {
                 // What came and went may have been the observer's own connection.
                 self.evidence.iter_mut().for_each(Evidence::forget_relapses);
                 self.tracks.of_cluster_mut().for_each(|track| track.relapses = Relapses::NONE);
-                self.reconnects_until = now + RECONNECTS_WITHIN;
-                if !has_network {
-                    self.device_is_back_at = now + RECONNECTS_WITHIN;
-                }
+                self.lookout.go_offline(has_network);
 
-                let has_network = now >= self.device_is_back_at;
+                let has_network = self.lookout.has_network();
                 self.tracks.offline.update(Key::Offline, Finding::Certain(Fault::Offline { has_network }), now);
                 self.tracks.offline.confirm(CONFIRMED_AFTER, now);
                 self.status = self.summarise(&Diagnosis::new(&self.evidence), now);
@@ -120,10 +102,9 @@ impl Monitor {
 
     fn observe(&mut self, observation: Observation, now: Timestamp) {
         match observation {
-            Observation::Sight(sight) => self.sight = sight,
+            Observation::Sight(sight) => self.lookout.sight = sight,
             Observation::Calendar(ms) => {
-                let lead = Timestamp::from_millis(ms).since(now);
-                if self.calendar_lead.replace(lead).is_some_and(|before| lead >= before + CALENDAR_LEAP) {
+                if self.lookout.read_calendar(ms) {
                     self.interrupt(now);
                 }
             }
@@ -145,7 +126,7 @@ impl Monitor {
     }
 
     fn interrupt(&mut self, now: Timestamp) {
-        self.sighted = now;
+        self.lookout.sighted = now;
         self.committed = None;
         self.evidence.iter_mut().for_each(|evidence| evidence.interrupt(now));
         self.replication.fill(Replication::default());
@@ -175,7 +156,7 @@ impl Monitor {
 
         let logs = self.review_logs(now);
         let diagnosis = Diagnosis::new(&self.evidence);
-        let is_opening = now.since(self.sighted) < OPENS_WITHIN;
+        let is_opening = self.lookout.is_opening();
 
         for (node, log) in logs.into_iter().enumerate() {
             self.tracks.update_node(node, &diagnosis, log, is_opening, now);
@@ -199,7 +180,7 @@ impl Monitor {
             Finding::Certain(_) if self.awaits_proof(&diagnosis) => Finding::Unknown,
             finding => finding,
         };
-        if stop != Finding::Absent || now.since(self.sighted) >= FIRST_LOOK || self.tracks.stopped.is_found() {
+        if stop != Finding::Absent || !self.lookout.is_first_look() || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop.certain_if(self.tracks.is_recorded(Key::Stopped)), now);
         }
         if self.tracks.stopped.problem().is_some() && stop != Finding::Absent {
@@ -234,7 +215,7 @@ impl Monitor {
         self.tracks.offline.update(Key::Offline, if is_back { Finding::Absent } else { Finding::Unknown }, now);
 
         let may_be_slow_start = is_opening && !any_answers && !self.evidence.iter().any(Evidence::is_refused);
-        if now >= self.reconnects_until && !may_be_slow_start {
+        if !self.lookout.is_reconnecting() && !may_be_slow_start {
             for track in self.tracks.of_cluster_mut() {
                 let Some(problem) = track.problem().filter(|problem| !problem.is_confirmed) else { continue };
                 track.confirm(diagnosis.confirmed_after(&problem), now);
@@ -260,17 +241,17 @@ impl Monitor {
         if self.tracks.by_gateways.is_some() {
             return self.has_lost_node_within(RECORD_ARRIVES_WITHIN);
         }
-        experience.succeeded_at.is_some_and(|at| self.handled.since(at) < NEXT_BOOKING_WITHIN)
+        experience.succeeded_at.is_some_and(|at| self.lookout.now.since(at) < NEXT_BOOKING_WITHIN)
     }
 
     fn has_lost_node_within(&self, time: Duration) -> bool {
         let mut lost = self.evidence.iter().filter(|node| node.contact() == Contact::Lost);
-        lost.any(|node| self.handled.since(node.contact_since()) < time)
+        lost.any(|node| self.lookout.now.since(node.contact_since()) < time)
     }
 
     /// Returns whether attempts were lost while nobody could book, and none has succeeded since.
     fn awaits_booking(&self) -> bool {
-        self.tracks.experience.lost_at.is_some_and(|at| self.handled.since(at) < FAILURES_SHOW_WITHIN)
+        self.tracks.experience.lost_at.is_some_and(|at| self.lookout.now.since(at) < FAILURES_SHOW_WITHIN)
     }
 
     /// Returns when a booking has succeeded in spite of all that is wrong now. That outweighs what is inferred from silent or
@@ -279,7 +260,7 @@ impl Monitor {
         let booked_at = self.tracks.experience.telling_success()?;
         let losses = self.evidence.iter().filter(|node| !node.contact().answers()).map(Evidence::contact_since);
         let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
-        let last_failure = losses.chain(errors).fold(self.sighted, Timestamp::max);
+        let last_failure = losses.chain(errors).fold(self.lookout.sighted, Timestamp::max);
         let may_have_majority =
             diagnosis.may_only_fail_checks() || diagnosis.witnesses().any(|node| !diagnosis.denies_quorum(node));
         (may_have_majority && booked_at > last_failure + BOOKING_TAKES).then_some(booked_at)
@@ -318,7 +299,7 @@ impl Monitor {
 
     fn summarise(&self, diagnosis: &Diagnosis<'_>, now: Timestamp) -> Status {
         let bookings = self.bookings(diagnosis);
-        let is_complete = now.since(self.sighted) >= OPENS_WITHIN;
+        let is_complete = !self.lookout.is_opening();
         let pace = self.pace(diagnosis, bookings, is_complete);
         let nodes: Vec<NodeStatus> =
             (0..self.evidence.len()).map(|node| self.node_status(node, diagnosis, pace)).collect();
@@ -356,7 +337,7 @@ impl Monitor {
             can_serve,
             stops_recur: self.tracks.stops_recur(),
             awaits_booking: self.awaits_booking(),
-            has_booked: self.tracks.experience.telling_success() > Some(self.sighted),
+            has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),
             has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,
             is_settling: bookings == Bookings::Yes && has_just_lost_node && self.proof(diagnosis).is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
@@ -364,7 +345,7 @@ impl Monitor {
             leader,
             two_leaders: self.reign.rival(diagnosis),
             network: Network::of(diagnosis),
-            sight: self.sight,
+            sight: self.lookout.sight,
             pace,
             size: diagnosis.size,
             unlisted_members: diagnosis.unlisted_members.members(),
@@ -380,7 +361,7 @@ impl Monitor {
 
     fn bookings(&self, diagnosis: &Diagnosis<'_>) -> Bookings {
         let obstacle = self.tracks.stopped.problem().or(self.tracks.failing_bookings.problem());
-        if obstacle.is_some() && self.sight == Sight::Clear {
+        if obstacle.is_some() && self.lookout.sight == Sight::Clear {
             return Bookings::No;
         }
         if self.awaits_booking() {
@@ -389,18 +370,18 @@ impl Monitor {
 
         // Where the nodes can be asked, only a booking of this moment outranks their word.
         let counts_for = if diagnosis.reports_quorum() { FAILING_FOR } else { BOOKING_COUNTS_FOR };
-        if self.proof(diagnosis).is_some_and(|at| self.handled.since(at) <= counts_for) {
+        if self.proof(diagnosis).is_some_and(|at| self.lookout.now.since(at) <= counts_for) {
             return Bookings::Yes;
         }
 
-        let log_grows = self.progressed.is_some_and(|at| self.handled.since(at) <= PROGRESS_COUNTS_FOR);
+        let log_grows = self.progressed.is_some_and(|at| self.lookout.now.since(at) <= PROGRESS_COUNTS_FOR);
         // A node may acknowledge entries that it does not apply.
         let keeps_up = |node: usize| log_grows || self.tracks.nodes[node].lagging.problem().is_none();
         let keeping_up =
             (0..self.evidence.len()).filter(|node| self.votes(*node, diagnosis) && keeps_up(*node)).count();
         // Nodes that fail some bookings may take others.
         let has_just_booked =
-            self.tracks.experience.telling_success().is_some_and(|at| self.handled.since(at) <= FAILING_FOR);
+            self.tracks.experience.telling_success().is_some_and(|at| self.lookout.now.since(at) <= FAILING_FOR);
         let takes_bookings = |node: usize| {
             let tracks = &self.tracks.nodes[node];
             // What travellers meet with at these is not held against them, so their record proves nothing.
@@ -438,7 +419,7 @@ impl Monitor {
         let ended_at_gateways = self.tracks.by_gateways.as_ref().and_then(|recorded| recorded.last_end);
         if self.tracks.all().any(is_trouble)
             || self.tracks.stops_recur()
-            || ended_at_gateways.is_some_and(|at| self.handled.since(at) < STABLE_AFTER)
+            || ended_at_gateways.is_some_and(|at| self.lookout.now.since(at) < STABLE_AFTER)
         {
             return Pace::Troubled;
         }
@@ -497,8 +478,8 @@ impl Monitor {
             lacks_majority: self.tracks.stopped.problem().is_some() && diagnosis.is_in_quorum(node) == Some(false),
             lag: self.replication[node].lag().filter(|_| evidence.is_witness()),
             is_check_intercepted: evidence.facts().is_some_and(|facts| facts.is_throttled),
-            is_missed_only_here: evidence.is_missed_only_here(self.handled),
-            was_missed_only_here: evidence.was_missed_only_here(self.handled),
+            is_missed_only_here: evidence.is_missed_only_here(self.lookout.now),
+            was_missed_only_here: evidence.was_missed_only_here(self.lookout.now),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
             sole_tester: diagnosis.sole_tester(node),
             failure: evidence.failure(),

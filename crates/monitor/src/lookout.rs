@@ -1,0 +1,73 @@
+//! The observer's own sight: since when it has watched without a gap, and whether its network explains what it misses.
+
+use failover::{Duration, Timestamp};
+
+use crate::Sight;
+use crate::policy::{ASLEEP_AFTER, CALENDAR_LEAP, FIRST_LOOK, OPENS_WITHIN, RECONNECTS_WITHIN};
+
+#[derive(Debug)]
+pub struct Lookout {
+    pub sight: Sight,
+    /// When the observer started, or last was blind.
+    pub sighted: Timestamp,
+    /// When it last told the monitor anything.
+    pub now: Timestamp,
+    reconnects_until: Timestamp,
+    /// Until then, the device's own network explains that nothing is reached.
+    device_is_back_at: Timestamp,
+    /// How far the calendar clock was ahead of the steady one when it was last read.
+    calendar_lead: Option<Duration>,
+}
+
+impl Lookout {
+    pub const fn new(now: Timestamp) -> Self {
+        Self {
+            sight: Sight::Clear,
+            sighted: now,
+            now,
+            reconnects_until: now,
+            device_is_back_at: now,
+            calendar_lead: None,
+        }
+    }
+
+    /// Moves on to this time, and returns whether the observer has been blind or asleep since the last.
+    pub fn advance(&mut self, now: Timestamp) -> bool {
+        let before = std::mem::replace(&mut self.now, now);
+        self.sight != Sight::Clear || now.since(before) > ASLEEP_AFTER
+    }
+
+    /// Takes what the calendar clock shows, and returns whether that reveals a sleep.
+    pub fn read_calendar(&mut self, ms: u64) -> bool {
+        let lead = Timestamp::from_millis(ms).since(self.now);
+        self.calendar_lead.replace(lead).is_some_and(|before| lead >= before + CALENDAR_LEAP)
+    }
+
+    /// Records that the observer reaches nothing at this moment.
+    pub fn go_offline(&mut self, has_network: bool) {
+        self.reconnects_until = self.now + RECONNECTS_WITHIN;
+        if !has_network {
+            self.device_is_back_at = self.now + RECONNECTS_WITHIN;
+        }
+    }
+
+    /// Returns whether its device has had a network for long enough to reach the site.
+    pub fn has_network(&self) -> bool {
+        self.now >= self.device_is_back_at
+    }
+
+    /// Returns whether its connections may still be returning, so that no problem is to be confirmed.
+    pub fn is_reconnecting(&self) -> bool {
+        self.now < self.reconnects_until
+    }
+
+    /// Returns whether its first requests may still be under way.
+    pub fn is_first_look(&self) -> bool {
+        self.now.since(self.sighted) < FIRST_LOOK
+    }
+
+    /// Returns whether it may have yet to find what was wrong before it could see.
+    pub fn is_opening(&self) -> bool {
+        self.now.since(self.sighted) < OPENS_WITHIN
+    }
+}
