@@ -37,6 +37,8 @@ pub struct Diagnosis<'a> {
     pub failing_tests: BTreeSet<(usize, usize)>,
     /// The links between these, each with its lower position first.
     pub failing_links: BTreeSet<(usize, usize)>,
+    /// The links of which one end does not take the other for alive.
+    pub unproven_links: BTreeSet<(usize, usize)>,
     pub size: usize,
     /// How many members run without being listed.
     pub unlisted: usize,
@@ -69,6 +71,7 @@ impl<'a> Diagnosis<'a> {
             quorum_seen: None,
             failing_tests: BTreeSet::new(),
             failing_links: BTreeSet::new(),
+            unproven_links: BTreeSet::new(),
             size: reports().map(|report| report.size).max().filter(|size| *size > 1).unwrap_or(listed),
             unlisted,
             unlisted_members,
@@ -79,6 +82,7 @@ impl<'a> Diagnosis<'a> {
         diagnosis.failing_tests = diagnosis.find_failing_tests();
         diagnosis.failing_links =
             sort::collect(diagnosis.failing_tests.iter().map(|(from, to)| (*from.min(to), *from.max(to))));
+        diagnosis.unproven_links = diagnosis.find_unproven_links();
         diagnosis
     }
 
@@ -354,8 +358,8 @@ impl<'a> Diagnosis<'a> {
         self.nodes[from].tests().iter().any(|test| test.is_own && test.peer == to && test.passed == Some(true))
     }
 
-    /// Returns the links of which one end does not take the other for alive. A test in the opposite direction outweighs only hearsay.
-    pub fn unproven_links(&self) -> BTreeSet<(usize, usize)> {
+    /// A test in the opposite direction outweighs only hearsay.
+    fn find_unproven_links(&self) -> BTreeSet<(usize, usize)> {
         let mut links = BTreeSet::new();
         for from in self.witnesses() {
             let tests = self.nodes[from].tests().iter().filter(|test| test.peer < self.nodes.len());

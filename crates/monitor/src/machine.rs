@@ -354,7 +354,7 @@ impl Monitor {
             undecided: undecided(self.tracks.between_nodes()),
             is_complete,
         };
-        status.undecided.extend(diagnosis.unproven_links().into_iter().map(|(one, other)| Key::Link(one, other)));
+        status.undecided.extend(diagnosis.unproven_links.iter().map(|&(one, other)| Key::Link(one, other)));
         status.advice = status.find_advice();
         status
     }

@@ -216,9 +216,8 @@ impl Tracks {
             self.links.entry(*link).or_insert(if is_opening { Track::default() } else { Track::SEEN_ABSENT });
         }
 
-        let unproven = diagnosis.unproven_links();
         for (link, track) in &mut self.links {
-            let is_proven = diagnosis.have_reported(*link) && !unproven.contains(link);
+            let is_proven = diagnosis.have_reported(*link) && !diagnosis.unproven_links.contains(link);
             let is_unseen = (is_opening && !is_proven) || (self.by_gateways.is_none() && is_hidden(link));
             let otherwise = if is_unseen { Finding::Unknown } else { Finding::Absent };
             let is_one_way = diagnosis.failing_links.contains(link)

@@ -85,10 +85,17 @@ impl Replica {
     /// Returns what counts of the record of a gateway that lists other nodes. Its positions mean other machines, and it may have
     /// watched another cluster, but the travellers whose bookings fail there are those of this site.
     pub fn only_failing_bookings(&self) -> Self {
-        let mut page = Page { last_booking: None, has_earlier: false, ..self.page.clone() };
-        for entries in [&mut page.open, &mut page.ended, &mut page.notable] {
-            entries.retain(|entry| entry.kind == Kind::FailingBookings);
-        }
+        let failing = |all: &[Entry]| all.iter().filter(|entry| entry.kind == Kind::FailingBookings).cloned().collect();
+        let page = Page {
+            keys: self.page.keys.clone(),
+            bookings: self.page.bookings.clone(),
+            last_booking: None,
+            open: failing(&self.page.open),
+            ended: failing(&self.page.ended),
+            notable: failing(&self.page.notable),
+            has_earlier: false,
+            ..self.page
+        };
         Self { origin: self.origin.clone(), page, ..*self }
     }
 
