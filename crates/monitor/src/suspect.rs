@@ -20,6 +20,18 @@ pub struct Unserved {
     pub at: Timestamp,
 }
 
+/// Who has seen a node fail, the weakest witness first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Witness {
+    /// Only an earlier run of this gateway, whose record does not say when it last failed.
+    EarlierRun,
+    /// At most another gateway.
+    #[default]
+    Other,
+    /// This gateway has seen another node serve what it failed.
+    Own,
+}
+
 #[derive(Debug, Default)]
 pub struct Suspect {
     streak: Streak,
@@ -35,11 +47,8 @@ pub struct Suspect {
     failed_at: Timestamp,
     /// When any attempt last failed there.
     tried_at: Timestamp,
-    /// It has failed so many in a row that no contrast was needed.
-    has_failed_all: bool,
     is_blamed: bool,
-    /// Only an earlier run has blamed it, whose record does not say when it last failed.
-    is_inherited: bool,
+    witness: Witness,
     /// Each time that it fails again after serving is a relapse.
     relapses: Relapses,
 }
@@ -47,29 +56,30 @@ pub struct Suspect {
 impl Suspect {
     /// Returns one that an earlier run has blamed when it ended `at` this time.
     pub fn inherited(at: Timestamp) -> Self {
-        Self { is_blamed: true, is_inherited: true, failed_at: at, ..Self::default() }
+        Self { is_blamed: true, witness: Witness::EarlierRun, failed_at: at, ..Self::default() }
     }
 
     /// Blames it on the word of another gateway, where it has last failed `at` this time.
     pub fn blame(&mut self, at: Timestamp) {
         self.is_blamed = true;
-        self.note_failure(at);
+        self.note_failure(Witness::Other, at);
         self.served = 0;
     }
 
-    fn note_failure(&mut self, at: Timestamp) {
-        self.failed_at = if self.is_inherited { at } else { self.failed_at.max(at) };
-        self.is_inherited = false;
+    fn note_failure(&mut self, witness: Witness, at: Timestamp) {
+        self.failed_at = if self.witness == Witness::EarlierRun { at } else { self.failed_at.max(at) };
+        self.witness = self.witness.max(witness);
     }
 
     /// Returns what to tell the other gateways while it is blamed.
     pub fn verdict(&self) -> Option<Verdict> {
-        (self.is_blamed && !self.is_inherited).then_some(Verdict { standing: Standing::Blamed, at: self.failed_at })
+        let is_dated = self.witness != Witness::EarlierRun;
+        (self.is_blamed && is_dated).then_some(Verdict { standing: Standing::Blamed, at: self.failed_at })
     }
 
     /// Returns whether this gateway has evidence of its own.
     pub fn was_seen_to_fail(&self) -> bool {
-        self.contrasts > 0 || self.has_failed_all
+        self.witness == Witness::Own
     }
 
     pub fn is_blamed(&self) -> bool {
@@ -110,7 +120,7 @@ impl Suspect {
         }
         self.contrasts += 1;
         self.last = self.last.max(at);
-        self.note_failure(at);
+        self.note_failure(Witness::Own, at);
         if self.is_known_to_fail() && self.served > 0 {
             self.relapses.begin(at, at);
         }
@@ -127,8 +137,7 @@ impl Suspect {
         self.streak.review(0, now);
         let fails_all = self.streak.long_since().is_some_and(|since| succeeded_at > Some(since + FAILING_FOR));
         if fails_all {
-            self.has_failed_all = true;
-            self.note_failure(self.tried_at);
+            self.note_failure(Witness::Own, self.tried_at);
             self.served = 0;
         }
 
@@ -144,7 +153,7 @@ impl Suspect {
     /// On a busy site, a node serves many bookings before the other gateways have said which of its failures were real. And one
     /// that is blamed on the word of another gateway may fail only there.
     fn has_served_in_a_row(&self, now: Timestamp) -> bool {
-        let can_tell = !self.is_blamed || self.is_inherited || self.was_seen_to_fail();
+        let can_tell = !self.is_blamed || self.witness != Witness::Other;
         can_tell && self.served >= SERVED_IN_A_ROW && now.since(self.last) >= COMPARED_WITHIN
     }
 
