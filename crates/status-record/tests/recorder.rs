@@ -50,8 +50,10 @@ fn resumed(kind: Kind, key: &str) -> Recorder {
 #[test]
 fn an_incident_begins_with_the_first_failed_check_and_has_recovered_only_if_that_was_seen() {
     for (story, end) in [("uuuddddddduuuu", End::Recovered), ("uuudddddddhhuuuu", End::Unseen)] {
-        let expected = [(Kind::Down, 4, Some(end)), (Kind::Stopped, 4, Some(end))];
-        assert_eq!(recorded(Recorder::default(), story), expected, "{story}");
+        let expected = [(Kind::Stopped, 4, Some(end)), (Kind::Down, 4, Some(end))];
+        let mut incidents = recorded(Recorder::default(), story);
+        incidents.sort_by_key(|(kind, ..)| *kind);
+        assert_eq!(incidents, expected, "{story}");
     }
     assert_eq!(recorded(Recorder::default(), "uuuduuu"), []);
 }

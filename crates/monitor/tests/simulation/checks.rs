@@ -494,3 +494,18 @@ fn a_502_is_that_of_a_gateway_only_on_a_site_that_has_one() {
         assert_eq!(observer.status().problems[0].fault, Fault::Unreachable { by_gateway });
     }
 }
+
+#[test]
+fn a_stop_that_has_ended_while_the_observer_was_blind_is_over_with_its_first_look() {
+    for blind in [Sight::Paused, Sight::Offline { has_network: false }] {
+        let mut observer = Observer::settled();
+        observer.nodes.iter_mut().for_each(|node| node.health.quorum = Some(false));
+        observer.pass(10);
+        observer.monitor.handle([Observation::Sight(blind)], observer.now);
+        observer.nodes = Observer::start().nodes;
+        observer.pass(30);
+
+        observer.monitor.handle([Observation::Sight(Sight::Clear)], observer.now);
+        assert_eq!(observer.checks_until(|status, _| status.bookings == Bookings::Yes), Some(1), "{blind:?}");
+    }
+}
