@@ -31,6 +31,8 @@ struct Known {
     first_seen: Timestamp,
     last_seen: Timestamp,
     waited_before: Duration,
+    /// It was there from the start, so an earlier page is taken to have told it.
+    is_assumed_told: bool,
     /// The kinds of fault as which it was told. A node may go from unreachable to down, which has another remedy.
     told_as: Vec<&'static str>,
 }
@@ -107,10 +109,17 @@ impl Notifier {
         let is_inherited = began_earlier && !is_found_late;
         let is_told = is_inherited && self.carried_over.is_none();
 
+        // Nobody was told of what a page has found only while it opened, which may have been its own slow start.
+        let was_first_look = |known: &Known| known.is_assumed_told && known.last_seen < self.started + OPENS_WITHIN;
+        if self.known.get(&problem.key).is_some_and(|known| was_first_look(known) && problem.since > known.last_seen) {
+            self.known.remove(&problem.key);
+        }
+
         let known = self.known.entry(problem.key).or_insert(Known {
             problem: *problem,
             first_seen: problem.since,
             last_seen: now,
+            is_assumed_told: is_told,
             waited_before: self.carried_over.filter(|_| is_inherited).unwrap_or_default(),
             told_as: Vec::from_iter(is_told.then_some(problem.recorded_as.as_str())),
         });

@@ -509,3 +509,20 @@ fn a_stop_that_has_ended_while_the_observer_was_blind_is_over_with_its_first_loo
         assert_eq!(observer.checks_until(|status, _| status.bookings == Bookings::Yes), Some(1), "{blind:?}");
     }
 }
+
+#[test]
+fn a_failure_is_told_although_its_node_seemed_down_for_a_moment_when_the_page_opened() {
+    for (seemed_down_for, is_told) in [(4, true), (15, false)] {
+        let (mut observer, mut notifier) = (Observer::start(), Notifier::new(None, Timestamp::ZERO));
+        let mut alerts = Vec::new();
+        for (failure, seconds) in [(REFUSED, seemed_down_for), (None, 15), (REFUSED, 10)] {
+            observer.nodes[2].failure = failure;
+            for _ in 0..seconds {
+                observer.pass(1);
+                alerts.extend(notifier.poll(observer.status(), Duration::ZERO, false, observer.now));
+            }
+        }
+
+        assert_eq!(alerts.len(), usize::from(is_told), "{seemed_down_for} s");
+    }
+}
