@@ -95,9 +95,7 @@ impl Recording {
         let is_resuming = self.recorder.is_none();
         let recorder = self.recorder.get_or_insert_with(|| Recorder::resume(open_ones(&all)));
         let mut found = recorder.update(&moment);
-        if is_resuming && let Some(gap) = unrecorded_time(&found, &all, now_ms) {
-            // A hidden tab checks the nodes only once a minute.
-            found.iter_mut().filter(|one| one.began >= gap.began).for_each(|one| one.is_beginning_unseen = true);
+        if is_resuming && let Some(gap) = unrecorded_time(&mut found, &all, now_ms) {
             changed.add(insert(&mut all, gap));
         }
         for incident in found {
@@ -146,13 +144,16 @@ pub(super) fn annotate(all: &mut Vec<Incident>, incident: Incident, note: &str, 
 }
 
 /// A hidden tab that sends alerts watches, but records nothing. This returns that time, if incidents are `found` to have begun in it.
-fn unrecorded_time(found: &[Incident], all: &[Incident], now_ms: u64) -> Option<Incident> {
+/// Their beginnings count as unseen, because such a tab checks the nodes only once a minute.
+fn unrecorded_time(found: &mut [Incident], all: &[Incident], now_ms: u64) -> Option<Incident> {
     let is_known = |new: &Incident| {
         let covers = |one: &Incident| one.kind == Kind::Unwatched && one.ended == Some(now_ms);
         all.iter().any(|one| covers(one) || (one.is_open() && one.is_about(new.kind, &new.subject)))
     };
     let new = found.iter().filter(|one| one.is_open() && one.kind != Kind::Maintenance && !is_known(one));
     let from_ms = new.map(|one| one.began).min().filter(|ms| now_ms.saturating_sub(*ms) >= SHORTEST_GAP_MS)?;
+
+    found.iter_mut().filter(|one| one.began >= from_ms).for_each(|one| one.is_beginning_unseen = true);
     Some(Incident { ended: Some(now_ms), ..Incident::new(Kind::Unwatched, Vec::new(), from_ms) })
 }
 
@@ -298,10 +299,13 @@ mod tests {
     /// Regression test: "no stop of bookings seen" for a time in which the hidden tab had alerted of one.
     #[test]
     fn the_time_since_a_new_incident_began_in_a_hidden_tab_was_not_watched() {
-        let found = [down(0, None)];
-        let gap = |all: &[Incident], now_ms| unrecorded_time(&found, all, now_ms).map(|gap| gap.span());
+        let gap = |all: &[Incident], now_ms| {
+            let mut found = [down(0, None)];
+            (unrecorded_time(&mut found, all, now_ms).map(|gap| gap.span()), found[0].is_beginning_unseen)
+        };
 
-        assert_eq!([gap(&[], 11_000), gap(&[], 10_999), gap(&found, 11_000)], [Some(1_000..11_000), None, None]);
+        assert_eq!(gap(&[], 11_000), (Some(1_000..11_000), true));
+        assert_eq!([gap(&[], 10_999), gap(&[down(0, None)], 11_000)], [(None, false), (None, false)]);
     }
 
     #[test]
