@@ -16,8 +16,9 @@ use crate::{clock, headers, locked};
 
 /// A client that leaves after this time has given up waiting. One that leaves earlier says nothing about the node.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(1);
-/// So many attempts at a node are a sufficient sample for one review.
-const MOST_KEPT: usize = 1_024;
+/// So many attempts, and so many reads, at a node are a sufficient sample for one review. Further attempts are only counted, which
+/// limits what the watching costs a gateway under load.
+const MOST_KEPT: usize = 256;
 
 static HASHER: LazyLock<RandomState> = LazyLock::new(RandomState::new);
 
@@ -49,14 +50,21 @@ pub struct Tally {
 /// An attempt in progress. It is counted when it is dropped, which also happens when its client leaves.
 pub struct Attempt {
     tally: Arc<Mutex<Tally>>,
-    booking: Option<u64>,
-    /// `None` without a token.
-    caller: Option<u64>,
-    order: u64,
+    /// `None` if the sample was full.
+    identity: Option<Identity>,
     began: Instant,
     /// How long pages wait for an answer.
     page_timeout: Duration,
     end: End,
+}
+
+/// Who wants what in an attempt. See [`monitor::Attempt`].
+#[derive(Clone, Copy)]
+struct Identity {
+    booking: Option<u64>,
+    /// `None` without a token.
+    caller: Option<u64>,
+    order: u64,
 }
 
 #[derive(Clone, Copy)]
@@ -80,6 +88,23 @@ impl Attempt {
             return None;
         }
 
+        let has_room = locked(tally).attempts.len() < MOST_KEPT;
+        let identity = has_room.then(|| Identity::of(head, call, body));
+        Some(Self { tally: tally.clone(), identity, began: Instant::now(), page_timeout, end: End::Open })
+    }
+
+    /// Returns whether it is in the sample, and has an idempotency key.
+    pub fn has_key(&self) -> bool {
+        self.identity.is_some_and(|identity| identity.booking.is_some())
+    }
+
+    pub fn end<Body>(mut self, response: &Response<Body>) {
+        self.end = End::of(response.status(), &headers::media_type(response.headers()).to_ascii_lowercase());
+    }
+}
+
+impl Identity {
+    fn of(head: &Parts, call: &str, body: &[u8]) -> Self {
         let token = head.headers.get(AUTHORIZATION).map(HeaderValue::as_bytes);
         let caller = token.map(|token| HASHER.hash_one(token));
         let order = HASHER.hash_one((caller, body));
@@ -88,15 +113,7 @@ impl Attempt {
             .headers
             .get("idempotency-key")
             .map(|key| digest([key.as_bytes(), call.as_bytes(), token.unwrap_or_default(), body]));
-        Some(Self { tally: tally.clone(), booking, caller, order, began: Instant::now(), page_timeout, end: End::Open })
-    }
-
-    pub fn has_key(&self) -> bool {
-        self.booking.is_some()
-    }
-
-    pub fn end<Body>(mut self, response: &Response<Body>) {
-        self.end = End::of(response.status(), &headers::media_type(response.headers()).to_ascii_lowercase());
+        Self { booking, caller, order }
     }
 }
 
@@ -131,11 +148,11 @@ impl Drop for Attempt {
 
         let has_succeeded = outcome == Outcome::Succeeded;
         tally.counts += Attempts { succeeded: has_succeeded.into(), refused: 0, failed: (!has_succeeded).into() };
-        if tally.attempts.len() < MOST_KEPT {
+        if let Some(Identity { booking, caller, order }) = self.identity.filter(|_| tally.attempts.len() < MOST_KEPT) {
             let began = clock::now().saturating_sub(waited);
             // What one caller brings about by itself counts as one order, whichever seats it wants.
-            let order = self.caller.filter(|_| outcome == Outcome::Blocked || is_impatient).unwrap_or(self.order);
-            tally.attempts.push(monitor::Attempt { booking: self.booking, order, began, outcome });
+            let order = caller.filter(|_| outcome == Outcome::Blocked || is_impatient).unwrap_or(order);
+            tally.attempts.push(monitor::Attempt { booking, order, began, outcome });
         }
     }
 }
@@ -153,7 +170,7 @@ pub struct Reading {
 }
 
 impl Reading {
-    /// Returns `None` for a call that a traveller can book without.
+    /// Returns `None` for a call that a traveller can book without, and if the sample is full.
     pub fn begin(head: &Parts, call: &str, tally: &Arc<Mutex<Tally>>, page_timeout: Duration) -> Option<Self> {
         if head.method != Method::GET {
             return None;
@@ -164,6 +181,10 @@ impl Reading {
             rest if rest.ends_with("/seats") => Read::Seats,
             _ => return None,
         };
+        if locked(tally).reads.len() >= MOST_KEPT {
+            return None;
+        }
+
         let (patience, waits_since) = (patience(page_timeout), Some(Instant::now()));
         Some(Self { tally: tally.clone(), read, patience, waits_since, outcome: None })
     }
@@ -286,6 +307,21 @@ mod tests {
     }
 
     #[test]
+    fn attempts_beyond_the_sample_are_counted_and_not_followed() {
+        let tally = Arc::default();
+        let attempt = || begin(&head(Method::POST, Some("a")), "/reservations/", b"", &tally).unwrap();
+        for number in 0..=MOST_KEPT {
+            let attempt = attempt();
+            assert_eq!(attempt.has_key(), number < MOST_KEPT);
+            attempt.end(&answer(201, "application/json"));
+        }
+
+        let Tally { counts, attempts, .. } = taken(&tally);
+        assert_eq!((counts.succeeded as usize, attempts.len()), (MOST_KEPT + 1, MOST_KEPT));
+        assert!(attempt().has_key());
+    }
+
+    #[test]
     fn other_calls_are_no_attempts_to_book() {
         assert_eq!(counted(Method::GET, "/reservations/", &[500]), Attempts::default());
         assert_eq!(counted(Method::POST, "/api/auth/login", &[500]), Attempts::default());
@@ -375,8 +411,9 @@ mod tests {
     #[test]
     fn a_traveller_who_tries_a_seat_again_makes_the_same_order() {
         let tally = Arc::default();
-        let order =
-            |key, body: &[u8]| begin(&head(Method::POST, Some(key)), "/reservations/", body, &tally).unwrap().order;
+        let order = |key, body: &[u8]| {
+            begin(&head(Method::POST, Some(key)), "/reservations/", body, &tally).unwrap().identity.unwrap().order
+        };
 
         assert_eq!(order("a", b"seat"), order("b", b"seat"));
         assert_ne!(order("a", b"seat"), order("a", b"other seat"));
@@ -401,8 +438,9 @@ mod tests {
     #[test]
     fn attempts_are_of_one_booking_only_with_the_same_key_and_the_same_body() {
         let tally = Arc::default();
-        let booking =
-            |key, body: &[u8]| begin(&head(Method::POST, key), "/reservations/", body, &tally).unwrap().booking;
+        let booking = |key, body: &[u8]| {
+            begin(&head(Method::POST, key), "/reservations/", body, &tally).unwrap().identity.unwrap().booking
+        };
         assert_eq!(booking(Some("a"), b"seat"), booking(Some("a"), b"seat"));
         assert_ne!(booking(Some("a"), b"seat"), booking(Some("a"), b"junk"));
         assert_ne!(booking(Some("a"), b"seat"), booking(Some("b"), b"seat"));
@@ -439,7 +477,7 @@ mod tests {
         let booking = |token: &'static str| {
             let mut head = head(Method::POST, Some("a"));
             head.headers.insert(AUTHORIZATION, token.parse().unwrap());
-            begin(&head, "/reservations/", b"seat", &tally).unwrap().booking
+            begin(&head, "/reservations/", b"seat", &tally).unwrap().identity.unwrap().booking
         };
 
         assert_ne!(booking("Bearer one"), booking("Bearer other"));
