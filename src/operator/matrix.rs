@@ -219,7 +219,7 @@ impl ObservedNode {
         Listed {
             id: id.filter(|_| !self.foreign && self.same_as.is_none()),
             address: self.same_as.is_none().then(|| topology::address_of(&self.url)),
-            is_nameless: self.id.is_none() && self.state.is_down(),
+            is_nameless: self.id.is_none() && self.state != NodeState::Unknown,
         }
     }
 

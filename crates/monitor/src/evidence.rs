@@ -34,6 +34,8 @@ pub struct Evidence {
     dropped_out: Option<Timestamp>,
     /// When the first request was sent that it has not answered, if that was seen.
     silent_since: Option<Timestamp>,
+    /// Its peers miss it, while something else answers at its address.
+    is_impersonated: bool,
     /// Since when it is lost here, while another gateway says that it reaches it.
     reached_elsewhere_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
@@ -141,6 +143,19 @@ impl Evidence {
         self.errors = Relapses::NONE;
     }
 
+    /// Takes whether its peers miss it; `None` if they do not say. That counts while the node does not speak for itself.
+    pub fn review_peers(&mut self, is_missed: Option<bool>) {
+        self.is_impersonated = self.is_anonymous() && is_missed.unwrap_or(self.is_impersonated);
+    }
+
+    /// Returns whether its checks pass, and nothing shows that it is the node which answers. It may be a limiter, a proxy that
+    /// answers health checks by itself, or another service that has taken over its address.
+    fn is_anonymous(&self) -> bool {
+        let tells_nothing = |facts: NodeFacts| facts.quorum.is_none() && facts.term.is_none() && !facts.has_told_id;
+        self.report.is_none()
+            && self.facts.is_some_and(|facts| facts.has_passed() && (facts.is_throttled || tells_nothing(facts)))
+    }
+
     /// Decides whether the node answers. A page waits long before it rules out its own connection, unless the node
     /// is down `on_record` too.
     pub fn review_contact(&mut self, on_record: OnRecord, now: Timestamp) {
@@ -163,14 +178,17 @@ impl Evidence {
         }
         self.contact = contact;
 
-        let is_disputed = contact == Contact::Lost && self.facts.is_some_and(|facts| facts.is_reached_elsewhere);
+        // What answers here in its place may have misled another gateway.
+        let is_reached_elsewhere = !self.is_impersonated && self.facts.is_some_and(|facts| facts.is_reached_elsewhere);
+        let is_disputed = contact == Contact::Lost && is_reached_elsewhere;
         self.reached_elsewhere_since = is_disputed.then(|| self.reached_elsewhere_since.unwrap_or(now));
     }
 
     /// Follows the dropouts. Returns whether a node that has had several is in another, which may still be a short one.
     fn is_passing_dropout(&mut self, found: Contact, now: Timestamp) -> bool {
         // A 4xx in place of a report counts only if the checks get through. A proxy may have sent it for a dead node.
-        let is_telling = self.report.is_some() || !(self.is_refused() || self.is_hidden_by_limiter());
+        let is_telling =
+            self.report.is_some() || !(self.is_refused() || self.is_hidden_by_limiter() || self.is_impersonated);
         let served_at = self.served.filter(|_| is_telling).map(|(at, _)| at);
         let ended = self.dropped_out.take_if(|began| found.answers() || served_at > Some(*began));
         if let Some(began) = ended.filter(|began| now.since(*began) < ANSWERS_WITHIN) {
@@ -190,9 +208,11 @@ impl Evidence {
         match facts.state {
             _ if is_outdated => Contact::Unchecked,
             NodeState::Unknown => Contact::Unchecked,
+            _ if self.is_impersonated => Contact::Lost,
             NodeState::Healthy | NodeState::Recovering if self.is_hidden_by_limiter() => {
-                // The page learns nothing about it, and so goes by the gateways.
-                if self.on_record.is_down || self.on_record.is_unreachable { Contact::Lost } else { Contact::Irregular }
+                // The observer learns nothing about it, and so goes by the gateways.
+                let is_missed = self.on_record.is_down || self.on_record.is_unreachable || facts.is_missed_elsewhere;
+                if is_missed { Contact::Lost } else { Contact::Irregular }
             }
             NodeState::Healthy => Contact::Steady,
             NodeState::Recovering => Contact::Returning,

@@ -19,7 +19,7 @@ pub struct Listed<'a> {
     pub id: Option<&'a str>,
     /// Its address for clients, if its peers may know it by that.
     pub address: Option<String>,
-    /// It has never told an id, and does not answer.
+    /// It has been checked, and has told no id.
     pub is_nameless: bool,
 }
 
@@ -91,7 +91,7 @@ impl<'a> Names<'a> {
     }
 }
 
-/// Pairs the ids that reports mention but no node has claimed with the `nameless` nodes, which have never answered. Behind a
+/// Pairs the ids that reports mention but no node has claimed with the `nameless` nodes, which have told none. Behind a
 /// proxy, addresses do not tell. Each of the `strangers` comes with whether its peers miss it.
 ///
 /// Among equally many in the same state, which is which makes no difference. Otherwise nothing is guessed.

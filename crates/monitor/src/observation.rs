@@ -133,6 +133,8 @@ pub struct NodeFacts {
     pub(crate) is_throttled: bool,
     /// Another gateway has just reached it.
     pub(crate) is_reached_elsewhere: bool,
+    /// Another gateway has found it down, and none reaches it.
+    pub(crate) is_missed_elsewhere: bool,
     pub(crate) is_avoided_for_calls: bool,
     /// Some of its recent checks have failed, and the page's last call to it has not.
     pub(crate) may_be_avoided_for_checks: bool,
@@ -162,6 +164,7 @@ impl Default for NodeFacts {
             is_of_gateway: false,
             is_throttled: false,
             is_reached_elsewhere: false,
+            is_missed_elsewhere: false,
             is_avoided_for_calls: false,
             may_be_avoided_for_checks: false,
             has_served_call: false,
@@ -249,6 +252,16 @@ impl NodeFacts {
     /// Adds whether another gateway reaches the node.
     pub const fn reached_elsewhere(self, is_reached_elsewhere: bool) -> Self {
         Self { is_reached_elsewhere, ..self }
+    }
+
+    /// Adds whether the other gateways miss it.
+    pub const fn missed_elsewhere(self, is_missed_elsewhere: bool) -> Self {
+        Self { is_missed_elsewhere, ..self }
+    }
+
+    /// Returns whether a limiter, a firewall or a cache has answered the last check.
+    pub const fn is_throttled(&self) -> bool {
+        self.is_throttled
     }
 
     /// Returns `None` before the first check.

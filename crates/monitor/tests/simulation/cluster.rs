@@ -29,6 +29,8 @@ pub enum Defect {
     Cached,
     /// It is dead, and its proxy asks this node instead.
     FallsBackTo(usize),
+    /// It is dead, and another service at its address passes health checks.
+    Impersonated,
     /// Only this gateway does not reach it.
     HiddenFrom(usize),
     /// This share of a class of its clients' requests, in per cent, has an effect.
@@ -173,6 +175,7 @@ impl Cluster {
             Defect::Frozen => Some(Effect::Hang),
             Defect::Late => Some(Effect::Delay(1_200)),
             Defect::Erring if request != Request::Check => Some(Effect::Fail),
+            Defect::Impersonated if matches!(request, Request::Read | Request::Booking) => Some(Effect::Fail),
             Defect::Requests(class, effect, share) if class.includes(request) && luck < share => Some(effect),
             _ => None,
         });
@@ -199,8 +202,13 @@ impl Cluster {
         rest.nodes().any(|node| matches!(rest.answer(node, Request::Booking, 0, luck), Effect::Delay(_)))
     }
 
+    /// Returns whether what answers at the address of a node says only that it is up.
+    pub fn is_terse_at(&self, node: usize) -> bool {
+        self.is_terse || self.has(node, Defect::Impersonated)
+    }
+
     pub fn health(&self, node: usize) -> HealthReport {
-        if self.is_terse {
+        if self.is_terse_at(node) {
             return HealthReport::default();
         }
         let node = self.behind(node);
@@ -260,7 +268,7 @@ impl Cluster {
     /// Returns whether one node can open a connection to another.
     fn links(&self, from: usize, to: usize) -> bool {
         !self.defects.iter().filter(|(node, _)| [from, to].contains(node)).any(|&(node, defect)| match defect {
-            Defect::Killed | Defect::Frozen | Defect::Cached | Defect::FallsBackTo(_) => true,
+            Defect::Killed | Defect::Frozen | Defect::Cached | Defect::Impersonated | Defect::FallsBackTo(_) => true,
             _ if from == to => false,
             Defect::Isolated => true,
             Defect::CutFrom(peer) => [from, to].contains(&peer),

@@ -173,11 +173,11 @@ impl Gateway {
             watched.check.get_or_insert_with(|| (now, answer(Request::Check), cluster.health(node)));
             watched.report.get_or_insert_with(|| {
                 // The health check stands in for the report of a node that offers none.
-                let effect = answer(if cluster.is_terse { Request::Check } else { Request::Report });
+                let effect = answer(if cluster.is_terse_at(node) { Request::Check } else { Request::Report });
                 let reply = match effect {
-                    Effect::Delay(_) if cluster.is_terse => Reply::Unsupported,
+                    Effect::Delay(_) if cluster.is_terse_at(node) => Reply::Unsupported,
                     Effect::Delay(_) => Reply::Report(cluster.report(node, now)),
-                    Effect::Fail if !cluster.is_terse => Reply::Failed,
+                    Effect::Fail if !cluster.is_terse_at(node) => Reply::Failed,
                     _ => Reply::Silent,
                 };
                 (now, effect.took(), reply)

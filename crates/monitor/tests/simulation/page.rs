@@ -264,7 +264,7 @@ impl Page {
             _ if self.throttling.contains(&node) => Reply::Unsupported,
             Effect::Refuse | Effect::Hang => Reply::Silent,
             Effect::Fail => Reply::Failed,
-            Effect::Delay(_) if self.cluster.is_terse => Reply::Unsupported,
+            Effect::Delay(_) if self.cluster.is_terse_at(node) => Reply::Unsupported,
             Effect::Delay(_) => Reply::Report(self.cluster.report(node, self.now)),
         };
         let is_answered = !matches!(reply, Reply::Silent);

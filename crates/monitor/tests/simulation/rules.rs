@@ -439,3 +439,32 @@ fn a_node_stays_unstable_over_a_restart_of_the_gateway_for_as_long_as_it_goes_on
     let listed = status_record::listed(&page.history.incidents);
     assert_eq!(Vec::from_iter(listed.iter().map(|one| (one.kind, one.is_open()))), [(Kind::Unstable, false)]);
 }
+
+/// Regression test: the node was "healthy", and its links were "cut".
+#[test]
+fn a_dead_node_stays_down_while_another_service_answers_at_its_address_also_when_its_peers_fall_silent() {
+    for node in 0..3 {
+        let mut page = after(30, &[(node, Impersonated)]);
+        assert_eq!((problems(&page), page.status().bookings), (vec![Key::Absent(node)], Bookings::Yes));
+
+        page.cluster.defects.extend((0..3).filter(|peer| *peer != node).map(|peer| (peer, Killed)));
+        page.pass(30);
+        for status in [page.status(), page.gateways[0].status()] {
+            assert_eq!((status.answering(), status.bookings), (0, Bookings::No));
+        }
+
+        page.cluster.defects.clear();
+        page.pass(60);
+        assert_eq!((page.status().healthy(), page.told(Key::Absent(node))), (3, (1, 1)));
+    }
+}
+
+#[test]
+fn a_node_that_its_peers_have_missed_answers_again_after_a_rollback_to_a_backend_without_reports() {
+    let mut page = after(30, &[(2, Impersonated)]);
+    page.cluster.defects.clear();
+    page.cluster.is_terse = true;
+    page.pass(30);
+
+    assert_eq!([page.status().answering(), page.gateways[0].status().answering()], [3, 3]);
+}

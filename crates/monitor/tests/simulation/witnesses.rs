@@ -424,3 +424,16 @@ fn a_gateway_has_no_confirmed_reason_to_restart_a_silent_node_that_another_one_r
     advised.dedup();
     assert_eq!(advised, [Remedy::RepairLink]);
 }
+
+#[test]
+fn a_node_of_which_only_a_limiter_is_heard_is_down_while_its_peers_miss_it() {
+    let mut page = calm_page();
+    page.throttling = vec![2];
+    page.cluster.defects.push((2, Defect::Killed));
+    page.pass(30);
+    assert_eq!((&page.incidents[..], page.status().advice[0].remedy), (&[Key::Absent(2)][..], Remedy::Start));
+
+    page.cluster.defects.clear();
+    page.pass(10);
+    assert_eq!(page.status().problems, []);
+}
