@@ -125,9 +125,16 @@ impl Node {
         locked(&self.health).clone()
     }
 
-    /// Returns whether the node has passed a check so recently that no gateway can have found it silent since.
+    /// Returns whether the node has passed a check so recently that no gateway can have found it silent since. A limiter's
+    /// answer does not count.
     pub fn has_just_answered(&self) -> bool {
-        locked(&self.health).heard_at.is_some_and(|at| at.elapsed() < crate::check::CHECK_TIMEOUT)
+        let health = locked(&self.health);
+        !health.facts.is_throttled() && health.heard_at.is_some_and(|at| at.elapsed() < CHECK_TIMEOUT)
+    }
+
+    /// Returns whether its checks fail.
+    pub fn is_down(&self) -> bool {
+        locked(&self.health).facts.is_up() == Some(false)
     }
 
     /// Returns whether the node is down without refusing connections.
@@ -389,6 +396,10 @@ mod tests {
     }
 
     impl Node {
+        pub fn hear_limiter(&self) {
+            self.record(Ok(Response::builder().status(429).body(Value::Null).unwrap()), clock::now());
+        }
+
         /// Records checks with these bodies. `None` stands for one that fails.
         pub fn hear(&self, bodies: &[Option<Value>]) {
             for body in bodies {

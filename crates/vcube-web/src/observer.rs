@@ -187,7 +187,8 @@ fn observe(nodes: &[Node], siblings: &[Sibling]) -> Vec<Observation> {
         observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed)));
 
         let facts = health.facts.among_others(is_in_maintenance, is_foreign[index]);
-        observations.push(Observation::Node(index, facts.reached_elsewhere(siblings::reach(siblings, node))));
+        let facts = facts.reached_elsewhere(siblings::reach(siblings, node));
+        observations.push(Observation::Node(index, facts.missed_elsewhere(siblings::miss(siblings, node))));
     }
     observations
 }
@@ -198,7 +199,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::siblings::State;
+    use crate::siblings::{Lineup, State};
     use crate::testing::nodes;
 
     fn healthy(list: &str) -> Vec<Node> {
@@ -310,6 +311,25 @@ mod tests {
         observer.run = Run::new(&[]);
         observer.review(&after, &[]);
         assert_eq!(observer.status().nodes_where(|node| node.maintenance.is_some()), [2]);
+    }
+
+    /// Regression test: a dead node was "reached by another gateway", whose record then refuted its outage.
+    #[test]
+    fn a_gateway_that_hears_only_a_limiter_vouches_for_no_node_and_goes_by_the_others() {
+        const LIST: &str = "Paris=http://a Lyon=http://b";
+        let (limited, other) = (nodes(LIST), nodes(LIST));
+        limited.iter().for_each(Node::hear_limiter);
+        other.iter().zip([Some(json!({})), None]).for_each(|(node, report)| node.hear(&[report]));
+
+        let siblings = [Sibling::at("http://limited"), Sibling::at("http://other")];
+        for (sibling, nodes) in siblings.iter().zip([&limited, &other]) {
+            sibling.hear_of_nodes(&Lineup::of(nodes, &[]));
+        }
+
+        let mut observer = Observer::new(None);
+        observer.review(&limited, &siblings);
+        assert_eq!(observer.status().nodes_where(|node| node.is_gone()), [1]);
+        assert!(!siblings::reach(&siblings, &other[1]));
     }
 
     fn blaming(key: &str) -> Sibling {

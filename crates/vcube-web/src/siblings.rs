@@ -11,8 +11,8 @@
 //! - `nodes` compares its list with this gateway's, position by position: `same`, `other_order`, `other_nodes`, or `unknown`, as for a lost
 //!   gateway or another kind of server.
 //! - `machines` has the same values, but ignores the order of nodes that all have names.
-//! - `own` is for the other gateways: the keys of the nodes and of those that answer, and the order of the private addresses with a
-//!   digest of 16 bits (of their aliases, where there is a secret).
+//! - `own` is for the other gateways: the keys of the nodes, of those that answer and of those that are down, and the order of the
+//!   private addresses with a digest of 16 bits (of their aliases, where there is a secret).
 //! - `bookings` is for them too: the age of the last booking, the failures since, the digests of failed bookings, and which nodes
 //!   are blamed for them.
 //! - `clocks` has the time of the machine and that of the record, by which the others check theirs.
@@ -51,6 +51,11 @@ pub fn of(configuration: &Configuration, known: &[Sibling]) -> io::Result<Vec<Si
 /// Returns whether any gateway reached this node when it was last checked.
 pub fn reach(siblings: &[Sibling], node: &Node) -> bool {
     siblings.iter().any(|sibling| sibling.reaches(node))
+}
+
+/// Returns whether a gateway has found this node down, and none reaches it.
+pub fn miss(siblings: &[Sibling], node: &Node) -> bool {
+    siblings.iter().any(|sibling| sibling.misses(node)) && !reach(siblings, node)
 }
 
 /// Returns what this gateway has found out about each, for pages, and its `own` nodes, latest `bookings` and `clocks`, for

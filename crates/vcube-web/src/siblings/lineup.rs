@@ -29,6 +29,9 @@ pub struct Lineup {
     /// The keys of the nodes that have just answered. Earlier versions have none.
     #[serde(default)]
     pub answering: Vec<String>,
+    /// The keys of those whose checks fail. Of the others, only a limiter is heard, or nothing yet.
+    #[serde(default)]
+    pub down: Vec<String>,
     /// Whether every node has a name.
     #[serde(default)]
     are_named: bool,
@@ -51,6 +54,7 @@ impl Lineup {
         Self {
             keys: nodes.iter().map(|node| node.key.clone()).collect(),
             answering: nodes.iter().filter(|node| node.has_just_answered()).map(|node| node.key.clone()).collect(),
+            down: nodes.iter().filter(|node| node.is_down()).map(|node| node.key.clone()).collect(),
             are_named: nodes.iter().all(Node::is_named),
             ..Self::new(aliases, &nodes.iter().map(Node::health).collect::<Vec<_>>())
         }
@@ -70,6 +74,7 @@ impl Lineup {
             ids: healths.iter().map(id).collect(),
             keys: Vec::new(),
             answering: Vec::new(),
+            down: Vec::new(),
             are_named: false,
         }
     }

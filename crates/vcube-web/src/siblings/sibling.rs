@@ -47,8 +47,9 @@ struct Known {
     /// Its keys of the machines that both gateways listed at the last check, each with this gateway's address. They are known
     /// even if the lists differ as a whole.
     common_keys: Vec<(String, NodeAddress)>,
-    /// Its keys of the nodes that it reached when it was last checked.
+    /// Its keys of the nodes that it reached when it was last checked, and of those that it found down.
     answering: Vec<String>,
+    down: Vec<String>,
 }
 
 /// What the checks of a gateway have shown.
@@ -129,6 +130,12 @@ impl Sibling {
         known.answering.iter().any(|key| known.means(key, node))
     }
 
+    /// Returns whether it found this node down when it was last checked. One that reaches no node may have lost its own network.
+    pub fn misses(&self, node: &Node) -> bool {
+        let known = locked(&self.known);
+        !known.answering.is_empty() && known.down.iter().any(|key| known.means(key, node))
+    }
+
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, which have these `addresses`, and
     /// logs what has changed.
     pub async fn check(self, own: Arc<Lineup>, addresses: Arc<[NodeAddress]>) {
@@ -146,13 +153,15 @@ impl Sibling {
         locked(&self.known).has_reported |= lineup.is_ok();
         let has_reported = locked(&self.known).has_reported;
         let common = lineup.as_ref().map(|other| own.common_machines(other)).unwrap_or_default();
-        let (keys, answering) = lineup.map(|lineup| (lineup.keys, lineup.answering)).unwrap_or_default();
+        let (keys, answering, down) =
+            lineup.map(|lineup| (lineup.keys, lineup.answering, lineup.down)).unwrap_or_default();
         let result = answer.and_then(|answer| Finding::read(&answer, &own, before, has_reported));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
 
         locked(&self.known).record(result.ok(), bookings, began);
         locked(&self.known).take_keys(keys, &addresses, &common);
         locked(&self.known).answering = answering;
+        locked(&self.known).down = down;
         if clocks.is_some() {
             locked(&self.known).clocks = clocks;
         }
@@ -278,6 +287,12 @@ mod tests {
 
         pub fn hear_of_same_nodes(&self) {
             locked(&self.known).finding.nodes = Agreement::Same;
+        }
+
+        pub fn hear_of_nodes(&self, other: &Lineup) {
+            self.hear_of_same_nodes();
+            let mut known = locked(&self.known);
+            (known.answering, known.down) = (other.answering.clone(), other.down.clone());
         }
 
         pub fn hear_clocks(&self, heard: Heard) {
