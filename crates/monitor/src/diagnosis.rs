@@ -408,8 +408,19 @@ impl<'a> Diagnosis<'a> {
         (0..self.nodes.len()).filter(|node| self.members[*node] && self.is_running(*node)).count() + self.unlisted
     }
 
+    /// Returns whether only another cluster answers, at most of the addresses. It may have replaced the one that the observer knew,
+    /// and take everybody else's bookings.
+    fn is_outsider(&self) -> bool {
+        let answering = self.nodes.iter().filter(|node| node.contact().answers()).count();
+        !self.any_answers && answering >= majority(self.nodes.len())
+    }
+
     /// Returns whether bookings have stopped. `serves` says whether a node that answers serves calls.
     pub fn stop(&self, serves: impl Fn(usize) -> bool) -> Finding {
+        if self.is_outsider() {
+            return Finding::Absent;
+        }
+
         let members = || (0..self.nodes.len()).filter(|node| self.members[*node]);
         let has_majority = self.has_majority();
         let is_silent_about_quorum = |node: usize| self.claims[node].quorum.is_none();

@@ -283,7 +283,8 @@ impl Recorder {
         }
 
         let is_back = |node: &NodeStatus| node.contact.answers() && node.excused.iter().all(|one| one.key != key);
-        let has_recovered = key.nodes().iter().all(|node| is_back(&status.nodes[*node]));
+        // Another cluster may have taken the place of one that has stopped.
+        let has_recovered = status.answering() > 0 && key.nodes().iter().all(|node| is_back(&status.nodes[*node]));
         Some((open.resumed.unwrap_or(cleared).min(cleared), has_recovered.then_some(End::Recovered)))
     }
 }

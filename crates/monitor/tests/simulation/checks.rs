@@ -526,3 +526,16 @@ fn a_failure_is_told_although_its_node_seemed_down_for_a_moment_when_the_page_op
         assert_eq!(alerts.len(), usize::from(is_told), "{seemed_down_for} s");
     }
 }
+
+/// Regression test: "Bookings stopped" and "check that the nodes are running" stood while people booked on the new cluster.
+#[test]
+fn a_stop_gives_way_to_doubt_and_to_another_remedy_when_a_new_cluster_answers() {
+    let mut observer = Observer::settled();
+    observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+    observer.pass(10);
+    observer.nodes.iter_mut().for_each(|node| (node.failure, node.is_foreign) = (None, true));
+    observer.pass(5);
+
+    assert_eq!(observer.status().bookings, Bookings::Unknown);
+    assert_eq!(observer.remedies(), [(Remedy::CorrectList, vec![0, 1, 2])]);
+}
