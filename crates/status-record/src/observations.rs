@@ -4,7 +4,7 @@ use failover::{Duration, Timestamp};
 use monitor::{Experience, Failures, Observation, Recorded};
 
 use crate::recurrence::recurs;
-use crate::{History, Kind, Positions};
+use crate::{History, Kind, OPEN, Positions};
 
 impl History {
     /// Returns the observations for the monitor of the nodes with these `keys`. The browser's clock shows `browser_ms` `now`, and
@@ -68,6 +68,8 @@ impl History {
         let stops = costly.filter(|stop| booked_ms <= Some(stop.began));
         experience.lost_at = stops.filter_map(|stop| since_opening(now_ms.saturating_sub(stop.span().end))).max();
 
-        vec![Observation::Bookings(experience), Observation::Recorded(self.is_shared.then_some(recorded))]
+        // That records which can no longer be loaded have no problem says nothing about the present.
+        let is_watched = self.watched.iter().any(|span| span.end == OPEN);
+        vec![Observation::Bookings(experience), Observation::Recorded(is_watched.then_some(recorded))]
     }
 }

@@ -135,7 +135,12 @@ fn a_kind_and_a_storage_of_a_later_version_are_read() {
 
 /// Returns what a page hears that has been open for 100 s. Its clock shows 1,000 s, and that of the gateways 1,050 s.
 fn heard(incidents: &[Incident], last_booking_ms: Option<u64>) -> (Experience, Recorded) {
-    let history = History { incidents: incidents.to_vec(), is_shared: true, ahead_ms: 50_000, ..History::default() };
+    let history = History {
+        incidents: incidents.to_vec(),
+        watched: std::iter::once(0..status_record::OPEN).collect(),
+        ahead_ms: 50_000,
+        ..History::default()
+    };
     match &history.observations(&words("a b c d e"), last_booking_ms, 1_000_000, second(100))[..] {
         [Observation::Bookings(experience), Observation::Recorded(Some(recorded))] => {
             (experience.clone(), recorded.clone())

@@ -31,6 +31,8 @@ pub struct Page {
     pub gateways: Vec<Gateway>,
     /// The attempts at each node go through a gateway of its own instead.
     pub is_spread: bool,
+    /// A proxy keeps their records from this page.
+    pub are_records_blocked: bool,
     /// Their records, as of the last time that they were read.
     pub history: History,
     pub core: Failover,
@@ -79,6 +81,7 @@ impl Page {
             cluster,
             gateways: Vec::new(),
             is_spread: false,
+            are_records_blocked: false,
             history: History::default(),
             core: Failover::new(&urls, Policy::default(), seed, now),
             now,
@@ -242,7 +245,7 @@ impl Page {
         let keys = keys(&self.cluster);
         let now_ms = calendar_ms(self.now);
         for (number, gateway) in self.gateways.iter().enumerate() {
-            if gateway.is_running {
+            if gateway.is_running && !self.are_records_blocked {
                 let replica = self.replicas.entry(number).or_insert_with(|| Replica::of_gateway(&origin(number)));
                 replica.take_latest(gateway.publish(&keys), now_ms, now_ms..=now_ms);
             } else if let Some(replica) = self.replicas.get_mut(&number) {

@@ -468,3 +468,12 @@ fn a_node_that_its_peers_have_missed_answers_again_after_a_rollback_to_a_backend
 
     assert_eq!([page.status().answering(), page.gateways[0].status().answering()], [3, 3]);
 }
+
+#[test]
+fn a_page_that_can_no_longer_load_the_records_judges_by_itself_which_node_is_slow() {
+    let mut page = after(0, &[]);
+    page.are_records_blocked = true;
+    page.cluster.defects.push((1, Late));
+    page.pass(30);
+    assert_eq!(problems(&page), [Key::Slow(1)]);
+}
