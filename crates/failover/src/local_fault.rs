@@ -31,8 +31,8 @@ struct ControlFetch {
 enum Stage {
     #[default]
     NoFault,
-    /// The nodes and the page's own origin are being tested.
-    Suspected { since: Timestamp, has_control_failed: bool },
+    /// The nodes and the page's own origin are being tested. The last probes for that began at `probed_at`.
+    Suspected { since: Timestamp, probed_at: Timestamp, has_control_failed: bool },
     /// The control fetch failed and no node answered. Each of the `backoffs` doubles the pause before the next one.
     Confirmed { since: Timestamp, next_control_at: Timestamp, backoffs: u32 },
 }
@@ -138,7 +138,7 @@ impl Failover {
 
     /// Tests the local network, from which nothing has come since `since`.
     pub(crate) fn suspect_local_network(&mut self, since: Timestamp, now: Timestamp) {
-        self.local_fault.stage = Stage::Suspected { since, has_control_failed: false };
+        self.local_fault.stage = Stage::Suspected { since, probed_at: since, has_control_failed: false };
         self.start_control(since, now);
     }
 
@@ -173,18 +173,31 @@ impl Failover {
         if reached {
             self.local_fault.control_succeeded_at = Some(now);
             self.end_local_fault(now);
-        } else if let Stage::Suspected { has_control_failed, .. } = &mut self.local_fault.stage {
-            *has_control_failed = true;
+        } else if let Stage::Suspected { since, probed_at, .. } = self.local_fault.stage {
+            let probed_at = if self.probe_untested_nodes(now) { now } else { probed_at };
+            self.local_fault.stage = Stage::Suspected { since, probed_at, has_control_failed: true };
         }
+    }
+
+    /// Probes the nodes that have answered their last probe, because the page's own origin may be down by itself. Returns whether
+    /// there are any.
+    fn probe_untested_nodes(&mut self, now: Timestamp) -> bool {
+        let is_untested =
+            |index: &usize| self.nodes[*index].last_probe_succeeded() && !self.nodes[*index].probes.is_pending();
+        let untested: Vec<usize> = (0..self.nodes.len().min(self.policy.eager_nodes)).filter(is_untested).collect();
+        for index in &untested {
+            self.probe_now(*index, now);
+        }
+        !untested.is_empty()
     }
 
     /// Confirms a local fault once the control fetch has failed and no probe from the time of the suspicion can still succeed.
     pub(crate) fn update_local_fault(&mut self, now: Timestamp) {
-        let Stage::Suspected { since, has_control_failed: true } = self.local_fault.stage else { return };
+        let Stage::Suspected { since, probed_at, has_control_failed: true } = self.local_fault.stage else { return };
 
         // Among many silent nodes there is always one that is being probed, so the wait needs a limit.
         let probe_timeout = self.policy.probe_timeout.max(self.max_link_delay(self.round_trip(now)));
-        let probes_ended_by = since + probe_timeout + self.policy.confirm_within;
+        let probes_ended_by = probed_at + probe_timeout + self.policy.confirm_within;
         if self.probes.count() > 0 && now < probes_ended_by {
             return;
         }

@@ -298,3 +298,18 @@ fn a_hidden_page_whose_last_node_goes_checks_no_other_while_nobody_waits() {
     world.advance(120_000);
     assert_eq!((world.probes_of(1), world.probes_of(2)), before);
 }
+
+/// Regression test: "This site and its nodes cannot be reached" stood while a node answered.
+#[test]
+fn a_dead_host_and_a_node_that_stays_silent_are_no_local_fault_while_another_node_answers() {
+    let mut world = World::healthy(3);
+    world.hang(2);
+    world.command(|core, now| core.ask_for_round(now));
+    world.advance(10_000);
+    world.own_origin_answers = false;
+
+    for _ in 0..600 {
+        world.advance(100);
+        assert_eq!(world.snapshot().local_fault, None);
+    }
+}
