@@ -194,9 +194,12 @@ impl Driver {
 
     /// Returns whether neither a node nor a gateway answers as itself. A load balancer or a captive portal may answer for all.
     fn reaches_only_intermediary(self) -> bool {
-        let has_failed = |node: &NodeHandle| node.with_untracked(|node| node.last_check_failure().is_some());
-        self.operator.gateways.read().are_records_unreadable
-            && self.operator.cluster.nodes().with(|nodes| nodes.iter().all(has_failed))
+        let Operator { api, cluster, gateways, .. } = self.operator;
+        let last_check = |node: &NodeHandle| node.with_untracked(|node| node.checks.last().copied());
+        gateways.read().are_records_unreadable
+            && cluster.nodes().with(|nodes| {
+                gateways::fail_on_the_way(nodes.iter().map(last_check), api.client().gateway_sighted_at())
+            })
     }
 
     fn demand(self) -> Demand {

@@ -12,11 +12,14 @@ use status_record::{History, Incident, Machines, Replica, Storage};
 use super::browser_ms;
 use super::severity::Severity;
 use crate::api_service::browser::{StatusAnswer, gateway_report, gateway_status};
+use crate::api_service::failover::Check;
 use crate::api_service::{ApiService, Timestamp};
 use crate::config::topology;
 
 /// The answers are displayed together, so a gateway that freezes delays the others once by this time.
 const ANSWER_WITHIN: Duration = Duration::from_secs(4);
+/// A check ends within this time after its response has begun.
+const RESPONSE_TAKES: Duration = Duration::from_millis(500);
 const EARLIER_PAGE_WITHIN: Duration = Duration::from_secs(15);
 
 /// Where the history comes from.
@@ -235,6 +238,14 @@ pub(super) fn trouble_after(known: GatewayTrouble, answer: &Value) -> GatewayTro
     trouble
 }
 
+/// Returns whether the last `checks` of all nodes have failed, and not at a gateway. One has last responded as itself at the
+/// time `sighted_at`.
+pub(super) fn fail_on_the_way(checks: impl Iterator<Item = Option<Check>>, sighted_at: Option<Timestamp>) -> bool {
+    let failures: Option<Vec<Check>> = checks.map(|check| check.filter(|check| check.result.is_err())).collect();
+    let latest = failures.into_iter().flatten().map(|check| check.at).max();
+    latest > sighted_at.map(|at| at + RESPONSE_TAKES)
+}
+
 /// Since when each gateway has been of no use, while this browser reached the nodes.
 #[derive(Default)]
 pub(super) struct Losses {
@@ -274,6 +285,7 @@ mod tests {
     use status_record::Page;
 
     use super::*;
+    use crate::api_service::failover::FailureReason;
     use crate::operator::examples::{well, with_dead};
 
     #[test]
@@ -367,5 +379,19 @@ mod tests {
 
         losses.follow(&trouble, &with_dead(3, &[0, 1, 2]), at(3_000));
         assert_eq!(losses.since, []);
+    }
+
+    /// Regression test: "This site cannot be reached" stood while its gateway said that the nodes were dead.
+    #[test]
+    fn checks_have_failed_on_the_way_if_all_have_failed_and_no_gateway_has_answered_the_latest() {
+        let second = |second: u64| Timestamp::from_millis(second * 1_000);
+        let failed = |at| Some(Check { at: second(at), result: Err(FailureReason::Status(502)) });
+        let passed = Some(Check { at: second(1), result: Ok(Duration::ZERO) });
+
+        for (first, sighted, expected) in
+            [(failed(1), None, true), (failed(1), Some(5), true), (failed(1), Some(9), false), (passed, None, false)]
+        {
+            assert_eq!(fail_on_the_way([first, failed(9)].into_iter(), sighted.map(second)), expected);
+        }
     }
 }

@@ -143,6 +143,12 @@ impl Client {
         self.0.driver.gateways().down_origins()
     }
 
+    /// Returns when a gateway last responded as itself, and not a proxy in its place.
+    #[doc(hidden)]
+    pub fn gateway_sighted_at(&self) -> Option<failover::Timestamp> {
+        self.0.driver.gateways().sighted_at()
+    }
+
     /// Names the gateways after the client was built, by normalised origins, and the nodes in the order of the site.
     #[doc(hidden)]
     pub fn use_gateways(&self, origins: &[String], nodes: &[NodeUrl]) {

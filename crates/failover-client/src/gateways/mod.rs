@@ -12,7 +12,7 @@ mod list;
 mod routes;
 mod transport;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::pin::pin;
 use std::rc::Rc;
 
@@ -56,6 +56,8 @@ struct Shared {
     list: RefCell<GatewayList>,
     routes: RefCell<Routes>,
     on_sighting: RefCell<Option<SightingListener>>,
+    /// When a response last came that only a gateway can have written.
+    sighted_at: Cell<Option<Timestamp>>,
     /// The tasks that wait for the next change of the list.
     waiters: RefCell<Vec<oneshot::Sender<()>>>,
     /// Called when a gateway is found to be down, and when it is back.
@@ -70,6 +72,7 @@ impl Gateways {
             list: RefCell::default(),
             routes: RefCell::default(),
             on_sighting: RefCell::default(),
+            sighted_at: Cell::default(),
             waiters: RefCell::default(),
             on_change,
         }))
@@ -84,6 +87,10 @@ impl Gateways {
     /// Calls `listener` for every response in which a gateway reports the version of its list of nodes.
     pub fn on_sighting(&self, listener: SightingListener) {
         self.0.on_sighting.replace(Some(listener));
+    }
+
+    pub fn sighted_at(&self) -> Option<Timestamp> {
+        self.0.sighted_at.get()
     }
 
     pub fn are_configured(&self) -> bool {
