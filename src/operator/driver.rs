@@ -239,6 +239,7 @@ impl Driver {
                 }
             });
         }
+        publish(self.operator.are_reports_overdue, schedule.are_reports_overdue(self.operator.api.now()));
     }
 
     async fn perform(self, task: Task, list: u32) -> Option<()> {
@@ -416,6 +417,7 @@ impl Driver {
         publish(operator.absences, Absences::default());
         publish(operator.matrix, OpinionMatrix::default());
         publish(operator.round, Round::default());
+        publish(operator.are_reports_overdue, false);
         operator.reports.try_update(|reports| reports.clear());
     }
 }

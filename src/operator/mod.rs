@@ -36,7 +36,7 @@ pub mod severity;
 pub mod storage;
 pub mod words;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::sync::Arc;
 
@@ -45,7 +45,7 @@ use monitor::{Focus, NodeStatus, Status};
 use status_record::{History, Incident};
 
 use crate::api_service::endpoints::maintenance::Absences;
-use crate::api_service::failover::Maintenance;
+use crate::api_service::failover::{Maintenance, NodeUrl};
 use crate::api_service::{ApiService, Timestamp};
 use crate::store::cluster::ClusterStore;
 use driver::Driver;
@@ -72,6 +72,7 @@ pub(crate) struct Operator {
     absences: RwSignal<Absences>,
     matrix: RwSignal<OpinionMatrix>,
     round: RwSignal<Round>,
+    are_reports_overdue: RwSignal<bool>,
     /// Whether the last of the open page's regular reads has succeeded.
     has_read: RwSignal<bool>,
     /// What the open page displays.
@@ -119,6 +120,7 @@ impl Operator {
             absences: RwSignal::default(),
             matrix: RwSignal::default(),
             round: RwSignal::default(),
+            are_reports_overdue: RwSignal::default(),
             has_read: RwSignal::default(),
             focus: RwSignal::default(),
             running: StoredValue::new(Running { parent: Owner::current(), driver: None, users: 0, lay_out: None }),
@@ -269,6 +271,13 @@ impl Operator {
 
     pub fn round(self) -> Round {
         self.round.get()
+    }
+
+    /// Returns whether silent nodes occupy connections that the others need. Over HTTP/1.1, nodes behind one gateway share six.
+    pub fn lacks_connections(self) -> bool {
+        let origin = |url: &Arc<str>| NodeUrl::from_normalized(&**url).origin().to_owned();
+        let urls = self.cluster.urls();
+        self.are_reports_overdue.get() && urls.iter().map(origin).collect::<BTreeSet<_>>().len() < urls.len()
     }
 
     /// Returns the id of each node, which is the subject of its incidents.

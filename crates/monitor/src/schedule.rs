@@ -71,12 +71,15 @@ pub struct Schedule {
     wants_round: bool,
     /// How many nodes the failover could use at the last look.
     usable: usize,
+    /// When a request for a report was last seen to be overdue.
+    overdue_at: Option<Timestamp>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Job {
     is_running: bool,
     is_wanted: bool,
+    began: Timestamp,
     ended: Option<Timestamp>,
     /// The node has said that it has no such answer.
     is_unsupported: bool,
@@ -105,6 +108,11 @@ impl Schedule {
     /// Returns the tasks to begin now. None is returned again before it has [`end`](Self::end)ed.
     pub fn due(&mut self, monitor: &Monitor, demand: Demand, now: Timestamp) -> Vec<Task> {
         self.follow(demand);
+        let is_overdue = |job: &Job| job.is_running && now.since(job.began) >= ASK_CLOSELY;
+        if self.jobs.iter().any(|(task, job)| matches!(task, Task::Report(_)) && is_overdue(job)) {
+            self.overdue_at = Some(now);
+        }
+
         let mut tasks = self.checks(monitor, now);
         tasks.extend(self.reports(monitor, now));
         tasks.extend(self.others(monitor, now));
@@ -113,7 +121,7 @@ impl Schedule {
             let job = self.job_mut(*task);
             let begins = !job.is_running;
             if begins {
-                *job = Job { is_running: true, is_wanted: false, ..*job };
+                *job = Job { is_running: true, is_wanted: false, began: now, ..*job };
             }
             begins
         });
@@ -129,6 +137,12 @@ impl Schedule {
     /// Returns whether a node has yet to answer the request for its report.
     pub fn awaits_reports(&self) -> bool {
         self.jobs.iter().any(|(task, job)| matches!(task, Task::Report(_)) && job.is_running)
+    }
+
+    /// Returns whether nodes keep requests for their reports waiting, each of which occupies a connection. This outlasts the
+    /// pause until the next such request is overdue.
+    pub fn are_reports_overdue(&self, now: Timestamp) -> bool {
+        self.overdue_at.is_some_and(|at| now.since(at) < ASK_CLOSELY * 3)
     }
 
     /// Returns the nodes that are asked for their reports: all of them, or those in the worst state if there are many.

@@ -62,7 +62,7 @@ pub fn NodesMonitor(
     let Operator { api, cluster: store, .. } = operator;
     let notices = expect_context::<NoticeStore>();
     let controls = NodeControls::new(api, notices);
-    use_presence(Signal::derive(move || store.urls()));
+    use_presence(Signal::derive(move || if operator.lacks_connections() { Vec::new() } else { store.urls() }));
     let tick = use_now(1_000);
     let now = Memo::new(move |_| {
         tick.track();

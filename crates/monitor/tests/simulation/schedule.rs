@@ -5,7 +5,7 @@ use monitor::{Attention, Demand, Focus, Key, Member, Pace, Schedule, Sight, Task
 
 use crate::checks::Observer;
 use crate::cluster::Cluster;
-use crate::cluster::Defect::Killed;
+use crate::cluster::Defect::{Frozen, Killed};
 use crate::page::{Page, SECOND};
 
 /// Returns a page with gateways that has been open for a while.
@@ -229,5 +229,22 @@ fn a_gateway_that_has_not_answered_is_asked_as_often_as_the_others_and_apart_fro
     for (has_missing_records, asked) in [(false, 0), (true, 6)] {
         let mut page = settled(3, |demand| demand.has_missing_records = has_missing_records);
         assert_eq!(counts(&mut page, 60, [Task::Records, Task::MissingRecords]), [6, asked]);
+    }
+}
+
+#[test]
+fn reports_are_overdue_for_as_long_as_a_node_is_silent_and_not_while_one_refuses() {
+    for (defect, are_overdue) in [(Frozen, true), (Killed, false)] {
+        let mut page = settled(3, |_| {});
+        page.cluster.defects.push((2, defect));
+        page.pass(15);
+        for _ in 0..20 {
+            page.pass(1);
+            assert_eq!(page.schedule.are_reports_overdue(page.now), are_overdue);
+        }
+
+        page.cluster.defects.clear();
+        page.pass(10);
+        assert!(!page.schedule.are_reports_overdue(page.now));
     }
 }
