@@ -219,7 +219,8 @@ impl ObservedNode {
         Listed {
             id: id.filter(|_| !self.foreign && self.same_as.is_none()),
             address: self.same_as.is_none().then(|| topology::address_of(&self.url)),
-            is_nameless: self.id.is_none() && self.state != NodeState::Unknown,
+            is_nameless: self.id.is_none() && self.state.is_down(),
+            is_anonymous: self.id.is_none() && self.state.answers(),
         }
     }
 

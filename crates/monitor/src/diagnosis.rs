@@ -506,3 +506,29 @@ pub fn by_peers(nodes: &[Evidence]) -> Vec<Option<bool>> {
     };
     nodes.iter().enumerate().map(verdict).collect()
 }
+
+/// Returns whether its peers are to be believed that each node is down; `None` while they do not say. `reached` is [`by_peers`].
+pub fn missed_by_peers(nodes: &[Evidence], reached: &[Option<bool>]) -> Vec<Option<bool>> {
+    let quorum = |node: usize| nodes[node].claim(node).quorum;
+    // After a rollback to a backend without reports, no peer would ever take back its word.
+    let are_all_older = (0..nodes.len()).all(|node| quorum(node).is_none());
+
+    let failed = nodes.iter().flat_map(Evidence::tests).filter(|test| test.passed == Some(false));
+    let faulty: BTreeSet<usize> = sort::collect(failed.map(|test| test.peer));
+
+    // The nodes that say nothing about themselves may have gone on without the one that misses them, or with it.
+    let has_majority = (0..nodes.len()).any(|node| nodes[node].is_witness() && quorum(node) == Some(true));
+    let unheard = (0..nodes.len()).filter(|node| nodes[*node].may_run_unheard());
+    let may_be_majority =
+        unheard.filter(|node| faulty.contains(node) || !has_majority).count() >= majority(nodes.len());
+    if are_all_older || may_be_majority {
+        return vec![Some(false); nodes.len()];
+    }
+
+    let verdict = |(node, is_reached): (usize, &Option<bool>)| match is_reached {
+        Some(true) => Some(false),
+        Some(false) if faulty.contains(&node) => Some(true),
+        _ => None,
+    };
+    reached.iter().enumerate().map(verdict).collect()
+}

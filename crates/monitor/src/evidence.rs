@@ -123,12 +123,13 @@ impl Evidence {
         was_quick && took >= SILENT_FOR && !self.on_record.is_watched
     }
 
-    /// Discards what was learned before a gap, except how often it has failed.
+    /// Discards what was learned before a gap, except how often it has failed, and that something else answers in its place.
     pub fn interrupt(&mut self, now: Timestamp) {
-        let Self { facts, has_ever_served, dropouts, errors, are_errors_shared, .. } = *self;
+        let Self { facts, has_ever_served, is_impersonated, dropouts, errors, are_errors_shared, .. } = *self;
         *self = Self {
             facts,
             has_ever_served,
+            is_impersonated,
             dropouts,
             errors,
             are_errors_shared,
@@ -146,6 +147,12 @@ impl Evidence {
     /// Takes whether its peers miss it; `None` if they do not say. That counts while the node does not speak for itself.
     pub fn review_peers(&mut self, is_missed: Option<bool>) {
         self.is_impersonated = self.is_anonymous() && is_missed.unwrap_or(self.is_impersonated);
+    }
+
+    /// Returns whether it has said nothing about itself, and has not failed a request.
+    pub fn may_run_unheard(&self) -> bool {
+        let has_failed = self.was_asked && self.served.is_none();
+        self.facts.is_none_or(|facts| facts.check.is_none()) || (self.is_anonymous() && !has_failed)
     }
 
     /// Returns whether its checks pass, and nothing shows that it is the node which answers. It may be a limiter, a proxy that

@@ -19,8 +19,10 @@ pub struct Listed<'a> {
     pub id: Option<&'a str>,
     /// Its address for clients, if its peers may know it by that.
     pub address: Option<String>,
-    /// It has been checked, and has told no id.
+    /// It has never told an id, and does not answer.
     pub is_nameless: bool,
+    /// Something answers at its address, and tells no id.
+    pub is_anonymous: bool,
 }
 
 /// How a report names a peer.
@@ -70,7 +72,16 @@ impl<'a> Names<'a> {
         let nameless: Vec<usize> = (0..listed.len())
             .filter(|position| listed[*position].is_nameless && names.id(*position).is_none())
             .collect();
-        names.by_id.extend(identify(&Vec::from_iter(strangers), &nameless));
+        names.by_id.extend(identify(&Vec::from_iter(strangers.clone()), &nameless));
+
+        // Of several nodes that answer, one may lead, so which is which would make a difference.
+        let strangers: Vec<&str> = strangers.into_keys().filter(|id| !names.by_id.contains_key(id)).collect();
+        let anonymous: Vec<usize> = (0..listed.len())
+            .filter(|position| listed[*position].is_anonymous && names.id(*position).is_none())
+            .collect();
+        if let (&[id], &[position]) = (&strangers[..], &anonymous[..]) {
+            names.by_id.insert(id, position);
+        }
         names
     }
 
@@ -91,7 +102,7 @@ impl<'a> Names<'a> {
     }
 }
 
-/// Pairs the ids that reports mention but no node has claimed with the `nameless` nodes, which have told none. Behind a
+/// Pairs the ids that reports mention but no node has claimed with the `nameless` nodes, which have never answered. Behind a
 /// proxy, addresses do not tell. Each of the `strangers` comes with whether its peers miss it.
 ///
 /// Among equally many in the same state, which is which makes no difference. Otherwise nothing is guessed.
@@ -123,13 +134,22 @@ mod tests {
     /// Regression test: a dead node was "cut off from the majority", because its address still answered.
     #[test]
     fn a_peer_is_not_the_node_at_its_address_if_that_tells_another_id() {
-        let listed = |id, address: &str| Listed { id, address: Some(address.into()), is_nameless: false };
+        let listed = |id, address: &str| Listed { id, address: Some(address.into()), ..Listed::default() };
         let dead = Mention { id: Some("b"), address: Some("http://b"), is_missed: true };
 
         for (told, position) in [(None, Some(1)), (Some("a"), None)] {
             let names = Names::new(&[listed(Some("a"), "http://a"), listed(told, "http://b")], &[dead]);
             assert_eq!(names.position(dead.id, dead.address), position);
         }
+    }
+
+    #[test]
+    fn a_node_that_answers_without_an_id_is_the_only_stranger_and_not_a_dead_one_beside_another() {
+        let listed = [Listed { is_anonymous: true, ..Listed::default() }];
+        let mention = |id, is_missed| Mention { id: Some(id), address: None, is_missed };
+
+        assert_eq!(Names::new(&listed, &[mention("b", true)]).id(0), Some("b"));
+        assert_eq!(Names::new(&listed, &[mention("b", true), mention("c", false)]).id(0), None);
     }
 
     #[test]

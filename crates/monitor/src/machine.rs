@@ -1,10 +1,8 @@
 //! The state machine: it collects the evidence, follows every possible problem, and writes the status.
 
-use std::collections::BTreeSet;
-
 use failover::{Duration, Maintenance, Timestamp, sort};
 
-use crate::diagnosis::{Diagnosis, by_peers};
+use crate::diagnosis::{Diagnosis, by_peers, missed_by_peers};
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::lookout::Lookout;
@@ -137,19 +135,10 @@ impl Monitor {
 
     /// Brings the evidence of each node up to date, with what the gateways and the other nodes add to it.
     fn review_evidence(&mut self, now: Timestamp) {
-        // After a rollback to a backend without reports, no peer will ever take back its word.
-        let may_peers_speak = self.evidence.iter().enumerate().any(|(index, node)| node.claim(index).quorum.is_some());
-        let tests = self.evidence.iter().flat_map(Evidence::tests);
-        let missed: BTreeSet<usize> =
-            sort::collect(tests.filter(|test| test.passed == Some(false)).map(|test| test.peer));
-
-        for (node, is_reached) in by_peers(&self.evidence).into_iter().enumerate() {
-            let is_missed = match is_reached {
-                Some(false) if missed.contains(&node) => Some(true),
-                Some(true) => Some(false),
-                _ => (!may_peers_speak).then_some(false),
-            };
-            self.evidence[node].review_peers(is_missed);
+        let reached = by_peers(&self.evidence);
+        let missed = missed_by_peers(&self.evidence, &reached);
+        for (node, is_reached) in reached.into_iter().enumerate() {
+            self.evidence[node].review_peers(missed[node]);
             self.evidence[node].review_contact(self.tracks.on_record(node), now);
             if is_reached == Some(false) {
                 self.evidence[node].forget_dropouts();

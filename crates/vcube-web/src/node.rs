@@ -300,7 +300,9 @@ impl Health {
             Ok(report) => {
                 // A node that is starting may not have read the id of its cluster yet.
                 let cluster_id = report.cluster_id.clone().or(self.last_report.cluster_id.take());
-                self.last_report = Report { cluster_id, ..report.clone() };
+                // Its peers go on speaking of it when something else answers in its place.
+                let id = report.id.clone().or(self.last_report.id.take());
+                self.last_report = Report { id, cluster_id, ..report.clone() };
                 self.heard_at = self.checked_at;
             }
             Err(_) => self.interruptions += u64::from(self.facts.has_passed() && !self.is_in_maintenance),

@@ -177,8 +177,12 @@ fn observe(nodes: &[Node], siblings: &[Sibling]) -> Vec<Observation> {
     let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
     let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
     let is_foreign = monitor::of_other_cluster(&clusters);
-    let ids = (0..nodes.len()).map(|node| healths[node].last_report.id.as_deref().filter(|_| !is_foreign[node]));
-    let listed: Vec<_> = ids.map(|id| Listed { id, address: None, is_nameless: id.is_none() }).collect();
+    let entry = |node: usize| {
+        let id = healths[node].last_report.id.as_deref().filter(|_| !is_foreign[node]);
+        let is_anonymous = healths[node].last_report.id.is_none() && healths[node].facts.has_passed();
+        Listed { id, address: None, is_nameless: id.is_none() && !is_anonymous, is_anonymous }
+    };
+    let listed: Vec<_> = (0..nodes.len()).map(entry).collect();
 
     let mut observations = Vec::new();
     for (index, is_in_maintenance) in maintenance::of(nodes, &healths).into_iter().enumerate() {

@@ -75,6 +75,7 @@ fn a_node_gets_the_id_that_others_use_for_its_address_unless_it_has_told_its_own
         id,
         address: Some(address.into()),
         is_nameless: false,
+        is_anonymous: false,
     });
     let mentions = [("x", "http://a"), ("b", "http://b/")].map(|(id, address)| Mention {
         id: Some(id),

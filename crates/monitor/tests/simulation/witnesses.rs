@@ -437,3 +437,15 @@ fn a_node_of_which_only_a_limiter_is_heard_is_down_while_its_peers_miss_it() {
     page.pass(10);
     assert_eq!(page.status().problems, []);
 }
+
+#[test]
+fn a_node_that_is_cut_off_is_not_believed_that_the_majority_behind_a_limiter_is_down() {
+    let mut page = calm_page();
+    page.throttling = vec![1, 2];
+    for peer in [2, 1] {
+        page.cluster.defects.push((0, Defect::CannotReach(peer)));
+        page.pass(30);
+    }
+
+    assert_eq!((page.status().answering(), page.status().is_stopped()), (3, false));
+}
