@@ -189,6 +189,10 @@ pub fn stories_with_mishaps() -> impl Strategy<Value = Story> {
     (with_gateways, 0..3_usize, 0..3, 0..120_u64, course).prop_map(|(story, gateway, kind, begins, course)| {
         let mishap = match kind {
             _ if story.gateways == 1 => Mishap::Redeployed,
+            // The truth is what a client of the first gateway meets with, so a blind one must not be all that is left.
+            0 if story.gateways == 2 && story.faults.iter().any(|fault| fault.defect == Defect::HiddenFrom(1)) => {
+                Mishap::Dead(1)
+            }
             0 => Mishap::Dead(gateway % story.gateways),
             1 => Mishap::Deaf(gateway % story.gateways),
             _ => Mishap::Redeployed,
