@@ -145,10 +145,14 @@ impl<'a> Diagnosis<'a> {
         self.claims.iter().any(|claim| claim.quorum.is_some())
     }
 
-    /// Returns whether a node answers its health checks with an error, and no report can show that it serves nevertheless.
+    /// Returns whether the health checks of a node get an error, and no report can show that it serves nevertheless. A firewall
+    /// may forbid the checks and the reports, and nothing else.
     pub fn may_only_fail_checks(&self) -> bool {
-        let answers_with_error = |node: &Evidence| matches!(node.failure(), Some(FailureReason::Status(500 | 503)));
-        !self.reports_quorum() && self.nodes.iter().any(answers_with_error)
+        self.nodes.iter().any(|node| match node.failure() {
+            Some(FailureReason::Status(500 | 503)) => !self.reports_quorum(),
+            Some(FailureReason::Status(400..500)) => !self.any_answers,
+            _ => !self.any_answers && node.is_hidden_by_limiter(),
+        })
     }
 
     /// Returns whether a node follows a leader that has a majority. The leader's own word counts for more, because a

@@ -539,3 +539,17 @@ fn a_stop_gives_way_to_doubt_and_to_another_remedy_when_a_new_cluster_answers() 
     assert_eq!(observer.status().bookings, Bookings::Unknown);
     assert_eq!(observer.remedies(), [(Remedy::CorrectList, vec![0, 1, 2])]);
 }
+
+#[test]
+fn a_booking_refutes_a_stop_while_a_firewall_forbids_every_health_check_and_not_while_all_are_refused() {
+    for (failure, bookings) in [(Some(FailureReason::Status(403)), Bookings::Yes), (REFUSED, Bookings::No)] {
+        let mut observer = Observer::settled();
+        observer.nodes.iter_mut().for_each(|node| node.failure = failure);
+        observer.pass(10);
+        let experience = Experience { succeeded_at: Some(observer.now), ..Experience::default() };
+        observer.monitor.handle([Observation::Bookings(experience)], observer.now);
+        observer.pass(3);
+
+        assert_eq!((observer.status().bookings, observer.status().can_serve), (bookings, false));
+    }
+}
