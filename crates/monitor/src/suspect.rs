@@ -34,6 +34,7 @@ enum Witness {
 
 #[derive(Debug, Default)]
 pub struct Suspect {
+    /// Its attempts without a key.
     streak: Streak,
     /// How many bookings it has failed that another node has then served, and when the first and the last of them were.
     contrasts: u32,
@@ -92,8 +93,11 @@ impl Suspect {
     }
 
     pub fn fail(&mut self, attempt: Attempt, now: Timestamp) {
-        // A few timeouts show that bookings fail, but not whose fault that is.
-        self.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
+        // A booking with a key is repeated, and may fail at every node.
+        if attempt.booking.is_none() {
+            // A few timeouts show that bookings fail, but not whose fault that is.
+            self.streak.fail(Attempt { outcome: Outcome::Failed, ..attempt }, now);
+        }
         self.tried_at = now;
         if !self.is_known_to_fail() {
             self.failed_at = now;

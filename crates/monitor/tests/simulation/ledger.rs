@@ -442,3 +442,14 @@ fn a_node_that_failed_reads_before_a_restart_of_the_gateway_is_blamed_until_it_h
     });
     assert_eq!(blamed, [1, 0]);
 }
+
+/// Regression test: one departure failed at every node, and the one that got only the repetitions was blamed.
+#[test]
+fn a_node_is_not_blamed_for_bookings_with_keys_that_no_other_node_has_served() {
+    let page = after(0, &[]);
+    let mut ledger = failing(&page, 0, 0, 0);
+    for at in 1..60 {
+        ledger.hear_of_success(second(at));
+        assert_eq!(blamed_after(&mut ledger, &page, (at, at), &[(1, Outcome::Failed)]), [0; 0], "at {at} s");
+    }
+}
