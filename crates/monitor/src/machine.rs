@@ -506,8 +506,10 @@ impl Monitor {
     }
 }
 
+/// A node without a majority is ahead of one with a majority only if that was restored from a backup.
 fn highest_commit(nodes: &[Evidence]) -> Option<u64> {
-    nodes.iter().filter(|node| node.is_witness()).filter_map(|node| node.facts()?.committed).max()
+    let facts = nodes.iter().filter(|node| node.is_witness()).filter_map(Evidence::facts);
+    facts.filter_map(|facts| Some((facts.quorum != Some(false), facts.committed?))).max().map(|(_, index)| index)
 }
 
 fn undecided<'a>(tracks: impl IntoIterator<Item = (Key, &'a Track)>) -> Vec<Key> {

@@ -553,3 +553,13 @@ fn a_booking_refutes_a_stop_while_a_firewall_forbids_every_health_check_and_not_
         assert_eq!((observer.status().bookings, observer.status().can_serve), (bookings, false));
     }
 }
+
+#[test]
+fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
+    let mut observer = Observer::settled();
+    observer.nodes[2].health.quorum = Some(false);
+    observer.nodes[..2].iter_mut().for_each(|node| node.health.commit_index = Some(500));
+    observer.pass(15);
+
+    assert_eq!((observer.status().bookings, observer.remedies()), (Bookings::Yes, vec![(Remedy::RepairLink, vec![2])]));
+}
