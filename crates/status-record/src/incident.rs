@@ -139,7 +139,7 @@ pub struct Incident {
     pub is_time_uncertain: bool,
     /// Its gateway has heard from another that this was not so. That holds even when the other's record cannot be read.
     pub is_refuted: bool,
-    /// Of a node that fails calls: only the observer's own requests have shown it, so its way to the node may be at fault.
+    /// Of a node that fails calls or is cut off: that rests on the observer's own requests, so its way to the node may be at fault.
     pub is_probed: bool,
     /// Of a time of watching: how the gateway's clock compared with the others.
     pub clock: Option<Agreement>,

@@ -233,7 +233,10 @@ impl Recorder {
         };
         let is_refuted = kind == Kind::Down
             && problem.key.nodes().iter().all(|node| moment.status.nodes[*node].was_missed_only_here);
-        let is_probed = matches!(problem.recorded_as, Fault::FailingCalls(Failing::Calls | Failing::Checks));
+        let is_probed = match (problem.key, problem.recorded_as) {
+            (Key::CutOff(node), _) => !moment.status.nodes[node].contact.answers(),
+            (_, fault) => matches!(fault, Fault::FailingCalls(Failing::Calls | Failing::Checks)),
+        };
         Incident {
             cause,
             is_refuted,

@@ -40,6 +40,7 @@ pub(crate) struct Claim<'a> {
     /// Of a stop: the nodes that its gateway has missed.
     missed: &'a [String],
     is_lasting: bool,
+    is_probed: bool,
     /// A run that has begun later knows nothing about it, because it has not counted the first relapses.
     counted_from: u64,
 }
@@ -47,7 +48,7 @@ pub(crate) struct Claim<'a> {
 impl<'a> Claim<'a> {
     pub fn of(account: &'a Incident) -> Self {
         let counted_from = if account.kind == Kind::Unstable { account.began } else { OPEN };
-        Self { missed: &account.subject, is_lasting: account.is_open(), counted_from }
+        Self { missed: &account.subject, is_lasting: account.is_open(), is_probed: account.is_probed, counted_from }
     }
 }
 
@@ -142,12 +143,14 @@ impl Witness {
 
     /// Returns when this gateway knows better than one that has recorded `topic`, whose own network may be at fault.
     pub fn refutes(&self, topic: &Topic, claim: Claim<'_>) -> Spans {
-        let Claim { missed, is_lasting, counted_from } = claim;
+        let Claim { missed, is_lasting, is_probed, counted_from } = claim;
         let (kind, subject) = topic;
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],
             Kind::Gateway => &[Kind::Stopped],
             Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
+            // Its gateway has not heard the node itself say so.
+            Kind::CutOff if is_probed => &[Kind::Down, Kind::Unreachable, Kind::Stopped],
             // One that has seen the node go down has counted that too.
             Kind::Unstable => &[Kind::Unreachable],
             // The nodes themselves say so, or only the gateway that people use sees it.
@@ -155,7 +158,8 @@ impl Witness {
         };
 
         let nodes = if kind.is_of_node() { &subject[..] } else { &[] };
-        let topics = hidden_by.iter().map(|kind| (*kind, nodes.to_vec())).chain([topic.clone()]);
+        let topic_of = |kind: &Kind| (*kind, if kind.is_of_cluster() { Vec::new() } else { nodes.to_vec() });
+        let topics = hidden_by.iter().map(topic_of).chain([topic.clone()]);
         let seen = topics.filter_map(|topic| self.incidents.get(&topic)).flatten().map(Incident::span);
         let is_unaware =
             |run: &&Run| run.span.start > counted_from || !nodes.iter().all(|node| run.nodes.contains(node));

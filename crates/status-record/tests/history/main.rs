@@ -424,6 +424,17 @@ fn requests_that_only_one_gateway_has_made_and_lost_are_not_held_against_their_n
 }
 
 #[test]
+fn a_cut_off_that_a_gateway_has_only_inferred_is_refuted_by_one_that_reaches_the_node_and_a_majority() {
+    let (well, parted) = (gateway(&[(Watched, 1, NOW)]), gateway(&[(Watched, 1, NOW), (Stopped, 100, 120)]));
+    for (probed, other, is_listed) in [(true, &well, false), (true, &parted, true), (false, &well, true)] {
+        let mut own = page(&[(CutOff, 100, 120), (Watched, 1, NOW)], 0);
+        own.ended[0].probed = probed;
+
+        assert_eq!(facts(&[&of_page(own), other]) == [(CutOff, 100, 120)], is_listed);
+    }
+}
+
+#[test]
 fn a_gateway_that_has_started_since_does_not_refute_that_a_node_is_unstable() {
     let all = [&gateway(&[(Watched, 1, NOW), (Unstable, 100, 300)]), &gateway(&[(Watched, 150, NOW)])];
     assert_eq!(facts(&all), [(Unstable, 100, 300)]);
