@@ -6,7 +6,7 @@ use leptos::task::spawn_local;
 use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
 use status_record::{History, Incident, Kind};
 
-use super::alerts::Alerts;
+use super::alerts::{Alerts, keep_pending};
 use super::gateways::{self, GatewayTrouble, Losses, Records, Sources};
 use super::logbook::{self, Recording};
 use super::matrix::OpinionMatrix;
@@ -131,6 +131,10 @@ impl Driver {
 
         self.state.update_value(|state| {
             state.list = list;
+            // What is found on the new list is news, unless the operator has been told of a problem already.
+            if state.notifier.is_some() && !state.monitor.status().problems.iter().any(|problem| problem.is_confirmed) {
+                keep_pending(self.operator.api, true);
+            }
             state.monitor = Monitor::new(self.operator.cluster.nodes().with(Vec::len), now);
             state.schedule = Schedule::default();
             state.notifier = None;
