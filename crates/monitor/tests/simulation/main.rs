@@ -20,3 +20,7 @@ mod schedule;
 mod story;
 mod trial;
 mod witnesses;
+
+/// With the system's allocator, the stories take much longer.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
