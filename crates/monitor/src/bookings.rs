@@ -51,7 +51,9 @@ pub struct Experience {
     pub failures: Option<Failures>,
     /// When a booking last succeeded.
     pub succeeded_at: Option<Timestamp>,
-    /// So many attempts have failed since then that it proves nothing about the present.
+    /// When one last succeeded through the observer itself, which only a gateway can say.
+    pub succeeded_here_at: Option<Timestamp>,
+    /// So many attempts have failed since the last success that it proves nothing about the present.
     pub is_success_outdated: bool,
     /// When an attempt last failed while nobody could book, unless one has succeeded since.
     pub lost_at: Option<Timestamp>,
@@ -92,6 +94,7 @@ pub struct Ledger {
     reads: FailedReads,
     /// When bookings have succeeded lately, the oldest first.
     successes: VecDeque<Timestamp>,
+    succeeded_here_at: Option<Timestamp>,
     lost_at: Option<Timestamp>,
     /// When bookings were last known to fail at every node.
     outage_at: Timestamp,
@@ -201,7 +204,16 @@ impl Ledger {
         self.explained.review(self.failed_everywhere, now);
         let failures = self.streak.failures(succeeded_at);
         let is_success_outdated = self.explained.is_long() || self.failed_everywhere >= FAILING_ATTEMPTS;
-        Experience { failures, succeeded_at, is_success_outdated, lost_at: self.lost_at, failing_nodes, unstable_nodes }
+        let Self { succeeded_here_at, lost_at, .. } = *self;
+        Experience {
+            failures,
+            succeeded_at,
+            succeeded_here_at,
+            is_success_outdated,
+            lost_at,
+            failing_nodes,
+            unstable_nodes,
+        }
     }
 
     fn blamed(&self) -> impl Iterator<Item = usize> {
@@ -275,6 +287,7 @@ impl Ledger {
 
     fn succeed(&mut self, node: usize, booking: Option<u64>, now: Timestamp) {
         self.note_success(now);
+        self.succeeded_here_at = Some(now);
 
         if self.failing.remove(&node) {
             self.forget_common_failures();

@@ -181,6 +181,7 @@ impl Monitor {
         let stop = match self.stop(&diagnosis) {
             _ if self.proof(&diagnosis).is_some() => Finding::Absent,
             Finding::Certain(_) if self.awaits_proof(&diagnosis) => Finding::Unknown,
+            Finding::Present(_) | Finding::Certain(_) if self.is_still_booking() => Finding::Unknown,
             finding => finding,
         };
         if stop != Finding::Absent || !self.lookout.is_first_look() || self.tracks.stopped.is_found() {
@@ -251,6 +252,20 @@ impl Monitor {
         experience.succeeded_at.is_some_and(|at| self.lookout.now.since(at) < NEXT_BOOKING_WITHIN)
     }
 
+    /// Returns whether bookings have succeeded here until this moment, in spite of all that is wrong. A node that has returned takes
+    /// them before the check that waits for it has ended.
+    fn is_still_booking(&self) -> bool {
+        let is_telling = |at: Timestamp| self.lookout.now.since(at) < NEXT_BOOKING_WITHIN && self.follows_failures(at);
+        self.tracks.stopped.problem().is_none() && self.tracks.experience.succeeded_here_at.is_some_and(is_telling)
+    }
+
+    /// Returns whether a booking that has ended at this time was made after the last node had failed.
+    fn follows_failures(&self, booked_at: Timestamp) -> bool {
+        let losses = self.evidence.iter().filter(|node| !node.contact().answers()).map(Evidence::contact_since);
+        let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
+        booked_at > losses.chain(errors).fold(self.lookout.sighted, Timestamp::max) + BOOKING_TAKES
+    }
+
     fn has_lost_node_within(&self, time: Duration) -> bool {
         let mut lost = self.evidence.iter().filter(|node| node.contact() == Contact::Lost);
         lost.any(|node| self.lookout.now.since(node.contact_since()) < time)
@@ -265,12 +280,9 @@ impl Monitor {
     /// erring nodes, but not their own word about the majority.
     fn proof(&self, diagnosis: &Diagnosis<'_>) -> Option<Timestamp> {
         let booked_at = self.tracks.experience.telling_success()?;
-        let losses = self.evidence.iter().filter(|node| !node.contact().answers()).map(Evidence::contact_since);
-        let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
-        let last_failure = losses.chain(errors).fold(self.lookout.sighted, Timestamp::max);
         let may_have_majority =
             diagnosis.may_only_fail_checks() || diagnosis.witnesses().any(|node| !diagnosis.denies_quorum(node));
-        (may_have_majority && booked_at > last_failure + BOOKING_TAKES).then_some(booked_at)
+        (may_have_majority && self.follows_failures(booked_at)).then_some(booked_at)
     }
 
     fn review_logs(&mut self, now: Timestamp) -> Vec<Finding> {

@@ -24,13 +24,14 @@ fn the_monitor_is_true_whatever_happens_to_a_gateway() {
 
 #[test]
 #[ignore = "takes minutes: cargo xtask test --long"]
-fn the_monitor_is_true_in_a_hundred_thousand_stories() {
-    std::thread::scope(|scope| {
-        for seed in 1..=2 {
-            scope.spawn(move || check(stories(), seed, 25_000));
-            scope.spawn(move || check(stories_with_mishaps(), seed, 25_000));
-        }
-    });
+fn the_monitor_is_true_in_fifty_thousand_stories() {
+    check_fifty_thousand(stories);
+}
+
+#[test]
+#[ignore = "takes minutes: cargo xtask test --long"]
+fn the_monitor_is_true_in_fifty_thousand_stories_with_a_mishap_of_the_gateways() {
+    check_fifty_thousand(stories_with_mishaps);
 }
 
 /// Regression test: the failover avoided the only node in reach for its checks, and the page said that bookings had stopped.
@@ -104,6 +105,29 @@ fn a_node_that_changes_between_unreachable_and_down_is_not_told_as_the_same_twic
 }
 
 #[test]
+fn no_stop_is_recorded_when_one_way_in_closes_just_as_another_opens() {
+    for closing in [Defect::Isolated, Defect::CutFrom(0)] {
+        let faults = vec![
+            Fault { node: 0, defect: Defect::Hidden, begins: 0, course: Course::Lasting },
+            Fault { node: 1, defect: Defect::Frozen, begins: 20, course: Course::Passing(16) },
+            Fault { node: 2, defect: closing, begins: 36, course: Course::Passing(5) },
+        ];
+
+        let mishap = Some((Mishap::Redeployed, 40, Course::Lasting));
+        tell(&Story { size: 3, gateways: 1, faults, mishap, ..Story::default() }).expect("all holds");
+    }
+}
+
+#[test]
+fn a_node_that_fails_its_checks_is_one_incident_over_a_restart_of_the_gateway() {
+    let defect = Defect::Requests(Class::Checks, Effect::Fail, 100);
+    let faults = vec![Fault { node: 1, defect, begins: 12, course: Course::Lasting }];
+
+    let (seed, mishap) = (131_279_656_724_972_270, Some((Mishap::Redeployed, 70, Course::Lasting)));
+    tell(&Story { size: 3, gateways: 1, seed, faults, mishap, ..Story::default() }).expect("all holds");
+}
+
+#[test]
 fn a_fault_of_one_class_of_requests_is_one_incident_over_a_restart_of_the_gateways() {
     for class in [Class::Checks, Class::Calls] {
         for effect in [Effect::Fail, Effect::Refuse, Effect::Hang, Effect::Delay(600)] {
@@ -116,6 +140,14 @@ fn a_fault_of_one_class_of_requests_is_one_incident_over_a_restart_of_the_gatewa
             }
         }
     }
+}
+
+fn check_fifty_thousand<Stories: Strategy<Value = Story>>(stories: fn() -> Stories) {
+    std::thread::scope(|scope| {
+        for seed in 1..=2 {
+            scope.spawn(move || check(stories(), seed, 25_000));
+        }
+    });
 }
 
 fn check(stories: impl Strategy<Value = Story>, seed: u64, cases: u32) {

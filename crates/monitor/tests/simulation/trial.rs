@@ -466,7 +466,9 @@ impl<'a> Trial<'a> {
             let may_seem_over = self.story.is_tangled() || self.story.faults.iter().any(Fault::may_seem_over);
             let comes_and_goes = self.story.faults.iter().any(Fault::comes_and_goes);
             let kinds = if self.story.is_tangled() { self.story.faults.len() } else { 1 };
-            let is_bounded = began <= most * kinds || (comes_and_goes && may_seem_over);
+            // A gateway that restarts counts anew, and so may miss one occurrence.
+            let missed = usize::from(comes_and_goes && self.story.mishap.is_some());
+            let is_bounded = began <= most * kinds + missed || (comes_and_goes && may_seem_over);
             prop_assert!(is_bounded, "3 alerts {}: {key:?} was told {began} times", key.nodes().len());
         }
         Ok(())
