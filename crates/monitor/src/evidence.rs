@@ -157,7 +157,7 @@ impl Evidence {
 
     /// Returns whether its checks pass, and nothing shows that it is the node which answers. It may be a limiter, a proxy that
     /// answers health checks by itself, or another service that has taken over its address.
-    fn is_anonymous(&self) -> bool {
+    pub fn is_anonymous(&self) -> bool {
         let tells_nothing = |facts: NodeFacts| facts.quorum.is_none() && facts.term.is_none() && !facts.has_told_id;
         self.report.is_none()
             && self.facts.is_some_and(|facts| facts.has_passed() && (facts.is_throttled || tells_nothing(facts)))

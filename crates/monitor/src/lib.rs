@@ -12,6 +12,7 @@
 //! | `report` | what a node's report says |
 //! | `identity` | which node it means |
 //! | `evidence` | how one node answers, what it says, and whether that is still valid |
+//! | `peers` | whether the others reach a node that does not speak for itself |
 //! | `replication` | whether a node keeps up with the log |
 //! | `diagnosis` | which problems the evidence shows, and whether bookings are possible |
 //! | `network` | who reaches whom at this moment: cuts, partitions, and whether the nodes agree |
@@ -41,6 +42,7 @@ mod network;
 mod notifier;
 mod observation;
 mod pace;
+mod peers;
 mod policy;
 mod problem;
 mod reads;

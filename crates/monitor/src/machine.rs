@@ -2,10 +2,11 @@
 
 use failover::{Duration, Maintenance, Timestamp, sort};
 
-use crate::diagnosis::{Diagnosis, by_peers, missed_by_peers};
+use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::lookout::Lookout;
+use crate::peers::{by_peers, missed_by_peers};
 use crate::policy::{
     BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN,
     LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, PROGRESS_COUNTS_FOR, RECORD_ARRIVES_WITHIN, STABLE_AFTER,
@@ -361,6 +362,7 @@ impl Monitor {
             is_settling: bookings == Bookings::Yes && has_just_lost_node && self.proof(diagnosis).is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
+            is_outsider: diagnosis.is_outsider(),
             leader,
             two_leaders: self.reign.rival(diagnosis),
             network: Network::of(diagnosis),

@@ -135,6 +135,9 @@ pub const ASK_CLOSELY: Duration = secs(1);
 pub const ASK_IN_BACKGROUND: Duration = secs(30);
 /// A page asks no more nodes than this for their reports. A larger matrix is unreadable, and each is asked once a second.
 pub const MOST_ASKED: usize = 16;
+/// A request for a report is overdue after this time, and others are expected to be for so long after the last one that was.
+pub const OVERDUE_AFTER: Duration = secs(1);
+pub const OVERDUE_AGAIN_WITHIN: Duration = secs(3);
 /// How often a node that gives no report is asked for one while all is calm.
 pub const ASK_AGAIN_AFTER: Duration = secs(30);
 /// The least time between the health checks that the monitor itself needs of a node.

@@ -4,7 +4,8 @@
 use failover::{Duration, NodeState, Timestamp};
 
 use crate::policy::{
-    ASK_AGAIN_AFTER, ASK_CLOSELY, CHECK_AGAIN_AFTER, MOST_ASKED, READ_RECORDS_CLOSELY, RECONNECTS_WITHIN,
+    ASK_AGAIN_AFTER, ASK_CLOSELY, CHECK_AGAIN_AFTER, MOST_ASKED, OVERDUE_AFTER, OVERDUE_AGAIN_WITHIN,
+    READ_RECORDS_CLOSELY, RECONNECTS_WITHIN,
 };
 use crate::{Attention, Monitor, Pace, Sight};
 
@@ -108,7 +109,7 @@ impl Schedule {
     /// Returns the tasks to begin now. None is returned again before it has [`end`](Self::end)ed.
     pub fn due(&mut self, monitor: &Monitor, demand: Demand, now: Timestamp) -> Vec<Task> {
         self.follow(demand);
-        let is_overdue = |job: &Job| job.is_running && now.since(job.began) >= ASK_CLOSELY;
+        let is_overdue = |job: &Job| job.is_running && now.since(job.began) >= OVERDUE_AFTER;
         if self.jobs.iter().any(|(task, job)| matches!(task, Task::Report(_)) && is_overdue(job)) {
             self.overdue_at = Some(now);
         }
@@ -142,7 +143,7 @@ impl Schedule {
     /// Returns whether nodes keep requests for their reports waiting, each of which occupies a connection. This outlasts the
     /// pause until the next such request is overdue.
     pub fn are_reports_overdue(&self, now: Timestamp) -> bool {
-        self.overdue_at.is_some_and(|at| now.since(at) < ASK_CLOSELY * 3)
+        self.overdue_at.is_some_and(|at| now.since(at) < OVERDUE_AGAIN_WITHIN)
     }
 
     /// Returns the nodes that are asked for their reports: all of them, or those in the worst state if there are many.

@@ -170,6 +170,8 @@ pub struct Status {
     pub awaits_election: bool,
     /// The nodes say whether they have a majority. Otherwise it is only known that they answer.
     pub reports_quorum: bool,
+    /// Only another cluster answers, at most of the addresses.
+    pub is_outsider: bool,
     pub leader: Option<Leader>,
     pub two_leaders: Option<TwoLeaders>,
     /// Who reaches whom. No hold time applies, so a cut is there before it is a problem.

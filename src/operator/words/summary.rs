@@ -49,8 +49,7 @@ pub fn tally(status: &Status) -> String {
         return texts().reached.fill([&count(status.reached()), &total]);
     }
     // "0 of 3 nodes are healthy" would seem to contradict bookings that continue, and "0 answer" another cluster that does.
-    let is_all_foreign = status.answering() == 0 && status.nodes.iter().any(|node| node.contact.answers());
-    if !is_all_foreign && (!status.reports_quorum || status.working() == 0) {
+    if !status.is_outsider && (!status.reports_quorum || status.working() == 0) {
         return problems().answering.of(status.reached()).fill([&count(status.reached()), &total]);
     }
     // What is said next about failures counts the nodes that are coming back too.
