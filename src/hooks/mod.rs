@@ -25,6 +25,7 @@ pub use input_events::{is_repeated_click, is_shortcut};
 pub use now::{use_clock, use_now};
 pub(crate) use polling::use_polling_paced;
 pub use polling::{Polling, use_polling};
+pub(crate) use presence::use_presence_unless_crowded;
 pub use presence::{open_streams, use_presence};
 pub use refresh::PageRefresh;
 pub use scoped::scoped;

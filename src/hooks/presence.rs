@@ -1,7 +1,7 @@
 //! Streams that are kept open only to detect their end, while the nodes are displayed: one per node and browser.
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -32,10 +32,15 @@ const CHANNEL: &str = "vcube.presence";
 /// # Panics
 /// Panics if there is no [`ApiService`] in context.
 pub fn use_presence(nodes: Signal<Vec<Arc<str>>>) {
+    use_presence_unless_crowded(nodes, Signal::stored(false));
+}
+
+/// Like [`use_presence`], but gives up its connections while other requests `are_waiting` that may need them.
+pub(crate) fn use_presence_unless_crowded(nodes: Signal<Vec<Arc<str>>>, are_waiting: Signal<bool>) {
     let api = expect_context::<ApiService>();
     let visible = use_visibility();
-    let few = Memo::new(move |_| nodes.with(|nodes| (1..=MOST_NODES).contains(&nodes.len())));
-    let wanted = Signal::derive(move || visible.get() && few.get());
+    let fits = Memo::new(move |_| nodes.with(|nodes| has_room(nodes, are_waiting.get())));
+    let wanted = Signal::derive(move || visible.get() && fits.get());
     // The browser keeps this stream open in any case, so it also serves to watch the node that it comes from.
     let raft = use_stream_while(StreamKind::Raft, wanted, Box::new(|_| {}));
     check_when_lost(api, raft);
@@ -68,9 +73,19 @@ fn streams_to(url: &str, held: &[String]) -> usize {
     held.iter().filter(|name| **name == watch || name.starts_with(share::LOCK)).count()
 }
 
+/// Returns whether the browser can spare connections to watch these nodes, also if requests to some `are_waiting`.
+fn has_room(nodes: &[Arc<str>], are_waiting: bool) -> bool {
+    let origins: BTreeSet<String> = failover::sort::collect(nodes.iter().map(origin));
+    let is_crowded = are_waiting && origins.len() < nodes.len();
+    (1..=MOST_NODES).contains(&nodes.len()) && !is_crowded
+}
+
+fn origin(node: &Arc<str>) -> String {
+    NodeUrl::from_normalized(&**node).origin().to_owned()
+}
+
 /// Returns the nodes to watch beside the one that the shared stream comes from. The others are only checked.
 fn to_watch(nodes: &[Arc<str>], shared: Option<&Arc<str>>) -> Vec<Arc<str>> {
-    let origin = |node: &Arc<str>| NodeUrl::from_normalized(&**node).origin().to_owned();
     let mut streams: BTreeMap<String, usize> =
         failover::sort::collect(shared.into_iter().map(|node| (origin(node), 1)));
     let others = nodes.iter().filter(|node| Some(*node) != shared);
@@ -180,6 +195,16 @@ mod tests {
         assert_eq!(to_watch(&[behind_proxy, others].concat(), None).len(), 6);
         let alone: Vec<Arc<str>> = (0..8).map(|node| Arc::from(format!("http://node-{node}:8080"))).collect();
         assert_eq!(to_watch(&alone, alone.first()), alone[1..]);
+    }
+
+    /// Regression test: two silent nodes and the streams took all connections to their gateway.
+    #[test]
+    fn streams_give_way_to_waiting_requests_only_if_nodes_share_an_origin() {
+        let behind_gateway = ["https://seats.test/node/0", "https://seats.test/node/1"].map(Arc::from);
+        let alone = ["https://a.test", "https://b.test"].map(Arc::from);
+
+        assert!(has_room(&behind_gateway, false) && has_room(&alone, true));
+        assert!(!has_room(&behind_gateway, true));
     }
 
     #[test]

@@ -36,7 +36,7 @@ pub mod severity;
 pub mod storage;
 pub mod words;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::Arc;
 
@@ -45,7 +45,7 @@ use monitor::{Focus, NodeStatus, Status};
 use status_record::{History, Incident};
 
 use crate::api_service::endpoints::maintenance::Absences;
-use crate::api_service::failover::{Maintenance, NodeUrl};
+use crate::api_service::failover::Maintenance;
 use crate::api_service::{ApiService, Timestamp};
 use crate::store::cluster::ClusterStore;
 use driver::Driver;
@@ -273,11 +273,9 @@ impl Operator {
         self.round.get()
     }
 
-    /// Returns whether silent nodes occupy connections that the others need. Over HTTP/1.1, nodes behind one gateway share six.
-    pub fn lacks_connections(self) -> bool {
-        let origin = |url: &Arc<str>| NodeUrl::from_normalized(&**url).origin().to_owned();
-        let urls = self.cluster.urls();
-        self.are_reports_overdue.get() && urls.iter().map(origin).collect::<BTreeSet<_>>().len() < urls.len()
+    /// Returns whether nodes keep requests for their reports waiting, each of which occupies a connection.
+    pub fn are_reports_overdue(self) -> Signal<bool> {
+        self.are_reports_overdue.into()
     }
 
     /// Returns the id of each node, which is the subject of its incidents.

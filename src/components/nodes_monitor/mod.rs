@@ -30,7 +30,7 @@ use crate::api_service::failover::{Duration, Timestamp};
 pub use crate::compat::interval::{forget_interval, use_interval};
 use crate::components::download::{self, FileKind};
 use crate::config::topology;
-use crate::hooks::{PageRefresh, use_now, use_presence, use_visibility};
+use crate::hooks::{PageRefresh, use_now, use_presence_unless_crowded, use_visibility};
 use crate::i18n::common::common;
 use crate::i18n::monitor::monitor;
 use crate::operator::clock::ProblemClock;
@@ -62,7 +62,7 @@ pub fn NodesMonitor(
     let Operator { api, cluster: store, .. } = operator;
     let notices = expect_context::<NoticeStore>();
     let controls = NodeControls::new(api, notices);
-    use_presence(Signal::derive(move || if operator.lacks_connections() { Vec::new() } else { store.urls() }));
+    use_presence_unless_crowded(Signal::derive(move || store.urls()), operator.are_reports_overdue());
     let tick = use_now(1_000);
     let now = Memo::new(move |_| {
         tick.track();
