@@ -3,7 +3,7 @@
 //! All gateways have to list the same nodes, and those without names in the same order, because their position is what people
 //! call them. The ids that the nodes report decide, because two gateways may reach a node at different addresses. Where ids are missing, the addresses do.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -28,10 +28,10 @@ pub struct Lineup {
     pub keys: Vec<String>,
     /// The keys of the nodes that have just answered. Earlier versions have none.
     #[serde(default)]
-    pub answering: Vec<String>,
+    answering: Vec<String>,
     /// The keys of those whose checks fail. Of the others, only a limiter is heard, or nothing yet.
     #[serde(default)]
-    pub down: Vec<String>,
+    down: Vec<String>,
     /// Whether every node has a name.
     #[serde(default)]
     are_named: bool,
@@ -77,6 +77,12 @@ impl Lineup {
             down: Vec::new(),
             are_named: false,
         }
+    }
+
+    /// Returns for each key whether its node is reached, as far as the gateway can tell.
+    pub fn reached(&self) -> BTreeMap<String, bool> {
+        let down = self.down.iter().map(|key| (key.clone(), false));
+        down.chain(self.answering.iter().map(|key| (key.clone(), true))).collect()
     }
 
     /// Compares the nodes as pages of this version find them: by their names if both have the same, otherwise by position.

@@ -1,5 +1,6 @@
 //! What a gateway knows about another one, from asking it as a page would.
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use axum::http::{HeaderMap, Response, StatusCode};
@@ -47,9 +48,8 @@ struct Known {
     /// Its keys of the machines that both gateways listed at the last check, each with this gateway's address. They are known
     /// even if the lists differ as a whole.
     common_keys: Vec<(String, NodeAddress)>,
-    /// Its keys of the nodes that it reached when it was last checked, and of those that it found down.
-    answering: Vec<String>,
-    down: Vec<String>,
+    /// See [`Lineup::reached`], as of the last check.
+    reached: BTreeMap<String, bool>,
 }
 
 /// What the checks of a gateway have shown.
@@ -127,13 +127,14 @@ impl Sibling {
     /// Returns whether it reached this node when it was last checked, possibly under another key.
     pub fn reaches(&self, node: &Node) -> bool {
         let known = locked(&self.known);
-        known.answering.iter().any(|key| known.means(key, node))
+        known.reached.iter().any(|(key, is_reached)| *is_reached && known.means(key, node))
     }
 
     /// Returns whether it found this node down when it was last checked. One that reaches no node may have lost its own network.
     pub fn misses(&self, node: &Node) -> bool {
         let known = locked(&self.known);
-        !known.answering.is_empty() && known.down.iter().any(|key| known.means(key, node))
+        let reaches_any = known.reached.values().any(|is_reached| *is_reached);
+        reaches_any && known.reached.iter().any(|(key, is_reached)| !is_reached && known.means(key, node))
     }
 
     /// Checks the gateway unless that is being done, compares its nodes with the `own` ones, which have these `addresses`, and
@@ -153,15 +154,13 @@ impl Sibling {
         locked(&self.known).has_reported |= lineup.is_ok();
         let has_reported = locked(&self.known).has_reported;
         let common = lineup.as_ref().map(|other| own.common_machines(other)).unwrap_or_default();
-        let (keys, answering, down) =
-            lineup.map(|lineup| (lineup.keys, lineup.answering, lineup.down)).unwrap_or_default();
+        let (reached, keys) = lineup.map(|lineup| (lineup.reached(), lineup.keys)).unwrap_or_default();
         let result = answer.and_then(|answer| Finding::read(&answer, &own, before, has_reported));
         let reason = result.as_ref().err().map(|fault| fault.detail.clone());
 
         locked(&self.known).record(result.ok(), bookings, began);
         locked(&self.known).take_keys(keys, &addresses, &common);
-        locked(&self.known).answering = answering;
-        locked(&self.known).down = down;
+        locked(&self.known).reached = reached;
         if clocks.is_some() {
             locked(&self.known).clocks = clocks;
         }
@@ -291,8 +290,7 @@ mod tests {
 
         pub fn hear_of_nodes(&self, other: &Lineup) {
             self.hear_of_same_nodes();
-            let mut known = locked(&self.known);
-            (known.answering, known.down) = (other.answering.clone(), other.down.clone());
+            locked(&self.known).reached = other.reached();
         }
 
         pub fn hear_clocks(&self, heard: Heard) {
