@@ -84,7 +84,8 @@ impl Attempt {
         tally: &Arc<Mutex<Tally>>,
         page_timeout: Duration,
     ) -> Option<Self> {
-        if head.method != Method::POST || call.split('?').next() != Some("/reservations/") {
+        let rest = call.strip_prefix("/reservations/")?;
+        if head.method != Method::POST || !(rest.is_empty() || rest.starts_with('?')) {
             return None;
         }
 
@@ -99,7 +100,7 @@ impl Attempt {
     }
 
     pub fn end<Body>(mut self, response: &Response<Body>) {
-        self.end = End::of(response.status(), &headers::media_type(response.headers()).to_ascii_lowercase());
+        self.end = End::of(response.status(), headers::media_type(response.headers()));
     }
 }
 
@@ -120,14 +121,16 @@ impl Identity {
 impl End {
     /// A backend answers in JSON, and some explain a mistake in plain text. A web page is that of a proxy or a firewall.
     fn of(status: StatusCode, media_type: &str) -> Self {
-        Self::With(match (status.as_u16(), media_type) {
-            (200..300, "text/html") => Outcome::Failed,
-            (200..300, _) => Outcome::Succeeded,
+        let is_page = media_type.eq_ignore_ascii_case("text/html");
+        Self::With(match status.as_u16() {
+            200..300 if !is_page => Outcome::Succeeded,
             // Pages follow no redirect.
-            (300..400 | 503, _) => Outcome::Unavailable,
-            (429, _) | (400..500, "text/html") | (403..=405, "text/plain") => Outcome::Blocked,
-            (400..500, _) => return Self::Refused,
-            (504, _) => Outcome::Unanswered,
+            300..400 | 503 => Outcome::Unavailable,
+            429 => Outcome::Blocked,
+            400..500 if is_page => Outcome::Blocked,
+            403..=405 if media_type.eq_ignore_ascii_case("text/plain") => Outcome::Blocked,
+            400..500 => return Self::Refused,
+            504 => Outcome::Unanswered,
             _ => Outcome::Failed,
         })
     }

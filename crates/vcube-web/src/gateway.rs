@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
-use axum::body::{Body, Bytes};
+use axum::body::{Body, Bytes, HttpBody as _};
 use axum::extract::{ConnectInfo, Request, State};
 use axum::http::header::CONTENT_LENGTH;
 use axum::http::request::Parts;
@@ -20,7 +20,7 @@ use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri};
 use axum::response::Response;
 use axum::routing::any;
 use futures_util::FutureExt as _;
-use http_body_util::Full;
+use http_body_util::{BodyExt as _, Full};
 use tokio::sync::watch::Receiver;
 use tokio::time::timeout;
 
@@ -172,9 +172,10 @@ impl Gateway {
         };
         let mut response = self.pass_on(node, call, Request::from_parts(head, body), caller, places, &mut watch).await;
         if watch.attempt.is_some()
-            && let Ok(begun) = response
+            && let Ok(begun) = &mut response
+            && let Err(failure) = await_whole(begun.body_mut()).await
         {
-            response = Box::pin(whole(begun)).await;
+            response = Err(failure);
         }
 
         let mut response = response.unwrap_or_else(Failure::response);
@@ -331,12 +332,20 @@ impl Gateway {
 }
 
 /// Waits for the end of a response. A booking whose confirmation hangs or breaks off has not succeeded for its traveller.
-async fn whole(response: Response) -> Result<Response, Failure> {
-    let (head, body) = response.into_parts();
-    match axum::body::to_bytes(body, CONFIRMATION_LIMIT_BYTES).await {
-        Ok(body) => Ok(Response::from_parts(head, Body::from(body))),
-        Err(_) => Err(Failure::Unreachable { cause: Cause::Closed, detail: Cause::Closed.words().into() }),
+async fn await_whole(body: &mut Body) -> Result<(), Failure> {
+    let broken = || Failure::Unreachable { cause: Cause::Closed, detail: Cause::Closed.words().into() };
+    let mut whole = Vec::new();
+    while !body.is_end_stream()
+        && let Some(frame) = body.frame().await
+    {
+        whole.extend_from_slice(&frame.map_err(|_| broken())?.into_data().unwrap_or_default());
+        if whole.len() > CONFIRMATION_LIMIT_BYTES {
+            return Err(broken());
+        }
     }
+
+    *body = Body::from(whole);
+    Ok(())
 }
 
 /// Splits a target that has lost its prefix, such as `1/api/health`, into the position and the rest.
