@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use failover::{Duration, FailureReason, Timestamp, sort};
 
 use crate::evidence::{Claim, Evidence};
+use crate::observation::is_forbidden;
 use crate::peers::by_peers;
 use crate::policy::{
     CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, HEARSAY_ARRIVES_WITHIN, NEWS_TAKES, SAME_ROUND, SLOW_FACTOR,
@@ -146,14 +147,9 @@ impl<'a> Diagnosis<'a> {
         self.claims.iter().any(|claim| claim.quorum.is_some())
     }
 
-    /// Returns whether the health checks of a node get an error, and no report can show that it serves nevertheless. A firewall
-    /// may forbid the checks and the reports, and nothing else.
+    /// Returns whether no node is heard, while a firewall, a limiter or a failing health check may let bookings through.
     pub fn may_only_fail_checks(&self) -> bool {
-        self.nodes.iter().any(|node| match node.failure() {
-            Some(FailureReason::Status(500 | 503)) => !self.reports_quorum(),
-            Some(FailureReason::Status(400..500)) => !self.any_answers,
-            _ => !self.any_answers && node.is_hidden_by_limiter(),
-        })
+        !self.any_answers && self.nodes.iter().any(Evidence::is_check_turned_away)
     }
 
     /// Returns whether a node follows a leader that has a majority. The leader's own word counts for more, because a
@@ -238,6 +234,9 @@ impl<'a> Diagnosis<'a> {
                 Finding::Present(Fault::Unreachable { by_gateway })
             }
             Contact::Lost if self.leads_unreachably(node) => Finding::Present(Fault::UnreachableLeader),
+            Contact::Lost if is_forbidden(evidence.failure()) && self.by_peers[node] != Some(false) => {
+                Finding::Present(Fault::Unreachable { by_gateway: false })
+            }
             // Its peers are in a majority, and will tell whether it has died this time.
             Contact::Lost if evidence.keeps_dropping_out() && self.quorum_seen.is_some() => Finding::Unknown,
             Contact::Lost => Finding::Present(Fault::Down(reason)),

@@ -239,6 +239,12 @@ impl Evidence {
         self.report.is_none() && self.facts.is_some_and(|facts| facts.is_throttled)
     }
 
+    /// Returns whether its checks get an answer that may be meant for them alone, and not for people's bookings. A proxy in front of
+    /// a dead node says 502 or 504.
+    pub fn is_check_turned_away(&self) -> bool {
+        self.is_hidden_by_limiter() || matches!(self.failure(), Some(FailureReason::Status(400..=500 | 503)))
+    }
+
     /// Returns whether a node that fails its health checks serves the requests for its report.
     ///
     /// Waiting for such a request to fail would show a frozen node seconds later. So a served one counts only for a moment,

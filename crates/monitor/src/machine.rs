@@ -244,7 +244,8 @@ impl Monitor {
     /// Returns whether a booking may be about to disprove a stop that is inferred only from the silence of nodes.
     fn awaits_proof(&self, diagnosis: &Diagnosis<'_>) -> bool {
         let experience = &self.tracks.experience;
-        if diagnosis.reports_quorum() || experience.is_success_outdated {
+        let is_inferred = !diagnosis.reports_quorum() || diagnosis.may_only_fail_checks();
+        if !is_inferred || experience.is_success_outdated {
             return false;
         }
         if self.tracks.by_gateways.is_some() {

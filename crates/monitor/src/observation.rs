@@ -305,6 +305,11 @@ pub(crate) const fn is_own_error(reason: FailureReason) -> bool {
     matches!(reason, FailureReason::Status(500) | FailureReason::Malformed)
 }
 
+/// Returns whether a check was not let through, which says nothing about whether its node runs.
+pub(crate) const fn is_forbidden(failure: Option<FailureReason>) -> bool {
+    matches!(failure, Some(FailureReason::Status(401 | 403)))
+}
+
 fn is_avoided_for_calls(node: &NodeSnapshot) -> bool {
     if node.state.usable() {
         return false;

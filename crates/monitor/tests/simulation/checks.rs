@@ -554,6 +554,23 @@ fn a_booking_refutes_a_stop_while_a_firewall_forbids_every_health_check_and_not_
     }
 }
 
+/// Regression test: the gateway logged a stop, and advised to start nodes that were taking its bookings.
+#[test]
+fn forbidden_health_checks_make_no_node_down_and_no_stop_while_people_book() {
+    for status in [401, 403] {
+        let mut observer = Observer::settled();
+        observer.nodes.iter_mut().for_each(|node| node.failure = Some(FailureReason::Status(status)));
+        for _ in 0..15 {
+            let experience = Experience { succeeded_at: Some(observer.now), ..Experience::default() };
+            observer.monitor.handle([Observation::Bookings(experience)], observer.now);
+            observer.pass(1);
+            assert_ne!(observer.status().bookings, Bookings::No);
+        }
+
+        assert_eq!(observer.remedies(), [(Remedy::RepairLink, vec![0, 1, 2])]);
+    }
+}
+
 #[test]
 fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
     let mut observer = Observer::settled();

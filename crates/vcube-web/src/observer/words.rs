@@ -97,6 +97,7 @@ fn condition(node: &NodeStatus) -> String {
     let faults: Vec<&str> = faults.collect();
     match node.contact {
         _ if node.is_missed_only_here => "is reached by another gateway, but not from here".into(),
+        Contact::Lost if node.is_check_forbidden() && !node.is_gone() => "cannot be checked".into(),
         _ if !faults.is_empty() => faults.join(", and "),
         Contact::Unchecked => "has not been checked".into(),
         Contact::Lost | Contact::Doubtful => "is down".into(),
