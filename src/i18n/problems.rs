@@ -136,8 +136,8 @@ texts! {
         stop: Template<1> = t("Arrêtez {0}, ou ouvrez ses ports."), t("Stop {0}, or open its ports.");
         restart: Template<1> = t("Redémarrez {0}."), t("Restart {0}.");
         repair_way: Template<1> =
-            t("Vérifiez le réseau vers {0}, et l’adresse dans la liste."),
-            t("Check the network on the way to {0}, and the address in the list.");
+            t("Vérifiez le réseau vers {0} et l’adresse dans la liste, puis les journaux."),
+            t("Check the network on the way to {0} and the address in the list, then the logs.");
         repair_link: Template<1> = t("Vérifiez le réseau entre {0}."), t("Check the network between {0}.");
         repair_links: Template<2> = t("Vérifiez le réseau entre {0} et {1}, puis leurs journaux."),
             t("Check the network between {0} and {1}, then their logs.");

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use failover::FailureReason;
+
 use crate::observation::is_own_error;
 use crate::{Bookings, Contact, Fault, Group, Key, NodeStatus, Problem, Status};
 
@@ -184,6 +186,8 @@ impl Status {
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
             (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
             _ if status.is_missed_only_here => Remedy::RepairLink,
+            // It may be loading its data, which a restart would begin anew.
+            (_, Some(FailureReason::Status(503))) => Remedy::Unknown,
             _ if status.is_silent() => {
                 // A silent node may still vote.
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();

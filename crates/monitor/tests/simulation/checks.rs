@@ -571,6 +571,18 @@ fn forbidden_health_checks_make_no_node_down_and_no_stop_while_people_book() {
     }
 }
 
+/// Regression test: the advice set a node back that was loading its data.
+#[test]
+fn a_node_that_answers_503_is_not_to_be_restarted_unseen() {
+    for (status, remedy) in [(503, Remedy::Unknown), (504, Remedy::Restart)] {
+        let mut observer = Observer::settled();
+        observer.nodes[2].failure = Some(FailureReason::Status(status));
+        observer.pass(10);
+
+        assert_eq!(observer.remedies(), [(remedy, vec![2])]);
+    }
+}
+
 #[test]
 fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
     let mut observer = Observer::settled();
