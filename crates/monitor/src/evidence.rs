@@ -39,6 +39,8 @@ pub struct Evidence {
     /// Since when it is lost here, while another gateway says that it reaches it.
     reached_elsewhere_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
+    /// The ages in the last report that has arrived, believed or not.
+    last_ages_ms: Vec<u64>,
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
     /// When one was last served late.
@@ -75,6 +77,7 @@ impl Evidence {
     /// Records a reply. Some backends answer an unknown route with an error, so one counts only if `any_has_served`. Without
     /// CORS headers, that error looks like silence, except that it comes at once.
     pub fn hear(&mut self, reply: Reply, took: Duration, any_has_served: bool, now: Timestamp) {
+        let reply = self.without_copy(reply);
         let offers_reports = any_has_served && self.facts.is_some_and(|facts| facts.quorum.is_some());
         let is_failure = match reply {
             Reply::Failed => any_has_served,
@@ -114,6 +117,21 @@ impl Evidence {
         self.has_ever_served |= self.served.is_some();
         // A report that was late may describe the moment at which it was asked for.
         self.report = if let Reply::Report(report) = reply { Some((now.saturating_sub(took), report)) } else { None };
+    }
+
+    /// A cache may go on giving the last report of a node. One that has not changed does not count against the health check.
+    fn without_copy(&mut self, reply: Reply) -> Reply {
+        let (Reply::Report(report), Some(facts)) = (&reply, self.facts) else { return reply };
+        let is_unchanged = report.ages_ms == self.last_ages_ms && report.ages_ms.iter().any(|age| *age > 0);
+        self.last_ages_ms.clone_from(&report.ages_ms);
+
+        if is_unchanged && facts.check.is_some_and(|check| check.result.is_err()) {
+            return Reply::Silent;
+        }
+        if is_unchanged && facts.quorum.zip(report.quorum).is_some_and(|(checked, reported)| checked != reported) {
+            return Reply::Unsupported;
+        }
+        reply
     }
 
     /// Returns whether a node that was quick has kept a request waiting, as in a pause of its garbage collector. A page leaves

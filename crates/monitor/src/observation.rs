@@ -100,6 +100,8 @@ pub struct PeerReport {
     /// The peers that are not known to be in the list.
     pub strangers: Vec<Member>,
     pub tests: Vec<PeerTest>,
+    /// The ages of its tests in milliseconds, as it gives them. They are the same again only in a copy.
+    pub ages_ms: Vec<u64>,
 }
 
 impl PeerReport {

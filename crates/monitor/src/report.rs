@@ -85,7 +85,8 @@ impl View {
 
         let leader = names.position(self.leader.as_deref(), None);
         let author = names.position(self.id(), None);
-        PeerReport { author, term: self.term, leader, quorum: self.quorum, size, strangers, tests }
+        let ages_ms = self.peers.iter().filter_map(|peer| peer.age_ms).collect();
+        PeerReport { author, term: self.term, leader, quorum: self.quorum, size, strangers, tests, ages_ms }
     }
 
     /// Returns the id of its author.

@@ -583,6 +583,29 @@ fn a_node_that_answers_503_is_not_to_be_restarted_unseen() {
     }
 }
 
+/// Regression test: "Bookings continue" stood through a stop, because proxies had kept the reports.
+#[test]
+fn a_report_that_never_changes_does_not_outweigh_the_health_checks() {
+    for (is_cached, bookings) in [(true, Bookings::No), (false, Bookings::Yes)] {
+        let mut observer = Observer::settled();
+        observer.nodes[0].health.quorum = Some(!is_cached);
+        for second in 1..=10 {
+            observer.now = observer.now + SECOND;
+            for node in 0..3 {
+                let result = if node == 0 { Ok(&observer.nodes[0].health) } else { Err(FailureReason::Status(502)) };
+                observer.facts[node].record_check(result, observer.now, observer.now);
+
+                let ages_ms = vec![if is_cached { 400 } else { second }];
+                let report = PeerReport { quorum: Some(true), size: 3, ages_ms, ..PeerReport::default() };
+                let asked = Observation::Asked { node, took: Duration::ZERO, reply: Reply::Report(report) };
+                observer.monitor.handle([Observation::Node(node, observer.facts[node]), asked], observer.now);
+            }
+        }
+
+        assert_eq!(observer.status().bookings, bookings);
+    }
+}
+
 #[test]
 fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
     let mut observer = Observer::settled();
