@@ -220,6 +220,10 @@ impl Client {
         self.0.driver.command(|core, now| core.maintenance_configured(urls, now));
     }
 
+    pub fn members_unlisted(&self, ids: Vec<Arc<str>>) {
+        self.0.driver.command(|core, now| core.members_unlisted(ids, now));
+    }
+
     pub fn preferred_url(&self) -> Option<Arc<str>> {
         self.0.driver.read(|core, _| core.preferred_url().cloned())
     }

@@ -75,6 +75,8 @@ pub(crate) struct MaintenanceList {
     ids: Vec<Arc<str>>,
     /// The log index at which a node reported it; `None` before the first list.
     log_index: Option<u64>,
+    /// The ids of members that are known to be none of the client's nodes.
+    unlisted: Vec<Arc<str>>,
 }
 
 impl Failover {
@@ -157,9 +159,18 @@ impl Failover {
             flags.is_marked &= !flags.is_mark_outdated;
         });
         if !is_outdated {
-            self.maintenance_list = MaintenanceList { ids, log_index: Some(index.unwrap_or(0)) };
+            self.maintenance_list.ids = ids;
+            self.maintenance_list.log_index = Some(index.unwrap_or(0));
         }
         // A node whose list is outdated may still be the last to tell its id.
+        self.apply_maintenance_list(now);
+        self.finish_event(now);
+    }
+
+    /// Takes the `ids` of the members that the client does not list, so that none of its nodes is taken for one of them.
+    #[doc(hidden)]
+    pub fn members_unlisted(&mut self, ids: Vec<Arc<str>>, now: Timestamp) {
+        self.maintenance_list.unlisted = ids;
         self.apply_maintenance_list(now);
         self.finish_event(now);
     }
@@ -177,7 +188,7 @@ impl Failover {
     /// Finds the nodes of the listed ids. Nodes that have been stopped since before the page was opened have never reported
     /// their ids. They count as listed if just as many ids match no node.
     fn apply_maintenance_list(&mut self, now: Timestamp) {
-        let listed_ids = self.maintenance_list.ids.iter();
+        let listed_ids = self.maintenance_list.ids.iter().filter(|id| !self.maintenance_list.unlisted.contains(id));
         let unmatched_ids = listed_ids.filter(|id| self.nodes.iter().all(|node| node.reported.node_id() != Some(id)));
         let nodes_without_id = self.count_nodes(|node| node.reported.node_id().is_none());
         let are_nodes_without_id_listed = unmatched_ids.count() == nodes_without_id;

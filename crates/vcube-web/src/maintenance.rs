@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
+use monitor::{Member, Status};
 
 use crate::node::{Health, Node, Report};
 
@@ -20,12 +21,14 @@ pub fn is_marked(headers: &HeaderMap) -> bool {
     headers.get(HEADER).is_some_and(|value| value.as_bytes().eq_ignore_ascii_case(b"true"))
 }
 
-/// Returns for each node whether it is in maintenance, according to either source.
-pub fn of(nodes: &[Node], healths: &[Health]) -> Vec<bool> {
-    nodes.iter().zip(in_cluster(healths)).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
+/// Returns for each node whether it is in maintenance, according to either source. `status` is that of the last review.
+pub fn of(nodes: &[Node], healths: &[Health], status: &Status) -> Vec<bool> {
+    let unlisted = status.is_checked().then_some(&status.unlisted_members[..]);
+    nodes.iter().zip(in_cluster(healths, unlisted)).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
 }
 
-fn in_cluster(nodes: &[Health]) -> Vec<bool> {
+/// `unlisted` are the members that the gateway does not list; `None` while the nodes have yet to name them.
+fn in_cluster(nodes: &[Health], unlisted: Option<&[Member]>) -> Vec<bool> {
     // A node without a quorum may have missed a change. If all lack one, the longest log knows best, and if none is up, the
     // one that was heard last.
     let standing = |node: &Health| match node.report() {
@@ -42,12 +45,14 @@ fn in_cluster(nodes: &[Health]) -> Vec<bool> {
     // A gateway that has started while a node was stopped does not know its id. It can tell if each node without an id can
     // have one of the listed ids that no other has. Otherwise it goes by what it knew before.
     let ids: Vec<&String> = nodes.iter().filter_map(|node| node.last_report.id.as_ref()).collect();
-    let unclaimed = listed.iter().filter(|id| !ids.contains(id)).count();
+    let is_unlisted = |id: &String| unlisted.into_iter().flatten().any(|member| member.id == *id);
+    let unclaimed = listed.iter().filter(|id| !ids.contains(id) && !is_unlisted(id)).count();
+    let can_tell = unlisted.is_some() && unclaimed >= nodes.len() - ids.len();
     let may_go_on = unclaimed > 0 || nodes.iter().all(|node| node.heard_at.is_none());
     let is_listed = |node: &Health| match &node.last_report.id {
         Some(id) => listed.contains(id),
         None if node.report().is_some() => false,
-        None => unclaimed >= nodes.len() - ids.len() || (may_go_on && node.is_in_maintenance),
+        None => can_tell || (may_go_on && node.is_in_maintenance),
     };
     nodes.iter().map(|node| is_listed(node) || (is_believed(node) && node.last_report.is_marked)).collect()
 }
@@ -57,6 +62,10 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
+
+    fn in_cluster(nodes: &[Health]) -> Vec<bool> {
+        super::in_cluster(nodes, Some(&[]))
+    }
 
     fn up(id: impl Into<Value>, listed: Value) -> Health {
         Health::after(&[Some(json!({ "nodeId": id.into(), "quorum": true, "maintenance": listed }))])
@@ -110,6 +119,17 @@ mod tests {
         assert_eq!(in_cluster(&[up(0, json!([1])), never_seen(), up(2, json!([1]))]), [false, true, false]);
         assert_eq!(in_cluster(&[up(0, json!([2])), never_seen(), up(2, json!([2]))]), [false, false, true]);
         assert_eq!(in_cluster(&[up(0, json!([1])), never_seen(), never_seen()]), [false; 3]);
+    }
+
+    /// Regression test: a crashed node was "in maintenance", because a member that the list lacked was.
+    #[test]
+    fn a_node_that_was_never_seen_is_not_taken_for_an_unlisted_member() {
+        let nodes = [up(0, json!([4])), never_seen()];
+        let member = |id: &str| [Member { id: id.into(), is_up: Some(true) }];
+
+        assert_eq!(super::in_cluster(&nodes, None), [false, false]);
+        assert_eq!(super::in_cluster(&nodes, Some(&member("4"))), [false, false]);
+        assert_eq!(super::in_cluster(&nodes, Some(&member("3"))), [false, true]);
     }
 
     /// Regression test: after a restart of the gateway, a node in maintenance was recorded as down beside a dead one.

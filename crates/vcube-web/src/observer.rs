@@ -128,7 +128,7 @@ impl Observer {
         let booked_at = accounts.iter().map(|account| account.succeeded_at).fold(self.booked_at, Option::max);
         self.run.ledger.hear(&accounts, self.run.monitor.status());
 
-        let mut observations = observe(nodes, siblings);
+        let mut observations = observe(nodes, siblings, self.status());
         observations.push(Observation::Bookings(self.run.ledger.review(now)));
         self.run.monitor.handle(observations, now);
 
@@ -173,7 +173,7 @@ fn machine((index, node): (usize, &Node)) -> (String, Machine) {
     (node.key.clone(), Machine { name, address: node.upstream.address.to_string() })
 }
 
-fn observe(nodes: &[Node], siblings: &[Sibling]) -> Vec<Observation> {
+fn observe(nodes: &[Node], siblings: &[Sibling], status: &Status) -> Vec<Observation> {
     let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
     let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
     let is_foreign = monitor::of_other_cluster(&clusters);
@@ -185,7 +185,7 @@ fn observe(nodes: &[Node], siblings: &[Sibling]) -> Vec<Observation> {
     let listed: Vec<_> = (0..nodes.len()).map(entry).collect();
 
     let mut observations = Vec::new();
-    for (index, is_in_maintenance) in maintenance::of(nodes, &healths).into_iter().enumerate() {
+    for (index, is_in_maintenance) in maintenance::of(nodes, &healths, status).into_iter().enumerate() {
         let (node, health) = (&nodes[index], &healths[index]);
         node.note_maintenance(is_in_maintenance);
         observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed)));
@@ -227,7 +227,7 @@ mod tests {
             tally.attempts.push(Attempt { booking: None, order: 0, began: clock::now(), outcome: Outcome::Failed });
         }
         observer.run = Run::new(&nodes);
-        observer.run.monitor.handle(observe(&nodes, &[]), clock::now());
+        observer.run.monitor.handle(observe(&nodes, &[], &Status::default()), clock::now());
         observer.count_attempts(&nodes, clock::now());
         assert_eq!(latest(&observer), Some((false, 2)));
 

@@ -102,6 +102,21 @@ fn a_node_that_has_never_told_its_id_is_meant_only_if_no_other_can_be() {
     assert_eq!(all(&world), [None, None, Some(OutOfService)], "also if the last to tell its id is an entry behind");
 }
 
+/// Regression test: a crashed node was "out of service", because a member that the list lacked was.
+#[test]
+fn a_node_that_has_never_told_its_id_is_not_taken_for_an_unlisted_member() {
+    let mut reports = led_by(0, 1);
+    reports[2] = None;
+    let mut world = World::reporting(reports, 1);
+    world.advance(100);
+    world.command(|core, now| core.members_unlisted(vec!["4".into()], now));
+
+    for (ids, maintenance) in [(&["4"][..], None), (&["2", "4"], Some(OutOfService))] {
+        list(&mut world, 0, ids, 5);
+        assert_eq!(all(&world), [None, None, maintenance]);
+    }
+}
+
 #[test]
 fn a_stopped_node_is_returning_until_it_is_usable_or_fails_a_new_check() {
     for was_restarted in [true, false] {
