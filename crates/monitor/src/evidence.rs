@@ -4,8 +4,8 @@ use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
 use crate::observation::OnRecord;
 use crate::policy::{
-    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_CHECKS, FAILED_REQUESTS, NEWS_TAKES, SILENCE_SHOWS_WITHIN, SILENT_FOR,
-    SLOW_FROM,
+    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_CHECKS, FAILED_REQUESTS, NEWS_TAKES, REPEATED_REPORTS, SILENCE_SHOWS_WITHIN,
+    SILENT_FOR, SLOW_FROM,
 };
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
@@ -39,8 +39,8 @@ pub struct Evidence {
     /// Since when it is lost here, while another gateway says that it reaches it.
     reached_elsewhere_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
-    /// The ages in the last report that has arrived, believed or not.
-    last_ages_ms: Vec<u64>,
+    /// Those of the last report that has arrived, believed or not, and how often they have come again.
+    measurements: (Vec<f64>, u32),
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
     /// When one was last served late.
@@ -122,13 +122,17 @@ impl Evidence {
     /// A cache may go on giving the last report of a node. One that has not changed does not count against the health check.
     fn without_copy(&mut self, reply: Reply) -> Reply {
         let (Reply::Report(report), Some(facts)) = (&reply, self.facts) else { return reply };
-        let is_unchanged = report.ages_ms == self.last_ages_ms && report.ages_ms.iter().any(|age| *age > 0);
-        self.last_ages_ms.clone_from(&report.ages_ms);
+        let (last, repeats) = &mut self.measurements;
+        *repeats = if *last == report.measurements_ms && !last.is_empty() { repeats.saturating_add(1) } else { 0 };
+        last.clone_from(&report.measurements_ms);
+        if *repeats < REPEATED_REPORTS {
+            return reply;
+        }
 
-        if is_unchanged && facts.check.is_some_and(|check| check.result.is_err()) {
+        if facts.check.is_some_and(|check| check.result.is_err()) {
             return Reply::Silent;
         }
-        if is_unchanged && facts.quorum.zip(report.quorum).is_some_and(|(checked, reported)| checked != reported) {
+        if facts.quorum.zip(report.quorum).is_some_and(|(checked, reported)| checked != reported) {
             return Reply::Unsupported;
         }
         reply

@@ -100,8 +100,8 @@ pub struct PeerReport {
     /// The peers that are not known to be in the list.
     pub strangers: Vec<Member>,
     pub tests: Vec<PeerTest>,
-    /// The ages of its tests in milliseconds, as it gives them. They are the same again only in a copy.
-    pub ages_ms: Vec<u64>,
+    /// The ages and round trips of its tests, if they are so precise that only a copy has the same again.
+    pub measurements_ms: Vec<f64>,
 }
 
 impl PeerReport {

@@ -97,6 +97,8 @@ pub const FAILED_REQUESTS: u32 = 2;
 pub const CHECKS_IN_A_ROW: usize = 3;
 /// A node fails its health checks after this many that have failed while it served other requests.
 pub const FAILED_CHECKS: u32 = 3;
+/// A report is a copy when it has come again this often without any change.
+pub const REPEATED_REPORTS: u32 = 2;
 
 /// A problem recurs when it has begun this often, with less than this time from each change to the next. Its node is then
 /// unstable, and its link counts as cut in between.

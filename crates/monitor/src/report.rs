@@ -85,8 +85,15 @@ impl View {
 
         let leader = names.position(self.leader.as_deref(), None);
         let author = names.position(self.id(), None);
-        let ages_ms = self.peers.iter().filter_map(|peer| peer.age_ms).collect();
-        PeerReport { author, term: self.term, leader, quorum: self.quorum, size, strangers, tests, ages_ms }
+        let measurements_ms = self.precise_measurements();
+        PeerReport { author, term: self.term, leader, quorum: self.quorum, size, strangers, tests, measurements_ms }
+    }
+
+    /// Whole milliseconds repeat, if a node is asked as often as it tests.
+    fn precise_measurements(&self) -> Vec<f64> {
+        let of_peer = |peer: &Peer| [peer.age_ms.map(|age| age as f64), peer.round_trip_ms];
+        let all: Vec<f64> = self.peers.iter().flat_map(of_peer).flatten().collect();
+        if all.iter().any(|ms| ms.fract() > 0.0) { all } else { Vec::new() }
     }
 
     /// Returns the id of its author.
@@ -180,6 +187,14 @@ mod tests {
         let report = read(&json!({ "term": "4", "leaderId": 7, "quorum": "true", "peers": peers })).unwrap();
         assert_eq!((report.term, report.leader, report.quorum), (Some(4), Some(1), Some(true)));
         assert_eq!(report.tests[0].at, Timestamp::from_millis(59_750));
+    }
+
+    #[test]
+    fn measurements_in_whole_milliseconds_cannot_show_a_copy() {
+        let measured = |round_trip: f64| {
+            read(&json!({ "peers": [{ "ageMs": 250, "roundTripMs": round_trip }] })).unwrap().measurements_ms
+        };
+        assert_eq!((measured(1.5), measured(2.0)), (vec![250.0, 1.5], vec![]));
     }
 
     #[test]

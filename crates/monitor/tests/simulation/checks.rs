@@ -595,8 +595,8 @@ fn a_report_that_never_changes_does_not_outweigh_the_health_checks() {
                 let result = if node == 0 { Ok(&observer.nodes[0].health) } else { Err(FailureReason::Status(502)) };
                 observer.facts[node].record_check(result, observer.now, observer.now);
 
-                let ages_ms = vec![if is_cached { 400 } else { second }];
-                let report = PeerReport { quorum: Some(true), size: 3, ages_ms, ..PeerReport::default() };
+                let measurements_ms = vec![if is_cached { 0.5 } else { f64::from(second) }];
+                let report = PeerReport { quorum: Some(true), size: 3, measurements_ms, ..PeerReport::default() };
                 let asked = Observation::Asked { node, took: Duration::ZERO, reply: Reply::Report(report) };
                 observer.monitor.handle([Observation::Node(node, observer.facts[node]), asked], observer.now);
             }
