@@ -119,7 +119,7 @@ impl Evidence {
         self.report = if let Reply::Report(report) = reply { Some((now.saturating_sub(took), report)) } else { None };
     }
 
-    /// A cache may go on giving the last report of a node. One that has not changed does not count against the health check.
+    /// A cache may go on giving the last report of a node. Such a copy says nothing, so only the health check counts.
     fn without_copy(&mut self, reply: Reply) -> Reply {
         let (Reply::Report(report), Some(facts)) = (&reply, self.facts) else { return reply };
         let (last, repeats) = &mut self.measurements;
@@ -129,13 +129,7 @@ impl Evidence {
             return reply;
         }
 
-        if facts.check.is_some_and(|check| check.result.is_err()) {
-            return Reply::Silent;
-        }
-        if facts.quorum.zip(report.quorum).is_some_and(|(checked, reported)| checked != reported) {
-            return Reply::Unsupported;
-        }
-        reply
+        if facts.has_passed() { Reply::Unsupported } else { Reply::Silent }
     }
 
     /// Returns whether a node that was quick has kept a request waiting, as in a pause of its garbage collector. A page leaves

@@ -89,10 +89,10 @@ impl View {
         PeerReport { author, term: self.term, leader, quorum: self.quorum, size, strangers, tests, measurements_ms }
     }
 
-    /// Whole milliseconds repeat, if a node is asked as often as it tests.
+    /// Ages alone repeat if a node is asked as often as it tests, and round trips alone if it is asked more often.
     fn precise_measurements(&self) -> Vec<f64> {
-        let of_peer = |peer: &Peer| [peer.age_ms.map(|age| age as f64), peer.round_trip_ms];
-        let all: Vec<f64> = self.peers.iter().flat_map(of_peer).flatten().collect();
+        let of_peer = |peer: &Peer| Some([peer.age_ms.filter(|age| *age > 0)? as f64, peer.round_trip_ms?]);
+        let all: Vec<f64> = self.peers.iter().filter_map(of_peer).flatten().collect();
         if all.iter().any(|ms| ms.fract() > 0.0) { all } else { Vec::new() }
     }
 
@@ -190,7 +190,9 @@ mod tests {
     }
 
     #[test]
-    fn measurements_in_whole_milliseconds_cannot_show_a_copy() {
+    fn only_an_age_together_with_a_precise_round_trip_can_show_a_copy() {
+        assert_eq!(read(&json!({ "peers": [{ "roundTripMs": 1.5 }] })).unwrap().measurements_ms, [0.0; 0]);
+
         let measured = |round_trip: f64| {
             read(&json!({ "peers": [{ "ageMs": 250, "roundTripMs": round_trip }] })).unwrap().measurements_ms
         };
