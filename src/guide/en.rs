@@ -173,7 +173,7 @@ const OPERATE: &[Topic] = &[
                 ("Down", "It refuses connections or stays silent. Start it, or restart it if it hangs."),
                 (
                     "Unreachable",
-                    "It runs, and the other nodes reach it. Check the network on the way to it; do not restart it.",
+                    "The other nodes reach it, or a firewall forbids its checks. Check the network on the way to it; do not restart it.",
                 ),
                 (
                     "Cut off from the majority",

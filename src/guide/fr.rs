@@ -181,7 +181,7 @@ const OPERATE: &[Topic] = &[
                 ),
                 (
                     "Injoignable",
-                    "Il tourne, et les autres nœuds y ont accès. Vérifiez le réseau qui y mène, sans le redémarrer.",
+                    "Les autres nœuds y ont accès, ou un pare-feu interdit ses contrôles. Vérifiez le réseau qui y mène, sans le redémarrer.",
                 ),
                 ("Coupé de la majorité", "Il répond, mais il a perdu les autres nœuds. Vérifiez le réseau entre eux."),
                 (

@@ -149,7 +149,10 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns whether no node is heard, while a firewall, a limiter or a failing health check may let bookings through.
     pub fn may_only_fail_checks(&self) -> bool {
-        !self.any_answers && self.nodes.iter().any(Evidence::is_check_turned_away)
+        // Where nodes report their majority, a 503 is rather that of a proxy in front of a dead one.
+        let has_erred = |node: &Evidence| matches!(node.failure(), Some(FailureReason::Status(500 | 503)));
+        let may_serve = |node: &Evidence| node.is_check_turned_away() || (has_erred(node) && !self.reports_quorum());
+        !self.any_answers && self.nodes.iter().any(may_serve)
     }
 
     /// Returns whether a node follows a leader that has a majority. The leader's own word counts for more, because a

@@ -2,7 +2,7 @@
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
-use crate::observation::OnRecord;
+use crate::observation::{OnRecord, is_forbidden};
 use crate::policy::{
     AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_CHECKS, FAILED_REQUESTS, NEWS_TAKES, REPEATED_REPORTS, SILENCE_SHOWS_WITHIN,
     SILENT_FOR, SLOW_FROM,
@@ -36,6 +36,7 @@ pub struct Evidence {
     silent_since: Option<Timestamp>,
     /// Its peers miss it, while something else answers at its address.
     is_impersonated: bool,
+    was_forbidden: bool,
     /// Since when it is lost here, while another gateway says that it reaches it.
     reached_elsewhere_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
@@ -200,6 +201,7 @@ impl Evidence {
             self.silent_since = self.facts.filter(|_| !contact.answers()).map(|facts| facts.since.max(self.valid_from));
         }
         self.contact = contact;
+        self.was_forbidden = !contact.answers() && (self.was_forbidden || is_forbidden(self.failure()));
 
         // What answers here in its place may have misled another gateway.
         let is_reached_elsewhere = !self.is_impersonated && self.facts.is_some_and(|facts| facts.is_reached_elsewhere);
@@ -255,10 +257,14 @@ impl Evidence {
         self.report.is_none() && self.facts.is_some_and(|facts| facts.is_throttled)
     }
 
-    /// Returns whether its checks get an answer that may be meant for them alone, and not for people's bookings. A proxy in front of
-    /// a dead node says 502 or 504.
+    /// Returns whether a limiter or a firewall answers its checks. It may let people's bookings through.
     pub fn is_check_turned_away(&self) -> bool {
-        self.is_hidden_by_limiter() || matches!(self.failure(), Some(FailureReason::Status(400..=500 | 503)))
+        self.is_hidden_by_limiter() || matches!(self.failure(), Some(FailureReason::Status(400..500)))
+    }
+
+    /// Returns whether one of its checks was forbidden since it last answered.
+    pub fn was_forbidden(&self) -> bool {
+        self.was_forbidden
     }
 
     /// Returns whether a node that fails its health checks serves the requests for its report.

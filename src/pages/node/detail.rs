@@ -159,7 +159,10 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
     let next_step = move || {
         let status = status.read();
         let mut sentences = remedies_of(index.get(), &operator.status());
-        sentences.extend(status.problems.iter().find_map(|problem| background(problem.fault)).map(str::to_owned));
+        // Behind a firewall, a node is unreachable without any word of its peers.
+        if !status.is_check_intercepted && !status.is_check_forbidden() {
+            sentences.extend(status.problems.iter().find_map(|problem| background(problem.fault)).map(str::to_owned));
+        }
         sentences.extend(doubt_about_sole_tester(index.get(), &status));
         (!sentences.is_empty()).then(|| sentences.join(" "))
     };

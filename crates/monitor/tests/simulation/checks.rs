@@ -571,6 +571,16 @@ fn forbidden_health_checks_make_no_node_down_and_no_stop_while_people_book() {
     }
 }
 
+#[test]
+fn a_node_whose_checks_were_forbidden_is_down_once_it_refuses_them() {
+    let mut observer = Observer::settled();
+    for (failure, remedy) in [(Some(FailureReason::Status(403)), Remedy::RepairLink), (REFUSED, Remedy::Start)] {
+        observer.nodes[2].failure = failure;
+        observer.pass(10);
+        assert_eq!(observer.remedies(), [(remedy, vec![2])]);
+    }
+}
+
 /// Regression test: the advice set a node back that was loading its data.
 #[test]
 fn a_node_that_answers_503_is_not_to_be_restarted_unseen() {
