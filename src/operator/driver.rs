@@ -1,8 +1,6 @@
 //! The loop. At every tick of its timer, and whenever the failover learns something, it makes one [`step`](Driver::step): tell
 //! the monitor, publish its status, and do what the schedule asks for. Each answer is followed by another step.
 
-use std::sync::Arc;
-
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
@@ -117,14 +115,11 @@ impl Driver {
         let maintenance = move || (operator.cluster.out_of_service(), operator.absences.track());
         Effect::watch(maintenance, move |_, _, _| self.record(), false);
 
-        let unlisted = operator.select(|status| {
-            Vec::from_iter(status.unlisted_members.iter().map(|member| Arc::<str>::from(&*member.id)))
+        let unlisted = operator.select(|status| status.unlisted_ids.clone());
+        Effect::new(move |_| {
+            let ids = unlisted.read().iter().map(|id| id.as_str().into()).collect();
+            untrack(|| operator.api.client().members_unlisted(ids));
         });
-        Effect::watch(
-            move || unlisted.get(),
-            move |ids, _, _| operator.api.client().members_unlisted(ids.clone()),
-            false,
-        );
 
         Effect::new(move |_| {
             operator.logbook.track();

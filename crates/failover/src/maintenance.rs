@@ -170,6 +170,10 @@ impl Failover {
     /// Takes the `ids` of the members that the client does not list, so that none of its nodes is taken for one of them.
     #[doc(hidden)]
     pub fn members_unlisted(&mut self, ids: Vec<Arc<str>>, now: Timestamp) {
+        if ids == self.maintenance_list.unlisted {
+            return;
+        }
+
         self.maintenance_list.unlisted = ids;
         self.apply_maintenance_list(now);
         self.finish_event(now);

@@ -371,6 +371,7 @@ impl Monitor {
             pace,
             size: diagnosis.size,
             unlisted_members: diagnosis.unlisted_members.members(),
+            unlisted_ids: diagnosis.unlisted_members.ids().unwrap_or_else(|| self.status.unlisted_ids.clone()),
             unlisted: diagnosis.unlisted,
             failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),

@@ -52,6 +52,11 @@ impl Unlisted {
         if self.unidentified == Some(0) { self.members.clone() } else { Vec::new() }
     }
 
+    /// Returns their ids; `None` while it is unknown which of them are listed.
+    pub fn ids(&self) -> Option<Vec<String>> {
+        (self.unidentified == Some(0)).then(|| self.members.iter().map(|member| member.id.clone()).collect())
+    }
+
     /// Returns whether any is down, even if the unidentified nodes are among the dead.
     pub fn finding(&self) -> Finding {
         let Some(unidentified) = self.unidentified else { return Finding::Unknown };

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
-use monitor::{Member, Status};
+use monitor::Status;
 
 use crate::node::{Health, Node, Report};
 
@@ -23,12 +23,12 @@ pub fn is_marked(headers: &HeaderMap) -> bool {
 
 /// Returns for each node whether it is in maintenance, according to either source. `status` is that of the last review.
 pub fn of(nodes: &[Node], healths: &[Health], status: &Status) -> Vec<bool> {
-    let unlisted = status.is_checked().then_some(&status.unlisted_members[..]);
+    let unlisted = status.is_checked().then_some(&status.unlisted_ids[..]);
     nodes.iter().zip(in_cluster(healths, unlisted)).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
 }
 
-/// `unlisted` are the members that the gateway does not list; `None` while the nodes have yet to name them.
-fn in_cluster(nodes: &[Health], unlisted: Option<&[Member]>) -> Vec<bool> {
+/// `unlisted` are the ids of the members that the gateway does not list; `None` while the nodes have yet to name them.
+fn in_cluster(nodes: &[Health], unlisted: Option<&[String]>) -> Vec<bool> {
     // A node without a quorum may have missed a change. If all lack one, the longest log knows best, and if none is up, the
     // one that was heard last.
     let standing = |node: &Health| match node.report() {
@@ -45,7 +45,7 @@ fn in_cluster(nodes: &[Health], unlisted: Option<&[Member]>) -> Vec<bool> {
     // A gateway that has started while a node was stopped does not know its id. It can tell if each node without an id can
     // have one of the listed ids that no other has. Otherwise it goes by what it knew before.
     let ids: Vec<&String> = nodes.iter().filter_map(|node| node.last_report.id.as_ref()).collect();
-    let is_unlisted = |id: &String| unlisted.into_iter().flatten().any(|member| member.id == *id);
+    let is_unlisted = |id: &String| unlisted.is_some_and(|ids| ids.contains(id));
     let unclaimed = listed.iter().filter(|id| !ids.contains(id) && !is_unlisted(id)).count();
     let can_tell = unlisted.is_some() && unclaimed >= nodes.len() - ids.len();
     let may_go_on = unclaimed > 0 || nodes.iter().all(|node| node.heard_at.is_none());
@@ -125,11 +125,10 @@ mod tests {
     #[test]
     fn a_node_that_was_never_seen_is_not_taken_for_an_unlisted_member() {
         let nodes = [up(0, json!([4])), never_seen()];
-        let member = |id: &str| [Member { id: id.into(), is_up: Some(true) }];
 
         assert_eq!(super::in_cluster(&nodes, None), [false, false]);
-        assert_eq!(super::in_cluster(&nodes, Some(&member("4"))), [false, false]);
-        assert_eq!(super::in_cluster(&nodes, Some(&member("3"))), [false, true]);
+        assert_eq!(super::in_cluster(&nodes, Some(&["4".into()])), [false, false]);
+        assert_eq!(super::in_cluster(&nodes, Some(&["3".into()])), [false, true]);
     }
 
     /// Regression test: after a restart of the gateway, a node in maintenance was recorded as down beside a dead one.
