@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use leptos::prelude::*;
-use monitor::Status;
+use monitor::{Consensus, Status};
 use status_record::{Incident, Kind};
 
 use super::Operator;
@@ -71,7 +71,14 @@ impl Operator {
             let incident = Incident::new(Kind::Maintenance, vec![ids.get(index)?.clone()], began);
             Some(Incident { announced, reason: absence.reason(), by: absence.by, ..incident })
         };
-        self.cluster.out_of_service().into_iter().filter_map(maintenance).collect()
+
+        // Until the reports have arrived, a node without an id may be taken for a member that the list lacks.
+        let awaits_reports = self.status().network.consensus == Consensus::Pending;
+        let is_guess = |index: usize| {
+            let is_nameless = self.reported_id(index).is_none() && self.api.client().announces_maintenance(index);
+            awaits_reports && is_nameless && self.maintenance_of(index).is_none()
+        };
+        self.cluster.out_of_service().into_iter().filter(|index| !is_guess(*index)).filter_map(maintenance).collect()
     }
 
     /// Returns whether a node that does not seem to be out of service may be so nevertheless.
