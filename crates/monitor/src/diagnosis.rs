@@ -78,6 +78,13 @@ impl<'a> Diagnosis<'a> {
             unlisted,
             unlisted_members,
         };
+        // Its heartbeats show that a leader runs, and its followers may well reach it.
+        for node in 0..nodes.len() {
+            if diagnosis.leads_unreachably(node) && !diagnosis.is_missed_by_follower(node) {
+                diagnosis.by_peers[node] = Some(true);
+            }
+        }
+
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
         let quorum_seen = in_quorum.map(|node| diagnosis.claims[node].at).max();
         diagnosis.quorum_seen = quorum_seen;
@@ -182,6 +189,12 @@ impl<'a> Diagnosis<'a> {
         }
 
         self.followed_at.get(&node).copied() >= Some(evidence.contact_since() + ELECTS_WITHIN)
+    }
+
+    /// Returns whether a peer that hears a leader has failed to reach it. One that does neither has merely lost its own link.
+    fn is_missed_by_follower(&self, leader: usize) -> bool {
+        let follows = |peer: usize| self.claims[peer].leader == Some(leader) && self.claims[peer].quorum == Some(true);
+        self.missed_by(leader).any(|peer| follows(peer) && self.tests(peer, leader))
     }
 
     /// Returns how long a problem has to last before it is recorded and alerted, by how much is yet to be heard about it.

@@ -616,6 +616,30 @@ fn a_report_that_never_changes_does_not_outweigh_the_health_checks() {
     }
 }
 
+/// Regression test: the advice stopped a leader that was taking every booking through the node that does not test it.
+#[test]
+fn a_silent_leader_is_to_be_stopped_only_if_a_node_that_hears_it_cannot_reach_it() {
+    for (does_tester_hear_it, bookings) in [(true, Bookings::No), (false, Bookings::Yes)] {
+        let mut observer = Observer::settled();
+        observer.nodes[0].failure = Some(FailureReason::TimedOut);
+        for _ in 0..20 {
+            for (node, is_tester) in [(1, true), (2, false)] {
+                let quorum = Some(does_tester_hear_it || !is_tester);
+                let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: is_tester, at: observer.now }];
+                let report =
+                    PeerReport { term: Some(1), leader: Some(0), quorum, size: 3, tests, ..PeerReport::default() };
+                observer.nodes[node].reply = Reply::Report(report);
+                observer.nodes[node].health.quorum = quorum;
+                observer.nodes[node].health.commit_index = Some(observer.now.as_millis());
+            }
+            observer.pass(1);
+        }
+
+        let first = if does_tester_hear_it { Remedy::Stop } else { Remedy::RepairLink };
+        assert_eq!((observer.status().bookings, observer.remedies()[0].0), (bookings, first));
+    }
+}
+
 #[test]
 fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
     let mut observer = Observer::settled();
