@@ -170,6 +170,7 @@ impl<'a> Diagnosis<'a> {
             _ if claim.quorum != Some(true) => claim.quorum,
             Some(leader) if self.leads_unreachably(leader) => Some(false),
             Some(leader) if !self.is_running(leader) => None,
+            None if self.nodes[node].report().is_some_and(|report| report.misses_unlisted_leader) => None,
             Some(leader) if self.nodes[leader].is_witness() => self.claims[leader].quorum.or(claim.quorum),
             _ => claim.quorum,
         }

@@ -93,6 +93,8 @@ pub struct PeerReport {
     pub author: Option<usize>,
     pub term: Option<u64>,
     pub leader: Option<usize>,
+    /// Its leader is not in the list, and is called faulty.
+    pub misses_unlisted_leader: bool,
     /// Whether it is in contact with a majority.
     pub quorum: Option<bool>,
     /// The number of nodes in the cluster, listed or not.

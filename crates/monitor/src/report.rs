@@ -84,9 +84,22 @@ impl View {
         }
 
         let leader = names.position(self.leader.as_deref(), None);
+        let is_missed_leader =
+            |member: &Member| self.leader.as_ref() == Some(&member.id) && member.is_up == Some(false);
+        let misses_unlisted_leader = strangers.iter().any(is_missed_leader);
         let author = names.position(self.id(), None);
         let measurements_ms = self.precise_measurements();
-        PeerReport { author, term: self.term, leader, quorum: self.quorum, size, strangers, tests, measurements_ms }
+        PeerReport {
+            author,
+            term: self.term,
+            leader,
+            misses_unlisted_leader,
+            quorum: self.quorum,
+            size,
+            strangers,
+            tests,
+            measurements_ms,
+        }
     }
 
     /// Ages alone repeat if a node is asked as often as it tests, and round trips alone if it is asked more often.

@@ -3,8 +3,9 @@
 use failover::{Duration, FailureReason, HealthReport, Role, Timestamp};
 use monitor::{
     Bookings, Contact, Experience, Failing, Fault, Key, Leadership, Monitor, NodeFacts, Notifier, Observation,
-    Obstacle, PeerReport, PeerTest, Recorded, Remedy, Reply, Sight, Status, TwoLeaders,
+    Obstacle, PeerReport, PeerTest, Recorded, Remedy, Reply, Sight, Status, TwoLeaders, View,
 };
+use serde_json::json;
 
 use crate::page::SECOND;
 
@@ -637,6 +638,23 @@ fn a_silent_leader_is_to_be_stopped_only_if_a_node_that_hears_it_cannot_reach_it
 
         let first = if does_tester_hear_it { Remedy::Stop } else { Remedy::RepairLink };
         assert_eq!((observer.status().bookings, observer.remedies()[0].0), (bookings, first));
+    }
+}
+
+/// Regression test: "Bookings continue" stood while nobody could connect to the leader.
+#[test]
+fn bookings_are_in_doubt_while_the_nodes_follow_an_unlisted_leader_that_they_miss() {
+    for (state, bookings) in [("correct", Bookings::Yes), ("faulty", Bookings::Unknown)] {
+        let body = json!({ "leaderId": 7, "quorum": true, "peers": [{ "nodeId": 7, "state": state }] });
+        let report = View::parse(&body).expect("a report").report(&[], Timestamp::ZERO);
+
+        let mut observer = Observer::start();
+        for node in &mut observer.nodes {
+            node.health.role = Some(Role::Follower);
+            node.reply = Reply::Report(PeerReport { size: 4, ..report.clone() });
+        }
+        observer.pass(10);
+        assert_eq!(observer.status().bookings, bookings);
     }
 }
 

@@ -245,7 +245,7 @@ impl Cluster {
             size: self.logs.len() + self.unlisted.len(),
             strangers: self.unlisted.iter().cloned().chain(hidden).collect(),
             tests: known.into_iter().map(test).collect(),
-            measurements_ms: Vec::new(),
+            ..PeerReport::default()
         }
     }
 
