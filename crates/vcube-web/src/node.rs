@@ -11,7 +11,7 @@ use std::time::Duration;
 use axum::http::header::AGE;
 use axum::http::{HeaderMap, Response, StatusCode};
 use failover::{FailureReason, HealthReport, Role, Timestamp};
-use monitor::{ANSWERS_WITHIN, NodeFacts};
+use monitor::{ANSWERS_WITHIN, Contact, NodeFacts};
 use serde_json::Value;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -67,6 +67,8 @@ pub struct Health {
     pub interruptions: u64,
     /// As of the last [`Node::note_maintenance`].
     pub is_in_maintenance: bool,
+    /// It answers some of the gateway's own requests, as of the last [`Node::note_contact`].
+    is_irregular: bool,
     checked_at: Option<Instant>,
     /// Whether the node itself has answered the last check with an error. It may serve reads nevertheless.
     reports_error: bool,
@@ -151,6 +153,11 @@ impl Node {
             let state = if is_in_maintenance { "is in maintenance" } else { "is no longer in maintenance" };
             tracing::info!("Node {} ({}) {state}.", self.label, self.upstream.address);
         }
+    }
+
+    /// Records what the monitor makes of all requests to the node. One whose checks fail may serve the others.
+    pub fn note_contact(&self, contact: Contact) {
+        locked(&self.health).is_irregular = contact == Contact::Irregular;
     }
 
     pub fn is_being_checked(&self) -> bool {
@@ -267,7 +274,7 @@ fn id(value: &Value) -> Option<String> {
 impl Health {
     /// Returns whether the node answers, with or without a quorum.
     pub fn answers(&self) -> bool {
-        self.reports_error || self.report().is_some()
+        self.reports_error || self.is_irregular || self.report().is_some()
     }
 
     /// Returns whether the node has said that it offers no view.

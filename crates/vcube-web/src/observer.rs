@@ -133,6 +133,10 @@ impl Observer {
         self.run.monitor.handle(observations, now);
 
         let status = self.run.monitor.status();
+        for (node, state) in nodes.iter().zip(&status.nodes) {
+            node.note_contact(state.contact);
+        }
+
         self.log.follow(status, nodes);
         if let Some(record) = &mut self.record {
             let lost =
@@ -199,10 +203,12 @@ fn observe(nodes: &[Node], siblings: &[Sibling], status: &Status) -> Vec<Observa
 
 #[cfg(test)]
 mod tests {
+    use axum::http::Response;
     use monitor::{Attempt, Fault, Key, Outcome, Standing, Verdict};
     use serde_json::json;
 
     use super::*;
+    use crate::node::view::View;
     use crate::siblings::{Lineup, State};
     use crate::testing::nodes;
 
@@ -334,6 +340,24 @@ mod tests {
         observer.review(&limited, &siblings);
         assert_eq!(observer.status().nodes_where(|node| node.is_gone()), [1]);
         assert!(!siblings::reach(&siblings, &other[1]));
+    }
+
+    /// Regression test: gateways that served every booking "reached no node", and were not ready for a load balancer.
+    #[test]
+    fn a_gateway_reaches_a_node_that_fails_its_checks_for_as_long_as_that_gives_its_view() {
+        let (nodes, mut observer) = (nodes("http://a"), Observer::new(None));
+        nodes[0].hear(&[Some(json!({ "features": ["cluster-view"] }))]);
+        let mut reaches_node = |view: Option<serde_json::Value>| {
+            for _ in 0..4 {
+                nodes[0].hear(&[None]);
+                *locked(&nodes[0].view) = Some(View::new(view.clone().map(Response::new), clock::now()));
+                observer.review(&nodes, &[]);
+            }
+            Lineup::of(&nodes, &[]).reaches_node
+        };
+
+        assert_eq!(reaches_node(Some(json!({ "nodeId": 0 }))), Some(true));
+        assert_eq!(reaches_node(None), Some(false));
     }
 
     fn blaming(key: &str) -> Sibling {
