@@ -7,8 +7,9 @@ mod account;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use failover::{FailureReason, Timestamp};
+use failover::Timestamp;
 
+use crate::observation::finds_no_process;
 use crate::policy::{ELECTS_WITHIN, FAILING_ATTEMPTS, REPEATED_WITHIN};
 use crate::reads::{FailedReads, Read};
 use crate::streak::Streak;
@@ -355,8 +356,7 @@ fn fails_own_calls(node: usize, status: &Status) -> bool {
 /// A node that is restarted begins anew. If that is quick, it fails only one check.
 fn is_gone(index: usize, status: &Status) -> bool {
     let Some(node) = status.nodes.get(index) else { return false };
-    let is_refusing = matches!(node.failure, Some(FailureReason::Network | FailureReason::Status(502)));
-    node.is_gone() || (is_refusing && node.contact == Contact::Doubtful)
+    node.is_gone() || (finds_no_process(node.failure) && node.contact == Contact::Doubtful)
 }
 
 fn has_other_problem(index: usize, status: &Status) -> bool {

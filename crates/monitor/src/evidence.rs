@@ -2,7 +2,7 @@
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
-use crate::observation::{OnRecord, is_forbidden};
+use crate::observation::{OnRecord, finds_no_process, is_forbidden};
 use crate::policy::{
     AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_CHECKS, FAILED_REQUESTS, NEWS_TAKES, REPEATED_REPORTS, SILENCE_SHOWS_WITHIN,
     SILENT_FOR, SLOW_FROM,
@@ -17,6 +17,13 @@ pub struct Claim {
     pub term: Option<u64>,
     pub leader: Option<usize>,
     pub quorum: Option<bool>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum CheckFailure {
+    /// It found no process, right after one that had passed. The node may have been restarted in no time.
+    Interruption,
+    Other,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -46,8 +53,8 @@ pub struct Evidence {
     served: Option<(Timestamp, Duration)>,
     /// When one was last served late.
     late_at: Option<Timestamp>,
-    /// A health check has failed since the last request for its report.
-    has_new_check_failure: bool,
+    /// How the first health check has failed since the last request for its report.
+    new_check_failure: Option<CheckFailure>,
     /// When one last turned out to have failed between two reports that were served, and how many have.
     lone_failures: Option<(Timestamp, u32)>,
     has_ever_served: bool,
@@ -70,7 +77,15 @@ impl Evidence {
     pub fn learn(&mut self, facts: NodeFacts) {
         if let Some(check) = facts.check.filter(|check| check.result.is_err()) {
             self.failed = None;
-            self.has_new_check_failure |= self.facts.and_then(|known| known.check) != Some(check);
+            if self.facts.and_then(|known| known.check) != Some(check) {
+                let is_interruption =
+                    finds_no_process(check.result.err()) && self.facts.is_some_and(|known| known.has_passed());
+                self.new_check_failure.get_or_insert(if is_interruption {
+                    CheckFailure::Interruption
+                } else {
+                    CheckFailure::Other
+                });
+            }
         }
         self.facts = Some(facts);
     }
@@ -86,7 +101,11 @@ impl Evidence {
             Reply::Report(_) | Reply::Unsupported => false,
         };
         let begins_to_fail = is_failure && self.served.is_some() && self.contact.answers();
-        if (begins_to_fail || self.is_stall(took)) && !self.is_planned() {
+        let is_between_reports = matches!(reply, Reply::Report(_)) && self.report.is_some();
+        let lone_failure = self.new_check_failure.take().filter(|_| is_between_reports && took < SLOW_FROM);
+        if (begins_to_fail || self.is_stall(took) || lone_failure == Some(CheckFailure::Interruption))
+            && !self.is_planned()
+        {
             self.errors.begin(now, now);
             self.are_errors_shared = false;
         }
@@ -96,10 +115,9 @@ impl Evidence {
             self.failed = None;
         }
 
-        let has_failed_check = std::mem::take(&mut self.has_new_check_failure);
         if !matches!(reply, Reply::Report(_)) {
             self.lone_failures = None;
-        } else if has_failed_check && self.report.is_some() && took < SLOW_FROM {
+        } else if lone_failure == Some(CheckFailure::Other) {
             self.lone_failures = Some((now, self.lone_failures.map_or(1, |(_, count)| count + 1)));
         }
 

@@ -309,6 +309,11 @@ pub(crate) const fn is_own_error(reason: FailureReason) -> bool {
     matches!(reason, FailureReason::Status(500) | FailureReason::Malformed)
 }
 
+/// Returns whether nothing has accepted the connection of a check, at the node or behind its proxy.
+pub(crate) const fn finds_no_process(failure: Option<FailureReason>) -> bool {
+    matches!(failure, Some(FailureReason::Network | FailureReason::Status(502)))
+}
+
 /// Returns whether a check was not let through, which says nothing about whether its node runs.
 pub(crate) const fn is_forbidden(failure: Option<FailureReason>) -> bool {
     matches!(failure, Some(FailureReason::Status(401 | 403)))

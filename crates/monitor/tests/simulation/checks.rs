@@ -658,6 +658,22 @@ fn bookings_are_in_doubt_while_the_nodes_follow_an_unlisted_leader_that_they_mis
     }
 }
 
+/// Regression test: it "failed health checks, but served calls".
+#[test]
+fn a_node_that_keeps_crashing_and_is_back_before_the_next_report_is_unstable() {
+    let mut observer = Observer::start();
+    observer.nodes[1].reply = Reply::Report(PeerReport { size: 3, ..PeerReport::default() });
+    for _ in 0..4 {
+        observer.pass(6);
+        observer.facts[1].record_check(Err(FailureReason::Network), observer.now, observer.now);
+        observer.monitor.handle([Observation::Node(1, observer.facts[1])], observer.now);
+        observer.pass(3);
+    }
+
+    let keys: Vec<Key> = observer.status().problems.iter().map(|problem| problem.key).collect();
+    assert_eq!(keys, [Key::Unstable(1)]);
+}
+
 #[test]
 fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
     let mut observer = Observer::settled();
