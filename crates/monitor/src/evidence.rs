@@ -207,7 +207,7 @@ impl Evidence {
         self.lone_failures.take_if(|(at, _)| now.since(*at) >= AGAIN_WITHIN);
 
         let mut contact = match self.find_contact(now) {
-            Contact::Doubtful if on_record.is_down && self.has_ceased_to_serve() => Contact::Lost,
+            Contact::Doubtful if on_record.is_down && self.was_asked && self.served.is_none() => Contact::Lost,
             contact => contact,
         };
         if self.is_passing_dropout(contact, now) {
@@ -505,7 +505,6 @@ mod tests {
     fn a_suspect_node_that_gives_no_report_is_lost_once_the_gateways_call_it_down() {
         let now = Timestamp::ZERO;
         let mut evidence = Evidence::default();
-        evidence.hear(Reply::Unsupported, Duration::ZERO, true, now);
         evidence.learn(NodeFacts {
             state: NodeState::Suspect,
             reason: Some(FailureReason::Silent),
