@@ -7,6 +7,7 @@ use monitor::{Advice, Contact, Failing, Fault, Key, NodeStatus, Problem, Remedy,
 use crate::node::{HEALTH_PATH, Node};
 
 const UP: &str = "is up";
+const UNREACHABLE: &str = "is reached by its peers, but not from here";
 const NO_QUORUM: &str = "has no quorum";
 
 /// Remembers what was logged, so that each change is logged once.
@@ -100,6 +101,8 @@ fn condition(node: &NodeStatus) -> String {
         Contact::Lost if node.is_check_forbidden() && !node.is_gone() => "cannot be checked".into(),
         _ if !faults.is_empty() => faults.join(", and "),
         Contact::Unchecked => "has not been checked".into(),
+        // The absence of a node in maintenance is no problem.
+        Contact::Lost if !node.is_gone() => UNREACHABLE.into(),
         Contact::Lost | Contact::Doubtful => "is down".into(),
         _ if node.lacks_majority => NO_QUORUM.into(),
         _ => UP.into(),
@@ -109,7 +112,7 @@ fn condition(node: &NodeStatus) -> String {
 fn of_node(fault: Fault) -> Option<&'static str> {
     Some(match fault {
         Fault::Down(_) => "is down",
-        Fault::Unreachable { .. } => "is reached by its peers, but not from here",
+        Fault::Unreachable { .. } => UNREACHABLE,
         Fault::UnreachableLeader => "still leads, but cannot be reached",
         Fault::CutOff => NO_QUORUM,
         Fault::FailingCalls(Failing::Bookings) => "fails bookings",
