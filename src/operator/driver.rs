@@ -3,7 +3,7 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
+use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Problem, Schedule, Sight, Status, TICK, Task};
 use status_record::{History, Incident, Kind};
 
 use super::alerts::{Alerts, keep_pending};
@@ -137,8 +137,10 @@ impl Driver {
 
         self.state.update_value(|state| {
             state.list = list;
-            // What is found on the new list is news, unless the operator has been told of a problem already.
-            if state.notifier.is_some() && !state.monitor.status().problems.iter().any(|problem| problem.is_confirmed) {
+            // What is found on the new list is news, unless the operator has been told that nobody can book. A node that
+            // was told before is told again, because its position may now mean another machine.
+            let is_told = |problem: &Problem| problem.key.is_of_bookings() && problem.is_confirmed;
+            if state.notifier.is_some() && !state.monitor.status().problems.iter().any(is_told) {
                 keep_pending(self.operator.api, true);
             }
             state.monitor = Monitor::new(self.operator.cluster.nodes().with(Vec::len), now);
