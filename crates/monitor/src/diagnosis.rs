@@ -80,7 +80,7 @@ impl<'a> Diagnosis<'a> {
         };
         // Its heartbeats show that a leader runs, and its followers may well reach it.
         for node in 0..nodes.len() {
-            if diagnosis.leads_unreachably(node) && !diagnosis.is_missed_by_follower(node) {
+            if diagnosis.leads_unreachably(node) && diagnosis.is_missed_over_cut_links(node) {
                 diagnosis.by_peers[node] = Some(true);
             }
         }
@@ -192,10 +192,11 @@ impl<'a> Diagnosis<'a> {
         self.followed_at.get(&node).copied() >= Some(evidence.contact_since() + ELECTS_WITHIN)
     }
 
-    /// Returns whether a peer that hears a leader has failed to reach it. One that does neither has merely lost its own link.
-    fn is_missed_by_follower(&self, leader: usize) -> bool {
+    /// Returns whether the peers that have failed to reach a leader do not hear it either. They have merely lost their own links.
+    fn is_missed_over_cut_links(&self, leader: usize) -> bool {
         let follows = |peer: usize| self.claims[peer].leader == Some(leader) && self.claims[peer].quorum == Some(true);
-        self.missed_by(leader).any(|peer| follows(peer) && self.tests(peer, leader))
+        let testers = || self.missed_by(leader).filter(|peer| self.tests(*peer, leader));
+        testers().next().is_some() && !testers().any(follows)
     }
 
     /// Returns how long a problem has to last before it is recorded and alerted, by how much is yet to be heard about it.
@@ -265,8 +266,8 @@ impl<'a> Diagnosis<'a> {
     fn may_have_restarted(&self, node: usize) -> bool {
         let evidence = &self.nodes[node];
         let tests = self.nodes.iter().flat_map(Evidence::tests).filter(|test| test.peer == node);
-        let mut passed = tests.filter(|test| test.passed == Some(true) && test.at > evidence.tests_count_from());
-        self.is_running(node) && passed.all(|test| evidence.is_refusal_older_than(test.at))
+        let passed = tests.filter(|test| test.passed == Some(true) && test.at > evidence.tests_count_from());
+        self.is_running(node) && passed.map(|test| test.at).min().is_some_and(|at| evidence.is_refusal_older_than(at))
     }
 
     /// Returns `finding` for a node that answers. One that is lost has no other problem that could be seen.

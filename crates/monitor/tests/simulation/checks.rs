@@ -620,7 +620,9 @@ fn a_report_that_never_changes_does_not_outweigh_the_health_checks() {
 /// Regression test: the advice stopped a leader that was taking every booking through the node that does not test it.
 #[test]
 fn a_silent_leader_is_to_be_stopped_only_if_a_node_that_hears_it_cannot_reach_it() {
-    for (does_tester_hear_it, bookings) in [(true, Bookings::No), (false, Bookings::Yes)] {
+    for (does_tester_hear_it, bookings, remedy) in
+        [(true, Bookings::No, Remedy::Stop), (false, Bookings::Yes, Remedy::RepairLink)]
+    {
         let mut observer = Observer::settled();
         observer.nodes[0].failure = Some(FailureReason::TimedOut);
         for _ in 0..20 {
@@ -636,8 +638,8 @@ fn a_silent_leader_is_to_be_stopped_only_if_a_node_that_hears_it_cannot_reach_it
             observer.pass(1);
         }
 
-        let first = if does_tester_hear_it { Remedy::Stop } else { Remedy::RepairLink };
-        assert_eq!((observer.status().bookings, observer.remedies()[0].0), (bookings, first));
+        assert_eq!(observer.status().bookings, bookings);
+        assert!(observer.remedies().contains(&(remedy, vec![0])), "{:?}", observer.remedies());
     }
 }
 
