@@ -90,7 +90,13 @@ impl Status {
         // While no node answers, there is no witness who could tell dead nodes from a broken way to them.
         if self.bookings == Bookings::No && self.answering() == 0 {
             let is_any_checked = self.nodes.iter().any(|node| node.contact != Contact::Unchecked);
-            return if is_any_checked { vec![FIND_CAUSE] } else { Vec::new() };
+            let foreign: Vec<Problem> =
+                self.problems.iter().copied().filter(|problem| problem.fault == Fault::OtherCluster).collect();
+            return is_any_checked
+                .then_some(FIND_CAUSE)
+                .into_iter()
+                .chain(for_groups(Remedy::CorrectList, &foreign))
+                .collect();
         }
 
         let majority = Majority {
@@ -110,11 +116,7 @@ impl Status {
 
         let mut all: Vec<Advice> = Vec::new();
         for ((_, remedy), problems) in by_remedy {
-            all.extend(Group::all(&problems).into_iter().map(|Group { problems, nodes }| Advice {
-                remedy,
-                nodes,
-                problems,
-            }));
+            all.extend(for_groups(remedy, &problems));
         }
 
         if self.stops_recur && all.is_empty() {
@@ -220,6 +222,10 @@ impl Status {
         }
         Some(Remedy::Unknown)
     }
+}
+
+fn for_groups(remedy: Remedy, problems: &[Problem]) -> impl Iterator<Item = Advice> + use<> {
+    Group::all(problems).into_iter().map(move |Group { problems, nodes }| Advice { remedy, nodes, problems })
 }
 
 fn is_stopped_for_maintenance(node: &NodeStatus) -> bool {

@@ -439,7 +439,8 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns whether bookings have stopped. `serves` says whether a node that answers serves calls.
     pub fn stop(&self, serves: impl Fn(usize) -> bool) -> Finding {
-        if self.is_outsider() {
+        let may_lead = |node: usize| self.nodes[node].contact().answers() && self.claims[node].quorum != Some(false);
+        if self.is_outsider() && (0..self.nodes.len()).any(may_lead) {
             return Finding::Absent;
         }
 
@@ -457,7 +458,7 @@ impl<'a> Diagnosis<'a> {
 
         let is_undecided = |node: usize| matches!(self.nodes[node].contact(), Contact::Unchecked | Contact::Doubtful);
         let may_work = entrances().any(|node| !is_silent_about_quorum(node) && self.is_in_quorum(node) != Some(false));
-        if may_work || self.size == 0 || members().any(is_undecided) {
+        if may_work || self.nodes.is_empty() || members().any(is_undecided) {
             return Finding::Unknown;
         }
 

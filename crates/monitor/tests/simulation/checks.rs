@@ -677,6 +677,16 @@ fn a_node_that_keeps_crashing_and_is_back_before_the_next_report_is_unstable() {
 }
 
 #[test]
+fn nodes_of_other_clusters_do_not_hide_a_stop_if_none_of_them_has_a_majority() {
+    let mut observer = Observer::settled();
+    observer.nodes.iter_mut().for_each(|node| (node.is_foreign, node.health.quorum) = (true, Some(false)));
+    observer.pass(10);
+
+    assert!(!observer.status().can_serve);
+    assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![]), (Remedy::CorrectList, vec![0, 1, 2])]);
+}
+
+#[test]
 fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
     let mut observer = Observer::settled();
     observer.nodes[2].health.quorum = Some(false);
