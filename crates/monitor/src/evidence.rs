@@ -55,7 +55,8 @@ pub struct Evidence {
     late_at: Option<Timestamp>,
     /// How the first health check has failed since the last request for its report.
     new_check_failure: Option<CheckFailure>,
-    /// When one last turned out to have failed between two reports that were served, and how many have.
+    /// When one last turned out to have failed between two reports that were served, and how many have that were no
+    /// interruptions.
     lone_failures: Option<(Timestamp, u32)>,
     has_ever_served: bool,
     was_asked: bool,
@@ -117,8 +118,9 @@ impl Evidence {
 
         if !matches!(reply, Reply::Report(_)) {
             self.lone_failures = None;
-        } else if lone_failure == Some(CheckFailure::Other) {
-            self.lone_failures = Some((now, self.lone_failures.map_or(1, |(_, count)| count + 1)));
+        } else if let Some(failure) = lone_failure {
+            let before = self.lone_failures.map_or(0, |(_, count)| count);
+            self.lone_failures = Some((now, before + u32::from(failure == CheckFailure::Other)));
         }
 
         self.served = matches!(reply, Reply::Report(_) | Reply::Unsupported).then_some((now, took));
