@@ -375,7 +375,13 @@ impl<'a> Trial<'a> {
         let within = if is_inexact { CONFUSED_FOR } else { RECORDED_WITHIN };
         // A gateway that hears no other knows nothing of their successes.
         let has_deaf_gateway = matches!(self.story.mishap, Some((Mishap::Deaf(_), ..)));
-        let is_of_all = |stop: &&Incident| !has_deaf_gateway || stop.kind != Kind::FailingBookings;
+        // Nor do the others hear of the last successes of one that dies.
+        let has_lost_successes = |stop: &Incident| match self.story.mishap {
+            Some((Mishap::Dead(_), second, _)) => stop.span().contains(&(calendar_ms(self.began) + second * 1_000)),
+            _ => false,
+        };
+        let is_of_all =
+            |stop: &&Incident| stop.kind != Kind::FailingBookings || !(has_deaf_gateway || has_lost_successes(stop));
         for (second, around) in (within..).zip(truths.windows(2 * within as usize + 1)) {
             let at_ms = calendar_ms(self.began) + second * 1_000;
             let is_recorded = stops().filter(is_of_all).any(|stop| stop.span().contains(&at_ms));
