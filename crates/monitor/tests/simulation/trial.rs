@@ -461,7 +461,9 @@ impl<'a> Trial<'a> {
         self.mishap = None;
         for _ in 0..60 {
             self.pass(10);
-            if self.page.status().healthy() == self.story.size && self.page.status().problems.is_empty() {
+            // A gateway may find a fault only after its end, and the page then hears of it later still.
+            let mut statuses = self.page.gateways.iter().map(Gateway::status).chain([self.page.status()]);
+            if self.page.status().healthy() == self.story.size && statuses.all(|status| status.problems.is_empty()) {
                 break;
             }
         }
