@@ -115,7 +115,7 @@ impl Driver {
         let maintenance = move || (operator.cluster.out_of_service(), operator.absences.track());
         Effect::watch(maintenance, move |_, _, _| self.record(), false);
 
-        let unlisted = operator.select(|status| status.unlisted_ids.clone());
+        let unlisted = operator.select(|status| status.unlisted_ids.clone().unwrap_or_default());
         Effect::new(move |_| {
             let ids = unlisted.read().iter().map(|id| id.as_str().into()).collect();
             untrack(|| operator.api.client().members_unlisted(ids));

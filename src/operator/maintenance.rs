@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use leptos::prelude::*;
-use monitor::{Consensus, Status};
+use monitor::Status;
 use status_record::{Incident, Kind};
 
 use super::Operator;
@@ -72,11 +72,14 @@ impl Operator {
             Some(Incident { announced, reason: absence.reason(), by: absence.by, ..incident })
         };
 
-        // Until the reports have arrived, a node without an id may be taken for a member that the list lacks.
-        let awaits_reports = self.status().network.consensus == Consensus::Pending;
+        // Until the reports have named the members that the list lacks, a node without an id may be taken for one of them.
+        let unlisted = self.status().unlisted_ids.clone();
         let is_guess = |index: usize| {
             let is_nameless = self.reported_id(index).is_none() && self.api.client().announces_maintenance(index);
-            awaits_reports && is_nameless && self.maintenance_of(index).is_none()
+            let may_be_unlisted = unlisted
+                .as_ref()
+                .is_none_or(|ids| self.absence_of(index).is_some_and(|one| ids.contains(&one.node_id)));
+            may_be_unlisted && is_nameless && self.maintenance_of(index).is_none()
         };
         self.cluster.out_of_service().into_iter().filter(|index| !is_guess(*index)).filter_map(maintenance).collect()
     }

@@ -349,6 +349,8 @@ impl Monitor {
             .leader()
             .map(|leader| Leader { leads: leader.leads && !is_stopped && !is_down(leader.node), ..leader });
 
+        let unlisted_ids = diagnosis.unlisted_members.ids().or_else(|| self.status.unlisted_ids.clone());
+
         let mut status = Status {
             total: nodes.len() - repeated.saturating_sub(unlisted_down),
             nodes,
@@ -371,7 +373,7 @@ impl Monitor {
             pace,
             size: diagnosis.size,
             unlisted_members: diagnosis.unlisted_members.members(),
-            unlisted_ids: diagnosis.unlisted_members.ids().unwrap_or_else(|| self.status.unlisted_ids.clone()),
+            unlisted_ids: unlisted_ids.or(is_complete.then(Vec::new)),
             unlisted: diagnosis.unlisted,
             failing_links: diagnosis.failing_links.clone(),
             undecided: undecided(self.tracks.between_nodes()),

@@ -23,7 +23,7 @@ pub fn is_marked(headers: &HeaderMap) -> bool {
 
 /// Returns for each node whether it is in maintenance, according to either source. `status` is that of the last review.
 pub fn of(nodes: &[Node], healths: &[Health], status: &Status) -> Vec<bool> {
-    let unlisted = status.is_checked().then_some(&status.unlisted_ids[..]);
+    let unlisted = status.is_checked().then(|| status.unlisted_ids.as_deref().unwrap_or_default());
     nodes.iter().zip(in_cluster(healths, unlisted)).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
 }
 
