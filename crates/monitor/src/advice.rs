@@ -193,8 +193,8 @@ impl Status {
             _ if status.is_silent() => {
                 // A silent node may still vote.
                 let has_nothing_to_lose = majority.is_known_lost && self.problem(Key::Unstable(node)).is_none();
-                let is_harmless =
-                    has_nothing_to_lose || status.is_surely_missed || (majority.is_dependable && status.is_member);
+                let is_spare = majority.is_dependable && status.is_member && !status.is_followed;
+                let is_harmless = has_nothing_to_lose || status.is_surely_missed || is_spare;
                 if is_harmless && !majority.may_be_elsewhere { Remedy::Restart } else { Remedy::Unknown }
             }
             _ => Remedy::Start,

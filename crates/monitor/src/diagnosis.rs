@@ -140,6 +140,11 @@ impl<'a> Diagnosis<'a> {
         self.nodes[tester].tests().iter().any(|test| test.is_own && test.peer == node)
     }
 
+    /// Returns whether a node that answers says that it hears this one lead.
+    pub fn is_followed(&self, node: usize) -> bool {
+        self.followed_at.contains_key(&node)
+    }
+
     pub fn is_tested_by_peers(&self, node: usize) -> bool {
         self.by_peers[node].is_some()
     }
@@ -208,7 +213,7 @@ impl<'a> Diagnosis<'a> {
 
         // The followers of a leader that has died elect another. Otherwise it is behind a firewall, which has another remedy.
         let seems_down = matches!(problem.fault, Fault::Down(_));
-        if seems_down && (self.followed_at.contains_key(&node) || self.is_running(node)) {
+        if seems_down && (self.is_followed(node) || self.is_running(node)) {
             return HEARSAY_ARRIVES_WITHIN;
         }
         // Another gateway may be about to turn out to reach it. A refusal has a harmless remedy.
@@ -295,7 +300,7 @@ impl<'a> Diagnosis<'a> {
     /// a partition, and sees no majority from which it could be cut off.
     pub fn runs_apart(&self, node: usize, now: Timestamp) -> bool {
         let is_missed_by_majority =
-            self.by_peers[node] == Some(false) && self.quorum_seen.is_some() && !self.followed_at.contains_key(&node);
+            self.by_peers[node] == Some(false) && self.quorum_seen.is_some() && !self.is_followed(node);
         is_missed_by_majority && self.nodes[node].is_missed_only_here(now)
     }
 

@@ -510,6 +510,7 @@ impl Monitor {
             failure: evidence.failure(),
             is_named_by_peers: diagnosis.is_tested_by_peers(node),
             is_surely_missed: diagnosis.is_surely_missed(node),
+            is_followed: diagnosis.is_followed(node),
             is_member: diagnosis.is_member(node),
             runs: diagnosis.is_running(node) || tracks.is_unreachable(),
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),

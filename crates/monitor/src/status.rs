@@ -94,6 +94,8 @@ pub struct NodeStatus {
     pub(crate) is_named_by_peers: bool,
     /// Its peers do not reach it either, so a restart takes nothing from them.
     pub(crate) is_surely_missed: bool,
+    /// Others still follow it, so a restart would cost them their leader.
+    pub(crate) is_followed: bool,
     pub(crate) is_member: bool,
     /// It answers the observer or its peers.
     pub(crate) runs: bool,

@@ -636,6 +636,7 @@ fn a_silent_leader_is_to_be_stopped_only_if_a_node_that_hears_it_cannot_reach_it
                 observer.nodes[node].health.commit_index = Some(observer.now.as_millis());
             }
             observer.pass(1);
+            assert!(!observer.remedies().contains(&(Remedy::Restart, vec![0])));
         }
 
         assert_eq!(observer.status().bookings, bookings);
