@@ -183,6 +183,7 @@ impl Monitor {
             _ if self.proof(&diagnosis).is_some() => Finding::Absent,
             Finding::Certain(_) if self.awaits_proof(&diagnosis) => Finding::Unknown,
             Finding::Present(_) | Finding::Certain(_) if self.is_still_booking() => Finding::Unknown,
+            Finding::Unknown if self.agrees_with_recorded_stop(&diagnosis) => Finding::Certain(Fault::Stopped),
             finding => finding,
         };
         if stop != Finding::Absent || !self.lookout.is_first_look() || self.tracks.stopped.is_found() {
@@ -252,6 +253,13 @@ impl Monitor {
             return self.has_lost_node_within(RECORD_ARRIVES_WITHIN);
         }
         experience.succeeded_at.is_some_and(|at| self.lookout.now.since(at) < NEXT_BOOKING_WITHIN)
+    }
+
+    /// Returns whether the gateways have a stop, and this observer has met with nothing but failures. Its requests to silent nodes
+    /// may wait for each other, so that it would need long to find that by itself.
+    fn agrees_with_recorded_stop(&self, diagnosis: &Diagnosis<'_>) -> bool {
+        let has_failed = |node: &Evidence| matches!(node.contact(), Contact::Doubtful | Contact::Lost);
+        self.tracks.is_recorded(Key::Stopped) && !diagnosis.any_answers && self.evidence.iter().any(has_failed)
     }
 
     /// Returns whether bookings have succeeded here until this moment, in spite of all that is wrong. A node that has returned takes

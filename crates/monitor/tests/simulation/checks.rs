@@ -7,7 +7,7 @@ use monitor::{
 };
 use serde_json::json;
 
-use crate::page::SECOND;
+use crate::page::{SECOND, recorded};
 
 /// How a node answers.
 #[derive(Clone)]
@@ -685,6 +685,19 @@ fn nodes_of_other_clusters_do_not_hide_a_stop_if_none_of_them_has_a_majority() {
 
     assert!(!observer.status().can_serve);
     assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![]), (Remedy::CorrectList, vec![0, 1, 2])]);
+}
+
+/// Regression test: a page that opened on frozen nodes said "Checking the nodes" for 20 s, above "Bookings stopped" in its list.
+#[test]
+fn a_page_whose_first_check_has_failed_believes_a_stop_that_the_gateways_have_on_record() {
+    for (on_record, bookings) in [(&[Key::Stopped][..], Bookings::No), (&[], Bookings::Unknown)] {
+        let (mut monitor, mut facts) = (Monitor::new(3, Timestamp::ZERO), NodeFacts::default());
+        let now = Timestamp::from_millis(3_000);
+        facts.record_check(Err(FailureReason::TimedOut), Timestamp::ZERO, now);
+        monitor.handle([Observation::Node(0, facts), Observation::Recorded(Some(recorded(on_record)))], now);
+
+        assert_eq!(monitor.status().bookings, bookings);
+    }
 }
 
 #[test]
