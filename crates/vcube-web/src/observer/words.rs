@@ -7,6 +7,7 @@ use monitor::{Advice, Contact, Failing, Fault, Key, NodeStatus, Problem, Remedy,
 use crate::node::{HEALTH_PATH, Node};
 
 const UP: &str = "is up";
+const DOWN: &str = "is down";
 const UNREACHABLE: &str = "is reached by its peers, but not from here";
 const NO_QUORUM: &str = "has no quorum";
 
@@ -99,11 +100,13 @@ fn condition(node: &NodeStatus) -> String {
     match node.contact {
         _ if node.is_missed_only_here => "is reached by another gateway, but not from here".into(),
         Contact::Lost if node.is_check_forbidden() && !node.is_gone() => "cannot be checked".into(),
+        // What else was wrong with it takes some seconds to end.
+        Contact::Lost if node.is_gone() && faults.first() == Some(&DOWN) => DOWN.into(),
         _ if !faults.is_empty() => faults.join(", and "),
         Contact::Unchecked => "has not been checked".into(),
         // The absence of a node in maintenance is no problem.
         Contact::Lost if !node.is_gone() => UNREACHABLE.into(),
-        Contact::Lost | Contact::Doubtful => "is down".into(),
+        Contact::Lost | Contact::Doubtful => DOWN.into(),
         _ if node.lacks_majority => NO_QUORUM.into(),
         _ => UP.into(),
     }
@@ -111,7 +114,7 @@ fn condition(node: &NodeStatus) -> String {
 
 fn of_node(fault: Fault) -> Option<&'static str> {
     Some(match fault {
-        Fault::Down(_) => "is down",
+        Fault::Down(_) => DOWN,
         Fault::Unreachable { .. } => UNREACHABLE,
         Fault::UnreachableLeader => "still leads, but cannot be reached",
         Fault::CutOff => NO_QUORUM,
