@@ -1,15 +1,14 @@
 //! What the evidence of all nodes shows at one moment. Nothing here remembers anything.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use failover::{Duration, FailureReason, Timestamp, sort};
 
 use crate::evidence::{Claim, Evidence};
 use crate::observation::is_forbidden;
-use crate::peers::by_peers;
+use crate::peers::Peers;
 use crate::policy::{
-    CONFIRMED_AFTER, DISPUTED_FOR, ELECTS_WITHIN, HEARSAY_ARRIVES_WITHIN, NEWS_TAKES, SAME_ROUND, SLOW_FACTOR,
-    SLOW_FROM, TEST_TAKES,
+    CONFIRMED_AFTER, DISPUTED_FOR, HEARSAY_ARRIVES_WITHIN, NEWS_TAKES, SAME_ROUND, SLOW_FACTOR, SLOW_FROM, TEST_TAKES,
 };
 use crate::problem::Finding;
 use crate::relapses::Relapses;
@@ -19,9 +18,7 @@ use crate::{Contact, Failing, Fault, Key, Leader, Problem};
 
 pub struct Diagnosis<'a> {
     nodes: &'a [Evidence],
-    claims: Vec<Claim>,
-    /// Whether its peers reach each node that does not answer; `None` until they have tested it.
-    by_peers: Vec<Option<bool>>,
+    pub peers: Peers<'a>,
     /// Whether each address stands for a node of this cluster. Of several addresses of one node, one does.
     members: Vec<bool>,
     fastest: Duration,
@@ -33,8 +30,6 @@ pub struct Diagnosis<'a> {
     may_be_disconnected: bool,
     /// When a node that answers last said that it follows a working leader.
     quorum_seen: Option<Timestamp>,
-    /// For each leader: when a node that answers last said that it hears it.
-    followed_at: BTreeMap<usize, Timestamp>,
     /// The pairs of running nodes of which the first has failed to reach the second.
     pub failing_tests: BTreeSet<(usize, usize)>,
     /// The links between these, each with its lower position first.
@@ -56,14 +51,11 @@ impl<'a> Diagnosis<'a> {
             || (0..nodes.len()).filter(|node| members[*node]).filter_map(|node| Some((node, nodes[node].report()?)));
         let unlisted_members = Unlisted::new(of_members(), listed);
         let unlisted = of_members().map(|(_, report)| report.unlisted()).min().unwrap_or(0);
-        let claims = claims(nodes);
         let any_answers = nodes.iter().any(Evidence::is_witness);
 
         let mut diagnosis = Self {
             nodes,
-            followed_at: followed_at(nodes, &claims),
-            claims,
-            by_peers: by_peers(nodes),
+            peers: Peers::new(nodes),
             members,
             fastest: nodes.iter().filter_map(Evidence::latency).min().unwrap_or_default(),
             heard_at: nodes.iter().filter_map(Evidence::heard_at).max().unwrap_or_default(),
@@ -78,15 +70,9 @@ impl<'a> Diagnosis<'a> {
             unlisted,
             unlisted_members,
         };
-        // Its heartbeats show that a leader runs, and its followers may well reach it.
-        for node in 0..nodes.len() {
-            if diagnosis.leads_unreachably(node) && diagnosis.is_missed_over_cut_links(node) {
-                diagnosis.by_peers[node] = Some(true);
-            }
-        }
 
         let in_quorum = diagnosis.witnesses().filter(|node| diagnosis.is_in_quorum(*node) == Some(true));
-        let quorum_seen = in_quorum.map(|node| diagnosis.claims[node].at).max();
+        let quorum_seen = in_quorum.map(|node| diagnosis.peers.claims[node].at).max();
         diagnosis.quorum_seen = quorum_seen;
         diagnosis.failing_tests = diagnosis.find_failing_tests();
         diagnosis.failing_links =
@@ -105,7 +91,7 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns the members that answer and call themselves the leader, each with its claim.
     pub fn claimants(&self) -> impl Iterator<Item = (usize, Claim)> {
-        let claims = self.witnesses().filter(|node| self.members[*node]).map(|node| (node, self.claims[node]));
+        let claims = self.witnesses().filter(|node| self.members[*node]).map(|node| (node, self.peers.claims[node]));
         // A node without a majority leads nobody, whatever it claims.
         claims.filter(|(node, claim)| claim.leader == Some(*node) && claim.quorum != Some(false))
     }
@@ -121,7 +107,7 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns whether the node is known to run, by its own answers or those of its peers.
     pub fn is_running(&self, node: usize) -> bool {
-        self.nodes[node].contact().answers() || self.by_peers[node] == Some(true)
+        self.nodes[node].contact().answers() || self.peers.reached[node] == Some(true)
     }
 
     /// Returns whether the node counts as running only because its silence has not lasted long enough yet. That is measured
@@ -131,32 +117,8 @@ impl<'a> Diagnosis<'a> {
         evidence.contact().answers() && evidence.heard_at().is_none_or(|at| self.heard_at.since(at) > SAME_ROUND)
     }
 
-    /// Returns whether several peers have failed to reach the node themselves. One alone may be cut off from it.
-    pub fn is_surely_missed(&self, node: usize) -> bool {
-        self.by_peers[node] == Some(false) && self.missed_by(node).filter(|peer| self.tests(*peer, node)).count() > 1
-    }
-
-    fn tests(&self, tester: usize, node: usize) -> bool {
-        self.nodes[tester].tests().iter().any(|test| test.is_own && test.peer == node)
-    }
-
-    /// Returns whether a node that answers says that it hears this one lead.
-    pub fn is_followed(&self, node: usize) -> bool {
-        self.followed_at.contains_key(&node)
-    }
-
-    pub fn is_tested_by_peers(&self, node: usize) -> bool {
-        self.by_peers[node].is_some()
-    }
-
-    /// Returns whether a peer has heard from another that the node runs, however old that news is.
-    fn is_reached_by_hearsay(&self, node: usize) -> bool {
-        let mut tests = self.nodes.iter().flat_map(Evidence::tests);
-        tests.any(|test| test.peer == node && !test.is_own && test.passed == Some(true))
-    }
-
     pub fn reports_quorum(&self) -> bool {
-        self.claims.iter().any(|claim| claim.quorum.is_some())
+        self.peers.claims.iter().any(|claim| claim.quorum.is_some())
     }
 
     /// Returns whether no node is heard, while a firewall, a limiter or a failing health check may let bookings through.
@@ -170,38 +132,21 @@ impl<'a> Diagnosis<'a> {
     /// Returns whether a node follows a leader that has a majority. The leader's own word counts for more, because a
     /// follower only knows that it receives heartbeats.
     pub fn is_in_quorum(&self, node: usize) -> Option<bool> {
-        let claim = self.claims[node];
+        let claim = self.peers.claims[node];
         match claim.leader.filter(|leader| *leader < self.nodes.len()) {
             _ if claim.quorum != Some(true) => claim.quorum,
-            Some(leader) if self.leads_unreachably(leader) => Some(false),
+            Some(leader) if self.peers.leads_unreachably(leader) => Some(false),
             Some(leader) if !self.is_running(leader) => None,
             None if self.nodes[node].report().is_some_and(|report| report.misses_unlisted_leader) => None,
-            Some(leader) if self.nodes[leader].is_witness() => self.claims[leader].quorum.or(claim.quorum),
+            Some(leader) if self.nodes[leader].is_witness() => self.peers.claims[leader].quorum.or(claim.quorum),
             _ => claim.quorum,
         }
     }
 
     /// Returns whether a node or its leader says that they have no majority, so that nothing has to be inferred.
     pub fn denies_quorum(&self, node: usize) -> bool {
-        let word = if self.has_hidden_leader(node) { self.claims[node].quorum } else { self.is_in_quorum(node) };
+        let word = if self.has_hidden_leader(node) { self.peers.claims[node].quorum } else { self.is_in_quorum(node) };
         word == Some(false)
-    }
-
-    /// Returns whether nobody reaches a node, while its followers have gone on hearing it for longer than an election takes.
-    fn leads_unreachably(&self, node: usize) -> bool {
-        let evidence = &self.nodes[node];
-        if evidence.contact() != Contact::Lost || self.by_peers[node] != Some(false) {
-            return false;
-        }
-
-        self.followed_at.get(&node).copied() >= Some(evidence.contact_since() + ELECTS_WITHIN)
-    }
-
-    /// Returns whether the peers that have failed to reach a leader do not hear it either. They have merely lost their own links.
-    fn is_missed_over_cut_links(&self, leader: usize) -> bool {
-        let follows = |peer: usize| self.claims[peer].leader == Some(leader) && self.claims[peer].quorum == Some(true);
-        let testers = || self.missed_by(leader).filter(|peer| self.tests(*peer, leader));
-        testers().next().is_some() && !testers().any(follows)
     }
 
     /// Returns how long a problem has to last before it is recorded and alerted, by how much is yet to be heard about it.
@@ -213,7 +158,7 @@ impl<'a> Diagnosis<'a> {
 
         // The followers of a leader that has died elect another. Otherwise it is behind a firewall, which has another remedy.
         let seems_down = matches!(problem.fault, Fault::Down(_));
-        if seems_down && (self.is_followed(node) || self.is_running(node)) {
+        if seems_down && (self.peers.is_followed(node) || self.is_running(node)) {
             return HEARSAY_ARRIVES_WITHIN;
         }
         // Another gateway may be about to turn out to reach it. A refusal has a harmless remedy.
@@ -221,22 +166,25 @@ impl<'a> Diagnosis<'a> {
         if seems_down && evidence.missed_only_here_since().is_some() && !evidence.is_refused() {
             return NEWS_TAKES;
         }
-        if !self.has_reports || self.is_tested_by_peers(node) {
+        if !self.has_reports || self.peers.reached[node].is_some() {
             return CONFIRMED_AFTER;
         }
 
-        if self.is_reached_by_hearsay(node) { HEARSAY_ARRIVES_WITHIN } else { DISPUTED_FOR }
+        if self.peers.is_reached_by_hearsay(node) { HEARSAY_ARRIVES_WITHIN } else { DISPUTED_FOR }
     }
 
     /// Returns whether the leader that a node names cannot be asked if it has a majority.
     pub fn has_hidden_leader(&self, node: usize) -> bool {
-        self.claims[node].leader.and_then(|leader| self.nodes.get(leader)).is_some_and(|leader| !leader.is_witness())
+        self.peers.claims[node]
+            .leader
+            .and_then(|leader| self.nodes.get(leader))
+            .is_some_and(|leader| !leader.is_witness())
     }
 
     /// Returns the leader of the newest term.
     pub fn leader(&self) -> Option<Leader> {
         let named = (0..self.nodes.len()).filter(|node| self.members[*node]).filter_map(|witness| {
-            let claim = self.claims[witness];
+            let claim = self.peers.claims[witness];
             let node = claim.leader.filter(|leader| *leader < self.nodes.len())?;
             let is_followed = self.nodes[witness].is_witness() && self.is_in_quorum(witness) != Some(false);
             Some((claim.term, is_followed && self.is_running(node), node))
@@ -256,8 +204,8 @@ impl<'a> Diagnosis<'a> {
                 let by_gateway = evidence.is_watched() && matches!(failure, Some(FailureReason::Status(502 | 504)));
                 Finding::Present(Fault::Unreachable { by_gateway })
             }
-            Contact::Lost if self.leads_unreachably(node) => Finding::Present(Fault::UnreachableLeader),
-            Contact::Lost if is_forbidden(evidence.failure()) && self.by_peers[node] != Some(false) => {
+            Contact::Lost if self.peers.leads_unreachably(node) => Finding::Present(Fault::UnreachableLeader),
+            Contact::Lost if is_forbidden(evidence.failure()) && self.peers.reached[node] != Some(false) => {
                 Finding::Present(Fault::Unreachable { by_gateway: false })
             }
             // Its peers are in a majority, and will tell whether it has died this time.
@@ -286,7 +234,7 @@ impl<'a> Diagnosis<'a> {
 
     pub fn isolation(&self, node: usize) -> Finding {
         match self.is_in_quorum(node) {
-            Some(false) if self.quorum_seen.is_some_and(|at| at + SAME_ROUND >= self.claims[node].at) => {
+            Some(false) if self.quorum_seen.is_some_and(|at| at + SAME_ROUND >= self.peers.claims[node].at) => {
                 Finding::Present(Fault::CutOff)
             }
             // Without any majority, there is none to be cut off from.
@@ -300,19 +248,19 @@ impl<'a> Diagnosis<'a> {
     /// a partition, and sees no majority from which it could be cut off.
     pub fn runs_apart(&self, node: usize, now: Timestamp) -> bool {
         let is_missed_by_majority =
-            self.by_peers[node] == Some(false) && self.quorum_seen.is_some() && !self.is_followed(node);
+            self.peers.reached[node] == Some(false) && self.quorum_seen.is_some() && !self.peers.is_followed(node);
         is_missed_by_majority && self.nodes[node].is_missed_only_here(now)
     }
 
     /// Returns whether the majority goes on without a node that claims to be part of it. Its word may come from a proxy's cache.
     fn is_left_behind(&self, node: usize) -> bool {
-        if !self.failing_tests.iter().any(|(_, tested)| *tested == node) || self.by_peers[node] != Some(false) {
+        if !self.failing_tests.iter().any(|(_, tested)| *tested == node) || self.peers.reached[node] != Some(false) {
             return false;
         }
         let Some(leader) = self.leader().filter(|leader| leader.leads && leader.node != node) else { return false };
 
         // A node that has just frozen has no recent word.
-        let claim = self.claims[node];
+        let claim = self.peers.claims[node];
         let is_recent = self.quorum_seen.is_some_and(|at| claim.at + SAME_ROUND >= at);
         is_recent && (claim.term < leader.term || self.failing_tests.contains(&(leader.node, node)))
     }
@@ -408,23 +356,6 @@ impl<'a> Diagnosis<'a> {
         (is_silent(one) && !self.reaches(other, one)) || (is_silent(other) && !self.reaches(one, other))
     }
 
-    /// Returns the only peer that tests the node, if others merely repeat its word. In VCube, not everybody tests everybody.
-    pub fn sole_tester(&self, node: usize) -> Option<usize> {
-        if self.by_peers[node] != Some(false) {
-            return None;
-        }
-
-        let (testers, others): (Vec<_>, Vec<_>) = self.missed_by(node).partition(|peer| self.tests(*peer, node));
-        if testers.len() == 1 && !others.is_empty() { Some(testers[0]) } else { None }
-    }
-
-    /// Returns the peers that report the node as faulty.
-    pub fn missed_by(&self, node: usize) -> impl Iterator<Item = usize> {
-        self.witnesses().filter(move |peer| {
-            self.nodes[*peer].tests().iter().any(|test| test.peer == node && test.passed == Some(false))
-        })
-    }
-
     /// Returns whether a majority of the nodes runs, whatever the state of their links.
     pub fn has_majority(&self) -> bool {
         self.running() >= majority(self.size)
@@ -444,14 +375,15 @@ impl<'a> Diagnosis<'a> {
 
     /// Returns whether bookings have stopped. `serves` says whether a node that answers serves calls.
     pub fn stop(&self, serves: impl Fn(usize) -> bool) -> Finding {
-        let may_lead = |node: usize| self.nodes[node].contact().answers() && self.claims[node].quorum != Some(false);
+        let may_lead =
+            |node: usize| self.nodes[node].contact().answers() && self.peers.claims[node].quorum != Some(false);
         if self.is_outsider() && (0..self.nodes.len()).any(may_lead) {
             return Finding::Absent;
         }
 
         let members = || (0..self.nodes.len()).filter(|node| self.members[*node]);
         let has_majority = self.has_majority();
-        let is_silent_about_quorum = |node: usize| self.claims[node].quorum.is_none();
+        let is_silent_about_quorum = |node: usize| self.peers.claims[node].quorum.is_none();
         let entrances = || self.witnesses().filter(|node| serves(*node));
 
         if has_majority && entrances().any(|node| is_silent_about_quorum(node) || self.is_in_quorum(node) == Some(true))
@@ -470,29 +402,6 @@ impl<'a> Diagnosis<'a> {
         // With a majority that runs, this may be an election.
         if has_majority { Finding::Present(Fault::Stopped) } else { Finding::Certain(Fault::Stopped) }
     }
-}
-
-/// A follower's health check does not name its leader, but a term has only one.
-fn claims(nodes: &[Evidence]) -> Vec<Claim> {
-    let mut claims: Vec<Claim> = nodes.iter().enumerate().map(|(index, node)| node.claim(index)).collect();
-    let of_witnesses = claims.iter().zip(nodes).filter(|(_, node)| node.is_witness());
-    if let Some((term, leader)) = of_witnesses.filter_map(|(claim, _)| claim.term.zip(claim.leader)).max() {
-        for claim in claims.iter_mut().filter(|claim| claim.term == Some(term)) {
-            claim.leader.get_or_insert(leader);
-        }
-    }
-    claims
-}
-
-fn followed_at(nodes: &[Evidence], claims: &[Claim]) -> BTreeMap<usize, Timestamp> {
-    let mut latest = BTreeMap::new();
-    for (node, claim) in nodes.iter().zip(claims) {
-        if let Some(leader) = claim.leader.filter(|_| node.is_witness() && claim.quorum == Some(true)) {
-            let at = latest.entry(leader).or_insert(claim.at);
-            *at = claim.at.max(*at);
-        }
-    }
-    latest
 }
 
 fn members(nodes: &[Evidence]) -> Vec<bool> {

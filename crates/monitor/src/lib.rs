@@ -12,7 +12,7 @@
 //! | `report` | what a node's report says |
 //! | `identity` | which node it means |
 //! | `evidence` | how one node answers, what it says, and whether that is still valid |
-//! | `peers` | whether the others reach a node that does not speak for itself |
+//! | `peers` | whom the nodes follow, and whether they reach one that does not speak for itself |
 //! | `replication` | whether a node keeps up with the log |
 //! | `diagnosis` | which problems the evidence shows, and whether bookings are possible |
 //! | `network` | who reaches whom at this moment: cuts, partitions, and whether the nodes agree |

@@ -6,7 +6,7 @@ use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
 use crate::leadership::Reign;
 use crate::lookout::Lookout;
-use crate::peers::{by_peers, missed_by_peers};
+use crate::peers::{by_tests, miss_anonymous_nodes};
 use crate::policy::{
     BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN,
     LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, PROGRESS_COUNTS_FOR, RECORD_ARRIVES_WITHIN, STABLE_AFTER,
@@ -136,8 +136,8 @@ impl Monitor {
 
     /// Brings the evidence of each node up to date, with what the gateways and the other nodes add to it.
     fn review_evidence(&mut self, now: Timestamp) {
-        let reached = by_peers(&self.evidence);
-        let missed = missed_by_peers(&self.evidence, &reached);
+        let reached = by_tests(&self.evidence);
+        let missed = miss_anonymous_nodes(&self.evidence, &reached);
         for (node, is_reached) in reached.into_iter().enumerate() {
             self.evidence[node].review_peers(missed[node]);
             self.evidence[node].review_contact(self.tracks.on_record(node), now);
@@ -514,11 +514,11 @@ impl Monitor {
             is_missed_only_here: evidence.is_missed_only_here(self.lookout.now),
             was_missed_only_here: evidence.was_missed_only_here(self.lookout.now),
             needs_check: contact == Contact::Unchecked || (evidence.is_witness() && has_open_question),
-            sole_tester: diagnosis.sole_tester(node),
+            sole_tester: diagnosis.peers.sole_tester(node),
             failure: evidence.failure(),
-            is_named_by_peers: diagnosis.is_tested_by_peers(node),
-            is_surely_missed: diagnosis.is_surely_missed(node),
-            is_followed: diagnosis.is_followed(node),
+            is_named_by_peers: diagnosis.peers.reached[node].is_some(),
+            is_surely_missed: diagnosis.peers.is_surely_missed(node),
+            is_followed: diagnosis.peers.is_followed(node),
             is_member: diagnosis.is_member(node),
             runs: diagnosis.is_running(node) || tracks.is_unreachable(),
             votes: self.votes(node, diagnosis) || (diagnosis.is_member(node) && tracks.is_unreachable()),

@@ -167,7 +167,7 @@ impl Tracks {
 
     /// Returns whether a peer calls the node faulty. A test over a link that is known to be cut says nothing about it.
     fn is_missed(&self, node: usize, diagnosis: &Diagnosis<'_>) -> bool {
-        let mut links = diagnosis.missed_by(node).map(|peer| (node.min(peer), node.max(peer)));
+        let mut links = diagnosis.peers.missed_by(node).map(|peer| (node.min(peer), node.max(peer)));
         links.any(|link| !self.is_cut(link) && !self.is_recorded(Key::Link(link.0, link.1)))
     }
 
