@@ -121,14 +121,6 @@ impl<'a> Diagnosis<'a> {
         self.peers.claims.iter().any(|claim| claim.quorum.is_some())
     }
 
-    /// Returns whether no node is heard, while a firewall, a limiter or a failing health check may let bookings through.
-    pub fn may_only_fail_checks(&self) -> bool {
-        // Where nodes report their majority, a 503 is rather that of a proxy in front of a dead one.
-        let has_erred = |node: &Evidence| matches!(node.failure(), Some(FailureReason::Status(500 | 503)));
-        let may_serve = |node: &Evidence| node.is_check_turned_away() || (has_erred(node) && !self.reports_quorum());
-        !self.any_answers && self.nodes.iter().any(may_serve)
-    }
-
     /// Returns whether a node follows a leader that has a majority. The leader's own word counts for more, because a
     /// follower only knows that it receives heartbeats.
     pub fn is_in_quorum(&self, node: usize) -> Option<bool> {
@@ -141,12 +133,6 @@ impl<'a> Diagnosis<'a> {
             Some(leader) if self.nodes[leader].is_witness() => self.peers.claims[leader].quorum.or(claim.quorum),
             _ => claim.quorum,
         }
-    }
-
-    /// Returns whether a node or its leader says that they have no majority, so that nothing has to be inferred.
-    pub fn denies_quorum(&self, node: usize) -> bool {
-        let word = if self.has_hidden_leader(node) { self.peers.claims[node].quorum } else { self.is_in_quorum(node) };
-        word == Some(false)
     }
 
     /// Returns how long a problem has to last before it is recorded and alerted, by how much is yet to be heard about it.
@@ -366,41 +352,16 @@ impl<'a> Diagnosis<'a> {
         (0..self.nodes.len()).filter(|node| self.members[*node] && self.is_running(*node)).count() + self.unlisted
     }
 
+    /// Returns when a node was last lost, of those that still are.
+    pub fn lost_node_at(&self) -> Option<Timestamp> {
+        self.nodes.iter().filter(|node| node.contact() == Contact::Lost).map(Evidence::contact_since).max()
+    }
+
     /// Returns whether only another cluster answers, at most of the addresses. It may have replaced the one that the observer knew,
     /// and take everybody else's bookings.
     pub fn is_outsider(&self) -> bool {
         let answering = self.nodes.iter().filter(|node| node.contact().answers()).count();
         !self.any_answers && answering >= majority(self.nodes.len())
-    }
-
-    /// Returns whether bookings have stopped. `serves` says whether a node that answers serves calls.
-    pub fn stop(&self, serves: impl Fn(usize) -> bool) -> Finding {
-        let may_lead =
-            |node: usize| self.nodes[node].contact().answers() && self.peers.claims[node].quorum != Some(false);
-        if self.is_outsider() && (0..self.nodes.len()).any(may_lead) {
-            return Finding::Absent;
-        }
-
-        let members = || (0..self.nodes.len()).filter(|node| self.members[*node]);
-        let has_majority = self.has_majority();
-        let is_silent_about_quorum = |node: usize| self.peers.claims[node].quorum.is_none();
-        let entrances = || self.witnesses().filter(|node| serves(*node));
-
-        if has_majority && entrances().any(|node| is_silent_about_quorum(node) || self.is_in_quorum(node) == Some(true))
-        {
-            let is_served = entrances()
-                .any(|node| self.is_in_quorum(node) != Some(false) && self.nodes[node].fails_calls() == Some(false));
-            return if is_served { Finding::Absent } else { Finding::Unknown };
-        }
-
-        let is_undecided = |node: usize| matches!(self.nodes[node].contact(), Contact::Unchecked | Contact::Doubtful);
-        let may_work = entrances().any(|node| !is_silent_about_quorum(node) && self.is_in_quorum(node) != Some(false));
-        if may_work || self.nodes.is_empty() || members().any(is_undecided) {
-            return Finding::Unknown;
-        }
-
-        // With a majority that runs, this may be an election.
-        if has_majority { Finding::Present(Fault::Stopped) } else { Finding::Certain(Fault::Stopped) }
     }
 }
 

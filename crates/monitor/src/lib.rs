@@ -14,7 +14,8 @@
 //! | `evidence` | how one node answers, what it says, and whether that is still valid |
 //! | `peers` | whom the nodes follow, and whether they reach one that does not speak for itself |
 //! | `replication` | whether a node keeps up with the log |
-//! | `diagnosis` | which problems the evidence shows, and whether bookings are possible |
+//! | `diagnosis` | which problems of nodes and links the evidence shows |
+//! | `stop` | whether bookings have stopped |
 //! | `network` | who reaches whom at this moment: cuts, partitions, and whether the nodes agree |
 //! | `leadership` | whether two nodes claim to lead, and which one could take over |
 //! | `unlisted` | what is known about members that are not in the list |
@@ -51,6 +52,7 @@ mod replication;
 mod report;
 mod schedule;
 mod status;
+mod stop;
 mod streak;
 mod suspect;
 mod tracks;

@@ -1,6 +1,6 @@
 //! The state machine: it collects the evidence, follows every possible problem, and writes the status.
 
-use failover::{Duration, Maintenance, Timestamp, sort};
+use failover::{Maintenance, Timestamp, sort};
 
 use crate::diagnosis::Diagnosis;
 use crate::evidence::Evidence;
@@ -8,13 +8,14 @@ use crate::leadership::Reign;
 use crate::lookout::Lookout;
 use crate::peers::{by_tests, miss_anonymous_nodes};
 use crate::policy::{
-    BOOKING_COUNTS_FOR, BOOKING_TAKES, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN,
-    LOSS_SHOWS_WITHIN, NEXT_BOOKING_WITHIN, PROGRESS_COUNTS_FOR, RECORD_ARRIVES_WITHIN, STABLE_AFTER,
+    BOOKING_COUNTS_FOR, CONFIRMED_AFTER, ELECTS_WITHIN, FAILING_FOR, FAILURES_SHOW_WITHIN, LOSS_SHOWS_WITHIN,
+    PROGRESS_COUNTS_FOR, STABLE_AFTER,
 };
 use crate::problem::{Finding, Track};
 use crate::relapses::Relapses;
 use crate::replication::Replication;
 use crate::status::majority;
+use crate::stop::Stop;
 use crate::tracks::{NodeTracks, Tracks};
 use crate::{
     Bookings, Contact, Failures, Fault, Key, Leader, Network, NodeStatus, Observation, Pace, PeerReport, Sight, Status,
@@ -179,13 +180,7 @@ impl Monitor {
         self.tracks.update_links(&diagnosis, is_opening, now);
         self.tracks.unlisted_down.update(Key::UnlistedDown, diagnosis.unlisted_members.finding(), now);
 
-        let stop = match self.stop(&diagnosis) {
-            _ if self.proof(&diagnosis).is_some() => Finding::Absent,
-            Finding::Certain(_) if self.awaits_proof(&diagnosis) => Finding::Unknown,
-            Finding::Present(_) | Finding::Certain(_) if self.is_still_booking() => Finding::Unknown,
-            Finding::Unknown if self.agrees_with_recorded_stop(&diagnosis) => Finding::Certain(Fault::Stopped),
-            finding => finding,
-        };
+        let stop = self.stop(&diagnosis).finding();
         if stop != Finding::Absent || !self.lookout.is_first_look() || self.tracks.stopped.is_found() {
             self.tracks.stopped.update(Key::Stopped, stop.certain_if(self.tracks.is_recorded(Key::Stopped)), now);
         }
@@ -235,64 +230,13 @@ impl Monitor {
         self.status = self.summarise(&diagnosis, now);
     }
 
-    /// A stop follows from the checks alone, so that no client can change `/health`. What bookings show is `FailingBookings`.
-    fn stop(&self, diagnosis: &Diagnosis<'_>) -> Finding {
-        // A node that serves the page's reads may fail nothing but the requests for its report.
-        let serves_reads = |node: &Evidence| self.has_read && node.facts().is_some_and(|facts| facts.has_served_call);
-        diagnosis.stop(|node| self.tracks.nodes[node].serves_observer() || serves_reads(&self.evidence[node]))
-    }
-
-    /// Returns whether a booking may be about to disprove a stop that is inferred only from the silence of nodes.
-    fn awaits_proof(&self, diagnosis: &Diagnosis<'_>) -> bool {
-        let experience = &self.tracks.experience;
-        let is_inferred = !diagnosis.reports_quorum() || diagnosis.may_only_fail_checks();
-        if !is_inferred || experience.is_success_outdated {
-            return false;
-        }
-        if self.tracks.by_gateways.is_some() {
-            return self.has_lost_node_within(RECORD_ARRIVES_WITHIN);
-        }
-        experience.succeeded_at.is_some_and(|at| self.lookout.now.since(at) < NEXT_BOOKING_WITHIN)
-    }
-
-    /// Returns whether the gateways have a stop, and this observer has met with nothing but failures. Its requests to silent nodes
-    /// may wait for each other, so that it would need long to find that by itself.
-    fn agrees_with_recorded_stop(&self, diagnosis: &Diagnosis<'_>) -> bool {
-        let has_failed = |node: &Evidence| matches!(node.contact(), Contact::Doubtful | Contact::Lost);
-        self.tracks.is_recorded(Key::Stopped) && !diagnosis.any_answers && self.evidence.iter().any(has_failed)
-    }
-
-    /// Returns whether bookings have succeeded here until this moment, in spite of all that is wrong. A node that has returned takes
-    /// them before the check that waits for it has ended.
-    fn is_still_booking(&self) -> bool {
-        let is_telling = |at: Timestamp| self.lookout.now.since(at) < NEXT_BOOKING_WITHIN && self.follows_failures(at);
-        self.tracks.stopped.problem().is_none() && self.tracks.experience.succeeded_here_at.is_some_and(is_telling)
-    }
-
-    /// Returns whether a booking that has ended at this time was made after the last node had failed.
-    fn follows_failures(&self, booked_at: Timestamp) -> bool {
-        let losses = self.evidence.iter().filter(|node| !node.contact().answers()).map(Evidence::contact_since);
-        let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
-        booked_at > losses.chain(errors).fold(self.lookout.sighted, Timestamp::max) + BOOKING_TAKES
-    }
-
-    fn has_lost_node_within(&self, time: Duration) -> bool {
-        let mut lost = self.evidence.iter().filter(|node| node.contact() == Contact::Lost);
-        lost.any(|node| self.lookout.now.since(node.contact_since()) < time)
+    fn stop<'a>(&'a self, diagnosis: &'a Diagnosis<'a>) -> Stop<'a> {
+        Stop { diagnosis, tracks: &self.tracks, lookout: &self.lookout, has_read: self.has_read }
     }
 
     /// Returns whether attempts were lost while nobody could book, and none has succeeded since.
     fn awaits_booking(&self) -> bool {
         self.tracks.experience.lost_at.is_some_and(|at| self.lookout.now.since(at) < FAILURES_SHOW_WITHIN)
-    }
-
-    /// Returns when a booking has succeeded in spite of all that is wrong now. That outweighs what is inferred from silent or
-    /// erring nodes, but not their own word about the majority.
-    fn proof(&self, diagnosis: &Diagnosis<'_>) -> Option<Timestamp> {
-        let booked_at = self.tracks.experience.telling_success()?;
-        let may_have_majority =
-            diagnosis.may_only_fail_checks() || diagnosis.witnesses().any(|node| !diagnosis.denies_quorum(node));
-        (may_have_majority && self.follows_failures(booked_at)).then_some(booked_at)
     }
 
     fn review_logs(&mut self, now: Timestamp) -> Vec<Finding> {
@@ -338,14 +282,14 @@ impl Monitor {
         sort::by_key(&mut problems, |problem| problem.key);
 
         let is_stopped = self.tracks.stopped.problem().is_some();
-        let can_serve = match self.stop(diagnosis) {
+        let can_serve = match self.stop(diagnosis).by_checks() {
             Finding::Absent => true,
             Finding::Unknown => !is_stopped,
             Finding::Present(_) | Finding::Certain(_) => false,
         };
 
         let has_just_returned = self.lacked_majority.is_some_and(|at| now.since(at) < ELECTS_WITHIN);
-        let has_just_lost_node = self.has_lost_node_within(LOSS_SHOWS_WITHIN);
+        let has_just_lost_node = diagnosis.lost_node_at().is_some_and(|at| now.since(at) < LOSS_SHOWS_WITHIN);
         let repeated = self.evidence.iter().filter_map(|node| node.facts()?.same_as).count();
         let unlisted_down = match self.tracks.unlisted_down.problem().map(|problem| problem.fault) {
             Some(Fault::UnlistedDown { count }) => count,
@@ -370,7 +314,9 @@ impl Monitor {
             awaits_booking: self.awaits_booking(),
             has_booked: self.tracks.experience.telling_success() > Some(self.lookout.sighted),
             has_booked_since_failures: self.tracks.experience.succeeded_at > self.failed_since,
-            is_settling: bookings == Bookings::Yes && has_just_lost_node && self.proof(diagnosis).is_none(),
+            is_settling: bookings == Bookings::Yes
+                && has_just_lost_node
+                && self.stop(diagnosis).disproved_at().is_none(),
             awaits_election: is_stopped && has_just_returned && diagnosis.has_majority(),
             reports_quorum: diagnosis.reports_quorum(),
             is_outsider: diagnosis.is_outsider(),
@@ -403,7 +349,7 @@ impl Monitor {
 
         // Where the nodes can be asked, only a booking of this moment outranks their word.
         let counts_for = if diagnosis.reports_quorum() { FAILING_FOR } else { BOOKING_COUNTS_FOR };
-        if self.proof(diagnosis).is_some_and(|at| self.lookout.now.since(at) <= counts_for) {
+        if self.stop(diagnosis).disproved_at().is_some_and(|at| self.lookout.now.since(at) <= counts_for) {
             return Bookings::Yes;
         }
 

@@ -1,0 +1,134 @@
+//! Whether bookings have stopped. The checks suggest a stop, and a booking that succeeds outranks them.
+
+use failover::{FailureReason, Timestamp};
+
+use crate::diagnosis::Diagnosis;
+use crate::evidence::Evidence;
+use crate::lookout::Lookout;
+use crate::policy::{BOOKING_TAKES, NEXT_BOOKING_WITHIN, RECORD_ARRIVES_WITHIN};
+use crate::problem::Finding;
+use crate::tracks::Tracks;
+use crate::{Contact, Fault, Key};
+
+/// All that speaks for and against a stop at one moment.
+pub struct Stop<'a> {
+    pub diagnosis: &'a Diagnosis<'a>,
+    pub tracks: &'a Tracks,
+    pub lookout: &'a Lookout,
+    /// The last of a page's regular reads has succeeded.
+    pub has_read: bool,
+}
+
+impl Stop<'_> {
+    pub fn finding(&self) -> Finding {
+        match self.by_checks() {
+            _ if self.disproved_at().is_some() => Finding::Absent,
+            Finding::Unknown if self.agrees_with_record() => Finding::Certain(Fault::Stopped),
+            finding if self.awaits_next_booking(finding) => Finding::Unknown,
+            finding => finding,
+        }
+    }
+
+    /// Returns what follows from the checks alone. `/health` goes by this, so that no client can change it.
+    pub fn by_checks(&self) -> Finding {
+        let diagnosis = self.diagnosis;
+        let nodes = diagnosis.evidence();
+        let quorum = |node: usize| diagnosis.peers.claims[node].quorum;
+
+        let may_lead = |node: usize| nodes[node].contact().answers() && quorum(node) != Some(false);
+        if diagnosis.is_outsider() && (0..nodes.len()).any(may_lead) {
+            return Finding::Absent;
+        }
+
+        let has_majority = diagnosis.has_majority();
+        let entrances = || diagnosis.witnesses().filter(|node| self.serves(*node));
+        let may_be_in_quorum = |node: usize| diagnosis.is_in_quorum(node) != Some(false);
+        if has_majority && entrances().any(|node| quorum(node).is_none() || diagnosis.is_in_quorum(node) == Some(true))
+        {
+            let is_served = entrances().any(|node| may_be_in_quorum(node) && nodes[node].fails_calls() == Some(false));
+            return if is_served { Finding::Absent } else { Finding::Unknown };
+        }
+
+        let is_undecided = |node: usize| {
+            diagnosis.is_member(node) && matches!(nodes[node].contact(), Contact::Unchecked | Contact::Doubtful)
+        };
+        let may_work = entrances().any(|node| quorum(node).is_some() && may_be_in_quorum(node));
+        if may_work || nodes.is_empty() || (0..nodes.len()).any(is_undecided) {
+            return Finding::Unknown;
+        }
+
+        // With a majority that runs, this may be an election.
+        if has_majority { Finding::Present(Fault::Stopped) } else { Finding::Certain(Fault::Stopped) }
+    }
+
+    /// A node that serves the page's reads may fail nothing but the requests for its report.
+    fn serves(&self, node: usize) -> bool {
+        let has_served_call = self.diagnosis.evidence()[node].facts().is_some_and(|facts| facts.has_served_call);
+        self.tracks.nodes[node].serves_observer() || (self.has_read && has_served_call)
+    }
+
+    /// Returns when a booking has succeeded in spite of all that is wrong now. That outweighs what is inferred from silent or
+    /// erring nodes, but not their own word about the majority.
+    pub fn disproved_at(&self) -> Option<Timestamp> {
+        let booked_at = self.tracks.experience.telling_success()?;
+        let may_have_majority =
+            self.may_only_fail_checks() || self.diagnosis.witnesses().any(|node| !self.denies_quorum(node));
+        (may_have_majority && self.follows_failures(booked_at)).then_some(booked_at)
+    }
+
+    /// Returns whether bookings were succeeding until a moment ago, so that the next one may disprove a stop.
+    fn awaits_next_booking(&self, by_checks: Finding) -> bool {
+        let experience = &self.tracks.experience;
+        let is_recent = |at: Timestamp| self.lookout.now.since(at) < NEXT_BOOKING_WITHIN;
+
+        // A node that has returned takes bookings before the check that waits for it has ended.
+        let books_here = experience.succeeded_here_at.is_some_and(|at| is_recent(at) && self.follows_failures(at));
+        if by_checks != Finding::Absent && books_here && self.tracks.stopped.problem().is_none() {
+            return true;
+        }
+
+        let is_inferred_from_silence = !self.diagnosis.reports_quorum() || self.may_only_fail_checks();
+        if by_checks != Finding::Certain(Fault::Stopped) || !is_inferred_from_silence || experience.is_success_outdated
+        {
+            return false;
+        }
+        if self.tracks.by_gateways.is_some() {
+            return self.diagnosis.lost_node_at().is_some_and(|at| self.lookout.now.since(at) < RECORD_ARRIVES_WITHIN);
+        }
+        experience.succeeded_at.is_some_and(is_recent)
+    }
+
+    /// Returns whether the gateways have a stop, and this observer has met with nothing but failures. Its requests to silent nodes
+    /// may wait for each other, so that it would need long to find that by itself.
+    fn agrees_with_record(&self) -> bool {
+        let has_failed = |node: &Evidence| matches!(node.contact(), Contact::Doubtful | Contact::Lost);
+        self.tracks.is_recorded(Key::Stopped)
+            && !self.diagnosis.any_answers
+            && self.diagnosis.evidence().iter().any(has_failed)
+    }
+
+    /// Returns whether a booking that has ended at this time was made after the last node had failed.
+    fn follows_failures(&self, booked_at: Timestamp) -> bool {
+        let silent = self.diagnosis.evidence().iter().filter(|node| !node.contact().answers());
+        let errors = self.tracks.nodes.iter().filter_map(|tracks| Some(tracks.failing_calls.problem()?.since));
+        let failed_at = silent.map(Evidence::contact_since).chain(errors).fold(self.lookout.sighted, Timestamp::max);
+        booked_at > failed_at + BOOKING_TAKES
+    }
+
+    /// Returns whether no node is heard, while a firewall, a limiter or a failing health check may let bookings through.
+    fn may_only_fail_checks(&self) -> bool {
+        // Where nodes report their majority, a 503 is rather that of a proxy in front of a dead one.
+        let has_erred = |node: &Evidence| matches!(node.failure(), Some(FailureReason::Status(500 | 503)));
+        let may_serve =
+            |node: &Evidence| node.is_check_turned_away() || (has_erred(node) && !self.diagnosis.reports_quorum());
+        !self.diagnosis.any_answers && self.diagnosis.evidence().iter().any(may_serve)
+    }
+
+    /// Returns whether a node or its leader says that they have no majority, so that nothing has to be inferred.
+    fn denies_quorum(&self, node: usize) -> bool {
+        if self.diagnosis.has_hidden_leader(node) {
+            return self.diagnosis.peers.claims[node].quorum == Some(false);
+        }
+        self.diagnosis.is_in_quorum(node) == Some(false)
+    }
+}
