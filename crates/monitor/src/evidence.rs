@@ -1,14 +1,18 @@
 //! How one node answers, and what it says.
 
+mod copies;
+mod lone_failures;
+
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
 use crate::observation::{OnRecord, finds_no_process, is_forbidden};
 use crate::policy::{
-    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_CHECKS, FAILED_REQUESTS, NEWS_TAKES, REPEATED_REPORTS, SILENCE_SHOWS_WITHIN,
-    SILENT_FOR, SLOW_FROM,
+    AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_REQUESTS, NEWS_TAKES, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM,
 };
 use crate::relapses::Relapses;
 use crate::{Contact, NodeFacts, PeerReport, PeerTest, Reply};
+use copies::Copies;
+use lone_failures::{CheckFailure, LoneFailures};
 
 /// What a node last said about its place in Raft.
 #[derive(Clone, Copy, Debug, Default)]
@@ -17,13 +21,6 @@ pub struct Claim {
     pub term: Option<u64>,
     pub leader: Option<usize>,
     pub quorum: Option<bool>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum CheckFailure {
-    /// It found no process, right after one that had passed. The node may have been restarted in no time.
-    Interruption,
-    Other,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -47,17 +44,12 @@ pub struct Evidence {
     /// Since when it is lost here, while another gateway says that it reaches it.
     reached_elsewhere_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
-    /// Those of the last report that has arrived, believed or not, and how often they have come again.
-    measurements: (Vec<f64>, u32),
+    copies: Copies,
     /// When the last request for a report was served, and how long it took; `None` if it was not.
     served: Option<(Timestamp, Duration)>,
     /// When one was last served late.
     late_at: Option<Timestamp>,
-    /// How the first health check has failed since the last request for its report.
-    new_check_failure: Option<CheckFailure>,
-    /// When one last turned out to have failed between two reports that were served, and how many have that were no
-    /// interruptions.
-    lone_failures: Option<(Timestamp, u32)>,
+    lone_failures: LoneFailures,
     has_ever_served: bool,
     was_asked: bool,
     /// When it last replied in any way.
@@ -81,7 +73,7 @@ impl Evidence {
             if self.facts.and_then(|known| known.check) != Some(check) {
                 let is_interruption =
                     finds_no_process(check.result.err()) && self.facts.is_some_and(|known| known.has_passed());
-                self.new_check_failure.get_or_insert(if is_interruption {
+                self.lone_failures.suspect(if is_interruption {
                     CheckFailure::Interruption
                 } else {
                     CheckFailure::Other
@@ -102,8 +94,12 @@ impl Evidence {
             Reply::Report(_) | Reply::Unsupported => false,
         };
         let begins_to_fail = is_failure && self.served.is_some() && self.contact.answers();
-        let is_between_reports = matches!(reply, Reply::Report(_)) && self.report.is_some();
-        let lone_failure = self.new_check_failure.take().filter(|_| is_between_reports && took < SLOW_FROM);
+        let lone_failure = if matches!(reply, Reply::Report(_)) {
+            self.lone_failures.hear_report(self.report.is_some() && took < SLOW_FROM, now)
+        } else {
+            self.lone_failures = LoneFailures::default();
+            None
+        };
         if (begins_to_fail || self.is_stall(took) || lone_failure == Some(CheckFailure::Interruption))
             && !self.is_planned()
         {
@@ -114,13 +110,6 @@ impl Evidence {
             self.failed.get_or_insert((now, 0)).1 += 1;
         } else {
             self.failed = None;
-        }
-
-        if !matches!(reply, Reply::Report(_)) {
-            self.lone_failures = None;
-        } else if let Some(failure) = lone_failure {
-            let before = self.lone_failures.map_or(0, |(_, count)| count);
-            self.lone_failures = Some((now, before + u32::from(failure == CheckFailure::Other)));
         }
 
         self.served = matches!(reply, Reply::Report(_) | Reply::Unsupported).then_some((now, took));
@@ -140,17 +129,18 @@ impl Evidence {
         self.report = if let Reply::Report(report) = reply { Some((now.saturating_sub(took), report)) } else { None };
     }
 
-    /// A cache may go on giving the last report of a node. Such a copy says nothing, so only the health check counts.
+    /// The copy of a report says nothing, so only the health check counts.
     fn without_copy(&mut self, reply: Reply) -> Reply {
-        let (Reply::Report(report), Some(facts)) = (&reply, self.facts) else { return reply };
-        let (last, repeats) = &mut self.measurements;
-        *repeats = if *last == report.measurements_ms && !last.is_empty() { repeats.saturating_add(1) } else { 0 };
-        last.clone_from(&report.measurements_ms);
-        if *repeats < REPEATED_REPORTS {
-            return reply;
+        match (&reply, self.facts) {
+            (Reply::Report(report), Some(facts)) if self.copies.recognise(report) => {
+                if facts.has_passed() {
+                    Reply::Unsupported
+                } else {
+                    Reply::Silent
+                }
+            }
+            _ => reply,
         }
-
-        if facts.has_passed() { Reply::Unsupported } else { Reply::Silent }
     }
 
     /// Returns whether a node that was quick has kept a request waiting, as in a pause of its garbage collector. A page leaves
@@ -188,8 +178,7 @@ impl Evidence {
 
     /// Returns whether it has said nothing about itself, and has not failed a request.
     pub fn may_run_unheard(&self) -> bool {
-        let has_failed = self.was_asked && self.served.is_none();
-        self.facts.is_none_or(|facts| facts.check.is_none()) || (self.is_anonymous() && !has_failed)
+        self.facts.is_none_or(|facts| facts.check.is_none()) || (self.is_anonymous() && !self.was_unserved())
     }
 
     /// Returns whether its checks pass, and nothing shows that it is the node which answers. It may be a limiter, a proxy that
@@ -206,10 +195,10 @@ impl Evidence {
         self.on_record = on_record;
         self.dropouts.review(now);
         self.errors.review(now);
-        self.lone_failures.take_if(|(at, _)| now.since(*at) >= AGAIN_WITHIN);
+        self.lone_failures.review(now);
 
         let mut contact = match self.find_contact(now) {
-            Contact::Doubtful if on_record.is_down && self.was_asked && self.served.is_none() => Contact::Lost,
+            Contact::Doubtful if on_record.is_down && self.was_unserved() => Contact::Lost,
             contact => contact,
         };
         if self.is_passing_dropout(contact, now) {
@@ -440,9 +429,14 @@ impl Evidence {
         self.served.map(|(_, took)| took)
     }
 
-    /// Returns whether the last request for its report was not served, although an earlier one was.
+    /// Returns whether the last request for its report was not served.
+    fn was_unserved(&self) -> bool {
+        self.was_asked && self.served.is_none()
+    }
+
+    /// Returns whether that is so although an earlier one was.
     pub fn has_ceased_to_serve(&self) -> bool {
-        self.was_asked && self.served.is_none() && self.has_ever_served
+        self.was_unserved() && self.has_ever_served
     }
 
     /// Returns whether it has passed its last check, and served the last request for its report.
@@ -469,14 +463,13 @@ impl Evidence {
 
     /// Returns whether a health check has just failed while it served other requests.
     pub fn has_failed_check_alone(&self) -> bool {
-        self.lone_failures.is_some()
+        self.lone_failures.is_any_recent()
     }
 
     /// Without reports, a gateway has nothing but its checks and calls such a node down. That shows a page that the fault lasts.
     pub fn fails_only_checks(&self) -> bool {
         let serves_without_report = self.served.is_some() && self.report.is_none();
-        self.lone_failures.is_some_and(|(_, count)| count >= FAILED_CHECKS)
-            || (self.on_record.is_down && self.is_refused() && serves_without_report)
+        self.lone_failures.are_many() || (self.on_record.is_down && self.is_refused() && serves_without_report)
     }
 
     /// Returns whether calls fail although health checks pass; `None` while that is being found out.
