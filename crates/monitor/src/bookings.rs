@@ -141,6 +141,17 @@ impl Ledger {
         }
     }
 
+    /// Records that a booking has succeeded through this gateway. It need not be among the attempts that are [counted](Self::count).
+    pub fn note_own_success(&mut self, at: Timestamp) {
+        self.succeeded_here_at = Some(at);
+        self.hear_of_success(at);
+    }
+
+    /// Returns when a booking last succeeded through this gateway.
+    pub const fn succeeded_here_at(&self) -> Option<Timestamp> {
+        self.succeeded_here_at
+    }
+
     /// Records that a booking has succeeded at this time, through any gateway.
     pub fn hear_of_success(&mut self, at: Timestamp) {
         let were_all_failing = self.streak.is_long();

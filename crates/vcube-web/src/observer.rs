@@ -24,8 +24,6 @@ const LONGEST_STEP: Duration = Duration::from_secs(4);
 pub struct Observer {
     run: Run,
     log: Log,
-    /// When a booking last succeeded through this gateway.
-    booked_at: Option<Timestamp>,
     attempts: Attempts,
     /// Only the program has one, because it checks the nodes regularly.
     pub record: Option<Record>,
@@ -68,7 +66,7 @@ impl Run {
 
 impl Observer {
     pub fn new(record: Option<Record>) -> Self {
-        Self { run: Run::new(&[]), log: Log::default(), booked_at: None, attempts: Attempts::default(), record }
+        Self { run: Run::new(&[]), log: Log::default(), attempts: Attempts::default(), record }
     }
 
     pub fn status(&self) -> &Status {
@@ -83,7 +81,7 @@ impl Observer {
     /// Returns `None` unless the record is published.
     pub fn latest_bookings(&self) -> Option<Latest> {
         let key = |node: usize| self.run.nodes[node].0.clone();
-        self.record.is_some().then(|| Latest::of(self.run.ledger.account(self.booked_at), key, clock::now()))
+        self.record.is_some().then(|| Latest::of(self.run.ledger.account(), key, clock::now()))
     }
 
     /// Returns `None` without a record.
@@ -115,17 +113,21 @@ impl Observer {
             if !self.run.nodes.is_empty() {
                 siblings.iter().for_each(Sibling::outdate_account);
             }
-            self.run = Run::new(nodes);
+            let before = std::mem::replace(&mut self.run, Run::new(nodes));
             if let Some(record) = &mut self.record {
                 self.run.resume(record, nodes, now);
                 record.begin_run(nodes.iter().enumerate().map(machine).collect(), now);
+            }
+            if let Some(at) = before.ledger.succeeded_here_at() {
+                self.run.ledger.note_own_success(at);
             }
         }
         self.run.reviewed = now;
 
         let attempts = self.count_attempts(nodes, now);
         let accounts: Vec<Account> = siblings.iter().map(|sibling| sibling.account(nodes)).collect();
-        let booked_at = accounts.iter().map(|account| account.succeeded_at).fold(self.booked_at, Option::max);
+        let booked_here_at = self.run.ledger.succeeded_here_at();
+        let booked_at = accounts.iter().map(|account| account.succeeded_at).fold(booked_here_at, Option::max);
         self.run.ledger.hear(&accounts, self.run.monitor.status());
 
         let mut observations = observe(nodes, siblings, self.status());
@@ -159,12 +161,9 @@ impl Observer {
         }
         self.run.ledger.count(&attempts, self.run.monitor.status(), now);
 
+        // The ledger has only a sample of them.
         if all.succeeded > 0 {
-            self.booked_at = Some(now);
-        }
-        // The ledger has only a sample of them, and only those of its run.
-        if let Some(at) = self.booked_at {
-            self.run.ledger.hear_of_success(at);
+            self.run.ledger.note_own_success(now);
         }
         self.attempts += all;
         all

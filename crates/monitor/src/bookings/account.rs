@@ -56,10 +56,10 @@ impl Account {
 }
 
 impl Ledger {
-    /// Returns what to tell the other gateways. A booking has last `succeeded_at` this time through this one.
-    pub fn account(&self, succeeded_at: Option<Timestamp>) -> Account {
+    /// Returns what to tell the other gateways.
+    pub fn account(&self) -> Account {
         Account {
-            succeeded_at,
+            succeeded_at: self.succeeded_here_at,
             failed_in_a_row: self.streak.weight().saturating_add(self.explained.weight()),
             failing_since: [&self.streak, &self.explained].into_iter().filter_map(Streak::since).min(),
             unserved: self.unserved.iter().rev().take(MOST_IN_QUESTION).map(|failed| failed.booking).collect(),

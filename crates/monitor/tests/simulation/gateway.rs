@@ -41,7 +41,6 @@ pub struct Gateway {
     clients: Vec<Client>,
     /// The attempts to book, each with its end and its node.
     attempts: Vec<(Timestamp, usize, Attempt)>,
-    booked_at: Option<Timestamp>,
     ended: Vec<Incident>,
 }
 
@@ -76,7 +75,6 @@ impl Gateway {
             nodes: vec![Watched::default(); cluster.nodes().len()],
             clients: Vec::new(),
             attempts: Vec::new(),
-            booked_at: None,
             ended: Vec::new(),
         }
     }
@@ -103,7 +101,7 @@ impl Gateway {
     }
 
     pub fn account(&self) -> Account {
-        self.ledger.account(self.booked_at)
+        self.ledger.account()
     }
 
     /// Passes on a booking with an idempotency key, and the earlier ones that are repeated in this second. A client tries one node
@@ -193,14 +191,12 @@ impl Gateway {
         let ended: Vec<_> =
             self.attempts.extract_if(.., |(at, ..)| *at <= now).map(|(_, node, one)| (node, one)).collect();
         let failed = ended.iter().filter(|(_, attempt)| attempt.outcome != Outcome::Succeeded).count();
-        if failed < ended.len() {
-            self.booked_at = Some(now);
-        }
         self.ledger.count(&ended, self.monitor.status(), now);
         self.ledger.hear(accounts, self.monitor.status());
 
         let experience = self.ledger.review(now);
-        let succeeded_at = accounts.iter().map(|account| account.succeeded_at).fold(self.booked_at, Option::max);
+        let succeeded_at =
+            accounts.iter().map(|account| account.succeeded_at).fold(self.ledger.succeeded_here_at(), Option::max);
         let attempts = Attempts { failed: failed as u32, succeeded_at };
         let mut observations = vec![Observation::Bookings(experience)];
         for (node, watched) in self.nodes.iter_mut().enumerate() {
@@ -238,7 +234,7 @@ impl Gateway {
     pub fn publish(&self, keys: &[String]) -> status_record::Page {
         let positions = Positions::of(keys);
         status_record::Page {
-            last_booking: self.booked_at.map(calendar_ms),
+            last_booking: self.ledger.succeeded_here_at().map(calendar_ms),
             open: self.recorder.open().map(|incident| Entry::of(incident, &positions)).collect(),
             ended: self.ended.iter().map(|incident| Entry::of(incident, &positions)).collect(),
             ..status_record::Page::default()

@@ -137,12 +137,12 @@ fn attempts_that_fail_during_a_stop_are_lost_and_told_to_other_gateways_but_are_
 
     let experience = ledger.review(second(20));
     assert_eq!((experience.failures, experience.lost_at), (None, Some(second(20))));
-    assert_eq!((experience.is_success_outdated, ledger.account(None).failed_in_a_row), (true, 40));
+    assert_eq!((experience.is_success_outdated, ledger.account().failed_in_a_row), (true, 40));
 
     ledger.hear_of_success(second(21));
     ledger.hear_of_success(second(3));
     assert_eq!(ledger.review(second(21)), Experience { succeeded_at: Some(second(21)), ..Experience::default() });
-    assert_eq!(ledger.account(None).failed_in_a_row, 0);
+    assert_eq!(ledger.account().failed_in_a_row, 0);
 }
 
 #[test]
@@ -189,7 +189,7 @@ fn one_traveller_who_keeps_trying_one_seat_raises_no_alarm_and_has_no_node_blame
     for at in 1..100 {
         ledger.count(&[(1, Attempt { order: 7, ..keyed(at, Outcome::Failed) })], page.status(), second(at));
     }
-    assert_eq!((ledger.review(second(100)).failures, ledger.account(None).failed_in_a_row), (None, 6));
+    assert_eq!((ledger.review(second(100)).failures, ledger.account().failed_in_a_row), (None, 6));
     assert_eq!(blamed_after(&mut ledger, &page, (100, 100), &[(0, Outcome::Succeeded)]), [0; 0]);
 }
 
@@ -280,7 +280,7 @@ fn attempts_fail_for_want_of_nodes_while_only_one_of_another_cluster_answers() {
 
     let mut ledger = Ledger::default();
     ledger.count(&[(0, keyless(1, Outcome::Unanswered))], observer.monitor.status(), second(6));
-    assert_eq!(ledger.account(None).failed_in_a_row, 1);
+    assert_eq!(ledger.account().failed_in_a_row, 1);
 }
 
 /// Returns the account of a gateway that has come to a verdict on node 0 in this second.
@@ -299,7 +299,7 @@ fn a_node_that_another_gateway_has_blamed_stays_so_until_it_has_served_and_not_f
     assert_eq!(blamed_after(&mut ledger, &page, (60, 60), &[]), [0; 0]);
 
     ledger.hear(&judging(Standing::Blamed, 0), page.status());
-    assert_eq!(ledger.account(None).verdicts, judging(Standing::Cleared, 60)[0].verdicts);
+    assert_eq!(ledger.account().verdicts, judging(Standing::Cleared, 60)[0].verdicts);
 }
 
 #[test]
@@ -312,7 +312,7 @@ fn the_blame_of_an_earlier_run_is_not_passed_on_and_yields_to_any_verdict() {
     ] {
         let mut ledger = Ledger::default();
         ledger.resume_blame(0, second(10));
-        assert_eq!((ledger.review(second(15)).failing_nodes.len(), ledger.account(None).verdicts.len()), (1, 0));
+        assert_eq!((ledger.review(second(15)).failing_nodes.len(), ledger.account().verdicts.len()), (1, 0));
 
         ledger.hear(&judging(standing, 0), &Status::default());
         assert_eq!(ledger.review(second(now)).failing_nodes.len(), blamed, "{standing:?} at {now} s");
@@ -342,7 +342,7 @@ fn a_gateway_that_misses_a_blamed_node_says_once_that_it_seems_restarted() {
         ledger.hear(&judging(Standing::Blamed, at), missing.status());
         assert_eq!(blamed_after(&mut ledger, &missing, (at, at), &[]), [0; 0]);
     }
-    assert_eq!(ledger.account(None).verdicts, judging(Standing::Restarted, 5)[0].verdicts);
+    assert_eq!(ledger.account().verdicts, judging(Standing::Restarted, 5)[0].verdicts);
 }
 
 /// Regression test: a gateway that heard no other kept all of them from believing in any success.
@@ -353,7 +353,7 @@ fn the_failures_at_all_gateways_add_up_unless_one_has_missed_a_success() {
         let mut ledger = failing(&page, 0, 7, 1);
         let failing_since = Some(since);
         let other = Account { failed_in_a_row: 14, failing_since, ..Account::default() };
-        ledger.hear(&[ledger.account(Some(second(0))), other], page.status());
+        ledger.hear(&[Account { succeeded_at: Some(second(0)), ..ledger.account() }, other], page.status());
 
         assert_eq!(ledger.review(second(8)).failures.is_some(), are_failing);
     }
