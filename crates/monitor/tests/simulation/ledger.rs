@@ -3,8 +3,8 @@
 use failover::{FailureReason, Timestamp};
 use monitor::{Account, Attempt, Experience, Failing, Ledger, Outcome, Read, Standing, Status, Verdict};
 
-use crate::checks::Observer;
 use crate::cluster::Defect::{Frozen, Killed};
+use crate::observer::Observer;
 use crate::page::Page;
 use crate::rules::after;
 

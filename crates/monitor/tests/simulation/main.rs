@@ -4,6 +4,7 @@
 
 mod advice;
 mod alerts;
+mod appearances;
 mod cases;
 mod checks;
 mod cluster;
@@ -12,6 +13,7 @@ mod dice;
 mod gateway;
 mod ledger;
 mod network;
+mod observer;
 mod page;
 mod properties;
 mod reports;

@@ -3,9 +3,9 @@
 use failover::{FailureReason, Timestamp};
 use monitor::{Attention, Demand, Focus, Key, Member, Pace, Schedule, Sight, Task};
 
-use crate::checks::Observer;
 use crate::cluster::Cluster;
 use crate::cluster::Defect::{Frozen, Killed};
+use crate::observer::Observer;
 use crate::page::{Page, SECOND};
 
 /// Returns a page with gateways that has been open for a while.

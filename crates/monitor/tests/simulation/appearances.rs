@@ -1,0 +1,204 @@
+//! Answers that mislead, because a firewall, a cache, another cluster or a cut link makes a node seem what it is not.
+
+use failover::{Duration, FailureReason, Role, Timestamp};
+use monitor::{Bookings, Experience, Key, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Remedy, Reply, View};
+use serde_json::json;
+
+use crate::observer::{Observer, REFUSED};
+use crate::page::{SECOND, recorded};
+
+/// Regression test: the advice was to check the network.
+#[test]
+fn no_link_is_cut_because_a_node_of_another_cluster_answers_at_the_address_of_a_dead_member() {
+    let mut observer = Observer::settled();
+    observer.nodes[2].is_foreign = true;
+    for _ in 0..20 {
+        let tests = vec![PeerTest { peer: 2, passed: Some(false), is_own: true, at: observer.now }];
+        observer.nodes[0].reply = Reply::Report(PeerReport { size: 3, tests, ..PeerReport::default() });
+        observer.pass(1);
+    }
+
+    assert_eq!(observer.remedies(), [(Remedy::CorrectList, vec![2])]);
+}
+
+/// Regression test: "Bookings stopped" and "check that the nodes are running" stood while people booked on the new cluster.
+#[test]
+fn a_stop_gives_way_to_doubt_and_to_another_remedy_when_a_new_cluster_answers() {
+    let mut observer = Observer::settled();
+    observer.nodes.iter_mut().for_each(|node| node.failure = REFUSED);
+    observer.pass(10);
+    observer.nodes.iter_mut().for_each(|node| (node.failure, node.is_foreign) = (None, true));
+    observer.pass(5);
+
+    assert_eq!(observer.status().bookings, Bookings::Unknown);
+    assert_eq!(observer.remedies(), [(Remedy::CorrectList, vec![0, 1, 2])]);
+}
+
+#[test]
+fn a_booking_refutes_a_stop_while_a_firewall_forbids_every_health_check_and_not_while_all_are_refused() {
+    for (failure, bookings) in [(Some(FailureReason::Status(403)), Bookings::Yes), (REFUSED, Bookings::No)] {
+        let mut observer = Observer::settled();
+        observer.nodes.iter_mut().for_each(|node| node.failure = failure);
+        observer.pass(10);
+        let experience = Experience { succeeded_at: Some(observer.now), ..Experience::default() };
+        observer.monitor.handle([Observation::Bookings(experience)], observer.now);
+        observer.pass(3);
+
+        assert_eq!((observer.status().bookings, observer.status().can_serve), (bookings, false));
+    }
+}
+
+/// Regression test: the gateway logged a stop, and advised to start nodes that were taking its bookings.
+#[test]
+fn forbidden_health_checks_make_no_node_down_and_no_stop_while_people_book() {
+    for status in [401, 403] {
+        let mut observer = Observer::settled();
+        observer.nodes.iter_mut().for_each(|node| node.failure = Some(FailureReason::Status(status)));
+        for _ in 0..15 {
+            let experience = Experience { succeeded_at: Some(observer.now), ..Experience::default() };
+            observer.monitor.handle([Observation::Bookings(experience)], observer.now);
+            observer.pass(1);
+            assert_ne!(observer.status().bookings, Bookings::No);
+        }
+
+        assert_eq!(observer.remedies(), [(Remedy::RepairLink, vec![0, 1, 2])]);
+    }
+}
+
+#[test]
+fn a_node_whose_checks_were_forbidden_is_down_once_it_refuses_them() {
+    let mut observer = Observer::settled();
+    for (failure, remedy) in [(Some(FailureReason::Status(403)), Remedy::RepairLink), (REFUSED, Remedy::Start)] {
+        observer.nodes[2].failure = failure;
+        observer.pass(10);
+        assert_eq!(observer.remedies(), [(remedy, vec![2])]);
+    }
+}
+
+/// Regression test: the advice set a node back that was loading its data.
+#[test]
+fn a_node_that_answers_503_is_not_to_be_restarted_unseen() {
+    for (status, remedy) in [(503, Remedy::Unknown), (504, Remedy::Restart)] {
+        let mut observer = Observer::settled();
+        observer.nodes[2].failure = Some(FailureReason::Status(status));
+        observer.pass(10);
+
+        assert_eq!(observer.remedies(), [(remedy, vec![2])]);
+    }
+}
+
+/// Regression test: "Bookings continue" stood through a stop, because proxies had kept the reports.
+#[test]
+fn a_report_that_never_changes_does_not_outweigh_the_health_checks() {
+    for (is_cached, bookings) in [(true, Bookings::No), (false, Bookings::Yes)] {
+        let mut observer = Observer::settled();
+        observer.nodes[0].health.quorum = Some(!is_cached);
+        for second in 1..=10 {
+            observer.now = observer.now + SECOND;
+            for node in 0..3 {
+                let result = if node == 0 { Ok(&observer.nodes[0].health) } else { Err(FailureReason::Status(502)) };
+                observer.facts[node].record_check(result, observer.now, observer.now);
+
+                let measurements_ms = vec![if is_cached { 0.5 } else { f64::from(second) }];
+                let report = PeerReport { quorum: Some(true), size: 3, measurements_ms, ..PeerReport::default() };
+                let asked = Observation::Asked { node, took: Duration::ZERO, reply: Reply::Report(report) };
+                observer.monitor.handle([Observation::Node(node, observer.facts[node]), asked], observer.now);
+            }
+        }
+
+        assert_eq!(observer.status().bookings, bookings);
+    }
+}
+
+/// Regression test: the advice stopped a leader that was taking every booking through the node that does not test it.
+#[test]
+fn a_silent_leader_is_to_be_stopped_only_if_a_node_that_hears_it_cannot_reach_it() {
+    for (does_tester_hear_it, bookings, remedy) in
+        [(true, Bookings::No, Remedy::Stop), (false, Bookings::Yes, Remedy::RepairLink)]
+    {
+        let mut observer = Observer::settled();
+        observer.nodes[0].failure = Some(FailureReason::TimedOut);
+        for _ in 0..20 {
+            for (node, is_tester) in [(1, true), (2, false)] {
+                let quorum = Some(does_tester_hear_it || !is_tester);
+                let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: is_tester, at: observer.now }];
+                let report =
+                    PeerReport { term: Some(1), leader: Some(0), quorum, size: 3, tests, ..PeerReport::default() };
+                observer.nodes[node].reply = Reply::Report(report);
+                observer.nodes[node].health.quorum = quorum;
+                observer.nodes[node].health.commit_index = Some(observer.now.as_millis());
+            }
+            observer.pass(1);
+            assert!(!observer.remedies().contains(&(Remedy::Restart, vec![0])));
+        }
+
+        assert_eq!(observer.status().bookings, bookings);
+        assert!(observer.remedies().contains(&(remedy, vec![0])), "{:?}", observer.remedies());
+    }
+}
+
+/// Regression test: "Bookings continue" stood while nobody could connect to the leader.
+#[test]
+fn bookings_are_in_doubt_while_the_nodes_follow_an_unlisted_leader_that_they_miss() {
+    for (state, bookings) in [("correct", Bookings::Yes), ("faulty", Bookings::Unknown)] {
+        let body = json!({ "leaderId": 7, "quorum": true, "peers": [{ "nodeId": 7, "state": state }] });
+        let report = View::parse(&body).expect("a report").report(&[], Timestamp::ZERO);
+
+        let mut observer = Observer::start();
+        for node in &mut observer.nodes {
+            node.health.role = Some(Role::Follower);
+            node.reply = Reply::Report(PeerReport { size: 4, ..report.clone() });
+        }
+        observer.pass(10);
+        assert_eq!(observer.status().bookings, bookings);
+    }
+}
+
+/// Regression test: it "failed health checks, but served calls".
+#[test]
+fn a_node_that_keeps_crashing_and_is_back_before_the_next_report_is_unstable() {
+    let mut observer = Observer::start();
+    observer.nodes[1].reply = Reply::Report(PeerReport { size: 3, ..PeerReport::default() });
+    for _ in 0..4 {
+        observer.pass(6);
+        observer.facts[1].record_check(Err(FailureReason::Network), observer.now, observer.now);
+        observer.monitor.handle([Observation::Node(1, observer.facts[1])], observer.now);
+        observer.pass(3);
+    }
+
+    let keys: Vec<Key> = observer.status().problems.iter().map(|problem| problem.key).collect();
+    assert_eq!(keys, [Key::Unstable(1)]);
+}
+
+#[test]
+fn nodes_of_other_clusters_do_not_hide_a_stop_if_none_of_them_has_a_majority() {
+    let mut observer = Observer::settled();
+    observer.nodes.iter_mut().for_each(|node| (node.is_foreign, node.health.quorum) = (true, Some(false)));
+    observer.pass(10);
+
+    assert!(!observer.status().can_serve);
+    assert_eq!(observer.remedies(), [(Remedy::Unknown, vec![]), (Remedy::CorrectList, vec![0, 1, 2])]);
+}
+
+/// Regression test: a page that opened on frozen nodes said "Checking the nodes" for 20 s, above "Bookings stopped" in its list.
+#[test]
+fn a_page_whose_first_check_has_failed_believes_a_stop_that_the_gateways_have_on_record() {
+    for (on_record, bookings) in [(&[Key::Stopped][..], Bookings::No), (&[], Bookings::Unknown)] {
+        let (mut monitor, mut facts) = (Monitor::new(3, Timestamp::ZERO), NodeFacts::default());
+        let now = Timestamp::from_millis(3_000);
+        facts.record_check(Err(FailureReason::TimedOut), Timestamp::ZERO, now);
+        monitor.handle([Observation::Node(0, facts), Observation::Recorded(Some(recorded(on_record)))], now);
+
+        assert_eq!(monitor.status().bookings, bookings);
+    }
+}
+
+#[test]
+fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
+    let mut observer = Observer::settled();
+    observer.nodes[2].health.quorum = Some(false);
+    observer.nodes[..2].iter_mut().for_each(|node| node.health.commit_index = Some(500));
+    observer.pass(15);
+
+    assert_eq!((observer.status().bookings, observer.remedies()), (Bookings::Yes, vec![(Remedy::RepairLink, vec![2])]));
+}
