@@ -32,7 +32,8 @@ impl Severity {
         let problems = status.problems.iter().map(|problem| match problem.fault {
             Fault::Offline { .. } => Self::Checking,
             Fault::OtherCluster | Fault::SameAs(_) => Self::Misconfigured,
-            Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::CutOff | Fault::LinkCut { .. } => Self::Cut,
+            Fault::CutOff | Fault::LinkCut { .. } => Self::Cut,
+            fault if fault.is_unreachable() => Self::Cut,
             _ => Self::Degraded,
         });
         let nodes = status.nodes.iter().map(|node| match node.contact {

@@ -169,9 +169,8 @@ impl Status {
             (_, Fault::SameAs(_)) if self.problem(Key::UnlistedDown).is_some() => return None,
             (Key::Absent(node), fault) => self.remedy_for_absence(node, fault, majority),
             (_, Fault::Down(_) | Fault::UnlistedDown { .. }) => Remedy::Start,
-            (_, Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::CutOff | Fault::LinkCut { .. }) => {
-                Remedy::RepairLink
-            }
+            (_, Fault::Unreachable { .. } | Fault::Forbidden | Fault::UnreachableLeader) => Remedy::RepairLink,
+            (_, Fault::CutOff | Fault::LinkCut { .. }) => Remedy::RepairLink,
             (_, Fault::FailingBookings { .. } | Fault::FailingCalls(_) | Fault::Lagging { .. } | Fault::Slow(_)) => {
                 Remedy::ReadLog
             }
@@ -186,8 +185,7 @@ impl Status {
             // The others elect a leader as soon as it is silent.
             (Fault::UnreachableLeader, _) if majority.can_elect && !status.is_missed_only_here => Remedy::Stop,
             (_, Some(reason)) if is_own_error(reason) => Remedy::ReadLog,
-            (Fault::Unreachable { .. } | Fault::UnreachableLeader, _) => Remedy::RepairLink,
-            _ if status.is_missed_only_here => Remedy::RepairLink,
+            _ if fault.is_unreachable() || status.is_missed_only_here => Remedy::RepairLink,
             // It may be loading its data, which a restart would begin anew.
             (_, Some(FailureReason::Status(503))) => Remedy::Unknown,
             _ if status.is_silent() => {
@@ -212,9 +210,9 @@ impl Status {
             !majority.answers || self.nodes_where(|node| node.votes).len() + self.unlisted < self.needed();
         let explains_it = |problem: &Problem| match problem.fault {
             Fault::Down(_) | Fault::UnlistedDown { .. } | Fault::CutOff => lacks_voters,
-            Fault::Unreachable { .. } | Fault::UnreachableLeader | Fault::LinkCut { .. } => true,
+            Fault::LinkCut { .. } => true,
             Fault::FailingCalls(_) => do_all_fail_calls,
-            _ => false,
+            fault => fault.is_unreachable(),
         };
         let awaits_maintenance = !majority.answers && self.nodes.iter().any(is_stopped_for_maintenance);
         if awaits_maintenance || self.problems.iter().any(explains_it) {

@@ -185,15 +185,15 @@ impl<'a> Diagnosis<'a> {
             Contact::Unchecked | Contact::Doubtful => Finding::Unknown,
             Contact::Lost if self.may_be_disconnected => Finding::Unknown,
             Contact::Lost if self.may_have_restarted(node) => Finding::Unknown,
+            Contact::Lost if is_forbidden(evidence.failure()) && self.peers.reached[node] != Some(false) => {
+                Finding::Present(Fault::Forbidden)
+            }
             Contact::Lost if self.is_running(node) => {
                 let failure = evidence.facts().and_then(|facts| facts.check?.result.err());
                 let by_gateway = evidence.is_watched() && matches!(failure, Some(FailureReason::Status(502 | 504)));
                 Finding::Present(Fault::Unreachable { by_gateway })
             }
             Contact::Lost if self.peers.leads_unreachably(node) => Finding::Present(Fault::UnreachableLeader),
-            Contact::Lost if is_forbidden(evidence.failure()) && self.peers.reached[node] != Some(false) => {
-                Finding::Present(Fault::Unreachable { by_gateway: false })
-            }
             // Its peers are in a majority, and will tell whether it has died this time.
             Contact::Lost if evidence.keeps_dropping_out() && self.quorum_seen.is_some() => Finding::Unknown,
             Contact::Lost => Finding::Present(Fault::Down(reason)),

@@ -5,7 +5,7 @@ mod lone_failures;
 
 use failover::{Duration, FailureReason, Maintenance, NodeState, Timestamp};
 
-use crate::observation::{OnRecord, finds_no_process, is_forbidden};
+use crate::observation::{OnRecord, finds_no_process};
 use crate::policy::{
     AGAIN_WITHIN, ANSWERS_WITHIN, FAILED_REQUESTS, NEWS_TAKES, SILENCE_SHOWS_WITHIN, SILENT_FOR, SLOW_FROM,
 };
@@ -40,7 +40,6 @@ pub struct Evidence {
     silent_since: Option<Timestamp>,
     /// Its peers miss it, while something else answers at its address.
     is_impersonated: bool,
-    was_forbidden: bool,
     /// Since when it is lost here, while another gateway says that it reaches it.
     reached_elsewhere_since: Option<Timestamp>,
     report: Option<(Timestamp, PeerReport)>,
@@ -210,7 +209,6 @@ impl Evidence {
             self.silent_since = self.facts.filter(|_| !contact.answers()).map(|facts| facts.since.max(self.valid_from));
         }
         self.contact = contact;
-        self.was_forbidden = !contact.answers() && (self.was_forbidden || is_forbidden(self.failure()));
 
         // What answers here in its place may have misled another gateway.
         let is_reached_elsewhere = !self.is_impersonated && self.facts.is_some_and(|facts| facts.is_reached_elsewhere);
@@ -269,11 +267,6 @@ impl Evidence {
     /// Returns whether a limiter or a firewall answers its checks. It may let people's bookings through.
     pub fn is_check_turned_away(&self) -> bool {
         self.is_hidden_by_limiter() || matches!(self.failure(), Some(FailureReason::Status(400..500)))
-    }
-
-    /// Returns whether one of its checks was forbidden since it last answered.
-    pub fn was_forbidden(&self) -> bool {
-        self.was_forbidden
     }
 
     /// Returns whether a node that fails its health checks serves the requests for its report.

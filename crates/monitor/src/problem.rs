@@ -86,6 +86,8 @@ pub enum Fault {
     Unreachable {
         by_gateway: bool,
     },
+    /// Its health checks are not let through, which says nothing about whether it runs. No peer misses it.
+    Forbidden,
     /// Nobody can connect to the node, but its heartbeats go out. It goes on leading, so no other node is elected.
     UnreachableLeader,
     /// The node answers, but has no contact with the majority.
@@ -132,6 +134,11 @@ impl Fault {
         }
     }
 
+    /// Returns whether a node that does not answer is taken to run.
+    pub const fn is_unreachable(self) -> bool {
+        matches!(self, Self::Unreachable { .. } | Self::Forbidden | Self::UnreachableLeader)
+    }
+
     /// Returns the name in test hooks and exports.
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -140,7 +147,7 @@ impl Fault {
             Self::FailingBookings { .. } => "failing-bookings",
             Self::Down(_) => "down",
             Self::UnlistedDown { .. } => "unlisted-down",
-            Self::Unreachable { .. } | Self::UnreachableLeader => "unreachable",
+            Self::Unreachable { .. } | Self::Forbidden | Self::UnreachableLeader => "unreachable",
             Self::CutOff => "cut-off",
             Self::FailingCalls(_) => "failing-calls",
             Self::Lagging { .. } => "lagging",
@@ -358,9 +365,10 @@ impl Track {
             return;
         }
 
-        // The peers of a node that returns reach it first, also when the observer has never seen it down.
-        let may_be_returning =
-            matches!(problem.fault, Fault::Unreachable { .. }) && now.since(self.kind_since) < DISPUTED_FOR;
+        // The peers of a node that returns reach it first, also when the observer has never seen it down. And those of one whose
+        // checks are forbidden may be about to miss it.
+        let may_be_returning = matches!(problem.fault, Fault::Unreachable { .. } | Fault::Forbidden)
+            && now.since(self.kind_since) < DISPUTED_FOR;
         problem.is_confirmed |= now.since(self.found_at) >= age && !may_be_returning;
     }
 

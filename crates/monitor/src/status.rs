@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use failover::{FailureReason, Maintenance};
 
-use crate::observation::is_forbidden;
 use crate::policy::TRAILING_ENTRIES;
 use crate::{Advice, Fault, Key, Member, Network, Pace, Problem, Remedy, Sight, Subject, TwoLeaders};
 
@@ -126,11 +125,6 @@ impl NodeStatus {
     /// Returns whether the node neither answers nor refuses, as if it were frozen. A proxy that has given up on it says 503 in either case.
     pub fn is_silent(&self) -> bool {
         matches!(self.failure, Some(FailureReason::TimedOut | FailureReason::Silent | FailureReason::Status(503 | 504)))
-    }
-
-    /// Returns whether its health checks are not let through.
-    pub const fn is_check_forbidden(&self) -> bool {
-        is_forbidden(self.failure)
     }
 
     pub fn is_healthy(&self) -> bool {

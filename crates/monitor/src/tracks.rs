@@ -66,7 +66,7 @@ impl Tracks {
     ) {
         let absence = match diagnosis.absence(node) {
             down @ Finding::Present(Fault::Down(_)) => {
-                self.last_known(node, diagnosis).filter(|_| !self.is_missed(node, diagnosis)).unwrap_or(down)
+                self.last_known(node).filter(|_| !self.is_missed(node, diagnosis)).unwrap_or(down)
             }
             finding => finding,
         };
@@ -172,7 +172,7 @@ impl Tracks {
     }
 
     /// Returns the finding for a silent node that was last known to run. It is not down because its witnesses have failed.
-    fn last_known(&self, node: usize, diagnosis: &Diagnosis<'_>) -> Option<Finding> {
+    fn last_known(&self, node: usize) -> Option<Finding> {
         let on_record = self.on_record(node);
         if on_record.is_down {
             return None;
@@ -182,7 +182,7 @@ impl Tracks {
         }
 
         let was_unreachable = matches!(self.nodes[node].absent.recorded(), Some(Fault::Unreachable { .. }));
-        (was_unreachable && !diagnosis.evidence()[node].was_forbidden()).then_some(Finding::Unknown)
+        was_unreachable.then_some(Finding::Unknown)
     }
 
     fn is_cut(&self, link: (usize, usize)) -> bool {
@@ -244,9 +244,7 @@ pub struct NodeTracks {
 
 impl NodeTracks {
     pub fn is_unreachable(&self) -> bool {
-        self.absent
-            .problem()
-            .is_some_and(|problem| matches!(problem.fault, Fault::Unreachable { .. } | Fault::UnreachableLeader))
+        self.absent.problem().is_some_and(|problem| problem.fault.is_unreachable())
     }
 
     /// Returns the relapses of the most frequent of its problems.

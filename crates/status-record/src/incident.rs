@@ -55,7 +55,7 @@ impl Kind {
             Fault::FailingBookings { .. } => Self::FailingBookings,
             Fault::Down(_) => Self::Down,
             Fault::UnlistedDown { .. } => Self::UnlistedDown,
-            Fault::Unreachable { .. } | Fault::UnreachableLeader => Self::Unreachable,
+            Fault::Unreachable { .. } | Fault::Forbidden | Fault::UnreachableLeader => Self::Unreachable,
             Fault::CutOff => Self::CutOff,
             Fault::FailingCalls(_) => Self::FailingCalls,
             Fault::Lagging { .. } => Self::Lagging,

@@ -58,7 +58,7 @@ pub fn remedy(advice: &Advice, status: &Status) -> String {
             Some((Subject::Node(node), Fault::CutOff)) if count == 1 && !status.cut_off_from(node).is_empty() => {
                 text.repair_links.fill([&nodes, &with_article(&status.cut_off_from(node))])
             }
-            Some((_, Fault::Unreachable { .. } | Fault::UnreachableLeader)) => text.repair_way.fill([&nodes]),
+            Some((_, fault)) if fault.is_unreachable() => text.repair_way.fill([&nodes]),
             Some((Subject::Link(..), _)) => text.repair_link.fill([&nodes]),
             _ => text.repair_network.to_owned(),
         },

@@ -160,7 +160,7 @@ pub(super) fn head(subject: Subject, controls: NodeControls) -> impl IntoView {
         let status = status.read();
         let mut sentences = remedies_of(index.get(), &operator.status());
         // Behind a firewall, a node is unreachable without any word of its peers.
-        if !status.is_check_intercepted && !status.is_check_forbidden() {
+        if !status.is_check_intercepted {
             sentences.extend(status.problems.iter().find_map(|problem| background(problem.fault)).map(str::to_owned));
         }
         sentences.extend(doubt_about_sole_tester(index.get(), &status));

@@ -99,7 +99,6 @@ fn condition(node: &NodeStatus) -> String {
     let faults: Vec<&str> = faults.collect();
     match node.contact {
         _ if node.is_missed_only_here => "is reached by another gateway, but not from here".into(),
-        Contact::Lost if node.is_check_forbidden() && !node.is_gone() => "cannot be checked".into(),
         // What else was wrong with it takes some seconds to end.
         Contact::Lost if node.is_gone() && faults.first() == Some(&DOWN) => DOWN.into(),
         _ if !faults.is_empty() => faults.join(", and "),
@@ -116,6 +115,7 @@ fn of_node(fault: Fault) -> Option<&'static str> {
     Some(match fault {
         Fault::Down(_) => DOWN,
         Fault::Unreachable { .. } => UNREACHABLE,
+        Fault::Forbidden => "cannot be checked",
         Fault::UnreachableLeader => "still leads, but cannot be reached",
         Fault::CutOff => NO_QUORUM,
         Fault::FailingCalls(Failing::Bookings) => "fails bookings",
@@ -189,8 +189,8 @@ fn of_unlisted(count: usize, status: &Status) -> String {
 
 #[cfg(test)]
 mod tests {
-    use failover::Timestamp;
-    use monitor::Member;
+    use failover::{Duration, FailureReason, HealthReport, Timestamp};
+    use monitor::{Member, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Reply};
     use serde_json::json;
 
     use super::*;
@@ -307,6 +307,43 @@ mod tests {
         );
         assert_eq!(with(Contact::Lost), NOTHING);
         assert_eq!(with(Contact::Steady), ["INFO Node Lyon (http://b) is up."]);
+    }
+
+    /// Returns what is said of a node whose checks have failed for 10 s, while its peer has tested it.
+    fn of_lost_node(failure: FailureReason, is_reached: bool, is_in_maintenance: bool) -> String {
+        let (mut monitor, mut facts) = (Monitor::new(2, Timestamp::ZERO), [NodeFacts::default(); 2]);
+        for now in (1..=10).map(testing::second) {
+            facts[0].record_check(Ok(&HealthReport::default()), now, now);
+            facts[1].record_check(Err(failure), now, now);
+            let tests = vec![PeerTest { peer: 1, passed: Some(is_reached), is_own: true, at: now }];
+            let reply = Reply::Report(PeerReport { size: 2, tests, ..PeerReport::default() });
+            let observations = [
+                Observation::Node(0, facts[0]),
+                Observation::Node(1, facts[1].among_others(is_in_maintenance, false)),
+                Observation::Asked { node: 0, took: Duration::ZERO, reply },
+            ];
+            monitor.handle(observations, now);
+        }
+        condition(&monitor.status().nodes[1])
+    }
+
+    /// Regression test: a node in maintenance on whose vote bookings rested was logged as down.
+    #[test]
+    fn a_lost_node_is_down_only_if_its_peers_miss_it_too() {
+        for is_in_maintenance in [false, true] {
+            assert_eq!(of_lost_node(FailureReason::Network, true, is_in_maintenance), UNREACHABLE);
+            assert_eq!(of_lost_node(FailureReason::Network, false, is_in_maintenance), DOWN);
+        }
+        assert_eq!(of_lost_node(FailureReason::Status(403), true, false), "cannot be checked");
+        assert_eq!(of_lost_node(FailureReason::Status(403), false, false), DOWN);
+    }
+
+    #[test]
+    fn of_a_dead_node_nothing_else_is_said() {
+        let mut node = NodeStatus::default();
+        node.contact = Contact::Lost;
+        node.problems = vec![problem(Key::Absent(0), Fault::Down(None)), problem(Key::CutOff(0), Fault::CutOff)];
+        assert_eq!(condition(&node), DOWN);
     }
 
     #[test]
