@@ -1,6 +1,7 @@
 //! What the gateway finds out about a node by its own checks. A visitor's call can fail for reasons of its own, and at night
 //! there is none. Calls are passed on whatever the checks show.
 
+mod report;
 pub mod view;
 
 use std::pin::pin;
@@ -10,7 +11,7 @@ use std::time::Duration;
 
 use axum::http::header::AGE;
 use axum::http::{HeaderMap, Response, StatusCode};
-use failover::{FailureReason, HealthReport, Role, Timestamp};
+use failover::{FailureReason, HealthReport, Timestamp};
 use monitor::{ANSWERS_WITHIN, Contact, NodeFacts};
 use serde_json::Value;
 use tokio::time::{Instant, sleep, timeout};
@@ -19,7 +20,8 @@ use crate::attempts::Tally;
 use crate::check::{self, CHECK_EVERY, CHECK_TIMEOUT, Fault};
 use crate::configuration::NodeAddress;
 use crate::upstream::{Connector, Upstream};
-use crate::{clock, headers, locked, maintenance};
+use crate::{clock, locked};
+pub use report::Report;
 use view::View;
 
 pub const HEALTH_PATH: &str = "/api/health";
@@ -72,20 +74,6 @@ pub struct Health {
     checked_at: Option<Instant>,
     /// Whether the node itself has answered the last check with an error. It may serve reads nevertheless.
     reports_error: bool,
-}
-
-/// What a node says about itself. A backend may leave out any of it.
-#[derive(Clone, Default)]
-pub struct Report {
-    pub raft: HealthReport,
-    /// Whether it offers its view of the others.
-    has_view: bool,
-    pub id: Option<String>,
-    pub cluster_id: Option<String>,
-    /// The ids of the nodes in maintenance.
-    pub maintenance: Vec<String>,
-    /// Whether the response says that this node is in maintenance.
-    pub is_marked: bool,
 }
 
 impl Node {
@@ -142,8 +130,7 @@ impl Node {
     /// Returns whether the node is down without refusing connections.
     pub fn is_silent(&self) -> bool {
         let health = locked(&self.health);
-        !health.answers()
-            && health.fault.as_ref().is_some_and(|fault| fault.reason == failover::FailureReason::TimedOut)
+        !health.answers() && health.fault.as_ref().is_some_and(|fault| fault.reason == FailureReason::TimedOut)
     }
 
     /// Records whether the node is in maintenance, and logs a change.
@@ -155,7 +142,8 @@ impl Node {
         }
     }
 
-    /// Records what the monitor makes of all requests to the node. One whose checks fail may serve the others.
+    /// Records what the monitor makes of all requests to the node. One whose checks fail may serve the others. Calls and probes
+    /// read it here, so that they need not wait for a review.
     pub fn note_contact(&self, contact: Contact) {
         locked(&self.health).is_irregular = contact == Contact::Irregular;
     }
@@ -229,46 +217,10 @@ impl Node {
     }
 }
 
-impl Report {
-    fn read(response: Response<Value>) -> Result<Self, Fault> {
-        let (head, body) = response.into_parts();
-        // A node that limits its callers is working.
-        if !head.status.is_success() && head.status != StatusCode::TOO_MANY_REQUESTS {
-            return Err(Fault::of_status(HEALTH_PATH, head.status));
-        }
-        if head.status.is_success() && headers::media_type(&head.headers).eq_ignore_ascii_case("text/html") {
-            return Err(Fault::new(FailureReason::Malformed, format!("{HEALTH_PATH} answers with a web page")));
-        }
-
-        let role = body["role"].as_str().unwrap_or_default();
-        let raft = HealthReport {
-            role: Role::ALL.into_iter().find(|known| known.as_str().eq_ignore_ascii_case(role)),
-            term: body["term"].as_u64(),
-            quorum: body["quorum"].as_bool(),
-            commit_index: body["commitIndex"].as_u64(),
-            last_applied: body["lastApplied"].as_u64(),
-            ..HealthReport::default()
-        };
-        Ok(Self {
-            raft,
-            has_view: body["features"].as_array().into_iter().flatten().any(|feature| feature == "cluster-view"),
-            id: id(&body["nodeId"]),
-            cluster_id: id(&body["clusterId"]),
-            maintenance: body["maintenance"].as_array().into_iter().flatten().filter_map(id).collect(),
-            is_marked: maintenance::is_marked(&head.headers),
-        })
-    }
-}
-
 /// Returns whether a cache has kept a report for so long that its node would seem to lag. Like a 429, it says nothing.
 fn is_old_copy(answer: &Response<Value>) -> bool {
     let age = answer.headers().get(AGE).and_then(|age| age.to_str().ok()?.parse().ok());
     answer.status().is_success() && age > Some(CHECK_TIMEOUT.as_secs())
-}
-
-/// Reads an id, which is a text or a number.
-fn id(value: &Value) -> Option<String> {
-    value.as_str().map(str::to_owned).or_else(|| value.as_number().map(ToString::to_string))
 }
 
 impl Health {
@@ -419,33 +371,6 @@ mod tests {
                 self.record(body.clone().map(Response::new).ok_or(fault), clock::now());
             }
         }
-    }
-
-    #[test]
-    fn each_field_of_a_health_check_is_read() {
-        let body = json!({ "role": "Follower", "term": 3, "quorum": false, "commitIndex": 9, "lastApplied": 7, "nodeId": 2, "clusterId": "c", "maintenance": ["a", 4, null], "features": ["other", "cluster-view"] });
-        let report = Report::read(Response::new(body)).unwrap();
-
-        let HealthReport { role, term, quorum, commit_index, last_applied, .. } = report.raft;
-        assert_eq!((role, term, quorum), (Some(Role::Follower), Some(3), Some(false)));
-        assert_eq!((commit_index, last_applied), (Some(9), Some(7)));
-        assert_eq!((report.id.as_deref(), report.cluster_id.as_deref()), (Some("2"), Some("c")));
-        assert_eq!(report.maintenance, ["a", "4"]);
-        assert!(report.has_view && !report.is_marked);
-        assert!(!Report::read(Response::new(json!({ "features": ["other"] }))).unwrap().has_view);
-    }
-
-    #[test]
-    fn a_node_that_limits_its_callers_passes_its_check_even_with_a_web_page() {
-        let failure = |status: u16| {
-            let page = Response::builder().status(status).header("content-type", "text/html").body(Value::Null);
-            Report::read(page.unwrap()).err().map(|fault| fault.reason)
-        };
-
-        assert_eq!(
-            [429, 200, 401].map(failure),
-            [None, Some(FailureReason::Malformed), Some(FailureReason::Status(401))]
-        );
     }
 
     #[test]
