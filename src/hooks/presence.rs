@@ -75,9 +75,15 @@ fn streams_to(url: &str, held: &[String]) -> usize {
 
 /// Returns whether the browser can spare connections to watch these nodes, also if requests to some `are_waiting`.
 fn has_room(nodes: &[Arc<str>], are_waiting: bool) -> bool {
+    if !(1..=MOST_NODES).contains(&nodes.len()) {
+        return false;
+    }
+    if !are_waiting {
+        return true;
+    }
+
     let origins: BTreeSet<String> = failover::sort::collect(nodes.iter().map(origin));
-    let is_crowded = are_waiting && origins.len() < nodes.len();
-    (1..=MOST_NODES).contains(&nodes.len()) && !is_crowded
+    origins.len() == nodes.len()
 }
 
 fn origin(node: &Arc<str>) -> String {
