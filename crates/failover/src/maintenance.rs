@@ -75,7 +75,7 @@ pub(crate) struct MaintenanceList {
     ids: Vec<Arc<str>>,
     /// The log index at which a node reported it; `None` before the first list.
     log_index: Option<u64>,
-    /// The ids of members that are known to be none of the client's nodes.
+    /// The ids of members that may be none of the client's nodes.
     unlisted: Vec<Arc<str>>,
 }
 
@@ -167,7 +167,7 @@ impl Failover {
         self.finish_event(now);
     }
 
-    /// Takes the `ids` of the members that the client does not list, so that none of its nodes is taken for one of them.
+    /// Takes the `ids` of the members that the client may not list, so that none of its nodes is taken for one of them.
     #[doc(hidden)]
     pub fn members_unlisted(&mut self, ids: Vec<Arc<str>>, now: Timestamp) {
         if ids == self.maintenance_list.unlisted {

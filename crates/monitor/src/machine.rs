@@ -301,7 +301,7 @@ impl Monitor {
             .leader()
             .map(|leader| Leader { leads: leader.leads && !is_stopped && !is_down(leader.node), ..leader });
 
-        let unlisted_ids = diagnosis.unlisted_members.ids().or_else(|| self.status.unlisted_ids.clone());
+        let unlisted_ids = diagnosis.unlisted_members.possible_ids(self.status.unlisted_ids.as_deref());
 
         let mut status = Status {
             total: nodes.len() - repeated.saturating_sub(unlisted_down),

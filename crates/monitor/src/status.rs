@@ -184,7 +184,7 @@ pub struct Status {
     pub total: usize,
     /// The members that the nodes name and the list lacks, as far as they can be told from the listed ones.
     pub unlisted_members: Vec<Member>,
-    /// Their ids, as of the last time that they could be told; `None` while a new observer waits for that.
+    /// The ids that may be theirs, by the last reports; `None` while a new observer waits for one.
     pub unlisted_ids: Option<Vec<String>>,
     /// The number of nodes of the cluster.
     pub size: usize,

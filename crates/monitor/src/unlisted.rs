@@ -52,9 +52,17 @@ impl Unlisted {
         if self.unidentified == Some(0) { self.members.clone() } else { Vec::new() }
     }
 
-    /// Returns their ids; `None` while it is unknown which of them are listed.
-    pub fn ids(&self) -> Option<Vec<String>> {
-        (self.unidentified == Some(0)).then(|| self.members.iter().map(|member| member.id.clone()).collect())
+    /// Returns the ids that may be those of unlisted members; `None` without any report. While the reports do not tell which
+    /// members are listed, the ids that were `known` before still hold.
+    pub fn possible_ids(&self, known: Option<&[String]>) -> Option<Vec<String>> {
+        let all = || self.members.iter().map(|member| member.id.clone()).collect();
+        match (self.unidentified, known) {
+            (Some(0), _) => Some(all()),
+            (_, Some(known)) => Some(known.to_vec()),
+            (Some(unidentified), None) if self.members.len() > unidentified => Some(all()),
+            (Some(_), None) => Some(Vec::new()),
+            (None, None) => None,
+        }
     }
 
     /// Returns whether any is down, even if the unidentified nodes are among the dead.
@@ -107,6 +115,17 @@ mod tests {
     fn a_member_is_down_although_its_address_answers_with_the_report_of_another_node() {
         let reports = [0, 1, 2, 3, 0].map(|author| PeerReport { author: Some(author), ..report("d") });
         assert_eq!(Unlisted::new(reports.iter().enumerate(), 5).finding(), down(1));
+    }
+
+    /// Regression test: a crashed node was "in maintenance", because an unlisted member was stopped for that.
+    #[test]
+    fn any_stranger_may_be_unlisted_unless_the_nodes_without_an_id_account_for_all() {
+        let two_dead = |listed| Unlisted::new([(0, &report("dd"))].into_iter(), listed);
+
+        assert_eq!(two_dead(4).possible_ids(None), Some(vec!["0".into(), "1".into()]));
+        assert_eq!(two_dead(4).possible_ids(Some(&["1".into()])), Some(vec!["1".into()]));
+        assert_eq!(two_dead(5).possible_ids(None), Some(vec![]));
+        assert_eq!(Unlisted::default().possible_ids(None), None);
     }
 
     #[test]

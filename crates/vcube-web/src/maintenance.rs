@@ -27,7 +27,7 @@ pub fn of(nodes: &[Node], healths: &[Health], status: &Status) -> Vec<bool> {
     nodes.iter().zip(in_cluster(healths, unlisted)).map(|(node, in_cluster)| node.is_taken_out || in_cluster).collect()
 }
 
-/// `unlisted` are the ids of the members that the gateway does not list; `None` while the nodes have yet to name them.
+/// `unlisted` are the ids of the members that the gateway may not list; `None` while the nodes have yet to name them.
 fn in_cluster(nodes: &[Health], unlisted: Option<&[String]>) -> Vec<bool> {
     // A node without a quorum may have missed a change. If all lack one, the longest log knows best, and if none is up, the
     // one that was heard last.

@@ -3,6 +3,7 @@
 mod host;
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
 use serde_json::{Value, json};
@@ -64,6 +65,33 @@ async fn wait_for_keys(browser: &Browser, keys: &[&str]) {
 async fn come_back(browser: &Browser) {
     browser.show(false).await;
     browser.show(true).await;
+}
+
+/// Regression test: the page took the dead node for the member in maintenance, and recorded that.
+#[tokio::test]
+async fn a_node_that_was_dead_before_the_page_opened_is_not_the_unlisted_member_that_is_stopped_for_maintenance() {
+    let (cluster, browser) = start(5).await;
+    cluster.begin_maintenance(4).await.expect("a node that can be spared");
+    cluster.terminate(4).await.expect("the node runs");
+    cluster.kill(3).expect("the node runs");
+    for node in 0..3 {
+        let client = cluster.client(node).expect("a client");
+        let misses_both = async || {
+            let view = client.get("/api/cluster/view").await.expect("a view").value();
+            view["peers"].as_array().expect("peers").iter().filter(|peer| peer["state"] == "faulty").count() == 2
+        };
+        while !misses_both().await {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    }
+
+    let host = Host::of_gateways(&[listing(&cluster, &[0, 1, 2, 3])]).await;
+    log_in(&browser, &host.url(), "admin").await;
+    browser.wait_for_text("[data-testid=incident][data-open=true]", "Metz is down").await;
+    browser.wait_for_element(&row("Metz", "[data-problems=down]:not([data-maintenance])")).await;
+
+    let kinds = browser.run_async("return (await apiService.incidents()).map(one => one.kind)").await;
+    assert!(!kinds.as_array().expect("a list").contains(&json!("maintenance")), "{kinds}");
 }
 
 /// Regression test: the dead node was shown as healthy, and "Take Nice out of service" took out Metz.
