@@ -3,10 +3,10 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Problem, Schedule, Sight, Status, TICK, Task};
+use monitor::{Demand, Focus, Monitor, NodeFacts, Notifier, Observation, Schedule, Sight, Status, TICK, Task};
 use status_record::{History, Incident, Kind};
 
-use super::alerts::{Alerts, keep_pending};
+use super::alerts::Alerts;
 use super::gateways::{self, GatewayTrouble, Losses, Records, Sources};
 use super::logbook::{self, Recording};
 use super::matrix::OpinionMatrix;
@@ -137,15 +137,11 @@ impl Driver {
 
         self.state.update_value(|state| {
             state.list = list;
-            // What is found on the new list is news, unless the operator has been told that nobody can book. A node that
-            // was told before is told again, because its position may now mean another machine.
-            let is_told = |problem: &Problem| problem.key.is_of_bookings() && problem.is_confirmed;
-            if state.notifier.is_some() && !state.monitor.status().problems.iter().any(is_told) {
-                keep_pending(self.operator.api, true);
-            }
             state.monitor = Monitor::new(self.operator.cluster.nodes().with(Vec::len), now);
             state.schedule = Schedule::default();
-            state.notifier = None;
+            if let Some(notifier) = &mut state.notifier {
+                notifier.begin_list(now);
+            }
             state.records = records;
             state.shared = History::default();
             // The first look is made also while the refresh is off.

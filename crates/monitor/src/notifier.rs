@@ -38,6 +38,10 @@ struct Known {
 }
 
 impl Known {
+    fn waited(&self, now: Timestamp) -> Duration {
+        now.since(self.first_seen) + self.waited_before
+    }
+
     fn is_told(&self) -> bool {
         self.told_as.contains(&self.problem.recorded_as.as_str())
     }
@@ -49,10 +53,23 @@ impl Notifier {
         Self { started: now, carried_over: pending_for, known: BTreeMap::new(), unwitnessed_at: None }
     }
 
+    /// Forgets what was told about nodes, because their positions may mean other machines in a new list. An alert that is waiting
+    /// keeps its time, as it does over a reload.
+    pub fn begin_list(&mut self, now: Timestamp) {
+        let waiting = self.known.values().filter(|known| !known.is_told());
+        if let Some(waited) = waiting.map(|known| known.waited(now)).max() {
+            self.carried_over = Some(waited);
+            self.started = now;
+        }
+        self.known.retain(|key, _| key.is_of_bookings() || *key == Key::Offline);
+    }
+
     /// Returns what to tell now. While it `is_quiet`, news waits. Call it every second.
     pub fn poll(&mut self, status: &Status, delay: Duration, is_quiet: bool, now: Timestamp) -> Option<Alert> {
         // An alert says whether bookings continue, and cannot be corrected as a page can.
-        let is_quiet = is_quiet || status.is_settling;
+        let may_have_stopped =
+            status.problem(Key::Stopped).is_some_and(|stop| !stop.is_confirmed && stop.clearing_since.is_none());
+        let is_quiet = is_quiet || status.is_settling || may_have_stopped;
 
         if status.is_stopped() && status.answering() == 0 {
             self.unwitnessed_at = Some(now);
@@ -68,7 +85,7 @@ impl Notifier {
             let known = self.see(problem, now);
             let has_to_wait =
                 is_quiet || (lacks_witness && !problem.key.is_of_bookings() && problem.key != Key::Offline);
-            if !known.is_told() && !has_to_wait && now.since(known.first_seen) + known.waited_before >= delay {
+            if !known.is_told() && !has_to_wait && known.waited(now) >= delay {
                 known.told_as.push(problem.recorded_as.as_str());
                 alert.began.push(*problem);
             }

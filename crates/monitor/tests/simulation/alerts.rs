@@ -1,11 +1,12 @@
 //! What an operator is told, and when. Three nodes, of which node 0 leads.
 
 use failover::{Duration, Timestamp};
-use monitor::{Bookings, Fault, Key, Sight};
+use monitor::{Alert, Bookings, Fault, Key, Notifier, Sight};
 
 use crate::cases::{faults, summary, told, watching, with};
 use crate::cluster::Cluster;
 use crate::cluster::Defect::*;
+use crate::observer::{Observer, REFUSED};
 use crate::page::Page;
 
 #[test]
@@ -185,4 +186,54 @@ fn the_site_is_back_only_when_a_node_answers() {
     page.cluster.defects.clear();
     page.pass(30);
     assert_eq!(page.told(Key::Offline), (1, 1));
+}
+
+/// Regression test: a stop soon after a change of the list raised no alert.
+#[test]
+fn after_a_change_of_the_list_nodes_are_told_again_and_a_stop_only_once() {
+    let mut page = with(&[(2, Killed)]);
+    page.begin_list();
+    page.cluster.defects.push((1, Killed));
+    page.pass(20);
+    page.begin_list();
+    page.pass(20);
+    assert_eq!([Key::Stopped, Key::Absent(2)].map(|key| page.told(key)), [(1, 0), (3, 0)]);
+
+    page.cluster.defects.clear();
+    page.pass(20);
+    assert_eq!(page.told(Key::Stopped), (1, 1));
+}
+
+#[test]
+fn an_alert_that_waits_for_its_delay_keeps_its_time_over_a_change_of_the_list() {
+    let mut page = with(&[]);
+    page.delay = Duration::from_secs(60);
+    page.cluster.defects.push((2, Killed));
+    page.pass(55);
+    page.begin_list();
+    assert_eq!(told(&page), []);
+
+    page.pass(20);
+    assert_eq!(told(&page), [Key::Absent(2)]);
+}
+
+/// Regression test: two alerts within a second said that bookings had stopped.
+#[test]
+fn the_loss_of_a_node_and_the_stop_that_it_causes_share_an_alert() {
+    let (mut observer, mut notifier) = (Observer::settled(), Notifier::new(None, Timestamp::ZERO));
+    let mut alerts = Vec::new();
+    for (node, seconds) in [(2, 20), (0, 1), (1, 10)] {
+        if node == 1 {
+            observer.nodes[1].health.quorum = Some(false);
+        } else {
+            observer.nodes[node].failure = REFUSED;
+        }
+        for _ in 0..seconds {
+            observer.pass(1);
+            alerts.extend(notifier.poll(observer.status(), Duration::ZERO, false, observer.now));
+        }
+    }
+
+    let began = |alert: &Alert| alert.began.iter().map(|problem| problem.key).collect::<Vec<_>>();
+    assert_eq!(Vec::from_iter(alerts.iter().map(began)), [vec![Key::Absent(2)], vec![Key::Stopped, Key::Absent(0)]]);
 }

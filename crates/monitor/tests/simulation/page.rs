@@ -166,6 +166,14 @@ impl Page {
         *self = Self { notifier, gateways, ..Self::open(self.cluster.clone(), self.now.as_millis(), self.now) };
     }
 
+    /// Takes a new list of the same machines.
+    pub fn begin_list(&mut self) {
+        self.monitor = Monitor::new(self.cluster.nodes().len(), self.now);
+        self.schedule = Schedule::default();
+        self.notifier.begin_list(self.now);
+        self.revision = 0;
+    }
+
     pub fn set_maintenance(&mut self, node: usize, is_out: bool) {
         self.core.maintenance_marked(self.core.node_at(node).expect("a node"), is_out, self.now);
         self.revision = 0;
