@@ -51,7 +51,8 @@ pub(crate) struct SiteList {
     wake: StoredValue<Notify, LocalStorage>,
     trouble: RwSignal<Option<Trouble>>,
     has_blocked_gateway: ReadSignal<bool>,
-    /// The id of each machine that a gateway does not list, and when it last said so.
+    /// The id of each machine that a gateway does not list, and when it last said so. A new list ends the doubt, because the page
+    /// may have asked by a name that was outdated.
     in_doubt: RwSignal<BTreeMap<Arc<str>, Timestamp>>,
 }
 
@@ -206,6 +207,7 @@ impl SiteList {
                 let own = self.settings.own_machines();
                 let before = machines_of_site();
                 change(|directory| directory.adopt(&config.nodes, read));
+                self.in_doubt.write().clear();
                 self.settings.follow_site(config.nodes, own.clone());
 
                 if own.is_some() && machines_of_site() != before {
