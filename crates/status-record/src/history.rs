@@ -24,6 +24,8 @@ pub struct History {
     pub recurring_links: Vec<Incident>,
     /// The nodes that all gateways which answer miss now, although they hear that another one reaches them. That is no incident.
     pub reached_elsewhere: BTreeSet<String>,
+    /// An open stop at a gateway that travellers use, while another one reaches the nodes. A page may do so too, and find no stop.
+    pub stop_at_one_gateway: Option<Incident>,
     /// Whether any gateway has a record.
     pub is_shared: bool,
     /// When any gateway was watching.
@@ -73,6 +75,7 @@ impl History {
             incidents,
             recurring_links,
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
+            stop_at_one_gateway: stop_at_one_gateway(&witnesses).cloned(),
             is_shared: !replicas.is_empty(),
             watched,
             watched_nodes,
@@ -264,6 +267,18 @@ fn has_kept_from_booking(account: &Incident, witnesses: &[Witness]) -> bool {
     let heard_at = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
     account.lasted_ms(heard_at) >= FINDS_ALL_WITHIN_MS
         && !witnesses.iter().any(|witness| witness.has_booked_during(account))
+}
+
+/// Returns an open stop that keeps travellers from booking, although another gateway has found none for a while.
+fn stop_at_one_gateway(witnesses: &[Witness]) -> Option<&Incident> {
+    let heard_at = witnesses.iter().map(|witness| witness.heard_at).max()?;
+    let lately = heard_at.saturating_sub(FINDS_ALL_WITHIN_MS)..OPEN;
+
+    let topic = (Kind::Stopped, Vec::new());
+    let stops = witnesses.iter().filter_map(|witness| witness.incidents.get(&topic)).flatten();
+    stops.filter(|stop| stop.is_open() && !stop.is_refuted).find(|stop| {
+        has_kept_from_booking(stop, witnesses) && refutations(&topic, Claim::of(stop), witnesses).covers(lately.clone())
+    })
 }
 
 /// Gateways that cannot reach each other do not hear of each other's successes. This dates bookings that are still said to fail

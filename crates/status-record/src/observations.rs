@@ -33,12 +33,13 @@ impl History {
                 (Kind::FailingCalls, &[node]) => {
                     experience.failing_nodes.extend(incident.failing().map(|failing| (node, failing)));
                 }
-                (Kind::FailingBookings, _) => {
-                    experience.failures = Some(Failures { since, attempts: incident.failed_attempts });
-                }
                 _ => {}
             }
         }
+
+        let failing = self.open().find(|one| one.kind == Kind::FailingBookings).or(self.stop_at_one_gateway.as_ref());
+        experience.failures =
+            failing.map(|one| Failures { since: ago(one.lasted_ms(now_ms)), attempts: one.failed_attempts });
 
         // The page has no way to the gateway that reaches them.
         recorded.unreachable.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));

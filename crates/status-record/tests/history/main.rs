@@ -2,6 +2,8 @@
 
 mod browser;
 
+use failover::Timestamp;
+use monitor::Observation;
 use status_record::Kind::{self, *};
 use status_record::{Agreement, End, Entry, History, Impact, Incident, Machines, Page, Replica, Requests, Source};
 
@@ -389,6 +391,24 @@ fn a_long_stop_with_many_failed_attempts_is_refuted_only_by_a_booking() {
     assert!(!is_listed((Stopped, 900, NOW), 20, false, 990));
     assert!(!is_listed((Stopped, 100, 130), 19, false, 990));
     assert!(!is_listed((Stopped, 100, 111), 20, false, 990));
+}
+
+/// Regression test: "Checking the nodes" stood above "Bookings stopped, ongoing", and there was no alert.
+#[test]
+fn bookings_are_failing_for_a_page_while_they_have_stopped_only_at_the_gateway_of_the_travellers() {
+    let failed_attempts = |of_other: &[Fact]| {
+        let mut blind = page(&[(Stopped, 900, NOW), (Watched, 1, NOW)], 0);
+        blind.open[0].failed = 20;
+        let history = history(&[&of_page(blind), &gateway(&[of_other, &[(Watched, 1, NOW)]].concat())]);
+
+        let observations = history.observations(&words("a b c"), None, NOW * 1_000, Timestamp::from_millis(500_000));
+        let Observation::Bookings(experience) = &observations[0] else { panic!("{observations:?}") };
+        experience.failures.map(|failures| failures.attempts)
+    };
+
+    assert_eq!(failed_attempts(&[]), Some(20));
+    assert_eq!(failed_attempts(&[(Stopped, 900, NOW)]), None);
+    assert_eq!(failed_attempts(&[(Stopped, 900, 997)]), None, "one gateway is the first to see the end");
 }
 
 #[test]
