@@ -375,16 +375,17 @@ impl<'a> Trial<'a> {
         let within = if is_inexact { CONFUSED_FOR } else { RECORDED_WITHIN };
         // A gateway that hears no other knows nothing of their successes.
         let has_deaf_gateway = matches!(self.story.mishap, Some((Mishap::Deaf(_), ..)));
-        // Nor do the others hear of the last successes of one that dies.
-        let has_lost_successes = |stop: &Incident| match self.story.mishap {
-            Some((Mishap::Dead(_), second, _)) => stop.span().contains(&(calendar_ms(self.began) + second * 1_000)),
+        // Nor do the others hear of the last successes of one that dies. Bookings count as failing until the next one.
+        let has_lost_successes = |second: u64| match self.story.mishap {
+            Some((Mishap::Dead(_), died, _)) => second.abs_diff(died) <= CONFUSED_FOR,
             _ => false,
         };
-        let is_of_all =
-            |stop: &&Incident| stop.kind != Kind::FailingBookings || !(has_deaf_gateway || has_lost_successes(stop));
         for (second, around) in (within..).zip(truths.windows(2 * within as usize + 1)) {
             let at_ms = calendar_ms(self.began) + second * 1_000;
-            let is_recorded = stops().filter(is_of_all).any(|stop| stop.span().contains(&at_ms));
+            let is_excused = |stop: &Incident| {
+                stop.kind == Kind::FailingBookings && (has_deaf_gateway || has_lost_successes(second))
+            };
+            let is_recorded = stops().any(|stop| stop.span().contains(&at_ms) && !is_excused(stop));
             prop_assert!(!is_recorded || around.iter().any(|truth| !truth.is_certain), "6 invented: at {second} s");
         }
 
@@ -482,7 +483,8 @@ impl<'a> Trial<'a> {
             let comes_and_goes = self.story.faults.iter().any(Fault::comes_and_goes);
             let kinds = if self.story.is_tangled() { self.story.faults.len() } else { 1 };
             // A gateway that restarts counts anew, and so may miss one occurrence.
-            let missed = usize::from(comes_and_goes && self.story.mishap.is_some());
+            let restarts = matches!(self.story.mishap, Some((Mishap::Dead(_) | Mishap::Redeployed, ..)));
+            let missed = usize::from(comes_and_goes && restarts);
             let is_bounded = began <= most * kinds + missed || (comes_and_goes && may_seem_over);
             prop_assert!(is_bounded, "3 alerts {}: {key:?} was told {began} times", key.nodes().len());
         }
