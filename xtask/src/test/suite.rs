@@ -57,7 +57,7 @@ pub const OF_SERVERS: [(&str, Suite); 2] =
 /// and those in which a busy machine would hide which node is slow, or make a promised time look missed.
 pub const ALONE: [&str; 8] = [
     "openapi::performance_tests_generated",
-    "research::observer::when_the_majority",
+    "research::observer::",
     "failover::scale::",
     "failover::endurance::",
     "operator::incidents::a_node_that_hangs",
