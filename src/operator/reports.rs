@@ -121,5 +121,13 @@ fn all_observed(operator: Operator) -> Vec<ObservedNode> {
 
 fn observed(operator: Operator, nodes: &[usize]) -> Vec<ObservedNode> {
     let handles = nodes.iter().filter_map(|index| operator.cluster.node(*index));
-    handles.map(|node| node.with_untracked(|node| ObservedNode::from(node))).collect()
+    let mut observed: Vec<_> = handles.map(|node| node.with_untracked(|node| ObservedNode::from(node))).collect();
+
+    // A gateway may know the id of a node that has been silent since the page opened. Otherwise that has to be guessed.
+    let history = operator.history.read_untracked();
+    let told: Vec<String> = observed.iter().filter_map(|node| node.id.clone()).collect();
+    for node in observed.iter_mut().filter(|node| node.id.is_none() && !node.state.answers()) {
+        node.id = history.node_ids.get(&*node.url).filter(|id| !told.contains(id)).cloned();
+    }
+    observed
 }

@@ -23,6 +23,9 @@ pub struct Page {
     /// The key of the node at each position, as in `config.json`. Earlier versions have none.
     #[serde(default)]
     pub keys: Vec<String>,
+    /// The id that the node at each position has last told this gateway. Earlier versions have none.
+    #[serde(default)]
+    pub ids: Vec<Option<String>>,
     pub storage: Storage,
     /// `yes`, `no` or `unknown`.
     pub bookings: String,

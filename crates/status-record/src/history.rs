@@ -26,6 +26,8 @@ pub struct History {
     pub reached_elsewhere: BTreeSet<String>,
     /// An open stop at a gateway that travellers use, while another one reaches the nodes. A page may do so too, and find no stop.
     pub stop_at_one_gateway: Option<Incident>,
+    /// The id in the cluster that each node has told a gateway. A page cannot ask one that has been silent since it opened.
+    pub node_ids: BTreeMap<String, String>,
     /// Whether any gateway has a record.
     pub is_shared: bool,
     /// When any gateway was watching.
@@ -76,6 +78,7 @@ impl History {
             recurring_links,
             reached_elsewhere: missed.reduce(|all, own| &all & &own).unwrap_or_default(),
             stop_at_one_gateway: stop_at_one_gateway(&witnesses).cloned(),
+            node_ids: failover::sort::collect(replicas.iter().flat_map(|replica| replica.ids(machines))),
             is_shared: !replicas.is_empty(),
             watched,
             watched_nodes,

@@ -88,6 +88,7 @@ impl Replica {
         let failing = |all: &[Entry]| all.iter().filter(|entry| entry.kind == Kind::FailingBookings).cloned().collect();
         let page = Page {
             keys: self.page.keys.clone(),
+            ids: Vec::new(),
             bookings: self.page.bookings.clone(),
             last_booking: None,
             open: failing(&self.page.open),
@@ -124,6 +125,11 @@ impl Replica {
 
         let Page { notable, ended, open, .. } = &self.page;
         notable.iter().rev().chain(ended).chain(open).map(incident).collect()
+    }
+
+    /// Returns each machine that has told the gateway its id in the cluster, with that id.
+    pub(crate) fn ids(&self, machines: &Machines<'_>) -> impl Iterator<Item = (String, String)> {
+        self.nodes(machines).into_iter().zip(&self.page.ids).filter_map(|(machine, id)| machine.zip(id.clone()))
     }
 
     /// Returns the machine at each position of this gateway's list, which may differ from the browser's.

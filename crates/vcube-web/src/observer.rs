@@ -33,6 +33,8 @@ pub struct Observer {
 struct Run {
     /// The key and the address of each node.
     nodes: Vec<(String, NodeAddress)>,
+    /// The id that each has last told, unless it belongs to another cluster.
+    ids: Vec<Option<String>>,
     monitor: Monitor,
     ledger: Ledger,
     reviewed: Timestamp,
@@ -42,6 +44,7 @@ impl Run {
     fn new(nodes: &[Node]) -> Self {
         Self {
             nodes: nodes.iter().map(|node| (node.key.clone(), node.upstream.address.clone())).collect(),
+            ids: Vec::new(),
             monitor: Monitor::new(nodes.len(), clock::now()),
             ledger: Ledger::default(),
             reviewed: clock::now(),
@@ -58,6 +61,33 @@ impl Run {
         (self.monitor, self.ledger) = status_record::resume(&open, record.watched_until(now), nodes.len(), now);
     }
 
+    fn observe(&mut self, nodes: &[Node], siblings: &[Sibling]) -> Vec<Observation> {
+        let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
+        let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
+        let is_foreign = monitor::of_other_cluster(&clusters);
+        let entry = |node: usize| {
+            let id = healths[node].last_report.id.as_deref().filter(|_| !is_foreign[node]);
+            let is_anonymous = healths[node].last_report.id.is_none() && healths[node].facts.has_passed();
+            Listed { id, address: None, is_nameless: id.is_none() && !is_anonymous, is_anonymous }
+        };
+        let listed: Vec<_> = (0..nodes.len()).map(entry).collect();
+        self.ids = listed.iter().map(|node| node.id.map(str::to_owned)).collect();
+
+        let mut observations = Vec::new();
+        for (index, is_in_maintenance) in
+            maintenance::of(nodes, &healths, self.monitor.status()).into_iter().enumerate()
+        {
+            let (node, health) = (&nodes[index], &healths[index]);
+            node.note_maintenance(is_in_maintenance);
+            observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed)));
+
+            let facts = health.facts.among_others(is_in_maintenance, is_foreign[index]);
+            let facts = facts.reached_elsewhere(siblings::reach(siblings, node));
+            observations.push(Observation::Node(index, facts.missed_elsewhere(siblings::miss(siblings, node))));
+        }
+        observations
+    }
+
     fn goes_on(&self, nodes: &[Node], now: Timestamp) -> bool {
         let listed = nodes.iter().map(|node| (&node.key, &node.upstream.address));
         now.since(self.reviewed) <= LONGEST_STEP && listed.eq(self.nodes.iter().map(|(key, at)| (key, at)))
@@ -71,6 +101,11 @@ impl Observer {
 
     pub fn status(&self) -> &Status {
         self.run.monitor.status()
+    }
+
+    /// Returns the id of each node in the cluster, as far as it is known.
+    pub fn ids(&self) -> &[Option<String>] {
+        &self.run.ids
     }
 
     /// Returns the attempts since the start of the program.
@@ -130,7 +165,7 @@ impl Observer {
         let booked_at = accounts.iter().map(|account| account.succeeded_at).fold(booked_here_at, Option::max);
         self.run.ledger.hear(&accounts, self.run.monitor.status());
 
-        let mut observations = observe(nodes, siblings, self.status());
+        let mut observations = self.run.observe(nodes, siblings);
         observations.push(Observation::Bookings(self.run.ledger.review(now)));
         self.run.monitor.handle(observations, now);
 
@@ -176,30 +211,6 @@ fn machine((index, node): (usize, &Node)) -> (String, Machine) {
     (node.key.clone(), Machine { name, address: node.upstream.address.to_string() })
 }
 
-fn observe(nodes: &[Node], siblings: &[Sibling], status: &Status) -> Vec<Observation> {
-    let healths: Vec<Health> = nodes.iter().map(Node::health).collect();
-    let clusters: Vec<_> = healths.iter().map(|health| health.last_report.cluster_id.as_deref()).collect();
-    let is_foreign = monitor::of_other_cluster(&clusters);
-    let entry = |node: usize| {
-        let id = healths[node].last_report.id.as_deref().filter(|_| !is_foreign[node]);
-        let is_anonymous = healths[node].last_report.id.is_none() && healths[node].facts.has_passed();
-        Listed { id, address: None, is_nameless: id.is_none() && !is_anonymous, is_anonymous }
-    };
-    let listed: Vec<_> = (0..nodes.len()).map(entry).collect();
-
-    let mut observations = Vec::new();
-    for (index, is_in_maintenance) in maintenance::of(nodes, &healths, status).into_iter().enumerate() {
-        let (node, health) = (&nodes[index], &healths[index]);
-        node.note_maintenance(is_in_maintenance);
-        observations.extend(locked(&node.view).take().map(|view| view.observation(index, &listed)));
-
-        let facts = health.facts.among_others(is_in_maintenance, is_foreign[index]);
-        let facts = facts.reached_elsewhere(siblings::reach(siblings, node));
-        observations.push(Observation::Node(index, facts.missed_elsewhere(siblings::miss(siblings, node))));
-    }
-    observations
-}
-
 #[cfg(test)]
 mod tests {
     use axum::http::Response;
@@ -232,7 +243,8 @@ mod tests {
             tally.attempts.push(Attempt { booking: None, order: 0, began: clock::now(), outcome: Outcome::Failed });
         }
         observer.run = Run::new(&nodes);
-        observer.run.monitor.handle(observe(&nodes, &[], &Status::default()), clock::now());
+        let observations = observer.run.observe(&nodes, &[]);
+        observer.run.monitor.handle(observations, clock::now());
         observer.count_attempts(&nodes, clock::now());
         assert_eq!(latest(&observer), Some((false, 2)));
 
@@ -304,6 +316,7 @@ mod tests {
         let problems: Vec<_> = status.problems.iter().map(|problem| (problem.key, problem.fault)).collect();
         assert_eq!(problems, [(Key::Misconfigured(2), Fault::OtherCluster)]);
         assert_eq!(status.nodes_where(|node| node.maintenance.is_some()), [1]);
+        assert_eq!(observer.ids(), [Some("0".into()), Some("1".into()), None]);
     }
 
     #[test]

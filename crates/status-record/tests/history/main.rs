@@ -513,3 +513,13 @@ fn of_a_gateway_with_other_nodes_only_the_bookings_that_fail_there_count() {
 
     assert_eq!(facts(&[&own, &other]), [(Down, 100, 200), (FailingBookings, 900, NOW)]);
 }
+
+#[test]
+fn the_id_of_a_node_is_known_from_any_gateway_whatever_the_order_of_its_list() {
+    let knowing = |keys: &str, ids: [Option<&str>; 3]| {
+        of_page(Page { keys: words(keys), ids: ids.map(|id| id.map(String::from)).into(), ..Page::default() })
+    };
+    let all = [&knowing("c a b", [Some("7"), None, None]), &knowing("a b c", [Some("5"), None, None])];
+
+    assert_eq!(history(&all).node_ids, [("a".into(), "5".into()), ("c".into(), "7".into())].into());
+}

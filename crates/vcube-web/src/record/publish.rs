@@ -51,6 +51,7 @@ fn body(observer: &Mutex<Observer>, query: &str) -> Result<String, Failure> {
     let observer = locked(observer);
     let content = Arc::clone(&observer.record.as_ref().ok_or(Failure::NoSuchCall)?.content);
     let bookings = observer.status().bookings.as_str().to_owned();
+    let ids = observer.ids().to_vec();
     drop(observer);
 
     let number = |name: &str| {
@@ -63,7 +64,7 @@ fn body(observer: &Mutex<Observer>, query: &str) -> Result<String, Failure> {
     }
 
     let (before, count) = number("before")?.map_or((u64::MAX, LATEST), |before| (before, EARLIER));
-    let page = Page { bookings, ..locked(&content).page(before, count) };
+    let page = Page { ids, bookings, ..locked(&content).page(before, count) };
     Ok(serde_json::to_string(&page).unwrap_or_default())
 }
 

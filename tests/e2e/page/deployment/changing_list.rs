@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use reference_cluster::harness::cluster::{Cluster, ClusterOptions};
+use reference_cluster::harness::proxy::Fault;
 use serde_json::{Value, json};
 
 use crate::failover::endurance::seats;
@@ -92,6 +93,22 @@ async fn a_node_that_was_dead_before_the_page_opened_is_not_the_unlisted_member_
 
     let kinds = browser.run_async("return (await apiService.incidents()).map(one => one.kind)").await;
     assert!(!kinds.as_array().expect("a list").contains(&json!("maintenance")), "{kinds}");
+}
+
+/// Regression test: the page took a node that voted for the dead member, and advised to restart it.
+#[tokio::test]
+async fn a_page_that_opens_while_a_node_is_silent_has_its_id_from_the_gateway() {
+    let options = ClusterOptions { nodes: 5, with_proxies: true, ..ClusterOptions::default() };
+    let (cluster, browser) = tokio::join!(Cluster::start(options), Browser::start(english()));
+    let cluster = cluster.expect("a cluster with a leader");
+    let host = Host::of_gateways(&[listing(&cluster, &[0, 1, 2])]).await;
+    open_admin(&browser, &host).await;
+
+    cluster.kill(4).expect("the node runs");
+    cluster.fault(2, Fault::Refuse).await.expect("a proxy");
+    browser.reload().await;
+    browser.wait_for_element(&row("Nice", "[data-problems=unreachable]")).await;
+    browser.wait_for_text("[data-testid=unlisted-node][data-problems=down]", "id 4").await;
 }
 
 /// Regression test: the dead node was shown as healthy, and "Take Nice out of service" took out Metz.
