@@ -373,11 +373,13 @@ pub(super) fn names<'a>(observed: &'a [ObservedNode], reports: &[&'a NodeReport]
     let listed: Vec<Listed<'a>> =
         observed.iter().zip(reports).map(|(node, report)| node.listed(Some(report))).collect();
     let ours = observed.iter().zip(reports).filter(|(node, _)| !node.foreign);
-    let peers = ours.filter_map(|(_, report)| report.view.as_ref()).flat_map(|view| &view.peers);
-    let mention = |peer: &'a PeerView| Mention {
+    let views = ours.filter_map(|(_, report)| report.view.as_ref());
+    let peers = views.flat_map(|view| view.peers.iter().map(move |peer| (view, peer)));
+    let mention = |(view, peer): (&ClusterView, &'a PeerView)| Mention {
         id: peer.node_id.as_deref(),
         address: peer.url.as_deref(),
         is_missed: PeerState::of(peer.state.as_deref()) == PeerState::Faulty,
+        is_followed: view.quorum == Some(true) && view.leader_id.is_some() && view.leader_id == peer.node_id,
     };
     Names::new(&listed, &peers.map(mention).collect::<Vec<_>>())
 }

@@ -32,6 +32,8 @@ pub struct Mention<'a> {
     pub address: Option<&'a str>,
     /// The reporting node calls it faulty.
     pub is_missed: bool,
+    /// It hears that peer lead.
+    pub is_followed: bool,
 }
 
 /// Finds the position in the list that a report means by an id or an address.
@@ -72,7 +74,13 @@ impl<'a> Names<'a> {
         let nameless: Vec<usize> = (0..listed.len())
             .filter(|position| listed[*position].is_nameless && names.id(*position).is_none())
             .collect();
-        names.by_id.extend(identify(&Vec::from_iter(strangers.clone()), &nameless));
+        // A leader that is missed although it is heard has another remedy than a dead node.
+        let has_hidden_leader = mentions.iter().any(|mention| {
+            mention.is_missed && mention.is_followed && mention.id.is_some_and(|id| strangers.contains_key(id))
+        });
+        if nameless.len() == 1 || !has_hidden_leader {
+            names.by_id.extend(identify(&Vec::from_iter(strangers.clone()), &nameless));
+        }
 
         // Of several nodes that answer, one may lead, so which is which would make a difference.
         let strangers: Vec<&str> = strangers.into_keys().filter(|id| !names.by_id.contains_key(id)).collect();
@@ -135,7 +143,7 @@ mod tests {
     #[test]
     fn a_peer_is_not_the_node_at_its_address_if_that_tells_another_id() {
         let listed = |id, address: &str| Listed { id, address: Some(address.into()), ..Listed::default() };
-        let dead = Mention { id: Some("b"), address: Some("http://b"), is_missed: true };
+        let dead = Mention { id: Some("b"), address: Some("http://b"), is_missed: true, is_followed: false };
 
         for (told, position) in [(None, Some(1)), (Some("a"), None)] {
             let names = Names::new(&[listed(Some("a"), "http://a"), listed(told, "http://b")], &[dead]);
@@ -146,10 +154,21 @@ mod tests {
     #[test]
     fn a_node_that_answers_without_an_id_is_the_only_stranger_and_not_a_dead_one_beside_another() {
         let listed = [Listed { is_anonymous: true, ..Listed::default() }];
-        let mention = |id, is_missed| Mention { id: Some(id), address: None, is_missed };
+        let mention = |id, is_missed| Mention { id: Some(id), address: None, is_missed, is_followed: false };
 
         assert_eq!(Names::new(&listed, &[mention("b", true)]).id(0), Some("b"));
         assert_eq!(Names::new(&listed, &[mention("b", true), mention("c", false)]).id(0), None);
+    }
+
+    /// Regression test: the dead node "still led", and the leader behind a firewall was "down".
+    #[test]
+    fn of_two_silent_nodes_neither_is_guessed_to_be_a_leader_that_its_followers_miss() {
+        let listed = vec![Listed { is_nameless: true, ..Listed::default() }; 2];
+        let missed = |id, is_followed| Mention { id: Some(id), address: None, is_missed: true, is_followed };
+
+        assert_eq!(Names::new(&listed, &[missed("a", false), missed("b", false)]).id(0), Some("a"));
+        assert_eq!(Names::new(&listed, &[missed("a", true), missed("b", false)]).id(0), None);
+        assert_eq!(Names::new(&listed[..1], &[missed("a", true)]).id(0), Some("a"));
     }
 
     #[test]

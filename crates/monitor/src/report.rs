@@ -69,7 +69,8 @@ impl View {
 
     /// Returns the report with positions among the `listed` nodes. It has arrived at the time `answered`.
     pub fn report(&self, listed: &[Listed<'_>], answered: Timestamp) -> PeerReport {
-        let mentions: Vec<Mention<'_>> = self.peers.iter().map(Peer::mention).collect();
+        let followed = self.leader.as_deref().filter(|_| self.quorum == Some(true));
+        let mentions: Vec<Mention<'_>> = self.peers.iter().map(|peer| peer.mention(followed)).collect();
         let names = Names::new(listed, &mentions);
         let size = self.peers.len() + 1;
         let outdated_after = outdated_after(size, self.interval_ms.map_or(USUAL_TEST_INTERVAL, Duration::from_millis));
@@ -138,8 +139,13 @@ impl Peer {
         }
     }
 
-    fn mention(&self) -> Mention<'_> {
-        Mention { id: self.id.as_deref(), address: self.address.as_deref(), is_missed: self.is_up() == Some(false) }
+    fn mention(&self, followed: Option<&str>) -> Mention<'_> {
+        Mention {
+            id: self.id.as_deref(),
+            address: self.address.as_deref(),
+            is_missed: self.is_up() == Some(false),
+            is_followed: followed.is_some() && self.id.as_deref() == followed,
+        }
     }
 
     fn test(

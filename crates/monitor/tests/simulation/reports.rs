@@ -81,6 +81,7 @@ fn a_node_gets_the_id_that_others_use_for_its_address_unless_it_has_told_its_own
         id: Some(id),
         address: Some(address),
         is_missed: false,
+        is_followed: false,
     });
     let names = Names::new(&listed, &mentions);
 
