@@ -10,7 +10,7 @@ use monitor::FAILING_ATTEMPTS;
 use crate::clock::middle;
 use crate::incident::{TOLERANCE_MS, Topic};
 use crate::witness::{Claim, FINDS_ALL_WITHIN_MS, Witness};
-use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans};
+use crate::{End, Impact, Incident, Kind, Machines, OPEN, Replica, Source, Spans, outdated};
 
 const SHORTEST_REFUTATION_MS: u64 = 2_000;
 /// For this time, a booking at one gateway outweighs the failures at another.
@@ -44,7 +44,8 @@ impl History {
     /// Merges the records of the gateways.
     pub fn of(replicas: &[&Replica], machines: &Machines<'_>) -> Self {
         let ahead_ms = middle(&replicas.iter().map(|replica| replica.ahead_ms).collect::<Vec<_>>());
-        let witnesses: Vec<_> = replicas.iter().map(|replica| Witness::new(replica, machines, ahead_ms)).collect();
+        let mut witnesses: Vec<_> = replicas.iter().map(|replica| Witness::new(replica, machines, ahead_ms)).collect();
+        outdated::mark(&mut witnesses);
         let complete_from = witnesses.iter().filter_map(|witness| witness.complete_from).max().unwrap_or(0);
 
         let runs = || witnesses.iter().flat_map(|witness| &witness.runs);
@@ -200,21 +201,20 @@ impl History {
 
 /// Returns the incidents of one topic. What holds before and after a time that nobody watched is one incident.
 fn merge(topic: &Topic, witnesses: &[Witness], watched: &Spans) -> Vec<Incident> {
-    let accounts: Vec<&Incident> = witnesses
-        .iter()
-        .filter_map(|witness| witness.incidents.get(topic))
-        .flatten()
-        .filter(|one| !one.is_refuted)
-        .collect();
+    let mut accounts: Vec<&Incident> = Vec::new();
     // Most accounts have the same refutations.
     let mut groups: BTreeMap<Claim<'_>, Vec<Range<u64>>> = BTreeMap::new();
     // Where records cannot be aligned, an incident stays.
     let mut seen = Vec::new();
-    for account in &accounts {
-        if account.is_time_uncertain || has_met_travellers(account, witnesses) {
-            seen.push(account.span());
-        } else {
-            groups.entry(Claim::of(account)).or_default().push(account.span());
+    for witness in witnesses {
+        let outdated = witness.outdated.get(topic).cloned().unwrap_or_default();
+        for account in witness.incidents.get(topic).into_iter().flatten().filter(|one| !one.is_refuted) {
+            if account.is_time_uncertain || has_met_travellers(account, witnesses) {
+                seen.push(account.span());
+            } else {
+                groups.entry(Claim::of(account)).or_default().extend(outdated.gaps(account.span()).iter());
+            }
+            accounts.push(account);
         }
     }
     for (claim, spans) in groups {

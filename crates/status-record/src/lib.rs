@@ -15,6 +15,7 @@
 //! | `format` | `/status.json`, in which a gateway publishes them |
 //! | `replica` | what a browser has loaded of that |
 //! | `witness`, `history` | the merge of all records |
+//! | `outdated` | what a gateway keeps open only because it cannot see the end |
 //! | `recurrence` | what is listed of a problem that comes and goes |
 //! | `observations` | what a page's monitor takes from it |
 //!
@@ -25,6 +26,7 @@ mod format;
 mod history;
 mod incident;
 mod observations;
+mod outdated;
 mod positions;
 mod recorder;
 mod recurrence;
@@ -41,5 +43,5 @@ pub use positions::Positions;
 pub use recorder::{Attempts, Moment, Recorder};
 pub use recurrence::listed;
 pub use replica::{Machines, Replica};
-pub use resumption::resume;
+pub use resumption::{RESUMED_WITHIN_MS, resume};
 pub use spans::{OPEN, Spans};

@@ -6,6 +6,9 @@ use monitor::{Ledger, Monitor};
 
 use crate::{Entry, Kind};
 
+/// After a longer pause, nothing is continued.
+pub const RESUMED_WITHIN_MS: u64 = 60_000;
+
 /// Returns the monitor and the ledger for so many `nodes`. The entries were `open` when the last run `ended`, a moment ago.
 pub fn resume(open: &[Entry], ended: Timestamp, nodes: usize, now: Timestamp) -> (Monitor, Ledger) {
     let mut monitor = Monitor::new(nodes, now);

@@ -5,17 +5,21 @@ use std::ops::Range;
 
 use crate::clock::CLOCKS_AGREE_WITHIN_MS;
 use crate::incident::{TOLERANCE_MS, Topic};
-use crate::{Agreement, Impact, Incident, Kind, Machines, OPEN, Replica, Spans};
+use crate::{Agreement, Impact, Incident, Kind, Machines, OPEN, RESUMED_WITHIN_MS, Replica, Spans};
 
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
 pub(crate) const FINDS_ALL_WITHIN_MS: u64 = 12_000;
 /// A stop that is inferred from the loss of nodes begins and ends within this time of it.
-const FOLLOWS_WITHIN_MS: u64 = 5_000;
+pub(crate) const FOLLOWS_WITHIN_MS: u64 = 5_000;
+/// After this time, a gateway has seen enough relapses of a node to call it unstable.
+const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
 
 pub(crate) struct Witness {
     origin: String,
     pub incidents: BTreeMap<Topic, Vec<Incident>>,
     pub runs: Vec<Run>,
+    /// When its entries of a topic have merely repeated what it knew before. See [`crate::outdated`].
+    pub outdated: BTreeMap<Topic, Spans>,
     /// From when on none of its entries is missing; `None` if all have been loaded, or the rest will not come.
     pub complete_from: Option<u64>,
     /// When it last answered.
@@ -23,7 +27,7 @@ pub(crate) struct Witness {
     /// When a booking last succeeded there.
     pub booked_at: Option<u64>,
     /// When it would have recorded a problem, at a time that is known on the other clocks.
-    attentive: Spans,
+    pub attentive: Spans,
     /// When it would have recorded a problem that lasts until now. The present is the same on all clocks.
     attentive_now: Spans,
 }
@@ -41,7 +45,7 @@ pub(crate) struct Claim<'a> {
     missed: &'a [String],
     is_lasting: bool,
     is_probed: bool,
-    /// A run that has begun later knows nothing about it, because it has not counted the first relapses.
+    /// A gateway that has begun to watch later has not counted the first relapses.
     counted_from: u64,
 }
 
@@ -88,6 +92,7 @@ impl Witness {
             origin: replica.origin.clone(),
             incidents,
             runs: runs.into_iter().map(run).collect(),
+            outdated: BTreeMap::new(),
             complete_from: horizon.filter(|_| !replica.is_lost()),
             heard_at: now,
             booked_at: replica.last_booking().map(|at| at.saturating_add_signed(common_ms)),
@@ -98,7 +103,8 @@ impl Witness {
 
     /// Returns the links that count as cut because they keep failing.
     pub fn recurring_links(&self) -> impl Iterator<Item = &Incident> {
-        let of_links = self.incidents.iter().filter(|((kind, _), _)| *kind == Kind::LinkCut);
+        let is_outdated = |topic: &Topic| self.outdated.get(topic).is_some_and(|times| times.overlaps(OPEN - 1..OPEN));
+        let of_links = self.incidents.iter().filter(move |(topic, _)| topic.0 == Kind::LinkCut && !is_outdated(topic));
         of_links.filter_map(|(_, cuts)| {
             let open = cuts.iter().find(|cut| cut.is_open())?;
             cuts.iter().any(|cut| cut.ended > Some(open.began + TOLERANCE_MS)).then_some(open)
@@ -160,10 +166,10 @@ impl Witness {
         let nodes = if kind.is_of_node() { &subject[..] } else { &[] };
         let topic_of = |kind: &Kind| (*kind, if kind.is_of_cluster() { Vec::new() } else { nodes.to_vec() });
         let topics = hidden_by.iter().map(topic_of).chain([topic.clone()]);
-        let seen = topics.filter_map(|topic| self.incidents.get(&topic)).flatten().map(Incident::span);
-        let is_unaware =
-            |run: &&Run| run.span.start > counted_from || !nodes.iter().all(|node| run.nodes.contains(node));
-        let mut silent: Vec<_> = seen.chain(self.runs.iter().filter(is_unaware).map(|run| run.span.clone())).collect();
+        let seen = topics.flat_map(|topic| self.times_of(&topic));
+        let mut silent: Vec<_> = seen.chain(self.unaware_of(nodes, counted_from)).collect();
+        // It records no problem of a node that it takes to be in maintenance.
+        silent.extend(self.outdated.get(&(Kind::Maintenance, nodes.to_vec())).into_iter().flat_map(Spans::iter));
         if *kind == Kind::Stopped {
             silent.extend(self.misses_others_than(missed));
         }
@@ -174,6 +180,24 @@ impl Witness {
 
         let attentive = self.attentive.iter().chain(self.attentive_now.iter().filter(|_| is_lasting));
         attentive.collect::<Spans>().without(&silent.into_iter().collect())
+    }
+
+    /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has
+    /// `counted_from` an earlier time. It continues its count over a short pause.
+    fn unaware_of(&self, nodes: &[String], counted_from: u64) -> impl Iterator<Item = Range<u64>> {
+        let (with, without): (Vec<_>, Vec<_>) =
+            self.runs.iter().partition(|run| nodes.iter().all(|node| run.nodes.contains(node)));
+        let counts: Spans =
+            with.iter().map(|run| run.span.start..run.span.end.saturating_add(RESUMED_WITHIN_MS)).collect();
+
+        let later: Vec<u64> = counts.iter().map(|count| count.start).filter(|start| *start > counted_from).collect();
+        let counting = later.into_iter().map(|start| start..start.saturating_add(RELAPSES_SHOW_WITHIN_MS));
+        without.into_iter().map(|run| run.span.clone()).chain(counting)
+    }
+
+    /// Returns when it has had an incident of this topic.
+    pub fn times_of(&self, topic: &Topic) -> impl Iterator<Item = Range<u64>> + use<'_> {
+        self.incidents.get(topic).into_iter().flatten().map(Incident::span)
     }
 
     /// Returns about when it has recorded the outage of another gateway.

@@ -1,6 +1,7 @@
 //! The history that follows from several records. Times are in seconds, and the present is 1,000.
 
 mod browser;
+mod outdated;
 
 use failover::Timestamp;
 use monitor::Observation;
@@ -522,4 +523,17 @@ fn the_id_of_a_node_is_known_from_any_gateway_whatever_the_order_of_its_list() {
     let all = [&knowing("c a b", [Some("7"), None, None]), &knowing("a b c", [Some("5"), None, None])];
 
     assert_eq!(history(&all).node_ids, [("a".into(), "5".into()), ("c".into(), "7".into())].into());
+}
+
+/// Regression test: a sound node became "unstable" with the restart of the gateway that had always reached it.
+#[test]
+fn a_gateway_refutes_that_a_node_is_unstable_at_once_after_a_short_pause_and_three_minutes_after_a_long_one() {
+    let flapping = gateway(&[(Watched, 1, NOW), (Unstable, 100, NOW)]);
+    let after_pause_until = |second| {
+        let all = facts(&[&flapping, &gateway(&[(Watched, 1, 150), (Watched, second, NOW)])]);
+        all.into_iter().filter(|fact| fact.0 == Unstable).collect::<Vec<_>>()
+    };
+
+    assert_eq!(after_pause_until(160), [(Unstable, 150, 160)]);
+    assert_eq!(after_pause_until(300), [(Unstable, 150, 480)]);
 }

@@ -148,7 +148,7 @@ impl Content {
     /// Returns the entries that were open when the gateway last watched, if that was a moment ago. Their nodes are positions among
     /// these `addresses`.
     pub fn just_open(&self, addresses: &[String], now_ms: u64) -> Vec<Entry> {
-        if now_ms.abs_diff(self.head.watched_until) >= MINUTE_MS {
+        if now_ms.abs_diff(self.head.watched_until) >= status_record::RESUMED_WITHIN_MS {
             return Vec::new();
         }
 

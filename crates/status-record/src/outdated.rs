@@ -1,0 +1,66 @@
+//! A gateway that loses sight of a node, or of the majority, keeps some entries open, because it cannot see their end. Such an
+//! entry is outdated as soon as another gateway sees that it is not so.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use crate::incident::{TOLERANCE_MS, Topic};
+use crate::witness::{FOLLOWS_WITHIN_MS, Witness};
+use crate::{Kind, OPEN, Spans};
+
+/// The kinds that a gateway has from the word of the nodes, and not from its own requests.
+const REPORTED: [Kind; 4] = [Kind::Maintenance, Kind::LinkCut, Kind::Misconfigured, Kind::UnlistedDown];
+/// While a node has one of these problems, a gateway does not hear its word, or hears an old one.
+const HIDING: [Kind; 4] = [Kind::Down, Kind::Unreachable, Kind::FailingCalls, Kind::CutOff];
+
+/// Notes in each witness when its entries were outdated.
+pub(crate) fn mark(witnesses: &mut [Witness]) {
+    let mut denials: BTreeMap<Topic, Spans> = BTreeMap::new();
+    for topic in witnesses.iter().flat_map(|witness| witness.incidents.keys()) {
+        if REPORTED.contains(&topic.0) && !denials.contains_key(topic) {
+            denials.insert(topic.clone(), witnesses.iter().flat_map(|witness| denials_of(witness, topic)).collect());
+        }
+    }
+
+    for witness in witnesses {
+        for (topic, denied) in &denials {
+            let outdated = outdated_times(witness, topic, denied);
+            witness.outdated.insert(topic.clone(), outdated);
+        }
+    }
+}
+
+/// Returns when a gateway would have recorded a topic, and has not.
+fn denials_of(witness: &Witness, topic: &Topic) -> Vec<Range<u64>> {
+    let sighted = witness.attentive.without(&blind_times(witness, topic));
+    let denials = sighted.without(&witness.times_of(topic).collect());
+    denials.iter().collect()
+}
+
+/// Returns the times from the first denial of an entry until its gateway has its sight again.
+fn outdated_times(witness: &Witness, topic: &Topic, denied: &Spans) -> Spans {
+    // What follows from a loss of sight begins and ends a little apart from it.
+    let widened =
+        |span: Range<u64>| span.start.saturating_sub(FOLLOWS_WITHIN_MS)..span.end.saturating_add(FOLLOWS_WITHIN_MS);
+    let blind: Spans = blind_times(witness, topic).iter().map(widened).collect();
+
+    let mut outdated = Vec::new();
+    for entry in witness.times_of(topic) {
+        for unseen in blind.within(entry) {
+            let denial = denied.within(unseen.clone()).find(|denial| denial.end - denial.start >= TOLERANCE_MS);
+            let blind_until = blind.within(unseen.start..OPEN).next().map_or(unseen.end, |span| span.end);
+            outdated.extend(denial.map(|denial| denial.start..blind_until));
+        }
+    }
+    outdated.into_iter().collect()
+}
+
+fn blind_times(witness: &Witness, (_, nodes): &Topic) -> Spans {
+    let hiding = HIDING.into_iter().flat_map(|kind| nodes.iter().map(move |node| (kind, vec![node.clone()])));
+    let topics = hiding.chain([(Kind::Stopped, Vec::new())]);
+    let mut blind: Vec<_> = topics.flat_map(|topic| witness.times_of(&topic)).collect();
+
+    let watching = witness.runs.iter().filter(|run| nodes.iter().all(|node| run.nodes.contains(node)));
+    blind.extend(watching.map(|run| run.span.clone()).collect::<Spans>().gaps(0..OPEN).iter());
+    blind.into_iter().collect()
+}

@@ -1,0 +1,66 @@
+//! What a gateway keeps open because it cannot see the end.
+
+use super::*;
+
+const ALWAYS: Fact = (Watched, 1, NOW);
+
+fn of_kind(kind: Kind, one: &[Fact], other: &[Fact]) -> Vec<Fact> {
+    facts(&[&gateway(one), &gateway(other)]).into_iter().filter(|fact| fact.0 == kind).collect()
+}
+
+/// Regression test: the list called a link cut below "Everything is working".
+#[test]
+fn an_entry_of_a_gateway_without_sight_ends_when_another_one_sees_that() {
+    for kind in [Maintenance, LinkCut, Misconfigured] {
+        for blindness in [Stopped, Down, Unreachable, CutOff] {
+            let blind = [ALWAYS, (kind, 100, NOW), (blindness, 110, NOW)];
+            assert_eq!(of_kind(kind, &blind, &[ALWAYS, (kind, 100, 120)]), [(kind, 100, 120)]);
+
+            let twice = [(kind, 100, 120), (kind, 200, NOW)];
+            assert_eq!(of_kind(kind, &blind, &[ALWAYS, twice[0], twice[1]]), twice);
+        }
+    }
+}
+
+#[test]
+fn an_entry_stays_while_its_gateway_has_sight_or_no_other_has() {
+    for kind in [Maintenance, LinkCut] {
+        let lasting = (kind, 100, NOW);
+        assert_eq!(of_kind(kind, &[ALWAYS, lasting], &[ALWAYS, (kind, 100, 120)]), [lasting]);
+
+        let blind = [ALWAYS, lasting, (Stopped, 110, NOW)];
+        assert_eq!(of_kind(kind, &blind, &[ALWAYS, (kind, 100, 120), (Down, 115, NOW)]), [lasting]);
+        assert_eq!(of_kind(kind, &blind, &[(Watched, 1, 120), (kind, 100, 120)]), [lasting]);
+    }
+}
+
+/// Regression test: a crashed node was "out of service", because a gateway beyond a partition had not heard of its return.
+#[test]
+fn an_outdated_maintenance_hides_no_crash_even_after_a_restart_of_its_gateway() {
+    let until = |end| [(Watched, 1, end), (Maintenance, 100, end), (Stopped, 110, end)];
+    let restarted = [until(200), [(Watched, 203, NOW), (Maintenance, 203, NOW), (Stopped, 203, NOW)]].concat();
+    let other = [ALWAYS, (Maintenance, 100, 120), (Down, 150, NOW), (Stopped, 150, NOW)];
+
+    for parted in [&until(NOW)[..], &restarted] {
+        assert_eq!(of_kind(Maintenance, parted, &other), [(Maintenance, 100, 120)]);
+        assert_eq!(of_kind(Down, parted, &other), [(Down, 150, NOW)]);
+    }
+}
+
+/// Regression test: the list said that they were down, below rows that said that they answered.
+#[test]
+fn unlisted_members_are_not_down_on_the_word_of_a_minority_while_another_gateway_reaches_the_majority() {
+    let (down, stop) = ((UnlistedDown, 100, 132), (Stopped, 101, 130));
+
+    assert_eq!(of_kind(UnlistedDown, &[ALWAYS, down, stop], &[ALWAYS]), []);
+    assert_eq!(of_kind(UnlistedDown, &[ALWAYS, down, stop], &[ALWAYS, stop]), [down]);
+    assert_eq!(of_kind(UnlistedDown, &[ALWAYS, down], &[ALWAYS]), [down]);
+}
+
+#[test]
+fn a_link_that_has_kept_failing_does_not_go_on_doing_so_on_the_word_of_a_gateway_without_sight() {
+    let blind = gateway(&[ALWAYS, (LinkCut, 100, 150), (LinkCut, 100, NOW), (Down, 160, NOW)]);
+
+    assert_eq!(history(&[&blind]).recurring_links.len(), 1);
+    assert_eq!(history(&[&blind, &gateway(&[ALWAYS, (LinkCut, 100, 230)])]).recurring_links, []);
+}
