@@ -79,7 +79,7 @@ struct Majority {
     is_dependable: bool,
     /// Bookings have stopped, and a node is there to confirm it.
     is_known_lost: bool,
-    /// The nodes that do not answer are enough for a majority. It may be serving others, on the far side of a partition, where a
+    /// The members that do not answer are enough for a majority. It may be serving others, on the far side of a partition, where a
     /// router that rejects packets makes a node look dead.
     may_be_elsewhere: bool,
 }
@@ -99,12 +99,13 @@ impl Status {
                 .collect();
         }
 
+        let silent = self.nodes_where(|node| node.is_member && !node.contact.answers());
         let majority = Majority {
             answers: self.short_of_majority() == 0,
             can_elect: self.can_elect(),
             is_dependable: self.tolerance(&[]).is_some(),
             is_known_lost: self.is_stopped() && self.answering() > 0,
-            may_be_elsewhere: self.nodes_where(|node| node.is_member && !node.contact.answers()).len() >= self.needed(),
+            may_be_elsewhere: silent.len() + self.unlisted_down() >= self.needed(),
         };
 
         let mut by_remedy: BTreeMap<(Stake, Remedy), Vec<Problem>> = BTreeMap::new();

@@ -318,10 +318,18 @@ impl Status {
 
     /// Returns how many listed addresses have to lead to a node that another one leads to, because the members are all accounted for.
     fn counted_twice(&self) -> usize {
-        let Some(Problem { fault: Fault::UnlistedDown { count }, .. }) = self.problem(Key::UnlistedDown) else {
-            return 0;
-        };
-        (self.listed() + count).saturating_sub(self.size)
+        match self.unlisted_down() {
+            0 => 0,
+            count => (self.listed() + count).saturating_sub(self.size),
+        }
+    }
+
+    /// Returns how many members that are not in the list are down.
+    pub(crate) fn unlisted_down(&self) -> usize {
+        match self.problem(Key::UnlistedDown) {
+            Some(Problem { fault: Fault::UnlistedDown { count }, .. }) => *count,
+            _ => 0,
+        }
     }
 
     /// Returns how many members are in the list.

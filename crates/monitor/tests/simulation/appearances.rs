@@ -1,7 +1,9 @@
 //! Answers that mislead, because a firewall, a cache, another cluster or a cut link makes a node seem what it is not.
 
 use failover::{Duration, FailureReason, Role, Timestamp};
-use monitor::{Bookings, Experience, Key, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Remedy, Reply, View};
+use monitor::{
+    Bookings, Experience, Key, Member, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Remedy, Reply, View,
+};
 use serde_json::json;
 
 use crate::observer::{Observer, REFUSED};
@@ -201,4 +203,17 @@ fn a_restored_majority_does_not_lag_behind_the_node_that_was_left_out() {
     observer.pass(15);
 
     assert_eq!((observer.status().bookings, observer.remedies()), (Bookings::Yes, vec![(Remedy::RepairLink, vec![2])]));
+}
+
+/// Regression test: the gateway on the minority's side of a partition advised to restart the working leader.
+#[test]
+fn no_restart_is_advised_while_the_silent_nodes_may_be_a_majority_together_with_unlisted_members() {
+    let mut observer = Observer::settled();
+    observer.nodes[..2].iter_mut().for_each(|node| node.failure = Some(FailureReason::TimedOut));
+    observer.nodes[2].health.quorum = Some(false);
+    let strangers = ["d", "e"].map(|id| Member { id: id.into(), is_up: Some(false) }).into();
+    observer.nodes[2].reply = Reply::Report(PeerReport { size: 5, strangers, ..PeerReport::default() });
+    observer.pass(15);
+
+    assert_eq!(observer.remedies(), [(Remedy::Start, vec![]), (Remedy::Unknown, vec![0, 1])]);
 }
