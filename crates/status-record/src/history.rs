@@ -266,6 +266,12 @@ fn has_kept_from_booking(account: &Incident, witnesses: &[Witness]) -> bool {
         return false;
     }
 
+    // Its gateway has heard of the bookings at the others until it began, and would have noted a further one.
+    let mut earlier = witnesses.iter().filter_map(|witness| witness.incidents.get(&account.topic())).flatten();
+    if earlier.any(|stop| stop.impact == Impact::Continued && stop.ended == Some(account.began)) {
+        return true;
+    }
+
     // Its gateway may not have heard the others. A shorter one leaves no incident in which another gateway would note its bookings.
     let heard_at = witnesses.iter().map(|witness| witness.heard_at).max().unwrap_or(0);
     account.lasted_ms(heard_at) >= FINDS_ALL_WITHIN_MS

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use failover::Timestamp;
-use monitor::{ANSWERS_WITHIN, Contact, Failing, Fault, Key, NodeStatus, Problem, Sight, Status};
+use monitor::{ANSWERS_WITHIN, Contact, FAILING_ATTEMPTS, Failing, Fault, Key, NodeStatus, Problem, Sight, Status};
 
 use crate::incident::{ONLY_BOOKINGS, ONLY_CHECKS, Topic};
 use crate::witness::FINDS_ALL_WITHIN_MS;
@@ -145,7 +145,17 @@ impl Recorder {
                     found.insert(topic, new);
                     continue;
                 }
-                Some(new) => open.continue_with(new, moment),
+                Some(mut new) => {
+                    if let Some(at) = self.stopped_anew_at(&open.incident, moment) {
+                        new.incident.began = at;
+                        open.incident.failed_attempts =
+                            open.incident.failed_attempts.saturating_sub(self.failures_since(at));
+                        ended.push(open.end(at, None));
+                        found.insert(topic, new);
+                        continue;
+                    }
+                    open.continue_with(new, moment);
+                }
                 None => {
                     if let Some((at, end)) = self.end_of(&mut open, &positions, moment) {
                         ended.push(open.end(at, end));
@@ -161,7 +171,9 @@ impl Recorder {
         }
 
         for (topic, new) in found.into_iter().filter(|(_, new)| new.may_begin) {
-            let incident = Incident { failed_attempts: self.failures_of(&new.incident), ..new.incident };
+            let failed_attempts =
+                if new.incident.kind.is_listed() { self.failures_since(new.incident.began) } else { 0 };
+            let incident = Incident { failed_attempts, ..new.incident };
             changed.push(incident.clone());
             self.open.insert(topic, Open { incident, cleared: new.cleared, is_in_sight: true, ..Open::default() });
         }
@@ -181,10 +193,20 @@ impl Recorder {
         self.failures.push_back((now_ms, failed));
     }
 
-    /// Returns how many attempts have failed since an incident began.
-    fn failures_of(&self, incident: &Incident) -> u32 {
+    /// A stop in which people book through other gateways is not listed. If they cease to, another entry begins with the last of
+    /// those bookings, so that a single one does not hide all that follows. This returns that time.
+    fn stopped_anew_at(&self, known: &Incident, moment: &Moment<'_>) -> Option<u64> {
+        if known.kind != Kind::Stopped || known.impact != Impact::Continued {
+            return None;
+        }
+
+        let at = moment.booked_ms()? + UNDER_WAY_MS;
+        (at + FINDS_ALL_WITHIN_MS <= moment.now_ms && self.failures_since(at) >= FAILING_ATTEMPTS).then_some(at)
+    }
+
+    fn failures_since(&self, since_ms: u64) -> u32 {
         // A time that is computed back from the present may be off by a few milliseconds.
-        let since = self.failures.iter().filter(|(at, _)| at + 100 >= incident.began && incident.kind.is_listed());
+        let since = self.failures.iter().filter(|(at, _)| at + 100 >= since_ms);
         since.fold(0, |sum, (_, count)| count.saturating_add(sum))
     }
 

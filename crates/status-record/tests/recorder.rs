@@ -255,6 +255,21 @@ fn a_stop_notes_a_booking_through_another_gateway_only_if_it_has_outlasted_that_
     }
 }
 
+/// Regression test: one booking from the office hid that no traveller could book, for as long as that lasted.
+#[test]
+fn a_stop_begins_anew_when_attempts_go_on_failing_and_nobody_books_elsewhere_any_more() {
+    for (failed, expected) in
+        [(20, vec![(Kind::Stopped, 20, Some(23)), (Kind::Stopped, 23, None)]), (19, vec![(Kind::Stopped, 20, None)])]
+    {
+        let mut gateway = Gateway::new();
+        gateway.at(21, &[STOPPED], 0);
+        gateway.booked = Some(22);
+        gateway.at(28, &[STOPPED], 0);
+
+        assert_eq!(spans(&gateway.at(35, &[STOPPED], failed)), expected);
+    }
+}
+
 #[test]
 fn a_stop_names_every_node_that_was_lost_and_ends_with_the_first_booking_shortly_before_it_clears() {
     for (booked, ended) in [(28, 28), (24, 31)] {

@@ -413,6 +413,17 @@ fn bookings_are_failing_for_a_page_while_they_have_stopped_only_at_the_gateway_o
 }
 
 #[test]
+fn a_stop_that_has_begun_anew_after_a_booking_elsewhere_is_not_refuted_by_that_booking() {
+    let mut blind = page(&[(Stopped, 100, 130), (Stopped, 130, 170), (Watched, 1, NOW)], 0);
+    blind.ended[0].booked = true;
+    blind.ended[1].failed = 20;
+    let mut other = page(&[(Gateway, 104, 170), (Watched, 1, NOW)], 0);
+    other.ended[0].booked = true;
+
+    assert!(facts(&[&of_page(blind), &of_page(other)]).contains(&(Stopped, 130, 170)));
+}
+
+#[test]
 fn the_stop_of_a_gateway_that_has_heard_of_bookings_meanwhile_is_refuted_however_many_attempts_have_failed() {
     let mut blind = page(&[(Stopped, 100, 130), (Watched, 1, NOW)], 0);
     blind.ended[0] = Entry { failed: 500, booked: true, ..blind.ended[0].clone() };
