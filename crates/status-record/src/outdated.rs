@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use crate::incident::{TOLERANCE_MS, Topic};
-use crate::witness::{FOLLOWS_WITHIN_MS, Witness};
+use crate::witness::{Witness, widened};
 use crate::{Kind, OPEN, Spans};
 
 /// The kinds that a gateway has from the word of the nodes, and not from its own requests.
-const REPORTED: [Kind; 4] = [Kind::Maintenance, Kind::LinkCut, Kind::Misconfigured, Kind::UnlistedDown];
+const REPORTED: [Kind; 5] =
+    [Kind::Maintenance, Kind::LinkCut, Kind::Misconfigured, Kind::UnlistedDown, Kind::Unreachable];
 /// While a node has one of these problems, a gateway does not hear its word, or hears an old one.
 const HIDING: [Kind; 4] = [Kind::Down, Kind::Unreachable, Kind::FailingCalls, Kind::CutOff];
 
@@ -39,9 +40,6 @@ fn denials_of(witness: &Witness, topic: &Topic) -> Vec<Range<u64>> {
 
 /// Returns the times from the first denial of an entry until its gateway has its sight again.
 fn outdated_times(witness: &Witness, topic: &Topic, denied: &Spans) -> Spans {
-    // What follows from a loss of sight begins and ends a little apart from it.
-    let widened =
-        |span: Range<u64>| span.start.saturating_sub(FOLLOWS_WITHIN_MS)..span.end.saturating_add(FOLLOWS_WITHIN_MS);
     let blind: Spans = blind_times(witness, topic).iter().map(widened).collect();
 
     let mut outdated = Vec::new();
@@ -55,8 +53,10 @@ fn outdated_times(witness: &Witness, topic: &Topic, denied: &Spans) -> Spans {
     outdated.into_iter().collect()
 }
 
-fn blind_times(witness: &Witness, (_, nodes): &Topic) -> Spans {
-    let hiding = HIDING.into_iter().flat_map(|kind| nodes.iter().map(move |node| (kind, vec![node.clone()])));
+fn blind_times(witness: &Witness, (kind, nodes): &Topic) -> Spans {
+    // That a node is unreachable is the word of the others.
+    let speakers = if *kind == Kind::Unreachable { &[] } else { &nodes[..] };
+    let hiding = HIDING.into_iter().flat_map(|kind| speakers.iter().map(move |node| (kind, vec![node.clone()])));
     let topics = hiding.chain([(Kind::Stopped, Vec::new())]);
     let mut blind: Vec<_> = topics.flat_map(|topic| witness.times_of(&topic)).collect();
 

@@ -257,7 +257,7 @@ impl Recorder {
             && problem.key.nodes().iter().all(|node| moment.status.nodes[*node].was_missed_only_here);
         let is_probed = match (problem.key, problem.recorded_as) {
             (Key::CutOff(node), _) => !moment.status.nodes[node].contact.answers(),
-            (_, fault) => matches!(fault, Fault::FailingCalls(Failing::Calls | Failing::Checks)),
+            (_, fault) => matches!(fault, Fault::Forbidden | Fault::FailingCalls(Failing::Calls | Failing::Checks)),
         };
         Incident {
             cause,
@@ -336,6 +336,9 @@ impl Open {
         }
         known.clock = new.clock;
         known.is_refuted = new.is_refuted;
+        if known.kind == Kind::Unreachable {
+            known.is_probed = new.is_probed;
+        }
         if known.kind == Kind::FailingCalls {
             // Pages say by the cause which requests fail now.
             known.cause = new.cause;

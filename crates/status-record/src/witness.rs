@@ -10,7 +10,7 @@ use crate::{Agreement, Impact, Incident, Kind, Machines, OPEN, RESUMED_WITHIN_MS
 /// A gateway that has just started may have yet to find a problem, which it then dates from its start.
 pub(crate) const FINDS_ALL_WITHIN_MS: u64 = 12_000;
 /// A stop that is inferred from the loss of nodes begins and ends within this time of it.
-pub(crate) const FOLLOWS_WITHIN_MS: u64 = 5_000;
+const FOLLOWS_WITHIN_MS: u64 = 5_000;
 /// After this time, a gateway has seen enough relapses of a node to call it unstable.
 const RELAPSES_SHOW_WITHIN_MS: u64 = 180_000;
 
@@ -154,6 +154,8 @@ impl Witness {
         let hidden_by: &[Kind] = match kind {
             Kind::Down | Kind::Stopped => &[],
             Kind::Gateway => &[Kind::Stopped],
+            // Its gateway's checks are forbidden, so that one cannot tell whether the node runs.
+            Kind::Unreachable if is_probed => &[],
             Kind::Unreachable | Kind::Slow | Kind::FailingCalls => &[Kind::Down, Kind::Unreachable],
             // Its gateway has not heard the node itself say so.
             Kind::CutOff if is_probed => &[Kind::Down, Kind::Unreachable, Kind::Stopped],
@@ -168,8 +170,9 @@ impl Witness {
         let topics = hidden_by.iter().map(topic_of).chain([topic.clone()]);
         let seen = topics.flat_map(|topic| self.times_of(&topic));
         let mut silent: Vec<_> = seen.chain(self.unaware_of(nodes, counted_from)).collect();
-        // It records no problem of a node that it takes to be in maintenance.
-        silent.extend(self.outdated.get(&(Kind::Maintenance, nodes.to_vec())).into_iter().flat_map(Spans::iter));
+        if kind.is_of_node() {
+            silent.extend(self.knows_nothing_of(nodes));
+        }
         if *kind == Kind::Stopped {
             silent.extend(self.misses_others_than(missed));
         }
@@ -180,6 +183,15 @@ impl Witness {
 
         let attentive = self.attentive.iter().chain(self.attentive_now.iter().filter(|_| is_lasting));
         attentive.collect::<Spans>().without(&silent.into_iter().collect())
+    }
+
+    /// Returns when it would not have recorded the death of a node, because it was not let through to it, or went by an
+    /// outdated entry.
+    fn knows_nothing_of(&self, nodes: &[String]) -> Vec<Range<u64>> {
+        let topics = [Kind::Maintenance, Kind::Unreachable].map(|kind| (kind, nodes.to_vec()));
+        let outdated = topics.iter().filter_map(|topic| self.outdated.get(topic)).flat_map(Spans::iter);
+        let forbidden = self.incidents.get(&topics[1]).into_iter().flatten().filter(|one| one.is_probed);
+        outdated.chain(forbidden.map(Incident::span)).collect()
     }
 
     /// Returns when it has not watched these nodes, or not for long enough to find the relapses that another gateway has
@@ -203,10 +215,7 @@ impl Witness {
     /// Returns about when it has recorded the outage of another gateway.
     fn misses_other_gateway(&self) -> Spans {
         let outages = self.incidents.values().flatten().filter(|one| one.kind == Kind::Gateway);
-        let of_others = outages.filter(|one| !one.subject.contains(&self.origin)).map(Incident::span);
-        of_others
-            .map(|span| span.start.saturating_sub(FOLLOWS_WITHIN_MS)..span.end.saturating_add(FOLLOWS_WITHIN_MS))
-            .collect()
+        outages.filter(|one| !one.subject.contains(&self.origin)).map(Incident::span).map(widened).collect()
     }
 
     /// Returns when it has not reached a running node other than these. It may then have overlooked a stop that only that node reported.
@@ -216,6 +225,11 @@ impl Witness {
         let absences = self.incidents.iter().filter(move |(topic, _)| is_absence_of_other(topic));
         absences.flat_map(|(_, incidents)| incidents).map(Incident::span)
     }
+}
+
+/// Returns a time with the moments around it in which what follows from it may begin and end.
+pub(crate) fn widened(span: Range<u64>) -> Range<u64> {
+    span.start.saturating_sub(FOLLOWS_WITHIN_MS)..span.end.saturating_add(FOLLOWS_WITHIN_MS)
 }
 
 /// A stop was the gateway's own if it began and ended with the loss of a node that another one reached, while people booked.

@@ -64,3 +64,22 @@ fn a_link_that_has_kept_failing_does_not_go_on_doing_so_on_the_word_of_a_gateway
     assert_eq!(history(&[&blind]).recurring_links.len(), 1);
     assert_eq!(history(&[&blind, &gateway(&[ALWAYS, (LinkCut, 100, 230)])]).recurring_links, []);
 }
+
+/// Regression test: a crash left the list, because a gateway that reached no node still had that node as unreachable.
+#[test]
+fn a_node_is_not_merely_unreachable_on_the_word_of_a_gateway_that_no_longer_hears_its_peers() {
+    let other = [ALWAYS, (Down, 150, 180)];
+    let blind = [ALWAYS, (Unreachable, 100, 200), (Stopped, 120, 200)];
+
+    assert_eq!(facts(&[&gateway(&blind), &gateway(&other)]), [(Down, 150, 180)]);
+    assert_eq!(of_kind(Down, &blind[..2], &other), []);
+}
+
+/// Regression test: a dead node was "unreachable for the gateway", although the other gateway was refused by it.
+#[test]
+fn a_gateway_whose_checks_of_a_node_are_forbidden_does_not_refute_its_death() {
+    let mut forbidden = page(&[(Unreachable, 100, 200), ALWAYS], 0);
+    forbidden.ended[0].probed = true;
+
+    assert_eq!(facts(&[&of_page(forbidden), &gateway(&[ALWAYS, (Down, 150, 180)])]), [(Down, 150, 180)]);
+}
