@@ -35,6 +35,8 @@ pub struct Recorded {
     pub problems: BTreeMap<Key, Timestamp>,
     /// The nodes that are known to run, although no gateway of this page reaches them. Any other absent one is down.
     pub unreachable: BTreeSet<usize>,
+    /// Those of them that a gateway reaches to which this page has no way.
+    pub reached_elsewhere: BTreeSet<usize>,
     pub out_of_service: BTreeSet<usize>,
     /// The links that count as cut because they keep failing, although they may work at this moment.
     pub recurring_links: BTreeSet<(usize, usize)>,
@@ -50,6 +52,7 @@ pub(crate) struct OnRecord {
     pub is_watched: bool,
     pub is_down: bool,
     pub is_unreachable: bool,
+    pub is_reached_elsewhere: bool,
     pub is_out_of_service: bool,
 }
 
@@ -60,6 +63,7 @@ impl Recorded {
             is_watched: true,
             is_down: self.problems.contains_key(&Key::Absent(node)) && !is_unreachable,
             is_unreachable,
+            is_reached_elsewhere: self.reached_elsewhere.contains(&node),
             is_out_of_service: self.out_of_service.contains(&node),
         }
     }

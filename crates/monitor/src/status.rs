@@ -79,7 +79,7 @@ pub struct NodeStatus {
     pub lag: Option<u64>,
     /// A limiter, a firewall or a cache has answered its last health check, so the time of that is not the node's.
     pub is_check_intercepted: bool,
-    /// This gateway does not reach it, but another one does.
+    /// The observer does not reach it, but a gateway elsewhere does.
     pub is_missed_only_here: bool,
     /// Another gateway has reached it for all the time that this one has not.
     pub was_missed_only_here: bool,

@@ -78,7 +78,7 @@ pub struct Entry {
     /// Whether any has succeeded meanwhile.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub booked: bool,
-    /// Of a node that was down: another gateway has reached it all that time.
+    /// Of a node that was down or unreachable: another gateway has reached it all that time.
     #[serde(default, skip_serializing_if = "Not::not")]
     pub refuted: bool,
     /// Of a node that fails calls, is cut off or is unreachable: only the gateway's own requests show it. Earlier versions do not say.

@@ -41,8 +41,8 @@ impl History {
         experience.failures =
             failing.map(|one| Failures { since: ago(one.lasted_ms(now_ms)), attempts: one.failed_attempts });
 
-        // The page has no way to the gateway that reaches them.
-        recorded.unreachable.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
+        recorded.reached_elsewhere.extend((0..keys.len()).filter(|node| self.reached_elsewhere.contains(&keys[*node])));
+        recorded.unreachable.extend(&recorded.reached_elsewhere);
 
         for cut in &self.recurring_links {
             if let [one, other] = positions.of_subject(cut)[..] {

@@ -253,7 +253,7 @@ impl Recorder {
             Fault::FailingCalls(Failing::Checks) => Some(ONLY_CHECKS.to_owned()),
             _ => None,
         };
-        let is_refuted = kind == Kind::Down
+        let is_refuted = matches!(kind, Kind::Down | Kind::Unreachable)
             && problem.key.nodes().iter().all(|node| moment.status.nodes[*node].was_missed_only_here);
         let is_probed = match (problem.key, problem.recorded_as) {
             (Key::CutOff(node), _) => !moment.status.nodes[node].contact.answers(),

@@ -113,7 +113,7 @@ impl Witness {
 
     /// Returns the nodes that it misses now, although it hears that another gateway reaches them.
     pub fn missed_only_here(&self) -> BTreeSet<String> {
-        let refuted = self.incidents.values().flatten().filter(|one| one.kind == Kind::Down && one.is_refuted);
+        let refuted = self.incidents.values().flatten().filter(|one| one.kind.is_of_node() && one.is_refuted);
         failover::sort::collect(refuted.filter(|one| one.is_open()).flat_map(|one| &one.subject).cloned())
     }
 

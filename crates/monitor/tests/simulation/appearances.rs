@@ -2,7 +2,8 @@
 
 use failover::{Duration, FailureReason, Role, Timestamp};
 use monitor::{
-    Bookings, Experience, Key, Member, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Remedy, Reply, View,
+    Bookings, Experience, Key, Member, Monitor, NodeFacts, Observation, PeerReport, PeerTest, Recorded, Remedy, Reply,
+    View,
 };
 use serde_json::json;
 
@@ -216,4 +217,30 @@ fn no_restart_is_advised_while_the_silent_nodes_may_be_a_majority_together_with_
     observer.pass(15);
 
     assert_eq!(observer.remedies(), [(Remedy::Start, vec![]), (Remedy::Unknown, vec![0, 1])]);
+}
+
+/// Regression test: the advice stopped a leader that was taking every booking through the gateway on its own machine.
+#[test]
+fn a_page_does_not_have_a_leader_stopped_that_its_gateway_hears_to_be_reached_elsewhere() {
+    for (reached_elsewhere, remedy) in [(None, Remedy::Stop), (Some(0), Remedy::RepairLink)] {
+        let mut observer = Observer::settled();
+        let recorded = Recorded { reached_elsewhere: reached_elsewhere.into_iter().collect(), ..Recorded::default() };
+        observer.monitor.handle([Observation::Recorded(Some(recorded))], observer.now);
+        observer.nodes[0].failure = Some(FailureReason::TimedOut);
+        for _ in 0..15 {
+            let tests = vec![PeerTest { peer: 0, passed: Some(false), is_own: true, at: observer.now }];
+            let report = PeerReport {
+                term: Some(1),
+                leader: Some(0),
+                quorum: Some(true),
+                size: 3,
+                tests,
+                ..PeerReport::default()
+            };
+            observer.nodes[1..].iter_mut().for_each(|node| node.reply = Reply::Report(report.clone()));
+            observer.pass(1);
+        }
+
+        assert_eq!(observer.remedies(), [(remedy, vec![0])]);
+    }
 }
